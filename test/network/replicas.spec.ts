@@ -89,6 +89,8 @@ describe('files that outlive their node', () => {
     assert.deepEqual((await net.node(0).replicas()).replicas, [])
     const again = await net.node(0).put({ path, replicas: 1 })
     assert.equal(again.state, 'safe')
+    writeFileSync(path, 'a third')
+    assert.equal((await net.node(0).put({ path, replicas: 1 })).size, 'a third'.length)
   })
 
   it('are elsewhere, as far as that was said, when their node is killed while it hands them over', async () => {

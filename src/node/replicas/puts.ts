@@ -17,6 +17,7 @@ import type { Replicas } from './replicas.ts'
 
 /** Pause between two looks at whether it is hashed, ms. */
 const LOOK_MS = 100
+const SERVED_LOOKS = 100
 export const DEFAULT_REPLICAS = 3
 
 export interface PutsPorts {
@@ -43,10 +44,8 @@ export class Puts {
   ): AsyncGenerator<PutEvent> {
     const encrypted = encrypt ? await this.#ports.encrypted.copy(given, signal) : undefined
     const path = encrypted?.path ?? given
-    const { replicas, own, self, linkTo } = this.#ports
-    const { cid, name, size } = await this.#shared(path, signal)
-    if ((await own.find(cid, self))?.restricted === true)
-      throw badInput('path', `${path} is shared with some only, and copies would be for everybody`)
+    const { replicas, linkTo } = this.#ports
+    const { cid, name, size } = await this.#served(path, signal)
     const file = await replicas.order({ cid, name, size, copies })
     let last: PutEvent | undefined
     for await (const replica of replicas.follow(file, { signal })) {
@@ -58,6 +57,20 @@ export class Puts {
       const link = await linkTo(cid)
       yield { ...last, type: 'done', link: key ? encryptedLink(link, basename(given), key) : link }
     }
+  }
+
+  /** A file that was edited a moment ago still has its old cid, and one that was just hashed is not served yet. */
+  async #served(path: string, signal: AbortSignal): Promise<Pick<Entry, 'cid' | 'name' | 'size'>> {
+    const { own, self } = this.#ports
+    for (let look = 0; look < SERVED_LOOKS; look++) {
+      const entry = await this.#shared(path, signal)
+      const served = await own.find(entry.cid, self)
+      if (served?.restricted === true)
+        throw badInput('path', `${path} is in a restricted share, and its copies would be open to everybody`)
+      if (served !== undefined) return entry
+      await wait(LOOK_MS, undefined, { signal })
+    }
+    throw new NodeError({ code: 'conflict', message: `${path} keeps changing or cannot be read` })
   }
 
   /** Shares it, unless it is shared, and waits until it is hashed. */
