@@ -29,8 +29,8 @@ export interface CrowdCost {
 /** All of them share one thread. */
 const CONNECT_MS = 300_000
 const NEIGHBOURS = 6
-/** They go on connecting for a while. */
-const SETTLE_MS = 120_000
+/** They go on connecting for a while; counting begins after this part of the time that is counted. */
+const SETTLE_PART = 0.2
 
 const [nodes, seconds] = process.argv.slice(2).map(Number) as [number, number]
 const packets = { questions: 0, answers: 0, goodbyes: 0 }
@@ -109,7 +109,7 @@ const folder = await mkdtemp(join(tmpdir(), 'p2pnode-crowd-'))
     (await host.peerStore.all()).length >= nodes - 1
   const haveAllMet = async (): Promise<boolean> => (await Promise.all(crowd.map(hasMetAll))).every(Boolean)
   await eventually(haveAllMet, { within: CONNECT_MS, what: 'all that are there' })
-  await sleep(SETTLE_MS)
+  await sleep(SETTLE_PART * seconds * 1_000)
   writes = 0
   Object.assign(packets, { questions: 0, answers: 0 })
   await sleep(seconds * 1_000)

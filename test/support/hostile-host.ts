@@ -159,7 +159,8 @@ export class RawStream {
     )
     // It may have ended while it was being opened.
     if (stream.status === 'reset' || stream.status === 'aborted') this.#onEnd('reset')
-    else if (stream.remoteWriteStatus !== 'writable') this.#onEnd('closed')
+    // The library hands over the bytes that came before the end in a microtask.
+    else if (stream.remoteWriteStatus !== 'writable') queueMicrotask(() => this.#onEnd('closed'))
   }
 
   /** True when there is room for more. A stream that is gone takes nothing and does not complain. */
