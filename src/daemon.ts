@@ -45,17 +45,14 @@ import { createSearch, type Search } from './daemon/search.ts'
 import { createSend, type SendServices } from './daemon/send.ts'
 import { createTransfer, type Transfer } from './daemon/transfer.ts'
 import { createValues, type ValueServices } from './daemon/values.ts'
-import type { Download } from './node/api/api.ts'
-import { NodeError, nodeStops } from './node/api/errors.ts'
+import { nodeStops } from './node/api/errors.ts'
 import { EventLog } from './node/api/event-log.ts'
 import { P2pNode } from './node/node.ts'
 import type { Replicas } from './node/replicas/replicas.ts'
+import { fetchWanted } from './node/search/want-fetches.ts'
 import { Wants } from './node/search/wants.ts'
 import { AddedFiles } from './node/share/added-files.ts'
 import type { BlockSource } from './swarm/index.ts'
-
-/** A wanted file is looked for so long, ms, before it is the turn of the next: somebody has just offered it. */
-const WANTED_TIMEOUT_MS = 10 * 60_000
 
 export type { DaemonOptions, Log, NodeOptions, RunningDaemon, RunningNode } from './daemon/options.ts'
 
@@ -337,22 +334,4 @@ async function sharePaths({ context, transfer }: Parts, paths: readonly string[]
 function tellWarning({ log, warn }: NodeContext, message: string): void {
   log.warn(message)
   warn(message)
-}
-
-/**
- * Resolves also when it was cancelled: who does that does not want it. What nobody gives rests until it is tried again, or
- * whoever invents files that match would have us look for ever more of them; with nothing of it there it leaves the list.
- */
-async function fetchWanted(node: P2pNode, cid: string, signal: AbortSignal): Promise<void> {
-  let last: Download | undefined
-  try {
-    for await (const event of node.get({ target: cid, timeoutMs: WANTED_TIMEOUT_MS }, { signal }))
-      last = event
-  } catch (error) {
-    const code = error instanceof NodeError ? error.fault.code : undefined
-    if (code === 'conflict') return
-    if (last !== undefined && (code === 'no-source' || code === 'bad-content'))
-      await (last.bytesDone === 0 ? node.cancel(last.id) : node.pause(last.id))
-    throw error
-  }
 }

@@ -1,6 +1,7 @@
 /**
  * What the node as a whole needs from outside, beyond the ports of its services.
  */
+import type { PeerKey } from '../base/ports.ts'
 import type { DoctorCheck, PeerPath } from './api/api.ts'
 import type { Contact } from './peers/ports.ts'
 
@@ -22,6 +23,13 @@ export interface HostView {
   warnings(): string[]
   /** Messages and bytes by protocol. */
   stats(): Record<string, Record<string, number>>
+}
+
+/** Links to neighbours, as they are shown. */
+export interface NeighbourLinks {
+  neighbours(): Array<{ peer: PeerKey; rttMs: number | null }>
+  nickname(peer: PeerKey): string | undefined
+  stats(): Record<string, number>
 }
 
 /** A row of a search, as far as `get N` needs it. */

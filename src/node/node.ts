@@ -1,7 +1,7 @@
 /**
  * The node as a whole: every request of the API, handed to the service that does it.
  */
-import type { Clock, PeerKey } from '../base/ports.ts'
+import type { Clock } from '../base/ports.ts'
 import type { EntryStore } from '../catalog/index.ts'
 import { isEncryptedLink } from '../encryption/index.ts'
 import { isCode } from '../send/index.ts'
@@ -46,9 +46,10 @@ import type { EventLog } from './api/event-log.ts'
 import { openContent } from './download/content-reader.ts'
 import type { Downloads } from './download/downloads.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
-import type { HostView, MachineCheck, RowStore } from './node-ports.ts'
+import type { HostView, MachineCheck, NeighbourLinks, RowStore } from './node-ports.ts'
 import type { Contacts } from './peers/ports.ts'
 import type { Supervisor } from './peers/supervisor.ts'
+import { networkChecks } from './reach/network-checks.ts'
 import { type ReachFacts, reachView } from './reach/reach-view.ts'
 import { EncryptedFiles, type EncryptedPorts } from './replicas/encrypted-files.ts'
 import { authorOf } from './replicas/replica-name.ts'
@@ -69,13 +70,6 @@ import type { Uploads } from './upload/uploads.ts'
 import type { Aggregates } from './values/aggregates.ts'
 import type { Values } from './values/values.ts'
 import type { WordIndex } from './word-index/word-index.ts'
-
-/** Links to neighbours, as they are shown. */
-export interface NeighbourLinks {
-  neighbours(): Array<{ peer: PeerKey; rttMs: number | null }>
-  nickname(peer: PeerKey): string | undefined
-  stats(): Record<string, number>
-}
 
 export interface NodeParts extends TargetPorts, Omit<EncryptedPorts, 'downloads' | 'added' | 'remember'> {
   nickname: string
@@ -183,24 +177,7 @@ export class P2pNode implements NodeApi {
   }
 
   async doctor({ signal }: { signal: AbortSignal }): Promise<DoctorCheck[]> {
-    const { addresses, neighbours, reach, warnings } = this.status()
-    const none =
-      'none yet: start another node on this LAN, or start this one with --bootstrap and the address of a running node'
-    return [
-      {
-        name: 'listening',
-        ok: addresses.length > 0,
-        detail: addresses.join(', ') || 'on no address: check --listen, and whether the port is in use'
-      },
-      { name: 'neighbours', ok: neighbours > 0, detail: neighbours > 0 ? `${neighbours}` : none },
-      {
-        name: 'reachable',
-        ok: reach.test?.succeeded !== false || reach.by === 'relay',
-        detail: reach.advice === null ? reach.detail : `${reach.detail}. To make it better, ${reach.advice}`
-      },
-      ...warnings.map(detail => ({ name: 'warning', ok: false, detail })),
-      ...(await this.#parts.machine.run(signal))
-    ]
+    return [...networkChecks(this.status()), ...(await this.#parts.machine.run(signal))]
   }
 
   shares(): Share[] {

@@ -2,6 +2,8 @@
  * Downloads of what is wanted: a few at a time, and again later when one came to nothing.
  */
 import type { Clock } from '../../base/ports.ts'
+import type { Download, NodeApi } from '../api/api.ts'
+import { NodeError } from '../api/errors.ts'
 
 /** Open at once. Whoever invents files that match may make us look for no more. A guess. */
 export const MAX_FETCHES = 16
@@ -9,6 +11,8 @@ export const MAX_FETCHES = 16
 export const MAX_WAITING = 1_000
 /** One that failed is tried again after so long, ms, or when somebody else offers it. */
 export const RETRY_MS = 60 * 60_000
+/** A wanted file is looked for so long, ms, before it is the turn of the next: somebody has just offered it. */
+const WANTED_TIMEOUT_MS = 10 * 60_000
 
 export interface WantFetchPorts {
   clock: Clock
@@ -80,5 +84,27 @@ export class WantFetches {
       this.#begin()
       if (this.#waiting.size > 0) this.#retryLater()
     }, RETRY_MS).unref()
+  }
+}
+
+/**
+ * Resolves also when it was cancelled: who does that does not want it. What nobody gives rests until it is tried again, or
+ * whoever invents files that match would have us look for ever more of them; with nothing of it there it leaves the list.
+ */
+export async function fetchWanted(
+  node: Pick<NodeApi, 'get' | 'cancel' | 'pause'>,
+  cid: string,
+  signal: AbortSignal
+): Promise<void> {
+  let last: Download | undefined
+  try {
+    for await (const event of node.get({ target: cid, timeoutMs: WANTED_TIMEOUT_MS }, { signal }))
+      last = event
+  } catch (error) {
+    const code = error instanceof NodeError ? error.fault.code : undefined
+    if (code === 'conflict') return
+    if (last !== undefined && (code === 'no-source' || code === 'bad-content'))
+      await (last.bytesDone === 0 ? node.cancel(last.id) : node.pause(last.id))
+    throw error
   }
 }
