@@ -6,8 +6,9 @@
  */
 import type { Browser, Page } from 'playwright-core'
 import { buildApi } from '../src/adapters/http/index.ts'
+import { aHit, anEntry, aPeer } from '../test/support/api-samples.ts'
 import { findChromium, launchChromium } from '../test/support/chromium.ts'
-import { aHit, anEntry, aPeer, FakeNode } from '../test/support/fake-node.ts'
+import { FakeNode } from '../test/support/fake-node.ts'
 
 const HITS = 10_000
 const FILES = 50_000

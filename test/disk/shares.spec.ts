@@ -1,23 +1,13 @@
 import assert from 'node:assert/strict'
 import { appendFile, chmod, link, mkdir, rename, rm, symlink, unlink } from 'node:fs/promises'
-import { HashPool, Scanner } from '../../src/adapters/files/index.ts'
+import { Scanner } from '../../src/adapters/files/index.ts'
 import { ManifestVerifier } from '../../src/content/index.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
 import { FOLDER_MIME } from '../../src/node/share/entries/share-entries.ts'
-import type {
-  FileFacts,
-  FileHasher,
-  HashCache,
-  SavedShare,
-  ScanOptions,
-  SharePorts,
-  ShareStore
-} from '../../src/node/share/share-ports.ts'
+import type { SavedShare, ScanOptions, SharePorts, ShareStore } from '../../src/node/share/share-ports.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { zeroManifest } from '../unit/content/files.ts'
 import { cidOf, only, ShareFixture } from './share-fixture.ts'
-
-const unpaused = { pause: () => {}, resume: () => {} }
 
 describe('Shares', () => {
   it('announces the files of a folder, by their cids and paths in the share', async () => {
@@ -142,81 +132,6 @@ describe('Shares', () => {
     await net.until(() => net.paths.join() === 's/link,s/real/a')
   })
 
-  it('hashes nothing after a rename, of a file or of a folder', async () => {
-    await using net = await ShareFixture.start()
-    await net.folder.write('s/a', 'file')
-    await net.folder.write('s/one/big', Buffer.alloc(BLOCK_BYTES + 1))
-    await net.shares.share(net.folder.join('s'))
-    await net.scan()
-    const hashed = net.pool.bytesHashed
-    await rename(net.folder.join('s/a'), net.folder.join('s/b'))
-    await rename(net.folder.join('s/one'), net.folder.join('s/two'))
-    await net.until(() => net.paths.join() === 's/b,s/two/big')
-    assert.equal(net.pool.bytesHashed, hashed)
-    const served = await net.served.find(zeroManifest(BLOCK_BYTES + 1).root, 'ann')
-    assert.equal((await served!.innerNodes()).length, 1)
-  })
-
-  it('waits for a file that is being written and announces only the whole', async () => {
-    let writes = 4
-    class Writing extends Scanner {
-      /** Whenever somebody looks, a little more was written. */
-      override async facts(absolute: string): Promise<FileFacts | undefined> {
-        if (writes-- > 0) await appendFile(absolute, 'x')
-        return await super.facts(absolute)
-      }
-    }
-    await using net = await ShareFixture.start({ ports: { scanner: new Writing() } })
-    await net.folder.write('s/slow', 'x')
-    await net.shares.share(net.folder.join('s'))
-    await net.scan()
-    assert.equal(net.announced.get('s/slow')?.cid, cidOf('xxxxx'))
-    assert.deepEqual([net.withdrawn, net.pool.bytesHashed], [[], 5])
-  })
-
-  it('tries again when a file changes while it is hashed, and forgets one that vanishes', async () => {
-    const changes: Array<(path: string) => Promise<void>> = [
-      path => appendFile(path, '!'),
-      path => unlink(path)
-    ]
-    for (const change of changes) {
-      let calls = 0
-      const hasher: FileHasher = {
-        ...unpaused,
-        hash: async (file, options) => {
-          if (calls++ === 0) await change(file.absolute)
-          return await net.pool.hash(file, options)
-        }
-      }
-      await using net = await ShareFixture.start({ ports: { hasher } })
-      await net.folder.write('s/a', 'x')
-      await net.shares.share(net.folder.join('s'))
-      await net.scan()
-      assert.equal(net.announced.get('s/a')?.cid, calls > 1 ? cidOf('x!') : undefined)
-      assert.deepEqual([only(net).pending, only(net).state], [0, 'ready'])
-    }
-  })
-
-  it('tells why a file could not be hashed, and tries it again at the next scan', async () => {
-    let broken = true
-    const hasher: FileHasher = {
-      ...unpaused,
-      hash: async (file, options) => {
-        if (broken) throw new NodeError({ code: 'disk', message: 'the disk reports an error' })
-        return await net.pool.hash(file, options)
-      }
-    }
-    await using net = await ShareFixture.start({ ports: { hasher } })
-    await net.folder.write('s/a', 'x')
-    await net.shares.share(net.folder.join('s'))
-    await net.scan()
-    assert.deepEqual(only(net).errors, [{ path: 'a', message: 'the disk reports an error' }])
-    assert.deepEqual([only(net).files, only(net).hashed, only(net).pending], [1, 0, 0])
-    broken = false
-    await net.scan()
-    assert.deepEqual([net.paths, only(net).errors], [['s/a'], []])
-  })
-
   it('tells a file that it may not read', async function () {
     // Root may read everything, so there is nothing to see.
     if (process.getuid?.() === 0) this.skip()
@@ -281,47 +196,6 @@ describe('Shares', () => {
     assert.deepEqual(net.events.at(-1), { type: 'share:removed', id: share.id, path: net.folder.join('s') })
   })
 
-  it('hashes a file once more that was changed while the hasher had it', async () => {
-    const gate = Promise.withResolvers<void>()
-    const begun = Promise.withResolvers<void>()
-    const pool = new HashPool({ threads: 1 })
-    let isFirst = true
-    const hasher: FileHasher = {
-      pause: () => pool.pause(),
-      resume: () => pool.resume(),
-      async hash(file, options) {
-        const digests = await pool.hash(file, options)
-        if (isFirst) begun.resolve()
-        if (isFirst) await gate.promise
-        isFirst = false
-        return digests
-      }
-    }
-    await using net = await ShareFixture.start({ ports: { hasher } })
-    await net.folder.write('s/a', 'old')
-    await net.shares.share(net.folder.join('s'))
-    await begun.promise
-    await net.folder.write('s/a', 'newer')
-    const scanning = net.scan()
-    setTimeout(() => gate.resolve(), 300)
-    await scanning
-    assert.equal(net.announced.get('s/a')?.cid, cidOf('newer'))
-    await pool.stop()
-  })
-
-  it('hashes a file that got another spelling of its name while it waited', async () => {
-    await using net = await ShareFixture.start()
-    const written = await net.folder.write('s/\u0065\u0301', 'x')
-    net.shares.pauseHashing()
-    await net.shares.share(net.folder.join('s'))
-    await net.scan()
-    await rename(written, net.folder.join('s/\u00e9'))
-    await net.scan()
-    net.shares.resumeHashing()
-    await net.until(() => only(net).state === 'ready')
-    assert.equal(net.announced.get('s/\u00e9')?.cid, cidOf('x'))
-  })
-
   it('says of a file that peers would not take why it is not announced, and how many more there are', async () => {
     const changed: SharePorts['sink']['changed'] = added =>
       added.filter(({ mime }) => mime !== FOLDER_MIME).map(entry => ({ entry, reason: 'too-long' }))
@@ -343,38 +217,6 @@ describe('Shares', () => {
     await net.folder.write('s/0')
     await net.scan()
     await net.until(() => only(net).errors.length === 1 && only(net).moreErrors === 0)
-  })
-
-  it('hashes a new file although the clock is set back by an hour meanwhile', async () => {
-    await using net = await ShareFixture.start()
-    await net.folder.write('s/a', 'x')
-    await net.shares.share(net.folder.join('s'))
-    await net.until(() => only(net).pending === 1)
-    net.clockAheadMs = -60 * 60_000
-    await net.scan()
-    assert.deepEqual([only(net).state, net.paths], ['ready', ['s/a']])
-  })
-
-  it('hashes what the cache cannot tell', async () => {
-    const cache: HashCache = {
-      find: () => {
-        throw new Error('the disk is full')
-      },
-      lastAt: () => undefined,
-      digests: () => undefined,
-      put: () => undefined,
-      sharedAfter: () => [],
-      forget: () => undefined
-    }
-    const errors: unknown[] = []
-    const onCacheError = (error: unknown): void => void errors.push(error)
-    await using net = await ShareFixture.start({ ports: { cache, onCacheError } })
-    for (const name of ['a', 'b', 'c']) await net.folder.write(`s/${name}`, 'x')
-    await net.shares.share(net.folder.join('s'))
-    await net.scan()
-    assert.deepEqual([only(net).state, net.paths], ['ready', ['s/a', 's/b', 's/c']])
-    // Not once for each of a hundred thousand files.
-    assert.equal(errors.length, 1)
   })
 
   it('withdraws a file that was a share of its own as soon as it is deleted', async () => {

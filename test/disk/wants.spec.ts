@@ -7,7 +7,7 @@ import type { SavedWant, WantStore } from '../../src/node/search/ports.ts'
 import { MAX_FETCHES, RETRY_MS } from '../../src/node/search/want-fetches.ts'
 import { MAX_MATCHES, MAX_WANTS, type WantPorts, Wants } from '../../src/node/search/wants.ts'
 import type { Entry } from '../../src/wire/entry.ts'
-import { anEntry } from '../support/fake-node.ts'
+import { anEntry } from '../support/api-samples.ts'
 import { MemoryEntryStore } from '../support/memory-entry-store.ts'
 import { temporaryFolder } from './files/temporary.ts'
 

@@ -6,7 +6,8 @@ import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { newToken, startApi, writeApiFile } from '../../src/adapters/http/index.ts'
 import { eventually } from '../../src/testnet/eventually.ts'
-import { FakeNode, PEER } from '../support/fake-node.ts'
+import { PEER } from '../support/api-samples.ts'
+import { FakeNode } from '../support/fake-node.ts'
 
 const ROOT = resolve(import.meta.dirname, '../..')
 const BIN = join(ROOT, 'bin', 'p2pnode')

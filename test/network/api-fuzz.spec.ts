@@ -16,7 +16,7 @@ import type { Api } from '../../src/adapters/http/routes.ts'
 import { errorSchema } from '../../src/adapters/http/search-schemas.ts'
 import { createNode, type RunningNode } from '../../src/daemon.ts'
 import { type OpenApi, operationsOf } from '../support/api-requests.ts'
-import { CID, PEER } from '../support/fake-node.ts'
+import { CID, PEER } from '../support/api-samples.ts'
 
 const RUNS = 12
 /** They end the node. */

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createNode, type RunningNode } from '../../src/daemon.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
-import { PEER } from '../support/fake-node.ts'
+import { PEER } from '../support/api-samples.ts'
 
 describe('connect to a wrong address', () => {
   let folder: string

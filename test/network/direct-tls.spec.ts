@@ -1,143 +1,33 @@
 import assert from 'node:assert/strict'
-import { execFile } from 'node:child_process'
-import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
-import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { mock } from 'node:test'
 import { connect as connectTls } from 'node:tls'
-import { promisify } from 'node:util'
 import { generateKeyPair } from '@libp2p/crypto/keys'
-import type {
-  Connection,
-  ConnectionEncrypter,
-  Libp2p,
-  MessageStream,
-  PeerId,
-  PrivateKey,
-  SecureConnectionOptions,
-  Stream
-} from '@libp2p/interface'
-import { memory } from '@libp2p/memory'
+import type { Connection, PrivateKey } from '@libp2p/interface'
 import { noise } from '@libp2p/noise'
-import { tcp } from '@libp2p/tcp'
-import { type TLSComponents, tls } from '@libp2p/tls'
 import { generateCertificate } from '@libp2p/tls/utils'
-import { yamux } from '@libp2p/yamux'
 import { multiaddr } from '@multiformats/multiaddr'
-import { createLibp2p } from 'libp2p'
 import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
 import { type DirectTlsOptions, directTls } from '../../src/adapters/tls/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { certificateWith, type Extension } from '../support/certificates.ts'
+import { certificateWith } from '../support/certificates.ts'
 import { garbage } from '../support/hostile-host.ts'
-
-const PROTOCOL = '/test/echo'
-const MIB = 1024 * 1024
-const DAY_MS = 24 * 60 * 60_000
-const UNKNOWN: Extension = { id: '1.3.6.1.4.1.53594.9', critical: true, der: '0500' }
-
-type Encrypter = (components: TLSComponents) => ConnectionEncrypter
-
-interface TlsHost extends AsyncDisposable {
-  host: Libp2p
-  /** Sockets that the direct encrypter took. */
-  taken: Socket[]
-  address: string
-}
-
-interface HostOptions {
-  encrypters?: Encrypter[]
-  privateKey?: PrivateKey
-  inactivityMs?: number
-  inMemory?: boolean
-  /** Its connections seem to hold bytes when they are to be secured. */
-  hasBytesInHand?: boolean
-  certificate?: DirectTlsOptions['certificate']
-  /** Whom it turns away once it knows who calls. */
-  isUnwanted?: (peer: PeerId) => boolean
-}
-
-/** A host that sends back what it is sent. */
-async function start(kind: 'direct' | 'stock', options: HostOptions = {}): Promise<TlsHost> {
-  const taken: Socket[] = []
-  const { certificate, inactivityMs = 120_000, inMemory = false } = options
-  const direct = directTls({
-    onTaken: socket => taken.push(socket),
-    ...(certificate === undefined ? {} : { certificate })
-  })
-  const given = options.hasBytesInHand === true ? withBytesInHand(direct) : direct
-  const encrypters = options.encrypters ?? [kind === 'direct' ? given : tls()]
-  const host = await createLibp2p({
-    privateKey: options.privateKey ?? (await generateKeyPair('Ed25519')),
-    addresses: { listen: [inMemory ? `/memory/${randomUUID()}` : '/ip4/127.0.0.1/tcp/0'] },
-    transports: [
-      memory(),
-      tcp({ inboundSocketInactivityTimeout: inactivityMs, outboundSocketInactivityTimeout: inactivityMs })
-    ],
-    connectionEncrypters: encrypters as Array<ReturnType<typeof tls>>,
-    streamMuxers: [yamux()],
-    connectionMonitor: { enabled: false },
-    connectionGater: { denyInboundEncryptedConnection: options.isUnwanted ?? (() => false) }
-  })
-  await host.handle(PROTOCOL, async stream => {
-    stream.addEventListener('message', ({ data }) => stream.send(data.subarray()))
-    stream.addEventListener('remoteCloseWrite', () => void stream.close())
-  })
-  return {
-    host,
-    taken,
-    get address() {
-      return String(host.getMultiaddrs()[0])
-    },
-    [Symbol.asyncDispose]: async () => await host.stop()
-  }
-}
-
-/** Hands each connection over as one that holds a byte. */
-function withBytesInHand(make: Encrypter): Encrypter {
-  const holding = <T>(connection: MessageStream, secure: () => T): T => {
-    Object.defineProperty(connection, 'readBufferLength', { value: 1, configurable: true })
-    try {
-      return secure()
-    } finally {
-      Reflect.deleteProperty(connection, 'readBufferLength')
-    }
-  }
-  return components => {
-    const encrypter = make(components)
-    const { secureInbound, secureOutbound } = encrypter
-    return Object.assign(encrypter, {
-      secureInbound: (connection: MessageStream, options?: SecureConnectionOptions) =>
-        holding(connection, () => secureInbound.call(encrypter, connection, options)),
-      secureOutbound: (connection: MessageStream, options?: SecureConnectionOptions) =>
-        holding(connection, () => secureOutbound.call(encrypter, connection, options))
-    })
-  }
-}
-
-async function dial(from: TlsHost, to: TlsHost): Promise<Connection> {
-  return await from.host.dial(multiaddr(to.address))
-}
-
-/** Sends bytes and gets as many back. */
-async function echo(connection: Connection, bytes: Uint8Array): Promise<Uint8Array> {
-  const stream = await connection.newStream(PROTOCOL)
-  const back = collect(stream)
-  for (let at = 0; at < bytes.length; at += MIB) {
-    if (!stream.send(bytes.subarray(at, at + MIB))) await once(stream as never, 'drain')
-  }
-  await stream.close()
-  return await back
-}
-
-async function collect(stream: Stream): Promise<Uint8Array> {
-  const chunks: Uint8Array[] = []
-  for await (const chunk of stream) chunks.push(chunk.subarray())
-  return Buffer.concat(chunks)
-}
+import {
+  agreeOnTls,
+  at,
+  collect,
+  DAY_MS,
+  dial,
+  type Encrypter,
+  echo,
+  MIB,
+  PROTOCOL,
+  plainCertificate,
+  signing,
+  start,
+  UNKNOWN,
+  withClockAt
+} from './tls-hosts.ts'
 
 describe('TLS on the handle of the socket', () => {
   const pairs = [
@@ -458,67 +348,3 @@ describe('TLS on the handle of the socket', () => {
     assert.ok(Buffer.from(garbage(9)).equals(await echo(await dial(ann, bob), garbage(9))))
   })
 })
-
-/** A new socket on which both sides have agreed to speak TLS, in the words of multistream-select. */
-async function agreeOnTls({ address }: TlsHost): Promise<Socket> {
-  const socket = connect(Number(/tcp\/(\d+)/.exec(address)?.[1]), '127.0.0.1')
-  const said = '\x13/multistream/1.0.0\n\x0b/tls/1.0.0\n'
-  socket.write(said)
-  let heard = ''
-  while (heard.length < said.length) heard += String((await once(socket, 'data'))[0])
-  assert.equal(heard, said)
-  return socket
-}
-
-/** Makes a certificate at another time, which may be before 1970. */
-async function at<T>(ms: number, make: () => Promise<T>): Promise<T> {
-  const { now } = Date
-  Date.now = () => ms
-  try {
-    return await make()
-  } finally {
-    Date.now = now
-  }
-}
-
-/** Runs `work` while every clock of this process stands at `ms`. */
-async function withClockAt<T>(ms: number, work: () => Promise<T>): Promise<T> {
-  mock.timers.enable({ apis: ['Date'], now: ms })
-  try {
-    return await work()
-  } finally {
-    mock.timers.reset()
-  }
-}
-
-/** A key that shows its own name and has others sign. */
-function signing(key: PrivateKey, sign: (data: Uint8Array) => Uint8Array | Promise<Uint8Array>): PrivateKey {
-  return {
-    type: key.type,
-    publicKey: key.publicKey,
-    raw: key.raw,
-    sign: (data: Uint8Array) => sign(data)
-  } as unknown as PrivateKey
-}
-
-/** A certificate of nobody, as any web server might have it. */
-async function plainCertificate(): Promise<{ cert: string; key: string }> {
-  const folder = await mkdtemp(join(tmpdir(), 'p2pnode-tls-'))
-  try {
-    const [cert, key] = [join(folder, 'cert'), join(folder, 'key')]
-    const kind = [
-      '-x509',
-      '-newkey',
-      'ec',
-      '-pkeyopt',
-      'ec_paramgen_curve:P-256',
-      '-nodes',
-      '-subj',
-      '/CN=nobody'
-    ]
-    await promisify(execFile)('openssl', ['req', ...kind, '-keyout', key, '-out', cert])
-    return { cert: await readFile(cert, 'utf8'), key: await readFile(key, 'utf8') }
-  } finally {
-    await rm(folder, { recursive: true })
-  }
-}

@@ -1,46 +1,13 @@
 import assert from 'node:assert/strict'
 import { readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { DownloadStore, diskPartFiles, partPath } from '../../src/adapters/files/index.ts'
-import { buildDirectory, type Directory, fileDagSize, parseCid } from '../../src/content/index.ts'
+import { DownloadStore, diskPartFiles } from '../../src/adapters/files/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
-import { NodeError } from '../../src/node/api/errors.ts'
-import type { DownloadRecord, Placed, SmallFile } from '../../src/node/download/download-ports.ts'
+import type { DownloadRecord } from '../../src/node/download/download-ports.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { MAX_BLOCKS_PER_REQUEST } from '../../src/wire/limits.ts'
-import { type Content, content, type Getter, served, startGetter, startSeed } from './transfer-hosts.ts'
-
-const MIB = 1024 * 1024
-
-/** `said`: bytes of each file, as the folder says. */
-function folderOf(files: Readonly<Record<string, Content>>, said?: number): Directory {
-  return buildDirectory(
-    Object.entries(files).map(([name, { bytes, manifest }]) => {
-      const { codec, digest } = parseCid(manifest.root)
-      return { name, codec, digest, dagSize: said ?? fileDagSize(bytes.length), isFolder: false }
-    })
-  )
-}
-
-function servedFolder({ cid, dagSize, nodes }: Directory): ServedFile {
-  return {
-    root: cid,
-    name: 'folder',
-    size: dagSize,
-    blocks: 0,
-    has: () => false,
-    innerNodes: async () => nodes,
-    read: async () => assert.fail('a folder has no blocks')
-  }
-}
-
-async function assertSame(folder: string, files: Readonly<Record<string, Content>>): Promise<void> {
-  for (const [name, { bytes }] of Object.entries(files)) {
-    const got = await readFile(join(folder, name))
-    assert.ok(got.equals(bytes), `${name} has other bytes`)
-  }
-}
+import { assertSame, begun, fetched, folderOf, MIB, numbered, servedFolder } from './transfer-folders.ts'
+import { type Content, content, served, startGetter, startSeed } from './transfer-hosts.ts'
 
 describe('a folder that is fetched', () => {
   it('has its names synced once, when all files are there', async () => {
@@ -218,105 +185,6 @@ describe('a folder that is fetched', () => {
     await assertSame(join(getter.folder, 'files', folder.cid), Object.fromEntries(there))
   })
 
-  it('writes nothing any more when the disk takes nothing', async () => {
-    const files = numbered(500, 100)
-    const folder = folderOf(files)
-    await using seed = await startSeed([
-      servedFolder(folder),
-      ...Object.values(files).map(file => served(file))
-    ])
-    const disk = diskPartFiles()
-    let calls = 0
-    const place: typeof disk.place = async files => {
-      if (++calls === 2) return files.map(() => new NodeError({ code: 'disk', message: 'the disk is full' }))
-      return await disk.place(files)
-    }
-    await using getter = await startGetter([seed], { files: { ...disk, place } })
-    const getting = fetched(getter, folder.cid).catch(error => error)
-    const isPaused = () => getter.downloads.list()[0]?.state === 'paused'
-    await eventually(isPaused, { within: 10_000, what: 'it waits for the disk' })
-    const [{ id, error }] = getter.downloads.list() as [Download]
-    assert.equal(error, 'the disk is full')
-    const before = calls
-    await getter.downloads.cancel(id)
-    assert.match((await getting).message, /was cancelled/)
-    assert.equal(calls, before)
-    assert.ok(before < 500 / MAX_BLOCKS_PER_REQUEST - 1, `${before}`)
-    await disk.stop()
-  })
-
-  it('goes on by itself when the disk takes something again', async () => {
-    const files = { ...numbered(40, 1_000), ...numbered(3, 1_500_000) }
-    const folder = folderOf(files)
-    await using seed = await startSeed([
-      servedFolder(folder),
-      ...Object.values(files).map(file => served(file))
-    ])
-    const disk = diskPartFiles()
-    let [tries, isFull] = [0, true]
-    const placeOne = async (file: SmallFile): Promise<Placed | NodeError> => {
-      const isRefused = isFull && file.target.endsWith('/40.bin')
-      if (isRefused) return new NodeError({ code: 'disk', message: 'full' })
-      return (await disk.place([file]))[0] as Placed
-    }
-    const place: typeof disk.place = files => Promise.all(files.map(placeOne))
-    const openFolder: typeof disk.openFolder = async path => {
-      tries++
-      return await disk.openFolder(path)
-    }
-    await using getter = await startGetter([seed], {
-      files: { ...disk, place, openFolder },
-      diskRetryMs: 50
-    })
-    const getting = fetched(getter, folder.cid)
-    await eventually(() => tries >= 4, { within: 10_000, what: 'it is tried again' })
-    isFull = false
-    await assertSame((await getting).path, files)
-    await disk.stop()
-  })
-
-  it('leaves no part of a file behind when it is cancelled after a pause', async () => {
-    const files = numbered(3, 4_000_000)
-    const folder = folderOf(files)
-    await using seed = await startSeed(
-      [servedFolder(folder), ...Object.values(files).map(file => served(file))],
-      { bytesPerSecond: 3_000_000 }
-    )
-    await using getter = await startGetter([seed])
-    const getting = fetched(getter, folder.cid).catch(() => undefined)
-    await begun(getter)
-    const [{ id }] = getter.downloads.list() as [Download]
-    await getter.downloads.pause(id)
-    const place = join(getter.folder, 'files', folder.cid)
-    assert.ok((await readdir(place)).some(name => name.endsWith('.part')))
-    await getter.downloads.cancel(id)
-    assert.deepEqual(
-      (await readdir(place)).filter(name => name.endsWith('.part')),
-      []
-    )
-    await getting
-  })
-
-  it('leaves no part of a file behind that a killed run had already put in its place', async () => {
-    const files = numbered(2, 3_000_000)
-    const folder = folderOf(files)
-    await using seed = await startSeed(
-      [servedFolder(folder), ...Object.values(files).map(file => served(file))],
-      { bytesPerSecond: 6_000_000 }
-    )
-    await using getter = await startGetter([seed])
-    const getting = fetched(getter, folder.cid)
-    await begun(getter)
-    const [{ id }] = getter.downloads.list() as [Download]
-    await getter.downloads.pause(id)
-    const place = join(getter.folder, 'files', folder.cid)
-    await writeFile(join(place, '1.bin'), files['1.bin']?.bytes as Uint8Array)
-    await writeFile(partPath(join(place, '1.bin'), id), 'what is left')
-    await getter.downloads.resume(id)
-    await getting
-    assert.deepEqual((await readdir(place)).sort(), ['1.bin', '2.bin'])
-  })
-
   it('asks a liar for nothing any more, also after a pause', async () => {
     const all = { ...numbered(60, 1_000), 'large.bin': content(3_000_000, 99) }
     const tree = folderOf(all)
@@ -430,24 +298,3 @@ describe('a folder that is fetched', () => {
     assert.deepEqual([...sent.values()], Array(12).fill(2))
   }).timeout(60_000)
 })
-
-function numbered(count: number, size: number): Record<string, Content> {
-  return Object.fromEntries(Array.from({ length: count }, (_, n) => [`${n + 1}.bin`, content(size, n)]))
-}
-
-async function begun({ downloads }: Getter): Promise<void> {
-  const hasBytes = () => downloads.list().some(({ bytesDone }) => bytesDone > 0)
-  await eventually(hasBytes, { within: 10_000, what: 'bytes have come' })
-}
-
-/** What the download came to. */
-async function fetched(
-  { downloads }: Getter,
-  target: string,
-  options: { timeoutMs?: number } = {}
-): Promise<Download> {
-  const signal = AbortSignal.timeout(60_000)
-  let last: Download | undefined
-  for await (const event of downloads.get({ target, ...options }, { signal })) last = event
-  return last as Download
-}

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { CID, PEER } from '../../support/api-samples.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
-import { CID, PEER } from '../../support/fake-node.ts'
 
 describe('commands for lessons', () => {
   let cli: CliNode

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { width } from '../../../src/cli/render/safe-text.ts'
+import { PEER } from '../../support/api-samples.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
-import { PEER } from '../../support/fake-node.ts'
 
 describe('commands for peers and the node', () => {
   let cli: CliNode

@@ -4,8 +4,8 @@ import { daemonOptions } from '../../../src/cli/input/start-options.ts'
 import { PROGRAM } from '../../../src/cli/invocation.ts'
 import { readyText } from '../../../src/cli/render/ready-text.ts'
 import type { Share } from '../../../src/node/api/api.ts'
+import { PEER } from '../../support/api-samples.ts'
 import { aWorld } from '../../support/cli-world.ts'
-import { PEER } from '../../support/fake-node.ts'
 
 const DATA = '/home/ana/.local/share/p2pnode'
 const LAN = `/ip4/192.168.1.20/tcp/4801/p2p/${PEER}`

@@ -14,7 +14,7 @@ import { table } from '../../../src/cli/render/table.ts'
 import { formatDuration, percent } from '../../../src/cli/render/units.ts'
 import type { Download, StageReport } from '../../../src/node/api/api.ts'
 import { eventually } from '../../../src/testnet/index.ts'
-import { aDownload, aHit, PEER } from '../../support/fake-node.ts'
+import { aDownload, aHit, PEER } from '../../support/api-samples.ts'
 
 const text = fc.string({ unit: 'binary', maxLength: 30 })
 const obeyed = /[\p{Cc}\p{Zl}\p{Zp}\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/u

@@ -3,8 +3,9 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { NodeError } from '../../../src/node/api/errors.ts'
+import { anEntry, aPeer, CID, PEER } from '../../support/api-samples.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
-import { anEntry, aPeer, CID, type FakeNode, PEER } from '../../support/fake-node.ts'
+import type { FakeNode } from '../../support/fake-node.ts'
 
 describe('commands for shares and wants', () => {
   let cli: CliNode

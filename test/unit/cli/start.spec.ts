@@ -4,8 +4,9 @@ import { contextOf } from '../../../src/cli/context.ts'
 import { daemonOptions } from '../../../src/cli/input/start-options.ts'
 import type { DaemonOptions, RunningDaemon, runDaemon } from '../../../src/daemon.ts'
 import type { Share } from '../../../src/node/api/api.ts'
+import { PEER } from '../../support/api-samples.ts'
 import { aWorld, type KeptWorld } from '../../support/cli-world.ts'
-import { FakeNode, PEER } from '../../support/fake-node.ts'
+import { FakeNode } from '../../support/fake-node.ts'
 
 const ready = {
   peerId: PEER,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import type { Upload } from '../../../src/node/api/api.ts'
 import { NodeError } from '../../../src/node/api/errors.ts'
+import { aDownload } from '../../support/api-samples.ts'
 import { startCliNode } from '../../support/cli-node.ts'
-import { aDownload } from '../../support/fake-node.ts'
 
 const GOES_ON = `the download continues in the background; see: p2pnode downloads
 cancel it with: p2pnode cancel d1

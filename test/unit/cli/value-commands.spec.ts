@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
+import { anAnswer, PEER } from '../../support/api-samples.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
-import { anAnswer, type FakeNode, PEER } from '../../support/fake-node.ts'
+import type { FakeNode } from '../../support/fake-node.ts'
 
 describe('commands for values and questions', () => {
   let cli: CliNode

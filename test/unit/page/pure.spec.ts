@@ -18,7 +18,7 @@ import { kindOf, marked, viewOf } from '../../../src/page/ui/kinds.ts'
 import { islandPath, stripPaths } from '../../../src/page/ui/shapes.ts'
 import { en } from '../../../src/page/words/en.ts'
 import { es } from '../../../src/page/words/es.ts'
-import { aHit, hitsToOrder, PEER } from '../../support/fake-node.ts'
+import { aHit, hitsToOrder, PEER } from '../../support/api-samples.ts'
 
 describe('the field of the page', () => {
   const cid = 'bafkreidgvpkjawlxz6sffxzwgooowe5yt7i6wsyg236mfoks77nywkptdq'

@@ -13,8 +13,6 @@ import { comparePageKeys, decodePage, encodePage, pageKey } from '../../../src/w
 import { decodeReplicaMessage, encodeReplicaMessage } from '../../../src/wire/replica-message.ts'
 import { decodeSearchMessage, encodeSearchMessage } from '../../../src/wire/search-message.ts'
 import { decodeSendMessage, encodeSendMessage } from '../../../src/wire/send-message.ts'
-import { anyIndexMessage } from './index-samples.ts'
-import { anyReplicaMessage } from './replica-samples.ts'
 import {
   anyAggregateMessage,
   anyAnnouncement,
@@ -23,7 +21,9 @@ import {
   anyFileMessage,
   anyHead,
   anySearchMessage
-} from './samples.ts'
+} from './arbitraries.ts'
+import { anyIndexMessage } from './index-samples.ts'
+import { anyReplicaMessage } from './replica-samples.ts'
 import { anySendMessage } from './send-samples.ts'
 
 export interface AnyCodec {

@@ -3,7 +3,8 @@
  */
 import fc from 'fast-check'
 import type { IndexMessage } from '../../../src/wire/index-message.ts'
-import { anyEntry, CID_TEXT, ENTRY, PEER, peerOf } from './samples.ts'
+import { anyEntry } from './arbitraries.ts'
+import { CID_TEXT, ENTRY, PEER, peerOf } from './samples.ts'
 
 /** Key of the word `whale`: sha2-256 of `p2pnode/1/whale`. */
 export const KEY = '285285cf771658ed3ddac23e14160666ed93798c6d86e2db1f5e82cdc40d071c'

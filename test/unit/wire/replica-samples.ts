@@ -3,7 +3,8 @@
  */
 import fc from 'fast-check'
 import type { Order, ReplicaMessage } from '../../../src/wire/replica-message.ts'
-import { anyEntry, CID_TEXT, PEER } from './samples.ts'
+import { anyEntry } from './arbitraries.ts'
+import { CID_TEXT, PEER } from './samples.ts'
 
 const KEY = { cid: CID_TEXT, author: PEER }
 const HOLDER = { peer: PEER, addresses: ['/ip4/10.0.0.1/tcp/4801'] }

@@ -3,7 +3,8 @@
  */
 import fc from 'fast-check'
 import type { SendMessage } from '../../../src/wire/send-message.ts'
-import { anyEntry, CID_TEXT } from './samples.ts'
+import { anyEntry } from './arbitraries.ts'
+import { CID_TEXT } from './samples.ts'
 
 const filled = (length: number, value: number) => new Uint8Array(length).fill(value)
 

@@ -5,7 +5,8 @@ import { parseRange } from '../../../../src/adapters/http/byte-range.ts'
 import { startApi } from '../../../../src/adapters/http/index.ts'
 import { NodeError } from '../../../../src/node/api/errors.ts'
 import { eventually } from '../../../../src/testnet/index.ts'
-import { CID, FakeNode } from '../../../support/fake-node.ts'
+import { CID } from '../../../support/api-samples.ts'
+import { FakeNode } from '../../../support/fake-node.ts'
 
 const TOKEN = 'a-token'
 const PATH = `/api/v1/content/${CID}`

@@ -4,7 +4,8 @@ import { readFileSync } from 'node:fs'
 import { Passwords } from '../../../../src/adapters/http/accounts/passwords.ts'
 import { Accounts, buildApi } from '../../../../src/adapters/http/index.ts'
 import type { Api } from '../../../../src/adapters/http/routes.ts'
-import { aDownload, FakeNode } from '../../../support/fake-node.ts'
+import { aDownload } from '../../../support/api-samples.ts'
+import { FakeNode } from '../../../support/fake-node.ts'
 
 const TOKEN = 'a-token'
 

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { buildApi, Sessions } from '../../../../src/adapters/http/index.ts'
 import type { Api } from '../../../../src/adapters/http/routes.ts'
-import { CID, FakeNode } from '../../../support/fake-node.ts'
+import { CID } from '../../../support/api-samples.ts'
+import { FakeNode } from '../../../support/fake-node.ts'
 
 const ROLES = ['viewer', 'user', 'admin'] as const
 

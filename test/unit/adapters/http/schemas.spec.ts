@@ -5,7 +5,8 @@ import type * as api from '../../../../src/node/api/api.ts'
 import * as requests from '../../../../src/node/api/requests.ts'
 import * as answers from '../../../../src/node/api/shapes.ts'
 import type { Entry } from '../../../../src/wire/entry.ts'
-import { aDownload, aHit, aPeer, FakeNode } from '../../../support/fake-node.ts'
+import { aDownload, aHit, aPeer } from '../../../support/api-samples.ts'
+import { FakeNode } from '../../../support/fake-node.ts'
 
 type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : never
 type Flat<T> = T extends object ? { [K in keyof T]: Flat<T[K]> } : T

@@ -5,7 +5,8 @@ import { join } from 'node:path'
 import { buildApi, Sessions, SessionsFile } from '../../../../src/adapters/http/index.ts'
 import { CODE_MS, MAX_SESSIONS, SESSION_MS } from '../../../../src/adapters/http/page/sessions.ts'
 import type { Api } from '../../../../src/adapters/http/routes.ts'
-import { CID, FakeNode } from '../../../support/fake-node.ts'
+import { CID } from '../../../support/api-samples.ts'
+import { FakeNode } from '../../../support/fake-node.ts'
 
 const TOKEN = 'a-token'
 

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict'
 import type { InjectOptions } from 'fastify'
 import { buildApi } from '../../../../src/adapters/http/index.ts'
 import type { Api } from '../../../../src/adapters/http/routes.ts'
-import { anAnswer, FakeNode } from '../../../support/fake-node.ts'
+import { anAnswer } from '../../../support/api-samples.ts'
+import { FakeNode } from '../../../support/fake-node.ts'
 
 describe('the HTTP API for values and questions', () => {
   let node: FakeNode

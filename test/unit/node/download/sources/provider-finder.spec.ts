@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import type { Hit, SearchEvent } from '../../../../../src/node/api/api.ts'
 import { ProviderFinder } from '../../../../../src/node/download/sources/provider-finder.ts'
-import { aHit, CID } from '../../../../support/fake-node.ts'
+import { aHit, CID } from '../../../../support/api-samples.ts'
 import { MemoryEntryStore } from '../../../../support/memory-entry-store.ts'
 
 describe('ProviderFinder', () => {

@@ -1,0 +1,358 @@
+import { cidText } from '../../src/content/cid.ts'
+import { buildManifest, type Manifest, sha256 } from '../../src/content/index.ts'
+import { encodeInnerNode, type NodeLink } from '../../src/content/inner-node.ts'
+import { encodeFileMessage, type FileMessage } from '../../src/wire/file-message.ts'
+import * as pb from '../../src/wire/generated/file.js'
+import { cidToBytes } from '../../src/wire/ids.ts'
+import { frameOf, garbage, type RawStream } from '../support/hostile-host.ts'
+import type { Counts } from './siege.ts'
+
+export const MIB = 1024 * 1024
+export const HOUR_MS = 3_600_000
+/** A file that nobody has. */
+export const UNKNOWN = 'bafkreidgvpkjawlxz6sffxzwgooowe5yt7i6wsyg236mfoks77nywkptdq'
+
+export const request = (message: FileMessage): Uint8Array => frameOf(encodeFileMessage(message))
+export const blocks = (id: number, root: string, ...list: number[]): Uint8Array =>
+  request({ type: 'get-blocks', id, root, blocks: list })
+const wire = (message: Partial<pb.FileMessage>): Uint8Array => frameOf(pb.FileMessage.encode(message))
+
+/** What a client may not send: what is counted, and whether it is a strike. `root` has blocks of 1 MiB and of 151,424 bytes. */
+export const BAD_REQUESTS: Array<{
+  name: string
+  counts: Counts
+  strikes: number
+  /** Reads nothing, so that answers pile up. */
+  deaf?: boolean
+  bytes: (root: string) => Uint8Array[]
+}> = [
+  { name: 'garbage', counts: { malformed: 1 }, strikes: 1, bytes: () => [frameOf(garbage(300))] },
+  {
+    name: 'a frame over 64 KiB',
+    counts: { 'frame-too-long': 1 },
+    strikes: 1,
+    bytes: () => [frameOf(new Uint8Array(65_537))]
+  },
+  {
+    name: 'the promise of a frame of 256 MiB',
+    counts: { 'frame-too-long': 1 },
+    strikes: 1,
+    bytes: () => [frameOf(new Uint8Array(), 2 ** 28 - 1)]
+  },
+  {
+    name: 'a length that never ends',
+    counts: { 'frame-too-long': 1 },
+    strikes: 1,
+    bytes: () => [new Uint8Array(50).fill(0xff)]
+  },
+  {
+    name: 'no known message',
+    counts: { malformed: 1 },
+    strikes: 1,
+    bytes: () => [frameOf(Uint8Array.from([0xfa, 0x01, 0x00]))]
+  },
+  {
+    name: 'an answer instead of a request',
+    counts: { malformed: 1 },
+    strikes: 1,
+    bytes: () => [request({ type: 'end', id: 1 })]
+  },
+  {
+    name: 'a block above 16 Mi',
+    counts: { malformed: 1 },
+    strikes: 1,
+    bytes: root => [wire({ getBlocks: { id: 1, root: cidToBytes(root), blocks: [16 * MIB] } })]
+  },
+  {
+    name: '65 blocks at once',
+    counts: { malformed: 1 },
+    strikes: 1,
+    bytes: root => [
+      wire({ getBlocks: { id: 1, root: cidToBytes(root), blocks: Array.from({ length: 65 }, (_, i) => i) } })
+    ]
+  },
+  {
+    name: 'the same block twice',
+    counts: { malformed: 1 },
+    strikes: 1,
+    bytes: root => [wire({ getBlocks: { id: 1, root: cidToBytes(root), blocks: [1, 1] } })]
+  },
+  {
+    name: 'no block at all',
+    counts: { malformed: 1 },
+    strikes: 1,
+    bytes: root => [wire({ getBlocks: { id: 1, root: cidToBytes(root), blocks: [] } })]
+  },
+  {
+    name: 'a root that is no cid',
+    counts: { malformed: 1 },
+    strikes: 1,
+    bytes: () => [wire({ getManifest: { id: 1, root: Uint8Array.from(garbage(36)) } })]
+  },
+  {
+    name: 'a window of have that begins anywhere',
+    counts: { malformed: 1 },
+    strikes: 1,
+    bytes: root => [wire({ getHave: { id: 1, root: cidToBytes(root), first: 5 } })]
+  },
+  {
+    name: '17 requests at once',
+    counts: { 'too-many-requests': 1 },
+    strikes: 0,
+    deaf: true,
+    bytes: root => [
+      blocks(0, root, 0),
+      ...Array.from({ length: 17 }, (_, i) => request({ type: 'get-have', id: i + 1, root, first: 0 }))
+    ]
+  },
+  {
+    name: 'more than 2 MiB at once',
+    counts: { 'too-much-asked': 1 },
+    strikes: 0,
+    deaf: true,
+    bytes: root => [blocks(1, root, 0, 1), blocks(2, root, 0), blocks(3, root, 0)]
+  },
+  {
+    name: 'the id of an open request',
+    counts: { 'id-in-use': 1 },
+    strikes: 0,
+    deaf: true,
+    bytes: root => [blocks(1, root, 0), blocks(2, root, 1), blocks(2, root, 1)]
+  }
+]
+
+export interface Offer {
+  bytes: Uint8Array
+  manifest: Manifest
+}
+
+/** What a hostile server does instead of answering; false: it answers as it should. */
+export type Lie = (message: FileMessage, stream: RawStream, offer: Offer) => boolean | Promise<boolean>
+
+export const BAD_SERVERS: Array<{ name: string; state: RegExp; strikes?: number; lie: Lie }> = [
+  {
+    name: 'sends other bytes than the cid names',
+    state: /^banned: bad-block$/,
+    lie: onBlocks((stream, { id, blocks }) => {
+      stream.send(request({ type: 'block', id, block: blocks[0]!, length: lengthOf(blocks[0]!) }))
+      stream.send(new Uint8Array(lengthOf(blocks[0]!)))
+    })
+  },
+  {
+    name: 'sends a shorter block',
+    state: /^banned: wrong-length$/,
+    lie: onBlocks((stream, { id, blocks }) =>
+      stream.send(request({ type: 'block', id, block: blocks[0]!, length: 10 }))
+    )
+  },
+  {
+    name: 'sends a longer block',
+    state: /^banned: wrong-length$/,
+    lie(message, stream) {
+      // Only the last one can be longer: the others have the greatest length that there is.
+      if (message.type !== 'get-blocks' || message.blocks[0] !== 2) return false
+      return stream.send(request({ type: 'block', id: message.id, block: 2, length: MIB })) || true
+    }
+  },
+  {
+    name: 'promises a block of 4 GiB',
+    state: /^banned: malformed$/,
+    strikes: 1,
+    lie: onBlocks((stream, { id, blocks }) =>
+      stream.send(wire({ block: { id, block: blocks[0]!, length: 2 ** 32 - 1 } }))
+    )
+  },
+  {
+    name: 'sends a block that nobody asked for',
+    state: /^banned: unasked-block$/,
+    lie: onBlocks((stream, { id, blocks }) =>
+      stream.send(request({ type: 'block', id, block: blocks[0]! + 7, length: MIB }))
+    )
+  },
+  {
+    name: 'answers requests that were never made',
+    state: /^banned: unasked$/,
+    lie: onBlocks((stream, { id }) => stream.send(request({ type: 'end', id: id + 1_000 })))
+  },
+  {
+    name: 'sends garbage',
+    state: /^banned: malformed$/,
+    strikes: 1,
+    lie: onBlocks(stream => stream.sendFrame(garbage(300)))
+  },
+  {
+    name: 'sends a frame over 64 KiB',
+    state: /^banned: frame-too-long$/,
+    strikes: 1,
+    lie: onBlocks(stream => stream.sendFrame(new Uint8Array(65_537)))
+  },
+  {
+    name: 'asks instead of answering',
+    state: /^banned: /,
+    lie: onBlocks((stream, { id }) => stream.send(request({ type: 'get-manifest', id, root: UNKNOWN })))
+  },
+  {
+    name: 'ends in the middle of a block',
+    state: /^left: closed$/,
+    lie: onBlocks(async (stream, { id, blocks }) => {
+      stream.send(request({ type: 'block', id, block: blocks[0]!, length: lengthOf(blocks[0]!) }))
+      stream.send(new Uint8Array(1_000))
+      await stream.close()
+    })
+  },
+  {
+    name: 'resets in the middle of a block',
+    state: /^left: closed$/,
+    lie: onBlocks((stream, { id, blocks }) => {
+      stream.send(request({ type: 'block', id, block: blocks[0]!, length: lengthOf(blocks[0]!) }))
+      stream.send(new Uint8Array(1_000))
+      stream.reset()
+    })
+  },
+  {
+    name: 'refuses what it says it has',
+    state: /^left: (not-found|changed)$/,
+    lie: onBlocks((stream, { id, blocks }) => {
+      for (const block of blocks) stream.send(request({ type: 'refused', id, reason: 'not-found', block }))
+    })
+  },
+  {
+    name: 'says that the file has another size',
+    state: /^banned: wrong-size$/,
+    lie: on('get-have', (stream, { id }) =>
+      stream.send(request({ type: 'have', id, first: 0, bits: Uint8Array.from([7]), total: 5 * MIB }))
+    )
+  },
+  {
+    name: 'says less than all of what it has',
+    state: /^banned: wrong-length$/,
+    lie: on('get-have', (stream, { id }, { bytes }) =>
+      stream.send(request({ type: 'have', id, first: 0, bits: new Uint8Array(), total: bytes.length }))
+    )
+  },
+  {
+    name: 'sends a node that is not in the manifest',
+    state: /^banned: bad-node$/,
+    lie: on('get-manifest', (stream, { id }, { manifest }) => {
+      const node = Uint8Array.from(manifest.innerNodes[0]!)
+      node[node.length - 1]! ^= 1
+      stream.send(request({ type: 'node', id, length: node.length }))
+      stream.send(node)
+    })
+  },
+  {
+    name: 'sends the same node again and again',
+    state: /^banned: (bad-node|unexpected)$/,
+    lie: on('get-manifest', (stream, { id }, { manifest }) => {
+      const node = manifest.innerNodes[0]!
+      for (let i = 0; i < 100; i++) {
+        stream.send(request({ type: 'node', id, length: node.length }))
+        stream.send(node)
+      }
+    })
+  },
+  {
+    name: 'promises a node of 4 GiB',
+    state: /^banned: malformed$/,
+    strikes: 1,
+    lie: on('get-manifest', (stream, { id }) => stream.send(wire({ node: { id, length: 2 ** 32 - 1 } })))
+  },
+  {
+    name: 'ends its manifest before it has begun',
+    state: /^banned: short-manifest$/,
+    lie: on('get-manifest', (stream, { id }) => stream.send(request({ type: 'end', id })))
+  }
+]
+
+/** Names that a hostile provider gives to its file, and nothing may become of them but a plain file. */
+export const BAD_NAMES = [
+  'CON.txt',
+  'nul',
+  'COM1.tar.gz',
+  '..\\..\\etc\\x',
+  'C:\\Windows\\x.dll',
+  'a\u0007b\u001b[31m.txt',
+  'invoice\u202Efdp.exe',
+  'line\nbreak\r\n.txt',
+  'ends with dots...',
+  '   ',
+  '~',
+  '-rf',
+  `${'x'.repeat(251)}.txt`
+]
+
+type RequestOf<Type> = Extract<FileMessage, { type: Type }>
+
+/** Lies about one kind of request, and answers the others as it should. */
+export function on<Type extends FileMessage['type']>(
+  type: Type,
+  lie: (stream: RawStream, message: RequestOf<Type>, offer: Offer) => unknown
+): Lie {
+  return async (message, stream, offer) => {
+    if (message.type !== type) return false
+    await lie(stream, message as RequestOf<Type>, offer)
+    return true
+  }
+}
+
+function onBlocks(lie: (stream: RawStream, message: RequestOf<'get-blocks'>, offer: Offer) => unknown): Lie {
+  return on('get-blocks', lie)
+}
+
+/** A file of noise that nobody else has. */
+export function offered(size: number, seed: number): Offer {
+  const bytes = garbage(size, seed)
+  const digests: Uint8Array[] = []
+  for (let at = 0; at === 0 || at < size; at += MIB) digests.push(sha256(bytes.subarray(at, at + MIB)))
+  return { bytes, manifest: buildManifest(digests, size) }
+}
+
+/** A file of 16 TiB, all of whose blocks are the same: 870 MB of nodes that cost their sender nothing. */
+export function endless(): { root: string; nodes: () => Iterable<Uint8Array> } {
+  const nodeOf = (links: number, link: NodeLink): Uint8Array =>
+    encodeInnerNode(Array.from({ length: links }, () => link))
+  const above = (node: Uint8Array, { size, dagSize }: NodeLink, links: number): NodeLink => ({
+    codec: 'dag-pb',
+    digest: sha256(node),
+    size: size * links,
+    dagSize: dagSize * links + node.length
+  })
+  const leaf: NodeLink = { codec: 'raw', digest: sha256(new Uint8Array(MIB)), size: MIB, dagSize: MIB }
+  const lowest = nodeOf(1_024, leaf)
+  const toLowest = above(lowest, leaf, 1_024)
+  const middle = nodeOf(1_024, toLowest)
+  const top = nodeOf(16, above(middle, toLowest, 1_024))
+  return {
+    root: cidText('dag-pb', sha256(top)),
+    *nodes() {
+      yield top
+      for (let i = 0; i < 16; i++) yield middle
+      for (let i = 0; i < 16 * 1_024; i++) yield lowest
+    }
+  }
+}
+
+/** Length of a block of a file of 3 MiB - 5 bytes. */
+function lengthOf(block: number): number {
+  return block === 2 ? MIB - 5 : MIB
+}
+
+export function answerHonestly(message: FileMessage, stream: RawStream, { bytes, manifest }: Offer): void {
+  const { id } = message
+  if (message.type === 'get-manifest') {
+    for (const node of manifest.innerNodes) {
+      stream.send(request({ type: 'node', id, length: node.length }))
+      stream.send(node)
+    }
+    stream.send(request({ type: 'end', id }))
+  } else if (message.type === 'get-have') {
+    const bits = new Uint8Array(Math.ceil(manifest.blocks / 8)).fill(0xff)
+    stream.send(request({ type: 'have', id, first: 0, bits, total: bytes.length }))
+  } else if (message.type === 'get-blocks') {
+    for (const block of message.blocks) {
+      const part = bytes.subarray(block * MIB, (block + 1) * MIB)
+      stream.send(request({ type: 'block', id, block, length: part.length }))
+      stream.send(part)
+    }
+  }
+}

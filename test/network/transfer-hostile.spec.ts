@@ -1,0 +1,227 @@
+import assert from 'node:assert/strict'
+import { readFile } from 'node:fs/promises'
+import { peerIdFromString } from '@libp2p/peer-id'
+import { multiaddr } from '@multiformats/multiaddr'
+import { FrameStream } from '../../src/adapters/libp2p/streams.ts'
+import { FILE_PROTOCOL } from '../../src/adapters/libp2p/transfer/file-server.ts'
+import { decodeFileMessage, encodeFileMessage, type FileMessage } from '../../src/wire/file-message.ts'
+import { BLOCK_BYTES, MAX_CONTROL_FRAME_BYTES } from '../../src/wire/limits.ts'
+import { content, served, startGetter, startHost, startHostile, startSeed } from './transfer-hosts.ts'
+import { eventually, get, MIB } from './transfer-outcomes.ts'
+
+/** Answers of a server that does as it likes with the blocks of an honest manifest. */
+const HOSTILE_SERVERS: Array<{
+  name: string
+  state: RegExp
+  answer: (message: FileMessage, frames: FrameStream, file: ReturnType<typeof content>) => Promise<boolean>
+}> = [
+  {
+    name: 'lies about the length of a block',
+    state: /^banned: wrong-length$/,
+    async answer(message, frames) {
+      if (message.type !== 'get-blocks') return false
+      const { id, blocks } = message
+      await frames.write(encodeFileMessage({ type: 'block', id, block: blocks[0]!, length: BLOCK_BYTES / 2 }))
+      return true
+    }
+  },
+  {
+    name: 'sends a block that nobody asked for',
+    state: /^banned: unasked-block$/,
+    async answer(message, frames) {
+      if (message.type !== 'get-blocks') return false
+      const block = (message.blocks[0]! + 1) % 4
+      await frames.write(encodeFileMessage({ type: 'block', id: message.id, block, length: BLOCK_BYTES }))
+      return true
+    }
+  },
+  {
+    name: 'answers a request that was never made',
+    state: /^banned: unasked$/,
+    async answer({ type, id }, frames) {
+      if (type !== 'get-blocks') return false
+      await frames.write(encodeFileMessage({ type: 'end', id: id + 1_000 }))
+      return true
+    }
+  },
+  {
+    name: 'sends garbage',
+    state: /^banned: (malformed|frame-too-long)$/,
+    async answer({ type }, frames) {
+      if (type !== 'get-blocks') return false
+      await frames.writeRaw([new Uint8Array(1_000).fill(0x77)])
+      return true
+    }
+  },
+  {
+    name: 'lies in its manifest',
+    state: /^banned: bad-node$/,
+    async answer({ type, id }, frames) {
+      if (type !== 'get-manifest') return false
+      await frames.write(encodeFileMessage({ type: 'node', id, length: 10 }))
+      await frames.writeRaw([new Uint8Array(10)])
+      return true
+    }
+  },
+  {
+    name: 'closes in the middle of a block',
+    state: /^left: closed$/,
+    async answer(message, frames) {
+      if (message.type !== 'get-blocks') return false
+      const { id, blocks } = message
+      await frames.write(encodeFileMessage({ type: 'block', id, block: blocks[0]!, length: BLOCK_BYTES }))
+      await frames.writeRaw([new Uint8Array(1_000)])
+      await frames.close()
+      return true
+    }
+  },
+  {
+    name: 'says nothing',
+    state: /^left: timeout$/,
+    answer: async ({ type }) => type === 'get-blocks'
+  }
+]
+
+describe('transfer from a hostile server', () => {
+  for (const { name, state, answer } of HOSTILE_SERVERS) {
+    it(`survives one that ${name}`, async () => {
+      const file = content(4 * MIB)
+      await using hostile = await startHostile(async frames => {
+        for (let bytes = await frames.read(); bytes !== undefined; bytes = await frames.read()) {
+          const message = decodeFileMessage(bytes)
+          if (await answer(message, frames, file)) continue
+          await answerHonestly(message, frames, file)
+        }
+      })
+      const sources: Array<{ host: (typeof hostile)['host']; peer: string }> = [hostile]
+      await using getter = await startGetter(sources, { answerTimeoutMs: 500 })
+      const done = get(getter, { target: file.manifest.root })
+      const shown = () =>
+        getter.downloads.list()[0]?.sources.find(({ peerId }) => peerId === hostile.peer)?.state ?? ''
+      await eventually(() => state.test(shown()), 8_000)
+      await using honest = await startSeed([served(file)])
+      sources.push(honest)
+      assert.ok((await readFile((await done).path)).equals(file.bytes))
+    })
+  }
+})
+
+async function answerHonestly(
+  message: FileMessage,
+  frames: FrameStream,
+  file: ReturnType<typeof content>
+): Promise<void> {
+  const { id } = message
+  if (message.type === 'get-manifest') {
+    for (const node of file.manifest.innerNodes) {
+      await frames.write(encodeFileMessage({ type: 'node', id, length: node.length }))
+      await frames.writeRaw([node])
+    }
+    await frames.write(encodeFileMessage({ type: 'end', id }))
+  } else if (message.type === 'get-have') {
+    const total = file.bytes.length
+    await frames.write(encodeFileMessage({ type: 'have', id, first: 0, bits: new Uint8Array([0xf]), total }))
+  }
+}
+
+describe('a hostile client', () => {
+  const file = content(8 * MIB)
+  const root = file.manifest.root
+
+  async function attack(misbehave: (frames: FrameStream) => Promise<void>): Promise<Record<string, number>> {
+    await using seed = await startSeed([served(file)])
+    const host = await startHost()
+    try {
+      await host.dial(seed.host.getMultiaddrs().map(address => multiaddr(address.toString())))
+      const stream = await host.dialProtocol(peerIdFromString(seed.peer), FILE_PROTOCOL)
+      const frames = new FrameStream(stream, { maxFrameBytes: MAX_CONTROL_FRAME_BYTES })
+      await misbehave(frames)
+      await eventually(() => Object.keys(seed.server.drops.toJSON()).length > 0)
+      await eventually(() => !frames.isOpen)
+      return seed.server.drops.toJSON()
+    } finally {
+      await host.stop()
+    }
+  }
+
+  it('is reset when it asks for more than 2 MiB at once', async () => {
+    const drops = await attack(frames =>
+      frames.write(encodeFileMessage({ type: 'get-blocks', id: 1, root, blocks: [0, 1, 2] }))
+    )
+    assert.deepEqual(drops, { 'too-much-asked': 1 })
+  })
+
+  it('is reset when it uses the id of an open request', async () => {
+    const drops = await attack(async frames => {
+      await frames.write(encodeFileMessage({ type: 'get-blocks', id: 1, root, blocks: [0, 1] }))
+      await frames.write(encodeFileMessage({ type: 'get-blocks', id: 1, root, blocks: [2] }))
+    })
+    assert.deepEqual(drops, { 'id-in-use': 1 })
+  })
+
+  it('is reset when it sends garbage', async () => {
+    const drops = await attack(frames => frames.writeRaw([new Uint8Array([3, 0xff, 0xff, 0xff])]))
+    assert.deepEqual(drops, { malformed: 1 })
+  })
+
+  it('is reset when it sends a frame that is too long', async () => {
+    const drops = await attack(frames => frames.writeRaw([new Uint8Array([0xff, 0xff, 0x7f])]))
+    assert.deepEqual(drops, { 'frame-too-long': 1 })
+  })
+
+  it('is reset when it answers instead of asking', async () => {
+    const drops = await attack(frames => frames.write(encodeFileMessage({ type: 'end', id: 1 })))
+    assert.deepEqual(drops, { malformed: 1 })
+  })
+
+  it('loses its slot when it takes nothing of what it asked for', async () => {
+    let now = Date.now()
+    await using seed = await startSeed([served(file)], { slots: 1, clock: { now: () => now } })
+    const host = await startHost()
+    try {
+      await host.dial(seed.host.getMultiaddrs())
+      const stream = await host.dialProtocol(peerIdFromString(seed.peer), FILE_PROTOCOL)
+      stream.pause()
+      for (const id of [1, 2])
+        stream.send(frameOf(encodeFileMessage({ type: 'get-blocks', id, root, blocks: [id] })))
+      await eventually(() => stream.readBufferLength > 0)
+      await using getter = await startGetter([seed])
+      const done = get(getter, { target: root })
+      const place = () => getter.downloads.list()[0]?.sources[0]?.position
+      await eventually(() => place() === 1)
+      const goOn = setInterval(() => (now += 1_000), 10)
+      await done.finally(() => clearInterval(goOn))
+      assert.equal(stream.status, 'open')
+    } finally {
+      await host.stop()
+    }
+  })
+
+  it('cannot make the server queue more than it asked for by never reading', async () => {
+    await using seed = await startSeed([served(file)])
+    const host = await startHost()
+    try {
+      await host.dial(seed.host.getMultiaddrs())
+      const stream = await host.dialProtocol(peerIdFromString(seed.peer), FILE_PROTOCOL)
+      stream.pause()
+      const send = (id: number) =>
+        stream.send(frameOf(encodeFileMessage({ type: 'get-blocks', id, root, blocks: [id % 8] })))
+      send(1)
+      send(2)
+      await eventually(() => stream.readBufferLength > 0)
+      await using getter = await startGetter([seed])
+      await get(getter, { target: root })
+      const queued = seed.host
+        .getConnections()
+        .flatMap(connection => connection.streams)
+        .reduce((sum, each) => sum + each.writeBufferLength, 0)
+      assert.ok(queued <= BLOCK_BYTES, `${queued} bytes are queued`)
+    } finally {
+      await host.stop()
+    }
+  })
+})
+
+function frameOf(payload: Uint8Array): Uint8Array {
+  return Uint8Array.from([payload.length, ...payload])
+}

@@ -1,0 +1,142 @@
+import assert from 'node:assert/strict'
+import type { SignedHead } from '../../../src/wire/head.ts'
+import { MAX_HEAD_HOPS } from '../../../src/wire/limits.ts'
+import { entries, entry, peer, publishAll } from './fixtures.ts'
+import { announce, known, NEIGHBOUR, NOW, offered, provider, pull, TTL_S } from './known-providers.ts'
+
+describe('KnownCatalog', () => {
+  describe('notices', () => {
+    it('tells each head once, with its distance, and not to those who told it or made it', async () => {
+      const { catalogue } = known()
+      const { signed } = await publishAll(provider('ana'), NOW)
+      catalogue.onHead(signed, 1, NEIGHBOUR, NOW)
+      const first = catalogue.notices(peer('bob'), 0, NOW)
+      assert.deepEqual(first.heads, [{ envelope: signed.envelope, hops: 2 }])
+      assert.deepEqual(catalogue.notices(peer('bob'), first.version, NOW).heads, [])
+      assert.deepEqual(catalogue.notices(NEIGHBOUR, 0, NOW).heads, [])
+      assert.deepEqual(catalogue.notices(peer('ana'), 0, NOW).heads, [])
+    })
+
+    it('tells a head again when it turns out to be nearer', async () => {
+      const { catalogue } = known()
+      const { signed } = await publishAll(provider('ana'), NOW)
+      catalogue.onHead(signed, 3, NEIGHBOUR, NOW)
+      const { version } = catalogue.notices(peer('bob'), 0, NOW)
+      catalogue.onHead(signed, 0, peer('ana'), NOW)
+      assert.deepEqual(catalogue.notices(peer('bob'), version, NOW).heads, [
+        { envelope: signed.envelope, hops: 1 }
+      ])
+    })
+
+    it('tells a head only when its pages can be had here, and asks nobody who merely passed it on', async () => {
+      const { catalogue } = known()
+      const ana = provider('ana')
+      ana.change(entries(3, 'ana'), [])
+      const version = catalogue.notices(peer('bob'), 0, NOW).version
+      const published = await publishAll(ana, NOW + 1)
+      announce(catalogue, published)
+      assert.deepEqual([...catalogue.wanted()][0]?.tellers, [])
+      catalogue.onHead(published.signed, 1, NEIGHBOUR, NOW + 1)
+      assert.deepEqual([...catalogue.wanted()][0]?.tellers, [NEIGHBOUR])
+      const before = catalogue.notices(peer('bob'), version, NOW + 1)
+      assert.deepEqual(before.heads, [])
+      pull(catalogue, ana)
+      const { heads } = catalogue.notices(peer('bob'), before.version, NOW + 1)
+      assert.deepEqual(heads, [{ envelope: published.signed.envelope, hops: 2 }])
+    })
+
+    it('asks who passed changes on when they do not fit what is here', async () => {
+      const { catalogue } = known()
+      const ana = await offered('ana', 3)
+      ana.change([entry('late')], [])
+      announce(catalogue, await publishAll(ana, NOW + 1), NOW + 1)
+      assert.deepEqual([...catalogue.wanted()][0]?.tellers, [NEIGHBOUR])
+    })
+
+    it('tells what the topic took on only those who are outside of it, until it changes again', async () => {
+      const { catalogue } = known()
+      const ana = provider('ana')
+      catalogue.onHead((await publishAll(ana, NOW)).signed, 1, NEIGHBOUR, NOW)
+      const { version } = catalogue.notices(peer('bob'), 0, NOW, true)
+      catalogue.onHead((await publishAll(ana, NOW + 1)).signed, 1, NEIGHBOUR, NOW)
+      catalogue.onForwarded(peer('ana'))
+      assert.deepEqual(catalogue.notices(peer('bob'), version, NOW, true).heads, [])
+      assert.equal(catalogue.notices(peer('bob'), version, NOW, false).heads.length, 1)
+      catalogue.onHead((await publishAll(ana, NOW + 2)).signed, 1, NEIGHBOUR, NOW)
+      assert.equal(catalogue.notices(peer('bob'), version, NOW, true).heads.length, 1)
+    })
+
+    it('tells once how far away a provider is, and again when it is nearer, also when the topic took it on', async () => {
+      const { catalogue } = known()
+      const ana = provider('ana')
+      let version = 0
+      const told = async (hops: number): Promise<number[]> => {
+        catalogue.onHead((await publishAll(ana, NOW)).signed, hops, NEIGHBOUR, NOW)
+        catalogue.onForwarded(peer('ana'))
+        const notices = catalogue.notices(peer('bob'), version, NOW, true)
+        version = notices.version
+        return notices.heads.map(head => head.hops)
+      }
+      assert.deepEqual(await told(3), [4])
+      assert.deepEqual(await told(3), [])
+      assert.deepEqual(await told(1), [2])
+      assert.deepEqual(await told(1), [])
+    })
+
+    it('tells where a provider is after its pages came, also when the topic took on a change before that was told', async () => {
+      const { catalogue } = known()
+      const ana = await offered('ana', 3)
+      catalogue.onHead(ana.current as SignedHead, 0, peer('ana'), NOW)
+      const { heads, version } = catalogue.notices(peer('bob'), 0, NOW, true)
+      assert.deepEqual(heads, [])
+      pull(catalogue, ana)
+      ana.change([entry('late')], [])
+      const published = await publishAll(ana, NOW + 1)
+      announce(catalogue, published)
+      catalogue.onForwarded(peer('ana'))
+      assert.deepEqual(catalogue.notices(peer('bob'), version, NOW, true).heads, [
+        { envelope: published.signed.envelope, hops: 1 }
+      ])
+    })
+
+    it('hears where a provider is from those who have an older head than the topic brought', async () => {
+      const { catalogue } = known()
+      const ana = await offered('ana', 3)
+      const first = ana.current as SignedHead
+      ana.change([entry('late')], [])
+      announce(catalogue, await publishAll(ana, NOW + 1))
+      assert.equal(catalogue.hops(peer('ana')), MAX_HEAD_HOPS)
+      assert.equal(catalogue.onHead(first, 1, peer('bob'), NOW).kind, 'known')
+      assert.equal(catalogue.hops(peer('ana')), 2)
+      assert.equal(catalogue.head(peer('ana'))?.head.seq, NOW + 1)
+      assert.deepEqual(catalogue.onHead(first, 1, peer('bob'), NOW), { kind: 'refused', reason: 'old-seq' })
+    })
+
+    it('tells where a provider is those who told a change by the topic, which does not say', async () => {
+      const { catalogue } = known()
+      const ana = await offered('ana', 3)
+      catalogue.onHead(ana.current as SignedHead, 0, peer('ana'), NOW)
+      pull(catalogue, ana)
+      ana.change([entry('late')], [])
+      announce(catalogue, await publishAll(ana, NOW + 1))
+      const { heads, version } = catalogue.notices(NEIGHBOUR, 0, NOW)
+      assert.deepEqual(
+        heads.map(({ hops }) => hops),
+        [1]
+      )
+      ana.change([entry('later')], [])
+      announce(catalogue, await publishAll(ana, NOW + 2))
+      assert.deepEqual(catalogue.notices(NEIGHBOUR, version, NOW).heads, [])
+    })
+
+    it('does not tell what only the topic said, nor what is in the second half of its life', async () => {
+      const { catalogue } = known()
+      const published = await publishAll(provider('ana'), NOW)
+      announce(catalogue, published)
+      assert.deepEqual(catalogue.notices(peer('bob'), 0, NOW).heads, [])
+      catalogue.onHead(published.signed, 0, peer('ana'), NOW)
+      assert.equal(catalogue.notices(peer('bob'), 0, NOW).heads.length, 1)
+      assert.deepEqual(catalogue.notices(peer('bob'), 0, NOW + (TTL_S * 1_000) / 2).heads, [])
+    })
+  })
+})

@@ -1,0 +1,42 @@
+import { type HeadVerdict, KnownCatalog, type KnownCatalogInit } from '../../../src/catalog/known-catalog.ts'
+import type { OwnCatalog, Published } from '../../../src/catalog/own-catalog.ts'
+import { decodeAnnouncement } from '../../../src/wire/announcement.ts'
+import { MemoryEntryStore } from '../../support/memory-entry-store.ts'
+import { entries, ownCatalog, peer, publishAll } from './fixtures.ts'
+
+export const NOW = 1_750_000_000_000
+export const TTL_S = 5_400
+export const DAY_MS = 86_400_000
+const SELF = peer('self')
+export const NEIGHBOUR = peer('neighbour')
+
+/** A later head of a provider that was known, with nothing to pull. */
+export const ANA_AGAIN = { kind: 'learned', provider: peer('ana'), complete: true, isNew: false }
+
+export function known(limits: KnownCatalogInit['limits'] = {}) {
+  const store = new MemoryEntryStore()
+  return { store, catalogue: new KnownCatalog({ self: SELF, store, now: NOW, limits }) }
+}
+
+export const provider = (name: string, ttlS = TTL_S): OwnCatalog => ownCatalog(name, ttlS)
+
+/** Pulls what is wanted of one provider from itself; returns how many pages that took. */
+export function pull(to: KnownCatalog, of: OwnCatalog): number {
+  const head = of.current?.head
+  if (head == null) return 0
+  const verdict = to.onPageList(head.provider, head.seq, of.pageList()?.hashes ?? [])
+  if (verdict.kind !== 'pull') return 0
+  for (const hash of verdict.missing) to.onPage(head.provider, of.pageBytes(hash) as Uint8Array)
+  return verdict.missing.length
+}
+
+export async function offered(name: string, count: number): Promise<OwnCatalog> {
+  const own = provider(name)
+  own.change(entries(count, name), [])
+  await publishAll(own, NOW)
+  return own
+}
+
+export function announce(to: KnownCatalog, { signed, announcement }: Published, now = NOW): HeadVerdict {
+  return to.onAnnouncement(signed, decodeAnnouncement(announcement), NEIGHBOUR, now)
+}
