@@ -200,6 +200,13 @@ export class KnownCatalog {
     return { heads, version: this.#heads.version }
   }
 
+  /** It may come back from a restart, without the heads that it once told us. */
+  onNeighbourLeft(neighbour: PeerKey): void {
+    for (const [provider, known] of this.#heads)
+      if (this.#pages.isComplete(provider))
+        known.tellers = known.tellers.filter(({ peer }) => peer !== neighbour)
+  }
+
   /** An announcement of a provider goes on by the topic, with all that is needed to be complete. */
   onForwarded(provider: PeerKey): void {
     const known = this.#heads.get(provider)

@@ -221,6 +221,7 @@ export class CatalogSync {
 
   onNeighbourLeft(peer: PeerKey): void {
     this.#pushes.forget(peer)
+    this.#known.onNeighbourLeft(peer)
   }
 
   /** The store of others' entries was lost: they are pulled again. */

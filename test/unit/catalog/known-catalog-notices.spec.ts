@@ -17,6 +17,14 @@ describe('KnownCatalog', () => {
       assert.deepEqual(catalogue.notices(peer('ana'), 0, NOW).heads, [])
     })
 
+    it('tells a neighbour that comes back the heads that it once told itself', async () => {
+      const { catalogue } = known()
+      const { signed } = await publishAll(provider('ana'), NOW)
+      catalogue.onHead(signed, 1, NEIGHBOUR, NOW)
+      catalogue.onNeighbourLeft(NEIGHBOUR)
+      assert.equal(catalogue.notices(NEIGHBOUR, 0, NOW).heads.length, 1)
+    })
+
     it('tells a head again when it turns out to be nearer', async () => {
       const { catalogue } = known()
       const { signed } = await publishAll(provider('ana'), NOW)
