@@ -6,6 +6,7 @@ import { execFile, spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { promisify } from 'node:util'
+import { delayLink } from './delay.ts'
 import { Lan, type LanHost, whyNoNamespaces } from './namespaces.ts'
 
 const run = promisify(execFile)
@@ -48,7 +49,7 @@ export async function whyNoDelay(): Promise<string | undefined> {
   await using internet = await Internet.create({ homes: ['plain'], servers: 0 })
   return await internet.delay(0, 1).then(
     () => undefined,
-    () => 'a delay needs `tc` and the kernel module sch_netem'
+    () => 'a delay needs the kernel module sch_netem, or `wirefilter` (Debian: vde-wirefilter, vde-switch)'
   )
 }
 
@@ -130,12 +131,9 @@ export class Internet implements AsyncDisposable {
     )
   }
 
-  /** From now on each packet that leaves a home takes so much longer. Needs the kernel's `netem`. */
+  /** From now on each round trip over the line of a home takes so much longer. Once for each home. */
   async delay(home: number, ms: number): Promise<void> {
-    await run('tc', [
-      ...['-n', this.#hubOf(home), 'qdisc', 'replace', 'dev', 'wan', 'root'],
-      ...['netem', 'delay', `${ms}ms`]
-    ])
+    this.#stack.use(await delayLink(this.#core.hub, `home${home}`, ms))
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

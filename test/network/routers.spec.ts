@@ -72,11 +72,13 @@ describe(`routers of a test network${why === undefined ? '' : ` (skipped: ${why}
 
   it(`make a line slow${whyNotSlow === undefined ? '' : ` (skipped: ${whyNotSlow})`}`, async function () {
     if (whyNotSlow !== undefined) this.skip()
-    await using internet = await Internet.create({ homes: ['plain'], servers: 1 })
+    await using internet = await Internet.create({ homes: ['plain', 'plain'], servers: 1 })
     const [home, server] = [internet.homes[0], internet.servers[0]] as [LanHost, LanHost]
     await using _there = await listen(server)
     await internet.delay(0, 1_600)
     assert.equal(await call(home, server.address), 'silence')
+    await internet.delay(1, 20)
+    assert.match(await call(internet.homes[1] as LanHost, server.address), /^11\.2\.1\.1 /)
   })
 
   it('are taken away when those who made them were killed', async () => {
