@@ -3,10 +3,11 @@
  */
 import { spawn } from 'node:child_process'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { cpus, tmpdir } from 'node:os'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { parseArgs } from 'node:util'
+import { machine } from './machine.ts'
 import { Names } from './names.ts'
 
 const FILES_PER_FOLDER = 1_000
@@ -46,7 +47,7 @@ export async function main(args: string[]): Promise<void> {
   })
   const folder = await mkdtemp(join(tmpdir(), 'p2pnode-bench-'))
   try {
-    console.log(`${cpus()[0]?.model}, ${cpus().length} cores, Node ${process.versions.node}\n`)
+    console.log(`${machine()}\n`)
     for (const count of values.entries.split(',').filter(Boolean)) {
       const [figures] = await run<StoreFigures>('catalog-store.ts', [folder, count], join(folder, 'compiled'))
       if (figures !== undefined) printStore(figures)

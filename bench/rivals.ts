@@ -12,9 +12,10 @@ import { execFile, fork } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { access, mkdir, mkdtemp, readdir, rm } from 'node:fs/promises'
-import { cpus, tmpdir } from 'node:os'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs, promisify } from 'node:util'
+import { machine } from './machine.ts'
 import { end, message } from './transfer/children.ts'
 import { hashedCid, knows, quietNode } from './transfer/nodes.ts'
 import { noiseFile, noiseFolder } from './transfer/noise.ts'
@@ -42,7 +43,7 @@ export async function main(args: string[]): Promise<void> {
     process.exitCode = 2
     return
   }
-  console.log(`${cpus().length} x ${cpus()[0]?.model}, Node ${process.version}`)
+  console.log(machine())
   const folder = await mkdtemp(join(tmpdir(), 'p2pnode-rivals-'))
   try {
     const size = Number(values.size)

@@ -2,7 +2,6 @@
  * What a search takes in networks of real nodes: `npm run bench -- search [--nodes 60] [--queries 20] [--seconds 20]`.
  */
 import { mkdir, writeFile } from 'node:fs/promises'
-import { cpus } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { seededRandom } from '../src/base/random.ts'
@@ -17,6 +16,7 @@ import {
   type Topology
 } from '../src/testnet/index.ts'
 import { MAX_HEAD_HOPS } from '../src/wire/limits.ts'
+import { machine } from './machine.ts'
 import { at, both } from './search-figures.ts'
 import { benchLoad } from './search-load.ts'
 
@@ -31,7 +31,7 @@ export async function main(args: string[]): Promise<void> {
       seconds: { type: 'string', default: '20' }
     }
   })
-  console.log(`${cpus()[0]?.model}, ${cpus().length} cores, Node ${process.versions.node}\n`)
+  console.log(`${machine()}\n`)
   const [nodes, queries] = [Number(values.nodes), Number(values.queries)]
   await benchNetwork('each linked with six or so others', nodes, random(3), queries)
   await benchNetwork('in a ring, the file six links away', nodes, ring, queries)

@@ -4,13 +4,13 @@
  */
 import { randomBytes } from 'node:crypto'
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
-import { cpus } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { seededRandom } from '../src/base/random.ts'
 import { eventually, type ProcessNode, type RouterKind, whyNoRouters } from '../src/testnet/index.ts'
 import { HomeNodes } from '../test/network/home-nodes.ts'
+import { machine } from './machine.ts'
 
 const SERVERS = 2
 /** They find direct ways, but for those whose routers use random ports. */
@@ -37,7 +37,7 @@ export async function main(args: string[]): Promise<void> {
   const why = await whyNoRouters()
   if (why !== undefined) throw new Error(why)
   process.env.NODE_OPTIONS = `--import=${import.meta.resolve('../test/support/heap-reporter.js')}`
-  console.log(`${cpus()[0]?.model}, ${cpus().length} cores, Node ${process.versions.node}\n`)
+  console.log(`${machine()}\n`)
   await using soak = await Soak.start()
   process.exitCode = (await soak.run(Number(values.minutes))) ? 0 : 1
 }

@@ -6,9 +6,10 @@
  *                             [--window MIB] [--only ours,stock,bare]
  */
 import { mkdtemp, rm } from 'node:fs/promises'
-import { cpus, tmpdir } from 'node:os'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { machine } from './machine.ts'
 import { lossy } from './transfer/lossy.ts'
 import { many } from './transfer/many.ts'
 import { native } from './transfer/native.ts'
@@ -31,7 +32,7 @@ export async function main(args: string[]): Promise<void> {
       only: { type: 'string' }
     }
   })
-  console.log(`${cpus().length} x ${cpus()[0]?.model}, Node ${process.version}`)
+  console.log(machine())
   for (const name of values.scenario.split(',')) {
     const scenario = SCENARIOS[name]
     if (scenario === undefined) throw new Error(`there is no ${name}, only ${Object.keys(SCENARIOS)}`)

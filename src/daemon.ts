@@ -307,6 +307,7 @@ async function startParts(
   await run(catalog.sync, signal)
   await run(transfer.shares, signal)
   stopping.defer(() => search.client.stop())
+  stopping.defer(() => search.probeClient.stop())
   stopping.defer(async () => await transfer.partFiles.stop())
   await run(transfer.downloads, signal)
   await run(replicas, signal)

@@ -32,6 +32,7 @@ export interface Network {
   reach: Reach
   /** Connects by the best way there is. */
   dialer: PeerDialer
+  policy: DialPolicy
   /** What the host and its services keep. */
   datastore: Datastore
   traffic: Traffic
@@ -83,7 +84,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     policy,
     userAgent: `p2pnode/${packageVersion()}`
   })
-  const dialer = reach.attach(host)
+  const dialer = reach.attach(host, policy)
   const links = new SearchLinks({
     nickname,
     referrals: asker => contacts.referrals(3, asker),
@@ -161,6 +162,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     host,
     reach,
     dialer,
+    policy,
     datastore,
     traffic,
     links,

@@ -17,8 +17,10 @@ import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
 
 export interface Search {
-  /** Asks peers for blocks, and whether they have any. */
+  /** Asks peers for blocks. */
   client: FileClient
+  /** Asks the providers of hits whether they have any. */
+  probeClient: FileClient
   indexExchange: IndexExchange
   index: WordIndex
   searches: Searches
@@ -41,9 +43,10 @@ export function createSearch(
   hooks: SearchHooks
 ): Search {
   const { self, nickname, options, events, clock, random, log } = context
-  const { host, dialer, links, guard, strike } = network
+  const { host, dialer, policy, links, guard, strike } = network
   const { dial = true } = options
   const client = new FileClient({ host: dialer, dial, onStrike: strike })
+  const probeClient = new FileClient({ host: { dialProtocol: dialer.dialBriefly }, dial, onStrike: strike })
   const indexExchange = new IndexExchange({
     host,
     dial,
@@ -82,11 +85,11 @@ export function createSearch(
     links,
     index: index.search,
     providers: new ProviderProbe({
-      client,
+      client: probeClient,
       canReach: peer => indexExchange.canReach(peer),
       reach: async (peer, signal) => {
+        using _permit = policy.allowRelay(peer)
         if (indexExchange.canReach(peer)) await indexExchange.reach(peer, signal)
-        else await dialer.connect(peer, signal)
       },
       locate: dial ? locate : undefined,
       clock
@@ -110,5 +113,5 @@ export function createSearch(
       onError: err => log.warn({ err }, 'provider record')
     })
   const finder = new ProviderFinder({ self, store, searches, routing: dial ? dht : undefined })
-  return { client, indexExchange, index, searches, finder, records }
+  return { client, probeClient, indexExchange, index, searches, finder, records }
 }

@@ -2,14 +2,13 @@
  * What the node as a whole needs from outside, beyond the ports of its services.
  */
 import type { PeerKey } from '../base/ports.ts'
-import type { DoctorCheck, PeerPath } from './api/api.ts'
+import type { DoctorCheck } from './api/api.ts'
 import type { Contact } from './peers/ports.ts'
 
 /** An open connection, as it is shown. */
 export interface ContactView extends Contact {
   /** Multiaddr with PeerId. */
   address: string
-  path: PeerPath
   rttMs: number | null
 }
 

@@ -2,26 +2,11 @@
  * Two homes whose routers let nobody in, and a node with a public address that both know.
  */
 import assert from 'node:assert/strict'
-import { join } from 'node:path'
-import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
-import { sha256Of, writeNoise } from '../support/noise-file.ts'
-import { HomeNodes, ifRouters, skipWithoutRouters } from './home-nodes.ts'
+import { findsAndFetches, HomeNodes, ifRouters, isReachable, skipWithoutRouters } from './home-nodes.ts'
 
-const WITHIN = { within: 30_000 }
 /** What the relay passes on, in all: less than a file. */
 const RELAY_BYTES = 2_000_000
 const FILE_BYTES = 3_000_000
-
-let films = 0
-
-async function fetches(to: ProcessNode, from: ProcessNode): Promise<void> {
-  const film = join(from.folder, `film ${++films}.mov`)
-  const sum = await writeNoise(film, FILE_BYTES, films)
-  await from.share(film)
-  const { link } = await eventually(() => from.link(film), { ...WITHIN, what: 'the link' })
-  const { path } = await to.get({ target: link, timeoutMs: 60_000 })
-  assert.equal(await sha256Of(path), sum)
-}
 
 describe(`two homes behind routers${ifRouters}`, function () {
   this.timeout(180_000)
@@ -34,17 +19,14 @@ describe(`two homes behind routers${ifRouters}`, function () {
       net.start({ home: 0 }, 'ana', server),
       net.start({ home: 1 }, 'ben', server)
     ])
-    for (const node of [ana, ben]) {
-      const hasRelay = async () => assert.equal((await node.status()).reach.by, 'relay')
-      await eventually(hasRelay, { ...WITHIN, what: 'a relay' })
-    }
-    await fetches(ben, ana)
+    await Promise.all([ana, ben].map(isReachable))
+    await findsAndFetches(ben, ana, FILE_BYTES)
     assert.equal((await ben.peers()).find(({ peerId }) => peerId === ana.peerId)?.path, 'direct')
     await net.internet.renumber(0)
-    await fetches(ana, ben)
+    await findsAndFetches(ana, ben, FILE_BYTES)
     assert.equal((await ana.peers()).find(({ peerId }) => peerId === ben.peerId)?.path, 'direct')
     await server.kill()
-    await fetches(ben, ana)
+    await findsAndFetches(ben, ana, FILE_BYTES)
     assert.deepEqual(await ana.run.end('SIGTERM'), { code: 0, signal: null })
   })
 })

@@ -1,11 +1,13 @@
 /**
  * Nodes in homes behind routers, and on machines with public addresses.
  */
+import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { DaemonOptions } from '../../src/daemon.ts'
 import {
+  eventually,
   Internet,
   type InternetOptions,
   type LanHost,
@@ -14,6 +16,7 @@ import {
   startProcessNode,
   whyNoRouters
 } from '../../src/testnet/index.ts'
+import { sha256Of, writeNoise } from '../support/noise-file.ts'
 
 /** Why there are no routers here; undefined when there are. */
 const whyNone = await whyNoRouters()
@@ -29,6 +32,33 @@ export function skipWithoutRouters(): void {
 }
 
 type Place = { home: number } | { server: number }
+
+let films = 0
+
+/** Shares a new file at `from`; `to` finds it by its name and fetches it. @returns seconds of the download */
+export async function findsAndFetches(to: ProcessNode, from: ProcessNode, bytes: number): Promise<number> {
+  const name = `film${++films}x`
+  const film = join(from.folder, `${name}.mov`)
+  const sum = await writeNoise(film, bytes, films)
+  await from.share(film)
+  const found = async (): Promise<string> => {
+    const [hit] = (await to.search({ text: name, timeoutMs: 1_000 })).hits
+    assert.ok(hit)
+    return hit.cid
+  }
+  const target = await eventually(found, { within: 60_000, what: name })
+  const start = performance.now()
+  const { path } = await to.get({ target, timeoutMs: 60_000 })
+  const seconds = (performance.now() - start) / 1_000
+  assert.equal(await sha256Of(path), sum)
+  return seconds
+}
+
+/** Waits until others can reach a node, at its own address or over a relay. */
+export async function isReachable(node: ProcessNode): Promise<void> {
+  const isIt = async (): Promise<boolean> => (await node.status()).reach.by !== 'lan'
+  await eventually(isIt, { within: 60_000, what: `node ${node.index} can be reached` })
+}
 
 export class HomeNodes implements AsyncDisposable {
   readonly internet: Internet

@@ -69,23 +69,16 @@ describe(`homes behind routers${ifRouters}`, function () {
     }
   })
 
-  it('have a relay again when it comes back', async () => {
-    await using net = await HomeNodes.create({ homes: ['plain'], servers: 1 })
+  it('are called back by who has a public address, also after their relay was gone', async () => {
+    await using net = await HomeNodes.create({ homes: ['random-ports'], servers: 2 })
     const server = await net.start({ server: 0 }, 'server')
     const ana = await net.start({ home: 0 }, 'ana', server)
+    const hers = await shareFilm(ana, 'garden.mov')
     await isRelayed(ana)
     await server.kill()
     const hasNone = async () => assert.equal((await ana.status()).reach.by, 'lan')
     await eventually(hasNone, { ...WITHIN, what: 'the loss' })
     await net.start({ server: 0 }, 'server')
-    await isRelayed(ana)
-  })
-
-  it('are called back by who has a public address', async () => {
-    await using net = await HomeNodes.create({ homes: ['random-ports'], servers: 2 })
-    const server = await net.start({ server: 0 }, 'server')
-    const ana = await net.start({ home: 0 }, 'ana', server)
-    const hers = await shareFilm(ana, 'garden.mov')
     await isRelayed(ana)
     const eve = await net.start({ server: 1 }, 'eve', server)
     await fetches(eve, 'garden', hers)
@@ -118,7 +111,7 @@ describe(`homes behind routers${ifRouters}`, function () {
     [0, /ana has garden.mov, but is behind a router that lets nobody in/],
     [2_000_000, /ana has garden.mov, but the node that connects you passes on no more files today/]
   ] as const) {
-    it(`are told at once what is in the way when a relay gives ${relay} bytes`, async () => {
+    it(`are told at once what is in the way when a relay gives ${relay} bytes, and searches go on`, async () => {
       await using net = await HomeNodes.create({ homes: ['plain', 'random-ports'], servers: 1 })
       const server = await net.start({ server: 0 }, 'server', undefined, { relay })
       const ana = await net.start({ home: 0 }, 'ana', server)
@@ -127,6 +120,8 @@ describe(`homes behind routers${ifRouters}`, function () {
       const ben = await net.start({ home: 1 }, 'ben', server)
       const { link } = await ben.link(await finds(ben, 'garden', relay > 1_000_000))
       await assert.rejects(ben.get({ target: link, timeoutMs: 60_000 }), reason)
+      await shareFilm(ana, 'harbour.mov')
+      await finds(ben, 'harbour', relay > 0)
     })
   }
 })

@@ -11,7 +11,9 @@ import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
 import { RelayServer } from '../../src/adapters/libp2p/reach/relay-server.ts'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
 import { RelayQuota } from '../../src/node/reach/relay-quota.ts'
+import { eventually } from '../../src/testnet/eventually.ts'
 
+const policy = new DialPolicy({ dial: true })
 const CLIENT: RelayParts = {
   transport: circuitRelayTransport(),
   service: () => ({}),
@@ -35,18 +37,20 @@ async function startHost(
     listen: ['/ip4/127.0.0.1/tcp/0', ...listen],
     strictListen: false,
     dht: false,
-    policy: new DialPolicy({ dial: true }),
+    policy,
     reach,
     userAgent: 'test'
   })
   await host.start()
+  resources.use(policy.allowRelay(host.peerId.toString()))
   resources.defer(async () => await host.stop())
   return host
 }
 
-it('a relay connects one peer with four others at most, even when all ask at once', async () => {
+it('a relay connects one peer with four others at most, even when all ask at once, and idle ones make room', async () => {
   await using resources = new AsyncDisposableStack()
-  const clock = { now: () => 0 }
+  let now = 0
+  const clock = { now: () => now }
   const server = new RelayServer({ quota: new RelayQuota(2 ** 30, 0), clock, isOurs: () => true })
   const relay = await startHost(resources, {
     ...CLIENT,
@@ -62,6 +66,14 @@ it('a relay connects one peer with four others at most, even when all ask at onc
   const target = multiaddr(`${place}/p2p/${called.peerId}`)
   const calls = await Promise.allSettled(callers.map(caller => caller.dial(target)))
   assert.equal(calls.filter(({ status }) => status === 'fulfilled').length, 4)
+  now += 60_000
+  const late = callers[calls.findIndex(({ status }) => status === 'rejected')] as Host
+  await late.dial(target)
+  // Four circuits, and the connection with the relay.
+  await eventually(
+    () => called.getConnections(late.peerId).length === 1 && called.getConnections().length === 5,
+    { within: 30_000 }
+  )
 })
 
 it('two that call one peer at the same moment have each its own limits', async () => {

@@ -27,7 +27,7 @@ const MAX_CANDIDATES = 1_000
 const FIRST_RETRY_MS = 1_000
 /** Longest pause between two tries, ms: for those the user asked for, those who were neighbours, and the rest. */
 const LONGEST_RETRY_MS: Record<CandidateSource, number> = {
-  user: 15_000,
+  user: 4_000,
   neighbour: 30_000,
   lan: 30_000,
   memory: 10 * 60_000,

@@ -2,6 +2,7 @@
  * What it takes to stay connected.
  */
 import type { PeerKey } from '../../base/ports.ts'
+import type { PeerPath } from '../api/api.ts'
 
 export interface Contact {
   peer: PeerKey
@@ -10,6 +11,7 @@ export interface Contact {
   since: number
   /** It told us that it speaks our protocols. */
   speaks: boolean
+  path: PeerPath
 }
 
 /** Open connections, and what it takes to have more. */

@@ -191,7 +191,9 @@ export class Supervisor {
     const now = this.#options.clock.now()
     const neighbours = new Set(this.#options.links.neighbours())
     let chosen = neighbours.size + this.#linking.size
-    for (const { peer, direction, since, speaks } of contacts.values()) {
+    for (const { peer, direction, since, speaks, path } of contacts.values()) {
+      // A link would hold one of the relay's few circuits for good.
+      if (path === 'relayed' && chosen > 0) continue
       const mayLink = speaks || (direction === 'outbound' && now - since >= UNTOLD_PATIENCE_MS)
       if (!mayLink || neighbours.has(peer) || this.#linking.has(peer) || this.#shunned.has(peer)) continue
       if ((this.#linkAt.get(peer) ?? 0) > now) continue

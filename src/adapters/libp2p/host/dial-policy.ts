@@ -5,7 +5,7 @@ import type { ConnectionGater, MultiaddrResolver, PeerId } from '@libp2p/interfa
 import type { Multiaddr } from '@multiformats/multiaddr'
 import { dnsaddrResolver } from 'libp2p'
 import type { PeerKey } from '../../../base/ports.ts'
-import { isDialable } from './addresses.ts'
+import { isCircuit, isDialable } from './addresses.ts'
 
 /** Addresses named by the user; more than anybody types. */
 const MAX_NAMED = 1_000
@@ -15,6 +15,7 @@ export class DialPolicy {
   readonly #isOut: (peer: PeerKey) => boolean
   readonly #isShunned: (peer: PeerKey) => boolean
   readonly #named = new Set<string>()
+  readonly #relayed = new Set<{ peer: PeerKey }>()
 
   /**
    * @param options.dial - false allows only named addresses, whatever module of the library wants to dial
@@ -33,7 +34,17 @@ export class DialPolicy {
 
   /** The user typed this address: it is dialled whatever its range. */
   name(address: Multiaddr): void {
-    if (this.#named.size < MAX_NAMED) this.#named.add(withoutPeer(address))
+    if (this.#named.size < MAX_NAMED) this.#named.add(placeOf(address))
+  }
+
+  /**
+   * Allows dials of one peer over relays until it is disposed of. A relay has few circuits, and the DHT and the search for
+   * neighbours would take them all.
+   */
+  allowRelay(peer: PeerKey): Disposable {
+    const permit = { peer }
+    this.#relayed.add(permit)
+    return { [Symbol.dispose]: () => void this.#relayed.delete(permit) }
   }
 
   /** What libp2p asks for the addresses behind a `/dnsaddr`: who names that names them. */
@@ -57,6 +68,8 @@ export class DialPolicy {
     return {
       denyDialMultiaddr: address => {
         if (this.#isNamed(address)) return false
+        if (isCircuit(address) && !this.#relayed.values().some(({ peer }) => peer === peerAtEnd(address)))
+          return true
         return !this.#dial || !isDialable(address)
       },
       denyDialPeer: isUnwanted,
@@ -67,11 +80,13 @@ export class DialPolicy {
   }
 
   #isNamed(address: Multiaddr): boolean {
-    return this.#named.has(withoutPeer(address))
+    return this.#named.has(placeOf(address))
   }
 }
 
-function withoutPeer(address: Multiaddr): string {
+/** Many peers share the address of a relay, so there the PeerId stays. */
+function placeOf(address: Multiaddr): string {
+  if (isCircuit(address)) return address.toString()
   return address.toString().replace(/\/p2p\/[^/]+$/, '')
 }
 

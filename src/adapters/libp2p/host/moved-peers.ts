@@ -35,16 +35,23 @@ export class MovedPeers {
   }
 }
 
-/** Bytes of any kind count: the answer itself may wait behind a file. */
-async function endIfSilent(connection: Connection): Promise<void> {
-  const socket = socketOf(connection)
-  if (socket === undefined) return
-  const heard = socket.bytesRead
+/**
+ * Bytes of any kind count: the answer itself may wait behind a file.
+ *
+ * @returns whether it was ended
+ */
+export async function endIfSilent(connection: Connection): Promise<boolean> {
+  const line = socketOf(connection) ?? (connection as { maConn?: { bytesRead?: number } }).maConn
+  const heard = line?.bytesRead
+  if (heard === undefined) return false
   const signal = AbortSignal.timeout(PATIENCE_MS)
   try {
     const stream = await connection.newStream(PING, { signal })
     await stream.close({ signal })
+    return false
   } catch (error) {
-    if (socket.bytesRead === heard) connection.abort(error as Error)
+    if (line?.bytesRead !== heard) return false
+    connection.abort(error as Error)
+    return true
   }
 }

@@ -2,6 +2,7 @@
  * Connects with a peer by the best way there is: directly; else it is asked, over a relay, to call us, or to meet us between the
  * routers; else over the relay.
  */
+import { setTimeout as wait } from 'node:timers/promises'
 import type { Connection, Libp2p, Stream } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { Multiaddr } from '@multiformats/multiaddr'
@@ -9,9 +10,12 @@ import { abortable } from '../../../base/abort.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { directConnection } from '../connected.ts'
-import { isCircuit, isDialable } from '../host/addresses.ts'
+import { isCircuit, isDialable, isPath } from '../host/addresses.ts'
+import type { DialPolicy } from '../host/dial-policy.ts'
+import { endIfSilent } from '../host/moved-peers.ts'
 import { type Calls, callable } from './calls.ts'
 import { isOnline } from './circuits.ts'
+import { isIdlePath } from './direct/channel-connection.ts'
 import type { DirectPaths } from './direct/direct-paths.ts'
 import { NoWayError } from './no-way.ts'
 
@@ -20,9 +24,16 @@ const LEAST_BYTES = 1024 * 1024
 const CONNECT_MS = 15_000
 /** Over relays that both may know. */
 const RELAY_MS = 5_000
+/** Routers that allow a direct path do so within a second. After this time the relay is used, while the attempt goes on. */
+const DIRECT_MS = 1_500
+/** Pause after a relay has refused. */
+const RETRY_MS = 1_000
+/** A peer that has just lost its relay is back there within this time. */
+const RESERVE_MS = 3_000
 
 export interface PeerDialerOptions {
   host: Pick<Libp2p, 'dial' | 'getConnections' | 'getMultiaddrs' | 'peerStore'>
+  policy: Pick<DialPolicy, 'allowRelay'>
   calls: Pick<Calls, 'ask'>
   paths: Pick<DirectPaths, 'open'>
   /** Addresses of relays that we are connected with, up to `/p2p-circuit`. */
@@ -33,47 +44,85 @@ export interface PeerDialerOptions {
 
 export class PeerDialer {
   readonly #options: PeerDialerOptions
-  readonly #connecting = new Map<PeerKey, Promise<Connection>>()
-  /** Those over which we have asked to be called. */
-  readonly #asked = new WeakSet<Connection>()
+  /** Attempts at a direct connection that are under way. */
+  readonly #upgrades = new Map<PeerKey, Promise<Connection | undefined>>()
+  /** For each relayed connection: resolves with the one to use. */
+  readonly #chosen = new WeakMap<Connection, Promise<Connection>>()
 
   constructor(options: PeerDialerOptions) {
     this.#options = options
   }
 
   /** As `dialProtocol` of the host does it. */
-  readonly dialProtocol: Libp2p['dialProtocol'] = async (peer, protocols, options = {}): Promise<Stream> => {
+  readonly dialProtocol: Libp2p['dialProtocol'] = async (id, protocols, options = {}): Promise<Stream> => {
     const signal = options.signal ?? AbortSignal.timeout(CONNECT_MS)
-    const connection = await this.connect(String(peer), signal)
+    const peer = String(id)
+    let connection: Connection | undefined = await this.#connect(peer, signal)
     const left = connection.limits?.bytes
     if (protocols === this.#options.bulk && left !== undefined && left < LEAST_BYTES)
-      throw new NoWayError('relay-used-up')
+      connection = await abortable(Promise.resolve(this.#upgrades.get(peer)), signal)
+    if (connection === undefined) throw new NoWayError('relay-used-up')
+    try {
+      return await connection.newStream(protocols, { ...options, runOnLimitedConnection: true })
+    } catch (error) {
+      if (
+        connection.status === 'open' ||
+        !(isPath(connection.remoteAddr) || isCircuit(connection.remoteAddr))
+      )
+        throw error
+      // A dead path was found out meanwhile, or a circuit has given way to a direct connection.
+      const next = await this.#connect(peer, signal)
+      return await next.newStream(protocols, { ...options, runOnLimitedConnection: true })
+    }
+  }
+
+  /** For one short question: peers grant few direct paths a minute, and those are for files. */
+  readonly dialBriefly: Libp2p['dialProtocol'] = async (id, protocols, options = {}): Promise<Stream> => {
+    const peer = String(id)
+    const signal = options.signal ?? AbortSignal.timeout(CONNECT_MS)
+    const connection = directConnection(this.#options.host, peer) ?? (await this.#dial(peer, signal))
     return await connection.newStream(protocols, { ...options, runOnLimitedConnection: true })
   }
 
-  /** @throws what the last attempt has thrown */
-  async connect(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
-    const open = directConnection(this.#options.host, peer)
-    if (open !== undefined && (!isCircuit(open.remoteAddr) || this.#asked.has(open))) return open
-    const underway = this.#connecting.get(peer)
-    if (underway !== undefined) return await abortable(underway, signal)
-    const connecting = this.#connect(peer, open).finally(() => this.#connecting.delete(peer))
-    this.#connecting.set(peer, connecting)
-    return await abortable(connecting, signal)
+  /** Our public address may have changed: replaces the direct paths that have died of it. Never rejects. */
+  async renewPaths(): Promise<void> {
+    const paths = this.#options.host.getConnections().filter(({ remoteAddr }) => isPath(remoteAddr))
+    using limit = timeLimit(CONNECT_MS)
+    await Promise.allSettled(
+      paths.map(
+        async path =>
+          (await endIfSilent(path)) && (await this.#connect(String(path.remotePeer), limit.signal))
+      )
+    )
   }
 
-  async #connect(peer: PeerKey, open: Connection | undefined): Promise<Connection> {
-    using limit = timeLimit(CONNECT_MS)
-    const found = open ?? (await this.#dial(peer, limit.signal))
+  async #connect(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
+    const { host } = this.#options
+    const open = directConnection(host, peer)
+    // Nothing ends a path over UDP when the other side is killed.
+    if (open !== undefined && isIdlePath(open)) await abortable(endIfSilent(open), signal)
+    const found = directConnection(host, peer) ?? (await this.#dialPatiently(peer, signal))
     if (!isCircuit(found.remoteAddr)) return found
-    this.#asked.add(found)
+    const chosen = this.#chosen.get(found) ?? this.#choose(peer, found)
+    this.#chosen.set(found, chosen)
+    return await abortable(chosen, signal)
+  }
+
+  async #choose(peer: PeerKey, relayed: Connection): Promise<Connection> {
+    const upgrade =
+      this.#upgrades.get(peer) ?? this.#upgrade(peer, relayed).finally(() => this.#upgrades.delete(peer))
+    this.#upgrades.set(peer, upgrade)
+    return (await Promise.race([upgrade, wait(DIRECT_MS, undefined, { ref: false })])) ?? relayed
+  }
+
+  async #upgrade(peer: PeerKey, relayed: Connection): Promise<Connection | undefined> {
+    using limit = timeLimit(CONNECT_MS)
     const direct =
-      (await this.#called(peer, found, limit.signal)) ??
+      (await this.#called(peer, relayed, limit.signal)) ??
       // Random ports, or a firewall, are in the way of some.
-      (await this.#options.paths.open(found, limit.signal).catch(() => undefined))
-    if (direct === undefined) return found
+      (await this.#options.paths.open(relayed, limit.signal).catch(() => undefined))
     // What runs over it begins anew on the better one.
-    void found.close().catch(() => undefined)
+    if (direct !== undefined) void relayed.close().catch(() => undefined)
     return direct
   }
 
@@ -86,25 +135,49 @@ export class PeerDialer {
     return direct === undefined || isCircuit(direct.remoteAddr) ? undefined : direct
   }
 
+  /** A relay that is full, or a peer that takes no more calls this minute, may agree a moment later. */
+  async #dialPatiently(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
+    for (let waitedMs = 0; ; waitedMs += RETRY_MS) {
+      try {
+        return await this.#dial(peer, signal)
+      } catch (error) {
+        const mayReserve = error instanceof NoWayError && this.#options.relays().length > 0
+        if (waitedMs >= (isBusy(error) ? CONNECT_MS : mayReserve ? RESERVE_MS : 0)) throw error
+      }
+      await wait(RETRY_MS, undefined, { signal })
+    }
+  }
+
   async #dial(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
-    const { host, relays } = this.#options
+    const { host, policy, relays } = this.#options
+    using _permit = policy.allowRelay(peer)
     const id = peerIdFromString(peer)
-    const hasPlace = async (isPlace: (address: Multiaddr) => boolean): Promise<boolean> => {
+    const hasOwnPlace = async (): Promise<boolean> => {
       const known = await host.peerStore.get(id).catch(() => undefined)
-      return known?.addresses.some(({ multiaddr }) => isPlace(multiaddr)) === true
+      return known?.addresses.some(({ multiaddr }) => isDialable(multiaddr) && !isCircuit(multiaddr)) === true
     }
     const places = relays().map(place => place.encapsulate(`/p2p/${peer}`))
-    if (places.length > 0 && !(await hasPlace(isDialable))) {
+    if (places.length > 0 && !(await hasOwnPlace())) {
       using limit = timeLimit(RELAY_MS, signal)
-      const found = await host.dial(places, { signal: limit.signal }).catch(() => undefined)
-      if (found !== undefined) return found
+      try {
+        return await host.dial(places, { signal: limit.signal })
+      } catch (error) {
+        if (isBusy(error)) throw error
+      }
     }
     try {
       return await host.dial(id, { signal })
     } catch (cause) {
-      if ((cause as Error).name === 'DialDeniedError') throw cause
-      const mayAnswer = await hasPlace(address => isDialable(address) && !isCircuit(address))
-      throw mayAnswer || !isOnline(host) ? cause : new NoWayError('behind-router', { cause })
+      if ((cause as Error).name === 'DialDeniedError' || isBusy(cause)) throw cause
+      throw (await hasOwnPlace()) || !isOnline(host) ? cause : new NoWayError('behind-router', { cause })
     }
   }
+}
+
+/** A relay knows the peer and could not connect us now. The library gives the relay's status only in its message. */
+function isBusy(error: unknown): boolean {
+  if (error instanceof AggregateError) return error.errors.some(isBusy)
+  return (
+    error instanceof Error && /relay with status (CONNECTION_FAILED|PERMISSION_DENIED)/.test(error.message)
+  )
 }

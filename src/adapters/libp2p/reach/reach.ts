@@ -8,6 +8,7 @@ import type { Clock, PeerKey } from '../../../base/ports.ts'
 import type { ReachFacts } from '../../../node/reach/reach-view.ts'
 import { RelayQuota } from '../../../node/reach/relay-quota.ts'
 import { isPublicPlace } from '../host/addresses.ts'
+import type { DialPolicy } from '../host/dial-policy.ts'
 import { type Host, listenAddresses, type ReachComponents, type RelayParts } from '../host/host.ts'
 import { CALL_PROTOCOL, Calls, callable } from './calls.ts'
 import { isOnline } from './circuits.ts'
@@ -58,6 +59,7 @@ export class Reach {
   #components: ReachComponents | undefined
   #calls: Calls | undefined
   #paths: DirectPaths | undefined
+  #dialer: PeerDialer | undefined
   #timer: NodeJS.Timeout | undefined
   #test: ReachTest | undefined
   #testAt = 0
@@ -67,7 +69,8 @@ export class Reach {
     const { clock, relayBytes, isOurs, isNeighbour, onError } = options
     this.#options = options
     const isKnown = (peer: PeerKey): boolean => isNeighbour(peer) || isOurs(peer)
-    this.#reservations = new RelayReservations({ clock, isKnown, onError })
+    const onPlace = (): void => void this.#dialer?.renewPaths()
+    this.#reservations = new RelayReservations({ clock, isKnown, onPlace, onError })
     const quota = relayBytes > 0 ? new RelayQuota(relayBytes, clock.now()) : undefined
     this.#server = new RelayServer({ quota, clock, isOurs })
     this.#stun = new StunServer(clock)
@@ -88,14 +91,15 @@ export class Reach {
   }
 
   /** What dials for those who move files. */
-  attach(host: Host): PeerDialer {
+  attach(host: Host, policy: DialPolicy): PeerDialer {
     const { clock, dial, bulk, onStrike } = this.#options
     this.#host = host
     this.#calls = new Calls({ host, clock, dial, onStrike })
     const components = this.#components as ReachComponents
     this.#paths = new DirectPaths({ host, components, clock, dial, onStrike })
     const [calls, paths, relays] = [this.#calls, this.#paths, () => this.#reservations.relays()]
-    return new PeerDialer({ host, calls, paths, relays, bulk })
+    this.#dialer = new PeerDialer({ host, policy, calls, paths, relays, bulk })
+    return this.#dialer
   }
 
   /** Before the host starts. */

@@ -19,7 +19,7 @@ import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { TokenBucket } from '../../../base/token-bucket.ts'
 import { isPath, reachOf } from '../host/addresses.ts'
 import type { Host } from '../host/host.ts'
-import { tellAddresses } from '../host/own-addresses.ts'
+import { socketOf, tellAddresses } from '../host/own-addresses.ts'
 import { withoutPeer } from '../host/told-addresses.ts'
 import { directTo, HOP_PROTOCOL } from './circuits.ts'
 
@@ -27,6 +27,10 @@ import { directTo, HOP_PROTOCOL } from './circuits.ts'
 const MAX_RELAYS = 2
 /** Pause before a relay that refused is asked again, ms. */
 const REFUSED_MS = 10_000
+/** The first refusal mostly means that it has not heard yet what we speak. */
+const FIRST_REFUSED_MS = 500
+/** A router that gets another public address tells nobody: only a packet that we send finds it out. */
+const KEEP_ALIVE_MS = 4_000
 /** Strangers who call over relays. */
 const CALLERS = { perSecond: 6 / 60, burst: 6 }
 
@@ -44,6 +48,7 @@ interface Reservations {
 export class RelayReservations {
   readonly #clock: Clock
   readonly #isKnown: (peer: PeerKey) => boolean
+  readonly #onPlace: () => void
   readonly #onError: (error: unknown) => void
   readonly #callers: TokenBucket
   /** Connected peers that offer places, and when they may be asked. */
@@ -56,9 +61,15 @@ export class RelayReservations {
   #asking = false
 
   /** @param options.isKnown - no stranger: it may call as often as it likes */
-  constructor(options: { clock: Clock; isKnown(peer: PeerKey): boolean; onError(error: unknown): void }) {
+  constructor(options: {
+    clock: Clock
+    isKnown(peer: PeerKey): boolean
+    onPlace(): void
+    onError(error: unknown): void
+  }) {
     this.#clock = options.clock
     this.#isKnown = options.isKnown
+    this.#onPlace = options.onPlace
     this.#onError = options.onError
     this.#callers = new TokenBucket(CALLERS, options.clock.now())
   }
@@ -145,9 +156,12 @@ export class RelayReservations {
       try {
         await this.#store?.addRelay(peerIdFromString(peer), 'configured')
         this.#places.set(peer, place)
+        socketOf(connection as Connection)?.setKeepAlive(true, KEEP_ALIVE_MS)
+        this.#onPlace()
       } catch {
-        // It has no room, or has not heard yet what we speak.
-        this.#offers.set(peer, this.#clock.now() + REFUSED_MS)
+        if (!this.#offers.has(peer)) continue
+        this.#offers.set(peer, this.#clock.now() + (at === 0 ? FIRST_REFUSED_MS : REFUSED_MS))
+        if (at === 0) setTimeout(this.#onNews, 2 * FIRST_REFUSED_MS).unref()
       }
     }
   }

@@ -11,6 +11,7 @@ import {
 } from '@libp2p/circuit-relay-v2'
 import type { Connection, ConnectionGater, PeerId, Stream } from '@libp2p/interface'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
+import { type Circuit, roomFor } from '../../../node/reach/relay-circuits.ts'
 import type { RelayQuota } from '../../../node/reach/relay-quota.ts'
 import { peerFromBytes } from '../../../wire/ids.ts'
 import { watchBytes } from '../host/traffic.ts'
@@ -19,12 +20,11 @@ import { networkOf } from './circuits.ts'
 /** Peers that may be called over us, in all and of one network. */
 const MAX_RESERVATIONS = 64
 const MAX_RESERVATIONS_OF_NETWORK = 16
-/** Connections that are passed on, in all and of one peer. */
-const MAX_CIRCUITS = 32
-const MAX_CIRCUITS_OF_PEER = 4
 
-/** The peers at both ends. */
-type Circuit = readonly [PeerKey, PeerKey]
+interface OpenCircuit extends Circuit {
+  /** To the called peer, once that has accepted. */
+  stream?: Stream
+}
 
 /** Asks the called peer for a stream; the library joins it with that of the caller. */
 type StopHop = (
@@ -50,7 +50,7 @@ export interface RelayServerOptions {
 
 export class RelayServer {
   readonly #options: RelayServerOptions
-  readonly #circuits = new Set<Circuit>()
+  readonly #circuits = new Set<OpenCircuit>()
   #components: CircuitRelayServerComponents | undefined
   #service: RunningRelay | undefined
   /** Of the circuit that is being asked for. */
@@ -120,15 +120,7 @@ export class RelayServer {
     return true
   }
 
-  #isFull(ends: Circuit): boolean {
-    const circuits = [...this.#circuits]
-    return (
-      circuits.length >= MAX_CIRCUITS ||
-      ends.some(end => circuits.filter(circuit => circuit.includes(end)).length >= MAX_CIRCUITS_OF_PEER)
-    )
-  }
-
-  #networks(ends: Circuit): string[] {
+  #networks(ends: Circuit['ends']): string[] {
     const { connectionManager } = this.#components as CircuitRelayServerComponents
     return ends.map(end => networkOf(connectionManager, end))
   }
@@ -144,12 +136,15 @@ export class RelayServer {
     }
     const stopHop = service.stopHop.bind(service)
     service.stopHop = async (options, ...rest) => {
-      const circuit = [
-        peerFromBytes(options.request.peer.id),
-        options.connection.remotePeer.toString()
-      ] as const
+      const ends = [peerFromBytes(options.request.peer.id), options.connection.remotePeer.toString()] as const
       // Here, since several may have been let through at the same moment.
-      if (this.#isFull(circuit)) return undefined
+      const idle = roomFor(ends, this.#circuits, this.#options.clock.now())
+      if (idle === undefined) return undefined
+      for (const circuit of idle) {
+        this.#circuits.delete(circuit)
+        circuit.stream?.abort(new Error('an idle circuit makes room'))
+      }
+      const circuit: OpenCircuit = { ends, usedAt: Number.MAX_SAFE_INTEGER }
       this.#circuits.add(circuit)
       const stream = await stopHop(options, ...rest).catch(() => undefined)
       if (stream === undefined) this.#circuits.delete(circuit)
@@ -158,12 +153,15 @@ export class RelayServer {
     }
   }
 
-  #count(stream: Stream, circuit: Circuit): void {
+  #count(stream: Stream, circuit: OpenCircuit): void {
     const { quota, clock } = this.#options
-    const networks = this.#networks(circuit)
+    circuit.stream = stream
+    circuit.usedAt = clock.now()
+    const networks = this.#networks(circuit.ends)
     // One that was let through without quota has its own end.
     const hadQuota = quota?.grant(networks, clock.now()).ms === undefined
     const onBytes = (bytes: number): void => {
+      circuit.usedAt = clock.now()
       const isLeft = quota?.spend(networks, bytes, clock.now()) === true
       if (hadQuota && !isLeft) stream.abort(new Error('the quota of this relay is used up'))
     }

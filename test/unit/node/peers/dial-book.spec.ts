@@ -24,7 +24,7 @@ describe('DialBook', () => {
       const due = book.due(Number.POSITIVE_INFINITY, nobody)[0]?.dialAt as number
       const pause = due - now
       assert.ok(i > 3 || pause > last * 0.8, `try ${i}: ${pause} after ${last}`)
-      assert.ok(pause <= 15_000 * 1.25)
+      assert.ok(pause <= 4_000 * 1.25)
       last = pause
       now = due
     }

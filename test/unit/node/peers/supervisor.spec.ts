@@ -59,8 +59,8 @@ class World {
     })
   }
 
-  meet(peer: PeerKey, direction: Contact['direction']): void {
-    this.contacts.set(peer, { peer, direction, since: this.now, speaks: true })
+  meet(peer: PeerKey, direction: Contact['direction'], path: Contact['path'] = 'direct'): void {
+    this.contacts.set(peer, { peer, direction, since: this.now, speaks: true, path })
   }
 
   lose(peer: PeerKey): void {
@@ -92,7 +92,7 @@ describe('Supervisor', () => {
     await using world = new World({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
     await world.start()
     await world.pass(10 * 60_000)
-    assert.ok(world.dialled.length > 30 && world.dialled.length < 120, `${world.dialled.length} tries`)
+    assert.ok(world.dialled.length > 30 && world.dialled.length < 160, `${world.dialled.length} tries`)
     world.alive.add('seed')
     await world.pass(20_000)
     assert.ok(world.linked.has('seed'))
@@ -207,10 +207,24 @@ describe('Supervisor', () => {
   it('asks a peer that it dialled and that never said what it speaks', async () => {
     await using world = new World()
     await world.start()
-    world.contacts.set('ann', { peer: 'ann', direction: 'outbound', since: world.now, speaks: false })
+    world.contacts.set('ann', {
+      peer: 'ann',
+      direction: 'outbound',
+      since: world.now,
+      speaks: false,
+      path: 'direct'
+    })
     await world.pass(5_000)
     assert.deepEqual([...world.linked], [])
     await world.pass(5_000)
     assert.deepEqual([...world.linked], ['ann'])
+  })
+
+  it('links over a relay only while it has no other neighbour', async () => {
+    await using world = new World()
+    await world.start()
+    for (const peer of ['ana', 'ben']) world.meet(peer, 'outbound', 'relayed')
+    await world.pass(20_000)
+    assert.deepEqual([...world.linked], ['ana'])
   })
 })

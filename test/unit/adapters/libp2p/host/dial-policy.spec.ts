@@ -42,4 +42,17 @@ describe('DialPolicy', () => {
   it('does not follow a /dnsaddr of somebody else to a private network', async () => {
     assert.deepEqual(await dialled(new DialPolicy({ dial: true })), [])
   })
+
+  it('dials a peer over a relay only while somebody needs that peer', async () => {
+    const peer = '12D3KooWSahP5pFRCEfaziPEba7urXGeif6T1y8jmodzdFUvzBHj'
+    const relay = '12D3KooWKicMADXNUyrP3quWwEXTNqNyxUkri9NAKUmLfGTxuMee'
+    const address = multiaddr(`/ip4/127.0.0.1/tcp/4801/p2p/${relay}/p2p-circuit/p2p/${peer}`)
+    const policy = new DialPolicy({ dial: true })
+    using _other = policy.allowRelay(relay)
+    {
+      using _permit = policy.allowRelay(peer)
+      assert.equal(await policy.gater().denyDialMultiaddr?.(address), false)
+    }
+    assert.equal(await policy.gater().denyDialMultiaddr?.(address), true)
+  })
 })
