@@ -1,60 +1,40 @@
 /**
- * One file against programs in native code: curl from nginx over TLS and then sha256sum, and libtorrent. Nothing is installed for it.
+ * One file with whole programs: `p2pnode get` as people type it, from one source and from four, against programs in native code and
+ * a bare js-libp2p stream. p2pnode and the bare stream have synced the file when they are done; the others have only written it.
  */
-import { type ChildProcess, execFile, spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
-import { createInterface } from 'node:readline'
+import { execFile } from 'node:child_process'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
-import { eventually } from '../../src/testnet/index.ts'
-import { freePort } from '../../test/support/free-port.ts'
+import type { ProcessNode } from '../../src/testnet/index.ts'
+import { sha256Of } from '../../test/support/noise-file.ts'
+import { startRivals } from './native-rivals.ts'
+import { hashedCid, knows, Meter, quietNode } from './nodes.ts'
 import { type NoiseFile, noiseFile } from './noise.ts'
 import { interleaved, LOOPBACK, median, transferBetween } from './peers.ts'
 import type { Scenario } from './scenario.ts'
 
-const run = promisify(execFile)
-/** Debian's module is for Debian's Python. */
-const PYTHON = '/usr/bin/python3'
-const TORRENT = join(import.meta.dirname, 'torrent.py')
-
-/** A program beside ours: `get` fetches the file into a folder, and says how long that took, s. */
-interface Rival extends AsyncDisposable {
-  get(folder: string): Promise<number>
-}
-
-interface Offer {
-  /** Says whether it is there. */
-  check: readonly [command: string, ...args: string[]]
-  needs: string
-  start(file: NoiseFile, folder: string): Promise<Rival>
-}
-
-const OFFERS: Record<string, Offer> = {
-  nginx: { check: ['nginx', '-v'], needs: 'nginx and curl', start: startNginx },
-  libtorrent: { check: [PYTHON, '-c', 'import libtorrent'], needs: 'python3-libtorrent', start: startTorrent }
-}
+/** Fetches the file into a folder. @returns seconds */
+type Way = (target: string) => Promise<number>
 
 export const native: Scenario = async ({ folder, sizeMiB = 1024, runs, window, only }) => {
   const file = await noiseFile(join(folder, 'source'), sizeMiB)
   await using stack = new AsyncDisposableStack()
-  const rivals = new Map<string, Rival>()
-  for (const [name, { check, needs, start }] of Object.entries(OFFERS)) {
-    if (only !== undefined && !only.includes(name)) continue
-    const [command, ...args] = check
-    const isThere = await run(command, args).then(
-      () => true,
-      () => false
-    )
-    if (isThere) rivals.set(name, stack.use(await start(file, folder)))
-    else console.log(`${name} is left out: install ${needs}`)
-  }
-  const samples = await interleaved(['ours', ...rivals.keys()], runs, async way => {
-    const rival = rivals.get(way)
-    if (rival === undefined)
-      return (await transferBetween(LOOPBACK, 'ours', file, { window, folder })).seconds
+  const one = await Swarm.start(join(folder, 'one'), file, 1, stack)
+  const four = await Swarm.start(join(folder, 'four'), file, 4, stack)
+  const ways = new Map<string, Way>([
+    ['ours', target => one.get(target)],
+    ['four', target => four.get(target)],
+    ['bare', async () => (await transferBetween(LOOPBACK, 'bare', file, { window, folder })).seconds]
+  ])
+  for (const [name, rival] of await startRivals(file, folder, stack)) ways.set(name, rival.get)
+  const names = [...ways.keys()].filter(name => only?.includes(name) ?? true)
+  const samples = await interleaved(names, runs, async name => {
     const target = await mkdtemp(join(folder, 'get-'))
-    const seconds = await rival.get(target)
+    // What the one before has left for the disk to do is not this one's.
+    await promisify(execFile)('sync', ['-f', target])
+    const seconds = await (ways.get(name) as Way)(target)
     await rm(target, { recursive: true })
     return seconds
   })
@@ -64,61 +44,79 @@ export const native: Scenario = async ({ folder, sizeMiB = 1024, runs, window, o
     const runsText = list.map(each => each.toFixed(2)).join(' ')
     console.log(`${way}: ${seconds.toFixed(2)} s, ratio ${(seconds / ours).toFixed(2)} (runs: ${runsText})`)
   }
+  console.log(`ours: ${one.costs()}\nfour: ${four.costs()}`)
+  console.log(await one.searchTimes(await mkdtemp(join(folder, 'get-'))))
 }
 
-async function startNginx(file: NoiseFile, folder: string): Promise<Rival> {
-  const own = join(folder, 'nginx')
-  await mkdir(own)
-  const [key, certificate] = [join(own, 'key.pem'), join(own, 'cert.pem')]
-  await run('openssl', [
-    ...['req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-subj', '/CN=localhost'],
-    ...['-keyout', key, '-out', certificate]
-  ])
-  const port = await freePort()
-  const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
-    name => `${name}_temp_path ${own}/${name};`
-  )
-  const server = `listen 127.0.0.1:${port} ssl; ssl_certificate ${certificate}; ssl_certificate_key ${key};`
-  await writeFile(
-    join(own, 'nginx.conf'),
-    `daemon off; master_process off; pid ${own}/pid; error_log ${own}/log; events {}
-    http { access_log off; sendfile on; ${temporary.join(' ')} server { ${server} root ${dirname(file.path)}; } }`
-  )
-  const child = spawn('nginx', ['-e', `${own}/log`, '-c', `${own}/nginx.conf`], { stdio: 'inherit' })
-  const url = `https://127.0.0.1:${port}/source`
-  const answers = (): Promise<boolean> =>
-    run('curl', ['-skfI', url]).then(
-      () => true,
-      () => false
+/** Some nodes that share the file, and one that fetches it. */
+class Swarm {
+  readonly #getter: ProcessNode
+  readonly #seeds: ProcessNode[]
+  readonly #file: NoiseFile & { cid: string }
+  readonly #costs: Array<{ getter: number; seeds: number; peakMiB: number }> = []
+  #idleMiB: number | undefined
+
+  private constructor(getter: ProcessNode, seeds: ProcessNode[], file: NoiseFile & { cid: string }) {
+    this.#getter = getter
+    this.#seeds = seeds
+    this.#file = file
+  }
+
+  static async start(
+    folder: string,
+    file: NoiseFile,
+    count: number,
+    stack: AsyncDisposableStack
+  ): Promise<Swarm> {
+    const seeds: ProcessNode[] = []
+    for (let i = 0; i < count; i++)
+      seeds.push(stack.use(await quietNode(folder, `seed${i}`, { shares: [file.path] })))
+    const [cid = ''] = await Promise.all(seeds.map(hashedCid))
+    const getter = stack.use(
+      await quietNode(folder, 'getter', { bootstrap: seeds.map(({ address }) => address) })
     )
-  await eventually(answers, { within: 10_000, what: 'nginx answers' })
-  return {
-    async get(target) {
-      const start = performance.now()
-      const path = join(target, 'file')
-      await run('curl', ['-skf', '-o', path, url])
-      const { stdout } = await run('sha256sum', [path])
-      const seconds = (performance.now() - start) / 1000
-      if (!stdout.startsWith(file.sha256)) throw new Error('curl got other bytes')
-      return seconds
-    },
-    [Symbol.asyncDispose]: () => stopped(child)
+    await knows(getter, count)
+    return new Swarm(getter, seeds, { ...file, cid })
   }
-}
 
-async function startTorrent(file: NoiseFile): Promise<Rival> {
-  const child = spawn(PYTHON, [TORRENT, 'seed', file.path], { stdio: ['pipe', 'pipe', 'inherit'] })
-  const [said] = (await once(createInterface(child.stdout), 'line')) as [string]
-  const [torrent, port] = said.split(' ') as [string, string]
-  return {
-    // It checks each piece, and is done when it has written all.
-    get: async target => Number((await run(PYTHON, [TORRENT, 'get', target, torrent, port])).stdout),
-    [Symbol.asyncDispose]: () => stopped(child)
+  async get(target: string): Promise<number> {
+    const meter = await Meter.start(this.#getter)
+    const seedMeters = await Promise.all(this.#seeds.map(Meter.start))
+    this.#idleMiB ??= meter.idleMiB
+    const output = join(target, 'file')
+    const start = performance.now()
+    await this.#getter.cli('get', this.#file.cid, '--output', output)
+    const seconds = (performance.now() - start) / 1_000
+    const { cpuSeconds, peakMiB } = await meter.read()
+    const seeds = (await Promise.all(seedMeters.map(each => each.read()))).reduce(
+      (sum, each) => sum + each.cpuSeconds,
+      0
+    )
+    this.#costs.push({ getter: cpuSeconds, seeds, peakMiB })
+    if ((await sha256Of(output)) !== this.#file.sha256) throw new Error('p2pnode got other bytes')
+    return seconds
   }
-}
 
-async function stopped(child: ChildProcess): Promise<void> {
-  const exit = once(child, 'exit')
-  child.kill()
-  await exit
+  costs(): string {
+    const of = (key: 'getter' | 'seeds' | 'peakMiB'): number => median(this.#costs.map(cost => cost[key]))
+    const overIdle = of('peakMiB') - (this.#idleMiB ?? 0)
+    return `CPU s: getter ${of('getter').toFixed(2)}, sources ${of('seeds').toFixed(2)}; getter ${overIdle.toFixed(0)} MiB over idle`
+  }
+
+  /** How long a whole search takes at the getter: at rest, and while the file arrives. */
+  async searchTimes(target: string): Promise<string> {
+    const during = async (work: Promise<unknown>): Promise<string> => {
+      const over = work.then(() => true)
+      const times: number[] = []
+      while (!(await Promise.race([over, sleep(200, false)]))) {
+        const start = performance.now()
+        await this.#getter.search('source')
+        times.push(performance.now() - start)
+      }
+      return `${median(times).toFixed(0)} ms`
+    }
+    const atRest = await during(sleep(3_000))
+    const busy = await during(this.#getter.get({ target: this.#file.cid, output: join(target, 'file') }))
+    return `a search: ${atRest} at rest, ${busy} while the file arrives`
+  }
 }

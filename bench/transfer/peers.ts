@@ -40,7 +40,7 @@ export async function transferBetween(
   const window = way === 'bare' ? 'default' : options.window
   const start = (role: string, { prefix, address }: Place): ChildProcess => {
     const script = join(import.meta.dirname, 'peer.ts')
-    // As bin/p2pnode does.
+    // As the program does.
     const flags = way === 'bare' ? [] : ['--minor-gc-task-trigger=10']
     const node = [
       process.execPath,
