@@ -31,6 +31,9 @@ const { metafile } = await build({
   banner: {
     js: "import { createRequire as requireIn } from 'node:module'; const require = requireIn(import.meta.url);"
   },
+  // A node keeps the text of its code in memory. Names stay, for stack traces.
+  minifyWhitespace: true,
+  lineLimit: 160,
   legalComments: 'none',
   metafile: true,
   logLevel: 'warning'

@@ -1,13 +1,7 @@
-/**
- * The node as a whole: every request of the API, handed to the service that does it.
- */
-import type { Clock } from '../base/ports.ts'
-import type { EntryStore } from '../catalog/index.ts'
 import { isEncryptedLink } from '../encryption/index.ts'
 import { isCode } from '../send/index.ts'
 import type { Entry } from '../wire/entry.ts'
 import { byPath } from './announce/browse.ts'
-import type { CatalogSync } from './announce/catalog-sync.ts'
 import type {
   AddedFile,
   AggregateAnswer,
@@ -37,77 +31,21 @@ import type {
   SharePreview,
   Stats,
   Status,
-  TransferRates,
   Upload,
   Want
 } from './api/api.ts'
 import { NodeError } from './api/errors.ts'
-import type { EventLog } from './api/event-log.ts'
 import { openContent } from './download/content-reader.ts'
-import type { Downloads } from './download/downloads.ts'
-import type { ProviderFinder } from './download/sources/provider-finder.ts'
-import type { HostView, MachineCheck, NeighbourLinks, RowStore } from './node-ports.ts'
-import type { Contacts } from './peers/ports.ts'
-import type { Supervisor } from './peers/supervisor.ts'
+import type { NodeParts } from './node-parts.ts'
+import { NodeSummary } from './node-summary.ts'
 import { networkChecks } from './reach/network-checks.ts'
-import { type ReachFacts, reachView } from './reach/reach-view.ts'
-import { EncryptedFiles, type EncryptedPorts } from './replicas/encrypted-files.ts'
+import { EncryptedFiles } from './replicas/encrypted-files.ts'
 import { authorOf } from './replicas/replica-name.ts'
 import { ReplicaRequests } from './replicas/replica-requests.ts'
-import type { Replicas } from './replicas/replicas.ts'
 import { ListedRows } from './search/listed-rows.ts'
 import { withoutLink } from './search/search-request.ts'
-import type { Searches } from './search/searches.ts'
-import type { Wants } from './search/wants.ts'
-import type { Receiving } from './send/receiving.ts'
-import type { Sends } from './send/sends.ts'
-import type { AddedFiles } from './share/added-files.ts'
 import { isInside } from './share/share-refusals.ts'
-import { sumsOf, troublesOf } from './share/share-summary.ts'
-import type { Shares } from './share/shares.ts'
-import { type TargetPorts, Targets } from './targets.ts'
-import type { Uploads } from './upload/uploads.ts'
-import type { Aggregates } from './values/aggregates.ts'
-import type { Values } from './values/values.ts'
-import type { WordIndex } from './word-index/word-index.ts'
-
-export interface NodeParts extends TargetPorts, Omit<EncryptedPorts, 'downloads' | 'added' | 'remember'> {
-  nickname: string
-  version: string
-  /** On this machine. */
-  data: string
-  clock: Clock
-  store: Pick<EntryStore, 'search' | 'byCid' | 'count'>
-  events: EventLog
-  host: HostView
-  reach: { facts(): ReachFacts }
-  dht: DhtApi
-  contacts: Pick<Contacts, 'remember'>
-  links: NeighbourLinks
-  /** What went over the streams of each protocol, and why some were reset. */
-  streams(): Stats
-  supervisor: Supervisor
-  shares: Shares
-  added: Pick<AddedFiles, 'add'>
-  catalog: CatalogSync
-  searches: Searches
-  index: Pick<WordIndex, 'stats' | 'leave'>
-  finder: ProviderFinder
-  downloads: Downloads
-  sends: Pick<Sends, 'send'>
-  receiving: Pick<Receiving, 'get'>
-  replicas: Replicas
-  mimeOf(name: string): string
-  uploads: Uploads
-  rates: TransferRates
-  wants: Wants
-  values: Values
-  aggregates: Aggregates
-  rows: RowStore
-  machine: MachineCheck
-  /** Stops the node, from outside of any request. */
-  stopSoon(): void
-}
+import { Targets } from './targets.ts'
 
 const ADDRESS_EXAMPLE = '/ip4/192.168.1.5/tcp/4801/p2p/12D3KooW…'
 
@@ -116,16 +54,16 @@ export class P2pNode implements NodeApi {
   readonly replicas: ReplicasApi
   readonly #encrypted: EncryptedFiles
   readonly #parts: NodeParts
-  readonly #startedAt: number
+  readonly #summary: NodeSummary
   readonly #rows: ListedRows
   readonly #targets: Targets
 
   constructor(parts: NodeParts) {
     this.dht = parts.dht
     this.#parts = parts
-    this.#startedAt = parts.clock.now()
     this.#rows = new ListedRows(parts.rows)
     this.#targets = new Targets(parts, this.#rows)
+    this.#summary = new NodeSummary(parts, peer => this.#targets.nickname(peer) ?? peer)
     const remember = async (link: string): Promise<void> =>
       void (await this.#targets.resolve(link, undefined))
     this.#encrypted = new EncryptedFiles({ ...parts, remember })
@@ -134,46 +72,11 @@ export class P2pNode implements NodeApi {
   }
 
   status(): Status {
-    const { self, nickname, version, data, downloadsFolder, host, reach, links, catalog } = this.#parts
-    const shares = this.shares()
-    const { count, files, bytes, pending } = sumsOf(shares)
-    return {
-      peerId: self,
-      nickname,
-      version,
-      addresses: host.addresses(),
-      data,
-      downloads: downloadsFolder,
-      startedAt: this.#startedAt,
-      peers: host.contacts().length,
-      neighbours: links.neighbours().length,
-      shares: { count, files, bytes, pending },
-      catalogue: catalog.status(),
-      dht: host.dht(),
-      reachability: host.isPublic() ? 'public' : 'lan',
-      reach: reachView(reach.facts(), peer => this.#targets.nickname(peer) ?? peer, this.#parts.clock.now()),
-      rates: this.#parts.rates,
-      warnings: [
-        ...host.warnings(),
-        ...catalog.warnings(),
-        ...troublesOf(shares),
-        ...this.#parts.replicas.warnings()
-      ]
-    }
+    return this.#summary.status()
   }
 
   stats(): Stats {
-    const { host, catalog, searches, index, links, streams, aggregates } = this.#parts
-    return {
-      shares: sumsOf(this.shares()),
-      ...host.stats(),
-      ...streams(),
-      catalogue: catalog.stats(),
-      search: searches.stats(),
-      index: index.stats(),
-      aggregate: aggregates.stats(),
-      links: links.stats()
-    }
+    return this.#summary.stats()
   }
 
   async doctor({ signal }: { signal: AbortSignal }): Promise<DoctorCheck[]> {

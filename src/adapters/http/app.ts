@@ -108,15 +108,17 @@ export function buildApi(options: ApiOptions): Api {
     const role = path === METRICS_PATH ? await monitorRole(request) : roleOf(request)
     if (path !== '') checkRole(role, leastRole(request.method, path, API_PATH))
   })
-  app.addHook('preHandler', async request => {
+  app.addHook('preHandler', (request, _reply, done) => {
     if (request.method === 'POST' && request.routeOptions.url === `${API_PATH}/downloads`)
       checkDownload(roleOf(request), request.body as object)
+    done()
   })
   limitBodies(app, ({ routeOptions }) => routeOptions.url === `${API_PATH}${FILES_ROUTE}`)
-  app.addHook('onSend', async (_, reply) => {
+  app.addHook('onSend', (_request, reply, _payload, done) => {
     reply.header('x-content-type-options', 'nosniff')
     // A connection kept alive would keep a closing server waiting.
     if (closing.signal.aborted) reply.header('connection', 'close')
+    done()
   })
   app.setNotFoundHandler((request, reply) => {
     const message = `there is no ${request.method} ${request.url}`

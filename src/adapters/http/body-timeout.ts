@@ -11,14 +11,18 @@ export function limitBodies(app: Api, isFree: (request: FastifyRequest) => boole
   const timers = new WeakMap<FastifyRequest, NodeJS.Timeout>()
   const end = (request: FastifyRequest): void => clearTimeout(timers.get(request))
   app.server.headersTimeout = REQUEST_TIMEOUT_MS
-  app.addHook('preParsing', async (request, reply) => {
-    if (isFree(request)) return
+  app.addHook('preParsing', (request, reply, _payload, done) => {
+    if (request.method === 'GET' || isFree(request)) return done()
     const late = Object.assign(new Error('late'), { code: 'ERR_HTTP_REQUEST_TIMEOUT' })
     timers.set(
       request,
       setTimeout(() => answerNoRequest(late, request.raw.socket), REQUEST_TIMEOUT_MS).unref()
     )
     reply.raw.once('close', () => end(request))
+    done()
   })
-  app.addHook('preValidation', async request => end(request))
+  app.addHook('preValidation', (request, _reply, done) => {
+    end(request)
+    done()
+  })
 }

@@ -1,13 +1,15 @@
 /**
  * Answers to requests that fail, those included that no route ever sees.
  */
-import { STATUS_CODES } from 'node:http'
 import type { Socket } from 'node:net'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { z } from 'zod'
 import { REQUEST_TIMEOUT_MS } from './constants.ts'
 import { type ErrorBody, errorBody, STATUS_BY_CODE } from './errors.ts'
 import type { problemSchema } from './search-schemas.ts'
+
+/** An `import` would load `fetch` with it, and delay every start. */
+const { STATUS_CODES } = process.getBuiltinModule('node:http')
 
 /** Only for those who ask for it: others look for `application/json`. */
 const PROBLEM_TYPE = 'application/problem+json'

@@ -3,7 +3,7 @@
  */
 import type { FastifyError, FastifyRequest } from 'fastify'
 import { hasZodFastifySchemaValidationErrors } from 'fastify-type-provider-zod'
-import { z } from 'zod'
+import * as z from 'zod'
 import { NodeError, type NodeFault } from '../../node/api/errors.ts'
 import { MAX_SHOWN_VALUE } from './constants.ts'
 

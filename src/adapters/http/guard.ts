@@ -7,7 +7,7 @@
  * A player can send no header with what it plays. So a holder of the token can get a ticket, which stands in the address
  * and opens one content and nothing else: what leaks with an address is not worth more.
  */
-import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
+import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 import type { FastifyRequest } from 'fastify'
 import { TOKEN_BYTES } from './constants.ts'
 import { HttpError } from './errors.ts'
@@ -22,7 +22,9 @@ export function newToken(): string {
 
 /** Compares in a time that tells nothing of where the two differ. */
 export function sameToken(a: string, b: string): boolean {
-  return timingSafeEqual(digest(a), digest(b))
+  const [one, other] = [Buffer.from(a), Buffer.from(b)]
+  // The length of tokens and tickets is no secret.
+  return one.length === other.length && timingSafeEqual(one, other)
 }
 
 /** Names by which this server is called, besides those of loopback. */
@@ -114,8 +116,4 @@ function isOurHost(host: string, request: FastifyRequest, site: Site): boolean {
 
 function isEncrypted({ socket }: FastifyRequest): boolean {
   return 'encrypted' in socket
-}
-
-function digest(text: string): Buffer {
-  return createHash('sha256').update(text).digest()
 }

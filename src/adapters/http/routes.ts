@@ -11,7 +11,7 @@ import type {
   RawServerDefault
 } from 'fastify'
 import type { ZodTypeProvider } from 'fastify-type-provider-zod'
-import { z } from 'zod'
+import * as z from 'zod'
 import type { NodeApi } from '../../node/api/api.ts'
 import { NodeError } from '../../node/api/errors.ts'
 import { MAX_VALUES_BYTES } from '../../node/api/limits.ts'

@@ -2,7 +2,7 @@
  * The JSON of a search and of an error, for the types of the routes and for OpenAPI. Their types belong to code that knows
  * no schemas; `satisfies` and a type test hold them together. All other shapes are in `node/api`.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 import type { Hit, Provider, SearchEvent, StageReport } from '../../node/api/api.ts'
 import type { Entry } from '../../wire/entry.ts'
 

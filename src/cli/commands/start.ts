@@ -11,6 +11,7 @@ import { boundedLog } from '../bounded-log.ts'
 import type { Context, Runner } from '../context.ts'
 import { daemonOptions, type StartFlags } from '../input/start-options.ts'
 import { collect } from '../input/values.ts'
+import { loadDaemon } from '../load-daemon.ts'
 import { eventLine } from '../render/event-line.ts'
 import { readyText } from '../render/ready-text.ts'
 import { startInBackground } from './background.ts'
@@ -94,9 +95,7 @@ async function start(context: Context, flags: RunFlags) {
   const options = daemonOptions(flags, dataFolder, world)
   if (flags.background === true) return await startInBackground(context, options)
   if (flags.logFile !== undefined) world.stdout = world.stderr = boundedLog(flags.logFile)
-  // Only here: the other commands need none of what a node is made of.
-  const { runDaemon } = await import('../../daemon.ts')
-  return await runNode(context, options, runDaemon)
+  return await runNode(context, options, await loadDaemon())
 }
 
 /** Runs a node until it is told to end, by a signal or by `leave`. */

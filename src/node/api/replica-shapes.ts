@@ -1,7 +1,7 @@
 /**
  * What a node answers about files that nodes keep for one another; as `shapes.ts`.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 
 const peerId = z.string()
 /** ms since the epoch. */

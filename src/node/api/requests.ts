@@ -3,7 +3,7 @@
  * A field that a caller fills carries an example, which its error message repeats.
  */
 import { isAbsolute } from 'node:path'
-import { z } from 'zod'
+import * as z from 'zod'
 import {
   MAX_COPIES,
   MAX_PATH_BYTES,

@@ -2,7 +2,7 @@
  * What a node answers, each shape once: the types of the library, the JSON of the HTTP API and its OpenAPI come from here.
  * The shapes of a search are those of src/search.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 
 const peerId = z.string()
 /** ms since the epoch. */

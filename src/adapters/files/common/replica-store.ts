@@ -1,7 +1,7 @@
 /**
  * What a node remembers of the files that others keep for it, and it for them: `replicas.json`.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 import type { KeptFileStore } from '../../../node/replicas/ports.ts'
 import type { KeptFile } from '../../../replicas/index.ts'
 import { JsonList, type StateFileOptions } from './state-files.ts'

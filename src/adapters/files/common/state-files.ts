@@ -4,7 +4,7 @@
  */
 import { mkdir, readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { z } from 'zod'
+import * as z from 'zod'
 import { DecimalError, parseDecimal } from '../../../base/decimal.ts'
 import type { NamedValue } from '../../../node/api/api.ts'
 import type { RowStore, SavedRow } from '../../../node/node-ports.ts'

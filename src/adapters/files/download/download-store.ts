@@ -4,7 +4,7 @@
  */
 import { readdir, readFile, unlink } from 'node:fs/promises'
 import { join } from 'node:path'
-import { z } from 'zod'
+import * as z from 'zod'
 import type {
   DownloadData,
   DownloadRecord,

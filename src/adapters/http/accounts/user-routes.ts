@@ -1,7 +1,7 @@
 /**
  * The accounts of this node, for administrators.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 import { gives, says } from '../route-docs.ts'
 import type { Api } from '../routes.ts'
 import type { Accounts } from './accounts.ts'

@@ -4,7 +4,7 @@
  */
 import { basename } from 'node:path'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { z } from 'zod'
+import * as z from 'zod'
 import type { NodeApi } from '../../../node/api/api.ts'
 import { NodeError } from '../../../node/api/errors.ts'
 import { MAX_BODY_BYTES } from '../../../node/api/limits.ts'

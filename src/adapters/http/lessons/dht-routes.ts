@@ -1,7 +1,7 @@
 /**
  * The DHT as this node sees it.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 import type { NodeApi } from '../../../node/api/api.ts'
 import { cidQuerySchema, keyQuerySchema } from '../../../node/api/requests.ts'
 import { dhtPeerSchema, dhtTableSchema, ringSchema } from '../../../node/api/shapes.ts'

@@ -2,7 +2,7 @@
  * How a browser comes in and leaves again, and what it shows to players, which can send no header.
  */
 import type { FastifyRequest } from 'fastify'
-import { z } from 'zod'
+import * as z from 'zod'
 import { contentPathSchema, ticketParamsSchema } from '../../../node/api/requests.ts'
 import { ROLES } from '../accounts/rights.ts'
 import { credentialsSchema } from '../accounts/user-routes.ts'

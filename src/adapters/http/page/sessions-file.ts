@@ -3,7 +3,7 @@
  */
 import { readFile, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { z } from 'zod'
+import * as z from 'zod'
 import { ROLES } from '../accounts/rights.ts'
 import { MAX_ALL_SESSIONS, type SavedSession, type SessionStore } from './sessions.ts'
 

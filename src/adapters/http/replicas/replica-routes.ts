@@ -1,7 +1,7 @@
 /**
  * Files that nodes keep for one another, and what a node does before it leaves for good.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 import type { NodeApi } from '../../../node/api/api.ts'
 import {
   handOverEventSchema,

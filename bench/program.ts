@@ -1,0 +1,131 @@
+/**
+ * What the program costs when it does little: `npm run bench -- program [--runs 15] [--files 100000]`. Short commands, the start,
+ * an idle node, and its API. Reads /proc, so it needs Linux.
+ */
+import { execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { Agent, get, type IncomingMessage } from 'node:http'
+import { connect } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { parseArgs, promisify } from 'node:util'
+import { type ApiAccess, readApiFile } from '../src/adapters/http/index.ts'
+import { eventually, type ProcessNode } from '../src/testnet/index.ts'
+import { BIN } from '../src/testnet/program-run.ts'
+import { machine } from './machine.ts'
+import { hashedCid, Meter, quietNode } from './transfer/nodes.ts'
+import { noiseFolder } from './transfer/noise.ts'
+import { interleaved, median } from './transfer/peers.ts'
+
+const IDLE_MS = 20_000
+const STREAMS = 200
+const CALLERS = 16
+const BARE_ROUTE = `const app = require('fastify')()
+  app.get('/', () => ({ ok: true })).listen({ host: '127.0.0.1', port: 0 }).then(console.log)`
+
+export async function main(args: string[]): Promise<void> {
+  const { values } = parseArgs({
+    args,
+    options: { runs: { type: 'string', default: '15' }, files: { type: 'string', default: '100000' } }
+  })
+  console.log(machine())
+  await using stack = new AsyncDisposableStack()
+  const folder = await mkdtemp(join(tmpdir(), 'p2pnode-bench-'))
+  stack.defer(() => rm(folder, { recursive: true, force: true, maxRetries: 5 }))
+  const node = stack.use(await quietNode(folder, 'idle', {}))
+  const data = join(node.folder, 'data')
+  await commands(data, Number(values.runs))
+  const api = (await readApiFile(data)) as ApiAccess
+  await idle(node, api)
+  await requests(api)
+  if (values.files !== '0') await restart(folder, Number(values.files))
+}
+
+async function commands(data: string, runs: number): Promise<void> {
+  const lines = {
+    'node -e 0': ['-e', '0'],
+    '--version': [BIN, '--version'],
+    status: [BIN, 'status', '--data', data]
+  }
+  const samples = await interleaved(Object.keys(lines) as Array<keyof typeof lines>, runs, async name => {
+    const start = performance.now()
+    await promisify(execFile)(process.execPath, lines[name])
+    return performance.now() - start
+  })
+  const least = median(samples.get('node -e 0') ?? [])
+  for (const [name, times] of samples)
+    console.log(`${name}: ${median(times).toFixed(0)} ms, ${(median(times) / least).toFixed(2)} times`)
+}
+
+/** An open page holds one stream of events, and asks nothing while nothing happens. */
+async function idle(node: ProcessNode, { url, token }: ApiAccess): Promise<void> {
+  await sleep(IDLE_MS)
+  const agent = new Agent()
+  let open = 0
+  for (const streams of [0, 1, STREAMS]) {
+    for (; open < streams; open++)
+      (await ask(`${url}/api/v1/events`, token, agent)).on('error', () => undefined)
+    const meter = await Meter.start(node)
+    await sleep(IDLE_MS)
+    const { cpuSeconds, peakMiB } = await meter.read()
+    const percent = (100_000 * cpuSeconds) / IDLE_MS
+    console.log(
+      `idle with ${streams} event streams: ${((peakMiB * 2 ** 20) / 1e6).toFixed(0)} MB, ${percent.toFixed(2)} % of a core`
+    )
+  }
+  agent.destroy()
+}
+
+async function requests({ url, token }: ApiAccess): Promise<void> {
+  using bare = spawn(process.execPath, ['-e', BARE_ROUTE], { stdio: ['ignore', 'pipe', 'inherit'] })
+  const urls = [
+    `${url}/api/v1/status`,
+    String(await once(bare.stdout, 'data', { signal: AbortSignal.timeout(30_000) })).trim()
+  ]
+  const samples = await interleaved(urls, 7, async each => {
+    const { hostname, port, pathname } = new URL(each)
+    const request = `GET ${pathname} HTTP/1.1\r\nhost: ${hostname}\r\nauthorization: Bearer ${token}\r\n\r\n`
+    let count = 0
+    // Plain sockets: Node's HTTP client is slower than either server.
+    const sockets = Array.from({ length: CALLERS }, () => connect(Number(port), hostname))
+    for (const socket of sockets) {
+      socket.write(request)
+      socket.on('data', answer => {
+        if (answer.includes('200 OK')) count++
+        socket.write(request)
+      })
+    }
+    await sleep(1_000)
+    for (const socket of sockets) socket.destroy()
+    return count
+  })
+  const [ours = 0, least = 0] = samples.values().map(median)
+  console.log(`GET /api/v1/status: ${ours} a second, ${(ours / least).toFixed(2)} of a bare fastify route`)
+}
+
+async function ask(url: string, token: string, agent: Agent): Promise<IncomingMessage> {
+  const request = get(url, { agent, headers: { authorization: `Bearer ${token}` } })
+  const [answer] = (await once(request, 'response')) as [IncomingMessage]
+  if (answer.statusCode !== 200) throw new Error(`${url} answered ${answer.statusCode}`)
+  return answer.resume()
+}
+
+async function restart(folder: string, files: number): Promise<void> {
+  const share = join(folder, 'share')
+  for (let i = 0; i < files; i += 1_000)
+    await noiseFolder(join(share, `${i}`), Math.min(1_000, files - i), 16)
+  const times: number[] = []
+  for (let run = 0; run <= 5; run++) {
+    const start = performance.now()
+    await using node = await quietNode(folder, 'large', { shares: [share] })
+    if (run > 0) times.push(performance.now() - start)
+    else {
+      await hashedCid(node)
+      await eventually(async () => (await node.stats()).catalogue?.['own-waiting'] === 0, { within: 600_000 })
+    }
+    await node.stop()
+  }
+  console.log(`ready with ${files} shared files: ${median(times).toFixed(0)} ms`)
+}

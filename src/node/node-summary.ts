@@ -1,0 +1,70 @@
+import type { PeerKey } from '../base/ports.ts'
+import type { Stats, Status } from './api/api.ts'
+import type { NodeParts } from './node-parts.ts'
+import { reachView } from './reach/reach-view.ts'
+import { sumsOf, troublesOf } from './share/share-summary.ts'
+import { brieflyCached } from './timing/briefly-cached.ts'
+
+/** Asking the system for this machine's addresses takes twenty times as long as the rest of a status. */
+const PLACE_AGE_MS = 100
+
+export class NodeSummary {
+  readonly #parts: NodeParts
+  readonly #startedAt: number
+  readonly #place: () => Pick<Status, 'addresses' | 'reachability' | 'reach'>
+
+  constructor(parts: NodeParts, nameOf: (peer: PeerKey) => string) {
+    const { host, reach, clock } = parts
+    this.#parts = parts
+    this.#startedAt = clock.now()
+    this.#place = brieflyCached(PLACE_AGE_MS, () => ({
+      addresses: host.addresses(),
+      reachability: host.isPublic() ? 'public' : 'lan',
+      reach: reachView(reach.facts(), nameOf, clock.now())
+    }))
+  }
+
+  status(): Status {
+    const { self, nickname, version, data, downloadsFolder, host, links, catalog } = this.#parts
+    const shares = this.#parts.shares.list()
+    const { count, files, bytes, pending } = sumsOf(shares)
+    const { addresses, reachability, reach } = this.#place()
+    return {
+      peerId: self,
+      nickname,
+      version,
+      addresses: [...addresses],
+      data,
+      downloads: downloadsFolder,
+      startedAt: this.#startedAt,
+      peers: host.contacts().length,
+      neighbours: links.neighbours().length,
+      shares: { count, files, bytes, pending },
+      catalogue: catalog.status(),
+      dht: host.dht(),
+      reachability,
+      reach,
+      rates: this.#parts.rates,
+      warnings: [
+        ...host.warnings(),
+        ...catalog.warnings(),
+        ...troublesOf(shares),
+        ...this.#parts.replicas.warnings()
+      ]
+    }
+  }
+
+  stats(): Stats {
+    const { host, catalog, searches, index, links, streams, aggregates } = this.#parts
+    return {
+      shares: sumsOf(this.#parts.shares.list()),
+      ...host.stats(),
+      ...streams(),
+      catalogue: catalog.stats(),
+      search: searches.stats(),
+      index: index.stats(),
+      aggregate: aggregates.stats(),
+      links: links.stats()
+    }
+  }
+}
