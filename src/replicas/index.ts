@@ -1,4 +1,5 @@
 export {
+  copiesElsewhere,
   dutiesOf,
   endOf,
   type Holder,
@@ -11,3 +12,4 @@ export {
 export { REPLICA_DEFAULTS, type ReplicaOptions } from './options.ts'
 export { type Candidate, inOrder, placesFor } from './placement.ts'
 export { type Claim, judgeOffer, MAX_COPIES_HELD, type Pledge, sizeOf } from './pledge.ts'
+export { StallWatch } from './stall-watch.ts'

@@ -98,6 +98,11 @@ export function dutiesOf(
   }
 }
 
+/** Whole copies at other nodes. */
+export function copiesElsewhere({ holders }: KeptFile): number {
+  return holders.filter(({ hasAll, awayMs }) => hasAll && awayMs === 0).length
+}
+
 /** A holder said what it has. */
 export function onAnswer(file: KeptFile, peer: PeerKey, { state, bytes }: KeptItem): void {
   const holder = file.holders.find(each => each.peer === peer)

@@ -29,7 +29,7 @@ export interface Claim {
  * Whether there is room for another copy. Who accepts must count it before anything else is asked.
  *
  * @param claims - what is held, and what was promised
- * @param freeBytes - on the disk
+ * @param freeBytes - on the disk, once all that was promised has come
  */
 export function judgeOffer(
   offer: Claim & { isKnown: boolean },
@@ -40,7 +40,6 @@ export function judgeOffer(
   if (!offer.isKnown && !pledge.forAll) return 'unwilling'
   if (claims.length >= MAX_COPIES_HELD) return 'too-many'
   const used = sizeOf(claims)
-  // What was promised and has not come yet will take room on the disk, too: it is counted twice where it has come in part.
   if (used + offer.size > pledge.size || offer.size > freeBytes) return 'full'
   if (offer.isKnown) return 'accept'
   const part = pledge.size / STRANGERS_PART

@@ -3,6 +3,7 @@
  */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { sample, seededRandom } from '../../src/base/random.ts'
 import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
 import { sha256Of, writeNoise } from '../support/noise-file.ts'
@@ -18,6 +19,8 @@ export interface Churn {
   left: number
   isolation: 'memory' | 'process'
   seed: number
+  /** From one kill to the next, ms. Without it the next one comes when all files are whole again. */
+  killEveryMs?: number
 }
 
 const TIMES = { pollMs: 400, repairAfterMs: 2_000, checkMs: 1_000, reserveMs: 20_000 }
@@ -30,7 +33,8 @@ export async function survivesChurn(churn: Churn): Promise<number> {
   const { nodes, files, copies, size, left, isolation, seed } = churn
   const random = seededRandom(seed)
   // Twelve processes on two cores may be silent for seconds.
-  const replicaTimes = isolation === 'process' ? { ...TIMES, pollMs: 1_000, repairAfterMs: 8_000 } : TIMES
+  const replicaTimes =
+    isolation === 'process' ? { ...TIMES, pollMs: 1_000, repairAfterMs: 8_000, checkMs: 3_600_000 } : TIMES
   const node = { pledge: PLEDGE, replicaTimes, dial: true }
   await using net = await Testnet.start({ nodes, isolation, node })
   const known = new Map<string, string>()
@@ -57,11 +61,13 @@ export async function survivesChurn(churn: Churn): Promise<number> {
   for (const victim of sample(net.nodes, nodes - left, random)) {
     await victim.kill()
     alive.delete(victim)
-    await untilWhole(`with ${alive.size} nodes`)
+    if (churn.killEveryMs !== undefined) await sleep(churn.killEveryMs)
+    else await untilWhole(`with ${alive.size} nodes`)
     const now = await sentBy(alive)
     for (const [node, bytes] of now) sent += bytes - (before.get(node) ?? 0)
     before = now
   }
+  await untilWhole('at the end')
   const reader = [...alive][0] as TestNode
   for (const [cid, hash] of known)
     assert.equal(await sha256Of((await reader.get({ target: cid })).path), hash)
@@ -83,10 +89,6 @@ async function copiesOf(nodes: ReadonlySet<TestNode>): Promise<Map<string, Set<s
 
 async function sentBy(nodes: ReadonlySet<TestNode>): Promise<Map<TestNode, number>> {
   const sent = new Map<TestNode, number>()
-  for (const node of nodes)
-    sent.set(
-      node,
-      (await node.uploads()).reduce((sum, { bytes }) => sum + bytes, 0)
-    )
+  for (const node of nodes) sent.set(node, (await node.stats()).traffic?.['sent /p2pnode/file/1.0.0'] ?? 0)
   return sent
 }

@@ -120,4 +120,16 @@ describe('files that outlive their node', () => {
     const churn = { nodes: 6, files: 6, copies: 2, size: 1_500_000, left: 3, seed: 4 }
     await survivesChurn({ ...churn, isolation: 'memory' })
   }).timeout(180_000)
+
+  it('are named when there was no time to hand them over', async () => {
+    const net = test.use(
+      await Testnet.start({ nodes: 2, node: { pledge: PLEDGE, rates: { upload: 10_000 } } })
+    )
+    const path = join(net.node(0).folder, 'film.mov')
+    await writeNoise(path, 3_000_000)
+    await net.node(0).share(path)
+    await net.caughtUp(1)
+    const { type, missing } = await net.node(0).handOver({ allShares: true, withinMs: 300 })
+    assert.deepEqual([type, missing], ['done', ['film.mov']])
+  })
 })

@@ -203,7 +203,12 @@ export const handOverBodySchema = z.object({
   allShares: z
     .boolean()
     .optional()
-    .meta({ description: 'also each shared file that no other known node has', examples: [true] })
+    .meta({ description: 'also each shared file that no other known node has', examples: [true] }),
+  withinMs: z
+    .int()
+    .min(1)
+    .optional()
+    .meta({ description: 'ends after this time; the rarest files go first', examples: [600_000] })
 })
 export type HandOverRequest = z.infer<typeof handOverBodySchema>
 

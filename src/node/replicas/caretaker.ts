@@ -4,12 +4,14 @@
  */
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import {
+  copiesElsewhere,
   dutiesOf,
   type KeptFile,
   onAnswer,
   onSilence,
   placesFor,
-  type ReplicaOptions
+  type ReplicaOptions,
+  StallWatch
 } from '../../replicas/index.ts'
 import { MAX_KEEP_ITEMS } from '../../wire/limits.ts'
 import type { HolderContact, KeepItem, OrderKey } from '../../wire/replica-message.ts'
@@ -49,6 +51,7 @@ export class Caretaker {
   readonly #checkAt = new Map<PeerKey, number>()
   /** One after the other for each file: two at once would order twice as many copies. */
   readonly #placing = new Map<KeptFile, Promise<void>>()
+  readonly #stalls = new StallWatch()
   #isLeaving = false
 
   constructor(ports: CaretakerPorts) {
@@ -71,7 +74,9 @@ export class Caretaker {
     })
     if (due.length === 0) return
     await this.#ask(due, signal)
-    for (const file of due) await this.place(file, signal)
+    this.#dropStalled()
+    for (const file of due.sort((a, b) => copiesElsewhere(a) - copiesElsewhere(b)))
+      await this.place(file, signal)
     await this.#check(signal)
     files.saveSoon()
   }
@@ -142,6 +147,15 @@ export class Caretaker {
     })
   }
 
+  #dropStalled(): void {
+    const { files, uptime, options } = this.#ports
+    for (const peer of this.#stalls.stalled(files.all(), uptime(), options)) {
+      for (const file of files.all())
+        file.holders = file.holders.filter(holder => holder.peer !== peer || holder.hasAll)
+      this.#refused.set(peer, { until: uptime() + options.repairAfterMs, size: 0 })
+    }
+  }
+
   #question(file: KeptFile, peer: PeerKey, contacts: ReadonlyMap<PeerKey, HolderContact>): KeepItem {
     const { cid, author } = file.order
     const { isMine, needed } = this.duties(file)
@@ -161,7 +175,9 @@ export class Caretaker {
     const now = uptime()
     const holding = new Set(file.holders.map(({ peer }) => peer))
     const candidates = (await links.candidates()).filter(
-      ({ peer }) =>
+      ({ peer, group }) =>
+        // Our LAN would take a stranger's file for one of ours.
+        (file.copy?.group === undefined || group !== undefined) &&
         peer !== self &&
         peer !== file.order.author &&
         !holding.has(peer) &&

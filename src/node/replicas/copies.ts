@@ -34,7 +34,7 @@ export interface CopiesPorts {
   links: ReplicaLinks
   proofs: Proofs
   pledge: Pledge
-  /** Peers that the owner named. */
+  /** Authors that the owner named, whoever offers their files. */
   named: ReadonlySet<PeerKey>
   options: ReplicaOptions
   clock: Clock
@@ -87,12 +87,15 @@ export class Copies {
     if (known?.copy !== undefined) return accepted
     if (known !== undefined) return { type: 'refused', reason: 'dropped' }
     const { isNear, group } = links.standing(from)
-    const isKnown = isNear || named.has(from)
+    const isKnown = isNear || named.has(order.author)
     const offer = { author: order.author, size: order.size, group: isKnown ? undefined : group, isKnown }
     const claims = files
       .copies()
       .map(({ order: { author, size }, copy }) => ({ author, size, group: copy.group }))
-    const verdict = judgeOffer(offer, claims, pledge, freeBytes)
+    const promisedBytes = files
+      .copies()
+      .reduce((sum, { order, copy }) => sum + (copy.hasAll ? 0 : order.size - copy.bytes), 0)
+    const verdict = judgeOffer(offer, claims, pledge, freeBytes - promisedBytes)
     if (verdict !== 'accept') {
       // The next offer may find room.
       if (verdict === 'full' && isKnown) this.#track(this.#letGo(order.size))

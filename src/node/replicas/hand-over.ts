@@ -4,19 +4,22 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import type { PeerKey } from '../../base/ports.ts'
 import type { EntryStore } from '../../catalog/index.ts'
-import type { KeptFile } from '../../replicas/index.ts'
+import { copiesElsewhere, type KeptFile } from '../../replicas/index.ts'
 import type { BlockSource } from '../../swarm/index.ts'
-import type { HandOverEvent } from '../api/api.ts'
+import type { HandOverEvent, HandOverRequest } from '../api/api.ts'
 import { FOLDER_MIME } from '../share/entries/share-entries.ts'
 import type { Shares } from '../share/shares.ts'
+import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { Replicas } from './replicas.ts'
 
 const LOOK_MS = 500
 const MAX_NAMED = 10
+/** They are saved together: one by one, each would write the whole list again. */
+const ORDERS_AT_ONCE = 1_000
 
 export interface HandOverPorts {
   self: PeerKey
-  replicas: Pick<Replicas, 'order' | 'ordered' | 'setLeaving' | 'copiesElsewhere' | 'place'>
+  replicas: Pick<Replicas, 'order' | 'ordered' | 'setLeaving' | 'place'>
   shares: Pick<Shares, 'announced'>
   store: Pick<EntryStore, 'byCid'>
   /** What this node has itself. */
@@ -26,24 +29,27 @@ export interface HandOverPorts {
 /**
  * @param request.allShares - also each file of which this node is the only one known to have it
  * @param options.signal - ends it; what was handed over stays there
- * @returns with the last event: `missing` is what nobody has room for
+ * @returns with the last event: `missing` is what nobody has room for, or what there was no time for
  */
 export async function* handOver(
   ports: HandOverPorts,
-  { allShares = false }: { allShares?: boolean | undefined },
+  { allShares = false, withinMs = Number.POSITIVE_INFINITY }: HandOverRequest,
   { signal }: { signal: AbortSignal }
 ): AsyncGenerator<HandOverEvent> {
   const { replicas } = ports
+  const deadline = performance.now() + withinMs
+  const isLate = (): boolean => performance.now() >= deadline
   if (allShares) await orderAll(ports, signal)
   const files = await present(ports, replicas.setLeaving(true))
-  const progress = new HandOverProgress(replicas, files)
+  const progress = new HandOverProgress(files)
   try {
     for (;;) {
       const left = progress.left
-      if (left.length === 0) return yield { type: 'done', ...progress.view() }
+      if (left.length === 0 || isLate()) return yield { type: 'done', ...progress.view() }
       yield { type: 'progress', ...progress.view() }
       let isMoving = false
       for (const file of left) {
+        if (isLate()) break
         await replicas.place(file, signal)
         isMoving ||= file.holders.some(({ hasAll, awayMs }) => !hasAll && awayMs === 0)
       }
@@ -61,12 +67,12 @@ async function orderAll(
   signal: AbortSignal
 ): Promise<void> {
   const files = new Map(shares.announced().map(entry => [entry.cid, entry]))
-  for (const { cid, name, size, mime } of files.values()) {
+  await forEachLimit([...files.values()], ORDERS_AT_ONCE, async ({ cid, name, size, mime }) => {
     signal.throwIfAborted()
     const isElsewhere = store.byCid(cid).some(({ provider }) => provider !== self)
     if (mime !== FOLDER_MIME && !isElsewhere && replicas.ordered(cid) === undefined)
       await replicas.order({ cid, name, size, copies: 1 })
-  }
+  })
 }
 
 /** What has changed since it was put cannot be given to anybody. */
@@ -77,21 +83,20 @@ async function present({ own, self }: HandOverPorts, files: readonly KeptFile[])
 }
 
 class HandOverProgress {
-  readonly #replicas: Pick<Replicas, 'copiesElsewhere'>
   readonly #files: readonly KeptFile[]
   readonly #begun = performance.now()
   readonly #bytesLeftFirst: number
 
-  constructor(replicas: Pick<Replicas, 'copiesElsewhere'>, files: readonly KeptFile[]) {
-    this.#replicas = replicas
+  constructor(files: readonly KeptFile[]) {
     this.#files = files
     this.#bytesLeftFirst = this.#bytesLeft
   }
 
   /** The rarest first: time may run out. */
   get left(): KeptFile[] {
-    const copies = (file: KeptFile): number => this.#replicas.copiesElsewhere(file)
-    return this.#files.filter(file => copies(file) < file.order.copies).sort((a, b) => copies(a) - copies(b))
+    return this.#files
+      .filter(file => copiesElsewhere(file) < file.order.copies)
+      .sort((a, b) => copiesElsewhere(a) - copiesElsewhere(b))
   }
 
   get #bytesLeft(): number {
@@ -106,7 +111,7 @@ class HandOverProgress {
     const left = this.#bytesLeft
     const moved = this.#bytesLeftFirst - left
     const elapsedS = (performance.now() - this.#begun) / 1_000
-    const missing = this.#files.filter(file => this.#replicas.copiesElsewhere(file) === 0)
+    const missing = this.#files.filter(file => copiesElsewhere(file) === 0)
     return {
       files: this.#files.length,
       filesDone: this.#files.length - this.left.length,

@@ -4,7 +4,13 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { PeerBuckets } from '../../base/peer-buckets.ts'
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
-import { type KeptFile, type Pledge, REPLICA_DEFAULTS, type ReplicaOptions } from '../../replicas/index.ts'
+import {
+  copiesElsewhere,
+  type KeptFile,
+  type Pledge,
+  REPLICA_DEFAULTS,
+  type ReplicaOptions
+} from '../../replicas/index.ts'
 import type { BlockSource } from '../../swarm/index.ts'
 import { MAX_COPIES, SALT_BYTES } from '../../wire/limits.ts'
 import { encodeOrder, type Order, type ReplicaMessage } from '../../wire/replica-message.ts'
@@ -132,7 +138,7 @@ export class Replicas implements ReplicaServer {
   /** What nobody has any more, for people. */
   warnings(): string[] {
     return this.#lost.map(
-      name => `${name} is lost: this node has it no more, and none of those who kept a copy answers`
+      name => `${name} is lost: this node no longer has it, and none of its holders answers`
     )
   }
 
@@ -240,11 +246,6 @@ export class Replicas implements ReplicaServer {
     return this.#files.all().filter(({ order, copy }) => copy?.hasAll === true || order.author === self)
   }
 
-  /** Whole copies at other nodes. */
-  copiesElsewhere({ holders }: KeptFile): number {
-    return holders.filter(({ hasAll, awayMs }) => hasAll && awayMs === 0).length
-  }
-
   async #run(signal: AbortSignal): Promise<void> {
     const keys = this.#files.copies().map(({ order }) => order)
     await this.#ports.disk?.start(keys, signal)
@@ -270,7 +271,7 @@ export class Replicas implements ReplicaServer {
     const lost: string[] = []
     for (const file of this.#files.all())
       if (file.copy === undefined && file.order.author === this.#ports.self && file.holders.length > 0)
-        if (this.copiesElsewhere(file) === 0 && (await this.#view(file)).state === 'lost')
+        if (copiesElsewhere(file) === 0 && (await this.#view(file)).state === 'lost')
           lost.push(file.order.name)
     return lost
   }
@@ -279,7 +280,7 @@ export class Replicas implements ReplicaServer {
     const { self, nicknameOf, own } = this.#ports
     const { order, copy, holders } = file
     const { cid, name, size, author } = order
-    const others = this.copiesElsewhere(file)
+    const others = copiesElsewhere(file)
     const copies = others + Number(copy?.hasAll === true)
     const isMoving = holders.some(({ hasAll, awayMs }) => !hasAll && awayMs === 0) || copy?.hasAll === false
     const isLost = copies === 0 && !isMoving && (await own.find(cid, self)) === undefined

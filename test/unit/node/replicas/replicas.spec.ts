@@ -125,4 +125,43 @@ describe('nodes that keep files for one another', () => {
     const isTold = async (): Promise<boolean> => /^a\.txt is lost/.test(ann?.replicas.warnings()[0] ?? '')
     await eventually(isTold, { ...WITHIN, what: 'a warning' })
   })
+
+  it('replace a holder whose copy never arrives', async () => {
+    const village = test.use(new Village())
+    const ann = await village.add({ options: { pollMs: 10, reserveMs: 30 } })
+    const liar = await village.add()
+    liar.lie = request =>
+      request.type === 'keep'
+        ? { type: 'kept', items: request.items.map(() => ({ state: 'coming', bytes: 1 })) }
+        : { type: 'accepted', leaseS: 60 }
+    const file = await village.order(ann, 1)
+    await ann.replicas.place(file, new AbortController().signal)
+    assert.equal(file.holders[0]?.peer, liar.peer)
+    const bob = await village.add()
+    await eventually(() => bob.has.has(file.order.cid), { ...WITHIN, what: 'somebody else has it' })
+  })
+
+  it('promise no more than their disk has room for', async () => {
+    const village = test.use(new Village())
+    const [ann, bob] = [await village.add(), await village.add()]
+    Object.assign(bob, { stuck: true, freeBytes: 250 })
+    for (let i = 0; i < 5; i++)
+      await ann.replicas.place(await village.order(ann, 1, 100), new AbortController().signal)
+    assert.equal((await bob.replicas.list()).pledge?.used, 200)
+  })
+
+  it('repair a stranger’s file at nodes that allow its author, and not at those that allow only the LAN', async () => {
+    const village = test.use(new Village())
+    const ann = await village.add({ pledge: undefined })
+    village.strangers.add(ann.peer)
+    const open = await village.add({ pledge: { size: 1_000, forAll: true, peers: [] } })
+    const file = await village.order(ann, 3)
+    await eventually(() => open.has.size === 1, { ...WITHIN, what: 'a copy' })
+    await ann.stop()
+    const neighbour = await village.add()
+    const friend = await village.add({ pledge: { size: 1_000, forAll: false, peers: [ann.peer] } })
+    village.strangers.add(friend.peer)
+    await eventually(() => friend.has.has(file.order.cid), { ...WITHIN, what: 'a copy at the friend' })
+    assert.equal(neighbour.has.size, 0)
+  })
 })

@@ -29,6 +29,8 @@ export class Village implements AsyncDisposable {
   readonly #villagers = new Map<string, Villager>()
   /** Those who keep files for others. */
   readonly #servers = new Map<string, ReplicaServer>()
+  /** Those outside the LAN of all others. */
+  readonly strangers = new Set<string>()
   readonly #random = seededRandom(1)
 
   async add(
@@ -116,6 +118,8 @@ export class Village implements AsyncDisposable {
 
   #links(self: string): ReplicasPorts['links'] {
     const servers = this.#servers
+    const groupOf = (peer: string): string | undefined =>
+      this.strangers.has(peer) || this.strangers.has(self) ? peer : undefined
     return {
       serve: async server => void (server === undefined ? servers.delete(self) : servers.set(self, server)),
       request: async (peer, message) => {
@@ -128,9 +132,9 @@ export class Village implements AsyncDisposable {
       },
       candidates: async () =>
         [...servers.keys()].flatMap(peer =>
-          peer !== self && this.#villagers.get(peer)?.isOnline ? [{ peer, group: undefined }] : []
+          peer !== self && this.#villagers.get(peer)?.isOnline ? [{ peer, group: groupOf(peer) }] : []
         ),
-      standing: () => ({ isNear: true, group: undefined }),
+      standing: peer => ({ isNear: groupOf(peer) === undefined, group: groupOf(peer) }),
       contactOf: async peer => ({ peer, addresses: [] }),
       learn: async () => undefined
     }

@@ -1,0 +1,42 @@
+/**
+ * Finds holders whose copies are on their way for ever. They would count as copies, and never be asked for a proof.
+ */
+import type { PeerKey } from '../base/ports.ts'
+import { BLOCK_BYTES } from '../wire/limits.ts'
+import type { KeptFile } from './kept-file.ts'
+import type { ReplicaOptions } from './options.ts'
+
+export class StallWatch {
+  /** For each holder with copies on their way: the most that it has reported, and when. */
+  #marks = new Map<PeerKey, { progress: number; at: number }>()
+
+  /**
+   * Holders that have received neither a block nor a whole file for twice the time after which an honest one gives up. All files
+   * count together, because a holder fetches a few at a time.
+   */
+  stalled(
+    files: readonly KeptFile[],
+    now: number,
+    { reserveMs }: Pick<ReplicaOptions, 'reserveMs'>
+  ): PeerKey[] {
+    const copies = files.flatMap(({ order, holders }) =>
+      holders.map(holder => ({ ...holder, size: order.size }))
+    )
+    const before = this.#marks
+    this.#marks = new Map()
+    const stalled: PeerKey[] = []
+    for (const [peer, held] of Map.groupBy(copies, ({ peer }) => peer)) {
+      if (held.every(({ hasAll }) => hasAll)) continue
+      const progress = held.reduce(
+        (sum, { hasAll, bytes, size }) =>
+          sum + Number(hasAll) + Math.floor(Math.min(bytes, size) / BLOCK_BYTES),
+        0
+      )
+      const mark = before.get(peer)
+      if (mark === undefined || progress > mark.progress) this.#marks.set(peer, { progress, at: now })
+      else if (now - mark.at < 2 * reserveMs) this.#marks.set(peer, mark)
+      else stalled.push(peer)
+    }
+    return stalled
+  }
+}
