@@ -1,8 +1,9 @@
 /**
  * What this node is called and how others reach it; language and colours of this browser.
  */
-import { logout, role } from './api/client.ts'
-import { status } from './api/live.ts'
+import { Accounts } from './accounts.tsx'
+import { isAdmin, logout, role } from './api/client.ts'
+import { nameOf, status } from './api/live.ts'
 import { type Colours, colours } from './ui/colours.ts'
 import { Dialog } from './ui/parts.tsx'
 import { LANGUAGES, language, speak, words } from './words/words.ts'
@@ -11,12 +12,15 @@ export function Settings({ onClose }: { onClose(): void }) {
   const w = words.value
   const { value } = status
   if (value === undefined) return null
+  const { by, test } = value.reach
   return (
     <Dialog title={w.settings} onClose={onClose}>
       <h2>
         <bdi>{value.nickname}</bdi>
       </h2>
-      <p>{w.reach[value.reachability]}</p>
+      <p>
+        {w.reach[by]} {test !== null && w.tested(nameOf(test.peerId), w.f.time(test.at), test.succeeded)}
+      </p>
       <p>{w.roles[role.value]}</p>
       <p>
         {w.downloadsFolder} <bdi class="code">{value.downloads}</bdi>
@@ -44,6 +48,7 @@ export function Settings({ onClose }: { onClose(): void }) {
           ))}
         </select>
       </label>
+      {isAdmin.value && <Accounts />}
       <details>
         <summary>{w.details}</summary>
         <p>

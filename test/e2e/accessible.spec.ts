@@ -24,7 +24,14 @@ describe('the page by keyboard', () => {
       if (this.test) this.test.title += ' [skipped: no chromium, chromium-browser or google-chrome in PATH]'
       return this.skip()
     }
-    const net = test.use(await Testnet.start({ nodes: 2, topology: line, isolation: 'process' }))
+    const net = test.use(
+      await Testnet.start({
+        nodes: 2,
+        node: { pledge: { size: 1e6, forAll: false, peers: [] } },
+        topology: line,
+        isolation: 'process'
+      })
+    )
     const [sharer, getter] = net.nodes as [ProcessNode, ProcessNode]
     const folder = join(sharer.folder, 'Summer')
     await mkdir(folder)
@@ -64,7 +71,12 @@ describe('the page by keyboard', () => {
       .first()
       .waitFor()
     await look(page, 'transfers')
+    await Promise.all([
+      sharer.put({ path: folder, replicas: 1 }),
+      getter.put({ path: await noteOf(getter), replicas: 1 })
+    ])
     await goTo(page, 'My shares')
+    await page.getByText('1 of 1 copy.').waitFor()
     await tabTo(page, 'Choose a folder')
     await page.keyboard.press('Enter')
     await tabTo(page, 'Cancel')
@@ -89,9 +101,18 @@ describe('the page by keyboard', () => {
     await tabTo(page, /^node1/)
     await page.keyboard.press('Enter')
     await page.getByText('What you get is saved in').waitFor()
+    await tabTo(page, 'Accounts')
+    await page.keyboard.press('Enter')
+    await tabTo(page, 'Add account')
     await look(page, 'settings')
   }).timeout(180_000)
 })
+
+async function noteOf({ folder }: ProcessNode): Promise<string> {
+  const path = join(folder, 'note.txt')
+  await writeFile(path, 'keep this')
+  return path
+}
 
 async function goTo(page: Page, place: string): Promise<void> {
   await tabTo(page, place)

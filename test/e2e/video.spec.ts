@@ -1,19 +1,14 @@
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Page } from 'playwright-core'
 import { type ApiAccess, readApiFile } from '../../src/adapters/http/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import { eventually, line, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
 import { findChromium, launchChromium } from '../support/chromium.ts'
+import { LENGTH_MS, makeFilm } from '../support/film.ts'
 import { perTest } from '../support/per-test.ts'
-import { frameOf, webm } from '../support/webm.ts'
 
 const MIB = 1024 * 1024
-const PICTURE = { width: 320, height: 240 }
-const PICTURES = 12
-const FRAME_MS = 100
-const LENGTH_MS = 60_000
 /** Of the getter: twice what the film needs while it plays, and far from all of it within the test. */
 const BYTES_PER_SECOND = MIB
 /** Near the end. */
@@ -24,15 +19,6 @@ interface Seen {
   length: number
   pictures: number
   error: string | null
-}
-
-/** About 30 MiB, of which no two blocks are alike. */
-async function makeFilm(page: Page): Promise<Buffer> {
-  const urls = await page.evaluate<string[]>(
-    `noisePictures(${JSON.stringify({ ...PICTURE, count: PICTURES })})`
-  )
-  const frames = urls.map(url => frameOf(Buffer.from(url.slice(url.indexOf(',') + 1), 'base64')))
-  return webm({ ...PICTURE, frames, frameMs: FRAME_MS, lengthMs: LENGTH_MS })
 }
 
 async function shared(node: ProcessNode, path: string): Promise<string> {
@@ -75,7 +61,6 @@ describe('a video in Chromium', () => {
     const page = await browser.newPage()
     const api = (await readApiFile(join(getter.folder, 'data'))) as ApiAccess
     await page.goto(`${api.url}/healthz`)
-    await page.addScriptTag({ path: join(import.meta.dirname, '../support/player-page.js') })
 
     const film = await makeFilm(page)
     await writeFile(join(sharer.folder, 'film.webm'), film)

@@ -5,13 +5,16 @@ import { useState } from 'preact/hooks'
 import type { LinkView, Share } from '../../node/api/api.ts'
 import { ask, isAdmin, isViewer } from '../api/client.ts'
 import { nameOf, peers, shares } from '../api/live.ts'
+import { copyText } from '../ui/copy.tsx'
 import { labelOf } from '../ui/kinds.ts'
 import { Pages, partOf } from '../ui/pages.tsx'
 import { Badge, Coast, Strip } from '../ui/parts.tsx'
 import { inOrder } from '../ui/shapes.ts'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
+import { Copies } from './copies.tsx'
 import { pickToShare } from './picking.ts'
+import { orderCopies, replicas } from './replicas.ts'
 import { SendPanel } from './send-panel.tsx'
 
 /** Files that are named of those that could not be shared. */
@@ -71,6 +74,7 @@ export function MyShares() {
             </ul>
           </div>
         )}
+        <Copies />
       </section>
       {isWide.value ? (
         <Coast from={80} to={60} deep={320} upright />
@@ -89,12 +93,16 @@ function ShareRow({ share }: { share: Share }) {
   const attempt = (work: Promise<unknown>): void => {
     work.catch(error => setSaid((error as Error).message))
   }
+  const mayOrder =
+    cid !== null &&
+    share.to === 'all' &&
+    !replicas.value.replicas.some(each => each.isOwn && each.cid === cid)
   const stop = (): void => {
     if (confirm(w.unshareSure(name))) attempt(ask('DELETE', `/shares/${id}`))
   }
   const copyLink = async (): Promise<void> => {
     const { plainLink } = await ask<LinkView>('GET', '/link', { query: { target: path } })
-    await navigator.clipboard.writeText(plainLink)
+    await copyText(plainLink)
     setSaid(w.linkCopied)
   }
   return (
@@ -116,6 +124,18 @@ function ShareRow({ share }: { share: Share }) {
               onClick={() => attempt(copyLink())}
             >
               {w.copyLink}
+            </button>
+          )}
+          {isAdmin.value && mayOrder && (
+            <button
+              type="button"
+              class="link"
+              aria-label={`${w.copies.order}: ${name}`}
+              onClick={() =>
+                confirm(`${w.sure(w.copies.order)} ${w.copies.ownHelp}`) && attempt(orderCopies(path))
+              }
+            >
+              {w.copies.order}
             </button>
           )}
           {isAdmin.value && state !== 'ready' && progress !== null && (

@@ -6,6 +6,18 @@ import { words } from '../words/words.ts'
 
 const SAID_MS = 2_000
 
+export async function copyText(text: string): Promise<void> {
+  if (isSecureContext) return await navigator.clipboard.writeText(text)
+  // A page that came from another machine without TLS has no `navigator.clipboard`.
+  const fill = (event: ClipboardEvent): void => {
+    event.preventDefault()
+    event.clipboardData?.setData('text/plain', text)
+  }
+  addEventListener('copy', fill)
+  document.execCommand('copy')
+  removeEventListener('copy', fill)
+}
+
 export function CopyButton({
   text,
   label,
@@ -22,7 +34,7 @@ export function CopyButton({
     return () => clearTimeout(timer)
   }, [isCopied])
   const copy = async (): Promise<void> => {
-    await navigator.clipboard.writeText(text)
+    await copyText(text)
     setCopied(true)
   }
   return (

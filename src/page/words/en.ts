@@ -42,7 +42,24 @@ export const en = {
   logIn: 'Log in',
 
   settings: 'This node',
-  reach: { lan: 'Others reach it from this network only.', public: 'Others reach it from the Internet.' },
+  reach: {
+    lan: 'Others can reach it only from this network. For friends elsewhere, connect to a node with a public address.',
+    relay:
+      'Others can reach it from the Internet with the help of another node. Turn on UPnP in your router to do without.',
+    address: 'Others can reach it from the Internet.'
+  },
+  tested: (name: string, time: string, succeeded: boolean) =>
+    `${name} tried its public address (${time}) and ${succeeded ? 'got through' : 'got no answer'}.`,
+  accounts: {
+    title: 'Accounts',
+    help: 'Other people log in to this page with an account. To change a password, type the name of its account.',
+    role: 'Rights',
+    roles: { user: 'Find, get and add files', viewer: 'Only look', admin: 'Change everything' },
+    add: 'Add account',
+    setPassword: 'Change password',
+    remove: (name: string) => `Remove the account ${name}`
+  },
+  sure: (action: string) => `${action}?`,
   details: 'Details',
   languageLabel: 'Language',
   colours: 'Colours',
@@ -203,6 +220,33 @@ export const en = {
   adding: (name: string, percent: number) => `Copying ${name}: ${percent} %`,
   added: (n: number) => `${files(n)} copied and shared.`,
   notAdded: (name: string) => `${name} was not copied.`,
+
+  copies: {
+    order: 'Keep copies elsewhere',
+    ownTitle: 'Copies on other computers',
+    ownHelp:
+      'Copies stay available for up to 90 days while you are away. Whoever holds one can read it, unless it is encrypted.',
+    keptTitle: 'Copies you keep for others',
+    room: (used: string, free: string) => `${used} used, ${free} free.`,
+    count: (copies: number, wanted: number) => `${copies} of ${wanted} ${wanted === 1 ? 'copy' : 'copies'}.`,
+    states: {
+      safe: '',
+      copying: 'Copying…',
+      short: 'No other computer has room right now.',
+      lost: 'Lost: you no longer have it, and no holder answers.'
+    },
+    holders: {
+      here: (since: string) => `has had it since ${since}.`,
+      coming: (since: string) => `has been fetching it since ${since}.`,
+      away: (since: string) => `has had it since ${since}, but is away.`
+    },
+    checked: (time: string) => `Last checked: ${time}.`,
+    keptFor: (size: string, name: string) => `${size}, for ${name}.`,
+    dropOwn: 'Delete the copies',
+    dropKept: 'Delete this copy',
+    dropAuthor: (name: string) => `Delete all copies for ${name}`,
+    dropAll: 'Delete all these copies'
+  },
 
   pickFolder: 'Choose a folder to share',
   pickSend: 'Choose what to hand over',

@@ -42,9 +42,23 @@ export const es: Words = {
 
   settings: 'Este nodo',
   reach: {
-    lan: 'Los demás llegan a él solo desde esta red.',
-    public: 'Los demás llegan a él desde Internet.'
+    lan: 'Solo es accesible desde esta red. Para llegar a amigos de fuera, conéctate a un nodo con dirección pública.',
+    relay:
+      'Es accesible desde Internet con ayuda de otro nodo. Activa UPnP en tu router para no depender de él.',
+    address: 'Es accesible desde Internet.'
   },
+  tested: (name, time, succeeded) =>
+    `${name} probó su dirección pública (${time}) y ${succeeded ? 'pudo conectarse' : 'no obtuvo respuesta'}.`,
+  accounts: {
+    title: 'Cuentas',
+    help: 'Otras personas entran en esta página con una cuenta. Para cambiar una contraseña, escribe el nombre de su cuenta.',
+    role: 'Permisos',
+    roles: { user: 'Buscar, obtener y añadir archivos', viewer: 'Solo mirar', admin: 'Cambiarlo todo' },
+    add: 'Añadir cuenta',
+    setPassword: 'Cambiar contraseña',
+    remove: name => `Eliminar la cuenta ${name}`
+  },
+  sure: action => `¿${action}?`,
   details: 'Detalles',
   languageLabel: 'Idioma',
   colours: 'Colores',
@@ -210,6 +224,33 @@ export const es: Words = {
   adding: (name, percent) => `Copiando ${name}: ${percent} %`,
   added: n => (n === 1 ? '1 archivo copiado y compartido.' : `${files(n)} copiados y compartidos.`),
   notAdded: name => `${name} no se copió.`,
+
+  copies: {
+    order: 'Guardar copias fuera',
+    ownTitle: 'Copias en otros equipos',
+    ownHelp:
+      'Las copias siguen disponibles hasta 90 días mientras no estás. Quien guarda una puede leerla, salvo que esté cifrada.',
+    keptTitle: 'Copias que guardas para otros',
+    room: (used, free) => `${used} en uso, ${free} libres.`,
+    count: (copies, wanted) => `${copies} de ${wanted} ${wanted === 1 ? 'copia' : 'copias'}.`,
+    states: {
+      safe: '',
+      copying: 'Copiando…',
+      short: 'Ningún otro equipo tiene espacio ahora.',
+      lost: 'Perdido: ya no lo tienes y nadie que lo guarde responde.'
+    },
+    holders: {
+      here: since => `tiene una copia (desde: ${since}).`,
+      coming: since => `la está descargando (desde: ${since}).`,
+      away: since => `tiene una copia (desde: ${since}), pero no responde.`
+    },
+    checked: time => `Última comprobación: ${time}.`,
+    keptFor: (size, name) => `${size}, para ${name}.`,
+    dropOwn: 'Eliminar las copias',
+    dropKept: 'Eliminar esta copia',
+    dropAuthor: name => `Eliminar todas las copias de ${name}`,
+    dropAll: 'Eliminar todas estas copias'
+  },
 
   pickFolder: 'Elige una carpeta para compartir',
   pickSend: 'Elige qué quieres pasar',

@@ -1,0 +1,98 @@
+/**
+ * The accounts of this node, for its administrator.
+ */
+import { useEffect, useState } from 'preact/hooks'
+import { ask } from './api/client.ts'
+import { useAttempt } from './ui/attempt.ts'
+import { words } from './words/words.ts'
+
+interface Account {
+  name: string
+  role: 'viewer' | 'user' | 'admin'
+}
+
+export function Accounts() {
+  const w = words.value
+  const [users, setUsers] = useState<readonly Account[]>([])
+  const [name, setName] = useState('')
+  const [trouble, attempt] = useAttempt()
+  const refresh = async (): Promise<void> =>
+    setUsers((await ask<{ users: Account[] }>('GET', '/users')).users)
+  useEffect(() => attempt(refresh()), [])
+  const isKnown = users.some(user => user.name === name)
+  const save = async (event: SubmitEvent): Promise<void> => {
+    event.preventDefault()
+    const form = event.target as HTMLFormElement
+    const { password, role } = Object.fromEntries(new FormData(form))
+    if (isKnown) await ask('PUT', `${pathOf(name)}/password`, { body: { password } })
+    else await ask('POST', '/users', { body: { name, password, role } })
+    form.reset()
+    setName('')
+    await refresh()
+  }
+  const remove = (user: string): void => {
+    if (confirm(w.sure(w.accounts.remove(user)))) attempt(ask('DELETE', pathOf(user)).then(refresh))
+  }
+  return (
+    <details class="accounts">
+      <summary>{w.accounts.title}</summary>
+      <p>{w.accounts.help}</p>
+      <ul>
+        {users.map(user => (
+          <li key={user.name}>
+            <b>
+              <bdi>{user.name}</bdi>
+            </b>
+            <span>{w.accounts.roles[user.role]}</span>
+            <button
+              type="button"
+              class="link"
+              aria-label={w.accounts.remove(user.name)}
+              onClick={() => remove(user.name)}
+            >
+              {w.removeShort}
+            </button>
+          </li>
+        ))}
+      </ul>
+      <form onSubmit={event => attempt(save(event))}>
+        <label>
+          {w.user}
+          <input
+            value={name}
+            onInput={({ currentTarget }) => setName(currentTarget.value)}
+            autocomplete="off"
+            autocapitalize="off"
+            required
+          />
+        </label>
+        <label>
+          {w.password}
+          <input name="password" type="password" autocomplete="new-password" minLength={8} required />
+        </label>
+        {!isKnown && (
+          <label>
+            {w.accounts.role}
+            <select name="role">
+              {Object.entries(w.accounts.roles).map(([role, label]) => (
+                <option key={role} value={role}>
+                  {label}
+                </option>
+              ))}
+            </select>
+          </label>
+        )}
+        <button type="submit">{isKnown ? w.accounts.setPassword : w.accounts.add}</button>
+        {trouble !== '' && (
+          <p class="trouble" role="alert">
+            {trouble}
+          </p>
+        )}
+      </form>
+    </details>
+  )
+}
+
+function pathOf(name: string): string {
+  return `/users/${encodeURIComponent(name)}`
+}

@@ -1,0 +1,113 @@
+/**
+ * Who keeps copies of my files, and whose files do I keep?
+ */
+import { useEffect, useState } from 'preact/hooks'
+import type { Replica } from '../../node/api/api.ts'
+import { isAdmin } from '../api/client.ts'
+import { shownName } from '../api/live.ts'
+import { useAttempt } from '../ui/attempt.ts'
+import { labelOf } from '../ui/kinds.ts'
+import { Pages, partOf } from '../ui/pages.tsx'
+import { Badge, Dots } from '../ui/parts.tsx'
+import { words } from '../words/words.ts'
+import { dropCopies, followReplicas, replicas } from './replicas.ts'
+
+export function Copies() {
+  const { f, copies: w } = words.value
+  const { replicas: all, pledge } = replicas.value
+  const isCopying = all.some(({ state }) => state === 'copying')
+  useEffect(() => followReplicas(isCopying), [isCopying])
+  const own = all.filter(({ isOwn }) => isOwn)
+  const kept = all.filter(({ isOwn }) => !isOwn)
+  return (
+    <>
+      {own.length > 0 && <CopyList title={w.ownTitle} help={w.ownHelp} files={own} />}
+      {(kept.length > 0 || pledge !== null) && (
+        <CopyList
+          title={w.keptTitle}
+          help={pledge === null ? '' : w.room(f.bytes(pledge.used), f.bytes(pledge.size - pledge.used))}
+          files={kept}
+        />
+      )}
+    </>
+  )
+}
+
+function CopyList({ title, help, files }: { title: string; help: string; files: readonly Replica[] }) {
+  const [page, setPage] = useState(0)
+  const { from, visible } = partOf(files, page)
+  return (
+    <section class="copies" aria-label={title}>
+      <header>
+        <div>
+          <h2>{title}</h2>
+          <p>{help}</p>
+        </div>
+        {files.length > 1 && files[0]?.isOwn === false && (
+          <Drop target="all" label={words.value.copies.dropAll} />
+        )}
+      </header>
+      <ul class="rows">
+        {visible.map(file => (
+          <CopyRow key={`${file.cid} ${file.author}`} file={file} />
+        ))}
+      </ul>
+      <Pages label={title} from={from} count={files.length} onTurn={setPage} />
+    </section>
+  )
+}
+
+function CopyRow({ file }: { file: Replica }) {
+  const { f, copies: w } = words.value
+  const { cid, name, size, author, nickname, isOwn, copies, wanted, state, holders } = file
+  const owner = shownName({ peerId: author, nickname })
+  return (
+    <li class="row">
+      <Badge kind={labelOf(name) === '' ? 'folder' : 'other'} label={labelOf(name)} />
+      <div class="what">
+        <b>
+          <bdi>{name}</bdi>
+        </b>
+        {isOwn ? (
+          <p class={state === 'lost' ? 'trouble' : undefined}>
+            <Dots here={copies} all={Math.max(copies, wanted)} /> {w.count(copies, wanted)} {w.states[state]}
+          </p>
+        ) : (
+          <p>
+            <bdi>{w.keptFor(f.bytes(size), owner)}</bdi>
+          </p>
+        )}
+        {isOwn &&
+          holders.map(holder => (
+            <p key={holder.peerId}>
+              <bdi>{shownName(holder)}</bdi> {w.holders[holder.state](f.time(holder.since))}{' '}
+              {holder.checkedAt !== null && w.checked(f.time(holder.checkedAt))}
+            </p>
+          ))}
+        <p class="acts">
+          <Drop target={cid} label={isOwn ? w.dropOwn : w.dropKept} name={name} />
+          {!isOwn && <Drop target={author} label={w.dropAuthor(owner)} />}
+        </p>
+      </div>
+    </li>
+  )
+}
+
+function Drop({ target, label, name }: { target: string; label: string; name?: string }) {
+  const [trouble, attempt] = useAttempt()
+  if (!isAdmin.value) return null
+  const action = name === undefined ? label : `${label}: ${name}`
+  return (
+    <>
+      <button
+        type="button"
+        class="link"
+        aria-label={action}
+        onClick={() => confirm(words.value.sure(action)) && attempt(dropCopies(target))}
+      >
+        {label}
+      </button>
+      {trouble !== '' && <span role="alert">{trouble}</span>}
+    </>
+  )
+}

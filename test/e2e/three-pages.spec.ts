@@ -1,0 +1,172 @@
+/**
+ * The whole job in Chromium, on three real nodes in a line.
+ */
+import assert from 'node:assert/strict'
+import { mkdir, readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { Browser, Page } from 'playwright-core'
+import { eventually, line, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
+import { findChromium, launchChromium } from '../support/chromium.ts'
+import { makeFilm } from '../support/film.ts'
+
+const WITHIN_MS = 30_000
+/** The film takes half a minute at this rate. */
+const NODE = { rates: { download: 1024 * 1024 }, pledge: { size: 1e6, forAll: false, peers: [] } }
+const chromium = await findChromium()
+
+describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
+  this.timeout(120_000)
+  const resources = new AsyncDisposableStack()
+  const faults: string[] = []
+  const loaded: string[] = []
+  let browser: Browser
+  let asker: ProcessNode
+  let middle: ProcessNode
+  let sharer: ProcessNode
+  /** Of the asker, and of the node beside it. */
+  let page: Page
+  let other: Page
+
+  before(async function () {
+    if (chromium === undefined) this.skip()
+    const net = resources.use(
+      await Testnet.start({ nodes: 3, topology: line, isolation: 'process', node: NODE })
+    )
+    ;[asker, middle, sharer] = net.nodes as [ProcessNode, ProcessNode, ProcessNode]
+    browser = resources.use(await launchChromium(chromium))
+    ;[page, other] = await Promise.all([open(asker), open(middle)])
+  })
+  afterEach(() => assert.deepEqual(faults.splice(0), []))
+  after(() => resources.disposeAsync())
+
+  async function open(node: ProcessNode): Promise<Page> {
+    const opened = await browser.newPage({ locale: 'en-GB' })
+    opened.on('pageerror', error => faults.push(error.message))
+    opened.on('console', message => message.type() === 'error' && faults.push(message.text()))
+    opened.on('request', request => loaded.push(new URL(request.url()).pathname))
+    opened.on('dialog', dialog => void dialog.accept())
+    opened.setDefaultTimeout(WITHIN_MS)
+    await opened.goto(String((await node.cli('open', '--print')).objects[0]?.url))
+    await opened.getByRole('searchbox').waitFor()
+    return opened
+  }
+
+  async function find(name: string): Promise<void> {
+    await eventually(async () => (await asker.search(name)).hits.length > 0, { within: WITHIN_MS })
+    await page.getByRole('link', { name: 'Find', exact: true }).click()
+    await page.getByRole('searchbox').fill(name)
+    await page.keyboard.press('Enter')
+  }
+
+  it('show how a question spreads and who has an answer, and add numbers up', async () => {
+    const path = join(sharer.folder, 'iceland.txt')
+    await writeFile(path, 'cold')
+    await sharer.share(path)
+    assert.ok(!loaded.includes('/map.js'), 'the map is loaded before it is opened')
+
+    await page.getByRole('link', { name: 'Network' }).click()
+    await page.getByText('Search for something and watch it spread').waitFor()
+    await page.getByRole('img', { name: 'Map: you and 2 computers around you.' }).waitFor()
+    await page.getByLabel('Words to ask for').fill('iceland')
+    await page.keyboard.press('Enter')
+    const map = page.getByRole('img', { name: 'It went to 2 computers; 1 has something.' })
+    await map.locator('.asks[d^=M]').waitFor()
+    await map.locator('.has').waitFor()
+    assert.deepEqual(await map.locator('.label').allTextContents(), ['node21 file', 'node1'])
+
+    const slider = page.getByRole('slider')
+    await page.getByText('all answers are back').waitFor()
+    await slider.press('ArrowLeft')
+    await page.getByText(/answers run back$/).waitFor()
+    assert.equal(await map.locator('.answer[d^=M]').count(), 1)
+
+    await page.getByText('Each computer in a table').click()
+    const rows = await page.locator('.in-words tbody tr').allTextContents()
+    assert.deepEqual(rows, ['node11Younothing', 'node22node11 file'])
+
+    await asker.addValues(undefined, ['2'])
+    await sharer.addValues(undefined, ['40'])
+    await page.getByText('Numbers', { exact: true }).click()
+    await page.getByRole('button', { name: 'Ask everybody' }).click()
+    const numbers = page.getByRole('img', { name: 'Map with the numbers of 3 computers.' })
+    await numbers.waitFor()
+    assert.deepEqual(await numbers.locator('.value').allTextContents(), ['40node2: 40', '2'])
+    await page.getByText('Map', { exact: true }).click()
+
+    await page.emulateMedia({ reducedMotion: 'reduce' })
+    await page.getByLabel('Words to ask for').press('Enter')
+    await page.getByText('all answers are back').waitFor()
+    assert.equal(await page.getByRole('button', { name: 'Play' }).count(), 0)
+  })
+
+  it('share a folder that is dropped on one, and show, fetch and play its files on another', async () => {
+    const folder = join(middle.folder, 'Holiday')
+    await mkdir(join(folder, 'notes'), { recursive: true })
+    await writeFile(join(folder, 'notes/diary.txt'), 'rain all day')
+    await writeFile(join(folder, 'notes/budget.txt'), 'all gone')
+    await writeFile(join(folder, 'geyser.webm'), await makeFilm(other))
+    const input = await other.context().newCDPSession(other)
+    for (const type of ['dragEnter', 'dragOver', 'drop'] as const)
+      await input.send('Input.dispatchDragEvent', {
+        type,
+        x: 300,
+        y: 300,
+        data: { items: [], files: [folder], dragOperationsMask: 1 }
+      })
+    await other.getByText('3 files copied and shared.').waitFor()
+
+    await find('diary')
+    await page.getByRole('button', { name: 'diary.txt', exact: true }).click()
+    await page.getByText('rain all day').waitFor()
+    await find('budget')
+    await page.getByRole('button', { name: 'Get budget.txt' }).click()
+    await page.getByText('You have it').first().waitFor()
+    assert.equal(await readFile(join(asker.folder, 'downloads/budget.txt'), 'utf8'), 'all gone')
+
+    await find('geyser')
+    await page.getByRole('button', { name: 'geyser.webm', exact: true }).click()
+    await page.getByRole('button', { name: 'Play now' }).click()
+    await eventually(() => page.evaluate("document.querySelector('video')?.currentTime > 0.5"), {
+      within: WITHIN_MS
+    })
+    const film = (await asker.downloads()).find(({ name }) => name === 'geyser.webm')
+    assert.equal(film?.state, 'downloading')
+  })
+
+  it('order copies, show who holds them, and let the holder delete one', async () => {
+    const path = join(asker.folder, 'thesis.pdf')
+    await writeFile(path, 'three years')
+    await asker.share(path)
+    await page.getByRole('link', { name: 'My shares' }).click()
+    await page.getByRole('button', { name: 'Keep copies elsewhere: thesis.pdf' }).click()
+    await page.getByText('1 of 3 copies.').waitFor()
+    await page.getByText(/^node1 has had it since/).waitFor()
+    await other.getByRole('link', { name: 'My shares' }).click()
+    await other.getByText('11 B, for node0.').waitFor()
+    await other.getByRole('button', { name: 'Delete this copy: thesis.pdf' }).click()
+    await other.getByText('0 B used, 1 MB free.').waitFor()
+  })
+
+  it('add an account, with which another browser can only look, and remove it', async () => {
+    await page.getByRole('button', { name: /^node0/ }).click()
+    await page.getByText('Accounts', { exact: true }).click()
+    await page.getByLabel('Name').fill('ana')
+    await page.getByLabel('Password').fill('blue danube')
+    await page.getByLabel('Rights').selectOption('viewer')
+    await page.getByRole('button', { name: 'Add account' }).click()
+    const remove = page.getByRole('button', { name: 'Remove the account ana' })
+    await remove.waitFor()
+
+    await using guest = await browser.newPage({ locale: 'en-GB' })
+    await guest.goto(new URL(page.url()).origin)
+    await guest.getByText('I have an account on this node').click()
+    await guest.getByLabel('Name').fill('ana')
+    await guest.getByLabel('Password').fill('blue danube')
+    await guest.keyboard.press('Enter')
+    await guest.getByRole('heading', { name: 'Look around' }).waitFor()
+    await remove.click()
+    await remove.waitFor({ state: 'detached' })
+    await guest.reload()
+    await guest.getByText('p2pnode open').waitFor()
+  })
+})
