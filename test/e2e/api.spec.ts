@@ -16,7 +16,8 @@ describe('the HTTP API', () => {
   const test = perTest()
 
   const start = async (): Promise<ProcessNode> =>
-    test.use(await Testnet.start({ nodes: 1, isolation: 'process' })).nodes[0] as ProcessNode
+    test.use(await Testnet.start({ nodes: 1, isolation: 'process', node: { dht: true } }))
+      .nodes[0] as ProcessNode
 
   it('does what docs/api.md says', async function () {
     if (spawnSync('curl', ['--version']).status !== 0) {
@@ -24,12 +25,19 @@ describe('the HTTP API', () => {
       this.skip()
     }
     const node = await start()
+    const friend = test
+      .use(await Testnet.start({ nodes: 1, node: { dht: true, listen: ['/ip4/127.0.0.1/tcp/0'] } }))
+      .node(0)
     const text = await readFile('docs/api.md', 'utf8')
     const lines = [...text.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, block]) => block).join('echo\n')
-    const env = { ...process.env, P2PNODE_DATA: join(node.folder, 'data') }
+    const env = { ...process.env, friend: friend.address, P2PNODE_DATA: join(node.folder, 'data') }
     const { stdout } = await promisify(execFile)('bash', ['-ec', lines], { cwd: node.folder, env })
     assert.equal(await readFile(join(node.folder, 'lake-copy.txt'), 'utf8'), 'cold and clear\n')
     assert.match(stdout, /"op":"sum","name":"temperature","value":"8.5"/)
+    assert.match(stdout, /"content":"roses are red"/)
+    for (const start of ['neighbors":[', 'predecessor":', 'successor":'])
+      assert.ok(stdout.includes(`"${start}{"peerId":"${friend.peerId}"`), start)
+    assert.equal((await node.run.ended).code, 0)
   }).timeout(120_000)
 
   it('can be tried in a browser', async function () {
