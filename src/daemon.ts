@@ -73,7 +73,7 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
   const log = pino({ level: options.logLevel }, options.logTo ?? pino.destination({ dest: 2, sync: true }))
   await using starting = new AsyncDisposableStack()
   const tls = options.api.tls && (await readCertificate(options.api.tls))
-  const { running, context } = await startNode({ ...options, log })
+  const { running, context, transfer } = await startNode({ ...options, log })
   starting.use(running)
   const token = newToken()
   const api = await startApi({
@@ -100,6 +100,10 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
     ready: { peerId, nickname, addresses, api: api.url, data: options.data },
     node: running.node,
     closed: running.closed.then(stop),
+    adjust: ({ rates, logLevel }) => {
+      log.level = logLevel
+      transfer.setRates(rates)
+    },
     stop: async () => {
       if (stopped === undefined) await running.node.leave()
       await stop()
@@ -112,7 +116,7 @@ export async function createNode(options: NodeOptions): Promise<RunningNode> {
   return (await startNode(options)).running
 }
 
-async function startNode(options: NodeOptions): Promise<{ running: RunningNode; context: NodeContext }> {
+async function startNode(options: NodeOptions): Promise<Parts & { running: RunningNode }> {
   checkAddresses('bootstrap', options.bootstrap ?? [])
   checkAddresses('listen', options.listen ?? [])
   checkAddresses('announce', options.announce ?? [])
@@ -136,7 +140,7 @@ async function startNode(options: NodeOptions): Promise<{ running: RunningNode; 
     return stopped
   }
   const { node, context } = parts
-  return { running: { node, peerId: context.self, closed, stop, [Symbol.asyncDispose]: stop }, context }
+  return { running: { node, peerId: context.self, closed, stop, [Symbol.asyncDispose]: stop }, ...parts }
 }
 
 interface Parts {

@@ -1,13 +1,14 @@
 /**
  * The flags of `start` in a file: YAML, or lines `name = value` below sections, as many course projects have it.
  */
-import { readFile } from 'node:fs/promises'
+
 import { basename, dirname } from 'node:path'
 import { Command } from 'commander'
 import { isAlias, isMap, isScalar, isSeq, LineCounter, type Node, parseDocument } from 'yaml'
 import { CliError } from '../client/errors.ts'
 import { addStartOptions } from './commands/start.ts'
 import { typedPath } from './input/paths.ts'
+import { readText } from './input/text-file.ts'
 import type { Setting, World } from './world.ts'
 
 /** What is in a file, before anybody knows whether it makes sense. */
@@ -33,7 +34,7 @@ export function variableOf(name: string): string {
 /** @throws CliError with the file and the line that is wrong */
 export async function readConfig(file: string, world: World): Promise<Map<string, Setting>> {
   const path = typedPath('--config', file, world)
-  const text = await readFile(path, 'utf8').catch(cause => {
+  const text = await readText(path).catch(cause => {
     throw new CliError('usage', `${path} cannot be read: ${(cause as Error).message}`, {
       field: 'config',
       cause

@@ -15,6 +15,8 @@ export interface Context {
   world: World
   out: Output
   dataFolder: string
+  /** As it was typed. */
+  configFile?: string | undefined
   /** Aborts when the user wants the command to end. */
   signal: AbortSignal
   /** @throws CliError `not-running` */
@@ -69,7 +71,7 @@ export function runnerFor(
       const file = flags.config ?? world.env.P2PNODE_CONFIG
       // Only here: few commands have one, and it takes a parser.
       world.config = file ? await (await import('./config-file.ts')).readConfig(file, world) : undefined
-      const context = contextOf(world, flags)
+      const context = { ...contextOf(world, flags), configFile: file || undefined }
       context.out.streaming = options.stream === true
       opened(context.out)
       ended((await action(context, ...(given as Args))) ?? EXIT.done)

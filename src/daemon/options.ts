@@ -104,6 +104,8 @@ export interface RunningDaemon {
   ready: { peerId: string; nickname: string; addresses: string[]; api: string; data: string }
   node: NodeApi
   closed: Promise<void>
+  /** Changes what can change while it runs. */
+  adjust(options: Pick<DaemonOptions, 'rates' | 'logLevel'>): void
   /** Says goodbye, then stops. Safe to call twice. */
   stop(): Promise<void>
 }

@@ -29,6 +29,8 @@ import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
 import type { Search } from './search.ts'
 
+const NO_LIMITS: TransferRates = { upload: null, peerUpload: null, download: null }
+
 export interface Transfer {
   shares: Shares
   sharedFiles: SharedFiles
@@ -37,6 +39,7 @@ export interface Transfer {
   /** Files and folders that this node shares. */
   own: BlockSource
   rates: TransferRates
+  setRates(rates: Partial<TransferRates>): void
   uploads: Uploads
   partFiles: ReturnType<typeof diskPartFiles>
   downloads: Downloads
@@ -100,7 +103,8 @@ export function createTransfer(
       (await hidden.find(root, asker))
   }
 
-  const rates = { upload: null, peerUpload: null, download: null, ...options.rates }
+  const rates = { ...NO_LIMITS, ...options.rates }
+  const limit = new DownloadLimit(rates.download, clock)
   const uploads = new Uploads({
     clock,
     bytesPerSecond: rates.upload ?? undefined,
@@ -118,7 +122,7 @@ export function createTransfer(
     self,
     clock,
     random,
-    limit: rates.download === null ? undefined : new DownloadLimit(rates.download, clock),
+    limit,
     introduce: async (peer, addresses, from) => void (await contacts.learn(peer, addresses, from)),
     nicknameOf: peer => network.links.nickname(peer) ?? catalog.sync.nickname(peer),
     folder: options.downloads,
@@ -147,6 +151,11 @@ export function createTransfer(
     hashPool,
     own,
     rates,
+    setRates: next => {
+      Object.assign(rates, NO_LIMITS, next)
+      uploads.setRates(rates.upload ?? undefined, rates.peerUpload ?? undefined)
+      limit.setRate(rates.download)
+    },
     uploads,
     partFiles,
     downloads,

@@ -95,20 +95,25 @@ async function start(context: Context, flags: RunFlags) {
   const options = daemonOptions(flags, dataFolder, world)
   if (flags.background === true) return await startInBackground(context, options)
   if (flags.logFile !== undefined) world.stdout = world.stderr = boundedLog(flags.logFile)
-  return await runNode(context, options, await loadDaemon())
+  return await runNode(context, options, await loadDaemon(), flags)
 }
 
 /** Runs a node until it is told to end, by a signal or by `leave`. */
 export async function runNode(
   context: Context,
   options: DaemonOptions,
-  runDaemon: (options: DaemonOptions) => Promise<RunningDaemon>
+  runDaemon: (options: DaemonOptions) => Promise<RunningDaemon>,
+  flags: StartFlags = {}
 ): Promise<number> {
-  const { out, signal, world } = context
+  const { out, signal, world, configFile } = context
   world.outlivesOutput = true
   const logTo = { write: (line: string) => out.log(line) }
   const daemon = await interruptible(runDaemon({ ...options, logTo }), signal)
   if (daemon === undefined) return EXIT.done
+  using _config =
+    configFile === undefined
+      ? undefined
+      : (await import('../config-reload.ts')).followConfig(configFile, context, flags, daemon)
 
   out.result({ type: 'ready', ...daemon.ready }, () =>
     readyText({ ready: daemon.ready, shares: daemon.node.shares() }, options, world)

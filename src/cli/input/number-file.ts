@@ -1,13 +1,14 @@
 /**
  * Numbers in a text file: one a line, or several with dashes between them.
  */
-import { readFile } from 'node:fs/promises'
+
 import { parseDecimal } from '../../base/decimal.ts'
 import { CliError } from '../../client/errors.ts'
+import { readText } from './text-file.ts'
 
 /** @throws CliError with the line that is wrong */
 export async function numbersIn(path: string): Promise<string[]> {
-  const text = await readFile(path, 'utf8').catch(cause => {
+  const text = await readText(path).catch(cause => {
     throw new CliError('bad-input', `${path} cannot be read: ${(cause as Error).message}`, {
       field: 'file',
       cause

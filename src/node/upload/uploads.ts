@@ -65,11 +65,11 @@ interface PeerLimits {
 }
 
 export class Uploads {
-  readonly #options: UploadOptions
+  #options: UploadOptions
   readonly #clock: Clock
   readonly #slots: UploadSlots
-  readonly #all: TokenBucket | undefined
-  readonly #limits: PeerRates<PeerLimits>
+  #all: TokenBucket | undefined
+  #limits: PeerRates<PeerLimits>
   readonly #lines = new Map<string, Line>()
   /** What those in the queue asked for last. */
   readonly #waiting = new Map<PeerKey, UploadedFile>()
@@ -81,11 +81,14 @@ export class Uploads {
     this.#clock = options.clock
     this.#slots = new UploadSlots(options.slots)
     this.#all = byteBucket(options.bytesPerSecond, options.clock.now())
-    const limitsOfPeer = (now: number): PeerLimits => ({
-      requests: new TokenBucket(REQUEST_RATE, now),
-      bytes: byteBucket(options.peerBytesPerSecond, now)
-    })
-    this.#limits = new PeerRates(limitsOfPeer, MAX_LIMITED_PEERS)
+    this.#limits = peerLimits(options.peerBytesPerSecond)
+  }
+
+  /** Also for uploads that are running. */
+  setRates(bytesPerSecond: number | undefined, peerBytesPerSecond: number | undefined): void {
+    this.#options = { ...this.#options, bytesPerSecond, peerBytesPerSecond }
+    this.#all = byteBucket(bytesPerSecond, this.#clock.now())
+    this.#limits = peerLimits(peerBytesPerSecond)
   }
 
   /** A stream of the peer began or ended; its slot goes with the last one. Streams are bounded by the host. */
@@ -204,6 +207,14 @@ export class Uploads {
   fetchersOf(root: string): PeerKey[] {
     return [...this.#lines.values()].filter(({ cid }) => cid === root).map(({ peerId }) => peerId)
   }
+}
+
+function peerLimits(bytesPerSecond: number | undefined): PeerRates<PeerLimits> {
+  const ofPeer = (now: number): PeerLimits => ({
+    requests: new TokenBucket(REQUEST_RATE, now),
+    bytes: byteBucket(bytesPerSecond, now)
+  })
+  return new PeerRates(ofPeer, MAX_LIMITED_PEERS)
 }
 
 function byteBucket(perSecond: number | undefined, now: number): TokenBucket | undefined {

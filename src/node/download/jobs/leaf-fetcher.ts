@@ -70,7 +70,7 @@ export class LeafFetcher {
   async #ask(files: readonly LeafFile[], signal: AbortSignal): Promise<Map<string, Leaf>> {
     const leaves = new Map<string, Leaf>()
     // A rate is kept by the swarm, and what is here already is copied by a download.
-    if (this.#ports.limit !== undefined) return leaves
+    if (this.#ports.limit?.isOn === true) return leaves
     const own = await Promise.all(files.map(({ cid }) => this.#ports.own(cid)))
     let left = files.filter((_, i) => own[i] === undefined)
     if (left.length === 0) return leaves

@@ -9,23 +9,31 @@ import { BLOCK_BYTES } from '../../../wire/limits.ts'
 const BURST_S = 0.5
 
 export class DownloadLimit {
-  readonly bytesPerSecond: number
-  readonly #bucket: TokenBucket
   readonly #clock: Clock
+  #bucket: TokenBucket | undefined
 
-  constructor(bytesPerSecond: number, clock: Clock) {
-    this.bytesPerSecond = bytesPerSecond
+  constructor(bytesPerSecond: number | null, clock: Clock) {
     this.#clock = clock
-    const burst = Math.max(BLOCK_BYTES, bytesPerSecond * BURST_S)
-    this.#bucket = new TokenBucket({ perSecond: bytesPerSecond, burst }, clock.now())
+    this.setRate(bytesPerSecond)
+  }
+
+  get isOn(): boolean {
+    return this.#bucket !== undefined
+  }
+
+  /** @param perSecond - bytes; null for no limit */
+  setRate(perSecond: number | null): void {
+    const burst = Math.max(BLOCK_BYTES, (perSecond ?? 0) * BURST_S)
+    this.#bucket = perSecond === null ? undefined : new TokenBucket({ perSecond, burst }, this.#clock.now())
   }
 
   /** Blocks that may be asked for now. The last one may be on credit, or a slow line would never get one. */
   mayAsk(): number {
+    if (this.#bucket === undefined) return Number.POSITIVE_INFINITY
     return Math.max(0, Math.ceil(this.#bucket.available(this.#clock.now()) / BLOCK_BYTES))
   }
 
   onAsked(bytes: number): void {
-    this.#bucket.charge(bytes, this.#clock.now())
+    this.#bucket?.charge(bytes, this.#clock.now())
   }
 }

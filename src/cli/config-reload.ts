@@ -1,0 +1,69 @@
+/**
+ * Follows the file of `--config` while a node runs: applies what can change without a restart, and names the rest.
+ */
+import { unwatchFile, watchFile } from 'node:fs'
+import { isDeepStrictEqual } from 'node:util'
+import pino from 'pino'
+import type { DaemonOptions, RunningDaemon } from '../daemon.ts'
+import { readConfig, settingNames, variableOf } from './config-file.ts'
+import type { Context } from './context.ts'
+import { typedPath } from './input/paths.ts'
+import { daemonOptions, type StartFlags } from './input/start-options.ts'
+
+const LOOK_MS = 1_000
+const LIVE = new Set(['share', 'bootstrap', 'log-level', 'upload-rate', 'peer-upload-rate', 'download-rate'])
+
+export function followConfig(
+  file: string,
+  context: Context,
+  flags: StartFlags,
+  daemon: RunningDaemon
+): Disposable {
+  const { world, out, dataFolder } = context
+  const path = typedPath('--config', file, world)
+  let applied = daemonOptions(flags, dataFolder, world)
+  const reload = async (): Promise<void> => {
+    const config = await readConfig(file, world)
+    const options = daemonOptions(flags, dataFolder, { ...world, config })
+    await apply(options, applied, daemon, context)
+    applied = options
+    const isChanged = (variable: string): boolean =>
+      !isDeepStrictEqual(config.get(variable)?.value, world.config?.get(variable)?.value)
+    const waiting = settingNames().filter(name => !LIVE.has(name) && isChanged(variableOf(name)))
+    log(
+      out,
+      'info',
+      `reloaded ${path}${waiting.length > 0 ? `; restart the node to change: ${waiting.join(', ')}` : ''}`
+    )
+  }
+  let last = Promise.resolve()
+  const onChange = (): void => {
+    last = last
+      .then(reload)
+      .catch(error => log(out, 'warn', `the settings stay as they were: ${(error as Error).message}`))
+  }
+  // By its path, because editors replace the file.
+  watchFile(path, { interval: LOOK_MS, persistent: false }, onChange)
+  return { [Symbol.dispose]: () => unwatchFile(path, onChange) }
+}
+
+async function apply(
+  options: DaemonOptions,
+  before: DaemonOptions,
+  { node, adjust }: RunningDaemon,
+  { out, signal }: Context
+): Promise<void> {
+  adjust(options)
+  const added = (key: 'shares' | 'bootstrap'): string[] =>
+    options[key].filter(each => !before[key].includes(each))
+  const work = [
+    ...added('shares').map(path => node.share(path)),
+    ...added('bootstrap').map(address => node.connect(address, { signal }))
+  ]
+  await Promise.all(work.map(each => each.catch(error => log(out, 'warn', (error as Error).message))))
+}
+
+/** Into the node's log, whatever its level: somebody has just edited the file, and waits for this. */
+function log(out: Context['out'], level: 'info' | 'warn', message: string): void {
+  pino({}, { write: line => out.log(line) })[level](message)
+}
