@@ -51,7 +51,7 @@ describe('the page by keyboard', () => {
     await page.getByText(/^node0 shares \d files? with you\.$/).waitFor()
     await look(page, 'first page')
 
-    await tabTo(page, 'A word or a friend’s code')
+    await tabTo(page, 'A word or a code')
     await page.keyboard.type('cold')
     await page.keyboard.press('Enter')
     await page.locator('.hit').nth(1).waitFor()

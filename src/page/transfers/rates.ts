@@ -13,7 +13,8 @@ export const samples = signal<readonly Sample[]>([])
 
 export const sumRates = (): { down: number; up: number } => ({
   down: downloads.value.reduce((sum, { rate }) => sum + rate, 0),
-  up: uploads.value.reduce((sum, { rate }) => sum + rate, 0)
+  // The list is not read again after the last upload, whose rate would stay.
+  up: uploads.value.reduce((sum, { rate, state }) => sum + (state === 'sending' ? rate : 0), 0)
 })
 
 let timer: ReturnType<typeof setInterval> | undefined

@@ -21,8 +21,8 @@ export const en = {
     n === 0 ? 'Nobody here yet' : n === 1 ? '1 neighbour' : `${f.number(n)} neighbours`,
   skip: 'Go to the content',
 
-  gone: 'p2pnode does not answer.',
-  goneHelp: 'Start it again, and this page goes on by itself.',
+  gone: 'p2pnode is not responding.',
+  goneHelp: 'Start it again, and this page will reconnect.',
   closed: 'This browser may not see your node yet',
   closedHelp: 'Type this in a terminal on the computer where p2pnode runs, and the page opens:',
   account: 'I have an account on this node',
@@ -31,7 +31,7 @@ export const en = {
   readableLogin: 'This connection is not encrypted: others in this network could read your password.',
   viewerTitle: 'Look around',
   viewerHelp:
-    'You see what this computer shares, what moves, and who is there. To search and get files you need more rights: whoever runs this node can give them to you.',
+    'You see what this computer shares, what it transfers, and who is connected. To search and get files you need more rights: whoever runs this node can give them to you.',
   roles: {
     viewer: 'You are logged in to look around.',
     user: 'You are logged in to find, get and add files.',
@@ -71,7 +71,7 @@ export const en = {
   cancel: 'Cancel',
 
   findTitle: 'Find a file that others share',
-  findHint: 'A word or a friend’s code',
+  findHint: 'A word or a code',
   shared: (names: string[], more: number, n: number) => {
     const all = f.list(more > 0 ? [...names, others(more)] : names)
     const isOne = names.length + more === 1
@@ -172,7 +172,7 @@ export const en = {
   graph: (down: string, up: string) => `The last five minutes. Now ${down} a second come in, ${up} go out.`,
   nothingIn: 'Nothing is coming in.',
   findSome: 'Find a file',
-  nothingOut: 'Nobody gets anything from you right now.',
+  nothingOut: 'Nobody is downloading from you right now.',
   pause: 'Pause',
   resume: 'Resume',
   retry: 'Try again',
@@ -269,7 +269,7 @@ export const en = {
   stopSending: 'Stop sending',
   preparing: 'Reading the files…',
   waitFriend: 'Waiting for your friend. The code works once, for a day. Keep this page open.',
-  friendGets: (name: string) => `${name} gets it now.`,
+  friendGets: (name: string) => `${name} is downloading it.`,
   friendHas: (name: string) => `${name} has it all.`,
   sendOver: 'It has arrived.',
   guesses: (n: number) => (n === 1 ? 'One wrong code was tried.' : `${n} wrong codes were tried.`),

@@ -17,7 +17,7 @@ export const es: Words = {
   myShares: 'Compartido',
   network: 'Red',
   places: 'Secciones',
-  neighbours: n => (n === 0 ? 'Aún no hay nadie' : n === 1 ? '1 vecino' : `${f.number(n)} vecinos`),
+  neighbours: n => (n === 0 ? 'Sin vecinos' : n === 1 ? '1 vecino' : `${f.number(n)} vecinos`),
   skip: 'Ir al contenido',
 
   gone: 'p2pnode no responde.',
@@ -70,7 +70,7 @@ export const es: Words = {
   cancel: 'Cancelar',
 
   findTitle: 'Busca archivos que otros comparten',
-  findHint: 'Una palabra o un código',
+  findHint: 'Palabra o código',
   shared: (names, more, n) => {
     const all = f.list(more === 0 ? names : [...names, more === 1 ? 'otra persona' : `${f.number(more)} más`])
     const isOne = names.length + more === 1
@@ -79,7 +79,7 @@ export const es: Words = {
     return `${all} ${isOne ? 'comparte' : 'comparten'} ${files(n)} contigo.`
   },
   nobodyYet: 'Todavía no hay nadie más. En la misma wifi, los demás aparecen solos en unos segundos.',
-  invite: 'Invitar a alguien que está en otro sitio',
+  invite: 'Invitar a alguien de fuera',
   inviteHelp: 'La otra persona instala p2pnode y lo inicia con este comando:',
   joinHelp: 'O escribe la dirección que su nodo muestra junto a «join it»:',
   join: 'Conectar',

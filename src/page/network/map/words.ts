@@ -112,11 +112,11 @@ const es: typeof en = {
   },
   now: 'ahora',
   backToNow: 'Volver a ahora',
-  minutesAgo: 'hace 5 minutos',
+  minutesAgo: 'hace 5 min',
   moment: 'Momento de los últimos cinco minutos',
   hop: (time, hop) => `${time}, salto ${hop}`,
   answers: time => `${time}, vuelven las respuestas`,
-  over: time => `${time}, han vuelto todas las respuestas`,
+  over: time => `${time}, todos respondieron`,
   values: n => `Mapa con los números de ${equipos(n)}.`,
   unknownWay: 'Sin línea: no se conoce el camino.',
   noValue: 'De aquí no llegó respuesta'
