@@ -30,7 +30,7 @@ export function addLeaveCommand(program: Command, run: Runner): void {
     .option('--now', 'hand over nothing, as stop does')
     .addHelpText(
       'after',
-      '\nCtrl-C ends it, and the node keeps running. What has arrived elsewhere stays there.'
+      '\nCtrl-C cancels, and the node keeps running. Finished copies stay where they are.'
     )
     .action(run(leave))
 }

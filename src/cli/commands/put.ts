@@ -20,13 +20,12 @@ export function addPutCommand(program: Command, run: Runner): void {
     .command('put <path>')
     .description('share a file or folder, and have other nodes keep copies')
     .option('--replicas <n>', 'copies at other nodes', '3')
-    .option('--encrypt', 'have only those read it who have the link; keep it: there is no other key')
+    .option('--encrypt', 'encrypt the copies; the link holds the only key, so keep it')
     .addHelpText(
       'after',
       `
-Copies go to nodes that offer room (start --pledge). Whoever holds one can read it, unless
-you use --encrypt.
-They end 90 days after this node was last heard.`
+Copies go to nodes that offer room (start --pledge). Their owners can read them,
+unless you use --encrypt. Copies expire after this node is away for 90 days.`
     )
     .action(run(put, { stream: true }))
 }
@@ -57,13 +56,13 @@ async function put(
           ? 'keep the link: without it nobody can read the copies'
           : 'whoever holds a copy can read it; --encrypt prevents that'
       )
-      out.note('copies end 90 days after this node was last heard')
+      out.note('copies expire after this node is away for 90 days')
       return event.copies < event.wanted ? EXIT.partlyDone : EXIT.done
     }
   } finally {
     progress.stop()
   }
-  throw new CliError('not-running', 'the node stopped; it goes on with the copies when it starts again')
+  throw new CliError('not-running', 'the node stopped; it resumes copying when it starts again')
 }
 
 interface Shown {

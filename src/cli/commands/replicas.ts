@@ -16,7 +16,10 @@ export function addReplicasCommand(program: Command, run: Runner): void {
   program
     .command('replicas [cid]')
     .description('list copies: those that others keep for you, and those that you keep for them')
-    .option('--drop <what>', 'end copies: a cid, the PeerId of an author, or all that you keep for others')
+    .option(
+      '--drop <what>',
+      'delete copies: give a cid, the PeerId of an author, or all (those you keep for others)'
+    )
     .action(run(replicas))
 }
 
@@ -35,7 +38,7 @@ async function replicas({ client, out, world }: Context, cid: string | undefined
   const isOne = cid !== undefined
   out.result(all, () => (isOne ? holderLines(all.replicas, Date.now()) : fileLines(all, world.stdout)))
   if (all.replicas.length === 0)
-    out.note(isOne ? 'nothing is kept of it' : 'no copies; have some made with: p2pnode put PATH')
+    out.note(isOne ? 'there are no copies of it' : 'no copies; have some made with: p2pnode put PATH')
   return EXIT.done
 }
 
@@ -43,12 +46,12 @@ function fileLines({ replicas, pledge }: Replicas, screen: Screen): string {
   const room =
     pledge === null
       ? ''
-      : `room for others: ${formatBytes(pledge.used)} of ${formatBytes(pledge.size)} used, for ${pledge.forAll ? 'everybody' : 'this LAN and named nodes'}\n`
+      : `room for others: ${formatBytes(pledge.used)} of ${formatBytes(pledge.size)} used, ${formatBytes(Math.max(0, pledge.size - pledge.used))} free, for ${pledge.forAll ? 'everybody' : 'this LAN and named nodes'}\n`
   const columns = [
     { title: 'COPIES', of: (each: Replica) => `${each.copies} of ${each.wanted}`, right: true },
     { title: 'STATE', of: ({ state }: Replica) => state },
     { title: 'SIZE', of: ({ size }: Replica) => formatBytes(size), right: true },
-    { title: 'OF', of: (each: Replica) => (each.isOwn ? 'you' : authorName(each)) },
+    { title: 'AUTHOR', of: (each: Replica) => (each.isOwn ? 'you' : authorName(each)) },
     { title: 'NAME', of: ({ name }: Replica) => name, cut: 'middle' as const },
     { title: 'CID', of: ({ cid }: Replica) => cid }
   ]

@@ -20,7 +20,7 @@ export interface ReachFacts {
 const FORWARD =
   'turn on UPnP in your router; or forward TCP port 4801 to this machine, and start with --announce YOUR-PUBLIC-IP:4801'
 
-const INSTALL = 'install the package node-datachannel, which finds direct ways between most homes'
+const INSTALL = 'install the package node-datachannel, which connects most homes directly'
 
 export function reachView(facts: ReachFacts, nameOf: (peer: PeerKey) => string, now: number): ReachView {
   const { hasAddress, test, relays, findsPaths, isOnline } = facts
