@@ -98,15 +98,22 @@ export function buildApi(options: ApiOptions): Api {
   // What the node says is typed already; parsing a list of 100,000 entries once more would hold up everything else.
   app.setSerializerCompiler(() => data => JSON.stringify(data))
 
-  app.addHook('onRequest', async request => {
+  app.addHook('onRequest', (request, _reply, done) => {
     if (closing.signal.aborted) throw new HttpError('stopping', 'the node is stopping')
     checkSite(request, site)
     const path = request.routeOptions.url ?? ''
-    if (OPEN_PATHS.has(path)) return
+    if (OPEN_PATHS.has(path)) return done()
     if (path === `${API_PATH}${CONTENT_ROUTE}` && hasContentTicket(request, [token, ...sessions.hashes]))
-      return
-    const role = path === METRICS_PATH ? await monitorRole(request) : roleOf(request)
-    if (path !== '') checkRole(role, leastRole(request.method, path, API_PATH))
+      return done()
+    const check = (role: Role): void => {
+      if (path !== '') checkRole(role, leastRole(request.method, path, API_PATH))
+    }
+    if (path === METRICS_PATH)
+      return void monitorRole(request)
+        .then(check)
+        .then(() => done(), done)
+    check(roleOf(request))
+    done()
   })
   app.addHook('preHandler', (request, _reply, done) => {
     if (request.method === 'POST' && request.routeOptions.url === `${API_PATH}/downloads`)

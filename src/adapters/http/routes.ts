@@ -69,6 +69,7 @@ import {
 import { sendContent } from './content.ts'
 import { changes, either, gives, says, streams } from './route-docs.ts'
 import { entrySchema, errorSchema, searchEventSchema, searchResultSchema } from './search-schemas.ts'
+import { sharedAnswer } from './shared-answer.ts'
 import { terminalOf } from './terminal.ts'
 
 export type Api = FastifyInstance<
@@ -122,7 +123,8 @@ export function addRoutes(
   contentPath: (request: FastifyRequest, target: string) => string
 ): void {
   // The node
-  app.get('/status', { schema: gives('a summary of the node', statusSchema) }, () => node.status())
+  const status = sharedAnswer(() => node.status())
+  app.get('/status', { schema: gives('a summary of the node', statusSchema) }, status)
   app.get('/stats', { schema: gives('counters of what was sent and dropped', statsSchema) }, () =>
     node.stats()
   )
