@@ -10,7 +10,7 @@ import type { DownloadStore, PartFile } from '../download-ports.ts'
 
 /** The flags of verified blocks are saved after so much time or so many bytes. A crash costs what is hashed again. */
 const SAVE_FLAGS_MS = 500
-const SAVE_FLAGS_BYTES = 64 * 1024 * 1024
+const SAVE_FLAGS_BYTES = 8 * 1024 * 1024
 /**
  * Blocks that were written after the flags were saved last are not lost: they mostly follow flagged ones, because a
  * source sends in the order of the file. So many blocks behind one that counts are looked at, flagged or not.
