@@ -62,6 +62,7 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
     const path = join(sharer.folder, 'iceland.txt')
     await writeFile(path, 'cold')
     await sharer.share(path)
+    await eventually(async () => (await asker.search('iceland')).hits.length > 0, { within: WITHIN_MS })
     assert.ok(!loaded.includes('/map.js'), 'the map is loaded before it is opened')
 
     await page.getByRole('link', { name: 'Network' }).click()
@@ -70,7 +71,6 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
     await page.getByLabel('Words to ask for').fill('iceland')
     await page.keyboard.press('Enter')
     const map = page.getByRole('img', { name: 'It went to 2 computers; 1 has something.' })
-    await map.locator('.asks[d^=M]').waitFor()
     await map.locator('.has').waitFor()
     assert.deepEqual(await map.locator('.label').allTextContents(), ['node21 file', 'node1'])
 
@@ -79,6 +79,11 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
     await slider.press('ArrowLeft')
     await page.getByText(/answers run back$/).waitFor()
     assert.equal(await map.locator('.answer[d^=M]').count(), 1)
+    const showsQuestion = async (): Promise<boolean> => {
+      await slider.press('ArrowLeft')
+      return (await map.locator('.asks[d^=M]').count()) > 0
+    }
+    await eventually(showsQuestion, { within: WITHIN_MS, what: 'the question on its way' })
 
     await page.getByText('Each computer in a table').click()
     const rows = await page.locator('.in-words tbody tr').allTextContents()
