@@ -63,13 +63,13 @@ import {
   asNumbered,
   collectSearch,
   each,
+  sharedAnswer,
   startDownload,
   wantsEvents
 } from './answers.ts'
 import { sendContent } from './content.ts'
 import { changes, either, gives, says, streams } from './route-docs.ts'
 import { entrySchema, errorSchema, searchEventSchema, searchResultSchema } from './search-schemas.ts'
-import { sharedAnswer } from './shared-answer.ts'
 import { terminalOf } from './terminal.ts'
 
 export type Api = FastifyInstance<
