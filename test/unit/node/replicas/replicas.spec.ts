@@ -32,8 +32,8 @@ describe('nodes that keep files for one another', () => {
       return { type: 'kept', items: request.items.map(() => ({ state: 'here', bytes: 10 })) }
     }
     const file = await village.order(ann as Villager, 1)
-    const isFound = async (): Promise<boolean> => file.holders.some(({ peer }) => peer === liar?.peer)
-    await eventually(isFound, { ...WITHIN, what: 'the liar is believed' })
+    await ann?.replicas.place(file, new AbortController().signal)
+    assert.equal(file.holders[0]?.peer, liar?.peer)
     const bob = await village.add()
     await eventually(async () => bob.has.has(file.order.cid), { ...WITHIN, what: 'somebody else has it' })
     assert.deepEqual(
@@ -77,11 +77,11 @@ describe('nodes that keep files for one another', () => {
     const options = { pollMs: 10, repairAfterMs: 100, checkMs: 50, reserveMs: 100 }
     const bob = await village.add({ options })
     bob.stuck = true
-    await village.order(ann, 1, 900)
+    await ann.replicas.place(await village.order(ann, 1, 900), new AbortController().signal)
     const used = async (): Promise<number | undefined> => (await bob.replicas.list()).pledge?.used
-    await eventually(async () => (await used()) === 900, { ...WITHIN, what: 'room taken' })
-    await eventually(async () => (await used()) === 0, { ...WITHIN, what: 'room free again' })
+    assert.equal(await used(), 900)
     bob.freeBytes = 5
+    await eventually(async () => (await used()) === 0, { ...WITHIN, what: 'room free again' })
     const cay = await village.add()
     const file = await village.order(ann, 2, 10)
     await eventually(async () => cay.has.has(file.order.cid), { ...WITHIN, what: 'a copy elsewhere' })
