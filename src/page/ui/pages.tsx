@@ -4,7 +4,7 @@
 import { words } from '../words/words.ts'
 
 /** Rows at once. */
-export const ROWS = 50
+export const ROWS = 30
 
 /** The rows of the part that is shown. */
 export function partOf<Row>(rows: readonly Row[], page: number): { from: number; visible: Row[] } {
