@@ -66,9 +66,13 @@ it('a relay connects one peer with four others at most, even when all ask at onc
   const target = multiaddr(`${place}/p2p/${called.peerId}`)
   const calls = await Promise.allSettled(callers.map(caller => caller.dial(target)))
   assert.equal(calls.filter(({ status }) => status === 'fulfilled').length, 4)
-  now += 60_000
   const late = callers[calls.findIndex(({ status }) => status === 'rejected')] as Host
-  await late.dial(target)
+  // Fresh connections talk for a moment, and are idle only after that.
+  const dialLater = async (): Promise<void> => {
+    now += 60_000
+    await late.dial(target)
+  }
+  await eventually(dialLater, { within: 30_000 })
   // Four circuits, and the connection with the relay.
   await eventually(
     () => called.getConnections(late.peerId).length === 1 && called.getConnections().length === 5,
