@@ -40,19 +40,7 @@ export async function transferBetween(
   const window = way === 'bare' ? 'default' : options.window
   const start = (role: string, { prefix, address }: Place): ChildProcess => {
     const script = join(import.meta.dirname, 'peer.ts')
-    // As the program does.
-    const flags = way === 'bare' ? [] : ['--minor-gc-task-trigger=10']
-    const node = [
-      process.execPath,
-      ...process.execArgv,
-      ...flags,
-      script,
-      role,
-      way,
-      address,
-      window,
-      file.path
-    ]
+    const node = [process.execPath, ...process.execArgv, script, role, way, address, window, file.path]
     const [command, ...args] = [...prefix, ...node] as [string, ...string[]]
     return spawn(command, args, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] })
   }

@@ -9,7 +9,6 @@ import type { Context } from './context.ts'
 import { daemonOptions, type StartFlags } from './input/start-options.ts'
 import { collect } from './input/values.ts'
 import { t } from './language/language.ts'
-import { loadDaemon } from './load-daemon.ts'
 
 export type OwnNodeFlags = Pick<StartFlags, 'bootstrap' | 'lan' | 'listen' | 'relay'>
 
@@ -39,7 +38,7 @@ export async function nodeForCommand(context: Context, flags: OwnNodeFlags): Pro
       await client.ask('POST', '/peers', { body: { address } })
     return { client, isOwn: false, [Symbol.asyncDispose]: async () => undefined }
   }
-  const runDaemon = await loadDaemon()
+  const { runDaemon } = await import('../daemon.ts')
   const logTo = { write: (line: string) => out.log(line) }
   const logLevel = out.verbose ? options.logLevel : 'error'
   const daemon = await interruptible(runDaemon({ ...options, logLevel, logTo }), signal)

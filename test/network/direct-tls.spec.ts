@@ -8,6 +8,7 @@ import { noise } from '@libp2p/noise'
 import { generateCertificate } from '@libp2p/tls/utils'
 import { multiaddr } from '@multiformats/multiaddr'
 import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
+import { FrameStream } from '../../src/adapters/libp2p/streams.ts'
 import { type DirectTlsOptions, directTls } from '../../src/adapters/tls/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { certificateWith } from '../support/certificates.ts'
@@ -53,6 +54,27 @@ describe('TLS on the handle of the socket', () => {
       assert.ok(Buffer.from(garbage(9)).equals(await echo(back as Connection, garbage(9))))
     })
   }
+
+  // Fails when a new Node hands out its read buffers in a way that keeps them from being freed.
+  it('has its read buffers freed by a reader of blocks, and loses no byte of another stream', async () => {
+    await using ann = await start('direct')
+    await using bob = await start('direct')
+    const connection = await dial(ann, bob)
+    const frames = new FrameStream(await connection.newStream(PROTOCOL), { maxFrameBytes: 0 })
+    const buffers: ArrayBuffer[] = []
+    frames.stream.addEventListener('message', ({ data }) => {
+      for (const piece of data instanceof Uint8Array ? [data] : data)
+        buffers.push(piece.buffer as ArrayBuffer)
+    })
+    const [block, other, into] = [garbage(4 * MIB, 1), garbage(MIB, 2), Buffer.alloc(4 * MIB)]
+    const [echoed] = await Promise.all([
+      echo(connection, other),
+      frames.writeRaw([block]),
+      frames.readRaw(into.length, { into })
+    ])
+    assert.ok(into.equals(block) && Buffer.from(other).equals(echoed))
+    assert.ok(buffers.some(({ detached }) => detached))
+  })
 
   it('lets its bytes be counted', async () => {
     await using ann = await start('direct')

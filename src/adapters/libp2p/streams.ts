@@ -5,10 +5,11 @@
  */
 import type { Stream, StreamCloseEvent, StreamMessageEvent } from '@libp2p/interface'
 import { Uint8ArrayList } from 'uint8arraylist'
+import { moveInto } from '../../base/read-buffers.ts'
 import { WireError } from '../../wire/errors.ts'
 
-/** Unread bytes of a stream at which its sender is held. Below yamux's read buffer, above one block. */
-const READ_HIGH_BYTES = 1024 * 1024
+/** Unread bytes of a stream at which its sender is held. Below yamux's read buffer, above one block and its header. */
+const READ_HIGH_BYTES = 1025 * 1024
 /** Unsent bytes of a stream below which more is sent. Above zero, so that the line does not run dry meanwhile. */
 const WRITE_LOW_BYTES = 256 * 1024
 /** How often a waiting reader looks by itself, ms: an event missed by the library must not hang us. */
@@ -104,15 +105,15 @@ export class FrameStream {
   async readRaw(length: number, options: RawReadOptions = {}): Promise<Uint8Array[]> {
     const { into } = options
     const parts: Uint8Array[] = []
+    const keep = into === undefined ? (part: Uint8Array) => parts.push(part) : moveInto(into)
     let missing = length
     while (missing > 0) {
       if (this.#chunks.length === 0) await this.#waitForBytes(options, 'in the middle of a message')
       const before = missing
       while (missing > 0 && this.#chunks.length > 0) {
         const part = this.#take(missing)
-        if (into === undefined) parts.push(part)
-        else into.set(part, length - missing)
         missing -= part.byteLength
+        keep(part)
       }
       options.onBytes?.(before - missing)
     }

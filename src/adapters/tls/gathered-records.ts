@@ -7,6 +7,7 @@ import type { MessageStream } from '@libp2p/interface'
 import { toMessageStream } from '@libp2p/tls/utils'
 import type { AbstractMessageStream } from '@libp2p/utils'
 import { Uint8ArrayList } from 'uint8arraylist'
+import { noteRecord } from '../../base/read-buffers.ts'
 
 /** A shorter record ends what the peer wrote, so nothing is gained by waiting (RFC 8446, 5.1). */
 const FULL_RECORD_BYTES = 16 * 1024
@@ -20,6 +21,7 @@ export function gatheringStream(connection: MessageStream, socket: TLSSocket): M
     stream.onData(gathered)
   }
   socket.removeAllListeners('data').on('data', (record: Buffer) => {
+    noteRecord(record)
     records.push(record)
     if (record.length < FULL_RECORD_BYTES) flush()
     else if (records.length === 1) setImmediate(flush)

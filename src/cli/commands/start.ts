@@ -11,7 +11,6 @@ import { boundedLog } from '../bounded-log.ts'
 import type { Context, Runner } from '../context.ts'
 import { daemonOptions, type StartFlags } from '../input/start-options.ts'
 import { collect } from '../input/values.ts'
-import { loadDaemon } from '../load-daemon.ts'
 import { eventLine } from '../render/event-line.ts'
 import { readyText } from '../render/ready-text.ts'
 import { startInBackground } from './background.ts'
@@ -95,7 +94,9 @@ async function start(context: Context, flags: RunFlags) {
   const options = daemonOptions(flags, dataFolder, world)
   if (flags.background === true) return await startInBackground(context, options)
   if (flags.logFile !== undefined) world.stdout = world.stderr = boundedLog(flags.logFile)
-  return await runNode(context, options, await loadDaemon(), flags)
+  // Loaded only here: the commands that ask a running node need none of it.
+  const { runDaemon } = await import('../../daemon.ts')
+  return await runNode(context, options, runDaemon, flags)
 }
 
 /** Runs a node until it is told to end, by a signal or by `leave`. */

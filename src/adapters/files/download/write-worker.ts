@@ -1,7 +1,7 @@
 /**
  * Worker thread of downloads: verifies blocks and writes them, and gives complete files their names.
  *
- * Blocks are written, and files synced, while the next ones are hashed. All other calls are synchronous: nothing else runs here, and
+ * Files are synced while the next blocks are hashed. All other calls are synchronous: nothing else runs here, and
  * they take a third of the processor time of those that wait for one another.
  */
 import { hash } from 'node:crypto'
@@ -17,11 +17,9 @@ import {
   readSync,
   statfsSync,
   unlinkSync,
-  write,
   writeSync
 } from 'node:fs'
 import { dirname } from 'node:path'
-import { promisify } from 'node:util'
 import type { OnExists } from '../../../node/api/api.ts'
 import type { NodeFault } from '../../../node/api/errors.ts'
 import type { Placed } from '../../../node/download/download-ports.ts'
@@ -62,18 +60,15 @@ export type PlaceAnswer = Placed | Fault
 /** Of a block: whether it is right. */
 export type WriteAnswer = boolean | Fault | PlaceAnswer[]
 
-const writeSome = promisify(write)
-
 answerRequests(
-  (request: WriteRequest): Promise<WriteAnswer> =>
-    Array.isArray(request) ? placeAll(request) : writeBlock(request)
+  async (request: WriteRequest): Promise<WriteAnswer> =>
+    Array.isArray(request) ? await placeAll(request) : writeBlock(request)
 )
 
-async function writeBlock({ fd, path, position, bytes, digest }: BlockToWrite): Promise<boolean | Fault> {
+function writeBlock({ fd, path, position, bytes, digest }: BlockToWrite): boolean | Fault {
   try {
     if (!hash('sha256', bytes, 'buffer').equals(digest)) return false
-    for (let at = 0; at < bytes.length; )
-      at += (await writeSome(fd, bytes, at, bytes.length - at, position + at)).bytesWritten
+    for (let at = 0; at < bytes.length; ) at += writeSync(fd, bytes, at, bytes.length - at, position + at)
     return true
   } catch (error) {
     return { fault: diskError(error, 'write', path).fault }

@@ -34,8 +34,9 @@ import { lanTcp } from './lan-tcp.ts'
 
 export const DHT_PROTOCOL = '/p2pnode/kad/1.0.0'
 
+/** Two blocks and their headers: with less, the last bytes of the second block wait for a window update. */
+const STREAM_WINDOW_BYTES = 2 * 1025 * 1024
 /** A paused stream must fit the read buffer, or the library resets it. */
-const STREAM_WINDOW_BYTES = 2 * 1024 * 1024
 const STREAM_READ_BUFFER_BYTES = 4 * 1024 * 1024
 /** Connections in all. Each takes a socket and about 100 KiB; a node chooses 12 neighbours and accepts 32. */
 const MAX_CONNECTIONS = 300

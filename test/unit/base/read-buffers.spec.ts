@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict'
+import { markAsUntransferable } from 'node:worker_threads'
+import { moveInto, noteRecord } from '../../../src/base/read-buffers.ts'
+
+function move(...pieces: Uint8Array[]): number[] {
+  const target = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0))
+  pieces.forEach(moveInto(target))
+  return [...target]
+}
+
+/** A buffer that Node has filled, and has left for another one. */
+function filled(): Uint8Array<ArrayBuffer> {
+  const bytes = Uint8Array.of(1, 2, 3, 4)
+  noteRecord(bytes)
+  noteRecord(new Uint8Array(1))
+  return bytes
+}
+
+describe('read buffers of TLS sockets', () => {
+  it('are freed when one reader has copied all of their bytes', () => {
+    const [first, second] = [filled(), filled()]
+    assert.deepEqual(move(first.subarray(0, 1), first.subarray(1), second), [1, 2, 3, 4, 1, 2, 3, 4])
+    assert.ok(first.buffer.detached && second.buffer.detached)
+  })
+
+  it('stay when they hold a byte for somebody else', () => {
+    const bytes = filled()
+    assert.deepEqual(move(bytes.subarray(0, 1), bytes.subarray(2)), [1, 3, 4])
+    assert.equal(bytes[1], 2)
+  })
+
+  it('stay while Node may still use them', () => {
+    const [pooled, current] = [filled(), Uint8Array.of(5)]
+    markAsUntransferable(pooled.buffer)
+    noteRecord(current)
+    move(pooled, current)
+    assert.deepEqual([...pooled, ...current], [1, 2, 3, 4, 5])
+  })
+
+  it('are not confused with memory of a sender in the same process', () => {
+    const bytes = Uint8Array.of(1, 2)
+    move(bytes)
+    assert.deepEqual([...bytes], [1, 2])
+  })
+})
