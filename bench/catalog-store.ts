@@ -98,6 +98,7 @@ console.log(
     perSecond: Math.round((entries / fillMs) * 1_000),
     workingS: steps.cpuSum / 1_000,
     stepP99: steps.wall(0.99),
+    stepMax: steps.wall(1),
     stepCpuP99: steps.cpu(0.99),
     stepCpuMax: steps.cpu(1),
     reopenMs,

@@ -17,6 +17,7 @@ interface StoreFigures {
   perSecond: number
   workingS: number
   stepP99: number
+  stepMax: number
   stepCpuP99: number
   stepCpuMax: number
   reopenMs: number
@@ -63,7 +64,7 @@ function printStore(figures: StoreFigures): void {
   const { entries, perSecond, workingS, reopenMs, times, megabytes, rss } = figures
   console.log(`| ${entries.toLocaleString('en')} own entries | |\n| --- | --- |`)
   row('put, settled into pages', `${perSecond.toLocaleString('en')}/s, ${workingS.toFixed(1)} s of CPU`)
-  row('steps, p99', ms(figures.stepP99))
+  row('steps, p99 / max', `${ms(figures.stepP99)} / ${ms(figures.stepMax)}`)
   row('steps in CPU time, p99 / max', `${ms(figures.stepCpuP99)} / ${ms(figures.stepCpuMax)}`)
   row('opened again', ms(reopenMs))
   for (const [kind, { p50, p99, cpuP99, hits }] of Object.entries(times)) {

@@ -255,7 +255,8 @@ function pageOf(items: readonly Item[], entries: readonly Entry[], load: LoadPag
     hash,
     count: entries.length,
     bytes: entries.reduce((sum, entry) => sum + entry.size, 0),
-    entries: load == null ? () => entries : () => load(hash),
+    // Not an arrow function: it would share its scope with the other one, and keep all entries in memory.
+    entries: load == null ? () => entries : load.bind(undefined, hash),
     firstKey: keys[0] as Uint8Array
   }
 }

@@ -161,11 +161,16 @@ export function admit(
 function keyed(id: EntryKey, entry: Entry | undefined): Waiting | undefined {
   try {
     const key = pageKey(id)
-    return { id, entry, key, rank: Buffer.from(key.buffer, key.byteOffset, 6).readUIntBE(0, 6) }
+    return { id, entry, key, rank: rankOf(key) }
   } catch (error) {
     if (error instanceof WireError) return undefined
     throw error
   }
+}
+
+/** Without a view of `key.buffer`, for which V8 would give each key an ArrayBuffer of its own. */
+function rankOf(key: Uint8Array): number {
+  return key.slice(0, 6).reduce((rank, byte) => rank * 256 + byte, 0)
 }
 
 function shelfOf({ rank }: Waiting): number {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { queryObjects } from 'node:v8'
 import fc from 'fast-check'
 import { keyedChanges, type PageRef, PageTree } from '../../../src/catalog/page-tree.ts'
 import type { Entry } from '../../../src/wire/entry.ts'
@@ -36,6 +37,18 @@ function overPages(pages: Map<string, readonly Entry[]>, hashes: string[]): Page
 }
 
 describe('PageTree', () => {
+  it('keeps no entries in memory when it can load them', () => {
+    class Counted {}
+    const filled = (tree: PageTree): PageTree => {
+      const added = entries(1_000).map(each => Object.assign(new Counted(), each))
+      tree.apply(keyedChanges(added, []))
+      return tree
+    }
+    const tree = filled(new PageTree(() => []))
+    assert.equal(queryObjects(Counted, { format: 'count' }), 0)
+    assert.equal(tree.files, 1_000)
+  })
+
   it('has no pages when it is empty, and the root of nothing', () => {
     const tree = new PageTree()
     assert.deepEqual(tree.hashes(), [])
