@@ -4,11 +4,12 @@
  */
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdtemp, rm, truncate, writeFile } from 'node:fs/promises'
 import { Agent, get, type IncomingMessage } from 'node:http'
 import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { finished } from 'node:stream/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs, promisify } from 'node:util'
 import { type ApiAccess, readApiFile } from '../src/adapters/http/index.ts'
@@ -16,7 +17,7 @@ import { eventually, type ProcessNode } from '../src/testnet/index.ts'
 import { BIN } from '../src/testnet/program-run.ts'
 import { machine } from './machine.ts'
 import { hashedCid, Meter, quietNode } from './transfer/nodes.ts'
-import { noiseFolder } from './transfer/noise.ts'
+import { noiseFile, noiseFolder } from './transfer/noise.ts'
 import { interleaved, median } from './transfer/peers.ts'
 
 const IDLE_MS = 20_000
@@ -40,6 +41,7 @@ export async function main(args: string[]): Promise<void> {
   const api = (await readApiFile(data)) as ApiAccess
   await idle(node, api)
   await requests(api)
+  await streamWhileHashing(node, api, folder)
   if (values.files !== '0') await restart(folder, Number(values.files))
 }
 
@@ -103,6 +105,34 @@ async function requests({ url, token }: ApiAccess): Promise<void> {
   })
   const [ours = 0, least = 0] = samples.values().map(median)
   console.log(`GET /api/v1/status: ${ours} a second, ${(ours / least).toFixed(2)} of a bare fastify route`)
+}
+
+async function streamWhileHashing(
+  node: ProcessNode,
+  { url, token }: ApiAccess,
+  folder: string
+): Promise<void> {
+  await node.share((await noiseFile(join(folder, 'film'), 256)).path)
+  const film = `${url}/api/v1/content/${await hashedCid(node)}`
+  const stream = async (): Promise<number> => {
+    const samples = await interleaved([film], 7, async () => {
+      const start = performance.now()
+      await finished(await ask(film, token, new Agent()))
+      return performance.now() - start
+    })
+    return median(samples.get(film) ?? [])
+  }
+  const atRest = await stream()
+  // A sparse file, too large to be hashed before the measurement ends.
+  const large = join(folder, 'sparse')
+  await writeFile(large, '')
+  await truncate(large, 64 * 2 ** 30)
+  await node.share(large)
+  await sleep(1_000)
+  console.log(
+    `a stream while a share is hashed: ${(atRest / (await stream())).toFixed(2)} of its speed at rest`
+  )
+  await node.unshare(large)
 }
 
 async function ask(url: string, token: string, agent: Agent): Promise<IncomingMessage> {

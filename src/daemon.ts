@@ -223,6 +223,7 @@ async function makeParts(
     events,
     host: view,
     reach,
+    onUserWaits: () => transfer.hashPool.giveWay(),
     dht: new DhtView(network.host),
     contacts,
     links: {

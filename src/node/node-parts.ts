@@ -43,6 +43,8 @@ export interface NodeParts extends TargetPorts, Omit<EncryptedPorts, 'downloads'
   streams(): Stats
   supervisor: Supervisor
   shares: Shares
+  /** The user waits for a search or a stream: hashing gives way for a moment. */
+  onUserWaits?(): void
   added: Pick<AddedFiles, 'add'>
   catalog: CatalogSync
   searches: Searches

@@ -129,8 +129,10 @@ export class P2pNode implements NodeApi {
 
   async *search(request: SearchRequest, options: AskOptions): AsyncGenerator<SearchEvent> {
     const rows = this.#rows.begin(options.terminal)
+    this.#parts.onUserWaits?.()
     try {
       for await (const event of this.#parts.searches.search(request, options)) {
+        this.#parts.onUserWaits?.()
         if (event.type !== 'done') {
           rows.set(event.row, event)
           const peers = event.providers.map(({ peerId }) => peerId)
@@ -185,6 +187,7 @@ export class P2pNode implements NodeApi {
       own,
       self,
       mimeOf,
+      onRead: () => this.#parts.onUserWaits?.(),
       download: (of: string, options: { timeoutMs: number | undefined; signal: AbortSignal }) =>
         downloads.read(of, options)
     }

@@ -29,6 +29,8 @@ export interface ContentPorts {
   own: BlockSource
   self: PeerKey
   mimeOf(name: string): string
+  /** Told before each block is read. */
+  onRead?(): void
   /** A reader of the download of a cid, which begins when there is none. */
   download(
     target: string,
@@ -65,7 +67,7 @@ export async function openOwn(
 function contentOf(
   reader: BlockReader,
   cid: string,
-  { mimeOf }: Pick<ContentPorts, 'mimeOf'>,
+  { mimeOf, onRead }: Pick<ContentPorts, 'mimeOf' | 'onRead'>,
   signal: AbortSignal
 ): Content {
   const { manifest, name } = reader
@@ -75,7 +77,7 @@ function contentOf(
     size: manifest.size,
     mime: mimeOf(name),
     read: ({ start = 0, end = manifest.size } = {}) =>
-      bytesOf(reader, start, Math.min(end, manifest.size), signal),
+      bytesOf(reader, start, Math.min(end, manifest.size), signal, onRead),
     close: () => reader.close()
   }
 }
@@ -102,10 +104,12 @@ async function* bytesOf(
   reader: BlockReader,
   start: number,
   end: number,
-  signal: AbortSignal
+  signal: AbortSignal,
+  onRead?: () => void
 ): AsyncGenerator<Uint8Array> {
   const { manifest } = reader
   for (let block = Math.floor(start / BLOCK_BYTES); block * BLOCK_BYTES < end; block++) {
+    onRead?.()
     const bytes = await reader.read(block, signal)
     if (!verifyBlock(manifest, block, bytes)) {
       throw new NodeError({ code: 'conflict', message: `${reader.name} changed while it was being read` })

@@ -5,6 +5,7 @@
  * are started when there is work and end when there was none for a while.
  */
 import { availableParallelism } from 'node:os'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { blockCount, ContentError } from '../../../content/index.ts'
 import { NodeError } from '../../../node/api/errors.ts'
 import type { FileFacts, FileHasher, HashOptions } from '../../../node/share/share-ports.ts'
@@ -17,6 +18,12 @@ const UNIT_BLOCKS = 64
 /** Units and blocks of one message: enough to make its cost small beside the work. */
 const MAX_BATCH_UNITS = 64
 const MAX_BATCH_BLOCKS = UNIT_BLOCKS
+/** Hashing gives way for this time after the user's last search or streamed block, ms. */
+const GIVE_WAY_MS = 500
+/** Meanwhile it pauses after each batch for so many times as long as the batch took. It never stops: a film lasts for hours. */
+const PAUSE_FACTOR = 9
+/** Smaller batches cause no pause, so that a file that was just saved is found at once. */
+const MIN_PAUSING_BYTES = 8 * BLOCK_BYTES
 const STOPS = new Error('the node stops')
 
 /** A range of blocks of a file in one state. */
@@ -51,8 +58,11 @@ export class HashPool implements FileHasher {
   readonly #waiting = new WeakMap<AbortSignal, Set<(reason: unknown) => void>>()
   #queue: Task[] = []
   #bytesHashed = 0
-  #stopped = false
+  readonly #stopping = new AbortController()
   #paused = false
+  #givesWayUntil = 0
+  /** Threads that pause for the user. */
+  readonly #resting = new Set<Thread>()
 
   constructor(options: HashPoolOptions = {}) {
     this.#maxThreads = options.threads ?? availableParallelism()
@@ -94,9 +104,14 @@ export class HashPool implements FileHasher {
     this.#dispatch()
   }
 
+  /** The user waits for something else that needs processor or disk. Call it again while that lasts. */
+  giveWay(): void {
+    this.#givesWayUntil = performance.now() + GIVE_WAY_MS
+  }
+
   /** Ends all workers. What is in flight fails. */
   async stop(): Promise<void> {
-    this.#stopped = true
+    this.#stopping.abort()
     for (const task of this.#queue.splice(0)) task.resolve({ kind: 'failed', code: STOPS.message })
     await Promise.all(this.#threads.map(thread => thread.stop()))
   }
@@ -126,7 +141,7 @@ export class HashPool implements FileHasher {
         throw answerError(file, answer)
       }
       digests.set(answer.digests, unit.firstBlock * HASH_BYTES)
-      const bytes = Math.min(unit.blocks * BLOCK_BYTES, file.size - unit.firstBlock * BLOCK_BYTES)
+      const bytes = bytesOf(unit)
       this.#bytesHashed += bytes
       if (!work.dead) onProgress?.(bytes)
     }
@@ -141,7 +156,7 @@ export class HashPool implements FileHasher {
   }
 
   #submit(unit: HashUnit, isDead: () => boolean): Promise<HashAnswer> {
-    if (this.#stopped) return Promise.resolve({ kind: 'failed', code: STOPS.message })
+    if (this.#stopping.signal.aborted) return Promise.resolve({ kind: 'failed', code: STOPS.message })
     return new Promise(resolve => {
       this.#queue.push({ unit, isDead, resolve })
       // All that is submitted in this turn of the event loop goes out together.
@@ -151,7 +166,7 @@ export class HashPool implements FileHasher {
   }
 
   #dispatch(): void {
-    while (this.#queue.length > 0 && !this.#stopped && !this.#paused) {
+    while (this.#queue.length > 0 && !this.#stopping.signal.aborted && !this.#paused) {
       const thread = this.#idleThread()
       if (thread == null) return
       const batch = this.#takeBatch()
@@ -161,16 +176,30 @@ export class HashPool implements FileHasher {
   }
 
   async #hashBatch(thread: Thread, batch: readonly Task[]): Promise<void> {
+    const began = performance.now()
     const answers = await thread
       .ask(batch.map(({ unit }) => unit))
       .catch((error: Error) => batch.map((): HashAnswer => ({ kind: 'failed', code: error.message })))
     for (const [i, task] of batch.entries()) task.resolve(answers[i] as HashAnswer)
+    const bytes = batch.reduce((sum, { unit }) => sum + bytesOf(unit), 0)
+    if (bytes >= MIN_PAUSING_BYTES) await this.#rest(thread, PAUSE_FACTOR * (performance.now() - began))
     this.#dispatch()
+  }
+
+  /** Keeps a thread from work while hashing gives way, at most for `ms`. */
+  async #rest(thread: Thread, ms: number): Promise<void> {
+    const end = performance.now() + ms
+    const leftMs = (): number => Math.min(end, this.#givesWayUntil) - performance.now()
+    const { signal } = this.#stopping
+    this.#resting.add(thread)
+    for (let left = leftMs(); left > 0 && !signal.aborted; left = leftMs())
+      await sleep(left, undefined, { signal }).catch(() => undefined)
+    this.#resting.delete(thread)
   }
 
   /** One that runs, if there is one. */
   #idleThread(): Thread | undefined {
-    const idle = this.#threads.filter(({ open }) => open === 0)
+    const idle = this.#threads.filter(thread => thread.open === 0 && !this.#resting.has(thread))
     return idle.find(({ isRunning }) => isRunning) ?? idle[0]
   }
 
@@ -198,6 +227,10 @@ function* unitsOf(file: FileFacts): Generator<HashUnit> {
   for (let firstBlock = 0; firstBlock < blocks; firstBlock += UNIT_BLOCKS) {
     yield { file, firstBlock, blocks: Math.min(UNIT_BLOCKS, blocks - firstBlock) }
   }
+}
+
+function bytesOf({ file, firstBlock, blocks }: HashUnit): number {
+  return Math.min(blocks * BLOCK_BYTES, file.size - firstBlock * BLOCK_BYTES)
 }
 
 function answerError(file: FileFacts, answer: Exclude<HashAnswer, { kind: 'hashed' }>): Error {

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { appendFile, unlink } from 'node:fs/promises'
+import { mock } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { HashPool } from '../../../../src/adapters/files/index.ts'
 import { ContentError, sha256 } from '../../../../src/content/index.ts'
 import { NodeError } from '../../../../src/node/api/errors.ts'
@@ -97,6 +99,46 @@ describe('HashPool', () => {
     await pool.stop()
     await hashing
     assert.equal(pool.threads, 0)
+  })
+
+  describe('while the user waits for something else', () => {
+    let now = 0
+    beforeEach(() => {
+      now = 0
+      pool = new HashPool({ threads: 1 })
+      // Time stands still, so that a pause lasts until the test ends it.
+      mock.method(performance, 'now', () => now)
+      pool.giveWay()
+    })
+    afterEach(() => mock.restoreAll())
+
+    /** Hashes a file in 10 ms of that time, and begins with it again. */
+    async function hashTwice(path: string): Promise<{ second: Promise<unknown> }> {
+      const file = await factsNow(path)
+      const first = pool.hash(file, { signal })
+      setImmediate(() => {
+        now += 10
+      })
+      await first
+      return { second: pool.hash(file, { signal }) }
+    }
+
+    it('pauses after a large file, but not for ever', async () => {
+      await using folder = await temporaryFolder()
+      const { second } = await hashTwice(await folder.write('a', Buffer.alloc(8 * BLOCK_BYTES)))
+      await sleep(300)
+      assert.equal(pool.bytesHashed, 8 * BLOCK_BYTES)
+      now += 90
+      pool.giveWay()
+      await second
+    })
+
+    it('does not pause after a small file', async () => {
+      await using folder = await temporaryFolder()
+      const { second } = await hashTwice(await folder.write('a', Buffer.alloc(100)))
+      await second
+      assert.equal(pool.bytesHashed, 200)
+    })
   })
 })
 
