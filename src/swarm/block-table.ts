@@ -59,6 +59,11 @@ export class BlockTable {
     return this.#inFlight
   }
 
+  /** Blocks that are here and wait to be checked. */
+  get held(): number {
+    return this.#inFlight.values().reduce((count, { held }) => count + Number(held), 0)
+  }
+
   /** Partial sources have all that is missing, together. */
   get isCovered(): boolean {
     for (let at = this.#status.indexOf(MISSING); at >= 0; at = this.#status.indexOf(MISSING, at + 1))

@@ -25,7 +25,7 @@ export const MAX_SILENCE_MS = 30_000
 export const SILENCE_BYTES = 256 * 1024
 /** Time between two ticks, ms, from which on the silence was ours (sleep, a busy disk) and nobody is blamed. */
 export const OWN_SILENCE_MS = 2_000
-/** How long a block that no source with a known rate sends is left to its asker before the end game takes it, ms. */
+/** How long a block is left to a source that is silent, or whose rate is unknown, before the end game takes it, ms. */
 export const END_GAME_PATIENCE_MS = 1_000
 /** Sources that are asked for the same block at the end. */
 export const MAX_ASKERS = 2

@@ -78,6 +78,8 @@ export function askedEtaMs(source: Source, block: number, askedAt: number, now: 
   if (source.meter.rate(now) === 0) {
     return now - askedAt > END_GAME_PATIENCE_MS ? Number.POSITIVE_INFINITY : 0
   }
+  // The rate of a fast source that fell silent still looks good for many seconds.
+  if (now - source.heardAt > END_GAME_PATIENCE_MS + etaMs(source, 1, now)) return Number.POSITIVE_INFINITY
   const place = [...source.asked].indexOf(block) + 1
   return Math.max(0, etaMs(source, place, now) - (place === 1 ? now - askedAt : 0))
 }

@@ -21,6 +21,7 @@ import {
   READ_AHEAD_BLOCKS,
   URGENT_BLOCKS
 } from './constants.ts'
+import { SoloSource } from './solo-source.ts'
 import { askedEtaMs, etaMs, hasBlock, newSource, patienceMs, type Source, windowOf } from './source.ts'
 
 export type SwarmAction =
@@ -54,6 +55,7 @@ export class Swarm {
   /** Where somebody reads the file while it comes. */
   readonly #readers = new Map<symbol, number>()
   readonly #actions: SwarmAction[] = []
+  readonly #solo = new SoloSource()
   #tickedAt: number | undefined
   /** Why sources went, and what was thrown away. */
   readonly drops = new Counters()
@@ -146,6 +148,7 @@ export class Swarm {
       this.#sources.get(other)?.asked.delete(block)
       this.#actions.push({ kind: 'cancel', peer: other, blocks: [block] })
     }
+    this.#solo.onBlock(this.#table.held, this.#sources, now)
     return true
   }
 
@@ -227,7 +230,10 @@ export class Swarm {
     const requests = new Map<PeerKey, number[]>()
     let room = MAX_IN_FLIGHT_BLOCKS - this.#table.inFlight.size
     let left = mayAsk
-    const eager = new Set([...this.#sources.values()].filter(source => source.busyUntil <= now))
+    const ready = [...this.#sources.values()].filter(source => source.busyUntil <= now)
+    const soloPeer = this.#solo.peer(now)
+    const solo = ready.find(({ peer }) => peer === soloPeer)
+    const eager = new Set(solo === undefined ? ready : [solo])
     while (eager.size > 0 && left > 0) {
       for (const source of eager) {
         const block =
