@@ -45,7 +45,7 @@ export const native: Scenario = async ({ folder, sizeMiB = 1024, runs, window, o
     console.log(`${way}: ${seconds.toFixed(2)} s, ratio ${(seconds / ours).toFixed(2)} (runs: ${runsText})`)
   }
   console.log(`ours: ${one.costs()}\nfour: ${four.costs()}`)
-  console.log(await one.searchTimes(await mkdtemp(join(folder, 'get-'))))
+  console.log(await one.searchTimes(await mkdtemp(join(folder, 'get-')), runs))
 }
 
 /** Some nodes that share the file, and one that fetches it. */
@@ -104,8 +104,11 @@ class Swarm {
   }
 
   /** How long a whole search takes at the getter: at rest, and while the file arrives. */
-  async searchTimes(target: string): Promise<string> {
-    const during = async (work: Promise<unknown>): Promise<string> => {
+  async searchTimes(target: string, runs: number): Promise<string> {
+    const output = join(target, 'file')
+    const samples = await interleaved(['at rest', 'while the file arrives'], runs, async when => {
+      await rm(output, { force: true })
+      const work = when === 'at rest' ? sleep(2_000) : this.#getter.get({ target: this.#file.cid, output })
       const over = work.then(() => true)
       const times: number[] = []
       while (!(await Promise.race([over, sleep(200, false)]))) {
@@ -113,10 +116,9 @@ class Swarm {
         await this.#getter.search('source')
         times.push(performance.now() - start)
       }
-      return `${median(times).toFixed(0)} ms`
-    }
-    const atRest = await during(sleep(3_000))
-    const busy = await during(this.#getter.get({ target: this.#file.cid, output: join(target, 'file') }))
-    return `a search: ${atRest} at rest, ${busy} while the file arrives`
+      return times
+    })
+    const figures = [...samples].map(([when, times]) => `${median(times.flat()).toFixed(0)} ms ${when}`)
+    return `a search: ${figures.join(', ')}`
   }
 }
