@@ -122,6 +122,8 @@ async function streamWhileHashing(
     })
     return median(samples.get(film) ?? [])
   }
+  // The first streams warm up the compiler.
+  await stream()
   const atRest = await stream()
   // A sparse file, too large to be hashed before the measurement ends.
   const large = join(folder, 'sparse')

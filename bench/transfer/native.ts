@@ -111,11 +111,11 @@ class Swarm {
       const work = when === 'at rest' ? sleep(2_000) : this.#getter.get({ target: this.#file.cid, output })
       const over = work.then(() => true)
       const times: number[] = []
-      while (!(await Promise.race([over, sleep(200, false)]))) {
+      do {
         const start = performance.now()
         await this.#getter.search('source')
         times.push(performance.now() - start)
-      }
+      } while (!(await Promise.race([over, sleep(200, false)])))
       return times
     })
     const figures = [...samples].map(([when, times]) => `${median(times.flat()).toFixed(0)} ms ${when}`)
