@@ -1,6 +1,6 @@
 /**
  * Hands the library all TLS records of one turn of the event loop together. Node emits each 16 KiB by itself, and the library
- * makes an event, two lists and an attempt at a frame of each.
+ * makes an event, two lists and an attempt at a frame of each: garbage that makes V8's young generation grow (decision 19).
  */
 import type { TLSSocket } from 'node:tls'
 import type { MessageStream } from '@libp2p/interface'
