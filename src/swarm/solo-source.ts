@@ -9,7 +9,7 @@ import type { Source } from './source.ts'
 
 /** Blocks over which the pace of all sources is measured at first. */
 const SAMPLE_BLOCKS = 32
-/** It grows by this factor after each source that could not keep the pace. */
+/** The sample grows by this factor after each source that could not keep the pace. */
 const BACKOFF = 4
 /** How far a source may fall behind at first, ms: what a wrong guess costs. */
 const FIRST_CREDIT_MS = 50
@@ -48,7 +48,7 @@ export class SoloSource {
     } else if (phase.step === 'solo') {
       phase.dueAt = Math.min(phase.dueAt + phase.msPerBlock, now + MAX_CREDIT_MS)
     } else {
-      // Fewer may just have come at the same moment.
+      // One block per source is no backlog: they may have arrived together.
       phase.hadBacklog ||= held >= sources.size
       // Working off a backlog goes faster than blocks can come.
       const blocks = ++phase.blocks - Math.max(0, phase.heldThen - held)

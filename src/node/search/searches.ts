@@ -28,7 +28,7 @@ import { type CheckedSearch, checkSearch } from './search-request.ts'
 
 /** Searches at the same time. */
 export const MAX_RUNNING_SEARCHES = 64
-/** How often deadlines are looked at while something waits for one. A search ends up to so much too late, ms. */
+/** How often deadlines are looked at while something waits for one. A search may overrun by this much, ms. */
 const TICK_MS = 10
 /** Known entries whose names decoys are made of. */
 const DECOY_NAMES = 256

@@ -20,7 +20,7 @@ const MAX_BATCH_UNITS = 64
 const MAX_BATCH_BLOCKS = UNIT_BLOCKS
 /** Hashing gives way for this time after the user's last search or streamed block, ms. */
 const GIVE_WAY_MS = 500
-/** Meanwhile it pauses after each batch for so many times as long as the batch took. It never stops: a film lasts for hours. */
+/** The pause after each batch, as a multiple of the time the batch took. Hashing never stops: a film lasts for hours. */
 const PAUSE_FACTOR = 9
 /** Smaller batches cause no pause, so that a file that was just saved is found at once. */
 const MIN_PAUSING_BYTES = 8 * BLOCK_BYTES
