@@ -23,6 +23,7 @@ import { replicaEntries } from '../node/replicas/replica-entries.ts'
 import { Replicas } from '../node/replicas/replicas.ts'
 import type { ShareWatcher } from '../node/share/share-ports.ts'
 import { Shares } from '../node/share/shares.ts'
+import { REPLICA_DEFAULTS } from '../replicas/index.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
 import type { Search } from './search.ts'
@@ -71,7 +72,7 @@ function createCopies(
   { hashPool, partFiles, own, entries }: Transfer,
   dataFolder: string
 ): SharedCopies {
-  const { self, inData, clock, random, log, onCorrupt } = context
+  const { self, options, inData, clock, random, log, onCorrupt } = context
   const inReplicas = (name: string): string => join(inData('replicas'), name)
   const onError = (err: unknown): void => log.warn({ err }, 'copies for others')
   const hashCache = new SqliteHashCache(inReplicas('hashes.db'), {
@@ -122,6 +123,7 @@ function createCopies(
     self,
     client,
     folder,
+    reserveMs: options.replicaTimes?.reserveMs ?? REPLICA_DEFAULTS.reserveMs,
     downloads,
     shares,
     served,

@@ -116,6 +116,27 @@ describe('files that outlive their node', () => {
     for (const cid of [...whole].slice(0, 5)) await others[0]?.get({ target: cid })
   })
 
+  it('reach a new holder before its reservation ends, when the holder it should fetch from is dead', async () => {
+    // With the usual pause between two polls, the author does not know of the death yet.
+    const node = { pledge: PLEDGE, replicaTimes: { reserveMs: 20_000 } }
+    const net = test.use(await Testnet.start({ nodes: 2, node }))
+    const author = net.node(0)
+    const path = join(author.folder, 'tide tables.pdf')
+    await writeNoise(path, 100_000)
+    await author.put({ path, replicas: 1 })
+    const { peerId } = await net.add([0])
+    const isLinked = async (): Promise<boolean> =>
+      (await author.peers()).some(peer => peer.peerId === peerId && peer.neighbour)
+    await eventually(isLinked, { within: 10_000, what: 'the new holder is a neighbour' })
+    await net.node(1).kill()
+    const acceptedAt = new Set<number>()
+    const { holders } = await author.put({ path, replicas: 2 }, event => {
+      for (const holder of event.holders) if (holder.peerId === peerId) acceptedAt.add(holder.since)
+    })
+    assert.equal(holders.find(holder => holder.peerId === peerId)?.state, 'here')
+    assert.equal(acceptedAt.size, 1)
+  }).timeout(60_000)
+
   it('are all there when half of the nodes were killed, one after the other', async () => {
     const churn = { nodes: 6, files: 6, copies: 2, size: 1_500_000, left: 3, seed: 4 }
     await survivesChurn({ ...churn, isolation: 'memory' })

@@ -24,12 +24,16 @@ const SERVED_LOOKS = 40
 const RETRY_MS = 2_000
 /** The sources that were named have so long to give something, ms; then whoever has it is asked. */
 const PATIENCE_MS = 30_000
+/** At most this part of a reservation is spent on them, or it would end before anybody else was asked. */
+const PATIENCE_OF_RESERVATION = 0.1
 
 export interface CopyFilesPorts {
   self: PeerKey
   client: BlockClient
   /** `<data>/replicas/files`. */
   folder: string
+  /** See `ReplicaOptions`. */
+  reserveMs: number
   downloads: Downloads
   shares: Shares
   served: BlockSource & { stop(): Promise<void> }
@@ -49,12 +53,14 @@ interface Fetch {
 
 export class SharedCopies implements CopyFiles, BlockSource {
   readonly #ports: CopyFilesPorts
+  readonly #patienceMs: number
   readonly #fetches = new Map<string, Fetch>()
   /** Finished files that are being put among the shares, by path. */
   readonly #sharing = new Map<string, Promise<unknown>>()
 
   constructor(ports: CopyFilesPorts) {
     this.#ports = ports
+    this.#patienceMs = Math.min(PATIENCE_MS, PATIENCE_OF_RESERVATION * ports.reserveMs)
   }
 
   async start(keys: readonly OrderKey[], signal: AbortSignal): Promise<void> {
@@ -106,7 +112,7 @@ export class SharedCopies implements CopyFiles, BlockSource {
     try {
       const [peer] = sources
       if (peer !== undefined)
-        await firstBlock(client, { peer, cid: order.cid, withinMs: PATIENCE_MS }, signal)
+        await firstBlock(client, { peer, cid: order.cid, withinMs: this.#patienceMs }, signal)
       while (!(await this.has(order))) {
         signal.throwIfAborted()
         try {
@@ -165,7 +171,7 @@ export class SharedCopies implements CopyFiles, BlockSource {
    */
   finder(all: FindProviders): FindProviders {
     const isWaiting = (fetch: Fetch | undefined): boolean =>
-      fetch !== undefined && fetch.sources.length > 0 && performance.now() - fetch.movedAt < PATIENCE_MS
+      fetch !== undefined && fetch.sources.length > 0 && performance.now() - fetch.movedAt < this.#patienceMs
     return {
       known: async cid => {
         const fetch = this.#fetches.get(cid)
