@@ -49,6 +49,7 @@ import { nodeStops } from './node/api/errors.ts'
 import { EventLog } from './node/api/event-log.ts'
 import { P2pNode } from './node/node.ts'
 import type { Replicas } from './node/replicas/replicas.ts'
+import { ListedRows } from './node/search/listed-rows.ts'
 import { fetchWanted } from './node/search/want-fetches.ts'
 import { Wants } from './node/search/wants.ts'
 import { AddedFiles } from './node/share/added-files.ts'
@@ -207,6 +208,9 @@ async function makeParts(
     fetch: cid => fetchWanted(node, cid, running.signal),
     onError: err => log.warn({ err }, 'wants')
   })
+  const rowStore = new JsonRowStore(inData('last-search.json'), { onCorrupt })
+  const rows = new ListedRows(rowStore, err => log.warn({ err }, 'rows of the last search'))
+  closing.defer(() => rows.flush())
 
   const { traffic, links, contacts, view, reach, guard, supervisor } = network
   const { shares, downloads, own, uploads, rates, hashPool, server } = transfer
@@ -263,7 +267,7 @@ async function makeParts(
     wants,
     values: answers.values,
     aggregates: answers.aggregates,
-    rows: new JsonRowStore(inData('last-search.json'), { onCorrupt }),
+    rows,
     machine: machineCheck({ data: folder.path, downloads: options.downloads }),
     peerOf,
     stopSoon: () => void running.stop().catch(err => log.error({ err }, 'stopping'))

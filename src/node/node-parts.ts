@@ -8,12 +8,13 @@ import type { DhtApi, Stats, TransferRates } from './api/api.ts'
 import type { EventLog } from './api/event-log.ts'
 import type { Downloads } from './download/downloads.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
-import type { HostView, MachineCheck, NeighbourLinks, RowStore } from './node-ports.ts'
+import type { HostView, MachineCheck, NeighbourLinks } from './node-ports.ts'
 import type { Contacts } from './peers/ports.ts'
 import type { Supervisor } from './peers/supervisor.ts'
 import type { ReachFacts } from './reach/reach-view.ts'
 import type { EncryptedPorts } from './replicas/encrypted-files.ts'
 import type { Replicas } from './replicas/replicas.ts'
+import type { ListedRows } from './search/listed-rows.ts'
 import type { Searches } from './search/searches.ts'
 import type { Wants } from './search/wants.ts'
 import type { Receiving } from './send/receiving.ts'
@@ -60,7 +61,7 @@ export interface NodeParts extends TargetPorts, Omit<EncryptedPorts, 'downloads'
   wants: Wants
   values: Values
   aggregates: Aggregates
-  rows: RowStore
+  rows: ListedRows
   machine: MachineCheck
   /** Stops the node, from outside of any request. */
   stopSoon(): void

@@ -42,7 +42,6 @@ import { networkChecks } from './reach/network-checks.ts'
 import { EncryptedFiles } from './replicas/encrypted-files.ts'
 import { authorOf } from './replicas/replica-name.ts'
 import { ReplicaRequests } from './replicas/replica-requests.ts'
-import { ListedRows } from './search/listed-rows.ts'
 import { withoutLink } from './search/search-request.ts'
 import { isInside } from './share/share-refusals.ts'
 import { Targets } from './targets.ts'
@@ -55,14 +54,12 @@ export class P2pNode implements NodeApi {
   readonly #encrypted: EncryptedFiles
   readonly #parts: NodeParts
   readonly #summary: NodeSummary
-  readonly #rows: ListedRows
   readonly #targets: Targets
 
   constructor(parts: NodeParts) {
     this.dht = parts.dht
     this.#parts = parts
-    this.#rows = new ListedRows(parts.rows)
-    this.#targets = new Targets(parts, this.#rows)
+    this.#targets = new Targets(parts, parts.rows)
     this.#summary = new NodeSummary(parts, peer => this.#targets.nickname(peer) ?? peer)
     const remember = async (link: string): Promise<void> =>
       void (await this.#targets.resolve(link, undefined))
@@ -128,7 +125,7 @@ export class P2pNode implements NodeApi {
   }
 
   async *search(request: SearchRequest, options: AskOptions): AsyncGenerator<SearchEvent> {
-    const rows = this.#rows.begin(options.terminal)
+    const rows = this.#parts.rows.begin(options.terminal)
     this.#parts.onUserWaits?.()
     try {
       for await (const event of this.#parts.searches.search(request, options)) {
@@ -142,7 +139,7 @@ export class P2pNode implements NodeApi {
         yield event
       }
     } finally {
-      await rows.save()
+      rows.saveSoon()
     }
   }
 
@@ -152,7 +149,7 @@ export class P2pNode implements NodeApi {
   }
 
   async *#listed(entries: AsyncIterable<Entry>, terminal: string): AsyncGenerator<Entry> {
-    const rows = this.#rows.begin(terminal)
+    const rows = this.#parts.rows.begin(terminal)
     let row = 0
     try {
       for await (const entry of entries) {
@@ -160,7 +157,7 @@ export class P2pNode implements NodeApi {
         yield entry
       }
     } finally {
-      await rows.save()
+      rows.saveSoon()
     }
   }
 

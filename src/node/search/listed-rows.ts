@@ -12,12 +12,16 @@ export const MAX_LISTED_ROWS = 10_000
 
 export class ListedRows {
   readonly #store: RowStore
+  readonly #onError: (error: unknown) => void
   readonly #ofTerminals = new Map<string, SavedRow[]>()
   /** Read from disk when they are first asked for. */
   #last: SavedRow[] | undefined
+  #saving: Promise<void> = Promise.resolve()
 
-  constructor(store: RowStore) {
+  /** @param onError - the rows could not be saved; they still work until the node stops */
+  constructor(store: RowStore, onError: (error: unknown) => void) {
     this.#store = store
+    this.#onError = onError
   }
 
   /**
@@ -26,14 +30,19 @@ export class ListedRows {
    *
    * @param terminal - empty for none
    */
-  begin(terminal = ''): { set(row: number, item: SavedRow): void; save(): Promise<void> } {
+  begin(terminal = ''): { set(row: number, item: SavedRow): void; saveSoon(): void } {
     const rows: SavedRow[] = []
     const set = (row: number, { cid, name, size }: SavedRow): void => {
       if (row > MAX_LISTED_ROWS) return
       if (rows.length === 0) this.#show(rows, terminal)
       rows[row - 1] = { cid, name, size, ...(terminal === '' ? {} : { terminal }) }
     }
-    return { set, save: async () => (rows === this.#last ? await this.#store.save(rows) : undefined) }
+    return { set, saveSoon: () => this.#saveSoon(rows) }
+  }
+
+  /** Waits until the last list is saved. */
+  async flush(): Promise<void> {
+    await this.#saving
   }
 
   /** @throws NodeError `bad-input` when there is no such row */
@@ -42,6 +51,13 @@ export class ListedRows {
     const row = rows?.[number - 1]
     if (row !== undefined) return row
     throw new NodeError({ code: 'bad-input', field: 'target', message: refusal(number, rows) })
+  }
+
+  /** A search must not wait for a disk that a download keeps busy. A list that is replaced before its turn is skipped. */
+  #saveSoon(rows: SavedRow[]): void {
+    this.#saving = this.#saving
+      .then(() => (rows === this.#last ? this.#store.save(rows) : undefined))
+      .catch(this.#onError)
   }
 
   #show(rows: SavedRow[], terminal: string): void {

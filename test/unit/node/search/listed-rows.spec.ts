@@ -16,13 +16,14 @@ describe('ListedRows', () => {
 
   beforeEach(() => {
     saved = []
-    rows = new ListedRows(store)
+    rows = new ListedRows(store, assert.ifError)
   })
 
   const list = async (terminal: string | undefined, ...names: string[]): Promise<void> => {
     const listed = rows.begin(terminal)
     for (const [i, name] of names.entries()) listed.set(i + 1, row(name))
-    await listed.save()
+    listed.saveSoon()
+    await rows.flush()
   }
   const nameOf = async (number: number, terminal?: string): Promise<string> =>
     (await rows.get(number, terminal)).name
@@ -31,7 +32,7 @@ describe('ListedRows', () => {
     await list('one', 'a', 'b')
     await list('one')
     assert.equal(await nameOf(2, 'one'), 'b')
-    rows = new ListedRows(store)
+    rows = new ListedRows(store, assert.ifError)
     assert.equal(await nameOf(2, 'one'), 'b')
   })
 
@@ -48,7 +49,7 @@ describe('ListedRows', () => {
     await list('one', 'a')
     const message = 'this terminal has no rows yet: search here first, or give a cid'
     await assert.rejects(rows.get(1, 'two'), { message })
-    rows = new ListedRows(store)
+    rows = new ListedRows(store, assert.ifError)
     await assert.rejects(rows.get(1, 'two'), { message })
     assert.equal(await nameOf(1, 'one'), 'a')
   })
@@ -64,9 +65,37 @@ describe('ListedRows', () => {
     assert.equal(await nameOf(1, 'one'), 'slow')
     await list('one', 'quick')
     slow.set(2, row('more'))
-    await slow.save()
+    slow.saveSoon()
+    await rows.flush()
     assert.equal(await nameOf(1, 'one'), 'quick')
     assert.deepEqual(saved, [{ ...row('quick'), terminal: 'one' }])
+  })
+
+  it('saves only the last of the lists that end while the disk is busy', async () => {
+    const disk = Promise.withResolvers<void>()
+    const written: string[] = []
+    const save = async (all: readonly SavedRow[]): Promise<void> => {
+      await disk.promise
+      written.push(...all.map(({ name }) => name))
+    }
+    rows = new ListedRows({ ...store, save }, assert.ifError)
+    for (const name of ['a', 'b', 'c']) {
+      const listed = rows.begin()
+      listed.set(1, row(name))
+      listed.saveSoon()
+      assert.equal(await nameOf(1), name)
+    }
+    disk.resolve()
+    await rows.flush()
+    assert.deepEqual(written, ['a', 'c'])
+  })
+
+  it('reports rows that cannot be saved, and still has them', async () => {
+    const full = new Error('the disk is full')
+    const errors: unknown[] = []
+    rows = new ListedRows({ ...store, save: () => Promise.reject(full) }, error => errors.push(error))
+    await list('one', 'a')
+    assert.deepEqual([await nameOf(1), errors], ['a', [full]])
   })
 
   it('says which rows there are', async () => {
