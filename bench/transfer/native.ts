@@ -10,7 +10,7 @@ import { promisify } from 'node:util'
 import type { ProcessNode } from '../../src/testnet/index.ts'
 import { sha256Of } from '../../test/support/noise-file.ts'
 import { startRivals } from './native-rivals.ts'
-import { hashedCid, knows, Meter, quietNode } from './nodes.ts'
+import { hashedCid, knows, Meter, quietNode, typedGet } from './nodes.ts'
 import { type NoiseFile, noiseFile } from './noise.ts'
 import { interleaved, LOOPBACK, median, transferBetween } from './peers.ts'
 import type { Scenario } from './scenario.ts'
@@ -23,9 +23,12 @@ export const native: Scenario = async ({ folder, sizeMiB = 1024, runs, window, o
   await using stack = new AsyncDisposableStack()
   const one = await Swarm.start(join(folder, 'one'), file, 1, stack)
   const four = await Swarm.start(join(folder, 'four'), file, 4, stack)
+  // The same as `one`: how far it is off shows the noise of the machine.
+  const twin = await Swarm.start(join(folder, 'twin'), file, 1, stack)
   const ways = new Map<string, Way>([
     ['ours', target => one.get(target)],
     ['four', target => four.get(target)],
+    ['twin', target => twin.get(target)],
     ['bare', async () => (await transferBetween(LOOPBACK, 'bare', file, { window, folder })).seconds]
   ])
   for (const [name, rival] of await startRivals(file, folder, stack)) ways.set(name, rival.get)
@@ -45,7 +48,7 @@ export const native: Scenario = async ({ folder, sizeMiB = 1024, runs, window, o
     console.log(`${way}: ${seconds.toFixed(2)} s, ratio ${(seconds / ours).toFixed(2)} (runs: ${runsText})`)
   }
   console.log(`ours: ${one.costs()}\nfour: ${four.costs()}`)
-  console.log(await one.searchTimes(await mkdtemp(join(folder, 'get-')), runs))
+  console.log(await one.searchTimes(await mkdtemp(join(folder, 'get-')), runs, twin))
 }
 
 /** Some nodes that share the file, and one that fetches it. */
@@ -85,7 +88,7 @@ class Swarm {
     this.#idleMiB ??= meter.idleMiB
     const output = join(target, 'file')
     const start = performance.now()
-    await this.#getter.cli('get', this.#file.cid, '--output', output)
+    await typedGet(this.#getter, this.#file.cid, output)
     const seconds = (performance.now() - start) / 1_000
     const { cpuSeconds, peakMiB } = await meter.read()
     const seeds = (await Promise.all(seedMeters.map(each => each.read()))).reduce(
@@ -98,26 +101,39 @@ class Swarm {
   }
 
   costs(): string {
-    const of = (key: 'getter' | 'seeds' | 'peakMiB'): number => median(this.#costs.map(cost => cost[key]))
-    const overIdle = of('peakMiB') - (this.#idleMiB ?? 0)
-    return `CPU s: getter ${of('getter').toFixed(2)}, sources ${of('seeds').toFixed(2)}; getter ${overIdle.toFixed(0)} MiB over idle`
+    const of = (key: 'getter' | 'seeds'): number => median(this.#costs.map(cost => cost[key]))
+    const overIdle = Math.max(...this.#costs.map(({ peakMiB }) => peakMiB)) - (this.#idleMiB ?? 0)
+    return `CPU s: getter ${of('getter').toFixed(2)}, sources ${of('seeds').toFixed(2)}; getter at most ${overIdle.toFixed(0)} MiB over idle`
   }
 
-  /** How long a whole search takes at the getter: at rest, and while the file arrives. */
-  async searchTimes(target: string, runs: number): Promise<string> {
+  /**
+   * How long a whole search takes at the getter: at rest, and while the file arrives.
+   *
+   * @param idle - its getter only shares the processor with the download, and so shows what a busy machine adds
+   */
+  async searchTimes(target: string, runs: number, idle: Swarm): Promise<string> {
     const output = join(target, 'file')
-    const samples = await interleaved(['at rest', 'while the file arrives'], runs, async when => {
-      await rm(output, { force: true })
-      const work = when === 'at rest' ? sleep(2_000) : this.#getter.get({ target: this.#file.cid, output })
-      const over = work.then(() => true)
-      const times: number[] = []
-      do {
-        const start = performance.now()
-        await this.#getter.search('source')
-        times.push(performance.now() - start)
-      } while (!(await Promise.race([over, sleep(200, false)])))
-      return times
-    })
+    const searchers = {
+      'at rest': this.#getter,
+      'while the file arrives': this.#getter,
+      'on an idle node beside the download': idle.#getter
+    }
+    const samples = await interleaved(
+      Object.keys(searchers) as Array<keyof typeof searchers>,
+      runs,
+      async when => {
+        await rm(output, { force: true })
+        const work = when === 'at rest' ? sleep(2_000) : this.#getter.get({ target: this.#file.cid, output })
+        const over = work.then(() => true)
+        const times: number[] = []
+        do {
+          const start = performance.now()
+          await searchers[when].search('source')
+          times.push(performance.now() - start)
+        } while (!(await Promise.race([over, sleep(200, false)])))
+        return times
+      }
+    )
     const figures = [...samples].map(([when, times]) => `${median(times.flat()).toFixed(0)} ms ${when}`)
     return `a search: ${figures.join(', ')}`
   }

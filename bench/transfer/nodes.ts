@@ -1,10 +1,12 @@
 /**
  * Whole nodes as processes, and what they take of processor and memory, as Linux counts it.
  */
+import { execFile } from 'node:child_process'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
 import type { TransferRates } from '../../src/node/api/api.ts'
-import { eventually, type ProcessNode, startProcessNode } from '../../src/testnet/index.ts'
+import { BIN, eventually, type ProcessNode, startProcessNode } from '../../src/testnet/index.ts'
 
 const HASH_TIMEOUT_MS = 600_000
 const SETTLE_MS = 60_000
@@ -22,6 +24,19 @@ export async function quietNode(folder: string, name: string, options: QuietOpti
   await mkdir(join(folder, name), { recursive: true })
   const quiet = { lan: false, dht: false, dial: false, reshare: false, name }
   return await startProcessNode({ index: 0, folder: join(folder, name), node: { ...options, ...quiet } })
+}
+
+/** Runs `p2pnode get` as a shell does, so that the start of the command counts in full. */
+export async function typedGet({ folder }: ProcessNode, target: string, output: string): Promise<void> {
+  await promisify(execFile)(process.execPath, [
+    BIN,
+    'get',
+    target,
+    '--output',
+    output,
+    '--data',
+    join(folder, 'data')
+  ])
 }
 
 /** The cid of what the node shares, as soon as it is hashed. */

@@ -4,6 +4,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { sample, seededRandom } from '../../src/base/random.ts'
 import { end, message } from './children.ts'
 import type { NoiseFile } from './noise.ts'
 import type { Job, Report, Way } from './peer.ts'
@@ -67,7 +68,10 @@ export async function interleaved<W extends string, S>(
   run: (way: W) => Promise<S>
 ): Promise<Map<W, S[]>> {
   const samples = new Map<W, S[]>(ways.map(way => [way, []]))
-  for (let i = 0; i < runs; i++) for (const way of ways) samples.get(way)?.push(await run(way))
+  // In a fixed order, each way would always inherit the caches and the disk of the same other way.
+  const random = seededRandom(1)
+  for (let i = 0; i < runs; i++)
+    for (const way of sample(ways, ways.length, random)) samples.get(way)?.push(await run(way))
   return samples
 }
 

@@ -5,7 +5,7 @@ import { execFile } from 'node:child_process'
 import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { hashedCid, Meter, quietNode, whyNoMeter } from './nodes.ts'
+import { hashedCid, Meter, quietNode, typedGet, whyNoMeter } from './nodes.ts'
 import { noiseFolder } from './noise.ts'
 import { interleaved, median } from './peers.ts'
 import type { Scenario } from './scenario.ts'
@@ -36,7 +36,7 @@ async function measure(folder: string, count: number, runs: number): Promise<voi
     const output = join(folder, `got${number++}`)
     const meters = { getter: await Meter.start(getter), seeder: await Meter.start(seed) }
     const start = performance.now()
-    if (way === 'get') await getter.get({ target, output })
+    if (way === 'get') await typedGet(getter, target, output)
     else {
       await run('cp', ['-r', source, output])
       await run('sync', ['-f', output])
