@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { Readable } from 'node:stream'
 import { P2pNode } from '../../../src/node/node.ts'
+import { ListedRows } from '../../../src/node/search/listed-rows.ts'
 import type { ShareWatcher } from '../../../src/node/share/share-ports.ts'
 import { ShareFixture } from '../../disk/share-fixture.ts'
 import { entry } from '../catalog/fixtures.ts'
@@ -96,7 +97,7 @@ describe('P2pNode', () => {
     const fetched: string[] = []
     const offered = ['b', 'c', 'a'].map(path => entry(path))
     const parts = {
-      rows: { load: async () => [], save: async () => {} },
+      rows: new ListedRows({ load: async () => [], save: async () => {} }, assert.ifError),
       clock: { now: () => 0 },
       finder: { name: () => {} },
       host: { contacts: () => [{ peer: 'bob' }] },
