@@ -23,7 +23,7 @@ export const native: Scenario = async ({ folder, sizeMiB = 1024, runs, window, o
   await using stack = new AsyncDisposableStack()
   const one = await Swarm.start(join(folder, 'one'), file, 1, stack)
   const four = await Swarm.start(join(folder, 'four'), file, 4, stack)
-  // The same as `one`: how far it is off shows the noise of the machine.
+  // A copy of `one`: any difference between the two is noise.
   const twin = await Swarm.start(join(folder, 'twin'), file, 1, stack)
   const ways = new Map<string, Way>([
     ['ours', target => one.get(target)],
