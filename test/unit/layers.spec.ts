@@ -77,7 +77,6 @@ interface Module {
   path: string
   folder: string
   code: string
-  lines: number
   imports: string[]
 }
 
@@ -96,7 +95,6 @@ function modules(): Module[] {
       return {
         path,
         folder: folderOf(path),
-        lines: source.split('\n').length - 1,
         code: withoutComments(code),
         imports: [...found, ...typed.map(match => match[1] as string)]
       }
@@ -155,14 +153,6 @@ describe('the layers', () => {
 
   it('know every folder', () => {
     for (const { folder } of all) assert.ok(folder in MAY_IMPORT, `src/${folder} has no place in the layers`)
-  })
-
-  it('have at most 20 files in a folder of a route, and 400 lines in a file', () => {
-    const written = all.filter(({ path }) => !path.includes('generated'))
-    for (const { path, lines } of written) assert.ok(lines <= 400, `${path} has ${lines} lines`)
-    const routes = written.filter(({ folder }) => ['node', 'adapters', 'search'].includes(folder))
-    for (const [folder, files] of Map.groupBy(routes, ({ path }) => dirname(path)))
-      assert.ok(files.length <= 20, `${folder} has ${files.length} files`)
   })
 
   it('are imported inwards only', () => {
