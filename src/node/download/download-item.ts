@@ -1,13 +1,14 @@
 /**
  * One download as it is listed: its record, its run if it runs, and those who watch it.
  */
+
 import { setTimeout as wait } from 'node:timers/promises'
-import { abortable } from '../../base/abort.ts'
 import { Bitset } from '../../base/bitset.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { blockCount, isFolderFault } from '../../content/index.ts'
 import type { Download, DownloadSource, GetEvent } from '../api/api.ts'
 import { NodeError, onlyFiles } from '../api/errors.ts'
+import { ChangeSignal } from '../timing/change-signal.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { DiskPause } from './disk-pause.ts'
 import type { DownloadRecord, JobPorts } from './download-ports.ts'
@@ -47,9 +48,8 @@ export class DownloadItem {
   #halt = new AbortController()
   readonly #secret = new AbortController()
   #running: Promise<unknown> = Promise.resolve()
-  #change = Promise.withResolvers<void>()
+  readonly changes = new ChangeSignal()
   #ended = Promise.withResolvers<void>()
-  #changes = 0
   #toldAt = 0
 
   constructor(record: DownloadRecord, flags: Uint8Array | undefined) {
@@ -142,17 +142,6 @@ export class DownloadItem {
     return new NodeError({ code: 'disk', message: this.record.error ?? 'cannot write to disk' })
   }
 
-  /** Grows with every change. */
-  get changes(): number {
-    return this.#changes
-  }
-
-  /** Resolves when there were more changes than `seen`, or when `signal` aborts. */
-  async changed(seen: number, signal: AbortSignal): Promise<void> {
-    if (this.#changes > seen) return
-    await abortable(this.#change.promise, signal).catch(() => undefined)
-  }
-
   /** Whether `pauseMs` have passed since it last was true. */
   mayTell(now: number, pauseMs: number): boolean {
     if (now - this.#toldAt < pauseMs) return false
@@ -161,9 +150,7 @@ export class DownloadItem {
   }
 
   notify(): void {
-    this.#changes++
-    this.#change.resolve()
-    this.#change = Promise.withResolvers()
+    this.changes.notify()
     if (this.record.state === 'done') this.#ended.resolve()
   }
 
@@ -296,13 +283,13 @@ export async function* waitFor(
     signal.throwIfAborted()
     if (item.failure !== undefined) throw item.failure
     if (item.record.state === 'done') break
-    if (item.changes !== told) {
-      told = item.changes
+    if (item.changes.count !== told) {
+      told = item.changes.count
       yield { type: 'progress', ...item.view() }
       await Promise.race([item.ended, wait(PROGRESS_MS)])
     } else {
       using limit = timeLimit(LOOK_MS, signal)
-      await item.changed(told, limit.signal)
+      await item.changes.after(told, limit.signal)
     }
     const patience = item.job?.isCutOff === true ? Math.min(timeoutMs, CUT_OFF_MS) : timeoutMs
     const stuck = whyStuck(item, Math.max(since, item.job?.fedAt ?? 0) + patience <= clock.now())

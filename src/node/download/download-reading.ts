@@ -106,7 +106,7 @@ export class DownloadReading implements BlockReader {
       signal.throwIfAborted()
       stopped.throwIfAborted()
       if (item.record.isFolder && item.record.cid === this.#cid) throw onlyFiles(this.#cid)
-      const seen = item.changes
+      const seen = item.changes.count
       const file = this.#current()
       const found = file && (await look(file))
       if (found !== undefined) return found
@@ -116,7 +116,7 @@ export class DownloadReading implements BlockReader {
       else if (clock.now() - movedAt > this.#timeoutMs) throw this.#timedOut(what)
       wasQueued = item.isQueued
       using limit = timeLimit(LOOK_MS, signal, stopped)
-      await item.changed(seen, limit.signal)
+      await item.changes.after(seen, limit.signal)
     }
   }
 
