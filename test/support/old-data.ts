@@ -1,23 +1,32 @@
 /**
- * A data folder that an earlier version wrote, with the files that it shared and fetched: test/fixtures/data-1/README.md.
+ * Data folders written by earlier releases, with the files that they refer to. Each fixture has a README.md.
  */
 import { execFile } from 'node:child_process'
-import { readdir, readFile, writeFile } from 'node:fs/promises'
+import { readdir, readFile, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 
-const ARCHIVE = fileURLToPath(new URL('../fixtures/data-1/data.tar.gz', import.meta.url))
-const WRITTEN_AT = '/tmp/p2pnode-data-1'
+/** Times after which sessions and copies expire. */
+const EXPIRING = /(?<="(?:endsAt|authorHeardAt|leaseUntil)": ?)\d+/g
 
-/** Unpacks all of it into `folder`; the path of the data folder. */
+/** Unpacks data-1 into `folder`, and returns the path of its data folder. */
 export async function unpackOldData(folder: string): Promise<string> {
-  await promisify(execFile)('tar', ['-xzf', ARCHIVE, '-C', folder])
-  const data = join(folder, 'bob')
-  for (const name of await readdir(data, { recursive: true })) {
+  await unpackFixture('data-1', folder)
+  return join(folder, 'bob')
+}
+
+/** Unpacks a fixture as if it had just been written in `folder`. */
+export async function unpackFixture(fixture: 'data-1' | 'data-2', folder: string): Promise<void> {
+  const archive = fileURLToPath(new URL(`../fixtures/${fixture}/data.tar.gz`, import.meta.url))
+  await promisify(execFile)('tar', ['-xzf', archive, '-C', folder])
+  for (const name of await readdir(folder, { recursive: true })) {
     if (!name.endsWith('.json')) continue
-    const text = await readFile(join(data, name), 'utf8')
-    await writeFile(join(data, name), text.replaceAll(WRITTEN_AT, folder))
+    const path = join(folder, name)
+    const ageMs = Math.round(Date.now() - (await stat(path)).mtimeMs)
+    const text = (await readFile(path, 'utf8'))
+      .replaceAll(`/tmp/p2pnode-${fixture}`, folder)
+      .replace(EXPIRING, time => String(Number(time) + ageMs))
+    await writeFile(path, text)
   }
-  return data
 }
