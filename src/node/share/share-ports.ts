@@ -30,6 +30,12 @@ export interface FoundFile {
   file: FileFacts
 }
 
+/** A file or folder with the metadata needed to recreate it. `mode`: permission bits; `modified`: ms since the epoch. */
+export type InventoryItem = (FoundFile | { kind: 'folder'; path: string }) & {
+  mode: number
+  modified: number
+}
+
 /** Something in the share that is not shared, and why. */
 export interface FoundError {
   kind: 'error'
@@ -66,6 +72,11 @@ export interface ScanOptions {
   signal: AbortSignal
   /** Files that look like secrets, such as private keys, come as errors. */
   leaveOutSecrets?: boolean
+  /**
+   * Disables the built-in exclusions (hidden, temporary and system files); `.p2pignore` still applies. Broken links and
+   * unreadable files are reported as errors.
+   */
+  everything?: boolean
 }
 
 export interface ShareScanner {

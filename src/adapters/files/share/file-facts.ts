@@ -9,6 +9,11 @@ export function factsOf(absolute: string, stats: BigIntStats): FileFacts {
   return { absolute, size: Number(size), mtimeNs, inode, birthtimeNs }
 }
 
+/** Permission bits, and the modification time in ms since the epoch. */
+export function metadataOf({ mode, mtimeMs }: BigIntStats): { mode: number; modified: number } {
+  return { mode: Number(mode) & 0o777, modified: Number(mtimeMs) }
+}
+
 /** Whether `stats` are those of `file`, as far as can be told without reading it. */
 export function isUnchanged(file: FileFacts, stats: BigIntStats): boolean {
   return (

@@ -106,6 +106,11 @@ export class IgnoreRules {
       const reason = whyName(name, isFolder || i < names.length - 1)
       if (reason != null) return reason
     }
+    return this.whyListed(path, isFolder)
+  }
+
+  /** As `why`, but only the owner's ignore files count. */
+  whyListed(path: string, isFolder: boolean): string | undefined {
     const { ignored, rule } = this.#owners.test(path.normalize('NFC') + (isFolder ? '/' : ''))
     return ignored ? `in ${rule?.mark}` : undefined
   }

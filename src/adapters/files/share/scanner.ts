@@ -7,13 +7,14 @@ import type {
   FoundError,
   FoundFile,
   Ignored,
+  InventoryItem,
   Remark,
   RootFacts,
   ScanOptions,
   ShareScanner
 } from '../../../node/share/share-ports.ts'
 import { isMissing } from '../common/disk-error.ts'
-import { factsOf } from './file-facts.ts'
+import { factsOf, metadataOf } from './file-facts.ts'
 import { ShareWalk } from './share-walk.ts'
 
 export class Scanner implements ShareScanner {
@@ -43,21 +44,27 @@ export class Scanner implements ShareScanner {
     root: string,
     options: ScanOptions & { inside?: string }
   ): AsyncGenerator<FoundFile | FoundError | Remark> {
-    for await (const found of this.#walk(root, options)) if (found.kind !== 'ignored') yield found
+    for await (const found of this.preview(root, options)) if (found.kind !== 'ignored') yield found
   }
 
-  preview(root: string, options: ScanOptions): AsyncGenerator<FoundFile | FoundError | Ignored | Remark> {
-    return this.#walk(root, options)
+  async *preview(
+    root: string,
+    options: ScanOptions
+  ): AsyncGenerator<FoundFile | FoundError | Ignored | Remark> {
+    for await (const found of this.inventory(root, options)) {
+      if (found.kind === 'file') yield { kind: 'file', path: found.path, file: found.file }
+      else if (found.kind !== 'folder') yield found
+    }
   }
 
-  async *#walk(
+  /** As `preview`, with modes and dates. With `everything`, each folder is listed too, before its content. */
+  async *inventory(
     root: string,
     options: ScanOptions & { inside?: string }
-  ): AsyncGenerator<FoundFile | FoundError | Ignored | Remark> {
-    const stats = await lstat(root).catch(() => undefined)
-    if (stats == null) return
-    if (stats.isDirectory()) return yield* new ShareWalk(root, options).from(options.inside ?? '')
-    const file = await this.facts(root)
-    if (file != null) yield { kind: 'file', path: '', file }
+  ): AsyncGenerator<InventoryItem | FoundError | Ignored | Remark> {
+    let stats = await lstat(root, { bigint: true }).catch(() => undefined)
+    if (stats?.isDirectory()) return yield* new ShareWalk(root, options).from(options.inside ?? '')
+    if (stats?.isSymbolicLink()) stats = await stat(root, { bigint: true }).catch(() => undefined)
+    if (stats?.isFile()) yield { kind: 'file', path: '', file: factsOf(root, stats), ...metadataOf(stats) }
   }
 }

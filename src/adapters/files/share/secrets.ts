@@ -7,6 +7,15 @@ import { READ_FLAGS } from './file-facts.ts'
 /** Put behind a name by people and programs that keep a copy. */
 const COPY_END = /(?:\.(?:bak|backup|old|orig|save)|[ _-]*copy|[ _]?\(\d+\))+$/
 
+/** Marks a hidden or temporary variant of a file. */
+const VARIANT = /^\.|(?:~|\.te?mp|\.part)$/g
+
+/** Hidden folders and files that hold credentials, by name in lower case. */
+const CREDENTIAL_FOLDER = /^\.(?:ssh|aws|gnupg)$/
+const CREDENTIAL_FILE = /^\.(?:env|netrc|pgpass|git-credentials)(?:$|[.~_-])/
+/** `.env.example` and the like are meant to be passed on. */
+const TEMPLATE = /[._-](?:example|sample|template|dist)$/
+
 /** What is a secret whatever is in it, by name in lower case. */
 const BY_NAME: ReadonlyArray<[RegExp, string]> = [
   [/^id_(?:rsa|dsa|ecdsa|ed25519)(?:_sk)?$|\.ppk$/, 'a private key'],
@@ -51,7 +60,9 @@ export async function secretIn(
   names: readonly string[],
   isPaired: boolean
 ): Promise<string | undefined> {
-  const plain = names.map(name => name.toLowerCase().replace(COPY_END, ''))
+  const plain = names
+    .flatMap(name => [name, name.replace(VARIANT, '')])
+    .map(name => name.toLowerCase().replace(COPY_END, ''))
   for (const [pattern, kind] of BY_NAME) if (plain.some(name => pattern.test(name))) return kind
   if (!isPaired && !plain.some(name => SUSPECT.test(name))) return undefined
   const bytes = await firstBytes(absolute)
@@ -61,6 +72,14 @@ export async function secretIn(
   if (found != null) return found[1]
   const isWallet = plain.some(name => /wallet|^utc--/.test(name))
   return isWallet && (WALLET_BYTES.test(hex) || WALLET_TEXT.test(text)) ? 'a wallet' : undefined
+}
+
+/** Whether a path, with parts joined by `/`, is a well-known location of credentials or is inside one. */
+export function holdsCredentials(path: string, isFolder: boolean): boolean {
+  const names = path.split('/').map(name => name.toLowerCase().replace(COPY_END, ''))
+  if (names.some(name => CREDENTIAL_FOLDER.test(name))) return true
+  const name = names.at(-1) ?? ''
+  return !isFolder && CREDENTIAL_FILE.test(name) && !TEMPLATE.test(name)
 }
 
 async function firstBytes(absolute: string): Promise<Buffer> {

@@ -3,15 +3,21 @@
  */
 import { isUtf8 } from 'node:buffer'
 import type { BigIntStats, Dirent } from 'node:fs'
-import { access, lstat, readdir, realpath, stat } from 'node:fs/promises'
+import { access, constants, lstat, readdir, realpath, stat } from 'node:fs/promises'
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path'
-import type { FoundError, FoundFile, Ignored, Remark, ScanOptions } from '../../../node/share/share-ports.ts'
+import type {
+  FoundError,
+  Ignored,
+  InventoryItem,
+  Remark,
+  ScanOptions
+} from '../../../node/share/share-ports.ts'
 import { MAX_NAME_BYTES, MAX_PATH_BYTES, MAX_PATH_DEPTH } from '../../../wire/limits.ts'
 import { isMissing, isPassing, meaning } from '../common/disk-error.ts'
-import { factsOf } from './file-facts.ts'
+import { factsOf, metadataOf } from './file-facts.ts'
 import { IGNORE_FILE, IgnoreRules, isIgnoreFile, readIgnoreFiles } from './ignore-rules.ts'
 import { pathsAlong } from './link-paths.ts'
-import { secretIn } from './secrets.ts'
+import { holdsCredentials, secretIn } from './secrets.ts'
 import { UnmetRules } from './unmet-rules.ts'
 
 /** Files looked at at once: more than the four threads that do it wait in their queue only. */
@@ -20,7 +26,7 @@ const CONCURRENT_STATS = 32
 const MAX_INSIDE_BYTES = MAX_PATH_BYTES - MAX_NAME_BYTES - 1
 const MAX_INSIDE_DEPTH = MAX_PATH_DEPTH - 1
 
-type Found = FoundFile | FoundError | Ignored
+type Found = InventoryItem | FoundError | Ignored
 
 /** A path inside the share, spelled as on the disk, and the rules that count for it. */
 interface Way {
@@ -29,7 +35,7 @@ interface Way {
 }
 
 interface FoundFolder {
-  kind: 'folder'
+  kind: 'unvisited'
   path: string
   /** Real path. */
   absolute: string
@@ -60,7 +66,7 @@ export class ShareWalk {
   async *from(inside: string): AsyncGenerator<Found | Remark> {
     if (inside !== '') return yield* this.#at(inside)
     const ways = [{ path: '', rules: new IgnoreRules() }]
-    yield* this.#folder({ kind: 'folder', path: '', absolute: this.#root, ways })
+    yield* this.#folder({ kind: 'unvisited', path: '', absolute: this.#root, ways })
     for (const message of this.#unmet.remarks()) yield { kind: 'remark', message }
   }
 
@@ -84,7 +90,7 @@ export class ShareWalk {
     const name = basename(link)
     const isPaired = this.#options.leaveOutSecrets === true && (await isThere(`${link}.pub`))
     const paired = new Set(isPaired ? [name] : [])
-    yield* this.#entries({ kind: 'folder', path, absolute, ways, paired }, [name])
+    yield* this.#entries({ kind: 'unvisited', path, absolute, ways, paired }, [name])
   }
 
   async *#folder(folder: FoundFolder): AsyncGenerator<Found> {
@@ -100,6 +106,8 @@ export class ShareWalk {
         ways = ways.map(way => ({ path: way.path, rules: new IgnoreRules(way.rules, way.path, files) }))
         if (this.#isWhole) this.#unmet.add(path, files, ways[0]?.rules ?? new IgnoreRules())
       }
+      if (this.#options.everything === true)
+        yield { kind: 'folder', path, ...metadataOf(await stat(absolute, { bigint: true })) }
     } catch (error) {
       if (!isMissing(error)) yield errorAt(path, error)
       return
@@ -126,7 +134,7 @@ export class ShareWalk {
           continue
         }
         seen.add(found.path)
-        if (found.kind !== 'folder') yield found
+        if (found.kind !== 'unvisited') yield found
         else if (found.isLink !== true) yield* this.#folder(found)
         else yield* this.#linkedFolder(found)
       }
@@ -156,12 +164,12 @@ export class ShareWalk {
       const ways = folder.ways.map(way => ({ path: below(way.path, name), rules: way.rules }))
       const isPaired = folder.paired?.has(name) === true
       this.#unmet.meet(path, stats.isDirectory())
-      const reason = whyIgnored(ways, stats.isDirectory())
+      const reason = this.#whyIgnored(ways, stats.isDirectory())
       if (reason != null) return { kind: 'ignored', path, reason }
       const flaw = pathFlaw(path)
       if (flaw != null) return { kind: 'error', path: path.slice(0, MAX_INSIDE_BYTES), message: flaw }
       if (stats.isSymbolicLink()) return await this.#follow(path, absolute, ways, isPaired)
-      if (stats.isDirectory()) return { kind: 'folder', path, absolute, ways }
+      if (stats.isDirectory()) return this.#subfolder({ kind: 'unvisited', path, absolute, ways })
       if (!stats.isFile()) return { kind: 'error', path, message: 'neither a file nor a folder' }
       return await this.#file(path, absolute, stats, ways, isPaired)
     } catch (error) {
@@ -176,9 +184,15 @@ export class ShareWalk {
     itself: readonly Way[],
     isPaired: boolean
   ): Promise<Found | FoundFolder> {
+    const { everything = false } = this.#options
+    if (everything && !(await isThere(link))) return { kind: 'error', path, message: 'a broken link' }
     const real = await realpath(link)
     if (insideOf(this.#root, real) == null) {
-      return { kind: 'error', path, message: 'a link that leaves the share is not followed' }
+      return {
+        kind: 'error',
+        path,
+        message: `a link that leaves the ${everything ? 'folder' : 'share'} is not followed`
+      }
     }
     if (insideOf(real, link) != null) {
       return { kind: 'error', path, message: 'a link to a folder that contains it is not followed' }
@@ -187,11 +201,18 @@ export class ShareWalk {
     this.#unmet.meet(path, stats.isDirectory())
     const along = await this.#ways(dirname(link), basename(link), path => this.#rulesIn(folderOf(path)))
     const ways = [...itself, ...along]
-    const reason = whyIgnored(ways, stats.isDirectory())
+    const reason = this.#whyIgnored(ways, stats.isDirectory())
     if (reason != null) return { kind: 'ignored', path, reason: `its target is ignored: ${reason}` }
     if (stats.isFile()) return await this.#file(path, real, stats, ways, isPaired)
     if (!stats.isDirectory()) return { kind: 'error', path, message: 'neither a file nor a folder' }
-    return { kind: 'folder', path, absolute: real, ways, isLink: true }
+    return this.#subfolder({ kind: 'unvisited', path, absolute: real, ways, isLink: true })
+  }
+
+  #subfolder(folder: FoundFolder): FoundFolder | FoundError {
+    const { path, ways } = folder
+    const isSecret =
+      this.#options.leaveOutSecrets === true && ways.some(way => holdsCredentials(way.path, true))
+    return isSecret ? this.#withheld(path, 'a folder of credentials') : folder
   }
 
   async #file(
@@ -203,13 +224,32 @@ export class ShareWalk {
   ): Promise<Found> {
     if (this.#options.leaveOutSecrets === true) {
       const names = ways.map(way => basename(way.path))
-      const secret = await secretIn(absolute, names, isPaired)
-      if (secret != null && !ways.some(way => way.rules.bringsBack(way.path))) {
-        const message = `it looks like ${secret}; to share it, write !${names[0]} into ${IGNORE_FILE}`
-        return { kind: 'error', path, message }
-      }
+      const secret = ways.some(way => holdsCredentials(way.path, false))
+        ? 'a file of credentials'
+        : await secretIn(absolute, names, isPaired)
+      if (secret != null && !ways.some(way => way.rules.bringsBack(way.path)))
+        return this.#withheld(path, secret)
     }
-    return { kind: 'file', path, file: factsOf(absolute, stats) }
+    if (this.#options.everything === true) await access(absolute, constants.R_OK)
+    return { kind: 'file', path, file: factsOf(absolute, stats), ...metadataOf(stats) }
+  }
+
+  #withheld(path: string, secret: string): FoundError {
+    const advice =
+      this.#options.everything === true
+        ? 'to include it, use --with-secrets'
+        : `to share it, write !${basename(path)} into ${IGNORE_FILE}`
+    return { kind: 'error', path, message: `it looks like ${secret}; ${advice}` }
+  }
+
+  #whyIgnored(ways: readonly Way[], isFolder: boolean): string | undefined {
+    for (const { path, rules } of ways) {
+      if (path === '') continue
+      const reason =
+        this.#options.everything === true ? rules.whyListed(path, isFolder) : rules.why(path, isFolder)
+      if (reason != null) return reason
+    }
+    return undefined
   }
 
   /** All names in the share that a path has, as links on it give it more than one. */
@@ -239,14 +279,6 @@ async function isThere(path: string): Promise<boolean> {
     () => true,
     () => false
   )
-}
-
-function whyIgnored(ways: readonly Way[], isFolder: boolean): string | undefined {
-  for (const { path, rules } of ways) {
-    const reason = path === '' ? undefined : rules.why(path, isFolder)
-    if (reason != null) return reason
-  }
-  return undefined
 }
 
 function below(folder: string, name: string): string {

@@ -54,14 +54,14 @@ export class FolderTree {
   /** @param path - inside, parts joined with `/` */
   set(path: string, file: TreeFile): void {
     const [folders, name] = split(path)
-    let folder = this.#root
-    for (const part of folders) {
-      const below = folder.folders.get(part) ?? emptyFolder(part, folder)
-      folder.folders.set(part, below)
-      folder = below
-    }
+    const folder = this.#makeFolder(folders)
     folder.files.set(name, file)
     this.#changed(folder)
+  }
+
+  /** Adds a folder that may stay empty. */
+  addFolder(path: string): void {
+    this.#changed(this.#makeFolder(path === '' ? [] : path.split('/')))
   }
 
   delete(path: string): void {
@@ -107,6 +107,16 @@ export class FolderTree {
         throw new RangeError('a folder has no blocks')
       }
     }
+  }
+
+  #makeFolder(parts: readonly string[]): Folder {
+    let folder = this.#root
+    for (const part of parts) {
+      const below = folder.folders.get(part) ?? emptyFolder(part, folder)
+      folder.folders.set(part, below)
+      folder = below
+    }
+    return folder
   }
 
   #folderAt(path: string): Folder | undefined {

@@ -36,6 +36,24 @@ describe('Scanner', () => {
     })
   })
 
+  it('with `everything`, leaves out only .p2pignore matches and secrets, and reports each', async () => {
+    await using folder = await temporaryFolder()
+    const kept = ['.env.example', '.git/HEAD', 'Thumbs.db', 'gear.part', 'venv/.env/python']
+    const secrets = ['.env', '.env.local', '.netrc', 'app/.env~', 'id_rsa~']
+    for (const name of [...kept, ...secrets, '.ssh/config', '.aws/credentials', 'a.log'])
+      await folder.write(name, 'x')
+    await folder.write('.p2pignore', '*.log')
+    await symlink('.aws/credentials', folder.join('alias'))
+    await symlink('nowhere', folder.join('broken'))
+    const options = { signal, everything: true, leaveOutSecrets: true }
+    const found = await Array.fromAsync(new Scanner().preview(folder.path, options))
+    const paths = (kind: string): string[] =>
+      found.flatMap(one => (one.kind === kind && 'path' in one ? one.path : [])).sort()
+    assert.deepEqual(paths('file'), [...kept, '.p2pignore'].sort())
+    assert.deepEqual(paths('error'), [...secrets, '.aws', '.ssh', 'alias', 'broken'].sort())
+    assert.deepEqual(paths('ignored'), ['a.log'])
+  })
+
   it('passes over hidden, temporary and partial files', async () => {
     await using folder = await temporaryFolder()
     const names = [
