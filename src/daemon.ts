@@ -310,7 +310,7 @@ async function startParts(
   await run(view)
   stopping.defer(() => transfer.hashCache.close())
   stopping.defer(async () => await transfer.hashPool.stop())
-  stopping.defer(async () => await transfer.sharedFiles.stop())
+  stopping.defer(async () => await transfer.reader.stop())
   await run(search.searches, signal)
   await run(answers.aggregates, signal)
   await run(catalog.sync, signal)

@@ -1,22 +1,24 @@
 /**
  * Files that nodes keep for one another.
  */
+
 import { existsSync } from 'node:fs'
 import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import {
+  DiskReader,
   DownloadStore,
   isOnNetworkDisk,
   JsonReplicaStore,
   JsonShareStore,
   mimeType,
-  Scanner,
-  SharedFiles
+  Scanner
 } from '../adapters/files/index.ts'
 import { EnvelopeSeal, REPLICA_ORDER } from '../adapters/libp2p/announce/envelope.ts'
 import { ReplicaStreams } from '../adapters/libp2p/replicas/replica-streams.ts'
 import { SqliteHashCache } from '../adapters/sqlite/index.ts'
 import { Downloads } from '../node/download/downloads.ts'
+import { Holdings } from '../node/holdings/holdings.ts'
 import { BlockProofs } from '../node/replicas/block-proofs.ts'
 import { SharedCopies } from '../node/replicas/copy-files.ts'
 import { replicaEntries } from '../node/replicas/replica-entries.ts'
@@ -79,10 +81,9 @@ function createCopies(
     onNetwork: isOnNetworkDisk(inData('.')),
     onCorrupt
   })
-  const served = new SharedFiles({
-    digests: file => hashCache.digests(file),
-    onStale: absolute => shares.lookAt(absolute)
-  })
+  const reader = new DiskReader(file => hashCache.digests(file))
+  const holdings = new Holdings(self, reader)
+  const served = { find: holdings.find.bind(holdings), stop: () => reader.stop() }
   const shares = new Shares(
     {
       scanner: new Scanner(),
@@ -90,7 +91,7 @@ function createCopies(
       cache: hashCache,
       watcher: UNWATCHED,
       store: new JsonShareStore(inReplicas('shares.json'), { onCorrupt }),
-      served,
+      holdings,
       sink: replicaEntries(entries),
       clock,
       random,
@@ -100,7 +101,7 @@ function createCopies(
       onCacheError: onError,
       onError
     },
-    { self, dataFolder, reshare: true }
+    { dataFolder, reshare: true }
   )
   const folder = inReplicas('files')
   const downloads = new Downloads({

@@ -1,10 +1,12 @@
 /**
  * Sending with codes, and receiving.
  */
-import { mimeType, Scanner, SharedFiles, Watcher } from '../adapters/files/index.ts'
+
+import { mimeType, Scanner, Watcher } from '../adapters/files/index.ts'
 import { webDoor } from '../adapters/http/index.ts'
 import { interfaces, ipOf, isLan } from '../adapters/libp2p/host/addresses.ts'
 import { SendStreams } from '../adapters/libp2p/send/send-streams.ts'
+import { Holdings } from '../node/holdings/holdings.ts'
 import { Receiving } from '../node/send/receiving.ts'
 import { Sends } from '../node/send/sends.ts'
 import type { HiddenShares } from '../node/send/sent-files.ts'
@@ -25,7 +27,7 @@ export function createSend(
   context: NodeContext,
   { host, dialer, contacts, links, strike }: Network,
   { finder }: Search,
-  { hashCache, hashPool, downloads }: Transfer,
+  { hashCache, hashPool, downloads, reader }: Transfer,
   dataFolder: string
 ): SendServices {
   const { self, nickname, clock, random, log } = context
@@ -39,18 +41,15 @@ export function createSend(
     forget: () => undefined
   }
   const hiddenShares = (): HiddenShares => {
-    const served = new SharedFiles({
-      digests: file => cache.digests(file),
-      onStale: absolute => shares.lookAt(absolute)
-    })
+    const served = new Holdings(self, reader)
     const shares = new Shares(
       {
         scanner: new Scanner(),
         hasher: hashPool,
         cache,
         watcher: new Watcher(),
-        store: { load: async () => [], save: async () => undefined },
-        served,
+        store: { load: async () => [], update: async () => undefined, compact: async () => undefined },
+        holdings: served,
         sink: { changed: () => undefined },
         clock,
         random,
@@ -60,7 +59,7 @@ export function createSend(
         onCacheError: err => log.warn({ err }, 'the cache of hashes'),
         onError: err => log.error({ err }, 'files that are sent')
       },
-      { self, dataFolder, reshare: false }
+      { dataFolder, reshare: false }
     )
     return { shares, served }
   }

@@ -1,7 +1,9 @@
 /**
  * Files: what is shared, what is fetched, and what is sent to whom.
  */
+
 import {
+  DiskReader,
   DownloadStore,
   diskPartFiles,
   HashPool,
@@ -9,7 +11,6 @@ import {
   JsonShareStore,
   mimeType,
   Scanner,
-  SharedFiles,
   Watcher
 } from '../adapters/files/index.ts'
 import { FileServer } from '../adapters/libp2p/transfer/file-server.ts'
@@ -18,6 +19,7 @@ import { OwnEntries } from '../node/announce/own-entries.ts'
 import type { TransferRates } from '../node/api/api.ts'
 import { Downloads } from '../node/download/downloads.ts'
 import { DownloadLimit } from '../node/download/sources/download-limit.ts'
+import { Holdings } from '../node/holdings/holdings.ts'
 import { withoutReplicas } from '../node/replicas/replica-entries.ts'
 import type { EntrySink } from '../node/share/share-ports.ts'
 import { Shares } from '../node/share/shares.ts'
@@ -33,7 +35,8 @@ const NO_LIMITS: TransferRates = { upload: null, peerUpload: null, download: nul
 
 export interface Transfer {
   shares: Shares
-  sharedFiles: SharedFiles
+  holdings: Holdings
+  reader: DiskReader
   hashCache: SqliteHashCache
   hashPool: HashPool
   /** Files and folders that this node shares. */
@@ -73,10 +76,8 @@ export function createTransfer(
     records,
     onError: err => log.error({ err }, 'catalog')
   })
-  const sharedFiles = new SharedFiles({
-    digests: file => hashCache.digests(file),
-    onStale: absolute => shares.lookAt(absolute)
-  })
+  const reader = new DiskReader(file => hashCache.digests(file))
+  const holdings = new Holdings(self, reader)
   const shares = new Shares(
     {
       scanner: new Scanner(),
@@ -84,7 +85,7 @@ export function createTransfer(
       cache: hashCache,
       watcher: new Watcher(),
       store: new JsonShareStore(inData('shares.json'), { onCorrupt }),
-      served: sharedFiles,
+      holdings,
       sink: withoutReplicas(entries),
       clock,
       random,
@@ -94,13 +95,10 @@ export function createTransfer(
       onCacheError: err => log.warn({ err }, 'the cache of hashes'),
       onError: err => log.error({ err }, 'shares')
     },
-    { self, dataFolder, reshare }
+    { dataFolder, reshare }
   )
   const own: BlockSource = {
-    find: async (root, asker) =>
-      (await sharedFiles.find(root, asker)) ??
-      (await shares.find(root, asker)) ??
-      (await hidden.find(root, asker))
+    find: async (root, asker) => (await holdings.find(root, asker)) ?? (await hidden.find(root, asker))
   }
 
   const rates = { ...NO_LIMITS, ...options.rates }
@@ -138,7 +136,7 @@ export function createTransfer(
   const server = new FileServer({
     host,
     // Who does not offer what was fetched does not do so while it is fetched.
-    sources: reshare ? [sharedFiles, shares, downloads, hidden] : [sharedFiles, shares, hidden],
+    sources: reshare ? [holdings, downloads, hidden] : [holdings, hidden],
     uploads,
     knownSources: (root, asker) =>
       knownSources(root, asker, { self, store: catalog.store, uploads, downloads, own, contacts }),
@@ -146,7 +144,8 @@ export function createTransfer(
   })
   return {
     shares,
-    sharedFiles,
+    holdings,
+    reader,
     hashCache,
     hashPool,
     own,

@@ -49,7 +49,7 @@ export class Targets {
 
   async link(target: string): Promise<LinkView> {
     const found = isAbsolute(target) ? await this.#ports.shares.locate(target) : this.#named(target)
-    const isOwn = isAbsolute(target) || (await this.#ports.shares.has(found.cid))
+    const isOwn = isAbsolute(target) || this.#ports.shares.has(found.cid)
     const { cid, name, size } = found
     const addresses = isOwn ? forLinks(this.#ports.host.addresses()) : []
     const link = {

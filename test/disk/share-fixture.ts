@@ -1,19 +1,21 @@
 /**
  * Shares with the real adapters on a temporary folder, and what the catalogue would know of them.
  */
+
 import assert from 'node:assert/strict'
 import {
+  DiskReader,
   HashPool,
   JsonShareStore,
   mimeType,
   Scanner,
-  SharedFiles,
   Watcher
 } from '../../src/adapters/files/index.ts'
 import { SqliteHashCache } from '../../src/adapters/sqlite/index.ts'
 import { seededRandom } from '../../src/base/random.ts'
 import { cidText, sha256 } from '../../src/content/index.ts'
 import type { NodeEvent, Share } from '../../src/node/api/api.ts'
+import { Holdings } from '../../src/node/holdings/holdings.ts'
 import type { SharePorts } from '../../src/node/share/share-ports.ts'
 import { Shares } from '../../src/node/share/shares.ts'
 import type { Entry } from '../../src/wire/entry.ts'
@@ -29,7 +31,8 @@ interface FixtureOptions {
 export class ShareFixture implements AsyncDisposable {
   readonly folder: TemporaryFolder
   readonly shares: Shares
-  readonly served: SharedFiles
+  readonly #reader = new DiskReader(file => this.#cache.digests(file))
+  readonly served = new Holdings('me', this.#reader)
   readonly pool = new HashPool({ threads: 2 })
   /** Files that were announced and not withdrawn, by path. */
   readonly announced = new Map<string, Entry>()
@@ -51,17 +54,13 @@ export class ShareFixture implements AsyncDisposable {
   constructor(folder: TemporaryFolder, options: FixtureOptions = {}) {
     this.folder = folder
     this.#cache = new SqliteHashCache(folder.join('data/hashes.db'))
-    this.served = new SharedFiles({
-      digests: file => this.#cache.digests(file),
-      onStale: absolute => this.shares.lookAt(absolute)
-    })
     const ports: SharePorts = {
       scanner: new Scanner(),
       hasher: this.pool,
       cache: this.#cache,
       watcher: new Watcher(),
       store: new JsonShareStore(folder.join('data/shares.json')),
-      served: this.served,
+      holdings: this.served,
       sink: { changed: (added, removed) => this.#onChanged(added, removed) },
       clock: { now: () => Date.now() + this.aheadMs + this.clockAheadMs },
       uptime: () => performance.now() + this.aheadMs,
@@ -72,7 +71,6 @@ export class ShareFixture implements AsyncDisposable {
       ...options.ports
     }
     this.shares = new Shares(ports, {
-      self: 'me',
       dataFolder: folder.join('data'),
       reshare: options.reshare ?? true,
       ...(options.checkMs === undefined ? {} : { checkMs: options.checkMs })
@@ -104,7 +102,7 @@ export class ShareFixture implements AsyncDisposable {
   async stop(): Promise<void> {
     await this.shares.stop()
     await this.pool.stop()
-    await this.served.stop()
+    await this.#reader.stop()
     this.#cache.close()
   }
 

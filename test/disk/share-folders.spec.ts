@@ -70,11 +70,11 @@ describe('Shares as folders', () => {
     assert.equal(net.folders.size, 0)
     for (const path of ['s', 's/sub']) {
       const { cid } = await net.shares.locate(net.folder.join(path))
-      const served = await net.shares.find(cid, 'ann')
+      const served = await net.served.find(cid, 'ann')
       const verifier = new DirectoryVerifier(cid)
       for (const node of await served!.innerNodes()) verifier.add(node)
       assert.deepEqual([verifier.done, verifier.entries.length, served!.blocks], [true, 1, 0])
-      assert.equal(await net.shares.find(cid, 'bob'), undefined)
+      assert.equal(await net.served.find(cid, 'bob'), undefined)
     }
   })
 
@@ -108,7 +108,7 @@ describe('Shares as folders', () => {
     await net.folder.write('s/x/c', '3')
     const second = await importerCid({ a: '1', 'x/b': '2', 'x/c': '3' })
     await net.until(() => net.folders.get('s')?.cid === second)
-    assert.equal(await net.shares.find(first!, 'ann'), undefined)
+    assert.equal(await net.served.find(first!, 'ann'), undefined)
     await rm(net.folder.join('s/x/c'))
     await net.until(() => net.folders.get('s')?.cid === first)
     await rename(net.folder.join('s/x'), net.folder.join('s/y'))

@@ -297,9 +297,10 @@ describe('Shares', () => {
     let isFull = false
     const store: ShareStore = {
       load: async () => [],
-      async save(shares) {
+      compact: async () => {},
+      async update(changed, removed) {
         if (isFull) throw new Error('the disk is full')
-        saved = shares
+        saved = [...new Set([...saved, ...changed])].filter(({ id }) => !removed.includes(id))
       }
     }
     await using net = await ShareFixture.start({ ports: { store } })

@@ -6,7 +6,7 @@ import { once } from 'node:events'
 import { mkdtemp, truncate, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { Scanner, SharedFiles } from '../../src/adapters/files/index.ts'
+import { DiskReader, Scanner } from '../../src/adapters/files/index.ts'
 import { FileServer } from '../../src/adapters/libp2p/transfer/file-server.ts'
 import { ContentError } from '../../src/content/index.ts'
 import { Uploads } from '../../src/node/upload/uploads.ts'
@@ -106,10 +106,11 @@ async function startKilled(size: number, seed: number): Promise<Source> {
 async function fromDisk(how: 'changed' | 'truncated', file: Content, folder: string): Promise<Seed> {
   const path = join(await mkdtemp(join(folder, `${how}-`)), 'file.bin')
   await writeFile(path, file.bytes)
-  const files = new SharedFiles({ digests: () => file.manifest.digests })
+  const files = new DiskReader(() => file.manifest.digests)
   const facts = await new Scanner().facts(path)
-  if (facts !== undefined) files.add(file.manifest.root, facts, () => true)
-  const seed = await serving(files)
+  const seed = await serving({
+    find: async cid => (cid === file.manifest.root ? await files.open({ cid, file: facts! }) : undefined)
+  })
   const spoil = async (): Promise<void> => {
     if (how === 'truncated') await truncate(path, Math.floor(file.bytes.length / 2))
     else await writeFile(path, flipped(file.bytes, true))

@@ -6,7 +6,6 @@ export { JsonReplicaStore } from './common/replica-store.ts'
 export {
   JsonAccountStore,
   JsonRowStore,
-  JsonShareStore,
   JsonValueStore,
   JsonWantStore,
   SeqFile
@@ -16,9 +15,10 @@ export { DownloadStore } from './download/download-store.ts'
 export { deletePart, openPartFile, partPath } from './download/part-file.ts'
 export { diskPartFiles } from './download/part-files.ts'
 export { numberedName, safeName } from './download/safe-name.ts'
+export { DiskReader } from './share/disk-reader.ts'
 export { HashPool } from './share/hash-pool.ts'
 export { mimeType } from './share/mime-type.ts'
 export { isOnNetworkDisk } from './share/network-disk.ts'
 export { Scanner } from './share/scanner.ts'
-export { SharedFiles } from './share/shared-files.ts'
+export { JsonShareStore } from './share/share-store.ts'
 export { Watcher } from './share/watcher.ts'

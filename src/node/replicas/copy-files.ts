@@ -84,12 +84,8 @@ export class SharedCopies implements CopyFiles, BlockSource {
   }
 
   async find(root: string, asker: PeerKey): ReturnType<BlockSource['find']> {
-    const { shares, downloads, served } = this.#ports
-    return (
-      (await served.find(root, asker)) ??
-      (await shares.find(root, asker)) ??
-      (await downloads.find(root, asker))
-    )
+    const { downloads, served } = this.#ports
+    return (await served.find(root, asker)) ?? (await downloads.find(root, asker))
   }
 
   /** As others are told of them. */
@@ -99,8 +95,8 @@ export class SharedCopies implements CopyFiles, BlockSource {
 
   /** Whole copies of files, by cid, and folders. */
   async has({ cid }: Pick<OrderKey, 'cid'>): Promise<boolean> {
-    const { shares, served, self } = this.#ports
-    return ((await served.find(cid, self)) ?? (await shares.find(cid, self))) !== undefined
+    const { served, self } = this.#ports
+    return (await served.find(cid, self)) !== undefined
   }
 
   async fetch(order: Order, { sources, onBytes, signal }: Parameters<CopyFiles['fetch']>[1]): Promise<void> {

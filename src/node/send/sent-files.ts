@@ -17,7 +17,7 @@ import type { OfferedFile } from './send-ports.ts'
 /** Shares that are kept and announced nowhere, and the files in them. */
 export interface HiddenShares {
   shares: Shares
-  served: BlockSource & { stop(): Promise<void> }
+  served: BlockSource
 }
 
 export class SentFiles {
@@ -74,8 +74,8 @@ export class SentFiles {
 
   /** For whoever may have it. */
   async find(root: string): Promise<ServedFile | undefined> {
-    const { shares, served } = this.#hidden
-    const found = (await served.find(root, this.#self)) ?? (await shares.find(root, this.#self))
+    const { served } = this.#hidden
+    const found = await served.find(root, this.#self)
     const file = found ?? this.#around.find(root)
     return file && { ...file, restricted: true }
   }
@@ -99,7 +99,6 @@ export class SentFiles {
   async close(): Promise<void> {
     this.#ended.abort()
     await this.#hidden.shares.stop()
-    await this.#hidden.served.stop()
   }
 
   async #cidOfAll(): Promise<string | undefined> {

@@ -5,7 +5,7 @@ import { basename, join, relative } from 'node:path'
 import { ContentError, type Manifest } from '../../content/index.ts'
 import type { Share } from '../api/api.ts'
 import type { FolderFile, HashCache, HashedFile, RootFacts, SavedShare, ShareScanner } from './share-ports.ts'
-import { isInside, pathInside } from './share-refusals.ts'
+import { containsReal, pathInside } from './share-refusals.ts'
 import type { ShareSync } from './share-sync.ts'
 
 export type PlacedFile = Pick<FolderFile, 'placed' | 'manifest'>
@@ -20,9 +20,9 @@ export interface FinishedPorts {
   reshare: boolean
   shares(): ShareSync[]
   add(root: RootFacts, fetched: Fetched): ShareSync
-  remove(id: string): Promise<void>
+  remove(share: SavedShare): Promise<void>
   /** @throws NodeError `disk` */
-  save(): Promise<void>
+  save(share: SavedShare): Promise<void>
 }
 
 export class FinishedDownloads {
@@ -81,7 +81,7 @@ export class FinishedDownloads {
     cache.put(hashed)
     const around = this.#shareWith(root.real)
     if (around != null) return await this.#changed(around, root.real)
-    const inside = shares().filter(({ real }) => isInside(root.real, real))
+    const inside = shares().filter(({ real }) => containsReal(root.real, real))
     // A share in there, or nothing to share: the folder stays as it is.
     if (!reshare || hashed.length === 0 || inside.some(({ saved }) => saved.kind === 'share'))
       return undefined
@@ -89,7 +89,7 @@ export class FinishedDownloads {
     const earlier = inside.find(({ real }) => real === root.real)
     for (const other of inside) {
       const comesWithIt = filesOf(other).every(file => fetched.has(inNfc(root.real, file)))
-      if (other !== earlier && comesWithIt) await remove(other.saved.id)
+      if (other !== earlier && comesWithIt) await remove(other.saved)
     }
     if (earlier == null)
       return await this.#begin(root, {
@@ -103,13 +103,13 @@ export class FinishedDownloads {
 
   async #begin(root: RootFacts, fetched: Fetched): Promise<Share> {
     const sync = this.#ports.add(root, fetched)
-    await this.#ports.save()
+    await this.#ports.save(sync.saved)
     sync.changed()
     return sync.view()
   }
 
   async #changed(share: ShareSync, real: string): Promise<Share> {
-    if (share.saved.kind === 'download') await this.#ports.save()
+    if (share.saved.kind === 'download') await this.#ports.save(share.saved)
     share.changed([pathInside(share.real, real)])
     return share.view()
   }
@@ -118,7 +118,7 @@ export class FinishedDownloads {
   #shareWith(real: string): ShareSync | undefined {
     return this.#ports
       .shares()
-      .find(share => isInside(share.real, real) && share.finished?.has(inNfc(share.real, real)) !== false)
+      .find(share => containsReal(share.real, real) && share.finished?.has(inNfc(share.real, real)) !== false)
   }
 }
 

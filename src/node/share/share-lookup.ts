@@ -6,7 +6,7 @@ import { isAbsolute, join, resolve } from 'node:path'
 import type { Entry } from '../../wire/entry.ts'
 import { NodeError } from '../api/errors.ts'
 import type { ShareScanner } from './share-ports.ts'
-import { isInside, pathInside } from './share-refusals.ts'
+import { containsReal, isInside, pathInside } from './share-refusals.ts'
 import type { ShareSync } from './share-sync.ts'
 
 /** The share that lies at a path. */
@@ -71,7 +71,7 @@ export async function entryAt(
 }
 
 /** Shares that a path lies in, each with the path inside it. */
-async function sharesAround(
+export async function sharesAround(
   path: string,
   shares: readonly ShareSync[],
   scanner: Pick<ShareScanner, 'inspect'>
@@ -80,7 +80,7 @@ async function sharesAround(
   const places = real === undefined ? givenPlaces(path, shares) : [real]
   return places.flatMap(place =>
     shares
-      .filter(({ real }) => isInside(real, place))
+      .filter(({ real }) => containsReal(real, place))
       .map(share => ({ share, inside: pathInside(share.real, place) }))
   )
 }

@@ -1,27 +1,16 @@
 /**
  * What the shares need from outside: files found, hashed, watched, remembered and served.
  */
+
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import type { RefusedEntry } from '../../catalog/index.ts'
 import type { Manifest } from '../../content/index.ts'
 import type { Entry, EntryKey } from '../../wire/entry.ts'
 import type { Audience, NodeEvent } from '../api/api.ts'
+import type { Holdings } from '../holdings/holdings.ts'
+import type { FileFacts } from '../holdings/ports.ts'
 
-/**
- * A file in one state of its content. Size, `mtimeNs` and `inode` do not tell it alone: programs that copy or unpack put the old
- * time back, and the inode of a deleted file goes to the next new one.
- */
-export interface FileFacts {
-  /** Real path on this machine. Never told to a peer. */
-  absolute: string
-  /** Bytes. */
-  size: number
-  /** Time of the last change, ns since the epoch, as far as no program set another one. */
-  mtimeNs: bigint
-  inode: bigint
-  /** When it was made, whatever it was called then; 0 where the file system does not say. */
-  birthtimeNs: bigint
-}
+export type { FileFacts }
 
 export interface FoundFile {
   kind: 'file'
@@ -185,14 +174,10 @@ export interface SavedShare {
 
 export interface ShareStore {
   load(): Promise<SavedShare[]>
-  save(shares: readonly SavedShare[]): Promise<void>
-}
-
-/** Where the transfer finds files of shares. */
-export interface ServedFiles {
-  /** @param restricted - not all may see it: who gets it is told so */
-  add(root: string, file: FileFacts, allowed: (asker: PeerKey) => boolean, restricted: boolean): void
-  remove(root: string, absolute: string): void
+  /** Durable when it resolves. */
+  update(changed: readonly SavedShare[], removedIds: readonly string[]): Promise<void>
+  /** Waits for earlier updates, and writes the whole list in the form that all releases read. */
+  compact(): Promise<void>
 }
 
 /** The catalog. Only entries for all: those of a share for some are never announced. */
@@ -209,7 +194,7 @@ export interface SharePorts {
   cache: HashCache
   watcher: ShareWatcher
   store: ShareStore
-  served: ServedFiles
+  holdings: Holdings
   sink: EntrySink
   clock: Clock
   random: Random

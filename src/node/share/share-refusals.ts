@@ -44,9 +44,9 @@ export function refuseOverlap(
   for (const other of shares) {
     if (other.saved.kind === 'download') continue
     if (other.real === real) throw refusal(`${path} is already shared`)
-    if (isInside(other.real, real))
+    if (containsReal(other.real, real))
       throw refusal(`${path} is already shared, as a part of ${other.saved.path}`)
-    if (isInside(real, other.real)) throw refusal(`${path} contains the share ${other.saved.path}`)
+    if (containsReal(real, other.real)) throw refusal(`${path} contains the share ${other.saved.path}`)
   }
 }
 
@@ -54,6 +54,12 @@ export function refuseOverlap(
 export function isInside(folder: string, path: string): boolean {
   const inside = relative(folder, path)
   return inside !== '..' && !inside.startsWith(`..${sep}`) && !isAbsolute(inside)
+}
+
+/** `isInside` for normalised paths, fast enough to run against every share. */
+export function containsReal(folder: string, path: string): boolean {
+  if (path.length === folder.length) return path === folder
+  return (path[folder.length] === sep || folder.endsWith(sep)) && path.startsWith(folder)
 }
 
 /** Path inside a folder, parts joined with `/`. Both real and absolute. */

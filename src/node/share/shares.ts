@@ -1,23 +1,23 @@
 /**
  * The shares of this node: what it offers, in place.
  */
+
 import { resolve } from 'node:path'
 import { abortable } from '../../base/abort.ts'
-import type { PeerKey } from '../../base/ports.ts'
 import type { Manifest } from '../../content/index.ts'
-import type { BlockSource, ServedFile } from '../../swarm/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Audience, Share, SharePreview } from '../api/api.ts'
+import type { HoldTerms } from '../holdings/holdings.ts'
 import { EntryBatches } from './entries/entry-batches.ts'
 import { FOLDER_MIME } from './entries/share-entries.ts'
 import { FinishedDownloads, type PlacedFile } from './finished-downloads.ts'
 import { HashQueue } from './hashing/hash-queue.ts'
 import { ShareList } from './share-list.ts'
-import { entryAt, noShareAt, shareAt } from './share-lookup.ts'
+import { entryAt, noShareAt, shareAt, sharesAround } from './share-lookup.ts'
 import { shareName } from './share-name.ts'
 import type { RootFacts, SavedShare, SharePorts } from './share-ports.ts'
 import { previewOf } from './share-preview.ts'
-import { isInside, pathInside, refuseOverlap, shareable } from './share-refusals.ts'
+import { containsReal, isInside, pathInside, refuseOverlap, shareable } from './share-refusals.ts'
 import { ShareSync } from './share-sync.ts'
 import { SharesByName } from './shares-by-name.ts'
 
@@ -27,8 +27,6 @@ const CHECK_MS = 10_000
 const RESCAN_MS = 5 * 60_000
 
 export interface SharesOptions {
-  /** PeerId of this node, which may see all shares. */
-  self: PeerKey
   /** Nothing in there may be shared. */
   dataFolder: string
   /** Share what was downloaded. */
@@ -37,7 +35,7 @@ export interface SharesOptions {
   checkMs?: number
 }
 
-export class Shares implements BlockSource {
+export class Shares {
   readonly #ports: SharePorts
   readonly #options: SharesOptions
   readonly #queue: HashQueue
@@ -58,10 +56,7 @@ export class Shares implements BlockSource {
     this.#ports = ports
     this.#options = options
     this.#queue = new HashQueue(ports)
-    this.#list = new ShareList(ports.store, () => [
-      ...this.#dormant,
-      ...[...this.#syncs.values()].map(({ saved }) => saved)
-    ])
+    this.#list = new ShareList(ports.store)
     this.#finished = new FinishedDownloads({
       scanner: ports.scanner,
       cache: ports.cache,
@@ -69,12 +64,12 @@ export class Shares implements BlockSource {
       reshare: options.reshare,
       shares: () => [...this.#syncs.values()],
       add: (root, fetched) => this.#add(root, 'download', 'all', fetched),
-      remove: id => this.#remove(id),
-      save: () => this.#list.saveTogether()
+      remove: share => this.#onDeleted(share),
+      save: share => this.#list.save([share])
     })
     this.#batches = new EntryBatches({
       cache: ports.cache,
-      served: ports.served,
+      holdings: ports.holdings,
       sink: ports.sink,
       isOffered: entry => this.#byName.offer(entry),
       updated: share => ports.emit({ type: 'share:updated', share }),
@@ -95,7 +90,7 @@ export class Shares implements BlockSource {
       if (share.kind === 'download' && !this.#options.reshare) this.#dormant.push(share)
       else this.#track(share).changed()
     }
-    if (isLearnt) this.#list.saveSoon()
+    if (isLearnt) this.#inBackground(this.#list.save(saved))
     this.#unsure = new Set(this.#syncs.values())
     const scanned = Promise.all([...this.#unsure].map(sync => sync.idle()))
     this.#inBackground(scanned.then(() => this.#reconcile()))
@@ -108,7 +103,7 @@ export class Shares implements BlockSource {
     this.#signal?.removeEventListener('abort', this.#onAbort)
     this.#queue.stop()
     await Promise.all([...this.#syncs.values()].map(sync => sync.close()))
-    await this.#list.saved()
+    await this.#compact()
     this.#batches.flushAll()
   }
 
@@ -128,21 +123,14 @@ export class Shares implements BlockSource {
     return totals
   }
 
-  /** Whether this node offers a cid itself. */
-  async has(cid: string): Promise<boolean> {
-    if ((await this.find(cid, this.#options.self)) !== undefined) return true
-    return this.#syncs.values().some(sync => sync.entries.all().some(entry => entry.cid === cid))
-  }
-
-  /** A folder in one of the shares. Files are found where they are served from. */
-  async find(root: string, asker: PeerKey): Promise<ServedFile | undefined> {
-    let restricted: ServedFile | undefined
-    for (const sync of this.#syncs.values()) {
-      const folder = sync.entries.findFolder(root, asker)
-      if (folder !== undefined && sync.saved.to === 'all') return folder
-      if (folder !== undefined) restricted = { ...folder, restricted: true }
-    }
-    return restricted
+  /** Whether a share has an entry with this cid, served yet or not. */
+  has(cid: string): boolean {
+    return this.#syncs
+      .values()
+      .some(
+        ({ entries }) =>
+          entries.folder.tree.find(cid) !== undefined || entries.all().some(entry => entry.cid === cid)
+      )
   }
 
   /**
@@ -153,6 +141,20 @@ export class Shares implements BlockSource {
    */
   async locate(path: string): Promise<Pick<Entry, 'cid' | 'name' | 'size'>> {
     return await entryAt(path, [...this.#syncs.values()], this.#ports.scanner)
+  }
+
+  /** Like `locate`, but rescans the path first and waits until it is hashed and served. */
+  async settled(
+    path: string,
+    { signal }: { signal: AbortSignal }
+  ): Promise<Pick<Entry, 'cid' | 'name' | 'size'>> {
+    const around = await sharesAround(path, [...this.#syncs.values()], this.#ports.scanner)
+    for (const { share, inside } of around) share.changed(inside === '' ? undefined : [inside])
+    const shares = around.map(({ share }) => share)
+    await abortable(Promise.all(shares.map(share => share.idle())), signal)
+    const entry = await entryAt(path, shares, this.#ports.scanner)
+    await abortable(this.#batches.flushed(), signal)
+    return entry
   }
 
   /**
@@ -224,14 +226,17 @@ export class Shares implements BlockSource {
     if (known !== undefined) refuseOverlap(path, known.real, [known])
     const root = await shareable(path, scanner, this.#options.dataFolder)
     refuseOverlap(path, root.real, this.#syncs.values())
-    const inside = [...this.#syncs.values()].filter(({ real }) => isInside(root.real, real))
+    const inside = [...this.#syncs.values()].filter(({ real }) => containsReal(root.real, real))
     // No waiting from the check to here: two calls for one path must not both pass it.
     const leaving = new Set(inside.map(({ saved }) => saved.id))
     const secrets = options.secrets === true ? undefined : 'left-out'
     const given = resolve(path) === root.real ? undefined : resolve(path)
     const sync = this.#add(root, 'share', options.to ?? 'all', { leaving, secrets, given })
     try {
-      await this.#list.save(leaving)
+      await this.#list.save(
+        [sync.saved],
+        inside.map(({ saved }) => saved)
+      )
     } catch (error) {
       await this.#remove(sync.saved.id)
       throw error
@@ -250,8 +255,10 @@ export class Shares implements BlockSource {
   async unshare(target: string): Promise<Share> {
     const sync = await this.#find(target)
     const share = sync.view()
-    await this.#list.save([sync.saved.id])
+    await this.#list.save([], [sync.saved])
     await this.#remove(sync.saved.id)
+    // A withdrawal must survive a damaged journal, and a release that reads none.
+    await this.#compact()
     return share
   }
 
@@ -302,14 +309,15 @@ export class Shares implements BlockSource {
       watcher,
       queue: this.#queue,
       batches: this.#batches,
-      allowed: asker => this.#isAllowed(saved.to, asker),
+      holdings: this.#ports.holdings,
+      terms: { audience: this.#audience(saved.to), onStale: absolute => this.lookAt(absolute) },
       mimeOf,
       now: () => clock.now(),
       uptime,
-      onDeleted: () => this.#inBackground(this.#onDeleted(saved.id)),
+      onDeleted: () => this.#inBackground(this.#onDeleted(saved)),
       onWithheld: path => this.#ports.emit({ type: 'share:withheld', id: saved.id, path }),
       onError: error => this.#ports.onError?.(error),
-      onSaved: () => this.#list.saveSoon()
+      onSaved: () => this.#inBackground(this.#list.save([saved]))
     })
     this.#syncs.set(saved.id, sync)
     this.#byName.add(sync)
@@ -348,9 +356,13 @@ export class Shares implements BlockSource {
     this.#ports.emit({ type: 'share:removed', id, path: sync.saved.path })
   }
 
-  async #onDeleted(id: string): Promise<void> {
-    await this.#remove(id)
-    this.#list.saveSoon()
+  async #onDeleted(share: SavedShare): Promise<void> {
+    this.#inBackground(this.#list.save([], [share]))
+    await this.#remove(share.id)
+  }
+
+  async #compact(): Promise<void> {
+    await this.#ports.store.compact().catch(error => this.#ports.onError?.(error))
   }
 
   /** Has entries of earlier runs removed that are no more, of those shares that were looked through. */
@@ -383,8 +395,8 @@ export class Shares implements BlockSource {
     throw await noShareAt(target, shares, this.#ports.scanner)
   }
 
-  #isAllowed(to: Audience, asker: PeerKey): boolean {
-    if (to === 'all' || asker === this.#options.self) return true
-    return to === 'lan' ? this.#ports.isLan(asker) : to.includes(asker)
+  #audience(to: Audience): HoldTerms['audience'] {
+    if (to === 'all') return to
+    return asker => (to === 'lan' ? this.#ports.isLan(asker) : to.includes(asker))
   }
 }

@@ -1,5 +1,5 @@
 /**
- * What a node remembers in small files of JSON: its shares, its values, what it wants, the rows of its last search, the number of
+ * What a node remembers in small files of JSON: its values, what it wants, the rows of its last search, the number of
  * its last head.
  */
 import { mkdir, readFile } from 'node:fs/promises'
@@ -9,7 +9,6 @@ import { DecimalError, parseDecimal } from '../../../base/decimal.ts'
 import type { NamedValue } from '../../../node/api/api.ts'
 import type { RowStore, SavedRow } from '../../../node/node-ports.ts'
 import type { SavedWant, WantStore } from '../../../node/search/ports.ts'
-import type { SavedShare, ShareStore } from '../../../node/share/share-ports.ts'
 import type { ValueStore } from '../../../node/values/ports.ts'
 import { MAX_NODE_VALUES } from '../../../wire/limits.ts'
 import { setAside, writeAtomically } from './atomic-write.ts'
@@ -151,27 +150,6 @@ export class JsonList<Item extends object> {
 
   #unknownOf(element: object): object {
     return Object.fromEntries(Object.entries(element).filter(([name]) => !(name in this.#schema.shape)))
-  }
-}
-
-const SHARE = z.object({
-  id: z.string().regex(/^[0-9a-f]{8}$/),
-  path: z.string().min(1),
-  name: z.string().min(1),
-  called: z.string().min(1).optional(),
-  kind: z.enum(['share', 'download']),
-  to: z.union([z.enum(['all', 'lan']), z.array(z.string())]),
-  only: z.array(z.string()).optional(),
-  cids: z.array(z.string().nullable()).optional(),
-  secrets: z.literal('left-out').optional(),
-  given: z.string().min(1).optional(),
-  missingSince: z.number().optional(),
-  inode: z.string().optional()
-})
-
-export class JsonShareStore extends JsonList<SavedShare> implements ShareStore {
-  constructor(path: string, options?: StateFileOptions) {
-    super(path, { schema: SHARE, keyOf: ({ id }) => id, durable: true }, options)
   }
 }
 

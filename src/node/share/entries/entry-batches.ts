@@ -2,12 +2,13 @@
  * News of the shares on their way to the catalog and the transfer, in batches: a thousand files that are hashed
  * within a moment are one change, one transaction and one announcement.
  */
+
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
-import type { PeerKey } from '../../../base/ports.ts'
 import type { RefusedEntry } from '../../../catalog/index.ts'
 import type { Entry, EntryKey } from '../../../wire/entry.ts'
 import type { Share } from '../../api/api.ts'
-import type { EntrySink, FileFacts, HashCache, HashedFile, ServedFiles } from '../share-ports.ts'
+import type { Holdings, HoldTerms } from '../../holdings/holdings.ts'
+import type { EntrySink, FileFacts, HashCache, HashedFile } from '../share-ports.ts'
 
 /** Between two batches, ms; after a silence news wait for company only this long. */
 const BATCH_MS = 100
@@ -24,16 +25,15 @@ export interface SharedEntry {
   entry: Entry
   /** Undefined for a folder: its share serves it. */
   file: FileFacts | undefined
-  /** To be announced; else it is only served. */
-  isPublic: boolean
-  allowed(asker: PeerKey): boolean
+  /** Announced only when the audience is everyone. */
+  terms: HoldTerms
   /** Peers would not take the entry, so that it is not announced. */
   onRefused?(reason: RefusedEntry['reason']): void
 }
 
 export interface EntryBatchesPorts {
   cache: HashCache
-  served: ServedFiles
+  holdings: Holdings
   sink: EntrySink
   /** Another share has it under the same name: it is not withdrawn. */
   isOffered(entry: EntryKey): boolean
@@ -56,8 +56,8 @@ export class EntryBatches {
   readonly #outdated = new Map<string, EntryKey>()
   #withdrawal: NodeJS.Timeout | undefined
   #views = new Map<string, () => Share>()
-  /** How many entries each served file has: symlinks give one more names. */
-  readonly #names = new Map<string, number>()
+  readonly #held = new Map<Entry, Disposable>()
+  readonly #onFlushed: Array<() => void> = []
   #timer: NodeJS.Timeout | undefined
   #nextTurn: NodeJS.Immediate | undefined
   #flushedAt = -Infinity
@@ -87,11 +87,7 @@ export class EntryBatches {
   }
 
   add(shared: SharedEntry): void {
-    if (shared.file != null) {
-      const place = placeOf(shared.entry.cid, shared.file.absolute)
-      this.#names.set(place, (this.#names.get(place) ?? 0) + 1)
-      this.#forgotten.delete(shared.file.absolute)
-    }
+    if (shared.file != null) this.#forgotten.delete(shared.file.absolute)
     this.#withdraw(shared.entry.path)
     this.#added.set(addedKey(shared), shared)
     this.#schedule()
@@ -99,18 +95,18 @@ export class EntryBatches {
 
   /** Its file has changed and is hashed again: not served from now on, withdrawn when `add` tells of the new one, or soon. */
   outdate(shared: SharedEntry): void {
-    const { entry, file, isPublic } = shared
+    const { entry, file } = shared
     this.#added.delete(addedKey(shared))
-    if (isPublic) this.#outdated.set(entry.path, { cid: entry.cid, path: entry.path })
+    if (isPublic(shared)) this.#outdated.set(entry.path, { cid: entry.cid, path: entry.path })
     if (file != null) this.#removeFile(entry, file)
     this.#withdrawal ??= setTimeout(() => this.#withdrawOutdated(), OUTDATED_MS).unref()
   }
 
   /** Not served from now on, withdrawn with the next batch. */
   remove(shared: SharedEntry): void {
-    const { entry, file, isPublic } = shared
+    const { entry, file } = shared
     this.#added.delete(addedKey(shared))
-    if (isPublic) this.#removed.set(keyOf(entry), { cid: entry.cid, path: entry.path })
+    if (isPublic(shared)) this.#removed.set(keyOf(entry), { cid: entry.cid, path: entry.path })
     if (file != null) this.#removeFile(entry, file)
     this.#schedule()
   }
@@ -121,10 +117,11 @@ export class EntryBatches {
    * @param isOver - the cache is not to be used any more
    */
   async forgetLost(isOver: () => boolean): Promise<void> {
-    const { cache, now } = this.#ports
+    const { cache, holdings, now } = this.#ports
     try {
       for (let some = cache.sharedAfter(''); some.length > 0; ) {
-        const lost = some.filter(({ absolute, root }) => !this.#names.has(placeOf(root, absolute)))
+        this.flush()
+        const lost = some.filter(({ absolute }) => !holdings.hasPath(absolute))
         const paths = lost.map(({ absolute }) => absolute)
         if (paths.length > 0) cache.forget(paths, now())
         await yieldToOthers()
@@ -157,6 +154,11 @@ export class EntryBatches {
     while (this.#added.size > 0)
   }
 
+  /** Resolves when all added entries are served. Unlike `flush`, it lets concurrent callers share a batch. */
+  async flushed(): Promise<void> {
+    if (this.#added.size > 0) await new Promise<void>(resolve => this.#onFlushed.push(resolve))
+  }
+
   #withdrawOutdated(): void {
     clearTimeout(this.#withdrawal)
     this.#withdrawal = undefined
@@ -183,15 +185,17 @@ export class EntryBatches {
     const views = [...this.#views.values()]
     this.#removed = new Map()
     this.#views = new Map()
-    for (const { entry, file, isPublic, allowed } of added)
-      if (file != null) this.#ports.served.add(entry.cid, file, allowed, !isPublic)
-    const announced = added.filter(({ isPublic }) => isPublic).map(({ entry }) => entry)
+    for (const { entry, file, terms } of added)
+      if (file != null)
+        this.#held.set(entry, this.#ports.holdings.hold({ files: [{ cid: entry.cid, file }] }, terms))
+    const announced = added.filter(isPublic).map(({ entry }) => entry)
     if (announced.length > 0 || removed.length > 0) {
       for (const { entry, reason } of this.#announce(announced, removed))
         added.find(shared => shared.entry === entry)?.onRefused?.(reason)
     }
     for (const view of views) this.#ports.updated(view())
     if (this.#added.size > 0) this.#schedule()
+    else for (const resolve of this.#onFlushed.splice(0)) resolve()
   }
 
   #takeAdded(): SharedEntry[] {
@@ -212,14 +216,9 @@ export class EntryBatches {
   }
 
   #removeFile(entry: Entry, file: FileFacts): void {
-    const place = placeOf(entry.cid, file.absolute)
-    const names = (this.#names.get(place) ?? 1) - 1
-    if (names > 0) this.#names.set(place, names)
-    else {
-      this.#names.delete(place)
-      this.#ports.served.remove(entry.cid, file.absolute)
-      this.#forgotten.add(file.absolute)
-    }
+    this.#held.get(entry)?.[Symbol.dispose]()
+    this.#held.delete(entry)
+    if (!this.#ports.holdings.hasPath(file.absolute)) this.#forgotten.add(file.absolute)
   }
 
   /** Before anything is served: inner nodes come out of the cache. */
@@ -253,6 +252,6 @@ function addedKey({ entry, file }: SharedEntry): string {
   return `${keyOf(entry)} ${file?.absolute ?? ''}`
 }
 
-function placeOf(cid: string, absolute: string): string {
-  return `${cid} ${absolute}`
+function isPublic({ terms }: SharedEntry): boolean {
+  return terms.audience === 'all'
 }

@@ -38,6 +38,7 @@ interface Folder {
   built: Built | undefined
   /** As version 0.1.0 built it, where that gives another cid: links of that time lead there. */
   earlier: Built | undefined
+  held?: Disposable | undefined
 }
 
 export class FolderTree {
@@ -45,6 +46,12 @@ export class FolderTree {
   readonly #byCid = new Map<string, Set<Folder>>()
   /** Nodes that are being made for somebody, by cid. */
   readonly #making = new Map<string, Promise<Uint8Array[]>>()
+  readonly #hold: ((folders: ServedFile[]) => Disposable) | undefined
+
+  /** @param hold - receives each folder when it is built; the result is disposed when that folder changes */
+  constructor(hold?: (folders: ServedFile[]) => Disposable) {
+    this.#hold = hold
+  }
 
   /** Cid of the whole; undefined while something has changed. */
   get cid(): string | undefined {
@@ -94,8 +101,10 @@ export class FolderTree {
   find(cid: string): ServedFile | undefined {
     const [folder] = this.#byCid.get(cid) ?? []
     const built = folder && buildsOf(folder).find(one => one.cid === cid)
-    if (folder == null || built == null) return undefined
-    const { dagSize } = built
+    return folder && built && this.#serve(folder, built)
+  }
+
+  #serve(folder: Folder, { cid, dagSize }: Built): ServedFile {
     return {
       root: cid,
       name: folder.name,
@@ -150,6 +159,8 @@ export class FolderTree {
     // It changed meanwhile: what was built is old already.
     if (folder.version !== version) return
     Object.assign(folder, { built, earlier })
+    folder.held?.[Symbol.dispose]()
+    if (!isEmpty(folder)) folder.held = this.#hold?.(buildsOf(folder).map(each => this.#serve(folder, each)))
     for (const { cid } of buildsOf(folder)) {
       const same = this.#byCid.get(cid) ?? new Set()
       this.#byCid.set(cid, same.add(folder))
@@ -163,6 +174,7 @@ export class FolderTree {
         same?.delete(folder)
         if (same?.size === 0) this.#byCid.delete(cid)
       }
+      folder.held?.[Symbol.dispose]()
       folder.version++
       folder.built = undefined
       folder.earlier = undefined

@@ -2,14 +2,15 @@
  * The entries of one share: of each file that is hashed, and of the folder as one thing. They leave in batches, for the catalog
  * and the transfer.
  */
-import type { PeerKey } from '../../../base/ports.ts'
+
 import type { RefusedEntry } from '../../../catalog/index.ts'
-import type { ServedFile } from '../../../swarm/index.ts'
 import type { Entry } from '../../../wire/entry.ts'
+import type { Holdings, HoldTerms } from '../../holdings/holdings.ts'
 import type { KnownFile, ShareState } from '../share-files.ts'
 import { announcedName } from '../share-name.ts'
 import type { FileFacts } from '../share-ports.ts'
 import type { EntryBatches, SharedEntry } from './entry-batches.ts'
+import { FolderTree } from './folder-tree.ts'
 import { ShareFolder } from './share-folder.ts'
 
 /** Media type of an entry that is a folder. */
@@ -17,7 +18,8 @@ export const FOLDER_MIME = 'inode/directory'
 
 export interface EntriesPorts {
   batches: EntryBatches
-  allowed(asker: PeerKey): boolean
+  holdings: Holdings
+  terms: HoldTerms
   /** Something else lies there than was fetched, and is not offered. */
   onWithheld(absolute: string): void
   /** `saved` changed. */
@@ -36,7 +38,8 @@ export class ShareEntries {
   constructor(share: ShareState, ports: EntriesPorts) {
     this.#share = share
     this.#ports = ports
-    this.folder = new ShareFolder(cid => this.#onFolder(cid), ports.onError)
+    const tree = new FolderTree(folders => ports.holdings.hold({ folders }, ports.terms))
+    this.folder = new ShareFolder(tree, cid => this.#onFolder(cid), ports.onError)
   }
 
   /** Those of the files, and last that of the folder, when it is one. */
@@ -65,11 +68,6 @@ export class ShareEntries {
     if (cid == null) return undefined
     const name = path === '' ? announcedName(saved) : path.slice(path.lastIndexOf('/') + 1)
     return { cid, name, size: files.bytesBelow(inside) }
-  }
-
-  /** A folder in the share, for those who may see the share. */
-  findFolder(cid: string, asker: PeerKey): ServedFile | undefined {
-    return this.#ports.allowed(asker) ? this.folder.tree.find(cid) : undefined
   }
 
   /** A file was hashed, in state `file`. */
@@ -132,6 +130,6 @@ export class ShareEntries {
   }
 
   #shared(entry: Entry, file: FileFacts | undefined): SharedEntry {
-    return { entry, file, isPublic: this.#share.saved.to === 'all', allowed: this.#ports.allowed }
+    return { entry, file, terms: this.#ports.terms }
   }
 }

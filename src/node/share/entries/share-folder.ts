@@ -2,7 +2,7 @@
  * A share as one folder: builds its tree when all files are hashed, and says when it is another one than before.
  */
 import { runInSlices } from '../../timing/run-in-slices.ts'
-import { FolderTree } from './folder-tree.ts'
+import type { FolderTree } from './folder-tree.ts'
 
 /** Changes within this time make one new folder, ms; */
 const COALESCE_MS = 50
@@ -11,7 +11,7 @@ const PAUSE_FACTOR = 9
 
 export class ShareFolder {
   /** What is known of it, while it changes, too. */
-  readonly tree = new FolderTree()
+  readonly tree: FolderTree
   readonly #onBuilt: (cid: string) => void
   readonly #onError: (error: unknown) => void
   #cid: string | undefined
@@ -22,7 +22,8 @@ export class ShareFolder {
   #builtAt = 0
 
   /** @param onBuilt - the folder is complete again and not the one that it was */
-  constructor(onBuilt: (cid: string) => void, onError: (error: unknown) => void) {
+  constructor(tree: FolderTree, onBuilt: (cid: string) => void, onError: (error: unknown) => void) {
+    this.tree = tree
     this.#onBuilt = onBuilt
     this.#onError = onError
   }

@@ -20,8 +20,8 @@ describe('A file of state', () => {
     await using folder = await temporaryFolder()
     const store = new JsonShareStore(folder.join('data/shares.json'))
     assert.deepEqual(await store.load(), [])
-    await Promise.all([store.save([]), store.save([SHARE, { ...SHARE, to: ['ann'] }])])
-    assert.deepEqual(await store.load(), [SHARE, { ...SHARE, to: ['ann'] }])
+    await Promise.all([store.update([SHARE]), store.update([{ ...SHARE, to: ['ann'] }])])
+    assert.deepEqual(await store.load(), [{ ...SHARE, to: ['ann'] }])
     assert.equal((await stat(folder.join('data/shares.json'))).mode & 0o077, 0)
   })
 
@@ -86,7 +86,8 @@ describe('A file of state', () => {
       const items = await store.load()
       assert.deepEqual(items, [good])
       // As the services do it, which know only their own fields.
-      await store.save(structuredClone(items) as never)
+      const copy = structuredClone(items) as never
+      await ('save' in store ? store.save(copy) : store.update(copy))
       const kept = JSON.parse(await readFile(path, 'utf8'))
       assert.deepEqual(kept, [{ ...good, colour: 'red', format: 1 }, newer])
     })
@@ -120,7 +121,7 @@ describe('A file of state', () => {
     }
     syncBuiltinESMExports()
     try {
-      await new JsonShareStore(folder.join('shares.json')).save([SHARE])
+      await new JsonShareStore(folder.join('shares.json')).update([SHARE])
     } finally {
       Object.assign(fs, { open, rename })
       syncBuiltinESMExports()

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { setImmediate as turn } from 'node:timers/promises'
+import { DiskReader } from '../../../../../src/adapters/files/index.ts'
+import { Holdings } from '../../../../../src/node/holdings/holdings.ts'
 import { EntryBatches, type SharedEntry } from '../../../../../src/node/share/entries/entry-batches.ts'
 import { eventually } from '../../../../../src/testnet/eventually.ts'
 import type { Entry } from '../../../../../src/wire/entry.ts'
@@ -17,7 +19,7 @@ function batches() {
       sharedAfter: () => [],
       forget: () => {}
     },
-    served: { add: () => {}, remove: () => {} },
+    holdings: new Holdings('me', new DiskReader(() => undefined)),
     sink: {
       changed: (added, removed) => {
         told.push([...removed.map(({ path }) => `-${path}`), ...added.map(({ path }) => path)])
@@ -33,8 +35,7 @@ function batches() {
 const shared = (about: Entry): SharedEntry => ({
   entry: about,
   file: undefined,
-  isPublic: true,
-  allowed: () => true
+  terms: { audience: 'all' }
 })
 
 const some = (count: number): SharedEntry[] =>

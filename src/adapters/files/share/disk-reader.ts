@@ -1,9 +1,10 @@
 /**
- * Files of shares as the transfer sees them: by cid, block by block, read from where they lie.
+ * Reads held files in place, block by block, for as long as they are unchanged.
  */
+
 import type { BigIntStats } from 'node:fs'
 import { stat } from 'node:fs/promises'
-import type { PeerKey } from '../../../base/ports.ts'
+import { basename } from 'node:path'
 import {
   blockCount,
   blockLength,
@@ -13,80 +14,41 @@ import {
   sha256
 } from '../../../content/index.ts'
 import { NodeError } from '../../../node/api/errors.ts'
-import type { FileFacts, ServedFiles } from '../../../node/share/share-ports.ts'
+import type { FileFacts, FileReader, HeldFile } from '../../../node/holdings/ports.ts'
 import { runInSlices } from '../../../node/timing/run-in-slices.ts'
-import type { BlockSource, ServedFile } from '../../../swarm/ports.ts'
+import type { ServedFile } from '../../../swarm/ports.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { isMissing, meaning } from '../common/disk-error.ts'
 import { traitsOf } from '../download/file-traits.ts'
 import { isUnchanged } from './file-facts.ts'
-import { HandleCache, type HandleCacheOptions } from './handle-cache.ts'
+import { HandleCache } from './handle-cache.ts'
 
 /** How long it may go unnoticed that a path names another file. The open file itself is checked with every block. */
 const PATH_CHECK_MS = 1_000
 
-interface SharedFile {
-  file: FileFacts
-  name: string
-  restricted: boolean
-  allowed(asker: PeerKey): boolean
-}
+/** Block digests of a file in its state, packed. Requested only for files of more than one block. */
+type Digests = (file: FileFacts) => Uint8Array | undefined
 
-export interface SharedFilesOptions {
-  /** Block digests of a file in its state, packed; the hash cache. Asked for files of more than one block only. */
-  digests: (file: FileFacts) => Uint8Array | undefined
-  /** Told when somebody asked for a file that is not as it was added. */
-  onStale?: (absolute: string) => void
-  handles?: Partial<HandleCacheOptions>
-}
+export class DiskReader implements FileReader {
+  readonly #digests: Digests
+  readonly #handles = new HandleCache()
 
-export class SharedFiles implements BlockSource, ServedFiles {
-  readonly #options: SharedFilesOptions
-  readonly #handles: HandleCache
-  /** By cid, then by path. The same content may lie in many places, for several audiences. */
-  readonly #files = new Map<string, Map<string, SharedFile>>()
-
-  constructor(options: SharedFilesOptions) {
-    this.#options = options
-    this.#handles = new HandleCache(options.handles)
+  constructor(digests: Digests) {
+    this.#digests = digests
   }
 
-  /** `root`: cid as text. A file that is there already takes the new facts and audience. */
-  add(root: string, file: FileFacts, allowed: (asker: PeerKey) => boolean, restricted = false): void {
-    const copies = this.#files.get(root) ?? new Map<string, SharedFile>()
-    const name = file.absolute.split(/[\\/]/).at(-1)!.normalize('NFC')
-    this.#files.set(root, copies.set(file.absolute, { file, name, restricted, allowed }))
+  async open(held: HeldFile, onStale?: (absolute: string) => void): Promise<ServedFile | undefined> {
+    const stats = await this.#statsOf(held.file)
+    if (stats !== undefined) return { ...this.#serve(held, onStale), ...traitsOf(stats), ...held.traits }
+    onStale?.(held.file.absolute)
+    return undefined
   }
 
-  remove(root: string, absolute: string): void {
-    const copies = this.#files.get(root)
-    copies?.delete(absolute)
-    if (copies?.size === 0) this.#files.delete(root)
+  release(absolute: string): void {
     this.#handles.drop(absolute)
   }
 
-  async find(root: string, asker: PeerKey): Promise<ServedFile | undefined> {
-    const copies = [...(this.#files.get(root)?.values() ?? [])]
-    // What all may have from one place is no secret in another.
-    const restricted = copies.every(copy => copy.restricted)
-    for (const copy of copies) {
-      if (!copy.allowed(asker)) continue
-      const stats = await this.#statsOf(copy.file)
-      if (stats !== undefined) return { ...this.#serve(root, copy), ...traitsOf(stats), restricted }
-      this.#options.onStale?.(copy.file.absolute)
-    }
-    return undefined
-  }
-
-  /** Path of a copy that is unchanged, for this node itself. */
-  async locate(root: string): Promise<string | undefined> {
-    for (const { file } of this.#files.get(root)?.values() ?? []) {
-      if ((await this.#statsOf(file)) !== undefined) return file.absolute
-    }
-    return undefined
-  }
-
-  /** Closes what is open. What is added stays. */
+  /** Closes all open files. */
   async stop(): Promise<void> {
     await this.#handles.close()
   }
@@ -102,7 +64,9 @@ export class SharedFiles implements BlockSource, ServedFiles {
     }
   }
 
-  #serve(root: string, { file, name }: SharedFile): ServedFile {
+  #serve(held: HeldFile, onStale?: (absolute: string) => void): ServedFile {
+    const { cid: root, file } = held
+    const name = basename(file.absolute).normalize('NFC')
     let checkedAt = performance.now()
     const checkPath = async (): Promise<void> => {
       if (performance.now() - checkedAt < PATH_CHECK_MS) return
@@ -115,21 +79,24 @@ export class SharedFiles implements BlockSource, ServedFiles {
       size: file.size,
       blocks: blockCount(file.size),
       has: block => block >= 0 && block < blockCount(file.size),
-      innerNodes: () => this.#innerNodes(root, file, name),
+      innerNodes: () => this.#innerNodes(held, name),
       read: async (block, into) => {
         try {
           await checkPath()
           return await this.#read(file, name, block, into)
         } catch (error) {
-          throw readError(error, name)
+          const failure = readError(error, name)
+          if (failure instanceof ContentError) onStale?.(file.absolute)
+          throw failure
         }
       }
     }
   }
 
-  async #innerNodes(root: string, file: FileFacts, name: string): Promise<Uint8Array[]> {
+  async #innerNodes(held: HeldFile, name: string): Promise<Uint8Array[]> {
+    const { cid: root, file } = held
     if (file.size <= BLOCK_BYTES) return []
-    const digests = this.#options.digests(file)
+    const digests = held.digests ?? this.#digests(file)
     const nodes = digests == null ? [] : await runInSlices(innerNodesInSteps(digests, file.size))
     // Digests of another state of the file are as good as none.
     const top = nodes[0]
@@ -157,7 +124,6 @@ export class SharedFiles implements BlockSource, ServedFiles {
   #check(file: FileFacts, name: string, stats: Parameters<typeof isUnchanged>[1]): void {
     if (isUnchanged(file, stats)) return
     this.#handles.drop(file.absolute)
-    this.#options.onStale?.(file.absolute)
     throw new ContentError({ code: 'changed', name })
   }
 }

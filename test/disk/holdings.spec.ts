@@ -1,19 +1,23 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { appendFile, rename, unlink, utimes, writeFile } from 'node:fs/promises'
-import { SharedFiles } from '../../../../src/adapters/files/index.ts'
+import { DiskReader } from '../../src/adapters/files/index.ts'
 import {
   buildManifest,
   ContentError,
   type Manifest,
   ManifestVerifier,
   sha256
-} from '../../../../src/content/index.ts'
-import type { FileFacts } from '../../../../src/node/share/share-ports.ts'
-import { BLOCK_BYTES } from '../../../../src/wire/limits.ts'
-import { factsNow, temporaryFolder } from '../temporary.ts'
+} from '../../src/content/index.ts'
+import { Holdings, type HoldTerms } from '../../src/node/holdings/holdings.ts'
+import type { FileFacts } from '../../src/node/share/share-ports.ts'
+import { BLOCK_BYTES } from '../../src/wire/limits.ts'
+import { perTest } from '../support/per-test.ts'
+import { factsNow, temporaryFolder } from './files/temporary.ts'
 
-const ALL = (): boolean => true
+function hold(files: Holdings, cid: string, file: FileFacts, audience: HoldTerms['audience'] = 'all') {
+  return files.hold({ files: [{ cid, file }] }, { audience })
+}
 
 function manifestOf(bytes: Uint8Array): Manifest {
   const digests: Uint8Array[] = []
@@ -27,13 +31,37 @@ function manifestOf(bytes: Uint8Array): Manifest {
 const MEDIUM = Buffer.alloc(64 * 1024 + 1, 2)
 const BIG = Buffer.concat([Buffer.alloc(2 * BLOCK_BYTES, 1), Buffer.from('tail')])
 
-describe('SharedFiles', () => {
+describe('Holdings', () => {
+  const test = perTest()
+  const holdings = (digests?: Uint8Array) => {
+    const reader = new DiskReader(() => digests)
+    test.use({ [Symbol.asyncDispose]: () => reader.stop() })
+    return new Holdings('me', reader)
+  }
+
+  it('keeps the audiences of two holdings of one path apart', async () => {
+    await using folder = await temporaryFolder()
+    const { root } = manifestOf(Buffer.from('x'))
+    const file = await factsNow(await folder.write('a', 'x'))
+    const files = holdings()
+    const shared = hold(files, root, file)
+    const sent = hold(files, root, file, asker => asker === 'ann')
+    const restricted = () =>
+      Promise.all(['me', 'ann', 'bob'].map(async peer => (await files.find(root, peer))?.restricted))
+    assert.deepEqual(await restricted(), [false, false, false])
+    shared[Symbol.dispose]()
+    assert.deepEqual(await restricted(), [true, true, undefined])
+    assert.equal(await files.findPublic(root), undefined)
+    sent[Symbol.dispose]()
+    assert.deepEqual(await restricted(), [undefined, undefined, undefined])
+  })
+
   it('serves the blocks and inner nodes of a file from its place', async () => {
     await using folder = await temporaryFolder()
     const manifest = manifestOf(BIG)
     const file = await factsNow(await folder.write('big.bin', BIG))
-    const files = new SharedFiles({ digests: () => manifest.digests })
-    files.add(manifest.root, file, ALL)
+    const files = holdings(manifest.digests)
+    hold(files, manifest.root, file)
     const served = await files.find(manifest.root, 'ann')
     assert.ok(served != null)
     assert.deepEqual([served.name, served.size, served.blocks], ['big.bin', BIG.length, 3])
@@ -46,31 +74,29 @@ describe('SharedFiles', () => {
     assert.equal((await served.read(1, into)).buffer, into.buffer)
     assert.ok(BIG.subarray(BLOCK_BYTES, 2 * BLOCK_BYTES).equals(into))
     await assert.rejects(served.read(3), RangeError)
-    await files.stop()
   })
 
   it('serves an empty file', async () => {
     await using folder = await temporaryFolder()
     const { root } = manifestOf(new Uint8Array(0))
-    const files = new SharedFiles({ digests: () => undefined })
-    files.add(root, await factsNow(await folder.write('empty', '')), ALL)
+    const files = holdings()
+    hold(files, root, await factsNow(await folder.write('empty', '')))
     const served = await files.find(root, 'ann')
     assert.equal((await served!.read(0)).length, 0)
     assert.deepEqual(await served!.innerNodes(), [])
-    await files.stop()
   })
 
   it('shows a file to its audience only, and looks for a copy that everyone may see', async () => {
     await using folder = await temporaryFolder()
     const { root } = manifestOf(Buffer.from('x'))
-    const files = new SharedFiles({ digests: () => undefined })
-    files.add(root, await factsNow(await folder.write('private', 'x')), asker => asker === 'ann')
+    const files = holdings()
+    hold(files, root, await factsNow(await folder.write('private', 'x')), asker => asker === 'ann')
     assert.equal((await files.find(root, 'ann'))?.name, 'private')
     assert.equal(await files.find(root, 'bob'), undefined)
     const open = await factsNow(await folder.write('public', 'x'))
-    files.add(root, open, ALL)
+    const held = hold(files, root, open)
     assert.equal((await files.find(root, 'bob'))?.name, 'public')
-    files.remove(root, open.absolute)
+    held[Symbol.dispose]()
     assert.equal(await files.find(root, 'bob'), undefined)
   })
 
@@ -92,24 +118,23 @@ describe('SharedFiles', () => {
       const { root } = manifestOf(MEDIUM)
       const file = await factsNow(await folder.write('a', MEDIUM))
       await utimes(file.absolute, 1_000, 1_000)
-      const files = new SharedFiles({ digests: () => undefined })
-      files.add(root, await factsNow(file.absolute), ALL)
+      const files = holdings()
+      hold(files, root, await factsNow(file.absolute))
       const served = await files.find(root, 'ann')
       await served!.read(0)
       await change(file)
       await assert.rejects(served!.read(0), isFault('changed'))
       assert.equal(await files.find(root, 'ann'), undefined)
-      await files.stop()
     })
   }
 
   it('finds a small file as it is or not at all, and many at once', async () => {
     await using folder = await temporaryFolder()
     const names = Array.from({ length: 200 }, (_, i) => `file ${i}`)
-    const files = new SharedFiles({ digests: () => undefined })
+    const files = holdings()
     const roots = names.map(each => manifestOf(Buffer.from(each)).root)
     for (const [i, each] of names.entries())
-      files.add(roots[i] as string, await factsNow(await folder.write(each)), ALL)
+      hold(files, roots[i] as string, await factsNow(await folder.write(each)))
     await appendFile(folder.join('file 7'), 'x')
     await unlink(folder.join('file 8'))
     const found = await Promise.all(roots.map(root => files.find(root, 'ann')))
@@ -120,43 +145,40 @@ describe('SharedFiles', () => {
       read,
       names.map((each, i) => (i === 7 || i === 8 ? undefined : each))
     )
-    await files.stop()
   })
 
   it('does not wait for a pipe that stands in the place of a file', async () => {
     await using folder = await temporaryFolder()
     const [small, large] = [await folder.write('small'), await folder.write('large', MEDIUM)]
-    const files = new SharedFiles({ digests: () => undefined })
+    const files = holdings()
     const roots = [manifestOf(Buffer.from('small')).root, manifestOf(MEDIUM).root] as const
-    files.add(roots[0], await factsNow(small), ALL)
-    files.add(roots[1], await factsNow(large), ALL)
+    hold(files, roots[0], await factsNow(small))
+    hold(files, roots[1], await factsNow(large))
     for (const path of [small, large]) {
       await unlink(path)
       execFileSync('mkfifo', [path])
     }
     for (const root of roots) assert.equal(await files.find(root, 'ann'), undefined)
-    await files.stop()
   })
 
   it('does not wait for a pipe that took the place of a file between two blocks', async () => {
     await using folder = await temporaryFolder()
     const path = await folder.write('large', MEDIUM)
-    const files = new SharedFiles({ digests: () => undefined })
+    const files = holdings()
     const { root } = manifestOf(MEDIUM)
-    files.add(root, await factsNow(path), ALL)
+    hold(files, root, await factsNow(path))
     const served = await files.find(root, 'ann')
     await unlink(path)
     execFileSync('mkfifo', [path])
     await assert.rejects(served!.read(0), /cannot read large/)
-    await files.stop()
   })
 
   it('tells a vanished file by its name, not its path', async () => {
     await using folder = await temporaryFolder()
     const { root } = manifestOf(MEDIUM)
     const file = await factsNow(await folder.write('a', MEDIUM))
-    const files = new SharedFiles({ digests: () => undefined })
-    files.add(root, file, ALL)
+    const files = holdings()
+    hold(files, root, file)
     const served = await files.find(root, 'ann')
     await unlink(file.absolute)
     await assert.rejects(
@@ -168,8 +190,8 @@ describe('SharedFiles', () => {
   it('has no inner nodes from digests of something else', async () => {
     await using folder = await temporaryFolder()
     const manifest = manifestOf(BIG)
-    const files = new SharedFiles({ digests: () => new Uint8Array(96) })
-    files.add(manifest.root, await factsNow(await folder.write('a', BIG)), ALL)
+    const files = holdings(new Uint8Array(96))
+    hold(files, manifest.root, await factsNow(await folder.write('a', BIG)))
     await assert.rejects((await files.find(manifest.root, 'ann'))!.innerNodes(), isFault('changed'))
   })
 
@@ -177,15 +199,13 @@ describe('SharedFiles', () => {
     await using folder = await temporaryFolder()
     const { root } = manifestOf(MEDIUM)
     const file = await factsNow(await folder.write('a', MEDIUM))
-    const files = new SharedFiles({ digests: () => undefined })
-    files.add(root, file, ALL)
+    const files = holdings()
+    hold(files, root, file)
     const served = await files.find(root, 'ann')
     await served!.read(0)
     await rename(file.absolute, folder.join('b'))
     assert.equal((await served!.read(0)).length, MEDIUM.length)
     assert.equal(await files.find(root, 'ann'), undefined)
-    assert.equal(await files.locate(root), undefined)
-    await files.stop()
   })
 })
 

@@ -1,0 +1,147 @@
+/**
+ * A durable JSON list whose updates cost their own size, not that of the list.
+ *
+ * A short list is rewritten on each update. Updates of a long one are appended to `NAME.journal`, one batch per line, and merged
+ * into the list when the journal outgrows it. Replaying a journal over the merged list changes nothing, so a crash between the
+ * merge and the removal of the journal is harmless.
+ */
+import { open, readFile, rm } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import * as z from 'zod'
+import { setAside } from './atomic-write.ts'
+import { diskError, isMissing } from './disk-error.ts'
+import { JsonList, type StateFileOptions } from './state-files.ts'
+import { syncFolder } from './sync-folder.ts'
+
+/** Up to this size a rewrite costs about as much as an append: one sync of a few pages. */
+const SHORT_LIST_BYTES = 16 * 1024
+
+/** New values by key; null removes. */
+type Batch<Item> = Map<string, Item | null>
+
+export class JournaledList<Item extends object> {
+  readonly #list: JsonList<Item>
+  readonly #journal: string
+  readonly #line: z.ZodType<Array<[string, Item | null]>>
+  readonly #keyOf: (item: Item) => string
+  readonly #options: StateFileOptions
+  /** The saved state. */
+  #items = new Map<string, Item>()
+  #listBytes = 0
+  #journalBytes = 0
+  /** Collects updates while a write is in progress. */
+  #next: { batch: Batch<Item>; written: Promise<void> } | undefined
+  #last: Promise<void> = Promise.resolve()
+
+  constructor(
+    path: string,
+    { schema, keyOf }: { schema: z.ZodObject & z.ZodType<Item>; keyOf: (item: Item) => string },
+    options: StateFileOptions = {}
+  ) {
+    this.#list = new JsonList<Item>(path, { schema, keyOf, durable: true }, options)
+    this.#journal = `${path}.journal`
+    this.#line = z.array(z.tuple([z.string(), z.nullable(schema as z.ZodType<Item>)]))
+    this.#keyOf = keyOf
+    this.#options = options
+  }
+
+  /** All readable items. Damaged files are set aside. Call it before any update. @throws NodeError `disk` */
+  async load(): Promise<Item[]> {
+    const items = await this.#list.load()
+    this.#items = new Map(items.map(item => [this.#keyOf(item), item]))
+    this.#listBytes = JSON.stringify(items).length
+    await this.#replay()
+    return structuredClone([...this.#items.values()])
+  }
+
+  /** Durable when it resolves, and not applied when it rejects. Concurrent calls share one write. @throws NodeError `disk` */
+  update(changed: readonly Item[], removedKeys: readonly string[] = []): Promise<void> {
+    if (this.#next === undefined) {
+      const batch: Batch<Item> = new Map()
+      this.#next = { batch, written: this.#inTurn(() => this.#write(batch)) }
+    }
+    for (const key of removedKeys) this.#next.batch.set(key, null)
+    for (const item of changed) this.#next.batch.set(this.#keyOf(item), item)
+    return this.#next.written
+  }
+
+  /** Waits for earlier updates, then merges the journal into the list. @throws NodeError `disk` */
+  compact(): Promise<void> {
+    return this.#inTurn(async () => {
+      if (this.#journalBytes > 0) await this.#rewrite(this.#items)
+    })
+  }
+
+  #inTurn(work: () => Promise<void>): Promise<void> {
+    this.#last = this.#last.then(work, work)
+    return this.#last
+  }
+
+  async #write(pending: Batch<Item>): Promise<void> {
+    this.#next = undefined
+    if (pending.size === 0) return
+    const batch = structuredClone(pending)
+    if (this.#journalBytes > this.#listBytes) await this.#rewrite(this.#items)
+    if (this.#journalBytes === 0 && this.#listBytes < SHORT_LIST_BYTES)
+      return await this.#rewrite(apply(new Map(this.#items), batch))
+    await this.#append(Buffer.from(`${JSON.stringify([...batch])}\n`))
+    apply(this.#items, batch)
+  }
+
+  async #rewrite(items: Map<string, Item>): Promise<void> {
+    const all = [...items.values()]
+    await this.#list.save(all)
+    this.#items = items
+    this.#listBytes = JSON.stringify(all).length
+    if (this.#journalBytes === 0) return
+    await rm(this.#journal, { force: true })
+    await syncFolder(dirname(this.#journal))
+    this.#journalBytes = 0
+  }
+
+  async #append(line: Uint8Array): Promise<void> {
+    const at = this.#journalBytes
+    try {
+      await using file = await open(this.#journal, at === 0 ? 'w' : 'r+', 0o600)
+      // A crash or a full disk may have left part of a line.
+      await file.truncate(at)
+      for (let done = 0; done < line.length; )
+        done += (await file.write(line, done, line.length - done, at + done)).bytesWritten
+      await file.sync()
+    } catch (error) {
+      throw diskError(error, 'write', this.#journal)
+    }
+    if (at === 0) await syncFolder(dirname(this.#journal))
+    this.#journalBytes += line.length
+  }
+
+  async #replay(): Promise<void> {
+    const bytes = await readFile(this.#journal).catch(error => {
+      if (isMissing(error)) return Buffer.alloc(0)
+      throw diskError(error, 'read', this.#journal)
+    })
+    // A line without its end was never confirmed to the caller.
+    this.#journalBytes = bytes.lastIndexOf('\n') + 1
+    let damage: unknown
+    for (const line of bytes.toString().split('\n').slice(0, -1)) {
+      try {
+        apply(this.#items, this.#line.parse(JSON.parse(line)))
+      } catch (error) {
+        damage ??= error
+      }
+    }
+    if (damage === undefined) return
+    this.#journalBytes = 0
+    await this.#rewrite(this.#items)
+    const aside = setAside(this.#journal)
+    this.#options.onCorrupt?.(aside, damage)
+  }
+}
+
+function apply<Item>(items: Map<string, Item>, batch: Iterable<[string, Item | null]>): Map<string, Item> {
+  for (const [key, item] of batch) {
+    if (item === null) items.delete(key)
+    else items.set(key, item)
+  }
+  return items
+}

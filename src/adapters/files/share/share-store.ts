@@ -1,0 +1,28 @@
+/**
+ * The saved list of shares: `shares.json`.
+ */
+import * as z from 'zod'
+import type { SavedShare, ShareStore } from '../../../node/share/share-ports.ts'
+import { JournaledList } from '../common/journaled-list.ts'
+import type { StateFileOptions } from '../common/state-files.ts'
+
+const SHARE = z.object({
+  id: z.string().regex(/^[0-9a-f]{8}$/),
+  path: z.string().min(1),
+  name: z.string().min(1),
+  called: z.string().min(1).optional(),
+  kind: z.enum(['share', 'download']),
+  to: z.union([z.enum(['all', 'lan']), z.array(z.string())]),
+  only: z.array(z.string()).optional(),
+  cids: z.array(z.string().nullable()).optional(),
+  secrets: z.literal('left-out').optional(),
+  given: z.string().min(1).optional(),
+  missingSince: z.number().optional(),
+  inode: z.string().optional()
+})
+
+export class JsonShareStore extends JournaledList<SavedShare> implements ShareStore {
+  constructor(path: string, options?: StateFileOptions) {
+    super(path, { schema: SHARE, keyOf: ({ id }) => id }, options)
+  }
+}

@@ -1,0 +1,116 @@
+/**
+ * The registry of complete content on this node, and of who may read it. Shares, finished downloads, replicas and sends add to it;
+ * everything that needs the bytes of a cid looks it up here.
+ */
+import type { PeerKey } from '../../base/ports.ts'
+import type { BlockSource, ServedFile } from '../../swarm/index.ts'
+import type { FileReader, HeldFile } from './ports.ts'
+
+export interface HeldTree {
+  files?: readonly HeldFile[]
+  folders?: readonly ServedFile[]
+}
+
+export interface HoldTerms {
+  /** Checked on every request. This node itself may always read. */
+  audience: 'all' | ((asker: PeerKey) => boolean)
+  /** A held file has changed or is missing. It is not served in that state. */
+  onStale?: ((absolute: string) => void) | undefined
+}
+
+interface Holding {
+  content: HeldFile | ServedFile
+  terms: HoldTerms
+}
+
+/** By cid. The same content may be held at several paths, and one path by several owners. */
+type Index = Map<string, Set<Holding>>
+
+export class Holdings implements BlockSource {
+  readonly #self: PeerKey
+  readonly #reader: FileReader
+  readonly #public: Index = new Map()
+  readonly #private: Index = new Map()
+  /** Number of holdings at each path. */
+  readonly #paths = new Map<string, number>()
+
+  constructor(self: PeerKey, reader: FileReader) {
+    this.#self = self
+    this.#reader = reader
+  }
+
+  /** Serves content from now until the result is disposed. Other holdings of the same content are unaffected. */
+  hold({ files = [], folders = [] }: HeldTree, terms: HoldTerms): Disposable {
+    const held = [...files, ...folders].map(content => ({ content, terms }))
+    for (const holding of held) this.#add(holding)
+    return {
+      [Symbol.dispose]: () => {
+        for (const holding of held.splice(0)) this.#remove(holding)
+      }
+    }
+  }
+
+  /** Prefers content held for `asker` in particular, so that a send delivers its own dates and modes. */
+  async find(cid: string, asker: PeerKey): Promise<ServedFile | undefined> {
+    for (const holding of this.#private.get(cid) ?? []) {
+      const served = this.#allows(holding.terms, asker) ? await this.#open(holding) : undefined
+      if (served !== undefined) return { ...served, restricted: !this.isPublic(cid) }
+    }
+    return await this.findPublic(cid)
+  }
+
+  /** Only content that anyone may read. Use it whenever a peer chose the cid and the bytes will be copied. */
+  async findPublic(cid: string): Promise<ServedFile | undefined> {
+    for (const holding of this.#public.get(cid) ?? []) {
+      const served = await this.#open(holding)
+      if (served !== undefined) return { ...served, restricted: false }
+    }
+    return undefined
+  }
+
+  /** Whether a cid is registered for everyone. Does not check the disk. */
+  isPublic(cid: string): boolean {
+    return this.#public.has(cid)
+  }
+
+  hasPath(absolute: string): boolean {
+    return this.#paths.has(absolute)
+  }
+
+  #allows({ audience }: HoldTerms, asker: PeerKey): boolean {
+    return audience === 'all' || asker === this.#self || audience(asker)
+  }
+
+  async #open({ content, terms }: Holding): Promise<ServedFile | undefined> {
+    return 'file' in content ? await this.#reader.open(content, terms.onStale) : content
+  }
+
+  #add(holding: Holding): void {
+    const [index, cid] = this.#slotOf(holding)
+    index.set(cid, (index.get(cid) ?? new Set()).add(holding))
+    if ('file' in holding.content) this.#countPath(holding.content.file.absolute, 1)
+  }
+
+  #remove(holding: Holding): void {
+    const [index, cid] = this.#slotOf(holding)
+    const others = index.get(cid)
+    others?.delete(holding)
+    if (others?.size === 0) index.delete(cid)
+    if ('file' in holding.content) this.#countPath(holding.content.file.absolute, -1)
+  }
+
+  #slotOf({ content, terms }: Holding): [Index, string] {
+    return [
+      terms.audience === 'all' ? this.#public : this.#private,
+      'file' in content ? content.cid : content.root
+    ]
+  }
+
+  #countPath(absolute: string, change: 1 | -1): void {
+    const count = (this.#paths.get(absolute) ?? 0) + change
+    if (count > 0) this.#paths.set(absolute, count)
+    else this.#paths.delete(absolute)
+    // The path may name a different file than the cached handle does.
+    this.#reader.release(absolute)
+  }
+}

@@ -1,0 +1,42 @@
+/**
+ * What the registry of held content needs from the disk.
+ */
+import type { ServedFile } from '../../swarm/index.ts'
+import type { FileTraits } from '../../wire/file-message.ts'
+
+/**
+ * A file in one state of its content. Size, `mtimeNs` and `inode` do not tell it alone: programs that copy or unpack put the old
+ * time back, and the inode of a deleted file goes to the next new one.
+ */
+export interface FileFacts {
+  /** Real path on this machine. Never told to a peer. */
+  absolute: string
+  /** Bytes. */
+  size: number
+  /** Time of the last change, ns since the epoch, as far as no program set another one. */
+  mtimeNs: bigint
+  inode: bigint
+  /** When it was made, whatever it was called then; 0 where the file system does not say. */
+  birthtimeNs: bigint
+}
+
+/** A file on disk whose cid is known. */
+export interface HeldFile {
+  cid: string
+  file: FileFacts
+  /** sha2-256 of each block, packed. Default: from the hash cache. */
+  digests?: Uint8Array | undefined
+  /** Override the date and mode on disk. */
+  traits?: FileTraits | undefined
+}
+
+export interface FileReader {
+  /**
+   * Undefined when the file is missing or has changed.
+   *
+   * @param onStale - called when that is detected, now or during a later read
+   */
+  open(held: HeldFile, onStale?: (absolute: string) => void): Promise<ServedFile | undefined>
+  /** Closes any cached handle of a file. */
+  release(absolute: string): void
+}
