@@ -127,6 +127,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     self,
     bootstrap: options.bootstrap ?? [],
     dial,
+    discovers: dial && options.lan !== false,
     maxChosen: maxNeighbours,
     contacts,
     links: {

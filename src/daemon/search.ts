@@ -83,6 +83,7 @@ export function createSearch(
     nicknameOf: peer => links.nickname(peer) ?? catalog.nickname(peer),
     store,
     links,
+    joiningMs: () => network.supervisor.joiningMs(),
     index: index.search,
     providers: new ProviderProbe({
       client: probeClient,

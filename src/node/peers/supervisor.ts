@@ -21,6 +21,9 @@ const REFUSED_RETRY_MS = 60_000
 const UNTOLD_PATIENCE_MS = 6_000
 /** Whoever dialled opens the link. We open one to a caller who did not, ms after it came. */
 const CALLER_PATIENCE_MS = 3_000
+/** Time after the start in which a first neighbour is expected: from two rounds of mDNS, and from a bootstrap peer that starts late. */
+const LAN_JOIN_MS = 3_000
+const BOOTSTRAP_JOIN_MS = 30_000
 
 export interface SupervisorOptions {
   self: PeerKey
@@ -28,6 +31,8 @@ export interface SupervisorOptions {
   bootstrap: string[]
   /** False: dials nobody but `bootstrap` and `connect`. */
   dial: boolean
+  /** LAN discovery is running. */
+  discovers?: boolean
   /** Neighbours by our own choice. Default: MAX_CHOSEN_NEIGHBOURS. */
   maxChosen?: number | undefined
   contacts: Contacts
@@ -50,6 +55,7 @@ export class Supervisor {
   /** Peers that the user disconnected: neither dialled nor let in until the user connects them. */
   readonly #shunned = new Set<PeerKey>()
   #signal: AbortSignal | undefined
+  #startedAt = 0
   #timer: NodeJS.Timeout | undefined
   readonly #work = new Set<Promise<void>>()
 
@@ -60,6 +66,7 @@ export class Supervisor {
 
   async start(signal: AbortSignal): Promise<void> {
     this.#signal = signal
+    this.#startedAt = performance.now()
     const now = this.#options.clock.now()
     for (const address of this.#options.bootstrap) this.#addAddress(address, now)
     if (this.#options.dial) {
@@ -75,6 +82,15 @@ export class Supervisor {
     clearInterval(this.#timer)
     this.#signal = undefined
     await Promise.allSettled(this.#work)
+  }
+
+  /** How much longer a first neighbour can be expected, ms. A connection attempt extends it, so ask again afterwards. */
+  joiningMs(): number {
+    const { bootstrap, discovers } = this.#options
+    const windowMs = bootstrap.length > 0 ? BOOTSTRAP_JOIN_MS : discovers === true ? LAN_JOIN_MS : 0
+    const isConnecting =
+      this.#linking.size > 0 || (this.#dialling.size > 0 && performance.now() - this.#startedAt < LAN_JOIN_MS)
+    return Math.max(this.#startedAt + windowMs - performance.now(), isConnecting ? TICK_MS : 0)
   }
 
   /** Somebody was heard on the LAN, or named by the peer `from`. */

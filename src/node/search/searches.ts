@@ -1,6 +1,7 @@
 /**
  * Searches of this node and answers to those of its neighbours: drives both with real time.
  */
+
 import { EventEmitter, on } from 'node:events'
 import { Counters } from '../../base/counters.ts'
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
@@ -21,7 +22,9 @@ import { encodeSearchMessage, type SearchMessage, type WireHit } from '../../wir
 import type { NodeEvent, SearchEvent, SearchRequest } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
 import { AnswerCpuBudget } from '../peers/answer-cpu-budget.ts'
+import { ChangeSignal } from '../timing/change-signal.ts'
 import { StallAwareClock } from '../timing/stall-aware-clock.ts'
+import { timeLimit } from '../timing/time-limit.ts'
 import { type IndexSearch, wordFrequency } from '../word-index/index-search.ts'
 import type { ProviderCheck, SearchLinks } from './ports.ts'
 import { type CheckedSearch, checkSearch } from './search-request.ts'
@@ -41,6 +44,8 @@ export interface SearchesOptions {
   nicknameOf(peer: PeerKey): string | undefined
   store: Pick<EntryStore, 'search' | 'count'>
   links: SearchLinks
+  /** How much longer the node's first neighbour is worth waiting for, ms. Default: 0. */
+  joiningMs?: (() => number) | undefined
   /** The word index; undefined: there is none to ask. */
   index?: (SearchIndex & Pick<IndexSearch, 'ask'>) | undefined
   /** Undefined: nobody is asked whether they have what others say. */
@@ -70,6 +75,7 @@ export class Searches {
   readonly #reputation: Reputation
   readonly #decoys: Decoys
   readonly #ports: Omit<SearchPorts, 'onEvent'>
+  readonly #joins = new ChangeSignal()
   #stopTicking: (() => void) | undefined
   #ended = new AbortController()
 
@@ -106,7 +112,10 @@ export class Searches {
     this.#ended = new AbortController()
     const { links } = this.#options
     for (const { peer } of links.neighbours()) this.#engine.addNeighbour(peer, this.#now())
-    links.onJoin(peer => this.#engine.addNeighbour(peer, this.#now()))
+    links.onJoin(peer => {
+      this.#engine.addNeighbour(peer, this.#now())
+      this.#joins.notify()
+    })
     links.onLeave(peer => this.#perform(this.#engine.removeNeighbour(peer, this.#now())))
     links.onMessage((peer, message) => this.#perform(this.#engine.onMessage(peer, message, this.#now())))
   }
@@ -137,6 +146,8 @@ export class Searches {
   }
 
   async *#run({ query, options }: CheckedSearch, signal: AbortSignal): AsyncGenerator<SearchEvent> {
+    const isAlone = this.#options.links.neighbours().length === 0
+    const timeoutMs = isAlone ? await this.#waitToJoin(options.timeoutMs, signal) : options.timeoutMs
     signal.throwIfAborted()
     this.#checkRoom()
     const { self, nicknameOf, emit } = this.#options
@@ -144,7 +155,7 @@ export class Searches {
     const events = on(emitter, 'event', { signal }) as AsyncIterable<[SearchEvent]>
     const search = new SearchRun({
       query,
-      session: { self, reputation: this.#reputation, ...options },
+      session: { self, reputation: this.#reputation, ...options, timeoutMs },
       store: this.#store,
       nicknameOf,
       counts: this.#counts,
@@ -170,6 +181,19 @@ export class Searches {
       this.#keepTicking()
       emit?.({ type: 'search:ended', text: query.text, hits })
     }
+  }
+
+  /** Waits for the first neighbour of a node that is still joining. @returns what is left of `timeoutMs` */
+  async #waitToJoin(timeoutMs: number, signal: AbortSignal): Promise<number> {
+    const deadline = performance.now() + timeoutMs
+    const waitMs = (): number => Math.min(this.#options.joiningMs?.() ?? 0, deadline - performance.now())
+    while (this.#joins.count === 0 && waitMs() > 0 && !signal.aborted) {
+      using limit = timeLimit(Math.max(1, waitMs()), signal)
+      await this.#joins.after(0, limit.signal)
+    }
+    // A search that asks nobody does no I/O, so a caller that repeats it would block the event loop.
+    await new Promise(resolve => setImmediate(resolve))
+    return Math.max(1, Math.ceil(deadline - performance.now()))
   }
 
   #checkRoom(): void {
