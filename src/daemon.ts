@@ -2,7 +2,6 @@
  * The composition root: which adapter goes into which port, and in what order things start. Stopping is the reverse.
  */
 import { randomBytes } from 'node:crypto'
-import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import pino from 'pino'
 import {
@@ -183,7 +182,7 @@ async function makeParts(
   const context = { ...hostContext, self, inData, warn, onCorrupt }
 
   const hooks: CatalogHooks = {
-    announced: () => [...transfer.shares.announced(), ...(copies?.announced() ?? [])],
+    announced: () => [...transfer.shares.announced(), ...entries.all()],
     onEntries: (provider, entries) => wants.onEntries(provider, entries)
   }
   const catalog = await openCatalog(context, network, hooks, closing)
@@ -192,10 +191,10 @@ async function makeParts(
     sent: text => send.sends.answer(text)
   })
   const hidden: BlockSource = {
-    find: async (root, asker) => (await copies?.find(root, asker)) ?? (await send.sends.find(root, asker))
+    find: async (root, asker) => await send.sends.find(root, asker)
   }
   const transfer = createTransfer(context, network, catalog, search, hidden, folder.path)
-  const { replicas, copies } = createReplicas(context, network, search, transfer, folder.path)
+  const { replicas, entries } = createReplicas(context, network, search, transfer)
   const send = createSend(context, network, search, transfer, folder.path)
   const answers = createValues(context, network, transfer)
   const wants = new Wants({
@@ -215,7 +214,7 @@ async function makeParts(
   const { traffic, links, contacts, view, reach, guard, supervisor } = network
   const { shares, downloads, own, uploads, rates, hashPool, server } = transfer
   const { index, searches, finder, indexExchange, records } = search
-  const writer = addedFileWriter(self)
+  const writer = addedFileWriter(self, transfer.disks)
   const node = new P2pNode({
     self,
     nickname,
@@ -248,9 +247,7 @@ async function makeParts(
     supervisor,
     shares,
     added: new AddedFiles(options.downloads, shares, writer),
-    writer,
     files: transfer.partFiles,
-    removeFile: async path => await rm(path, { force: true }),
     random,
     catalog: catalog.sync,
     searches,
@@ -318,6 +315,7 @@ async function startParts(
   stopping.defer(() => search.client.stop())
   stopping.defer(() => search.probeClient.stop())
   stopping.defer(async () => await transfer.partFiles.stop())
+  await transfer.downloadStore.adoptReplicas(join(options.data, 'replicas', 'downloads'))
   await run(transfer.downloads, signal)
   await run(replicas, signal)
   await run(send.sends)

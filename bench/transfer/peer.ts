@@ -109,6 +109,7 @@ async function getOurs(node: Libp2p, job: Job, peer: string): Promise<string> {
       load: async () => [],
       save: async () => {},
       saveData: async () => {},
+      appendData: async () => {},
       loadData: async () => undefined,
       remove: async () => {}
     },
@@ -118,16 +119,20 @@ async function getOurs(node: Libp2p, job: Job, peer: string): Promise<string> {
         yield peer
       }
     },
-    own: { find: async () => undefined },
+    holdings: { find: async () => undefined, findPublic: async () => undefined },
+    overlapsShare: async () => false,
     self: node.peerId.toString(),
     clock,
     random: { next: Math.random, bytes: length => crypto.getRandomValues(new Uint8Array(length)) },
     folder: job.folder,
-    onFinished: () => {}
+    hold: async () => {}
   })
   await downloads.start(new AbortController().signal)
   let path = ''
-  for await (const event of downloads.get({ target: job.root }, { signal: new AbortController().signal }))
+  for await (const event of downloads.get(
+    { target: { cid: job.root } },
+    { signal: new AbortController().signal }
+  ))
     path = event.path
   return path
 }

@@ -27,7 +27,7 @@ export function createSend(
   context: NodeContext,
   { host, dialer, contacts, links, strike }: Network,
   { finder }: Search,
-  { hashCache, hashPool, downloads, reader }: Transfer,
+  { hashCache, hashPool, downloads, reader, folders }: Transfer,
   dataFolder: string
 ): SendServices {
   const { self, nickname, clock, random, log } = context
@@ -50,6 +50,7 @@ export function createSend(
         watcher: new Watcher(),
         store: { load: async () => [], update: async () => undefined, compact: async () => undefined },
         holdings: served,
+        folders,
         sink: { changed: () => undefined },
         clock,
         random,

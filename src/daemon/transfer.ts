@@ -8,7 +8,9 @@ import {
   diskPartFiles,
   HashPool,
   isOnNetworkDisk,
+  JsonFolderStore,
   JsonShareStore,
+  MountedDisks,
   mimeType,
   Scanner,
   Watcher
@@ -37,6 +39,9 @@ export interface Transfer {
   shares: Shares
   holdings: Holdings
   reader: DiskReader
+  folders: JsonFolderStore
+  disks: MountedDisks
+  downloadStore: DownloadStore
   hashCache: SqliteHashCache
   hashPool: HashPool
   /** Files and folders that this node shares. */
@@ -78,6 +83,7 @@ export function createTransfer(
   })
   const reader = new DiskReader(file => hashCache.digests(file))
   const holdings = new Holdings(self, reader)
+  const folders = new JsonFolderStore(inData('folders'))
   const shares = new Shares(
     {
       scanner: new Scanner(),
@@ -86,6 +92,7 @@ export function createTransfer(
       watcher: new Watcher(),
       store: new JsonShareStore(inData('shares.json'), { onCorrupt }),
       holdings,
+      folders,
       sink: withoutReplicas(entries),
       clock,
       random,
@@ -110,13 +117,19 @@ export function createTransfer(
     offers: (peer, root) => catalog.store.byCid(root).some(({ provider }) => provider === peer),
     onBegan: upload => events.emit({ type: 'upload:began', ...upload })
   })
-  const partFiles = diskPartFiles()
+  const onError = (err: unknown): void => log.debug({ err }, 'downloads')
+  const disks = new MountedDisks(inData('disks.json'), { onCorrupt, onError })
+  const downloadStore = new DownloadStore(inData('downloads'), onCorrupt)
+  const partFiles = diskPartFiles(disks)
   const downloads = new Downloads({
     client,
     files: partFiles,
-    store: new DownloadStore(inData('downloads'), onCorrupt),
+    store: downloadStore,
     finder,
-    own,
+    holdings: { find: own.find, findPublic: cid => holdings.findPublic(cid) },
+    overlapsShare: path => shares.overlaps(path),
+    reshare,
+    onError,
     self,
     clock,
     random,
@@ -124,19 +137,16 @@ export function createTransfer(
     introduce: async (peer, addresses, from) => void (await contacts.learn(peer, addresses, from)),
     nicknameOf: peer => network.links.nickname(peer) ?? catalog.sync.nickname(peer),
     folder: options.downloads,
-    onFinished: (path, manifest, target) => {
-      shares.addFinished(path, manifest, target).catch(err => log.warn({ err }, `${path} is not shared`))
-    },
-    onFolderFinished: (path, files, target) => {
-      shares.addFinishedFolder(path, files, target).catch(err => log.warn({ err }, `${path} is not shared`))
-    },
+    hold: (result, target) =>
+      'files' in result
+        ? shares.addFinishedFolder(result.path, result.files, target, result.nodes)
+        : shares.addFinished(result.path, result.manifest, target),
     onUpdated: download => events.emit({ type: 'download:updated', download }),
     onSource: (cid, peer, state) => log.debug({ cid, peer, state }, 'source of a download')
   })
   const server = new FileServer({
     host,
-    // Who does not offer what was fetched does not do so while it is fetched.
-    sources: reshare ? [holdings, downloads, hidden] : [holdings, hidden],
+    sources: [own, downloads],
     uploads,
     knownSources: (root, asker) =>
       knownSources(root, asker, { self, store: catalog.store, uploads, downloads, own, contacts }),
@@ -146,6 +156,9 @@ export function createTransfer(
     shares,
     holdings,
     reader,
+    folders,
+    disks,
+    downloadStore,
     hashCache,
     hashPool,
     own,

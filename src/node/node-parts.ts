@@ -32,6 +32,7 @@ export interface NodeParts extends TargetPorts, Omit<EncryptedPorts, 'downloads'
   version: string
   /** On this machine. */
   data: string
+  downloadsFolder: string
   clock: Clock
   store: Pick<EntryStore, 'search' | 'byCid' | 'count'>
   events: EventLog

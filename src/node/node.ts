@@ -185,8 +185,7 @@ export class P2pNode implements NodeApi {
       self,
       mimeOf,
       onRead: () => this.#parts.onUserWaits?.(),
-      download: (of: string, options: { timeoutMs: number | undefined; signal: AbortSignal }) =>
-        downloads.read(of, options)
+      download: downloads.read.bind(downloads)
     }
     return await openContent({ ...request, target }, ports, signal)
   }

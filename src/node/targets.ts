@@ -1,6 +1,7 @@
 /**
  * What people mean by a row, a cid, a link, a path or the name of a peer; and links for others.
  */
+
 import { isAbsolute } from 'node:path'
 import type { PeerKey } from '../base/ports.ts'
 import type { EntryStore } from '../catalog/index.ts'
@@ -8,6 +9,7 @@ import { ContentError, formatLink, formatPlainLink, readPasted } from '../conten
 import type { BlockSource } from '../swarm/index.ts'
 import type { Download, LinkView } from './api/api.ts'
 import { NodeError } from './api/errors.ts'
+import type { Target } from './download/download-record.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
 import type { HostView } from './node-ports.ts'
 import type { Contacts } from './peers/ports.ts'
@@ -79,17 +81,20 @@ export class Targets {
     return this.#ports.links.nickname(peer) ?? this.#ports.catalog.nickname(peer)
   }
 
-  /** A row's number, a cid or a link, as a link with all that is known of it. */
-  async resolve(target: string, terminal: string | undefined): Promise<string> {
+  /** A row's number, a cid or a link, with all that is known of it. */
+  async resolve(target: string, terminal: string | undefined): Promise<Target> {
     if (/^\d{1,6}$/.test(target)) {
-      const { cid, name, size } = await this.#rows.get(Number(target), terminal)
-      return formatLink({ cid, name, size, addresses: [] })
+      const { cid, name } = await this.#rows.get(Number(target), terminal)
+      return { cid, name }
     }
     try {
-      const link = readPasted(target)
-      const { cid, name, restricted, addresses } = link
+      const { cid, name, restricted, addresses } = readPasted(target)
       await this.#remember(cid, addresses)
-      return name === undefined && !restricted ? this.#linkOf(cid) : formatLink(link)
+      return {
+        cid,
+        restricted,
+        name: name ?? (restricted ? undefined : this.#ports.store.byCid(cid)[0]?.entry.name)
+      }
     } catch (cause) {
       if (!(cause instanceof ContentError)) throw cause
       const message = `${cause.message}; a link or a row of the last search works, too`
@@ -107,11 +112,6 @@ export class Targets {
       if (!(cause instanceof ContentError)) throw cause
       throw new NodeError({ code: 'bad-input', field: 'target', message: cause.message }, { cause })
     }
-  }
-
-  #linkOf(cid: string): string {
-    const entry = this.#ports.store.byCid(cid)[0]?.entry
-    return entry === undefined ? cid : formatLink({ cid, name: entry.name, size: entry.size, addresses: [] })
   }
 
   async #remember(cid: string, addresses: readonly string[]): Promise<void> {

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict'
 import {
   DiskReader,
   HashPool,
+  JsonFolderStore,
   JsonShareStore,
   mimeType,
   Scanner,
@@ -61,6 +62,7 @@ export class ShareFixture implements AsyncDisposable {
       watcher: new Watcher(),
       store: new JsonShareStore(folder.join('data/shares.json')),
       holdings: this.served,
+      folders: new JsonFolderStore(folder.join('data/folders')),
       sink: { changed: (added, removed) => this.#onChanged(added, removed) },
       clock: { now: () => Date.now() + this.aheadMs + this.clockAheadMs },
       uptime: () => performance.now() + this.aheadMs,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import { readPasted } from '../../src/content/index.ts'
 import type { Content } from '../../src/node/api/api.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
 import { openContent } from '../../src/node/download/content-reader.ts'
@@ -21,10 +22,10 @@ async function open(
     own: { find: async () => own },
     self: 'self',
     mimeOf: () => 'video/mp4',
-    download: (of: string, options: { timeoutMs: number | undefined; signal: AbortSignal }) =>
+    download: (of: { cid: string }, options: { timeoutMs: number | undefined; signal: AbortSignal }) =>
       getter.downloads.read(of, options)
   }
-  const opened = await openContent({ target, timeoutMs }, ports, leaving.signal)
+  const opened = await openContent({ target: readPasted(target), timeoutMs }, ports, leaving.signal)
   const leave = (): void => {
     leaving.abort()
     opened.close()
@@ -134,7 +135,9 @@ describe('reading content', () => {
     await using seed = await startSeed([served(file)], { bytesPerSecond: 16 * MIB })
     await using getter = await startGetter([seed], { idleReaderMs: 1 })
     const target = file.manifest.root
-    const got = Array.fromAsync(getter.downloads.get({ target }, { signal: AbortSignal.timeout(15_000) }))
+    const got = Array.fromAsync(
+      getter.downloads.get({ target: readPasted(target) }, { signal: AbortSignal.timeout(15_000) })
+    )
     await eventually(() => only(getter).bytesDone > 0, { within: 5_000 })
     const reading = await open(getter, target)
     assert.ok((await bytesOf(reading, 5 * MIB, 6 * MIB)).equals(file.bytes.subarray(5 * MIB, 6 * MIB)))
@@ -147,7 +150,9 @@ describe('reading content', () => {
     await using seed = await startSeed([served(file, { read: () => new Promise(() => undefined) })])
     await using getter = await startGetter([seed], { idleReaderMs: 1 })
     const target = file.manifest.root
-    const got = Array.fromAsync(getter.downloads.get({ target }, { signal: AbortSignal.timeout(15_000) }))
+    const got = Array.fromAsync(
+      getter.downloads.get({ target: readPasted(target) }, { signal: AbortSignal.timeout(15_000) })
+    )
     got.catch(() => undefined)
     await eventually(() => only(getter).state === 'downloading', { within: 5_000 })
     await getter.downloads.pause(only(getter).id)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { buildDirectory, fileDagSize, parseCid } from '../../src/content/index.ts'
+import { buildDirectory, fileDagSize, parseCid, readPasted } from '../../src/content/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
 import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
@@ -104,7 +104,10 @@ describe('A download of which a source says that it is for some', () => {
     onEvent?: (download: Download) => unknown
   ): Promise<Download> {
     let last: Download | undefined
-    for await (const event of downloads.get({ target }, { signal: AbortSignal.timeout(15_000) })) {
+    for await (const event of downloads.get(
+      { target: readPasted(target) },
+      { signal: AbortSignal.timeout(15_000) }
+    )) {
       last = event
       if ((await onEvent?.(event)) === 'enough') break
     }
@@ -154,7 +157,7 @@ describe('A download of which a source says that it is for some', () => {
     for (const restricted of [false, true]) {
       await using seed = await startSeed([root, served(files[0]!), served(files[1]!, { restricted })])
       const shared: string[] = []
-      await using getter = await startGetter([seed], { onFolderFinished: path => shared.push(path) })
+      await using getter = await startGetter([seed], { hold: async ({ path }) => shared.push(path) })
       const done = await get(getter, root.root)
       assert.deepEqual([done.restricted, shared.length], restricted ? [true, 0] : [undefined, 1])
     }
@@ -193,7 +196,7 @@ describe('A download of which a source says that it is for some', () => {
   it('is a copy of what this node itself shares with some', async () => {
     const file = content(MIB + 3)
     const own = { find: async () => served(file, { restricted: true }) }
-    await using getter = await startGetter([], { own })
+    await using getter = await startGetter([], { holdings: { ...own, findPublic: async () => undefined } })
     const { restricted } = await get(getter, file.manifest.root)
     assert.deepEqual([restricted, getter.finished], [true, []])
   })

@@ -1,11 +1,13 @@
 /**
  * The getter of a tortured transfer: in this process, or as a process of its own that can be killed.
  */
+
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
+import { readPasted } from '../../src/content/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
 import { type Getter, startGetter } from './transfer-hosts.ts'
@@ -39,7 +41,10 @@ export async function fetchOn(
 ): Promise<Outcome> {
   try {
     const request = { target: cid, timeoutMs: patienceMs }
-    for await (const event of downloads.get(request, { signal: AbortSignal.timeout(untilMs) })) {
+    for await (const event of downloads.get(
+      { ...request, target: readPasted(request.target) },
+      { signal: AbortSignal.timeout(untilMs) }
+    )) {
       onProgress(event)
       if (event.type === 'done') return { type: 'done', path: event.path }
     }

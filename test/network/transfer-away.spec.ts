@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
+import { readPasted } from '../../src/content/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { content, type Getter, served, startGetter, startSeed } from './transfer-hosts.ts'
@@ -7,7 +8,9 @@ import { content, type Getter, served, startGetter, startSeed } from './transfer
 const MIB = 1024 * 1024
 
 function get({ downloads }: Getter, target: string, timeoutMs = 300): Promise<unknown> {
-  return Array.fromAsync(downloads.get({ target, timeoutMs }, { signal: AbortSignal.timeout(15_000) }))
+  return Array.fromAsync(
+    downloads.get({ target: readPasted(target), timeoutMs }, { signal: AbortSignal.timeout(15_000) })
+  )
 }
 
 describe('a download whose source is away', () => {

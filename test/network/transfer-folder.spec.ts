@@ -2,8 +2,9 @@ import assert from 'node:assert/strict'
 import { readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DownloadStore, diskPartFiles } from '../../src/adapters/files/index.ts'
+import { readPasted } from '../../src/content/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
-import type { DownloadRecord } from '../../src/node/download/download-ports.ts'
+import type { DownloadRecord } from '../../src/node/download/download-record.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { assertSame, begun, fetched, folderOf, MIB, numbered, servedFolder } from './transfer-folders.ts'
@@ -32,7 +33,7 @@ describe('a folder that is fetched', () => {
       }
     })
     await Array.fromAsync(
-      getter.downloads.get({ target: folder.cid }, { signal: AbortSignal.timeout(15_000) })
+      getter.downloads.get({ target: readPasted(folder.cid) }, { signal: AbortSignal.timeout(15_000) })
     )
     assert.deepEqual(synced, [
       { path: join(getter.folder, 'files', folder.cid), names: ['1.bin', '2.bin', '3.bin'] }
@@ -58,7 +59,7 @@ describe('a folder that is fetched', () => {
     await using seed = await startSeed([servedFolder(folder), ...seeded])
     await using getter = await startGetter([seed])
     await Array.fromAsync(
-      getter.downloads.get({ target: folder.cid }, { signal: AbortSignal.timeout(15_000) })
+      getter.downloads.get({ target: readPasted(folder.cid) }, { signal: AbortSignal.timeout(15_000) })
     )
     assert.deepEqual(asked.sort(), ['1.bin', '2.bin', '3.bin'])
     const got = await readFile(join(getter.folder, 'files', folder.cid, '2.bin'))
@@ -90,7 +91,7 @@ describe('a folder that is fetched', () => {
       ])
       await using getter = await startGetter([seed])
       await Array.fromAsync(
-        getter.downloads.get({ target: folder.cid }, { signal: AbortSignal.timeout(30_000) })
+        getter.downloads.get({ target: readPasted(folder.cid) }, { signal: AbortSignal.timeout(30_000) })
       )
       // Whoever believes that files are so short asks for too much at once, and is hung up on.
       assert.equal('too-much-asked' in seed.server.drops.toJSON(), said === 1)
@@ -110,7 +111,7 @@ describe('a folder that is fetched', () => {
     await using seed = await startSeed([servedFolder(folder), ...all.slice(0, 3).map(file => served(file))])
     await using getter = await startGetter([liar, seed])
     await Array.fromAsync(
-      getter.downloads.get({ target: folder.cid }, { signal: AbortSignal.timeout(15_000) })
+      getter.downloads.get({ target: readPasted(folder.cid) }, { signal: AbortSignal.timeout(15_000) })
     )
     await assertSame(join(getter.folder, 'files', folder.cid), files)
   })
@@ -277,7 +278,7 @@ describe('a folder that is fetched', () => {
     const signal = AbortSignal.timeout(30_000)
     const getting = fetched(getter, folder.cid)
     await begun(getter)
-    const reading = await getter.downloads.read(last.manifest.root, { signal })
+    const reading = await getter.downloads.read(readPasted(last.manifest.root), { signal })
     assert.equal(reading.name, '12.bin')
     assert.equal(reading.manifest.size, 2_000_000)
     assert.ok(Buffer.from(await reading.read(0, signal)).equals(last.bytes.subarray(0, MIB)))

@@ -1,10 +1,11 @@
 /**
  * Folders for seeds to serve and getters to fetch.
  */
+
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { buildDirectory, type Directory, fileDagSize, parseCid } from '../../src/content/index.ts'
+import { buildDirectory, type Directory, fileDagSize, parseCid, readPasted } from '../../src/content/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -58,6 +59,7 @@ export async function fetched(
 ): Promise<Download> {
   const signal = AbortSignal.timeout(60_000)
   let last: Download | undefined
-  for await (const event of downloads.get({ target, ...options }, { signal })) last = event
+  for await (const event of downloads.get({ target: readPasted(target), ...options }, { signal }))
+    last = event
   return last as Download
 }

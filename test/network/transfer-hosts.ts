@@ -167,12 +167,13 @@ export async function startGetter(
     files: diskPartFiles(),
     store: new DownloadStore(join(data, 'downloads')),
     finder,
-    own: { find: async () => undefined },
+    holdings: { find: async () => undefined, findPublic: async () => undefined },
+    overlapsShare: async () => false,
     self: host.peerId.toString(),
     clock,
     random: { next: Math.random, bytes: length => crypto.getRandomValues(new Uint8Array(length)) },
     folder: join(data, 'files'),
-    onFinished: (path, manifest) => finished.push({ path, manifest }),
+    hold: async result => 'manifest' in result && finished.push(result),
     ...options
   })
   await downloads.start(new AbortController().signal)

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
+import { readPasted } from '../../src/content/index.ts'
 import type { BlockSession } from '../../src/node/download/download-ports.ts'
 import { content, served, startGetter, startSeed } from './transfer-hosts.ts'
 
@@ -42,7 +43,9 @@ describe('a download that is just being paused', () => {
     await getter.host.peerStore.merge(seed.host.peerId, { multiaddrs: seed.host.getMultiaddrs() })
     const target = file.manifest.root
     const ask = () =>
-      Array.fromAsync(getter.downloads.get({ target }, { signal: AbortSignal.timeout(15_000) }))
+      Array.fromAsync(
+        getter.downloads.get({ target: readPasted(target) }, { signal: AbortSignal.timeout(15_000) })
+      )
     const first = ask()
     await opened.promise
     const pausing = getter.downloads.pause(getter.downloads.list()[0]?.id ?? '')

@@ -3,7 +3,8 @@ import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { DownloadStore } from '../../src/adapters/files/index.ts'
-import type { DownloadRecord } from '../../src/node/download/download-ports.ts'
+import { readPasted } from '../../src/content/index.ts'
+import type { DownloadRecord } from '../../src/node/download/download-record.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { content, type Getter, startGetter } from './transfer-hosts.ts'
 
@@ -17,7 +18,10 @@ async function kept({ folder }: Getter): Promise<DownloadRecord[]> {
 
 /** Asks for the file, and leaves when the first answer is there. */
 async function asked({ downloads }: Getter): Promise<string> {
-  for await (const { id } of downloads.get({ target: TARGET }, { signal: AbortSignal.timeout(5_000) }))
+  for await (const { id } of downloads.get(
+    { target: readPasted(TARGET) },
+    { signal: AbortSignal.timeout(5_000) }
+  ))
     return id
   throw new Error('no answer')
 }

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
+import { readPasted } from '../../src/content/index.ts'
 import type { Download, GetEvent } from '../../src/node/api/api.ts'
 import { DownloadLimit } from '../../src/node/download/sources/download-limit.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -20,7 +21,10 @@ async function get(
 ): Promise<Download & { tookMs: number }> {
   const start = performance.now()
   let last: GetEvent | undefined
-  for await (const event of downloads.get({ target }, { signal: AbortSignal.timeout(15_000) })) {
+  for await (const event of downloads.get(
+    { target: readPasted(target) },
+    { signal: AbortSignal.timeout(15_000) }
+  )) {
     last = event
     await onEvent?.(event)
   }
@@ -163,13 +167,13 @@ describe('what is there already', () => {
         await using seed = await startSeed([served(file)], { bytesPerSecond: 8 * MIB })
         await using first = await startGetter([seed], { data })
         for await (const { bytesDone } of first.downloads.get(
-          { target, sequential: true },
+          { target: readPasted(target), sequential: true },
           { signal: AbortSignal.timeout(10_000) }
         ))
           if (bytesDone >= 5 * MIB) break
       }
       await using alone = await startGetter([], { data })
-      const reading = await alone.downloads.read(target, { signal: AbortSignal.timeout(5_000) })
+      const reading = await alone.downloads.read(readPasted(target), { signal: AbortSignal.timeout(5_000) })
       const bytes = await reading.read(2, AbortSignal.timeout(5_000))
       assert.ok(Buffer.from(bytes).equals(file.bytes.subarray(2 * MIB, 3 * MIB)))
       reading.close()

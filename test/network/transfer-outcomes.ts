@@ -1,7 +1,9 @@
 /**
  * Waits for the outcome of a download.
  */
+
 import assert from 'node:assert/strict'
+import { readPasted } from '../../src/content/index.ts'
 import type { Download, GetEvent, GetRequest } from '../../src/node/api/api.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
 import type { Getter } from './transfer-hosts.ts'
@@ -15,7 +17,10 @@ export async function get(
   onEvent?: (event: GetEvent) => void | Promise<void>
 ): Promise<Download> {
   let last: GetEvent | undefined
-  for await (const event of downloads.get(request, { signal: AbortSignal.timeout(15_000) })) {
+  for await (const event of downloads.get(
+    { ...request, target: readPasted(request.target) },
+    { signal: AbortSignal.timeout(15_000) }
+  )) {
     last = event
     await onEvent?.(event)
   }

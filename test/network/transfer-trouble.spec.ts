@@ -1,14 +1,17 @@
 import assert from 'node:assert/strict'
 import { mkdir, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { ContentError } from '../../src/content/index.ts'
+import { ContentError, readPasted } from '../../src/content/index.ts'
 import type { GetRequest } from '../../src/node/api/api.ts'
 import { content, type Getter, served, startGetter, startSeed } from './transfer-hosts.ts'
 
 const MIB = 1024 * 1024
 
 async function get({ downloads }: Getter, request: GetRequest): Promise<void> {
-  for await (const _ of downloads.get(request, { signal: AbortSignal.timeout(15_000) }));
+  for await (const _ of downloads.get(
+    { ...request, target: readPasted(request.target) },
+    { signal: AbortSignal.timeout(15_000) }
+  ));
 }
 
 describe('a download that comes to nothing', () => {

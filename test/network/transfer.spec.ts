@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { readPasted } from '../../src/content/index.ts'
 import type { Download, GetRequest, OnExists } from '../../src/node/api/api.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { content, served, startGetter, startSeed } from './transfer-hosts.ts'
@@ -105,7 +106,7 @@ describe('transfer', () => {
       await using slow = await startSeed([served(file)], { bytesPerSecond: 8 * MIB })
       const first = await startGetter([slow], { data })
       for await (const { bytesDone } of first.downloads.get(
-        { target },
+        { target: readPasted(target) },
         { signal: AbortSignal.timeout(10_000) }
       )) {
         if (bytesDone >= 6 * MIB) break
@@ -202,7 +203,9 @@ describe('transfer', () => {
 
   it('copies from a share of its own without asking anybody', async () => {
     const file = content(3 * MIB + 3)
-    await using getter = await startGetter([], { own: { find: async () => served(file) } })
+    await using getter = await startGetter([], {
+      holdings: { find: async () => served(file), findPublic: async () => served(file) }
+    })
     const { path } = await get(getter, { target: file.manifest.root })
     assert.ok((await readFile(path)).equals(file.bytes))
   })

@@ -2,6 +2,7 @@
  * Files on disk: what is shared, how it is hashed and watched, and where downloads are written.
  */
 
+export { JsonFolderStore } from './common/folder-store.ts'
 export { JsonReplicaStore } from './common/replica-store.ts'
 export {
   JsonAccountStore,
@@ -11,7 +12,9 @@ export {
   SeqFile
 } from './common/state-files.ts'
 export { addedFileWriter } from './download/added-file.ts'
+export { DiskCopyFolders } from './download/copy-folders.ts'
 export { DownloadStore } from './download/download-store.ts'
+export { MountedDisks } from './download/mounted-disks.ts'
 export { deletePart, openPartFile, partPath } from './download/part-file.ts'
 export { diskPartFiles } from './download/part-files.ts'
 export { numberedName, safeName } from './download/safe-name.ts'

@@ -20,6 +20,7 @@ import { noteRelayed } from '../reach-notes.ts'
 import { peerName } from '../render/peer-name.ts'
 import { openProgress, progressText, queuePlace, SILENT } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
+import { savedNotes } from '../render/saved-notes.ts'
 import { table } from '../render/table.ts'
 import { formatDuration, formatRate, percent, ratesText } from '../render/units.ts'
 import type { Screen, World } from '../world.ts'
@@ -110,6 +111,7 @@ async function get(context: Context, words: string[], flags: GetFlags) {
         out.note(t`paused: ${safe(told)}; it continues as soon as that is solved`)
       } else {
         progress.stop()
+        if (!out.json) for (const line of savedNotes(event)) world.stderr.write(`${line}\n`)
         if (!out.json) world.stdout.write(`${safe(event.path)}\n`)
         return EXIT.done
       }

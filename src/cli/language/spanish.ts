@@ -142,6 +142,11 @@ export const SPANISH: Readonly<Record<string, string>> = {
   ', place {}': ', puesto {}',
   ', place {} in the queue': ', puesto {} en la cola',
   'no downloads': 'no hay descargas',
+  '{} already exists with different content; saved the new one as {}':
+    '{} ya existe con otro contenido; el nuevo se guardó como {}',
+  '{} is not a safe name on every system; saved as {}':
+    '{} no es un nombre seguro en todos los sistemas; se guardó como {}',
+  'skipped {}: it already exists': 'se omitió {}: ya existe',
   'paused: {}; it continues as soon as that is solved': 'en pausa: {}; continúa en cuanto eso se resuelva',
   'the download continues in the background; see: p2pnode downloads':
     'la descarga continúa en segundo plano; mírala con: descargas',

@@ -73,6 +73,7 @@ export type {
   Peer,
   PeerPath,
   ReachView,
+  RenamedFile,
   Ring,
   SendEvent,
   SendProgress,

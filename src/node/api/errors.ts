@@ -6,8 +6,8 @@ export type NodeFault =
   | { code: 'not-found'; message: string }
   | { code: 'no-source'; message: string }
   | { code: 'bad-content'; message: string }
-  /** `isLasting`: waiting for the disk does not help, as with a name that is too long for it. */
-  | { code: 'disk'; message: string; isLasting?: true }
+  /** `isLasting`: waiting for the disk does not help, as with a name that is too long for it. `isAway`: it is not mounted. */
+  | { code: 'disk'; message: string; isLasting?: true; isAway?: true }
   | { code: 'conflict'; message: string }
   /** It would go later: others take all the room now. */
   | { code: 'busy'; message: string }

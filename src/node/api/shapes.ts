@@ -164,6 +164,16 @@ export const linkSchema = z
   .meta({ id: 'Link' })
 export type LinkView = z.infer<typeof linkSchema>
 
+const renamedFileSchema = z.object({
+  /** As the source calls it; inside a folder, its path there. */
+  name: z.string(),
+  /** Where it was saved. */
+  path: z.string(),
+  /** `exists`: another file has the name. `not-portable`: some file systems would reject it or confuse it with another. */
+  reason: z.enum(['exists', 'not-portable'])
+})
+export type RenamedFile = z.infer<typeof renamedFileSchema>
+
 export const downloadSchema = z
   .object({
     id: z.string(),
@@ -192,6 +202,10 @@ export const downloadSchema = z
     error: z.string().nullable(),
     /** Of an unfinished file: 60 letters in its order, `2` for a piece that is here, `1` in part, `0` missing. */
     pieces: z.string().optional(),
+    /** Once done: files and folders that were saved under another name. */
+    renamed: z.array(renamedFileSchema).optional(),
+    /** Once done: existing files that were kept, so that the source's versions were not saved. */
+    skipped: z.array(z.string()).optional(),
     /** It came from a share for some peers: it is not offered to others from here. */
     restricted: z.boolean().optional()
   })

@@ -1,19 +1,14 @@
 /**
  * Content read by position: from what this node has, or from a download while it runs. Every byte is verified.
  */
+
 import type { PeerKey } from '../../base/ports.ts'
-import {
-  isLink,
-  type Manifest,
-  ManifestVerifier,
-  parseCid,
-  parseLink,
-  verifyBlock
-} from '../../content/index.ts'
+import { type Manifest, ManifestVerifier, verifyBlock } from '../../content/index.ts'
 import type { BlockSource, ServedFile } from '../../swarm/index.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
 import type { Content, ContentRequest } from '../api/api.ts'
 import { NodeError, onlyFiles } from '../api/errors.ts'
+import type { Target } from './download-record.ts'
 
 /** Where a reader gets blocks, wherever they come from. */
 export interface BlockReader {
@@ -33,7 +28,7 @@ export interface ContentPorts {
   onRead?(): void
   /** A reader of the download of a cid, which begins when there is none. */
   download(
-    target: string,
+    target: Target,
     options: { timeoutMs: number | undefined; signal: AbortSignal }
   ): Promise<BlockReader>
 }
@@ -44,12 +39,11 @@ export interface ContentPorts {
  * @throws NodeError `no-source`, `busy`, `bad-content`, `disk`, or `bad-input` for a folder
  */
 export async function openContent(
-  { target, timeoutMs }: ContentRequest,
+  { target, timeoutMs }: Omit<ContentRequest, 'target'> & { target: Target },
   ports: ContentPorts,
   signal: AbortSignal
 ): Promise<Content> {
-  const link = isLink(target) ? parseLink(target) : undefined
-  const cid = parseCid(link?.cid ?? target).text
+  const { cid } = target
   const own = await openOwn(cid, ports, signal)
   return own ?? contentOf(await ports.download(target, { timeoutMs, signal }), cid, ports, signal)
 }

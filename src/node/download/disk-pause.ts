@@ -3,7 +3,8 @@
  * tries become rare, unless something has changed that may help.
  */
 import { BLOCK_BYTES } from '../../wire/limits.ts'
-import type { Disk, DownloadRecord, DownloadsOptions } from './download-ports.ts'
+import type { Disk, DownloadsOptions } from './download-ports.ts'
+import type { DownloadRecord } from './download-record.ts'
 
 /** How often disks are looked at, ms. */
 export const DISK_CHECK_MS = 60_000

@@ -4,17 +4,18 @@
 
 import { setTimeout as wait } from 'node:timers/promises'
 import { Bitset } from '../../base/bitset.ts'
-import type { Clock, PeerKey } from '../../base/ports.ts'
+import type { Clock } from '../../base/ports.ts'
 import { blockCount, isFolderFault } from '../../content/index.ts'
 import type { Download, DownloadSource, GetEvent } from '../api/api.ts'
 import { NodeError, onlyFiles } from '../api/errors.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { DiskPause } from './disk-pause.ts'
-import type { DownloadRecord, JobPorts } from './download-ports.ts'
-import { DownloadJob, type JobResult } from './jobs/download-job.ts'
-import { FolderJob, type FolderResult } from './jobs/folder-job.ts'
-import { flaggedBytes } from './jobs/verified-blocks.ts'
+import type { DownloadResult, JobPorts } from './download-ports.ts'
+import type { DownloadRecord, DownloadRequest } from './download-record.ts'
+import { DownloadJob } from './jobs/download-job.ts'
+import { FolderJob } from './jobs/folder-job.ts'
+import { checkpointsOf, flaggedBytes } from './jobs/verified-blocks.ts'
 import { piecesOf } from './pieces.ts'
 import type { FetchedFile } from './sources/fetched-file.ts'
 
@@ -40,6 +41,10 @@ export class DownloadItem {
   diskFaults = 0
   /** It goes on for readers only, and was on the list before they came. */
   isKept = false
+  /** The disk is not mounted, as opposed to full or broken. */
+  isDiskAway = false
+  /** Of a finished replica, until its owner takes it. */
+  result: DownloadResult | undefined
   /** Why it failed, for those who watch. */
   failure: unknown
   #flags: Uint8Array | undefined
@@ -55,7 +60,7 @@ export class DownloadItem {
   constructor(record: DownloadRecord, flags: Uint8Array | undefined) {
     this.record = record
     this.#flags = flags
-    if (record.restricted) this.#secret.abort()
+    if (record.finish === 'keep-private') this.#secret.abort()
     if (record.state === 'done') this.#ended.resolve()
     // A run that was cut short left its flags, which are newer than its record.
     else if (flags !== undefined && record.size !== null && !record.isFolder) {
@@ -74,24 +79,28 @@ export class DownloadItem {
 
   /** Somebody says that only some may have it. False: that was known. */
   restrict(): boolean {
-    if (this.record.restricted) return false
-    this.record.restricted = true
+    if (this.#secret.signal.aborted) return false
+    if (this.record.finish === 'hold') this.record.finish = 'keep-private'
     this.#secret.abort()
     return true
   }
 
-  /** Somebody wants it who may know more of it. With `from` only that peer is asked from now on, else all who may have it. */
-  async askedAgain({ restricted, from }: { restricted?: boolean; from: PeerKey | undefined }): Promise<void> {
+  /** An unfinished download was requested again. The new request decides its owner and sources. */
+  async askedAgain({ target, owner = 'user', sources, onExists }: DownloadRequest): Promise<void> {
     const { record } = this
-    delete record.forReaders
-    if (restricted) this.restrict()
-    if ((from ?? record.from) !== undefined) {
-      if (from === undefined) delete record.from
-      else Object.assign(record, { from, peers: [] })
-      // The next run asks the right ones.
-      await this.halt('others are asked now')
+    record.owner = owner
+    record.onExists = onExists ?? record.onExists
+    if (target.restricted) this.restrict()
+    if ((sources ?? record.sourcePolicy) !== undefined) {
+      record.sourcePolicy = sources
+      await this.halt('its sources have changed')
+      await this.work
     }
-    if (record.state !== 'unfinished' || this.diskPause !== undefined) this.reopen()
+    if (record.state === 'paused' || record.state === 'failed' || this.diskPause !== undefined) this.reopen()
+  }
+
+  get isListed(): boolean {
+    return this.record.owner !== 'replica'
   }
 
   get isRead(): boolean {
@@ -170,13 +179,16 @@ export class DownloadItem {
     this.notify()
   }
 
-  async run(ports: JobPorts): Promise<JobResult | FolderResult> {
+  /** @param preparing - a halt during the preparation ends the run, too */
+  async run(preparing: Promise<JobPorts>): Promise<DownloadResult> {
     this.#halt = new AbortController()
+    const ports = await preparing
+    this.#halt.signal.throwIfAborted()
     try {
       return await this.#runOnce(ports)
     } catch (error) {
       if (this.record.isFolder || !isFolderFault((error as Error).cause)) throw error
-      if (this.record.forReaders) {
+      if (this.record.owner === 'reader' || this.record.finish === 'decrypt') {
         throw onlyFiles(this.record.cid)
       }
       this.#halt.signal.throwIfAborted()
@@ -186,10 +198,13 @@ export class DownloadItem {
     }
   }
 
-  async #runOnce(ports: JobPorts): Promise<JobResult | FolderResult> {
+  async #runOnce(ports: JobPorts): Promise<DownloadResult> {
     const job = this.record.isFolder
       ? new FolderJob(this.record, ports)
-      : new DownloadJob(this.record, this.#flags, ports)
+      : new DownloadJob(this.record, ports, {
+          flags: this.#flags,
+          checkpoints: checkpointsOf(this.record, ports.store)
+        })
     this.job = job
     if (job instanceof DownloadJob) for (const [reader, block] of this.#readers) job.readAt(reader, block)
     const running = job.run(this.#halt.signal)
@@ -230,7 +245,9 @@ export class DownloadItem {
       path: record.path ?? record.target,
       error: record.error,
       ...(pieces === undefined ? {} : { pieces }),
-      ...(record.restricted ? { restricted: true } : {})
+      ...(record.renamed && { renamed: record.renamed }),
+      ...(record.skipped && { skipped: record.skipped }),
+      ...(record.finish === 'keep-private' ? { restricted: true } : {})
     }
   }
 
@@ -276,7 +293,7 @@ function savedBytes(flags: Uint8Array, size: number): number {
  */
 export async function* waitFor(
   item: DownloadItem,
-  { timeoutMs, clock, signal }: { timeoutMs: number; clock: Clock; signal: AbortSignal }
+  { timeoutMs, clock, signal }: { timeoutMs?: number; clock: Clock; signal: AbortSignal }
 ): AsyncGenerator<GetEvent> {
   const since = clock.now()
   for (let told: number | undefined; ; ) {
@@ -287,10 +304,12 @@ export async function* waitFor(
       told = item.changes.count
       yield { type: 'progress', ...item.view() }
       await Promise.race([item.ended, wait(PROGRESS_MS)])
-    } else {
+    } else if (timeoutMs === undefined) await item.changes.after(told, signal)
+    else {
       using limit = timeLimit(LOOK_MS, signal)
       await item.changes.after(told, limit.signal)
     }
+    if (timeoutMs === undefined) continue
     const patience = item.job?.isCutOff === true ? Math.min(timeoutMs, CUT_OFF_MS) : timeoutMs
     const stuck = whyStuck(item, Math.max(since, item.job?.fedAt ?? 0) + patience <= clock.now())
     if (stuck !== undefined) throw stuck
@@ -300,10 +319,10 @@ export async function* waitFor(
 
 /** Before the first byte a person hears at once that the disk takes nothing; later there may be room again. */
 function whyStuck(
-  { job, diskPause, record, diskFault }: DownloadItem,
+  { job, diskPause, record, diskFault, isDiskAway }: DownloadItem,
   isLate: boolean
 ): NodeError | undefined {
-  if (diskPause !== undefined) return record.bytesDone === 0 ? diskFault : undefined
+  if (diskPause !== undefined) return record.bytesDone === 0 && !isDiskAway ? diskFault : undefined
   // Without a job it waits for its turn.
   return isLate ? job?.trouble : undefined
 }

@@ -1,14 +1,18 @@
 /**
  * What downloads need from outside: peers, disk, and the memory of earlier runs.
  */
+
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import type { Manifest } from '../../content/index.ts'
-import type { BlockSource, ServedFile } from '../../swarm/index.ts'
+import type { ServedFile } from '../../swarm/index.ts'
 import type { FileRefusal, FileTraits, KnownSource } from '../../wire/file-message.ts'
-import type { Download, DownloadSource, GetRequest, OnExists } from '../api/api.ts'
+import type { Download, OnExists, RenamedFile } from '../api/api.ts'
 import type { NodeError } from '../api/errors.ts'
+import type { Holdings } from '../holdings/holdings.ts'
+import type { FolderNodes } from '../holdings/ports.ts'
 import type { FolderFile } from '../share/share-ports.ts'
-import type { DownloadLimit } from './sources/download-limit.ts'
+import type { DownloadRecord } from './download-record.ts'
+import type { DownloadLimit, RequestBudget } from './sources/download-limit.ts'
 
 export type Refused = { kind: 'refused'; reason: FileRefusal; position?: number | undefined }
 export type BlockAnswer =
@@ -154,9 +158,16 @@ export interface PartFiles {
    * Opens the part file of a download, or makes it.
    *
    * @param options.syncsName - false: its name is made durable with `syncFolder`, later
+   * @param options.key - blocks are encrypted with it; the file holds their plaintext
    * @throws NodeError `disk` when there is no room for it or the folder cannot be written
    */
-  open(options: { id: string; target: string; size?: number; syncsName?: boolean }): Promise<PartFile>
+  open(options: {
+    id: string
+    target: string
+    size?: number
+    syncsName?: boolean
+    key?: Uint8Array | undefined
+  }): Promise<PartFile>
   /** Small files are to come: what placing them needs begins now, since that takes as long as placing a hundred. */
   expectSmall(): void
   /**
@@ -174,6 +185,8 @@ export interface PartFiles {
   removeStrays(options: StrayParts): Promise<void>
   /** What is at a path; undefined when nothing is. */
   stat(path: string): Promise<TargetFacts | undefined>
+  /** @throws NodeError `disk` with `isAway` when the path belongs on a disk that is not mounted */
+  checkMounted(path: string): Promise<void>
   /** The disk on which a path is, or would be. */
   diskOf(path: string): Promise<Disk>
   /** A name from a stranger as a file name that is safe on every system. */
@@ -188,60 +201,31 @@ export interface PartFiles {
   openFolder(path: string): Promise<{ path: string; isNew: boolean }>
   /** Makes the names in a folder durable, as far as the system can. Never rejects. */
   syncFolder(path: string): Promise<void>
-  /** Hashes of a file that is there and has `size` bytes. Rejects with the reason of `signal`, when that aborts. */
-  manifestOf(path: string, size: number, signal: AbortSignal): Promise<Manifest | undefined>
+  /** Hashes of a file that is there and has `size` bytes; with `key`, of its ciphertext. Rejects with the reason of `signal`, when that aborts. */
+  manifestOf(path: string, size: number, signal: AbortSignal, key?: Uint8Array): Promise<Manifest | undefined>
   /** The bytes at a block's place in a file that is there; fewer where it ends. */
   readBlock(path: string, block: number): Promise<Uint8Array>
 }
 
-export interface DownloadRequest extends GetRequest {
-  /** Who sends it to us: nobody else is asked for it. */
-  from?: PeerKey
-  /** It is begun for somebody who reads. */
-  forReaders?: boolean
-  /** What comes does not stay where it is written, and is not shared from there. */
-  isTemporary?: boolean
+export interface FileResult {
+  path: string
+  manifest: Manifest
+  /** `found`: the same content was already there. `skipped`: something else is there, and was kept. */
+  outcome: 'written' | 'found' | 'skipped'
 }
 
-/** A download as it is remembered between runs. */
-export interface DownloadRecord {
-  id: string
-  cid: string
-  name: string
-  /** Where the result was asked to be. */
-  target: string
-  /** Where it is, once it is finished: another place than `target` when that was taken. */
-  path: string | null
-  onExists: OnExists
-  /** It turned out to be a folder. */
-  isFolder?: boolean
-  sequential: boolean
-  /** It was begun for somebody who reads, and ends when nobody does any more. */
-  forReaders?: boolean
-  /** It will not stay where it is written, and is not shared from there. */
-  isTemporary?: boolean
-  /** Of a folder: patterns of what is wanted of it. */
-  only?: string[]
-  /** A source of it offers it to some peers only: it is offered to nobody from here. */
-  restricted?: boolean
-  /** The only peer that is asked for it. */
-  from?: PeerKey
-  /** Who was known to have it when it was asked for: a link names its source only once. */
-  peers?: PeerKey[]
-  /** Bytes; null until the manifest is known. */
-  size: number | null
-  state: 'unfinished' | 'paused' | 'done' | 'failed'
-  error: string | null
-  /** Verified bytes when it was last saved. */
-  bytesDone: number
-  /** ms since the epoch. */
-  createdAt: number
-  finishedAt: number | null
-  /** Time of the finished file, to notice that it was changed. */
-  mtimeMs: number | null
-  /** Who gave what in the runs that have ended, and who was banned for what. */
-  sources: DownloadSource[]
+export interface FolderResult {
+  path: string
+  files: FolderFile[]
+  /** Paths inside. */
+  emptyFolders: string[]
+  /** Verified directory nodes. */
+  nodes: FolderNodes
+  renamed: RenamedFile[]
+  skipped: string[]
 }
+
+export type DownloadResult = FileResult | FolderResult
 
 /**
  * What is kept of a download beside its record.
@@ -249,8 +233,9 @@ export interface DownloadRecord {
  * - `have`: flags of its verified blocks, as Bitset.toBytes makes them
  * - `hashes`: those of all blocks, packed: the manifest, for later runs
  * - `files`: of a folder, the list of its files, for when it is asked for again
+ * - `fetched`: of a folder, the cids that sources have delivered, one per line
  */
-export type DownloadData = 'have' | 'hashes' | 'files'
+export type DownloadData = 'have' | 'hashes' | 'files' | 'fetched'
 
 export interface SavedDownload {
   record: DownloadRecord
@@ -263,6 +248,7 @@ export interface DownloadStore {
   save(record: DownloadRecord): Promise<void>
   /** Not durable at once: what is read again must be checked. */
   saveData(id: string, kind: DownloadData, bytes: Uint8Array): Promise<void>
+  appendData(id: string, kind: DownloadData, bytes: Uint8Array): Promise<void>
   loadData(id: string, kind: DownloadData): Promise<Uint8Array | undefined>
   remove(id: string): Promise<void>
 }
@@ -276,7 +262,9 @@ export interface TransferPorts {
   self: PeerKey
   clock: Clock
   random: Random
-  limit?: DownloadLimit | undefined
+  limit?: RequestBudget | undefined
+  /** Receives errors that do not fail a download. */
+  onError?(error: unknown): void
   /** As a peer calls itself. */
   nicknameOf?(peer: PeerKey): string | undefined
   /** `from`, a source, says where another is that has the file. */
@@ -291,7 +279,7 @@ export interface TransferPorts {
 
 /** What one run of a download needs. */
 export interface JobPorts extends TransferPorts {
-  /** A file of ours with this cid, complete or not. */
+  /** Local content that this download may copy. */
   own(root: string): Promise<ServedFile | undefined>
   /** A source offers what it gives to some peers only: it is not to be offered to others from here. */
   onRestricted(): void
@@ -302,17 +290,20 @@ export interface JobPorts extends TransferPorts {
 }
 
 export interface DownloadsOptions extends TransferPorts {
-  /** Files that this node shares: they are copied, not fetched. */
-  own: BlockSource
+  /** Local content is copied instead of fetched. */
+  holdings: Pick<Holdings, 'find' | 'findPublic'>
+  /** Whether files written at or below a path could become part of a share. */
+  overlapsShare(path: string): Promise<boolean>
+  /** Serve the user's downloads while they run. Default: true. */
+  reshare?: boolean
+  limit?: DownloadLimit | undefined
   /** Folder for results without a path of their own. */
   folder: string
   /** How long a download for readers goes on without one, ms. */
   idleReaderMs?: number
   /** How often disks are looked at that ended a download, ms. */
   diskRetryMs?: number
-  /** A file is in its place, to be shared again from there. `target`: where it was to be; another path when that was taken. */
-  onFinished(path: string, manifest: Manifest, target: string): void
-  /** The same for a folder: these files in it, and no others, were fetched. */
-  onFolderFinished?(path: string, files: readonly FolderFile[], target: string): void
+  /** A listed download is done and may be served. `target`: the requested path. */
+  hold(result: DownloadResult, target: string): Promise<unknown>
   onUpdated?(download: Download): void
 }

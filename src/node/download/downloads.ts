@@ -7,34 +7,29 @@
  *
  * Whoever waits for one may give up; the download goes on until it is there or somebody ends it.
  */
+
+import { dirname } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import type { BlockSource, ServedFile } from '../../swarm/index.ts'
 import type { Download, GetEvent } from '../api/api.ts'
 import { isDiskPause, NodeError, nodeStops, onlyFiles } from '../api/errors.ts'
+import { destinationOf, fileToSkip } from './destination.ts'
 import { DISK_CHECK_MS, DiskPause } from './disk-pause.ts'
 import { DownloadItem, PROGRESS_MS, waitFor } from './download-item.ts'
-import type { DownloadRequest, DownloadsOptions } from './download-ports.ts'
+import type { DownloadResult, DownloadsOptions, JobPorts } from './download-ports.ts'
 import { beginning } from './download-queue.ts'
 import { DownloadReading } from './download-reading.ts'
-import {
-  fileToSkip,
-  finderFor,
-  isUnchanged,
-  keepPlaced,
-  knownPeers,
-  newRecord,
-  parseTarget,
-  placeOf,
-  removeStrays,
-  type Target
-} from './download-target.ts'
+import { answers, type Destination, type DownloadRequest, newRecord, type Target } from './download-record.ts'
+import { deviationsOf, isUnchanged, rememberFolder } from './finished-result.ts'
 import { IdleReaderTimeout } from './idle-reader-timeout.ts'
-import type { JobResult } from './jobs/download-job.ts'
-import { FolderJob, type FolderResult } from './jobs/folder-job.ts'
+import { FolderJob } from './jobs/folder-job.ts'
+import { localContentFor, publicOnly } from './sources/usable-content.ts'
 
 /** Finished downloads that are remembered. The oldest goes. */
 const MAX_FINISHED = 1_000
-/** How often it is looked for what nobody tells, ms. */
+/** Known providers saved with a record: as many as a link can name. */
+const MAX_PEERS = 16
+/** Queue polling interval, ms. */
 const LOOK_MS = 1_000
 /** How long a `get` waits for a source when it does not say, ms. */
 const DEFAULT_TIMEOUT_MS = 30_000
@@ -62,17 +57,16 @@ export class Downloads implements BlockSource {
     signal.addEventListener('abort', () => stopped.abort(signal.reason), { signal: stopped.signal })
     const stored = await this.#options.store.load()
     for (const { record, have } of stored.sort((a, b) => a.record.createdAt - b.record.createdAt)) {
-      // Its readers went with the last run.
-      if (record.forReaders && record.state === 'unfinished') record.state = 'paused'
+      // Readers and replicas request their downloads again.
+      if (record.owner !== 'user' && record.state === 'unfinished') record.state = 'paused'
       this.#items.set(record.id, new DownloadItem(record, have))
     }
-    const records = () => [...this.#items.values()].map(({ record }) => record)
-    this.#track(removeStrays(records, this.#options, stopped.signal))
+    this.#track(this.#removeStrays(stopped.signal))
     this.#startWaiting()
     const { diskRetryMs = DISK_CHECK_MS } = this.#options
     this.#timers = [
-      // One that has lost its sources gives way.
-      setInterval(() => this.#startWaiting(), LOOK_MS).unref(),
+      // Also starts the next download when one has lost its sources.
+      setInterval(() => this.#track(this.#retryMounts()), LOOK_MS).unref(),
       setInterval(() => this.#track(this.#retryDisks()), diskRetryMs).unref()
     ]
   }
@@ -88,11 +82,33 @@ export class Downloads implements BlockSource {
 
   async *get(request: DownloadRequest, options: { signal: AbortSignal }): AsyncGenerator<GetEvent> {
     const item = await this.#itemFor(request)
-    const signal =
-      this.#stopped === undefined ? options.signal : AbortSignal.any([options.signal, this.#stopped.signal])
+    const signal = this.#untilStopped(options.signal)
     this.#startWaiting()
     const { timeoutMs = DEFAULT_TIMEOUT_MS } = request
     yield* waitFor(item, { timeoutMs, clock: this.#options.clock, signal })
+  }
+
+  /** Queues a download, or finds the one that answers the request. @returns its id */
+  async add(request: DownloadRequest): Promise<string> {
+    const { record } = await this.#itemFor(request)
+    this.#startWaiting()
+    return record.id
+  }
+
+  /** Follows a download until it is done, however long it lacks a source. @throws NodeError when it fails or is cancelled */
+  async *watch(id: string, signal: AbortSignal): AsyncGenerator<GetEvent> {
+    yield* waitFor(this.#item(id), { clock: this.#options.clock, signal: this.#untilStopped(signal) })
+  }
+
+  /** What a replica's download wrote, if it finished in this run. */
+  resultOf(id: string): DownloadResult | undefined {
+    return this.#items.get(id)?.result
+  }
+
+  /** Cancels or forgets the replica downloads of a cid into a folder. */
+  async cancelReplicas(cid: string, folder: string): Promise<void> {
+    for (const { isListed, record } of this.#items.values())
+      if (!isListed && record.cid === cid && dirname(record.target) === folder) await this.cancel(record.id)
   }
 
   /**
@@ -101,13 +117,14 @@ export class Downloads implements BlockSource {
    * @throws NodeError as `get`; `busy` when too many others are read; `bad-input` for a folder
    */
   async read(
-    target: string,
+    of: Target,
     options: { timeoutMs?: number | undefined; signal: AbortSignal }
   ): Promise<DownloadReading> {
     const { files, store, clock } = this.#options
-    const of = parseTarget(target, files)
-    const folder = this.#items.values().find(({ job }) => job instanceof FolderJob && job.file(of.cid))
-    const item = folder ?? (await this.#itemToRead(of, target))
+    const folder = this.#items
+      .values()
+      .find(({ job, isListed }) => isListed && job instanceof FolderJob && job.file(of.cid))
+    const item = folder ?? (await this.#itemToRead(of))
     this.#idleReaders.onBack(item)
     const stopped = this.#stopped?.signal ?? AbortSignal.abort(nodeStops())
     const opening = DownloadReading.open(
@@ -121,7 +138,7 @@ export class Downloads implements BlockSource {
   }
 
   list(): Download[] {
-    return [...this.#items.values()].map(item => item.view())
+    return [...this.#items.values()].flatMap(item => (item.isListed ? item.view() : []))
   }
 
   /** @throws NodeError `not-found`, or `conflict` when it has ended */
@@ -163,7 +180,7 @@ export class Downloads implements BlockSource {
   /** What running downloads have of a file, as far as it is for all. */
   async find(root: string, _asker: PeerKey): Promise<ServedFile | undefined> {
     for (const item of this.#items.values()) {
-      if (item.record.restricted) continue
+      if (item.record.finish !== 'hold' || (item.isListed && this.#options.reshare === false)) continue
       const served = item.job && item.file(root)?.served()
       if (served !== undefined) return served
     }
@@ -175,6 +192,10 @@ export class Downloads implements BlockSource {
     return [...this.#items.values()]
       .flatMap(({ record, job }) => (record.cid === root ? (job?.sources ?? []) : []))
       .flatMap(({ peer, bytes }) => (bytes > 0 ? [peer] : []))
+  }
+
+  #untilStopped(signal: AbortSignal): AbortSignal {
+    return this.#stopped === undefined ? signal : AbortSignal.any([signal, this.#stopped.signal])
   }
 
   #item(id: string): DownloadItem {
@@ -194,61 +215,68 @@ export class Downloads implements BlockSource {
 
   /** The download that a request starts, joins or finds finished. */
   async #itemFor(request: DownloadRequest): Promise<DownloadItem> {
-    const { files, folder } = this.#options
-    const of = parseTarget(request.target, files)
-    const target = await placeOf(request.output, of.name, { folder, files })
-    const only = String(request.only ?? '')
-    for (const item of [...this.#items.values()].reverse()) {
-      const { record } = item
-      if (record.cid !== of.cid || record.target !== target || String(record.only ?? '') !== only) continue
+    const destination = await destinationOf(request, this.#options)
+    const same = this.#items
+      .values()
+      .filter(({ record }) => record.cid === request.target.cid && record.target === destination.target)
+    for (const item of [...same].reverse()) {
       await item.notEnding()
-      if (record.state !== 'done') {
-        await item.askedAgain({ ...of, from: request.from })
+      if (!answers(item.record, request)) continue
+      if (item.record.state !== 'done') {
+        await item.askedAgain(request)
         await this.#keep(item)
         return item
       }
-      // Beside the file that is to be overwritten it is no answer.
-      const isInPlace = request.onExists !== 'overwrite' || record.path === target
-      if (isInPlace && (await isUnchanged(record, this.#options))) return item
+      if (item.isListed && (await isUnchanged(item.record, this.#options))) return item
     }
-    return await this.#create(of, target, request)
+    return await this.#create(request, destination)
   }
 
-  async #itemToRead(of: Target, text: string): Promise<DownloadItem> {
-    const { folder } = this.#options
-    const items = [...this.#items.values()].filter(({ record }) => record.cid === of.cid)
+  async #itemToRead(of: Target): Promise<DownloadItem> {
+    const request: DownloadRequest = { target: of, owner: 'reader' }
+    const destination = await destinationOf(request, this.#options)
+    const items = [...this.#items.values()].filter(
+      ({ record, isListed }) => isListed && record.cid === of.cid && record.finish !== 'decrypt'
+    )
     await Promise.all(items.map(item => item.notEnding()))
     for (const item of items)
       if (item.record.state === 'done' && (await isUnchanged(item.record, this.#options))) return item
     const item = items.find(({ job }) => job !== undefined) ?? items.find(it => it.record.state !== 'done')
-    if (item === undefined)
-      return await this.#create(of, `${folder}/${of.name}`, { target: text, forReaders: true })
+    if (item === undefined) return await this.#create(request, destination)
     if (item.record.isFolder) throw onlyFiles(of.cid)
     if (item.record.state !== 'unfinished') {
       // It is resumed for them only, and stays on the list when they have gone.
-      item.isKept = item.record.forReaders !== true
-      item.record.forReaders = true
+      item.isKept = item.record.owner === 'user'
+      item.record.owner = 'reader'
       item.reopen()
     }
     return item
   }
 
-  async #create(of: Target, target: string, request: DownloadRequest): Promise<DownloadItem> {
+  async #create(request: DownloadRequest, destination: Destination): Promise<DownloadItem> {
+    const { target } = destination
     const skipped = await fileToSkip(target, request.onExists, this.#options.files)
     const { clock, random, self } = this.#options
     const now = clock.now()
     // Several nodes may put their downloads into one folder, and each knows its own by this.
     const id = `${Buffer.from(random.bytes(6)).toString('hex')}_${self.slice(-4)}`
-    const record = newRecord({ ...of, id, target, now }, request)
+    const record = newRecord(id, request, destination, now)
     const item = new DownloadItem(record, undefined)
     if (skipped !== undefined) {
       const { size, mtimeMs } = skipped
-      Object.assign(record, { path: target, size, state: 'done', finishedAt: now, mtimeMs })
+      Object.assign(record, {
+        path: target,
+        size,
+        state: 'done',
+        finishedAt: now,
+        mtimeMs,
+        skipped: [target]
+      })
       // It is the answer, but it was never compared with the cid, so it is not remembered as a download.
       return item
     }
     this.#items.set(record.id, item)
-    this.#options.onUpdated?.(item.view())
+    this.#emit(item)
     try {
       await this.#keep(item)
     } catch (error) {
@@ -262,7 +290,8 @@ export class Downloads implements BlockSource {
 
   /** Whoever is told of a download can rely on it: it goes on also when this process is killed now. */
   async #keep({ record }: DownloadItem): Promise<void> {
-    record.peers = await knownPeers(record, this.#options.finder)
+    const known = await this.#options.finder.known(record.cid)
+    record.peers = [...new Set([...known, ...(record.peers ?? [])])].slice(0, MAX_PEERS)
     await this.#options.store.save(record)
   }
 
@@ -270,7 +299,7 @@ export class Downloads implements BlockSource {
   async #endUnread(item: DownloadItem): Promise<void> {
     const { record, job, isKept } = item
     const isEmpty = (job?.bytesDone ?? record.bytesDone) === 0
-    if (isKept) delete record.forReaders
+    if (isKept) record.owner = 'user'
     item.isKept = false
     await (isEmpty && !isKept ? this.cancel(record.id) : this.pause(record.id))
   }
@@ -280,12 +309,36 @@ export class Downloads implements BlockSource {
     const { files, clock } = this.#options
     for (const item of this.#items.values()) {
       const { diskPause } = item
-      if (diskPause === undefined) continue
+      if (diskPause === undefined || item.isDiskAway) continue
       const disk = await files.diskOf(written ?? item.record.target).catch(() => undefined)
       const isOver = diskPause.isOver(disk, clock.now(), written !== undefined)
       if (isOver && item.diskPause === diskPause) item.reopen()
     }
     this.#startWaiting()
+  }
+
+  /** Resumes the downloads whose disk is mounted again. */
+  async #retryMounts(): Promise<void> {
+    for (const item of this.#items.values()) {
+      const { diskPause, isDiskAway, record } = item
+      if (diskPause === undefined || !isDiskAway) continue
+      const isBack = await this.#options.files.checkMounted(record.target).then(
+        () => true,
+        () => false
+      )
+      if (isBack && item.diskPause === diskPause) item.reopen()
+    }
+    this.#startWaiting()
+  }
+
+  /** Deletes part files whose record was damaged or never written. */
+  async #removeStrays(signal: AbortSignal): Promise<void> {
+    const { files, self } = this.#options
+    const ids = (): string[] =>
+      [...this.#items].flatMap(([id, { record }]) => (record.state === 'done' ? [] : id))
+    const folders = this.#items.values().map(({ record }) => dirname(record.path ?? record.target))
+    for (const folder of new Set([this.#options.folder, ...folders]))
+      if (!signal.aborted) await files.removeStrays({ folder, self, ids })
   }
 
   #startWaiting(): void {
@@ -305,38 +358,8 @@ export class Downloads implements BlockSource {
 
   /** Never rejects: what goes wrong is the download's state. */
   async #run(item: DownloadItem): Promise<void> {
-    const { files, store, clock, self, own } = this.#options
-    const ports = {
-      ...this.#options,
-      finder: finderFor(item.record, this.#options.finder),
-      own: async (root: string) => {
-        const file = await own.find(root, self)
-        // One file of many may be in a share for some by chance: an empty one, a licence.
-        if (file?.restricted && root === item.record.cid) this.#onRestricted(item)
-        return file
-      },
-      onRestricted: () => this.#onRestricted(item),
-      secret: item.secret,
-      onChange: () => {
-        item.notify()
-        if (item.mayTell(clock.now(), PROGRESS_MS)) this.#options.onUpdated?.(item.view())
-      }
-    }
     try {
-      const result = await item.run(ports)
-      const facts = await files.stat(result.path)
-      if ('files' in result && this.#items.has(item.record.id))
-        await keepPlaced(store, item.record.id, result.path, result.files)
-      Object.assign(item.record, {
-        state: 'done',
-        path: result.path,
-        size: item.record.size ?? ('manifest' in result ? result.manifest.size : 0),
-        finishedAt: clock.now(),
-        mtimeMs: facts?.mtimeMs ?? 0
-      })
-      this.#pruneFinished()
-      this.#shareAgain(item, result)
-      this.#track(this.#retryDisks(result.path))
+      await this.#finish(item, await item.run(this.#portsFor(item)))
     } catch (error) {
       await this.#onFailure(item, error)
     }
@@ -345,20 +368,62 @@ export class Downloads implements BlockSource {
     this.#startWaiting()
   }
 
+  async #portsFor(item: DownloadItem): Promise<JobPorts> {
+    const { files, client, limit, clock } = this.#options
+    await files.checkMounted(item.record.target)
+    const local = await localContentFor(item.record, this.#options)
+    if (local.isPrivate) this.#onRestricted(item)
+    return {
+      ...this.#options,
+      ...(!item.isListed && { client: publicOnly(client), limit: limit?.background() }),
+      own: local.find,
+      onRestricted: () => this.#onRestricted(item),
+      secret: item.secret,
+      onChange: () => {
+        item.notify()
+        if (item.mayTell(clock.now(), PROGRESS_MS)) this.#emit(item)
+      }
+    }
+  }
+
   /** Remembered at once: another run may need no source any more. */
   #onRestricted(item: DownloadItem): void {
     if (item.restrict()) this.#track(this.#changed(item))
   }
 
-  #shareAgain(item: DownloadItem, result: JobResult | FolderResult): void {
-    // Of what was there already nobody may have said whether it is for all.
-    if (item.record.restricted || item.record.isTemporary || ('wasThere' in result && result.wasThere)) return
+  async #finish(item: DownloadItem, result: DownloadResult): Promise<void> {
+    const { files, clock } = this.#options
+    const { record } = item
+    const facts = await files.stat(result.path)
+    if (!item.isListed) item.result = result
+    else if ('files' in result && this.#items.has(record.id))
+      await rememberFolder(record.id, result, this.#options)
+    Object.assign(record, deviationsOf(record, result), {
+      state: 'done',
+      path: result.path,
+      size: record.size ?? ('manifest' in result ? result.manifest.size : 0),
+      key: undefined,
+      finishedAt: clock.now(),
+      mtimeMs: facts?.mtimeMs ?? 0
+    })
+    this.#pruneFinished()
+    // A file that was already there may be private.
+    const isFetched = 'files' in result || result.outcome === 'written'
+    if (item.isListed && record.finish === 'hold' && isFetched) this.#track(this.#hold(item, result))
+    this.#track(this.#retryDisks(result.path))
+  }
+
+  async #hold(item: DownloadItem, result: DownloadResult): Promise<void> {
     try {
-      if ('manifest' in result) this.#options.onFinished(result.path, result.manifest, item.record.target)
-      else this.#options.onFolderFinished?.(result.path, result.files, item.record.target)
+      await this.#options.hold(result, item.record.target)
     } catch (error) {
       item.record.error = `finished, but not shared: ${error instanceof Error ? error.message : error}`
+      await this.#changed(item)
     }
+  }
+
+  #emit(item: DownloadItem): void {
+    if (item.isListed) this.#options.onUpdated?.(item.view())
   }
 
   async #onFailure(item: DownloadItem, error: unknown): Promise<void> {
@@ -367,6 +432,7 @@ export class Downloads implements BlockSource {
     record.error = error instanceof Error ? error.message : String(error)
     if (isDiskPause(error)) {
       const pause = await DiskPause.begin(record, ++item.diskFaults, this.#options)
+      item.isDiskAway = 'isAway' in (error as NodeError).fault
       if (!item.isHalted) item.diskPause = pause
       return
     }
@@ -376,7 +442,7 @@ export class Downloads implements BlockSource {
 
   async #changed(item: DownloadItem): Promise<void> {
     item.notify()
-    this.#options.onUpdated?.(item.view())
+    this.#emit(item)
     if (!this.#items.has(item.record.id)) return
     try {
       await this.#options.store.save(item.record)
@@ -387,7 +453,7 @@ export class Downloads implements BlockSource {
   }
 
   #pruneFinished(): void {
-    const finished = [...this.#items.values()].filter(item => item.record.state === 'done')
+    const finished = [...this.#items.values()].filter(item => item.isListed && item.record.state === 'done')
     for (const { record } of finished.slice(0, Math.max(0, finished.length - MAX_FINISHED))) {
       this.#items.delete(record.id)
       void this.#options.store.remove(record.id).catch(() => undefined)

@@ -21,10 +21,10 @@ export class IdleReaderTimeout {
   /** The last reader may have gone. */
   onLeft(item: DownloadItem): void {
     this.onBack(item)
-    if (item.isRead || item.record.forReaders !== true) return
+    if (item.isRead || item.record.owner !== 'reader') return
     const end = (): void => {
       this.#timers.delete(item)
-      if (!item.isRead && item.record.forReaders === true && item.record.state !== 'done') this.#onEnd(item)
+      if (!item.isRead && item.record.owner === 'reader' && item.record.state !== 'done') this.#onEnd(item)
     }
     this.#timers.set(item, setTimeout(end, this.#idleReaderMs).unref())
   }

@@ -40,3 +40,14 @@ export interface FileReader {
   /** Closes any cached handle of a file. */
   release(absolute: string): void
 }
+
+/** Directory nodes of a folder and its subfolders, by cid. A download lists the root first. */
+export type FolderNodes = ReadonlyMap<string, Uint8Array[]>
+
+export interface FolderStore {
+  /** Durable when it resolves. @throws NodeError `disk` */
+  save(key: string, nodes: FolderNodes): Promise<void>
+  /** Not verified. Undefined when nothing is stored. @throws if the file is damaged */
+  load(key: string): Promise<FolderNodes | undefined>
+  remove(key: string): Promise<void>
+}

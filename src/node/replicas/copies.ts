@@ -227,7 +227,7 @@ export class Copies {
       this.#hasMoved = true
     }
     const fetching = disk
-      .fetch(order, { sources, onBytes, signal })
+      .fetch(order, { envelope: file.envelope, sources, onBytes, signal })
       .then(async () => {
         if (signal.aborted) return
         copy.hasAll = true

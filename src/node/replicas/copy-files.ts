@@ -1,201 +1,162 @@
-/**
- * Copies on disk: fetched like any download, and shared from a folder of their own, but neither is listed as this node's own.
- */
-import { join } from 'node:path'
-import { setTimeout as wait } from 'node:timers/promises'
-import type { PeerKey } from '../../base/ports.ts'
-import type { Manifest } from '../../content/index.ts'
-import type { BlockSource } from '../../swarm/index.ts'
-import type { Entry } from '../../wire/entry.ts'
 import type { Order, OrderKey } from '../../wire/replica-message.ts'
 import { NodeError } from '../api/errors.ts'
-import type { BlockClient, FindProviders, PartFiles } from '../download/download-ports.ts'
+import type { DownloadResult } from '../download/download-ports.ts'
 import type { Downloads } from '../download/downloads.ts'
-import type { FolderFile } from '../share/share-ports.ts'
-import type { Shares } from '../share/shares.ts'
-import { firstBlock } from './first-block.ts'
+import type { Holdings } from '../holdings/holdings.ts'
+import { cacheHashes } from '../share/finished-downloads.ts'
+import { isSameState } from '../share/share-files.ts'
+import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { CopyFiles } from './ports.ts'
-import { announced, nameOnDisk } from './replica-name.ts'
+import type { ReplicaEntries } from './replica-entries.ts'
+import { nameOnDisk } from './replica-name.ts'
+import { copyId, type ReadOptions, readCopy, type StoredCopy, type StoredCopyPorts } from './stored-copy.ts'
 
-/** Pauses until something that is shared is served, ms, and how many of them. */
-const SERVED_LOOK_MS = 50
-const SERVED_LOOKS = 40
-/** After a failure, ms. */
-const RETRY_MS = 2_000
-/** The sources that were named have so long to give something, ms; then whoever has it is asked. */
+/** The named sources have this long to deliver something, ms. Otherwise every holder would fetch over the author's line. */
 const PATIENCE_MS = 30_000
 /** At most this part of a reservation is spent on them, or it would end before anybody else was asked. */
 const PATIENCE_OF_RESERVATION = 0.1
+const CONCURRENT_READS = 16
 
-export interface CopyFilesPorts {
-  self: PeerKey
-  client: BlockClient
-  /** `<data>/replicas/files`. */
-  folder: string
+export interface CopyFilesPorts extends StoredCopyPorts {
   /** See `ReplicaOptions`. */
   reserveMs: number
-  downloads: Downloads
-  shares: Shares
-  served: BlockSource & { stop(): Promise<void> }
-  disk: Pick<PartFiles, 'diskOf' | 'safeName'>
-  removeFolder(path: string): Promise<void>
-  /** Deletes what lies in a folder of folders, but for these, each as `a/b`. */
-  removeAllBut(folder: string, kept: ReadonlySet<string>): Promise<void>
-  /** What the shares have remembered is closed last. */
-  close(): void
+  downloads: Pick<Downloads, 'add' | 'watch' | 'resultOf' | 'cancelReplicas'>
+  holdings: Pick<Holdings, 'hold'>
+  entries: ReplicaEntries
 }
 
-interface Fetch {
-  sources: readonly PeerKey[]
-  /** When something came last. */
-  movedAt: number
-}
-
-export class SharedCopies implements CopyFiles, BlockSource {
+export class HeldCopies implements CopyFiles {
   readonly #ports: CopyFilesPorts
-  readonly #patienceMs: number
-  readonly #fetches = new Map<string, Fetch>()
-  /** Finished files that are being put among the shares, by path. */
-  readonly #sharing = new Map<string, Promise<unknown>>()
+  readonly #copies = new Map<string, StoredCopy & { order: Order; held: Disposable }>()
+  /** The last operation on each copy. They run in turn, so that a slow one cannot revive a removed copy. */
+  readonly #turns = new Map<string, Promise<unknown>>()
 
   constructor(ports: CopyFilesPorts) {
     this.#ports = ports
-    this.#patienceMs = Math.min(PATIENCE_MS, PATIENCE_OF_RESERVATION * ports.reserveMs)
   }
 
-  async start(keys: readonly OrderKey[], signal: AbortSignal): Promise<void> {
-    const { shares, downloads, folder, removeAllBut } = this.#ports
-    // Before anything is served: a crash may have come between the end of a copy and that of its file.
-    await removeAllBut(folder, new Set(keys.map(({ cid, author }) => join(cid, author))))
-    await shares.start(signal)
-    await downloads.start(signal)
-    await shares.scan(undefined, { signal })
-    // A hundred are served at a time, a turn of the loop after the other.
-    for (const entry of shares.entries()) await this.#untilServed(entry.cid, signal)
+  async start(known: Parameters<CopyFiles['start']>[0], signal: AbortSignal): Promise<Uint8Array[]> {
+    const { disk, entries, onError } = this.#ports
+    const stored = await disk.orders()
+    await forEachLimit(known, CONCURRENT_READS, async ({ order, envelope }) => {
+      const isSaved = Buffer.compare(stored.get(copyId(order)) ?? new Uint8Array(), envelope) === 0
+      stored.delete(copyId(order))
+      await this.#inTurn(order, async () => {
+        await this.#load(order, { signal })
+        if (!isSaved) await disk.saveOrder(order, envelope)
+      }).catch(error => {
+        signal.throwIfAborted()
+        onError(error)
+      })
+    })
+    entries.reconcile()
+    return [...stored.values()]
   }
 
   async stop(): Promise<void> {
-    const { shares, downloads, served, close } = this.#ports
-    await downloads.stop()
-    await Promise.allSettled(this.#sharing.values())
-    await shares.stop()
-    await served.stop()
-    close()
+    await Promise.allSettled(this.#turns.values())
   }
 
-  async find(root: string, asker: PeerKey): ReturnType<BlockSource['find']> {
-    const { downloads, served } = this.#ports
-    return (await served.find(root, asker)) ?? (await downloads.find(root, asker))
+  async has(key: OrderKey): Promise<boolean> {
+    const copy = this.#copies.get(copyId(key))
+    let isWhole = copy?.isWhole === true
+    await forEachLimit(copy?.files ?? [], CONCURRENT_READS, async ({ file }) => {
+      const now = isWhole ? await this.#ports.scanner.facts(file.absolute) : undefined
+      isWhole &&= now !== undefined && isSameState(file, now)
+    })
+    return isWhole
   }
 
-  /** As others are told of them. */
-  announced(): Entry[] {
-    return this.#ports.shares.announced().map(announced)
+  async verify(key: OrderKey, signal: AbortSignal): Promise<boolean> {
+    return await this.#inTurn(key, async () => {
+      const copy = this.#copies.get(copyId(key))
+      return copy !== undefined && (await this.#load(copy.order, { signal, rehash: true }))
+    })
   }
 
-  /** Whole copies of files, by cid, and folders. */
-  async has({ cid }: Pick<OrderKey, 'cid'>): Promise<boolean> {
-    const { served, self } = this.#ports
-    return (await served.find(cid, self)) !== undefined
-  }
-
-  async fetch(order: Order, { sources, onBytes, signal }: Parameters<CopyFiles['fetch']>[1]): Promise<void> {
-    const { client, downloads } = this.#ports
-    const output = this.#pathOf(order)
-    const fetch: Fetch = { sources, movedAt: performance.now() }
-    this.#fetches.set(order.cid, fetch)
-    let bytes = 0
-    try {
-      const [peer] = sources
-      if (peer !== undefined)
-        await firstBlock(client, { peer, cid: order.cid, withinMs: this.#patienceMs }, signal)
-      while (!(await this.has(order))) {
-        signal.throwIfAborted()
-        try {
-          const request = { target: order.cid, output, onExists: 'overwrite' as const }
-          for await (const { id, size, bytesDone, type } of downloads.get(request, { signal })) {
-            if ((size ?? bytesDone) > order.size) {
-              await downloads.cancel(id)
-              const message = `${order.name} is larger than its author said`
-              throw new NodeError({ code: 'bad-content', message })
-            }
-            if (bytesDone > bytes) fetch.movedAt = performance.now()
-            bytes = bytesDone
-            onBytes(bytes)
-            if (type !== 'done') continue
-            await this.#sharing.get(output)
-            // It came in an earlier run that ended before it was shared.
-            if (!(await this.#untilServed(order.cid, signal))) await downloads.cancel(id)
-          }
-        } catch (error) {
-          if (error instanceof NodeError && error.fault.code === 'bad-content') throw error
-          signal.throwIfAborted()
-          await wait(RETRY_MS, undefined, { signal })
-        }
+  async fetch(
+    order: Order,
+    { envelope, sources, onBytes, signal }: Parameters<CopyFiles['fetch']>[1]
+  ): Promise<void> {
+    const { disk, downloads, reserveMs } = this.#ports
+    const patienceMs = Math.min(PATIENCE_MS, PATIENCE_OF_RESERVATION * reserveMs)
+    const id = await this.#inTurn(order, async () => {
+      signal.throwIfAborted()
+      await disk.saveOrder(order, envelope)
+      if (await this.#load(order, { signal })) return void (await this.#endDownload(order))
+      return await downloads.add({
+        target: { cid: order.cid, name: nameOnDisk(order, order.name) },
+        output: `${disk.pathOf(order)}/`,
+        onExists: 'overwrite',
+        owner: 'replica',
+        sources: sources.length > 0 ? { first: [...sources], patienceMs } : undefined
+      })
+    })
+    if (id === undefined) return onBytes(order.size)
+    for await (const { size, bytesDone } of downloads.watch(id, signal)) {
+      if ((size ?? bytesDone) > order.size) {
+        await this.#endDownload(order)
+        throw new NodeError({ code: 'bad-content', message: `${order.name} is larger than its author said` })
       }
-    } finally {
-      this.#fetches.delete(order.cid)
+      onBytes(bytesDone)
     }
+    await this.#inTurn(order, () => this.#adopt(order, downloads.resultOf(id), signal))
   }
 
   async remove(key: OrderKey): Promise<void> {
-    const { downloads, shares, removeFolder, folder } = this.#ports
-    const place = join(folder, key.cid, key.author)
-    for (const { id, cid, path } of downloads.list())
-      if (cid === key.cid && path.startsWith(place)) await downloads.cancel(id)
-    for (const { id, path } of shares.list())
-      if (path.includes(join(key.cid, key.author))) await shares.unshare(id)
-    await removeFolder(place)
+    const { disk, folders, entries } = this.#ports
+    const id = copyId(key)
+    await this.#inTurn(key, async () => {
+      await this.#endDownload(key)
+      this.#copies.get(id)?.held[Symbol.dispose]()
+      this.#copies.delete(id)
+      await entries.delete(key)
+      await disk.remove(key)
+      await folders.remove(id)
+    })
   }
 
-  async freeBytes(): Promise<number> {
-    return (await this.#ports.disk.diskOf(this.#ports.folder)).freeBytes
+  freeBytes(): Promise<number> {
+    return this.#ports.disk.freeBytes()
   }
 
-  /** Shares what a download has finished. For `Downloads`. */
-  onFinished(path: string, manifest: Manifest, target: string): void {
-    this.#share(target, this.#ports.shares.addFinished(path, manifest, target))
+  async #adopt(order: Order, result: DownloadResult | undefined, signal: AbortSignal): Promise<void> {
+    if (result !== undefined && 'files' in result) {
+      await this.#ports.folders.save(copyId(order), result.nodes)
+      await cacheHashes(result.files, this.#ports)
+    } else if (result !== undefined)
+      await cacheHashes([{ placed: result.path, manifest: result.manifest }], this.#ports)
+    await this.#endDownload(order)
+    if (!(await this.#load(order, { signal })))
+      throw new NodeError({
+        code: 'disk',
+        message: `the copy of ${order.name} changed on disk while it was fetched`
+      })
   }
 
-  onFolderFinished(path: string, files: readonly FolderFile[], target: string): void {
-    this.#share(target, this.#ports.shares.addFinishedFolder(path, files, target))
+  /** Serves and announces what is intact. @returns whether that is everything */
+  async #load(order: Order, options: ReadOptions): Promise<boolean> {
+    const { holdings, entries } = this.#ports
+    options.signal.throwIfAborted()
+    const copy = await readCopy(order, this.#ports, options)
+    this.#copies.get(copyId(order))?.held[Symbol.dispose]()
+    this.#copies.set(copyId(order), { ...copy, order, held: holdings.hold(copy, { audience: 'all' }) })
+    await entries.set(order, copy)
+    return copy.isWhole
   }
 
-  /**
-   * Sources of a copy: those that the author named. Others are not asked while these give something, or everybody would fetch it
-   * from the author's line.
-   */
-  finder(all: FindProviders): FindProviders {
-    const isWaiting = (fetch: Fetch | undefined): boolean =>
-      fetch !== undefined && fetch.sources.length > 0 && performance.now() - fetch.movedAt < this.#patienceMs
-    return {
-      known: async cid => {
-        const fetch = this.#fetches.get(cid)
-        return isWaiting(fetch) ? (fetch as Fetch).sources : await all.known(cid)
-      },
-      find: async function* (this: SharedCopies, cid: string, signal: AbortSignal, name?: string) {
-        if (!isWaiting(this.#fetches.get(cid))) yield* all.find(cid, signal, name)
-      }.bind(this)
+  async #endDownload(key: OrderKey): Promise<void> {
+    await this.#ports.downloads.cancelReplicas(key.cid, this.#ports.disk.pathOf(key))
+  }
+
+  async #inTurn<T>(key: OrderKey, work: () => Promise<T>): Promise<T> {
+    const id = copyId(key)
+    const turn = (this.#turns.get(id) ?? Promise.resolve()).then(work, work)
+    this.#turns.set(id, turn)
+    try {
+      return await turn
+    } finally {
+      if (this.#turns.get(id) === turn) this.#turns.delete(id)
     }
-  }
-
-  /** Whether it is served within a moment. */
-  async #untilServed(cid: string, signal: AbortSignal): Promise<boolean> {
-    for (let i = 0; i < SERVED_LOOKS && !signal.aborted; i++) {
-      if (await this.has({ cid })) return true
-      await wait(SERVED_LOOK_MS, undefined, { signal })
-    }
-    return false
-  }
-
-  #share(target: string, sharing: Promise<unknown>): void {
-    // Whoever waits for it finds it missing, and fetches it again.
-    const done = sharing.catch(() => undefined).finally(() => this.#sharing.delete(target))
-    this.#sharing.set(target, done)
-  }
-
-  #pathOf(order: Order): string {
-    const { folder, disk } = this.#ports
-    return join(folder, order.cid, order.author, disk.safeName(nameOnDisk(order, order.name)))
   }
 }

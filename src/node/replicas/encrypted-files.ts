@@ -1,7 +1,3 @@
-/**
- * Files that nobody can read without their link: encrypted before they are shared, and decrypted when they are here.
- */
-import { basename, dirname, join } from 'node:path'
 import type { Random } from '../../base/ports.ts'
 import { ContentError, formatLink, type Link } from '../../content/index.ts'
 import { ctrFrom, KEY_BYTES, parseEncryptedLink } from '../../encryption/index.ts'
@@ -9,24 +5,20 @@ import { BLOCK_BYTES } from '../../wire/limits.ts'
 import type { Content, ContentRequest, GetEvent, GetRequest } from '../api/api.ts'
 import { badInput } from '../api/errors.ts'
 import type { PartFiles } from '../download/download-ports.ts'
-import { placeOf } from '../download/download-target.ts'
 import type { Downloads } from '../download/downloads.ts'
-import type { AddedFiles, FileWriter } from '../share/added-files.ts'
+import type { AddedFiles } from '../share/added-files.ts'
 
 /** Beside others that are shared by their bytes. */
 const FOLDER = 'encrypted'
 
 export interface EncryptedPorts {
   added: Pick<AddedFiles, 'add'>
-  writer: FileWriter
-  files: Pick<PartFiles, 'stat' | 'readBlock' | 'safeName'>
-  downloads: Pick<Downloads, 'get' | 'cancel'>
-  removeFile(path: string): Promise<void>
+  files: Pick<PartFiles, 'stat' | 'readBlock'>
+  downloads: Pick<Downloads, 'get'>
   random: Random
   mimeOf(name: string): string
   /** Keeps in mind where a link says that its file is. */
   remember(link: string): Promise<void>
-  downloadsFolder: string
 }
 
 export class EncryptedFiles {
@@ -51,33 +43,10 @@ export class EncryptedFiles {
     return { path: copy.path, key }
   }
 
-  /** Downloads what a link to an encrypted file names, and decrypts it once it is whole. */
+  /** Downloads what a link to an encrypted file names. The queue decrypts it. */
   async *get(request: GetRequest, signal: AbortSignal): AsyncGenerator<GetEvent> {
-    const { writer, files, downloads, removeFile, downloadsFolder } = this.#ports
-    if (request.onExists !== undefined && request.onExists !== 'rename')
-      throw badInput('onExists', 'onExists: what is decrypted is always put beside what is there; use rename')
     const { key, link } = await this.#understood(request.target)
-    const name = files.safeName(link.name ?? link.cid)
-    const output = join(downloadsFolder, `${link.cid}.p2pe`)
-    const encrypted = { ...request, target: link.cid, output, isTemporary: true }
-    for await (const event of downloads.get(encrypted, { signal })) {
-      if (event.type === 'progress') {
-        yield { ...event, name }
-        continue
-      }
-      const target = await placeOf(request.output, name, { folder: downloadsFolder, files })
-      const size = event.size ?? event.bytesDone
-      const { path } = await writer.write({
-        folder: dirname(target),
-        names: [basename(target)],
-        bytes: through(this.#bytesOf(event.path, size), key),
-        size,
-        signal
-      })
-      await downloads.cancel(event.id)
-      await removeFile(event.path)
-      yield { ...event, name, path }
-    }
+    yield* this.#ports.downloads.get({ ...request, target: link, key }, { signal })
   }
 
   /** @param inner - opens the encrypted bytes */

@@ -43,21 +43,31 @@ export interface CopyFiles {
   /**
    * Resolves when what an earlier run left is served again.
    *
-   * @param keys - what is to be there; all else is deleted
+   * @returns the unverified envelopes of copies on disk that are not in `known`. Nothing is deleted
    */
-  start(keys: readonly OrderKey[], signal: AbortSignal): Promise<void>
+  start(
+    known: ReadonlyArray<Pick<KeptFile, 'order' | 'envelope'>>,
+    signal: AbortSignal
+  ): Promise<Uint8Array[]>
   stop(): Promise<void>
   /**
-   * Fetches all of it, and offers it to others.
+   * Fetches whatever is not intact on disk, and serves it.
    *
    * @param options.sources - asked first; whoever else has it when these give nothing
    * @throws NodeError when it cannot be what was ordered
    */
   fetch(
     order: Order,
-    options: { sources: readonly PeerKey[]; onBytes: (bytes: number) => void; signal: AbortSignal }
+    options: {
+      envelope: Uint8Array
+      sources: readonly PeerKey[]
+      onBytes: (bytes: number) => void
+      signal: AbortSignal
+    }
   ): Promise<void>
-  /** Whether it is served from here. */
+  /** Rehashes every byte, and stops serving damaged files. @returns whether the copy is whole */
+  verify(key: OrderKey, signal: AbortSignal): Promise<boolean>
+  /** Whether it is whole, as far as the sizes and dates of its files tell. */
   has(key: OrderKey): Promise<boolean>
   /** Also what has come of it in part. */
   remove(key: OrderKey): Promise<void>

@@ -51,7 +51,8 @@ export interface ReplicasPorts {
 }
 
 const NO_DISK: CopyFiles = {
-  start: async () => undefined,
+  start: async () => [],
+  verify: async () => false,
   stop: async () => undefined,
   fetch: async () => Promise.reject(new Error('this node keeps nothing for others')),
   has: async () => false,
@@ -247,8 +248,7 @@ export class Replicas implements ReplicaServer {
   }
 
   async #run(signal: AbortSignal): Promise<void> {
-    const keys = this.#files.copies().map(({ order }) => order)
-    await this.#ports.disk?.start(keys, signal)
+    await this.#ports.disk?.start(this.#files.copies(), signal)
     this.#isReady = true
     this.#copies.start()
     let lookedAt = this.#uptime()

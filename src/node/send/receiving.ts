@@ -3,7 +3,6 @@
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
-import { formatLink } from '../../content/index.ts'
 import { Asking, addressCid, CodeError, readCode, type SendCode } from '../../send/index.ts'
 import type { SendRefusal, SentItem } from '../../wire/send-message.ts'
 import type { Download, GetEvent, GetRequest } from '../api/api.ts'
@@ -80,8 +79,11 @@ export class Receiving {
     let telling: Promise<void> | undefined
     try {
       const item = await sender.item(AbortSignal.any([signal, this.#stopping.signal]))
-      const target = formatLink({ ...item, restricted: true, addresses: [] })
-      for await (const event of downloads.get({ ...request, target, from: sender.peer }, { signal })) {
+      const target = { cid: item.cid, name: item.name, restricted: true }
+      for await (const event of downloads.get(
+        { ...request, target, sources: { only: sender.peer } },
+        { signal }
+      )) {
         telling ??= this.#keepTelling(sender, event)
         // Whoever ends this node when it hears of the end would leave the sender waiting.
         if (event.type === 'done') await telling

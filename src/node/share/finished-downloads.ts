@@ -1,20 +1,24 @@
 /**
  * Shares what was downloaded from where it lies: the files that were fetched, and never what else lies there.
  */
+
 import { basename, join, relative } from 'node:path'
 import { ContentError, type Manifest } from '../../content/index.ts'
 import type { Share } from '../api/api.ts'
+import type { Holdings } from '../holdings/holdings.ts'
+import type { FolderNodes } from '../holdings/ports.ts'
 import type { FolderFile, HashCache, HashedFile, RootFacts, SavedShare, ShareScanner } from './share-ports.ts'
 import { containsReal, pathInside } from './share-refusals.ts'
 import type { ShareSync } from './share-sync.ts'
 
-export type PlacedFile = Pick<FolderFile, 'placed' | 'manifest'>
+export type PlacedFile = Pick<FolderFile, 'placed' | 'manifest' | 'wasThere'> & { placedAt?: number }
 
 type Fetched = Pick<SavedShare, 'called' | 'only' | 'cids'>
 
 export interface FinishedPorts {
   scanner: Pick<ShareScanner, 'inspect' | 'facts'>
   cache: Pick<HashCache, 'put' | 'lastAt'>
+  holdings: Pick<Holdings, 'isPublic'>
   onCacheError?: ((error: unknown) => void) | undefined
   /** Share what was downloaded. */
   reshare: boolean
@@ -68,37 +72,48 @@ export class FinishedDownloads {
   }
 
   /** @param files - `placed`: where each lies, which is elsewhere than its name says when that was taken */
-  async addFolder(path: string, files: readonly PlacedFile[], target: string): Promise<Share | undefined> {
-    const { scanner, cache, reshare, shares, remove } = this.#ports
+  async addFolder(
+    path: string,
+    files: readonly PlacedFile[],
+    target: string,
+    nodes?: FolderNodes
+  ): Promise<Share | undefined> {
+    const { scanner, holdings } = this.#ports
     const root = await scanner.inspect(path)
     if (typeof root === 'string') throw new ContentError({ code: 'vanished', name: path })
-    const hashed: HashedFile[] = []
-    for (const { placed, manifest } of files) {
-      // The way to the folder may lead through symlinks.
-      const file = await scanner.facts(join(root.real, relative(path, placed)))
-      if (file?.size === manifest.size) hashed.push({ file, root: manifest.root, digests: manifest.digests })
-    }
-    cache.put(hashed)
-    const around = this.#shareWith(root.real)
-    if (around != null) return await this.#changed(around, root.real)
+    const fetched = files
+      .filter(({ wasThere, manifest }) => !wasThere || holdings.isPublic(manifest.root))
+      // The path of the folder may contain symlinks.
+      .map(file => ({ ...file, placed: join(root.real, relative(path, file.placed)) }))
+    await cacheHashes(fetched, this.#ports)
+    const share =
+      this.#shareWith(root.real) ?? (await this.#shareFolder(root, fetched, calledAs(target, path)))
+    if (share === undefined) return undefined
+    const [cid] = nodes?.keys() ?? []
+    if (nodes !== undefined && cid !== undefined)
+      await share.entries.fetched.add(inNfc(share.real, root.real), cid, nodes)
+    share.entries.announceFolders()
+    return await this.#changed(share, root.real)
+  }
+
+  /** The download share that offers these files, new or extended. */
+  async #shareFolder(
+    root: RootFacts,
+    files: readonly PlacedFile[],
+    called: Fetched
+  ): Promise<ShareSync | undefined> {
+    const { reshare, shares, add, remove } = this.#ports
     const inside = shares().filter(({ real }) => containsReal(root.real, real))
     // A share in there, or nothing to share: the folder stays as it is.
-    if (!reshare || hashed.length === 0 || inside.some(({ saved }) => saved.kind === 'share'))
-      return undefined
-    const fetched = new Map(hashed.map(({ file, root: cid }) => [inNfc(root.real, file.absolute), cid]))
+    if (!reshare || files.length === 0 || inside.some(({ saved }) => saved.kind === 'share')) return undefined
+    const fetched = new Map(files.map(({ placed, manifest }) => [inNfc(root.real, placed), manifest.root]))
     const earlier = inside.find(({ real }) => real === root.real)
     for (const other of inside) {
       const comesWithIt = filesOf(other).every(file => fetched.has(inNfc(root.real, file)))
       if (other !== earlier && comesWithIt) await remove(other.saved)
     }
-    if (earlier == null)
-      return await this.#begin(root, {
-        ...calledAs(target, path),
-        only: [...fetched.keys()],
-        cids: [...fetched.values()]
-      })
-    earlier.finished?.add(fetched)
-    return await this.#changed(earlier, root.real)
+    earlier?.finished?.add(fetched)
+    return earlier ?? add(root, { ...called, only: [...fetched.keys()], cids: [...fetched.values()] })
   }
 
   async #begin(root: RootFacts, fetched: Fetched): Promise<Share> {
@@ -120,6 +135,20 @@ export class FinishedDownloads {
       .shares()
       .find(share => containsReal(share.real, real) && share.finished?.has(inNfc(share.real, real)) !== false)
   }
+}
+
+/** Saves hashing files that were verified as they were written. A file that was modified since then is left out. */
+export async function cacheHashes(
+  files: readonly PlacedFile[],
+  { scanner, cache }: { scanner: Pick<ShareScanner, 'facts'>; cache: Pick<HashCache, 'put'> }
+): Promise<void> {
+  const hashed: HashedFile[] = []
+  for (const { placed, manifest, placedAt = Infinity } of files) {
+    const file = await scanner.facts(placed)
+    if (file?.size === manifest.size && file.mtimeNs / 1_000_000n <= placedAt)
+      hashed.push({ file, root: manifest.root, digests: manifest.digests })
+  }
+  cache.put(hashed)
 }
 
 /** A number behind the name keeps it apart from its neighbours here, and says nothing to others. */

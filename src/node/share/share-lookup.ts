@@ -2,7 +2,7 @@
  * Finds shares, and what is in them, by paths of this machine: by what a path leads to, whatever way. Where that is gone, the path
  * counts that was given when it was shared.
  */
-import { isAbsolute, join, resolve } from 'node:path'
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import type { Entry } from '../../wire/entry.ts'
 import { NodeError } from '../api/errors.ts'
 import type { ShareScanner } from './share-ports.ts'
@@ -83,6 +83,12 @@ export async function sharesAround(
       .filter(({ real }) => containsReal(real, place))
       .map(share => ({ share, inside: pathInside(share.real, place) }))
   )
+}
+
+/** The real path that a file at `path` has or would have. */
+export async function futureRealPath(path: string, scanner: Pick<ShareScanner, 'inspect'>): Promise<string> {
+  if (dirname(path) === path) return resolve(path)
+  return (await realPath(path, scanner)) ?? join(await futureRealPath(dirname(path), scanner), basename(path))
 }
 
 /** Undefined when nothing is there, or nothing that can be read. */

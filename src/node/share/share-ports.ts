@@ -8,7 +8,7 @@ import type { Manifest } from '../../content/index.ts'
 import type { Entry, EntryKey } from '../../wire/entry.ts'
 import type { Audience, NodeEvent } from '../api/api.ts'
 import type { Holdings } from '../holdings/holdings.ts'
-import type { FileFacts } from '../holdings/ports.ts'
+import type { FileFacts, FolderStore } from '../holdings/ports.ts'
 
 export type { FileFacts }
 
@@ -161,6 +161,8 @@ export interface SavedShare {
   only?: string[] | undefined
   /** Of a download: what was fetched, for each of `only` or for the file. See finished-files.ts. */
   cids?: Array<string | null> | undefined
+  /** Downloaded folders in it, by path inside. See entries/fetched-folders.ts. */
+  folders?: Array<{ path: string; cid: string }> | undefined
   /** What looks like a secret is not shared. Shares of earlier versions have all that is in them. */
   secrets?: 'left-out' | undefined
   /** When its folder was found missing, ms: a restart does not give it more time. */
@@ -195,6 +197,7 @@ export interface SharePorts {
   watcher: ShareWatcher
   store: ShareStore
   holdings: Holdings
+  folders: FolderStore
   sink: EntrySink
   clock: Clock
   random: Random
@@ -218,4 +221,6 @@ export interface FolderFile {
   manifest: Manifest
   /** When it was put or found there; ms since the epoch. */
   placedAt: number
+  /** It was already on disk and no source delivered it, so it may be private. */
+  wasThere?: boolean
 }

@@ -55,7 +55,7 @@ export class ShareSync {
 
   view(): Share {
     const view = { ...this.#files.view(this.#state()), ...this.#scan.notes }
-    view.cid ??= this.entries.folder.cid ?? null
+    view.cid ??= this.entries.root?.cid ?? this.entries.folder.cid ?? null
     const done = { files: view.hashed, bytes: this.#files.hashedBytes }
     if (view.pending > 0) view.progress = this.#hashing.progress(view, done)
     return view
@@ -93,6 +93,7 @@ export class ShareSync {
   async remove(): Promise<void> {
     await this.close()
     this.entries.removeAll()
+    this.entries.fetched.forgetAll()
     this.#ports.batches.drop(this.saved.id)
   }
 

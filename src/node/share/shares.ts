@@ -8,12 +8,13 @@ import type { Manifest } from '../../content/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Audience, Share, SharePreview } from '../api/api.ts'
 import type { HoldTerms } from '../holdings/holdings.ts'
+import type { FolderNodes } from '../holdings/ports.ts'
 import { EntryBatches } from './entries/entry-batches.ts'
 import { FOLDER_MIME } from './entries/share-entries.ts'
 import { FinishedDownloads, type PlacedFile } from './finished-downloads.ts'
 import { HashQueue } from './hashing/hash-queue.ts'
 import { ShareList } from './share-list.ts'
-import { entryAt, noShareAt, shareAt, sharesAround } from './share-lookup.ts'
+import { entryAt, futureRealPath, noShareAt, shareAt, sharesAround } from './share-lookup.ts'
 import { shareName } from './share-name.ts'
 import type { RootFacts, SavedShare, SharePorts } from './share-ports.ts'
 import { previewOf } from './share-preview.ts'
@@ -60,6 +61,7 @@ export class Shares {
     this.#finished = new FinishedDownloads({
       scanner: ports.scanner,
       cache: ports.cache,
+      holdings: ports.holdings,
       onCacheError: ports.onCacheError,
       reshare: options.reshare,
       shares: () => [...this.#syncs.values()],
@@ -88,8 +90,9 @@ export class Shares {
     const isLearnt = this.#finished.learnCids(saved)
     for (const share of saved) {
       if (share.kind === 'download' && !this.#options.reshare) this.#dormant.push(share)
-      else this.#track(share).changed()
+      else await this.#track(share).entries.fetched.load()
     }
+    for (const sync of this.#syncs.values()) sync.changed()
     if (isLearnt) this.#inBackground(this.#list.save(saved))
     this.#unsure = new Set(this.#syncs.values())
     const scanned = Promise.all([...this.#unsure].map(sync => sync.idle()))
@@ -175,6 +178,16 @@ export class Shares {
       .find(({ real, saved }) => saved.kind === 'share' && real === root.real)
     const leaveOutSecrets = !(secrets ?? (shared !== undefined && shared.saved.secrets === undefined))
     yield* previewOf(root.real, this.#ports.scanner, { signal, leaveOutSecrets })
+  }
+
+  /** Whether a path, which need not exist yet, is inside or around something that the user shares. */
+  async overlaps(path: string): Promise<boolean> {
+    const real = await futureRealPath(path, this.#ports.scanner)
+    return this.#syncs
+      .values()
+      .some(
+        share => share.saved.kind === 'share' && (isInside(share.real, real) || isInside(real, share.real))
+      )
   }
 
   /** Nothing is hashed until `resumeHashing`. Shares that wait for it are `paused`. */
@@ -297,9 +310,10 @@ export class Shares {
   async addFinishedFolder(
     path: string,
     files: readonly PlacedFile[],
-    target = path
+    target = path,
+    nodes?: FolderNodes
   ): Promise<Share | undefined> {
-    return await this.#finished.addFolder(path, files, target)
+    return await this.#finished.addFolder(path, files, target, nodes)
   }
 
   #track(saved: SavedShare): ShareSync {
@@ -310,6 +324,7 @@ export class Shares {
       queue: this.#queue,
       batches: this.#batches,
       holdings: this.#ports.holdings,
+      folders: this.#ports.folders,
       terms: { audience: this.#audience(saved.to), onStale: absolute => this.lookAt(absolute) },
       mimeOf,
       now: () => clock.now(),

@@ -111,8 +111,8 @@ describe('P2pNode', () => {
       },
       catalog: { browse: () => Readable.from(offered) },
       downloads: {
-        async *get({ target }: { target: string }) {
-          fetched.push(/name=(\w+)/.exec(target)?.[1] ?? target)
+        async *get({ target }: { target: { name: string } }) {
+          fetched.push(target.name)
           yield { type: 'done' }
         }
       }

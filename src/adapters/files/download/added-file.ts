@@ -1,6 +1,7 @@
 /**
  * Writes files that come as a stream of unknown origin and, often, of unknown length.
  */
+
 import { randomBytes } from 'node:crypto'
 import { mkdir, open, statfs, unlink } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
@@ -8,6 +9,7 @@ import { badInput, NodeError } from '../../../node/api/errors.ts'
 import type { FileWriter } from '../../../node/share/added-files.ts'
 import { diskError } from '../common/disk-error.ts'
 import { roomFault } from './free-room.ts'
+import type { MountedDisks } from './mounted-disks.ts'
 import { partPath } from './part-file.ts'
 import { placeFile } from './place-file.ts'
 import { safeName } from './safe-name.ts'
@@ -16,7 +18,7 @@ import { safeName } from './safe-name.ts'
 const LOOK_BYTES = 64 * 1024 * 1024
 
 /** @param self - PeerId, by which this node finds again what a crash has left */
-export function addedFileWriter(self: string): FileWriter {
+export function addedFileWriter(self: string, disks?: MountedDisks): FileWriter {
   return {
     async write(file) {
       const { folder, names, size, signal } = file
@@ -25,6 +27,7 @@ export function addedFileWriter(self: string): FileWriter {
       const id = `${randomBytes(6).toString('hex')}_${self.slice(-4)}`
       const part = partPath(join(dirname(folder), safeName(names.at(-1) as string)), id)
       try {
+        await disks?.check(folder)
         await mkdir(dirname(target), { recursive: true })
         await checkRoom(folder, size ?? 0)
         const written = await writeAll(part, file)

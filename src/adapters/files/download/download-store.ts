@@ -2,47 +2,21 @@
  * Downloads across restarts: a record and a bitmap of verified blocks for each, in files of their own, so that one
  * that is damaged harms no other.
  */
-import { readdir, readFile, unlink } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
+import { appendFile, readdir, readFile, rm, unlink } from 'node:fs/promises'
 import { join } from 'node:path'
-import * as z from 'zod'
 import type {
   DownloadData,
-  DownloadRecord,
   DownloadStore as DownloadStorePort,
   SavedDownload
 } from '../../../node/download/download-ports.ts'
+import type { DownloadRecord } from '../../../node/download/download-record.ts'
 import { setAside, TEMPORARY_SUFFIX, writeAtomically } from '../common/atomic-write.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
 import { makeFolder } from '../common/sync-folder.ts'
+import { decodeRecord, encodeRecord, RECORD_SUFFIXES, recordSuffix } from './saved-record.ts'
 
-const RECORD = '.json'
-const DATA: readonly DownloadData[] = ['have', 'hashes', 'files']
-
-const SOURCE = z.object({ peerId: z.string(), bytes: z.number(), rate: z.number(), state: z.string() })
-/** What a file must hold to be the record of a download. Fields of later versions are kept for them. */
-const SCHEMA = z.looseObject({
-  id: z.string(),
-  cid: z.string(),
-  name: z.string(),
-  target: z.string(),
-  path: z.string().nullable(),
-  onExists: z.enum(['rename', 'skip', 'overwrite', 'fail']),
-  isFolder: z.boolean().optional(),
-  sequential: z.boolean(),
-  forReaders: z.boolean().optional(),
-  isTemporary: z.boolean().optional(),
-  only: z.array(z.string()).optional(),
-  restricted: z.boolean().optional(),
-  peers: z.array(z.string()).optional(),
-  size: z.number().nullable(),
-  state: z.enum(['unfinished', 'paused', 'done', 'failed']),
-  error: z.string().nullable(),
-  bytesDone: z.number(),
-  createdAt: z.number(),
-  finishedAt: z.number().nullable(),
-  mtimeMs: z.number().nullable(),
-  sources: z.array(SOURCE)
-})
+const DATA: readonly DownloadData[] = ['have', 'hashes', 'files', 'fetched']
 
 /** Ids become file names. */
 const VALID_ID = /^[A-Za-z0-9_-]{1,64}$/
@@ -66,7 +40,7 @@ export class DownloadStore implements DownloadStorePort {
   async load(): Promise<SavedDownload[]> {
     const names = await this.#names()
     const downloads: SavedDownload[] = []
-    for (const name of names.filter(name => name.endsWith(RECORD))) {
+    for (const name of names.filter(name => RECORD_SUFFIXES.some(suffix => name.endsWith(suffix)))) {
       const record = await this.#read(name)
       if (record != null) downloads.push({ record, have: await this.loadData(record.id, 'have') })
     }
@@ -80,12 +54,27 @@ export class DownloadStore implements DownloadStorePort {
 
   /** Durable when it resolves. @throws NodeError `disk` */
   async save(record: DownloadRecord): Promise<void> {
-    const text = JSON.stringify(record)
-    await this.#inTurn(record.id, () => this.#write(record.id + RECORD, text, true))
+    const text = encodeRecord(record)
+    await this.#inTurn(record.id, () => this.#write(record.id + recordSuffix(record), text, true))
   }
 
   async saveData(id: string, kind: DownloadData, bytes: Uint8Array): Promise<void> {
     await this.#inTurn(id, () => this.#write(`${id}.${kind}`, bytes, false))
+  }
+
+  async appendData(id: string, kind: DownloadData, bytes: Uint8Array): Promise<void> {
+    await this.#inTurn(id, () => appendFile(join(this.#folder, `${id}.${kind}`), bytes, { mode: 0o600 }))
+  }
+
+  /** Migration from data folder format 2, which had a separate queue for replicas in `folder`. Safe to repeat after a crash. */
+  async adoptReplicas(folder: string): Promise<void> {
+    if (!existsSync(folder)) return
+    for (const { record, have } of await new DownloadStore(folder, this.#onCorrupt).load()) {
+      if (record.state === 'done') continue
+      if (have !== undefined) await this.saveData(record.id, 'have', have)
+      await this.save({ ...record, owner: 'replica' })
+    }
+    await rm(folder, { recursive: true })
   }
 
   async loadData(id: string, kind: DownloadData): Promise<Uint8Array | undefined> {
@@ -95,7 +84,7 @@ export class DownloadStore implements DownloadStorePort {
   /** Safe to call for what is not there. */
   async remove(id: string): Promise<void> {
     await this.#inTurn(id, async () => {
-      await this.#delete(id + RECORD)
+      for (const suffix of RECORD_SUFFIXES) await this.#delete(id + suffix)
       for (const kind of DATA) await this.#delete(`${id}.${kind}`)
     })
   }
@@ -118,8 +107,8 @@ export class DownloadStore implements DownloadStorePort {
       throw diskError(error, 'read', path)
     }
     try {
-      const record = SCHEMA.parse(JSON.parse(text))
-      const id = name.slice(0, -RECORD.length)
+      const record = decodeRecord(text)
+      const id = name.slice(0, -recordSuffix(record).length)
       if (record.id !== id || !VALID_ID.test(id)) throw new Error(`its id is ${JSON.stringify(record.id)}`)
       return record
     } catch (error) {

@@ -2,6 +2,8 @@
  * A download's file on disk: a `.part` beside the place where it will be, filled by position, and given its name
  * only when it is complete.
  */
+
+import { hash } from 'node:crypto'
 import { type FileHandle, open, readdir, statfs, unlink } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import type { OnExists } from '../../../node/api/api.ts'
@@ -11,6 +13,7 @@ import type { FileTraits } from '../../../wire/file-message.ts'
 import { BLOCK_BYTES, MAX_NAME_BYTES } from '../../../wire/limits.ts'
 import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
 import { makeFolder, syncFolder } from '../common/sync-folder.ts'
+import { applyKey } from './apply-key.ts'
 import { roomFault } from './free-room.ts'
 import { safeName } from './safe-name.ts'
 import type { WriteThread } from './write-thread.ts'
@@ -31,12 +34,17 @@ export interface PartFileOptions {
   size?: number
   /** False: many files come into one folder, and its names are synced when all are there. */
   syncsName?: boolean
+  /** Blocks are encrypted with this key, and the file holds their plaintext. */
+  key?: Uint8Array | undefined
 }
 
 /** Where the unfinished download `id` lies. */
 export function partPath(target: string, id: string): string {
   const suffix = suffixOf(id)
-  return join(dirname(target), safeName(basename(target), MAX_NAME_BYTES - suffix.length) + suffix)
+  const name = basename(target)
+  // Two long names may differ only in the part that is cut off.
+  const tag = Buffer.byteLength(name + suffix) > MAX_NAME_BYTES ? `.${hash('sha256', name).slice(0, 32)}` : ''
+  return join(dirname(target), safeName(name, MAX_NAME_BYTES - tag.length - suffix.length) + tag + suffix)
 }
 
 function suffixOf(id: string): string {
@@ -69,6 +77,7 @@ export class PartFile {
   readonly path: string
   readonly #target: string
   readonly #syncsName: boolean
+  readonly #key: Uint8Array | undefined
   readonly #handle: FileHandle
   readonly #thread: WriteThread
   #unsyncedBytes = 0
@@ -79,13 +88,14 @@ export class PartFile {
   /** Use `openPartFile`. */
   constructor(
     path: string,
-    { target, syncsName = true }: PartFileOptions,
+    { target, syncsName = true, key }: PartFileOptions,
     handle: FileHandle,
     thread: WriteThread
   ) {
     this.path = path
     this.#target = target
     this.#syncsName = syncsName
+    this.#key = key
     this.#handle = handle
     this.#thread = thread
   }
@@ -100,7 +110,7 @@ export class PartFile {
     const { length } = bytes
     const { fd } = this.#handle
     const position = block * BLOCK_BYTES
-    const isRight = await this.#thread.write({ fd, path: this.path, position, bytes, digest })
+    const isRight = await this.#thread.write({ fd, path: this.path, position, bytes, digest, key: this.#key })
     this.#unsyncedBytes += length
     if (this.#unsyncedBytes >= SYNC_BYTES) {
       this.#unsyncedBytes = 0
@@ -124,7 +134,7 @@ export class PartFile {
     } catch (error) {
       throw diskError(error, 'read', this.path)
     }
-    return bytes.subarray(0, length)
+    return applyKey(bytes.subarray(0, length), block * BLOCK_BYTES, this.#key)
   }
 
   /**
@@ -185,12 +195,16 @@ export async function deletePartsIn(folder: string, id: string): Promise<void> {
  */
 export async function deleteStrayParts({ folder, self, ids }: StrayParts): Promise<void> {
   for (const found of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
-    const part = found.isFile() && PART_NAME.exec(found.name)
-    if (!part || !self.endsWith(part[1] as string)) continue
+    if (!found.isFile() || !isOwnPart(found.name, self)) continue
     if (ids().some(id => found.name.endsWith(suffixOf(id)))) continue
     // One that cannot be deleted harms nobody; the next start tries again.
     await deletePart(join(folder, found.name)).catch(() => undefined)
   }
+}
+
+export function isOwnPart(name: string, self: string): boolean {
+  const owner = PART_NAME.exec(name)?.[1]
+  return owner !== undefined && self.endsWith(owner)
 }
 
 /** Most are new, and some of these the first in their folder. */

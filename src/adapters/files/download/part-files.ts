@@ -1,6 +1,7 @@
 /**
  * The disk as downloads see it.
  */
+
 import { lstat, open, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { blockCount, buildManifest, type Manifest, sha256 } from '../../../content/index.ts'
@@ -8,35 +9,41 @@ import type { PartFiles } from '../../../node/download/download-ports.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
 import { makeFolder, syncFolder } from '../common/sync-folder.ts'
+import { applyKey } from './apply-key.ts'
 import { diskOf } from './free-room.ts'
+import type { MountedDisks } from './mounted-disks.ts'
 import { deletePart, deletePartsIn, deleteStrayParts, openPartFile, partPath } from './part-file.ts'
 import { numberedName, safeName } from './safe-name.ts'
 import { WriteThread } from './write-thread.ts'
 
 /** `stop` ends the thread that writes; what it is doing is done. */
-export function diskPartFiles(): PartFiles & { stop(): Promise<void> } {
+export function diskPartFiles(disks?: MountedDisks): PartFiles & { stop(): Promise<void> } {
   const thread = new WriteThread()
+  const checkMounted = async (path: string): Promise<void> => await disks?.check(path)
   return {
     ...FILES,
-    open: options => openPartFile(options, thread),
+    checkMounted,
+    open: options => checkMounted(dirname(options.target)).then(() => openPartFile(options, thread)),
+    openFolder: path => checkMounted(path).then(() => openFolder(path)),
     expectSmall: () => thread.start(),
-    place: files =>
-      thread.place(
+    async place(files) {
+      if (files[0] !== undefined) await checkMounted(dirname(files[0].target))
+      return await thread.place(
         files.map(({ id, target, onExists, bytes, traits }) => {
           return { part: partPath(target, id), target, onExists, bytes, size: bytes.length, traits }
         })
-      ),
+      )
+    },
     stop: () => thread.stop()
   }
 }
 
-const FILES: Omit<PartFiles, 'open' | 'expectSmall' | 'place'> = {
+const FILES: Omit<PartFiles, 'checkMounted' | 'open' | 'openFolder' | 'expectSmall' | 'place'> = {
   remove: ({ id, target }) => deletePart(partPath(target, id)),
   removeIn: ({ id, folder }) => deletePartsIn(folder, id),
   removeStrays: deleteStrayParts,
   safeName: name => safeName(name),
   numberedName,
-  openFolder,
   syncFolder,
   manifestOf: hashExisting,
   diskOf,
@@ -76,7 +83,12 @@ async function openFolder(path: string): Promise<{ path: string; isNew: boolean 
 }
 
 /** A link is not followed: what it leads to was not put there by a download. */
-async function hashExisting(path: string, size: number, signal: AbortSignal): Promise<Manifest | undefined> {
+async function hashExisting(
+  path: string,
+  size: number,
+  signal: AbortSignal,
+  key?: Uint8Array
+): Promise<Manifest | undefined> {
   const facts = await lstat(path).catch(() => undefined)
   if (facts?.isFile() !== true || facts.size !== size) return undefined
   const handle = await open(path, 'r')
@@ -86,7 +98,7 @@ async function hashExisting(path: string, size: number, signal: AbortSignal): Pr
     for (let block = 0; block < blockCount(size); block++) {
       signal.throwIfAborted()
       const { bytesRead } = await handle.read(memory, 0, memory.length, block * BLOCK_BYTES)
-      digests.push(sha256(memory.subarray(0, bytesRead)))
+      digests.push(sha256(applyKey(memory.subarray(0, bytesRead), block * BLOCK_BYTES, key)))
     }
     return buildManifest(digests, size)
   } finally {

@@ -4,6 +4,7 @@
  * Files are synced while the next blocks are hashed. All other calls are synchronous: nothing else runs here, and
  * they take a third of the processor time of those that wait for one another.
  */
+
 import { hash } from 'node:crypto'
 import {
   closeSync,
@@ -26,6 +27,7 @@ import type { Placed } from '../../../node/download/download-ports.ts'
 import type { FileTraits } from '../../../wire/file-message.ts'
 import { answerRequests } from '../common/answering-thread.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
+import { applyKey } from './apply-key.ts'
 import { HEAD_BYTES, traitsToSet } from './file-traits.ts'
 import { roomFault } from './free-room.ts'
 import { placeFile } from './place-file.ts'
@@ -38,6 +40,8 @@ export interface BlockToWrite {
   /** This thread's from now on. */
   bytes: Uint8Array<ArrayBuffer>
   digest: Uint8Array
+  /** Decrypts the block once it is verified. */
+  key?: Uint8Array | undefined
 }
 
 export interface FileToPlace {
@@ -65,10 +69,11 @@ answerRequests(
     Array.isArray(request) ? await placeAll(request) : writeBlock(request)
 )
 
-function writeBlock({ fd, path, position, bytes, digest }: BlockToWrite): boolean | Fault {
+function writeBlock({ fd, path, position, bytes, digest, key }: BlockToWrite): boolean | Fault {
   try {
     if (!hash('sha256', bytes, 'buffer').equals(digest)) return false
-    for (let at = 0; at < bytes.length; ) at += writeSync(fd, bytes, at, bytes.length - at, position + at)
+    const plain = applyKey(bytes, position, key)
+    for (let at = 0; at < plain.length; ) at += writeSync(fd, plain, at, plain.length - at, position + at)
     return true
   } catch (error) {
     return { fault: diskError(error, 'write', path).fault }

@@ -15,6 +15,7 @@ const SHARE = z.object({
   to: z.union([z.enum(['all', 'lan']), z.array(z.string())]),
   only: z.array(z.string()).optional(),
   cids: z.array(z.string().nullable()).optional(),
+  folders: z.array(z.object({ path: z.string(), cid: z.string().regex(/^\w+$/) })).optional(),
   secrets: z.literal('left-out').optional(),
   given: z.string().min(1).optional(),
   missingSince: z.number().optional(),

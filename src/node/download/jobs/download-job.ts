@@ -5,30 +5,39 @@
  *      ▲                                                     │
  *      └──────────────── every source gone ──────────────────┘
  */
+
 import { abortable } from '../../../base/abort.ts'
 import { Bitset } from '../../../base/bitset.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { buildManifest, type Manifest } from '../../../content/index.ts'
 import { RateMeter, type ServedFile, type SourceView, Swarm } from '../../../swarm/index.ts'
 import type { FileTraits } from '../../../wire/file-message.ts'
-import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { NodeError, noSource } from '../../api/errors.ts'
-import type { BlockAnswer, DownloadRecord, JobPorts, PartFile } from '../download-ports.ts'
+import type { BlockAnswer, FileResult, JobPorts, PartFile } from '../download-ports.ts'
+import type { FileTask } from '../download-record.ts'
 import { BlockFetcher, type FetchPlan } from '../sources/block-fetcher.ts'
 import { withTraits } from '../sources/source-answers.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
-import { keptManifest, VerifiedBlocks, verifyAgain } from './verified-blocks.ts'
+import { existingCopy } from './existing-copy.ts'
+import { type Checkpoints, VerifiedBlocks, verifyAgain } from './verified-blocks.ts'
 
 /** How often the swarm is looked after when nothing comes. */
 const TICK_MS = 250
 /** One for all: of a thousand small files a stack each would show. */
 const ENDED = new Error('the download has ended')
 
-export interface JobResult {
-  path: string
-  manifest: Manifest
-  /** It lay there already: nothing was downloaded. */
-  wasThere?: boolean
+export interface JobOptions {
+  /** Blocks that an earlier run may have left; they are verified again. */
+  flags?: Uint8Array | undefined
+  checkpoints?: Checkpoints
+  /** For a file of a folder. The folder's job has checked the destination, and syncs its names. */
+  folder?: {
+    sources(): PeerKey[]
+    /** The run fails after this long without a source. */
+    patienceMs: number
+    /** Awaited when all blocks are verified, before the file gets its name. */
+    onFetched(): Promise<void>
+  }
 }
 
 /** The list of blocks is known, and what an earlier run left of them is verified. */
@@ -41,53 +50,37 @@ interface Fetch {
 
 type Phase = { step: 'finding' } | { step: 'verifying' } | ({ step: 'fetching' } & Fetch)
 
-/** All of the file is there. Without `part` it lay in its place already. */
-interface Complete {
-  manifest: Manifest
-  part?: PartFile
-}
+/** All of the file is in the part file, or was at its destination already. */
+type Complete = Pick<Fetch, 'manifest' | 'part'> | FileResult
 
 export class DownloadJob {
-  readonly #record: DownloadRecord
+  readonly #task: FileTask
   readonly #ports: JobPorts
   readonly #ended = new AbortController()
   readonly #complete = Promise.withResolvers<Complete>()
   readonly #meter: RateMeter
   readonly #fetcher: BlockFetcher
   readonly #pool: SourcePool
-  readonly #savedFlags: Uint8Array | undefined
+  readonly #options: JobOptions
   readonly #readers = new Map<symbol, number>()
   #phase: Phase = { step: 'finding' }
   #preparing: Promise<FetchPlan> | undefined
   #opening: Promise<PartFile | undefined> | undefined
   #traits: FileTraits = {}
   #bytesDone: number
-  readonly #patienceMs: number
   #fedAt: number
 
-  /**
-   * @param flags - verified blocks of an earlier run, as saved; they are verified again
-   * @param patienceMs - the run fails after so long without a source; without it, it never does
-   */
-  constructor(
-    record: DownloadRecord,
-    flags: Uint8Array | undefined,
-    ports: JobPorts,
-    patienceMs = Number.POSITIVE_INFINITY
-  ) {
-    this.#record = record
-    this.#savedFlags = flags
+  /** @param task - its `size` and `bytesDone` are kept up to date */
+  constructor(task: FileTask, ports: JobPorts, options: JobOptions) {
+    this.#task = task
+    this.#options = options
     this.#ports = ports
-    this.#bytesDone = record.bytesDone
-    this.#patienceMs = patienceMs
+    this.#bytesDone = task.bytesDone
     this.#fedAt = ports.clock.now()
     this.#meter = new RateMeter(ports.clock.now())
-    this.#fetcher = new BlockFetcher(record, {
+    this.#fetcher = new BlockFetcher(task, {
       ...ports,
-      finder: {
-        known: cid => this.#knownSources(cid),
-        find: (cid, signal, name) => ports.finder.find(cid, signal, name)
-      },
+      candidates: options.folder?.sources,
       onSize: size => void this.#open(size).catch(this.#complete.reject),
       onManifest: verifier => this.#prepareOnce(verifier.size, verifier.manifest(verifier.size ?? 0)),
       onFault: this.#complete.reject
@@ -98,7 +91,7 @@ export class DownloadJob {
 
   /** Flags as they were saved last, for the next run. */
   get flags(): Uint8Array | undefined {
-    return this.#fetch?.blocks.flags.toBytes() ?? this.#savedFlags
+    return this.#fetch?.blocks.flags.toBytes() ?? this.#options.flags
   }
 
   get state(): 'finding' | 'verifying' | 'downloading' {
@@ -137,7 +130,7 @@ export class DownloadJob {
 
   /** Why it has none. */
   get trouble(): NodeError {
-    return noSource(this.#record.name, this.#pool.trouble, this.#pool.owner)
+    return noSource(this.#task.name, this.#pool.trouble, this.#pool.owner)
   }
 
   /** Somebody reads from `block` on, until `endReading`: it is fetched before all else. */
@@ -154,7 +147,7 @@ export class DownloadJob {
 
   /** What is verified, for others to fetch. */
   served(): ServedFile | undefined {
-    const { cid, name, size } = this.#record
+    const { cid, name, size } = this.#task
     if (this.#fetch === undefined || size === null) return undefined
     const { manifest, swarm, part } = this.#fetch
     return {
@@ -174,7 +167,7 @@ export class DownloadJob {
    *
    * @throws NodeError `no-source`, `bad-content`, `disk`, `conflict`; or the reason of `signal`
    */
-  async run(signal: AbortSignal): Promise<JobResult> {
+  async run(signal: AbortSignal): Promise<FileResult> {
     const timer = setInterval(() => this.#tick(), TICK_MS)
     const working = this.#work(this.#ended.signal)
     try {
@@ -193,18 +186,10 @@ export class DownloadJob {
   }
 
   async #work(signal: AbortSignal): Promise<void> {
-    const kept = await keptManifest(this.#ports.store, this.#record, buildManifest)
+    const kept = await this.#options.checkpoints?.manifest()
     // What goes wrong with it ends the run by itself.
     if (kept !== undefined) await this.#prepareOnce(kept.size, kept).catch(() => undefined)
     await this.#pool.run(signal)
-  }
-
-  /** What this node has itself comes first, also when it was shared only now. */
-  async #knownSources(cid: string): Promise<PeerKey[]> {
-    const { own, finder, self } = this.#ports
-    const file = await own(cid).catch(() => undefined)
-    if (file !== undefined) this.#pool.joinLocal(file)
-    return [...(file === undefined ? [] : [self]), ...(await finder.known(cid))]
   }
 
   async #stop(working: Promise<void>): Promise<void> {
@@ -215,16 +200,22 @@ export class DownloadJob {
     await this.#fetch?.blocks.flush()
   }
 
-  async #finish({ manifest, part }: Complete): Promise<JobResult> {
-    const { onExists, id, target, size } = this.#record
+  async #finish(complete: Complete): Promise<FileResult> {
+    const { onExists, id, target, size } = this.#task
     const { files } = this.#ports
-    if (part === undefined) {
+    if ('outcome' in complete) {
       await files.remove({ id, target })
-      return { path: target, manifest, wasThere: true }
+      return complete
     }
+    const { manifest, part } = complete
+    await this.#options.folder?.onFetched()
     const { path, placed } = await part.finish(size ?? 0, onExists, this.#traits)
     if (!placed) await files.remove({ id, target })
-    return { path, manifest: manifest.blocks === 1 ? buildManifest(manifest.digests, size ?? 0) : manifest }
+    return {
+      path,
+      manifest: manifest.blocks === 1 ? buildManifest(manifest.digests, size ?? 0) : manifest,
+      outcome: placed ? 'written' : 'skipped'
+    }
   }
 
   #tick(): void {
@@ -235,7 +226,8 @@ export class DownloadJob {
     if (this.state === 'downloading') this.#ports.onChange()
     this.#fetch?.blocks.tick(now)
     if (this.#phase.step === 'verifying' || this.#pool.count > 0) this.#fedAt = now
-    else if (now - this.#fedAt >= this.#patienceMs) this.#complete.reject(this.trouble)
+    else if (now - this.#fedAt >= (this.#options.folder?.patienceMs ?? Infinity))
+      this.#complete.reject(this.trouble)
   }
 
   #prepareOnce(size: number | null, manifest: Manifest): Promise<FetchPlan> {
@@ -248,15 +240,13 @@ export class DownloadJob {
     try {
       const part = await this.#open(size)
       if (part === undefined) throw new Error('the file already exists')
-      if (size !== null) this.#record.size = size
+      if (size !== null) this.#task.size = size
       const flags = await this.#verifyPart(part, manifest)
-      const { id, sequential } = this.#record
-      const { store, random } = this.#ports
-      if (size !== null) {
-        await store.save(this.#record)
-        if (manifest.blocks > 1) await store.saveData(id, 'hashes', manifest.digests)
-      }
-      const save = (bytes: Uint8Array) => store.saveData(id, 'have', bytes)
+      const { sequential } = this.#task
+      const { random } = this.#ports
+      const { checkpoints } = this.#options
+      if (size !== null) await checkpoints?.saveManifest(manifest)
+      const save = async (bytes: Uint8Array): Promise<void> => await checkpoints?.saveFlags(bytes)
       const blocks = new VerifiedBlocks(flags, save, this.#complete.reject)
       const swarm = new Swarm({ blocks: manifest.blocks, done: flags, sequential }, random)
       for (const [reader, block] of this.#readers) swarm.readAt(reader, block)
@@ -285,37 +275,34 @@ export class DownloadJob {
   }
 
   async #openOnce(size: number | null): Promise<PartFile | undefined> {
-    const { id, target, cid, onExists } = this.#record
+    const { id, target, onExists, key } = this.#task
     const { files } = this.#ports
-    const there = await files.stat(target)
+    const isAlone = this.#options.folder === undefined
+    const there = isAlone ? await files.stat(target) : undefined
     // Better now than when all of it has come: waiting does not help.
     if (there?.isFolder && onExists === 'overwrite') {
       const message = `${target} is a folder: it cannot be overwritten by a file`
       throw new NodeError({ code: 'conflict', message })
     }
-    const mayBeIt =
-      there?.isFolder === false && (size === null ? there.size <= BLOCK_BYTES : there.size === size)
-    if (mayBeIt) {
-      const manifest = await this.#verifying(files.manifestOf(target, there.size, this.#ended.signal))
-      if (manifest?.root === cid) {
-        this.#record.size = manifest.size
-        this.#bytesDone = manifest.size
-        this.#complete.resolve({ manifest })
-        return undefined
-      }
-    }
-    return await files.open({ id, target, ...(size === null ? {} : { size }) })
+    const { signal } = this.#ended
+    const found = there && (await this.#verifying(existingCopy({ ...this.#task, size }, files, { signal })))
+    if (found === undefined)
+      return await files.open({ id, target, key, size: size ?? undefined, syncsName: isAlone })
+    this.#task.size = found.manifest.size
+    this.#bytesDone = found.manifest.size
+    this.#complete.resolve(found)
+    return undefined
   }
 
   /** Which blocks an earlier run left in the part file. */
   async #verifyPart(part: PartFile, manifest: Manifest): Promise<Bitset> {
     let verifiedBytes = 0
     const onBlock = (bytes: number): void => {
-      if (manifest.blocks === 1) this.#record.size = bytes
+      if (manifest.blocks === 1) this.#task.size = bytes
       verifiedBytes += bytes
       this.#ports.onChange()
     }
-    const saved = this.#savedFlags
+    const saved = this.#options.flags
     const flags =
       saved === undefined
         ? new Bitset(manifest.blocks)
@@ -345,10 +332,10 @@ export class DownloadJob {
     if (!(await part.write(block, bytes, manifest.digest(block)))) return false
     if (blocks.flags.has(block)) return true
     this.#traits = withTraits(this.#traits, traits)
-    if (manifest.blocks === 1) this.#record.size = length
+    if (manifest.blocks === 1) this.#task.size = length
     const now = this.#ports.clock.now()
     this.#bytesDone += length
-    this.#record.bytesDone = this.#bytesDone
+    this.#task.bytesDone = this.#bytesDone
     this.#meter.add(length, now)
     this.#fedAt = now
     blocks.add(block, length, now)

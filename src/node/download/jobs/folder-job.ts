@@ -4,20 +4,23 @@
  *
  *   finding ──all folders read──▶ downloading ──last file──▶ finished
  */
-import { dirname } from 'node:path'
+
+import { basename, dirname, join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { Bitset } from '../../../base/bitset.ts'
 import type { PeerKey } from '../../../base/ports.ts'
-import { blockCount, type Manifest } from '../../../content/index.ts'
+import { blockCount } from '../../../content/index.ts'
 import type { SourceView } from '../../../swarm/index.ts'
 import { isDiskPause, NodeError, noSource } from '../../api/errors.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
-import type { DownloadRecord, JobPorts } from '../download-ports.ts'
+import type { FileResult, FolderResult, JobPorts } from '../download-ports.ts'
+import type { DownloadRecord, FileTask } from '../download-record.ts'
 import { type FetchedFile, servedFrom } from '../sources/fetched-file.ts'
 import { bannedOf, isBan, SourcePool } from '../sources/source-pool.ts'
-import { DownloadJob } from './download-job.ts'
-import { fileRecord, type ListedFile, listFolder, NO_STORE } from './folder-listing.ts'
+import { DownloadJob, type JobOptions } from './download-job.ts'
+import { existingCopy } from './existing-copy.ts'
+import { type ListedFile, type Listing, listFolder, renamedIn } from './folder-listing.ts'
 import { readFolder } from './folder-reader.ts'
 import { groupsOf, LeafFetcher } from './leaf-fetcher.ts'
 
@@ -34,23 +37,22 @@ const RETRY_PAUSE_MS = 10_000
 /** How often its record is saved while it runs, ms. */
 const SAVE_EVERY_MS = 2_000
 
-export interface FolderResult {
-  path: string
-  files: FolderFile[]
-}
-
 interface WantedFile extends ListedFile {
   /** Where it is to lie. */
   target: string
 }
 
+type Saved = Pick<ListedFile, 'path' | 'shown'> & { placed: string }
+
 /** The folder once it is listed, and has its place. */
-interface Tree {
+interface Tree extends Listing {
   path: string
   /** It was made just now: nothing is in it that was not fetched in this run. */
   isNew: boolean
   /** All that is wanted of it. */
-  files: readonly WantedFile[]
+  files: WantedFile[]
+  /** Their normalised targets, if the folder existed. */
+  targets: ReadonlySet<string>
 }
 
 export class FolderJob {
@@ -64,6 +66,9 @@ export class FolderJob {
   /** Files that are being fetched. */
   readonly #begun = new Map<WantedFile, Promise<void>>()
   readonly #placed = new Map<WantedFile, FolderFile>()
+  readonly #skipped = new Set<WantedFile>()
+  /** Cids that sources delivered in earlier runs. */
+  #fetchedBefore = new Set<string>()
   /** Files that did not come, with why. */
   readonly #failed = new Map<WantedFile, unknown>()
   readonly #readers = new Map<string, Map<symbol, number>>()
@@ -89,7 +94,10 @@ export class FolderJob {
     this.#ports = ports
     this.#fedAt = ports.clock.now()
     this.#pool = new SourcePool(record, { ...ports, onFault: error => this.#ended.abort(error) })
-    this.#leaves = new LeafFetcher(record, this.#pool, ports)
+    this.#leaves = new LeafFetcher(record, this.#pool, {
+      ...ports,
+      onFetched: cids => this.#noteFetched(cids)
+    })
   }
 
   get flags(): undefined {
@@ -174,6 +182,7 @@ export class FolderJob {
       name: wanted.name,
       served: () => {
         const file = this.#placed.get(wanted)
+        if (file?.wasThere) return undefined
         return file ? servedFrom(wanted.name, file, this.#ports.files) : this.#running.get(wanted)?.served()
       },
       placed: () => {
@@ -195,13 +204,15 @@ export class FolderJob {
     const searching = this.#pool.run(this.#signal)
     files.expectSmall()
     try {
-      const { path, isNew, files: wanted } = await this.#list()
-      await this.#fetchAll(wanted)
+      const tree = await this.#list()
+      const { path, isNew } = tree
+      await this.#fetchAll(tree.files)
+      const emptyFolders = await this.#makeEmptyFolders(tree)
       // A run that was killed may have left some of files that are there now.
       if (!isNew) await files.removeIn({ id: this.#record.id, folder: path })
       await forEachLimit([...this.#filled], CONCURRENT_SYNCS, files.syncFolder)
       this.#record.size = this.#finishedBytes
-      return { path, files: [...this.#placed.values()] }
+      return this.#result(tree, emptyFolders)
     } finally {
       this.#isEnding = true
       this.#ended.abort(new Error('the download has ended'))
@@ -212,15 +223,58 @@ export class FolderJob {
     }
   }
 
+  /** @returns where each one is */
+  async #makeEmptyFolders({ path, folders }: Tree): Promise<Saved[]> {
+    const made: Saved[] = []
+    for (const folder of folders.filter(({ isEmpty }) => isEmpty)) {
+      this.#signal.throwIfAborted()
+      made.push({ ...folder, placed: (await this.#ports.files.openFolder(`${path}/${folder.path}`)).path })
+    }
+    return made
+  }
+
+  #result(tree: Tree, emptyFolders: readonly Saved[]): FolderResult {
+    const renamed = new Map(renamedIn(tree, tree.path).map(each => [each.name, each]))
+    const files = [...this.#placed].map(([{ shown }, file]) => ({ ...file, shown }))
+    for (const { path, shown, placed } of [...files, ...emptyFolders])
+      if (basename(path) !== basename(placed))
+        renamed.set(shown, { name: shown, path: placed, reason: 'exists' })
+    return {
+      path: tree.path,
+      files,
+      emptyFolders: emptyFolders.map(({ placed }) => placed.slice(tree.path.length + 1)),
+      nodes: tree.nodes,
+      renamed: [...renamed.values()],
+      skipped: [...this.#skipped].map(({ target }) => target)
+    }
+  }
+
+  /** Lets a later run tell its own files from those that merely have a cid that the folder names. */
+  async #noteFetched(cids: readonly string[]): Promise<void> {
+    const { store, onError } = this.#ports
+    await store
+      .appendData(this.#record.id, 'fetched', Buffer.from(`${cids.join('\n')}\n`))
+      .catch(error => onError?.(error))
+  }
+
   async #list(): Promise<Tree> {
-    const { files, own, onChange } = this.#ports
+    const { files, store, own, onChange } = this.#ports
     const read = (cid: string) => readFolder(cid, this.#pool, own, this.#signal)
-    const wanted = await listFolder(this.#record, read, files)
+    const listing = await listFolder(this.#record, read, files)
+    const wanted = listing.files
+    const fetched = await store.loadData(this.#record.id, 'fetched')
+    this.#fetchedBefore = new Set(
+      Buffer.from(fetched ?? [])
+        .toString()
+        .split('\n')
+    )
     this.#total = wanted.reduce((sum, { size }) => sum + size, 0)
     this.#record.size = this.#total
     const folder = await files.openFolder(this.#record.path ?? this.#record.target)
     const tree = {
+      ...listing,
       ...folder,
+      targets: new Set(folder.isNew ? [] : wanted.map(({ path }) => join(folder.path, path))),
       files: wanted.map(file => ({ ...file, target: `${folder.path}/${file.path}` }))
     }
     this.#tree = tree
@@ -292,41 +346,45 @@ export class FolderJob {
 
   /** Of an earlier run, or somebody's own. Another file that is to be skipped counts, too, but is not one of the folder. */
   async #isThere(wanted: WantedFile): Promise<boolean> {
-    if (this.#tree?.isNew !== false) return false
+    const tree = this.#tree
+    if (tree?.isNew !== false) return false
     const { files } = this.#ports
-    const { target } = wanted
+    const { onExists } = this.#record
+    const options = { signal: this.#signal, isReserved: (path: string) => tree.targets.has(path) }
     this.#hashing++
-    const there = await files.manifestOf(target, wanted.size, this.#signal).finally(() => this.#hashing--)
-    if (there?.root !== wanted.cid)
-      return this.#record.onExists === 'skip' && (await files.stat(target)) !== undefined
-    this.#finish(wanted, target, there)
-    return true
+    const found = await existingCopy({ ...wanted, onExists }, files, options).finally(() => this.#hashing--)
+    if (found !== undefined) this.#finish(wanted, found)
+    else if (onExists === 'skip' && (await files.stat(wanted.target)) !== undefined) this.#skipped.add(wanted)
+    return found !== undefined || this.#skipped.has(wanted)
   }
 
-  async #download(wanted: WantedFile): Promise<{ path: string; manifest: Manifest }> {
-    const record = fileRecord(this.#record, wanted, wanted.target, bannedOf(this.#pool.views()))
-    const { files } = this.#ports
-    const mayHaveSome = wanted.isLarge && this.#tree?.isNew === false
-    const blocks = mayHaveSome ? Bitset.full(blockCount(wanted.size)).toBytes() : undefined
-    const ports: JobPorts = {
-      ...this.#ports,
-      onChange: () => {
-        if (job.state !== 'finding') this.#fedAt = this.#ports.clock.now()
-        this.#ports.onChange()
-      },
-      files: {
-        ...files,
-        open: options => files.open({ ...options, syncsName: false }),
-        // What is in its place was looked at just now.
-        stat: async () => undefined
-      },
-      finder: {
-        known: async cid => [...this.#candidates, ...(await this.#ports.finder.known(cid))],
-        find: (cid, ended) => this.#ports.finder.find(cid, ended)
-      },
-      store: NO_STORE
+  async #download(wanted: WantedFile): Promise<FileResult> {
+    const { id, onExists, sequential, sourcePolicy } = this.#record
+    const sources = bannedOf(this.#pool.views())
+    const task: FileTask = {
+      ...wanted,
+      id,
+      onExists,
+      sequential,
+      sourcePolicy,
+      sources,
+      size: null,
+      bytesDone: 0
     }
-    const job: DownloadJob = new DownloadJob(record, blocks, ports, FILE_PATIENCE_MS)
+    const mayHaveSome = wanted.isLarge && this.#tree?.isNew === false
+    const onChange = (): void => {
+      if (job.state !== 'finding') this.#fedAt = this.#ports.clock.now()
+      this.#ports.onChange()
+    }
+    const options: JobOptions = {
+      flags: mayHaveSome ? Bitset.full(blockCount(wanted.size)).toBytes() : undefined,
+      folder: {
+        sources: () => this.#candidates,
+        patienceMs: FILE_PATIENCE_MS,
+        onFetched: () => this.#noteFetched([wanted.cid])
+      }
+    }
+    const job: DownloadJob = new DownloadJob(task, { ...this.#ports, onChange }, options)
     this.#running.set(wanted, job)
     for (const [reader, block] of this.#readers.get(wanted.cid) ?? []) job.readAt(reader, block)
     try {
@@ -346,20 +404,22 @@ export class FolderJob {
     if (isBan(state)) this.#pool.end(peer, state)
   }
 
-  #done(wanted: WantedFile, { path, manifest }: { path: string; manifest: Manifest }): void {
+  #done(wanted: WantedFile, result: FileResult): void {
     const { target } = wanted
     const rootLength = target.length - wanted.path.length - 1
     for (let at = dirname(target); at.length >= rootLength; at = dirname(at)) this.#filled.add(at)
-    this.#finish(wanted, path, manifest)
+    if (result.outcome === 'skipped') this.#skipped.add(wanted)
+    else this.#finish(wanted, result)
   }
 
-  #finish(wanted: WantedFile, placed: string, manifest: Manifest): void {
+  #finish(wanted: WantedFile, { path: placed, manifest, outcome }: FileResult): void {
+    const wasThere = outcome === 'found' && !this.#fetchedBefore.has(wanted.cid)
     this.#total += manifest.size - wanted.size
     this.#record.size = this.#total
     this.#finishedBytes += manifest.size
     const placedAt = this.#ports.clock.now()
     this.#fedAt = placedAt
-    this.#placed.set(wanted, { path: wanted.path, placed, manifest, placedAt })
+    this.#placed.set(wanted, { path: wanted.path, placed, manifest, placedAt, wasThere })
     this.#saveSometimes()
     this.#ports.onChange()
   }

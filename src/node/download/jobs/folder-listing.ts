@@ -1,11 +1,14 @@
 /**
  * What is to be fetched of a folder: all files of its tree, or those that were asked for.
  */
+
 import { cidText, type DirectoryLink, fileSizeOf } from '../../../content/index.ts'
 import { MAX_DIRECTORY_ENTRIES, MAX_PATH_DEPTH } from '../../../wire/limits.ts'
+import type { RenamedFile } from '../../api/api.ts'
 import { NodeError } from '../../api/errors.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
-import type { DownloadRecord, DownloadStore, PartFiles } from '../download-ports.ts'
+import type { PartFiles } from '../download-ports.ts'
+import type { DownloadRecord } from '../download-record.ts'
 import type { FolderOrFile } from './folder-reader.ts'
 import { wantedBy } from './only-patterns.ts'
 
@@ -15,6 +18,8 @@ const CONCURRENT_FOLDERS = 4
 export interface ListedFile {
   /** Inside the folder, parts joined with `/`: safe on every system, and no two are equal but for case. */
   path: string
+  /** The path as the source has it. */
+  shown: string
   name: string
   cid: string
   /** Bytes; near enough until the file is there. */
@@ -23,12 +28,22 @@ export interface ListedFile {
   isLarge: boolean
 }
 
+export interface Listing {
+  files: ListedFile[]
+  /** Wanted subfolders. */
+  folders: Array<Pick<ListedFile, 'path' | 'shown'> & { isEmpty: boolean }>
+  nodes: Map<string, Uint8Array[]>
+}
+
 /** @throws NodeError `bad-content`, or `bad-input` when nothing fits `only`; or what `read` throws */
 export async function listFolder(
   { cid: root, only }: Pick<DownloadRecord, 'cid' | 'only'>,
   read: (cid: string) => Promise<FolderOrFile>,
   files: Pick<PartFiles, 'safeName' | 'numberedName'>
-): Promise<ListedFile[]> {
+): Promise<Listing> {
+  const folders: Listing['folders'] = []
+  const nodes: Listing['nodes'] = new Map()
+  let entries = 0
   const wanted: ListedFile[] = []
   const isWanted = wantedBy(only)
   /** `shown`: the path as the provider has it. */
@@ -40,28 +55,49 @@ export async function listFolder(
       const found = await read(cid)
       if (found.kind === 'file') {
         if (isWanted(path, shown))
-          wanted.push({ path, name: lastPart(path), cid, size: fileSizeOf(found.root), isLarge: true })
+          wanted.push({ path, shown, name: lastPart(path), cid, size: fileSizeOf(found.root), isLarge: true })
         return
       }
+      nodes.set(cid, found.nodes)
+      if (path !== '' && isWanted(path, shown))
+        folders.push({ path, shown, isEmpty: found.entries.length === 0 })
       for (const { name, link } of named(found.entries, files)) {
         const inside = path === '' ? name : `${path}/${name}`
         const insideShown = path === '' ? link.name : `${shown}/${link.name}`
         const child = cidText(link.codec, link.digest)
         if (link.codec !== 'raw') below.push({ cid: child, path: inside, shown: insideShown })
         else if (isWanted(inside, insideShown))
-          wanted.push({ path: inside, name, cid: child, size: link.dagSize, isLarge: false })
+          wanted.push({
+            path: inside,
+            shown: insideShown,
+            name,
+            cid: child,
+            size: link.dagSize,
+            isLarge: false
+          })
       }
       // The same folder can be in itself a thousand times by a thousand names; only the sum tells.
-      if (wanted.length + below.length > MAX_DIRECTORY_ENTRIES)
+      entries += found.entries.length
+      if (entries > MAX_DIRECTORY_ENTRIES)
         throw refused(`${root} has more than ${MAX_DIRECTORY_ENTRIES} entries`)
     })
     level = below
   }
-  if (wanted.length === 0 && only !== undefined) {
+  if (wanted.length + folders.length === 0 && only !== undefined) {
     const message = `nothing in the folder matches ${only.join(' or ')}`
     throw new NodeError({ code: 'bad-input', field: 'only', message })
   }
-  return wanted
+  return { files: wanted, folders, nodes }
+}
+
+/** Entries that got a portable name. What is inside a renamed folder is not listed again. @param root - the folder on disk */
+export function renamedIn({ files, folders }: Listing, root: string): RenamedFile[] {
+  const sourcePaths = new Map(folders.map(({ path, shown }) => [path, shown]))
+  return [...folders, ...files].flatMap(({ path, shown }) => {
+    const parent = sourcePaths.get(path.slice(0, Math.max(0, path.lastIndexOf('/'))))
+    const isSame = shown === (parent === undefined ? path : `${parent}/${lastPart(path)}`)
+    return isSame ? [] : { name: shown, path: `${root}/${path}`, reason: 'not-portable' }
+  })
 }
 
 /**
@@ -94,43 +130,4 @@ function lastPart(path: string): string {
 
 function refused(message: string): NodeError {
   return new NodeError({ code: 'bad-content', message })
-}
-
-/**
- * A file of a folder as a download of its own: its bookkeeping is that of the folder, and what was there is found by hashing.
- *
- * @param banned - who lied about the folder
- */
-export function fileRecord(
-  folder: DownloadRecord,
-  { name, cid, path }: ListedFile,
-  target: string,
-  banned: DownloadRecord['sources']
-): DownloadRecord {
-  const { id, onExists, sequential, createdAt } = folder
-  return {
-    id: `${id}-${path}`,
-    cid,
-    name,
-    target,
-    path: null,
-    onExists,
-    sequential,
-    size: null,
-    state: 'unfinished',
-    error: null,
-    bytesDone: 0,
-    sources: banned,
-    createdAt,
-    finishedAt: null,
-    mtimeMs: null
-  }
-}
-
-export const NO_STORE: DownloadStore = {
-  load: async () => [],
-  save: async () => undefined,
-  saveData: async () => undefined,
-  loadData: async () => undefined,
-  remove: async () => undefined
 }

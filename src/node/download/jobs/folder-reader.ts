@@ -13,7 +13,7 @@ const NODE_TIMEOUT_MS = 15_000
 
 /** What a cid of dag-pb turned out to be. */
 export type FolderOrFile =
-  | { kind: 'folder'; entries: readonly DirectoryLink[] }
+  | { kind: 'folder'; entries: readonly DirectoryLink[]; nodes: Uint8Array[] }
   /** `root`: its first node, verified. */
   | { kind: 'file'; root: Uint8Array }
 
@@ -46,12 +46,14 @@ async function ask(cid: string, session: BlockSession, signal: AbortSignal): Pro
   const enough = new AbortController()
   const tooLate = (): void => enough.abort(new SourceError({ code: 'timeout', afterMs: NODE_TIMEOUT_MS }))
   const timer = setTimeout(tooLate, NODE_TIMEOUT_MS)
+  const nodes: Uint8Array[] = []
   let file: Uint8Array | undefined
   const onNode = (bytes: Uint8Array): void => {
     timer.refresh()
     if (file !== undefined) return
     try {
       verifier.add(bytes)
+      nodes.push(bytes)
     } catch (error) {
       if (!isNoFolder(error) || verifier.entries.length > 0) throw error
       file = bytes
@@ -68,7 +70,9 @@ async function ask(cid: string, session: BlockSession, signal: AbortSignal): Pro
   } finally {
     clearTimeout(timer)
   }
-  return file === undefined ? { kind: 'folder', entries: verifier.entries } : { kind: 'file', root: file }
+  return file === undefined
+    ? { kind: 'folder', entries: verifier.entries, nodes }
+    : { kind: 'file', root: file }
 }
 
 function isNoFolder(error: unknown): boolean {

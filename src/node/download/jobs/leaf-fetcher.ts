@@ -6,7 +6,8 @@ import { buildManifest, type Manifest, sha256 } from '../../../content/index.ts'
 import { RateMeter, SourceError } from '../../../swarm/index.ts'
 import { BLOCK_BYTES, MAX_BLOCKS_PER_REQUEST } from '../../../wire/limits.ts'
 import { NodeError } from '../../api/errors.ts'
-import type { BlockAnswer, DownloadRecord, JobPorts, SmallFile } from '../download-ports.ts'
+import type { BlockAnswer, FileResult, JobPorts, SmallFile } from '../download-ports.ts'
+import type { DownloadRecord } from '../download-record.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
 
 export interface LeafFile {
@@ -20,7 +21,10 @@ interface Leaf extends Pick<SmallFile, 'bytes' | 'traits'> {
   manifest: Manifest
 }
 
-type LeafPorts = Pick<JobPorts, 'files' | 'limit' | 'own' | 'clock'>
+type LeafPorts = Pick<JobPorts, 'files' | 'limit' | 'own' | 'clock'> & {
+  /** Sources have delivered these cids. Awaited before the files are written. */
+  onFetched(cids: string[]): Promise<void>
+}
 
 export class LeafFetcher {
   readonly #folder: Pick<DownloadRecord, 'id' | 'onExists'>
@@ -50,9 +54,10 @@ export class LeafFetcher {
   async fetch<F extends LeafFile>(
     files: readonly F[],
     signal: AbortSignal
-  ): Promise<Array<[F, NodeError | { path: string; manifest: Manifest }]>> {
+  ): Promise<Array<[F, NodeError | FileResult]>> {
     const { id, onExists } = this.#folder
     const leaves = await this.#ask(files, signal)
+    if (leaves.size > 0) await this.#ports.onFetched([...leaves.keys()])
     const came = files.flatMap(file => {
       const leaf = leaves.get(file.cid)
       return leaf === undefined ? [] : [{ file, leaf }]
@@ -62,7 +67,12 @@ export class LeafFetcher {
     )
     return came.map(({ file, leaf: { manifest } }, i) => {
       const answer = placed[i] as (typeof placed)[number]
-      return [file, answer instanceof NodeError ? answer : { path: answer.path, manifest }]
+      return [
+        file,
+        answer instanceof NodeError
+          ? answer
+          : { path: answer.path, manifest, outcome: answer.placed ? 'written' : 'skipped' }
+      ]
     })
   }
 

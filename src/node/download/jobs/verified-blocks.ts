@@ -3,10 +3,12 @@
  *
  * The flags are written after the data, without a sync: they are a hint for the next run, which hashes what they name.
  */
+
 import { Bitset } from '../../../base/bitset.ts'
-import { blockLength, type Manifest, verifyBlock } from '../../../content/index.ts'
+import { blockLength, buildManifest, type Manifest, verifyBlock } from '../../../content/index.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import type { DownloadStore, PartFile } from '../download-ports.ts'
+import type { DownloadRecord } from '../download-record.ts'
 
 /** The flags of verified blocks are saved after so much time or so many bytes. A crash costs what is hashed again. */
 const SAVE_FLAGS_MS = 500
@@ -96,6 +98,24 @@ export async function verifyAgain(
 export function flaggedBytes(flags: Bitset, size: number): number {
   const last = flags.size - 1
   return flags.count * BLOCK_BYTES - (flags.has(last) ? BLOCK_BYTES - blockLength(size, last) : 0)
+}
+
+/** Saves the progress of a file for the next run. */
+export interface Checkpoints {
+  manifest(): Promise<Manifest | undefined>
+  saveManifest(manifest: Manifest): Promise<void>
+  saveFlags(flags: Uint8Array): Promise<void>
+}
+
+export function checkpointsOf(record: DownloadRecord, store: DownloadStore): Checkpoints {
+  return {
+    manifest: () => keptManifest(store, record, buildManifest),
+    async saveManifest({ blocks, digests }) {
+      await store.save(record)
+      if (blocks > 1) await store.saveData(record.id, 'hashes', digests)
+    },
+    saveFlags: flags => store.saveData(record.id, 'have', flags)
+  }
 }
 
 /** The manifest as an earlier run kept it: it proves itself by the cid. */

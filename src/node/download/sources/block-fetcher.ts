@@ -1,14 +1,16 @@
 /**
  * Fetches the blocks of one file: gets its manifest from the first source that has it, and carries out what the swarm decides.
  */
+
 import { setTimeout as wait } from 'node:timers/promises'
 import type { PeerKey } from '../../../base/ports.ts'
 import { blockLength, type ManifestVerifier } from '../../../content/index.ts'
 import type { Swarm } from '../../../swarm/index.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
-import type { BlockAnswer, BlockSession, DownloadRecord, JobPorts } from '../download-ports.ts'
+import type { BlockAnswer, BlockSession, JobPorts } from '../download-ports.ts'
+import type { FileTask } from '../download-record.ts'
 import { askHave, askManifest, SourceRefused } from './source-answers.ts'
-import { DROPPED, type Source, SourcePool } from './source-pool.ts'
+import { DROPPED, type PoolPorts, type Source, SourcePool } from './source-pool.ts'
 
 /** How often a partial source is asked what it has got since, ms; for the first time sooner. */
 const HAVE_EVERY_MS = 5_000
@@ -18,7 +20,7 @@ const SOURCES_EVERY_TURNS = 6
 /** So many sources are enough: nobody is asked for more. */
 const ENOUGH_SOURCES = 8
 
-export interface FetcherPorts extends Omit<JobPorts, 'files' | 'store' | 'own'> {
+export interface FetcherPorts extends Omit<JobPorts, 'files' | 'store'>, Pick<PoolPorts, 'candidates'> {
   /** The first node says how large the file is: the others may be many, and need not come for a file without room. */
   onSize(size: number): void
   /** All inner nodes are there and verified. Resolves when `begin` was called with the same. */
@@ -45,11 +47,12 @@ export class BlockFetcher {
   readonly #fetches = new Map<string, AbortController>()
   #plan: FetchPlan | undefined
 
-  constructor(record: DownloadRecord, ports: FetcherPorts) {
-    this.#cid = record.cid
+  constructor(task: FileTask, ports: FetcherPorts) {
+    this.#cid = task.cid
     this.#ports = ports
-    this.pool = new SourcePool(record, {
+    this.pool = new SourcePool(task, {
       ...ports,
+      local: () => ports.own(task.cid),
       swarm: () => this.#plan?.swarm,
       use: (source, session) => this.#use(source, session),
       onLeft: peer => {
@@ -124,7 +127,13 @@ export class BlockFetcher {
 
   async #askForOthers(from: PeerKey, session: BlockSession, signal: AbortSignal): Promise<void> {
     const { introduce, secret, self } = this.#ports
-    if (introduce === undefined || secret.aborted || this.pool.size >= ENOUGH_SOURCES) return
+    if (
+      introduce === undefined ||
+      secret.aborted ||
+      !this.pool.isOpenToAll ||
+      this.pool.size >= ENOUGH_SOURCES
+    )
+      return
     for (const { peer, addresses } of await session.sources(this.#cid, { signal })) {
       if (this.pool.get(peer) !== undefined || peer === self) continue
       // What a stranger says of a third may have no sense; then that one is not tried.

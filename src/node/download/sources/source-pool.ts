@@ -2,6 +2,7 @@
  * The sources of one download, be it of a file or of a folder: found all the time, with one session each. One that failed is
  * tried again after a pause, and one that lied never.
  */
+
 import { abortable } from '../../../base/abort.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
@@ -10,7 +11,8 @@ import { type ServedFile, SourceError, type SourceView, type Swarm } from '../..
 import type { DownloadSource } from '../../api/api.ts'
 import { NodeError, type SourceTrouble } from '../../api/errors.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
-import type { BlockSession, DownloadRecord, JobPorts } from '../download-ports.ts'
+import type { BlockSession, JobPorts } from '../download-ports.ts'
+import type { FileTask, SourcePolicy } from '../download-record.ts'
 import { localSession } from './local-session.ts'
 import { SourceRefused } from './source-answers.ts'
 import { SourceRetries } from './source-retries.ts'
@@ -50,6 +52,9 @@ export interface PoolPorts
   > {
   /** What is done with each source; it leaves with what this throws. Without it, sources wait until they are asked. */
   use?(source: Source, session: BlockSession): Promise<void>
+  /** Sources of the folder that the file belongs to. */
+  candidates?: (() => PeerKey[]) | undefined
+  local?(): Promise<ServedFile | undefined>
   /** It failed. */
   onLeft?(peer: PeerKey): void
   /** The download cannot go on, whatever the sources do. */
@@ -67,6 +72,11 @@ export class SourcePool {
   readonly #retries = new SourceRetries()
   readonly #search: SourceSearch
   readonly #running = new Set<Promise<void>>()
+  readonly #policy: SourcePolicy | undefined
+  /** The peers that the policy names. */
+  readonly #chosen: readonly PeerKey[]
+  /** When a source last delivered something, or this pool was created. */
+  #givenAt: number
   #joined = Promise.withResolvers<void>()
   #honest = 0
   #liars: number
@@ -76,11 +86,22 @@ export class SourcePool {
 
   /** @param download - `sources`: who was banned in earlier runs, and for what */
   constructor(
-    { cid, name, sources, peers = [] }: Pick<DownloadRecord, 'cid' | 'name' | 'sources' | 'peers'>,
+    {
+      cid,
+      name,
+      sources,
+      peers = [],
+      sourcePolicy,
+      key
+    }: Pick<FileTask, 'cid' | 'name' | 'sources' | 'peers' | 'sourcePolicy' | 'key'>,
     ports: PoolPorts
   ) {
     this.#cid = cid
     this.#ports = ports
+    this.#policy = sourcePolicy
+    this.#chosen =
+      sourcePolicy === undefined ? [] : 'only' in sourcePolicy ? [sourcePolicy.only] : sourcePolicy.first
+    this.#givenAt = ports.clock.now()
     const banned = sources.filter(({ state }) => isBan(state))
     for (const { peerId, state } of banned)
       setMostRecent(this.#gone, peerId, { bytes: 0, state }, MAX_REMEMBERED)
@@ -90,13 +111,27 @@ export class SourcePool {
       clock,
       secret,
       finder: {
-        known: async () => [...(await finder.known(cid)), ...peers],
-        find: (_cid, signal) => finder.find(cid, signal, name)
+        known: async () => [
+          ...(await this.#joinLocal()),
+          ...this.#chosen,
+          ...(ports.candidates?.() ?? []),
+          ...(this.isOpenToAll ? [...(await finder.known(cid)), ...peers] : [])
+        ],
+        // The name of an encrypted file is as secret as its key.
+        find: (_cid, signal) =>
+          finder.find(cid, signal, key === undefined && ports.candidates === undefined ? name : undefined)
       },
+      isOpenToAll: () => this.isOpenToAll,
       join: peer => this.join(peer),
       hasDenied: peer => this.#isBanned(peer) || this.#retries.hasRefused(peer),
       isFed: () => this.count > 0 && ports.swarm?.()?.isCovered !== false
     })
+  }
+
+  /** Whether peers that the source policy does not name may be tried now. */
+  get isOpenToAll(): boolean {
+    const policy = this.#policy
+    return policy === undefined || ('first' in policy && this.#now() - this.#givenAt >= policy.patienceMs)
   }
 
   /** Sources that gave something and are still there. */
@@ -159,8 +194,13 @@ export class SourcePool {
     return this.#join(peer, signal => client.open(peer, { signal, onAlive, onRestricted }))
   }
 
-  joinLocal(file: ServedFile): boolean {
-    return this.#join(this.#ports.self, async () => localSession(file))
+  /** A local copy comes first, even one that was shared after the download began. */
+  async #joinLocal(): Promise<PeerKey[]> {
+    const { local, self } = this.#ports
+    const file = await local?.()
+    if (file === undefined) return []
+    this.#join(self, async () => localSession(file))
+    return [self]
   }
 
   /** Tries those again that were of use, when it is time. */
@@ -208,6 +248,7 @@ export class SourcePool {
     const giver = this.#sources.get(source.peer) ?? this.#gone.get(source.peer) ?? source
     giver.bytes += bytes
     this.#honest++
+    this.#givenAt = this.#now()
     this.#fedAt = this.#now()
     this.#retries.onBlock(source.peer)
     this.onHeard(source)
@@ -254,7 +295,8 @@ export class SourcePool {
     this.#tell(peer, state)
     if (source === undefined) return
     const how = hasRefused ? 'refused' : state === 'left: timeout' ? 'silent' : 'closed'
-    this.#retries.onLeft(peer, how, source.heard && !hasRefused, this.#now())
+    // A chosen peer may itself still be fetching the file, so it is retried soon.
+    this.#retries.onLeft(peer, how, (source.heard && !hasRefused) || this.#chosen.includes(peer), this.#now())
     this.#hangUp(source)
     if (this.count === 0) this.#search.wake()
     this.#ports.onChange()

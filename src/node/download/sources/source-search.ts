@@ -20,6 +20,8 @@ const STRANGERS_AFTER_MS = 5_000
 const MAX_STRANGERS_PAUSE_MS = 10 * 60_000
 
 export interface SearchPorts extends Pick<JobPorts, 'finder' | 'clock' | 'secret'> {
+  /** The source policy allows strangers. */
+  isOpenToAll(): boolean
   /** Tries a peer; says whether it is a new one. */
   join(peer: PeerKey): boolean
   /** It said that it does not have it, or lied. */
@@ -66,7 +68,7 @@ export class SourceSearch {
   }
 
   #mayAskStrangers(known: readonly PeerKey[]): boolean {
-    const { clock, secret, hasDenied, isFed } = this.#ports
+    const { clock, secret, hasDenied, isFed, isOpenToAll } = this.#ports
     const now = clock.now()
     if (isFed()) {
       this.#hungrySince = undefined
@@ -74,7 +76,7 @@ export class SourceSearch {
       return false
     }
     this.#hungrySince ??= now
-    if (secret.aborted || now < this.#strangersAt) return false
+    if (secret.aborted || !isOpenToAll() || now < this.#strangersAt) return false
     return known.every(hasDenied) || now - this.#hungrySince >= STRANGERS_AFTER_MS
   }
 

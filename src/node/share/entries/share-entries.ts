@@ -3,28 +3,24 @@
  * and the transfer.
  */
 
+import { isDeepStrictEqual } from 'node:util'
 import type { RefusedEntry } from '../../../catalog/index.ts'
 import type { Entry } from '../../../wire/entry.ts'
-import type { Holdings, HoldTerms } from '../../holdings/holdings.ts'
 import type { KnownFile, ShareState } from '../share-files.ts'
 import { announcedName } from '../share-name.ts'
 import type { FileFacts } from '../share-ports.ts'
 import type { EntryBatches, SharedEntry } from './entry-batches.ts'
+import { FetchedFolders, type FetchedPorts } from './fetched-folders.ts'
 import { FolderTree } from './folder-tree.ts'
 import { ShareFolder } from './share-folder.ts'
 
 /** Media type of an entry that is a folder. */
 export const FOLDER_MIME = 'inode/directory'
 
-export interface EntriesPorts {
+export interface EntriesPorts extends FetchedPorts {
   batches: EntryBatches
-  holdings: Holdings
-  terms: HoldTerms
   /** Something else lies there than was fetched, and is not offered. */
   onWithheld(absolute: string): void
-  /** `saved` changed. */
-  onSaved(): void
-  onError(error: unknown): void
 }
 
 export class ShareEntries {
@@ -32,30 +28,33 @@ export class ShareEntries {
   readonly #ports: EntriesPorts
   /** The folder, and the folders in it. */
   readonly folder: ShareFolder
-  /** Of the folder itself, as it was announced. */
-  #folderEntry: Entry | undefined
+  readonly fetched: FetchedFolders
+  /** As announced: the share's own folder first, then downloaded folders in it. */
+  #folderEntries: Entry[] = []
 
   constructor(share: ShareState, ports: EntriesPorts) {
     this.#share = share
     this.#ports = ports
+    this.fetched = new FetchedFolders(share, ports)
     const tree = new FolderTree(folders => ports.holdings.hold({ folders }, ports.terms))
-    this.folder = new ShareFolder(tree, cid => this.#onFolder(cid), ports.onError)
+    this.folder = new ShareFolder(tree, () => this.announceFolders(), ports.onError)
   }
 
   /** Those of the files, and last that of the folder, when it is one. */
   all(): Entry[] {
     const files = [...this.#share.files.values()].flatMap(({ entry }) => entry ?? [])
-    return this.#folderEntry == null ? files : [...files, this.#folderEntry]
+    return [...files, ...this.#folderEntries]
   }
 
   /** The share as one thing, once it is announced. */
   get root(): Entry | undefined {
-    return this.#share.files.get('')?.entry ?? this.#folderEntry
+    return this.#share.files.get('')?.entry ?? this.#folderEntries[0]
   }
 
   /** Whether an entry with this cid is announced for a path inside. */
   has(path: string, cid: string): boolean {
-    return (path === '' ? this.root : this.#share.files.get(path)?.entry)?.cid === cid
+    if (this.#share.files.get(path)?.entry?.cid === cid) return true
+    return this.#folderEntries.some(entry => entry.cid === cid && entry.path === this.#pathOf(path))
   }
 
   /** What lies at a path inside, as far as it is hashed. */
@@ -66,6 +65,7 @@ export class ShareEntries {
     if (entry != null) return entry
     const cid = this.folder.tree.cidAt(inside)
     if (cid == null) return undefined
+    if (path === '' && this.root !== undefined && this.folder.isCurrent) return this.root
     const name = path === '' ? announcedName(saved) : path.slice(path.lastIndexOf('/') + 1)
     return { cid, name, size: files.bytesBelow(inside) }
   }
@@ -105,28 +105,44 @@ export class ShareEntries {
     this.#share.onChange()
   }
 
-  /** The entry of the folder itself. */
+  /** The entries of folders. */
   removeFolder(): void {
-    if (this.#folderEntry == null) return
-    this.#ports.batches.remove(this.#shared(this.#folderEntry, undefined))
-    this.#folderEntry = undefined
+    this.fetched.release()
+    this.#setFolders([])
   }
 
-  /** The folder as one thing is complete, or another one than before. */
-  #onFolder(cid: string): void {
-    const { files, saved, onChange } = this.#share
-    const before = this.#folderEntry
+  /** Brings the entries of folders up to date, unless the tree is being rebuilt. */
+  announceFolders(): void {
+    const { files, saved, signal, onChange } = this.#share
+    const { cid, tree, isCurrent } = this.folder
+    if (cid === undefined || !isCurrent || signal.aborted) return
+    const fetched = this.fetched.refresh(tree)
+    const exact =
+      saved.kind === 'download'
+        ? fetched.findLast(each => each.path === '' && each.files === files.size)
+        : undefined
+    const folders = new Set([exact ?? { cid, path: '', size: files.bytes }, ...fetched])
     const modified = files.newest()
-    const isSame = before?.cid === cid && before.modified === modified
-    if (!isSame || files.size === 0) this.removeFolder()
-    if (!isSame && files.size > 0) {
-      const name = announcedName(saved)
-      this.#folderEntry = { cid, name, path: name, size: files.bytes, mime: FOLDER_MIME, modified }
-      this.#ports.batches.add(this.#shared(this.#folderEntry, undefined))
-    }
+    const entries = [...folders].map(({ cid, path: inside, size }): Entry => {
+      const path = this.#pathOf(inside)
+      return { cid, name: path.slice(path.lastIndexOf('/') + 1), path, size, mime: FOLDER_MIME, modified }
+    })
+    this.#setFolders(files.size > 0 ? entries : [])
     onChange()
     // Who has the cid of a folder asks for its files next: they are served before it is announced.
     this.#ports.batches.flush()
+  }
+
+  #setFolders(entries: Entry[]): void {
+    if (isDeepStrictEqual(entries, this.#folderEntries)) return
+    for (const entry of this.#folderEntries) this.#ports.batches.remove(this.#shared(entry, undefined))
+    this.#folderEntries = entries
+    for (const entry of entries) this.#ports.batches.add(this.#shared(entry, undefined))
+  }
+
+  #pathOf(inside: string): string {
+    const name = announcedName(this.#share.saved)
+    return inside === '' ? name : `${name}/${inside}`
   }
 
   #shared(entry: Entry, file: FileFacts | undefined): SharedEntry {

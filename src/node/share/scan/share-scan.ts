@@ -174,7 +174,7 @@ export class ShareScan {
 
   #options(): ScanOptions {
     const { signal, saved } = this.#share
-    return { signal, leaveOutSecrets: saved.secrets === 'left-out' }
+    return { signal, leaveOutSecrets: saved.secrets === 'left-out', everything: saved.kind === 'download' }
   }
 
   /** What a scan did not find is gone, unless the root went meanwhile: then all is to be looked at again. */

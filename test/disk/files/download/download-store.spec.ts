@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict'
 import { readdir } from 'node:fs/promises'
 import { DownloadStore } from '../../../../src/adapters/files/index.ts'
-import type { DownloadRecord } from '../../../../src/node/download/download-ports.ts'
-import { newRecord } from '../../../../src/node/download/download-target.ts'
+import type { DownloadRecord } from '../../../../src/node/download/download-record.ts'
+import { newRecord } from '../../../../src/node/download/download-record.ts'
 import { temporaryFolder } from '../temporary.ts'
 
 function record(id: string, name: string): DownloadRecord {
-  const facts = { id, cid: 'bafy', name, target: `/files/${name}`, now: 0 }
-  return newRecord(facts, { target: 'bafy' })
+  return newRecord(id, { target: { cid: 'bafy' } }, { name, target: `/files/${name}` }, 0)
 }
 
 describe('DownloadStore', () => {

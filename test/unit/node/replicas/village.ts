@@ -143,7 +143,8 @@ export class Village implements AsyncDisposable {
   #disk(self: string): CopyFiles {
     const own = (): Villager => this.#villagers.get(self) as Villager
     return {
-      start: async () => undefined,
+      start: async () => [],
+      verify: async ({ cid }) => own().has.has(cid),
       stop: async () => undefined,
       fetch: async ({ cid, size }, { onBytes, signal }) => {
         const isThere = (): boolean =>

@@ -9,9 +9,9 @@ const { digest } = parseCid(ROOT)
 /** Paths of what is fetched of a folder with files of these names. */
 async function pathsOf(names: string[], only?: string[]): Promise<string[]> {
   const entries = names.map(name => ({ name, codec: 'raw' as const, digest, dagSize: 1 }))
-  const read = async () => ({ kind: 'folder' as const, entries })
+  const read = async () => ({ kind: 'folder' as const, entries, nodes: [] })
   const record = only === undefined ? { cid: ROOT } : { cid: ROOT, only }
-  return (await listFolder(record, read, { safeName, numberedName })).map(({ path }) => path)
+  return (await listFolder(record, read, { safeName, numberedName })).files.map(({ path }) => path)
 }
 
 describe('what is fetched of a folder', () => {

@@ -1,0 +1,52 @@
+/**
+ * The directory nodes of fetched folders: one file per folder in `<data>/folders`.
+ */
+import { readFile, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import * as z from 'zod'
+import type { FolderNodes, FolderStore } from '../../../node/holdings/ports.ts'
+import { writeAtomically } from './atomic-write.ts'
+import { diskError, isMissing } from './disk-error.ts'
+import { makeFolder } from './sync-folder.ts'
+
+/** Nodes in base64, by cid. */
+const SAVED = z.array(z.tuple([z.string(), z.array(z.string())]))
+
+export class JsonFolderStore implements FolderStore {
+  readonly #folder: string
+
+  constructor(folder: string) {
+    this.#folder = folder
+  }
+
+  async save(key: string, all: FolderNodes): Promise<void> {
+    const saved = [...all].map(([cid, nodes]) => [
+      cid,
+      nodes.map(node => Buffer.from(node).toString('base64'))
+    ])
+    try {
+      await makeFolder(this.#folder)
+      await writeAtomically(this.#pathOf(key), JSON.stringify(saved), { durable: true })
+    } catch (error) {
+      throw diskError(error, 'write', this.#pathOf(key))
+    }
+  }
+
+  async load(key: string): Promise<FolderNodes | undefined> {
+    try {
+      const saved = SAVED.parse(JSON.parse(await readFile(this.#pathOf(key), 'utf8')))
+      return new Map(saved.map(([cid, nodes]) => [cid, nodes.map(node => Buffer.from(node, 'base64'))]))
+    } catch (error) {
+      if (isMissing(error)) return undefined
+      throw diskError(error, 'read', this.#pathOf(key))
+    }
+  }
+
+  async remove(key: string): Promise<void> {
+    await rm(this.#pathOf(key), { force: true })
+  }
+
+  #pathOf(key: string): string {
+    return join(this.#folder, `${key}.json`)
+  }
+}

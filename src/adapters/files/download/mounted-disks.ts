@@ -1,0 +1,92 @@
+/**
+ * Remembers the mount points of disks that downloads were written to. When such a disk is unmounted, its mount point is an ordinary
+ * folder: files written there would fill another disk, and be hidden once this one is back.
+ */
+import { readFile, realpath, stat } from 'node:fs/promises'
+import { basename, dirname, join } from 'node:path'
+import * as z from 'zod'
+import { NodeError } from '../../../node/api/errors.ts'
+import { containsReal } from '../../../node/share/share-refusals.ts'
+import { isMissing } from '../common/disk-error.ts'
+import { JsonList, type StateFileOptions } from '../common/state-files.ts'
+
+/** The oldest is forgotten. */
+const MAX_DISKS = 256
+
+export class MountedDisks {
+  readonly #file: string
+  readonly #list: JsonList<{ path: string }>
+  readonly #onError: (error: unknown) => void
+  #known: Promise<string[]> | undefined
+
+  /** @param file - `<data>/disks.json` */
+  constructor(file: string, options: StateFileOptions & { onError(error: unknown): void }) {
+    this.#file = file
+    this.#onError = options.onError
+    this.#list = new JsonList(
+      file,
+      { schema: z.object({ path: z.string() }), keyOf: ({ path }) => path, durable: true },
+      options
+    )
+  }
+
+  /** Call it before writing at `path`. @throws NodeError `disk` with `isAway` */
+  async check(path: string): Promise<void> {
+    // Any other problem with the path is reported by the write itself.
+    const away = await this.#missingDisk(path).catch(this.#onError)
+    if (away === undefined) return
+    // Reload next time: the user may follow the advice.
+    this.#known = undefined
+    const message = `the disk at ${away} is not mounted (if it is gone for good, delete ${this.#file})`
+    throw new NodeError({ code: 'disk', message, isAway: true })
+  }
+
+  async #missingDisk(path: string): Promise<string | undefined> {
+    this.#known ??= this.#list.load().then(disks => disks.map(disk => disk.path))
+    const [known, { real, existing }] = await Promise.all([this.#known, resolveExisting(path)])
+    const mount = await mountPointOf(existing)
+    const away = known.find(disk => containsReal(disk, real) && !containsReal(disk, mount))
+    if (away === undefined && !known.includes(mount) && dirname(mount) !== mount)
+      await this.#remember(mount, known)
+    return away
+  }
+
+  async #remember(mount: string, known: string[]): Promise<void> {
+    // The data folder's own disk is present whenever the node runs, even if both have moved.
+    if (containsReal(mount, await realpath(dirname(this.#file))) || known.includes(mount)) return
+    if (known.push(mount) > MAX_DISKS) known.shift()
+    await this.#list.save(known.map(path => ({ path })))
+  }
+}
+
+/** The real form of a path that may not exist yet, and its nearest existing ancestor. */
+async function resolveExisting(path: string): Promise<{ real: string; existing: string }> {
+  try {
+    const real = await realpath(path)
+    return { real, existing: real }
+  } catch (error) {
+    if (!isMissing(error) || dirname(path) === path) throw error
+    const { real, existing } = await resolveExisting(dirname(path))
+    return { real: join(real, basename(path)), existing }
+  }
+}
+
+async function mountPointOf(real: string): Promise<string> {
+  if (process.platform === 'linux') return await listedMountPoint(real)
+  const { dev } = await stat(real)
+  let top = real
+  while (dirname(top) !== top && (await stat(dirname(top))).dev === dev) top = dirname(top)
+  return top
+}
+
+/** Device numbers would miss bind mounts and count Btrfs subvolumes. Format: fstab(5), with octal escapes. */
+async function listedMountPoint(real: string): Promise<string> {
+  let longest = '/'
+  for (const line of (await readFile('/proc/self/mounts', 'utf8')).split('\n')) {
+    const mount = (line.split(' ')[1] ?? '').replace(/\\([0-7]{3})/g, (_, octal) =>
+      String.fromCharCode(Number.parseInt(octal, 8))
+    )
+    if (mount.length > longest.length && containsReal(mount, real)) longest = mount
+  }
+  return longest
+}

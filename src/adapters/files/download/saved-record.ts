@@ -1,0 +1,76 @@
+/**
+ * The stored form of a download's record.
+ */
+import * as z from 'zod'
+import type { DownloadRecord } from '../../../node/download/download-record.ts'
+
+const SOURCE = z.object({ peerId: z.string(), bytes: z.number(), rate: z.number(), state: z.string() })
+/** What a file must hold to be the record of a download. Fields of later versions are kept for them. */
+const SCHEMA = z.looseObject({
+  id: z.string(),
+  cid: z.string(),
+  name: z.string(),
+  target: z.string(),
+  path: z.string().nullable(),
+  onExists: z.enum(['rename', 'skip', 'overwrite', 'fail']),
+  isFolder: z.boolean().optional(),
+  sequential: z.boolean(),
+  forReaders: z.boolean().optional(),
+  isTemporary: z.boolean().optional(),
+  only: z.array(z.string()).optional(),
+  restricted: z.boolean().optional(),
+  from: z.string().optional(),
+  isReplica: z.boolean().optional(),
+  decrypts: z.boolean().optional(),
+  /** Base64. */
+  key: z.string().length(44).optional(),
+  sourceName: z.string().optional(),
+  renamed: z
+    .array(z.object({ name: z.string(), path: z.string(), reason: z.enum(['exists', 'not-portable']) }))
+    .optional(),
+  skipped: z.array(z.string()).optional(),
+  peers: z.array(z.string()).optional(),
+  size: z.number().nullable(),
+  state: z.enum(['unfinished', 'paused', 'done', 'failed']),
+  error: z.string().nullable(),
+  bytesDone: z.number(),
+  createdAt: z.number(),
+  finishedAt: z.number().nullable(),
+  mtimeMs: z.number().nullable(),
+  sources: z.array(SOURCE)
+})
+
+/** @throws if the text is not a record */
+export function decodeRecord(text: string): DownloadRecord {
+  const { forReaders, isReplica, isTemporary, restricted, decrypts, from, key, ...rest } = SCHEMA.parse(
+    JSON.parse(text)
+  )
+  if (decrypts && key === undefined && rest.state !== 'done') throw new Error('its decryption key is missing')
+  return {
+    ...rest,
+    owner: isReplica ? 'replica' : forReaders ? 'reader' : 'user',
+    finish: decrypts ? 'decrypt' : restricted || isTemporary ? 'keep-private' : 'hold',
+    ...(from !== undefined && { sourcePolicy: { only: from } }),
+    ...(key !== undefined && { key: new Uint8Array(Buffer.from(key, 'base64')) })
+  }
+}
+
+/** Uses the field names that released versions read. A preference for some sources lasts only for one run of the node. */
+export function encodeRecord({ owner, finish, sourcePolicy, key, ...rest }: DownloadRecord): string {
+  return JSON.stringify({
+    ...rest,
+    forReaders: owner === 'reader' || undefined,
+    isReplica: owner === 'replica' || undefined,
+    restricted: finish === 'keep-private' || undefined,
+    decrypts: finish === 'decrypt' || undefined,
+    from: sourcePolicy !== undefined && 'only' in sourcePolicy ? sourcePolicy.only : undefined,
+    key: key && Buffer.from(key).toString('base64')
+  })
+}
+
+export const RECORD_SUFFIXES = ['.json', '.json2'] as const
+
+/** Released versions would treat a replica or a decryption as an ordinary download. They read only `.json` files. */
+export function recordSuffix({ owner, finish }: DownloadRecord): string {
+  return RECORD_SUFFIXES[owner === 'replica' || finish === 'decrypt' ? 1 : 0]
+}

@@ -1,0 +1,124 @@
+/**
+ * What a download fetches, for whom, from where, and what happens to the result.
+ */
+import type { PeerKey } from '../../base/ports.ts'
+import type { DownloadSource, GetRequest, OnExists, RenamedFile } from '../api/api.ts'
+
+/** A parsed link. Its addresses go to the provider finder. */
+export interface Target {
+  cid: string
+  /** Untrusted text. Default: the cid. */
+  name?: string | undefined
+  /** Its owner offers it to some peers only. */
+  restricted?: boolean | undefined
+}
+
+/**
+ * - `user`: listed, and runs until it is done
+ * - `reader`: listed, and pauses when its last reader leaves
+ * - `replica`: not listed, and yields to the others
+ */
+export type DownloadOwner = 'user' | 'reader' | 'replica'
+
+/** `first`: other peers are tried only when these have delivered nothing for `patienceMs`. */
+export type SourcePolicy = { only: PeerKey } | { first: PeerKey[]; patienceMs: number }
+
+export interface DownloadRequest extends Omit<GetRequest, 'target'> {
+  target: Target
+  /** Default: `user`. */
+  owner?: DownloadOwner
+  /** Default: any peer. */
+  sources?: SourcePolicy | undefined
+  /** Decrypts the content. */
+  key?: Uint8Array | undefined
+}
+
+/** One file to fetch: a whole download, or a file of a folder. */
+export interface FileTask {
+  /** Of the download. */
+  id: string
+  cid: string
+  name: string
+  /** The requested path of the result. */
+  target: string
+  onExists: OnExists
+  sequential: boolean
+  sourcePolicy?: SourcePolicy | undefined
+  /** Peers known to have it when it was requested: a link names its source only once. */
+  peers?: PeerKey[]
+  /** Decryption key, kept until the download is done. */
+  key?: Uint8Array | undefined
+  /** Bytes; null until the manifest is known. */
+  size: number | null
+  /** Verified bytes when it was last saved. */
+  bytesDone: number
+  /** Contributions and bans of earlier runs. */
+  sources: DownloadSource[]
+}
+
+/** A download as it is saved between runs. */
+export interface DownloadRecord extends FileTask {
+  owner: DownloadOwner
+  /** Only `hold` is served to other peers, during the download and after it. */
+  finish: 'hold' | 'keep-private' | 'decrypt'
+  /** Where the result is: not `target` when that name was taken. */
+  path: string | null
+  isFolder?: boolean
+  /** Patterns that select files of a folder. */
+  only?: string[]
+  /** The source's name for it, when `target` has a portable form of that name. */
+  sourceName?: string
+  renamed?: RenamedFile[]
+  /** Existing files that were kept instead of the downloaded ones. */
+  skipped?: string[]
+  state: 'unfinished' | 'paused' | 'done' | 'failed'
+  error: string | null
+  /** ms since the epoch. */
+  createdAt: number
+  finishedAt: number | null
+  /** Modification time of the finished file, to detect later edits. */
+  mtimeMs: number | null
+}
+
+/** Where a request is saved, and under which name it is listed. */
+export type Destination = Pick<DownloadRecord, 'name' | 'target' | 'sourceName'>
+
+export function newRecord(
+  id: string,
+  request: DownloadRequest,
+  destination: Destination,
+  now: number
+): DownloadRecord {
+  const { target, owner = 'user', sources, key, onExists = 'rename', sequential, only } = request
+  return {
+    id,
+    cid: target.cid,
+    ...destination,
+    owner,
+    sourcePolicy: sources,
+    finish: key !== undefined ? 'decrypt' : target.restricted ? 'keep-private' : 'hold',
+    key,
+    path: null,
+    onExists,
+    sequential: sequential ?? owner === 'reader',
+    only,
+    size: null,
+    state: 'unfinished',
+    error: null,
+    bytesDone: 0,
+    createdAt: now,
+    finishedAt: null,
+    mtimeMs: null,
+    sources: []
+  }
+}
+
+/** Whether a request for the same cid and path can join this download, or reuse its result. */
+export function answers(record: DownloadRecord, { only, key, onExists }: DownloadRequest): boolean {
+  if (String(record.only ?? '') !== String(only ?? '')) return false
+  if (key !== undefined || record.finish === 'decrypt')
+    return key !== undefined && record.key !== undefined && Buffer.compare(key, record.key) === 0
+  if (record.state !== 'done') return true
+  const isBeside = record.path !== record.target || record.renamed?.some(({ reason }) => reason === 'exists')
+  return !(onExists === 'overwrite' && isBeside)
+}

@@ -1,0 +1,88 @@
+/**
+ * What a finished download left on disk, and whether it is still there.
+ */
+import { basename } from 'node:path'
+import type { RenamedFile } from '../api/api.ts'
+import { forEachLimit } from '../timing/for-each-limit.ts'
+import type { DownloadResult, DownloadsOptions, FolderResult } from './download-ports.ts'
+import type { DownloadRecord } from './download-record.ts'
+
+/** The files of a larger folder are not remembered: it is listed and hashed again. A guess. */
+const MAX_FILES = 100_000
+const CONCURRENT_STATS = 16
+
+/** Path inside the folder (with a final slash for an empty folder), bytes, and when it was placed: ms since the epoch. */
+type PlacedFile = [path: string, size: number, placedAt: number]
+
+type Ports = Pick<DownloadsOptions, 'files' | 'store' | 'onError'>
+
+/** Everything that is not where its name says. */
+export function deviationsOf(
+  record: DownloadRecord,
+  result: DownloadResult
+): Pick<DownloadRecord, 'renamed' | 'skipped'> {
+  const { path } = result
+  const name = record.sourceName ?? basename(record.target)
+  const isBeside = basename(path) !== basename(record.target)
+  const root: RenamedFile[] =
+    isBeside || record.sourceName !== undefined
+      ? [{ name, path, reason: isBeside ? 'exists' : 'not-portable' }]
+      : []
+  const renamed = 'files' in result ? [...root, ...result.renamed] : root
+  const skipped = 'files' in result ? result.skipped : result.outcome === 'skipped' ? [path] : []
+  return {
+    renamed: renamed.length > 0 ? renamed : undefined,
+    skipped: skipped.length > 0 ? skipped : undefined
+  }
+}
+
+/** Remembers the files of a folder, so that requesting it again needs no source while they are unchanged. Never rejects. */
+export async function rememberFolder(
+  id: string,
+  result: FolderResult,
+  { store, onError }: Ports
+): Promise<void> {
+  if (result.files.length > MAX_FILES) return
+  const list = [
+    ...result.files.map(
+      ({ placed, manifest, placedAt }): PlacedFile => [
+        placed.slice(result.path.length + 1),
+        manifest.size,
+        placedAt
+      ]
+    ),
+    ...result.emptyFolders.map((inside): PlacedFile => [`${inside}/`, 0, 0])
+  ]
+  await store.saveData(id, 'files', Buffer.from(JSON.stringify(list))).catch(error => onError?.(error))
+}
+
+export async function isUnchanged(record: DownloadRecord, ports: Ports): Promise<boolean> {
+  const { path, size, mtimeMs, isFolder, skipped } = record
+  if (path === null || skipped !== undefined) return false
+  try {
+    const facts = await ports.files.stat(path)
+    if (isFolder) return facts?.isFolder === true && (await isFolderUnchanged(record, ports))
+    return facts !== undefined && facts.size === size && facts.mtimeMs === mtimeMs
+  } catch (error) {
+    ports.onError?.(error)
+    return false
+  }
+}
+
+async function isFolderUnchanged(
+  { id, path, size }: DownloadRecord,
+  { store, files }: Ports
+): Promise<boolean> {
+  const saved = await store.loadData(id, 'files')
+  if (saved === undefined) return false
+  // The list is not durable, so it may be damaged.
+  const list: PlacedFile[] = JSON.parse(Buffer.from(saved).toString())
+  let isSame = list.reduce((sum, [, bytes]) => sum + bytes, 0) === size
+  await forEachLimit(list, CONCURRENT_STATS, async ([inside, bytes, placedAt]) => {
+    const facts = isSame ? await files.stat(`${path}/${inside}`) : undefined
+    isSame &&= inside.endsWith('/')
+      ? facts?.isFolder === true
+      : facts?.isFolder === false && facts.size === bytes && facts.mtimeMs < placedAt + 1
+  })
+  return isSame
+}

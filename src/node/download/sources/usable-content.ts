@@ -1,0 +1,51 @@
+/**
+ * Keeps private content out of downloads that a wider audience will read. A manifest or a replica order can name any cid,
+ * including one that its author may not fetch and this node may.
+ */
+import type { ServedFile } from '../../../swarm/index.ts'
+import type { BlockClient, DownloadsOptions, Refused } from '../download-ports.ts'
+import type { DownloadRecord } from '../download-record.ts'
+
+const NOT_FOUND: Refused = { kind: 'refused', reason: 'not-found' }
+
+export interface LocalContent {
+  /** The result must stay private. */
+  isPrivate: boolean
+  find(cid: string): Promise<ServedFile | undefined>
+}
+
+/** What a download may copy from this node. Private content qualifies only if the user asked for exactly that, outside any share. */
+export async function localContentFor(
+  { cid, owner, target, sourcePolicy }: DownloadRecord,
+  { holdings, self, overlapsShare }: Pick<DownloadsOptions, 'holdings' | 'self' | 'overlapsShare'>
+): Promise<LocalContent> {
+  const everything: LocalContent = { isPrivate: true, find: each => holdings.find(each, self) }
+  if (sourcePolicy !== undefined && 'only' in sourcePolicy)
+    return sourcePolicy.only === self ? everything : { isPrivate: false, find: async () => undefined }
+  const isOwnPrivate = owner !== 'replica' && (await holdings.find(cid, self))?.restricted === true
+  if (isOwnPrivate && !(await overlapsShare(target))) return everything
+  return { isPrivate: false, find: each => holdings.findPublic(each) }
+}
+
+/** A client whose sessions treat everything as missing from the first answer that the peer marks as restricted. */
+export function publicOnly(client: BlockClient): BlockClient {
+  return {
+    async open(peer, options) {
+      let isRestricted = false
+      const onRestricted = (): void => {
+        isRestricted = true
+      }
+      const session = await client.open(peer, { ...options, onRestricted })
+      const checked = <Answer>(answer: Answer): Answer | Refused => (isRestricted ? NOT_FOUND : answer)
+      return {
+        manifest: (root, onNode, ask) =>
+          session.manifest(root, node => (isRestricted ? undefined : onNode(node)), ask).then(checked),
+        block: (...request) => session.block(...request).then(checked),
+        leaves: async (...request) => (await session.leaves(...request)).map(checked),
+        have: (...request) => session.have(...request),
+        sources: (...request) => session.sources(...request),
+        close: () => session.close()
+      }
+    }
+  }
+}

@@ -1,0 +1,110 @@
+/**
+ * Downloaded folders inside a share whose names on disk no longer yield their cid: a file got a portable name or a number, or
+ * other files are mixed in. Each is served from its stored directory nodes for as long as the share has all of its files.
+ */
+import type { Entry } from '../../../wire/entry.ts'
+import type { Holdings, HoldTerms } from '../../holdings/holdings.ts'
+import type { FolderNodes, FolderStore } from '../../holdings/ports.ts'
+import { type VerifiedFolder, verifyFolder } from '../../holdings/verified-folder.ts'
+import type { ShareState } from '../share-files.ts'
+import type { FolderTree } from './folder-tree.ts'
+
+/** Per share; the oldest is forgotten. */
+const MAX_FOLDERS = 256
+
+export interface FetchedPorts {
+  holdings: Holdings
+  terms: HoldTerms
+  folders: FolderStore
+  /** `saved` changed. */
+  onSaved(): void
+  onError(error: unknown): void
+}
+
+export interface WholeFolder extends Pick<Entry, 'cid' | 'size'> {
+  /** Inside the share. */
+  path: string
+  files: number
+}
+
+export class FetchedFolders {
+  readonly #share: ShareState
+  readonly #ports: FetchedPorts
+  /** By cid. */
+  readonly #known = new Map<string, VerifiedFolder & { path: string }>()
+  #held: Disposable | undefined
+
+  constructor(share: ShareState, ports: FetchedPorts) {
+    this.#share = share
+    this.#ports = ports
+  }
+
+  /** Reads those of earlier runs. Never rejects: the files of a damaged one are still shared. */
+  async load(): Promise<void> {
+    for (const { path, cid } of this.#share.saved.folders ?? []) {
+      try {
+        const nodes = await this.#ports.folders.load(this.#keyOf(cid))
+        if (nodes !== undefined) this.#known.set(cid, { ...(await verifyFolder(cid, nodes)), path })
+      } catch (error) {
+        this.#ports.onError(error)
+      }
+    }
+  }
+
+  /** @throws NodeError `disk` */
+  async add(path: string, cid: string, nodes: FolderNodes): Promise<void> {
+    const folder = await verifyFolder(cid, nodes)
+    await this.#ports.folders.save(this.#keyOf(cid), nodes)
+    this.#known.set(cid, { ...folder, path })
+    this.#forget([...this.#known.keys()].slice(0, -MAX_FOLDERS))
+  }
+
+  /** Serves exactly those whose files are all present, and forgets those that `tree` yields by itself. */
+  refresh(tree: FolderTree): WholeFolder[] {
+    this.release()
+    const redundant = [...this.#known.values()].filter(({ path, cid }) => tree.cidAt(path) === cid)
+    if (redundant.length > 0) this.#forget(redundant.map(({ cid }) => cid))
+    if (this.#known.size === 0) return []
+    const sizes = new Map<string, number>()
+    for (const { entry } of this.#share.files.values())
+      if (entry !== undefined) sizes.set(entry.cid, entry.size)
+    const whole = [...this.#known.values()].filter(
+      ({ path, files }) => tree.hasFolder(path) && files.every(({ cid }) => sizes.has(cid))
+    )
+    this.#held = this.#ports.holdings.hold(
+      { folders: whole.flatMap(({ folders }) => folders) },
+      this.#ports.terms
+    )
+    return whole.map(({ path, cid, files }) => ({
+      path,
+      cid,
+      files: files.length,
+      size: files.reduce((sum, file) => sum + (sizes.get(file.cid) ?? 0), 0)
+    }))
+  }
+
+  release(): void {
+    this.#held?.[Symbol.dispose]()
+  }
+
+  /** The share was removed. */
+  forgetAll(): void {
+    for (const { cid } of this.#share.saved.folders ?? []) this.#delete(cid)
+  }
+
+  #forget(cids: readonly string[]): void {
+    for (const cid of cids) this.#delete(cid)
+    const left = [...this.#known.values()].map(({ path, cid }) => ({ path, cid }))
+    this.#share.saved.folders = left.length > 0 ? left : undefined
+    this.#ports.onSaved()
+  }
+
+  #delete(cid: string): void {
+    this.#known.delete(cid)
+    this.#ports.folders.remove(this.#keyOf(cid)).catch(this.#ports.onError)
+  }
+
+  #keyOf(cid: string): string {
+    return `${cid}.${this.#share.saved.id}`
+  }
+}
