@@ -6,6 +6,7 @@ import { NodeError } from '../../src/node/api/errors.ts'
 import { FOLDER_MIME } from '../../src/node/share/entries/share-entries.ts'
 import type { SavedShare, ScanOptions, SharePorts, ShareStore } from '../../src/node/share/share-ports.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
+import { itUnprivileged } from '../support/unprivileged.ts'
 import { zeroManifest } from '../unit/content/files.ts'
 import { cidOf, only, ShareFixture } from './share-fixture.ts'
 
@@ -132,9 +133,7 @@ describe('Shares', () => {
     await net.until(() => net.paths.join() === 's/link,s/real/a')
   })
 
-  it('tells a file that it may not read', async function () {
-    // Root may read everything, so there is nothing to see.
-    if (process.getuid?.() === 0) this.skip()
+  itUnprivileged('tells a file that it may not read', async () => {
     await using net = await ShareFixture.start()
     await chmod(await net.folder.write('s/closed', 'x'), 0)
     await net.shares.share(net.folder.join('s'))

@@ -13,6 +13,7 @@ const SEEDS = [
 describe('a tortured transfer', function () {
   this.timeout(60_000)
   let whyNot: string | undefined
+  const diskFaults = new Set<string>()
 
   before(async () => {
     whyNot = await whyNoDisks()
@@ -23,11 +24,13 @@ describe('a tortured transfer', function () {
       const runs = await Promise.allSettled(seeds.map(seed => torture(seed, whyNot === undefined)))
       const failures = runs.flatMap(run => (run.status === 'rejected' ? [String(run.reason)] : []))
       assert.deepEqual(failures, [])
+      for (const run of runs) if (run.status === 'fulfilled') diskFaults.add(run.value.disk)
     })
   }
 
   it('also met full disks and read-only ones', function () {
-    if (whyNot === undefined) return
+    if (whyNot === undefined)
+      return assert.deepEqual([...diskFaults].sort(), ['full', 'full-before', 'none', 'read-only'])
     ;(this.test as { title: string }).title += ` [skipped: ${whyNot}]`
     this.skip()
   })

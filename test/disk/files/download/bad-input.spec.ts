@@ -1,6 +1,7 @@
 /**
  * Folders as they should not be: each thing is told or passed over, and the rest of the share is as ever.
  */
+
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { chmod, mkdir, symlink, truncate, utimes, writeFile } from 'node:fs/promises'
@@ -10,6 +11,7 @@ import { safe } from '../../../../src/cli/render/safe-text.ts'
 import { ManifestVerifier } from '../../../../src/content/index.ts'
 import { eventually } from '../../../../src/testnet/eventually.ts'
 import { decodePage, encodePage } from '../../../../src/wire/page.ts'
+import { itUnprivileged } from '../../../support/unprivileged.ts'
 import { importTree } from '../../../unit/content/importer.ts'
 import { ShareFixture } from '../../share-fixture.ts'
 
@@ -105,9 +107,7 @@ describe('Bad input', () => {
     await assert.rejects(net.shares.locate(net.folder.join('s/out/file')), /not shared/)
   })
 
-  it('tells files that cannot be read, and shares the others', async function () {
-    // Root may read everything, so there is nothing to see.
-    if (process.getuid?.() === 0) this.skip()
+  itUnprivileged('tells files that cannot be read, and shares the others', async () => {
     await using net = await ShareFixture.start()
     await net.folder.write('s/open', 'x')
     await chmod(await net.folder.write('s/closed', 'x'), 0)

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { chmod, mkdir, symlink, writeFile } from 'node:fs/promises'
 import { Scanner } from '../../../../src/adapters/files/index.ts'
+import { itUnprivileged } from '../../../support/unprivileged.ts'
 import { temporaryFolder } from '../temporary.ts'
 
 const signal = new AbortController().signal
@@ -192,9 +193,7 @@ describe('Scanner', () => {
     assert.equal(errors.length, 1)
   })
 
-  it('tells a folder that it may not read', async function () {
-    // Root may read everything, so there is nothing to see.
-    if (process.getuid?.() === 0) this.skip()
+  itUnprivileged('tells a folder that it may not read', async () => {
     await using folder = await temporaryFolder()
     await folder.write('closed/a')
     await chmod(folder.join('closed'), 0)

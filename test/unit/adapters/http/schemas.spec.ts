@@ -1,33 +1,22 @@
 import assert from 'node:assert/strict'
 import type { z } from 'zod'
-import * as searches from '../../../../src/adapters/http/search-schemas.ts'
+import type * as searches from '../../../../src/adapters/http/search-schemas.ts'
 import type * as api from '../../../../src/node/api/api.ts'
 import * as requests from '../../../../src/node/api/requests.ts'
-import * as answers from '../../../../src/node/api/shapes.ts'
 import type { Entry } from '../../../../src/wire/entry.ts'
-import { aDownload, aHit, aPeer } from '../../../support/api-samples.ts'
-import { FakeNode } from '../../../support/fake-node.ts'
 
 type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : never
 type Flat<T> = T extends object ? { [K in keyof T]: Flat<T[K]> } : T
 type Fits<S extends z.ZodType, T> = Same<Flat<z.output<S>>, Flat<T>>
 
 /** Compiles only while every schema has exactly the fields of the type that the search has. */
-const fits: [
+void ([true, true, true] satisfies [
   Fits<typeof searches.entrySchema, Entry>,
   Fits<typeof searches.hitSchema, api.Hit>,
   Fits<typeof searches.searchEventSchema, api.SearchEvent>
-] = [true, true, true]
+])
 
 describe('schemas', () => {
-  it('have the fields of what a node answers', () => {
-    assert.ok(fits.every(Boolean))
-    answers.statusSchema.strict().parse(new FakeNode().status())
-    answers.peerSchema.strict().parse(aPeer())
-    searches.hitSchema.strict().parse(aHit())
-    answers.downloadSchema.strict().parse(aDownload())
-  })
-
   it('give every field that a caller fills an example that is right', () => {
     const bodies = [
       requests.searchQuerySchema,

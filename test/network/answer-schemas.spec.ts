@@ -1,0 +1,28 @@
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import type { z } from 'zod'
+import { searchEventSchema } from '../../src/adapters/http/search-schemas.ts'
+import * as shapes from '../../src/node/api/shapes.ts'
+import { Testnet } from '../../src/testnet/index.ts'
+import { writeTree } from '../support/file-tree.ts'
+
+describe('the response schemas', () => {
+  it('describe every field that a real node returns', async () => {
+    await using net = await Testnet.start({ nodes: 2 })
+    await net.node(0).share(await writeTree(join(net.folder, 'album'), { 'Why?.mp3': 'song' }))
+    await net.caughtUp(2)
+    const node = net.node(1)
+    const { hits, done } = await node.search('why')
+    await node.get({ target: '1' })
+    const answers: Array<[z.ZodType, unknown]> = [
+      [shapes.statusSchema, await node.status()],
+      [shapes.peerSchema, (await node.peers())[0]],
+      [shapes.shareSchema, (await net.node(0).shares())[0]],
+      [shapes.downloadSchema, (await node.downloads())[0]],
+      [searchEventSchema, hits[0]],
+      [searchEventSchema, done]
+    ]
+    // Parsing drops unknown fields at any depth.
+    for (const [schema, answer] of answers) assert.deepEqual(schema.parse(answer), answer)
+  })
+})
