@@ -265,7 +265,9 @@ async function makeParts(
     values: answers.values,
     aggregates: answers.aggregates,
     rows,
-    machine: machineCheck({ data: folder.path, downloads: options.downloads }),
+    machine: machineCheck({ data: folder.path, downloads: options.downloads }, path =>
+      transfer.disks.check(path)
+    ),
     peerOf,
     stopSoon: () => void running.stop().catch(err => log.error({ err }, 'stopping'))
   })

@@ -48,6 +48,7 @@ export class NodeSummary {
       warnings: [
         ...host.warnings(),
         ...catalog.warnings(),
+        ...this.#parts.downloads.warnings(),
         ...troublesOf(shares),
         ...this.#parts.replicas.warnings()
       ]

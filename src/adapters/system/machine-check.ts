@@ -10,13 +10,16 @@ import type { MachineCheck } from '../../node/node-ports.ts'
 /** Less free room than this is worth a word, bytes. */
 const LOW_ROOM_BYTES = 1024 * 1024 * 1024
 
-export function machineCheck(folders: { data: string; downloads: string }): MachineCheck {
+export function machineCheck(
+  folders: { data: string; downloads: string },
+  checkMounted?: (path: string) => Promise<void>
+): MachineCheck {
   return {
     run: async signal => {
       signal.throwIfAborted()
       return [
         await checkFolder('data folder', folders.data),
-        await checkFolder('downloads', folders.downloads)
+        await checkFolder('downloads', folders.downloads, checkMounted)
       ]
     }
   }
@@ -33,8 +36,13 @@ export async function whyNotWritable(path: string): Promise<string | undefined> 
   }
 }
 
-async function checkFolder(name: string, path: string): Promise<DoctorCheck> {
+async function checkFolder(
+  name: string,
+  path: string,
+  checkMounted?: (path: string) => Promise<void>
+): Promise<DoctorCheck> {
   try {
+    await checkMounted?.(path)
     await mkdir(path, { recursive: true })
     await access(path, constants.W_OK)
     const { bavail, bsize } = await statfs(path)

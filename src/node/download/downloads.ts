@@ -39,6 +39,8 @@ export class Downloads implements BlockSource {
   readonly #items = new Map<string, DownloadItem>()
   readonly #idleReaders: IdleReaderTimeout
   readonly #working = new Set<Promise<void>>()
+  /** Why the downloads folder cannot be used, while its disk is not mounted. */
+  #folderAway: string | undefined
   #timers: NodeJS.Timeout[] = []
   #stopped: AbortController | undefined
 
@@ -61,6 +63,7 @@ export class Downloads implements BlockSource {
       if (record.owner !== 'user' && record.state === 'unfinished') record.state = 'paused'
       this.#items.set(record.id, new DownloadItem(record, have))
     }
+    this.#folderAway = await this.#whyAway(this.#options.folder)
     this.#track(this.#removeStrays(stopped.signal))
     this.#startWaiting()
     const { diskRetryMs = DISK_CHECK_MS } = this.#options
@@ -135,6 +138,10 @@ export class Downloads implements BlockSource {
     )
     this.#startWaiting()
     return await opening
+  }
+
+  warnings(): string[] {
+    return this.#folderAway === undefined ? [] : [`downloads are on hold: ${this.#folderAway}`]
   }
 
   list(): Download[] {
@@ -319,16 +326,21 @@ export class Downloads implements BlockSource {
 
   /** Resumes the downloads whose disk is mounted again. */
   async #retryMounts(): Promise<void> {
+    if (this.#folderAway !== undefined) this.#folderAway = await this.#whyAway(this.#options.folder)
     for (const item of this.#items.values()) {
       const { diskPause, isDiskAway, record } = item
       if (diskPause === undefined || !isDiskAway) continue
-      const isBack = await this.#options.files.checkMounted(record.target).then(
-        () => true,
-        () => false
-      )
+      const isBack = (await this.#whyAway(record.target)) === undefined
       if (isBack && item.diskPause === diskPause) item.reopen()
     }
     this.#startWaiting()
+  }
+
+  #whyAway(path: string): Promise<string | undefined> {
+    return this.#options.files.checkMounted(path).then(
+      () => undefined,
+      (error: Error) => error.message
+    )
   }
 
   /** Deletes part files whose record was damaged or never written. */

@@ -25,6 +25,7 @@ function nodeWith({ shares }: ShareFixture): P2pNode {
     links: { neighbours: () => [] },
     catalog: { status: () => ({}), warnings: () => [] },
     machine: { run: async () => [] },
+    downloads: { warnings: () => [] },
     replicas: { warnings: () => [] },
     reach: { facts: () => ({ hasAddress: false, relays: [], isOnline: false }) },
     shares

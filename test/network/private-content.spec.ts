@@ -1,0 +1,68 @@
+/**
+ * A peer that knows only the cid of a private file names it in a folder or a replica order.
+ */
+import assert from 'node:assert/strict'
+import type { DownloadRequest } from '../../src/node/download/download-record.ts'
+import { ShareFixture } from '../disk/share-fixture.ts'
+import { perTest } from '../support/per-test.ts'
+import { folderOf, servedFolder } from './transfer-folders.ts'
+import { content, type Getter, served, startGetter, startSeed } from './transfer-hosts.ts'
+
+const [SECRET, BAIT] = [content(100, 1), content(200, 2)]
+const FOLDER = folderOf({ secret: SECRET, bait: BAIT })
+
+describe('private content', () => {
+  const test = perTest()
+
+  async function victim(sources = [servedFolder(FOLDER), served(BAIT)]) {
+    const local = test.use(await ShareFixture.start())
+    await local.shares.share(await local.folder.write('private', SECRET.bytes), { to: [] })
+    await local.folder.write('public/readme')
+    await local.shares.share(local.folder.join('public'))
+    await local.scan()
+    const getter = test.use(
+      await startGetter([test.use(await startSeed(sources))], {
+        self: 'me',
+        holdings: local.served,
+        overlapsShare: path => local.shares.overlaps(path),
+        hold: async (result, target) =>
+          'files' in result &&
+          (await local.shares.addFinishedFolder(result.path, result.files, target, result.nodes))
+      })
+    )
+    return { local, getter }
+  }
+
+  const get = ({ downloads }: Getter, request: DownloadRequest) =>
+    Array.fromAsync(downloads.get({ timeoutMs: 700, ...request }, { signal: AbortSignal.timeout(20_000) }))
+  const NO_SOURCE = /not shared with you|no source/
+  const target = { cid: SECRET.manifest.root }
+
+  it('is not copied into a folder that names it', async () => {
+    await assert.rejects(get((await victim()).getter, { target: FOLDER }), NO_SOURCE)
+  })
+
+  it('is not copied into a replica, from this node or from a peer that restricts it', async () => {
+    const { getter } = await victim([served(SECRET, { restricted: true })])
+    await assert.rejects(get(getter, { target, owner: 'replica' }), NO_SOURCE)
+  })
+
+  it('is copied for its owner, but not into a share', async () => {
+    const { local, getter } = await victim()
+    await assert.rejects(get(getter, { target, output: local.folder.join('public/new/copy') }), NO_SOURCE)
+    assert.equal((await get(getter, { target, timeoutMs: 20_000 })).at(-1)?.restricted, true)
+  })
+
+  it('is not reshared because it happens to be where a folder is saved', async () => {
+    const { local, getter } = await victim()
+    await local.folder.write('inbox/secret', SECRET.bytes)
+    await get(getter, {
+      target: { cid: FOLDER.cid, name: 'inbox' },
+      output: local.folder.path,
+      timeoutMs: 20_000
+    })
+    await local.until(() => local.folders.has('inbox'))
+    assert.deepEqual(local.paths, ['inbox/bait', 'public/readme'])
+    assert.equal(await local.served.find(target.cid, 'stranger'), undefined)
+  })
+})

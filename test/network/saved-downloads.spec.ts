@@ -1,0 +1,158 @@
+/**
+ * What downloads leave on disk, what they report, and what the node serves afterwards.
+ */
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { readdir, readFile, writeFile } from 'node:fs/promises'
+import { join, relative } from 'node:path'
+import { ctrFrom, formatEncryptedLink } from '../../src/encryption/index.ts'
+import type { Download } from '../../src/node/api/api.ts'
+import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
+import { readTree, writeTree } from '../support/file-tree.ts'
+import { perTest } from '../support/per-test.ts'
+import { SmallDisk, whyNoDisks } from './torture-disk.ts'
+
+const MIB = 1024 * 1024
+const SOON = { within: 20_000 }
+const ODD = { 'Why?.mp3': 'why', '10:30/notes.txt': 'notes', 'A.txt': 'upper', 'a.txt': 'lower' }
+const SAVED = { 'Why_.mp3': 'why', '10_30/notes.txt': 'notes', 'A.txt': 'upper', 'a (2).txt': 'lower' }
+
+async function shared(node: TestNode, name: string, tree: Parameters<typeof writeTree>[1], inside = '') {
+  const path = await writeTree(join(node.folder, name), tree)
+  await node.share(path)
+  await eventually(async () => (await node.shares()).every(({ state }) => state === 'ready'), SOON)
+  return await node.link(join(path, inside))
+}
+
+function renames({ path: root, renamed = [] }: Download) {
+  return renamed.map(({ name, path, reason }) => `${name} -> ${relative(root, path)}: ${reason}`).sort()
+}
+
+async function announces(node: TestNode, cid: string) {
+  const { hits } = await node.search(`cid:${cid}`)
+  return hits.some(({ providers }) => providers.some(({ peerId }) => peerId === node.peerId))
+}
+
+describe('a download', () => {
+  const test = perTest()
+  const start = async () => test.use(await Testnet.start({ nodes: 2 }))
+
+  for (const isInShare of [false, true]) {
+    it(`keeps the cid of a folder with renamed files until one is edited, ${isInShare ? 'inside a share' : 'by itself'}`, async () => {
+      const net = await start()
+      const { link, cid } = await shared(net.node(0), 'songs', ODD)
+      if (isInShare) await shared(net.node(1), 'downloads', { 'mine.txt': 'mine' })
+      const got = await net.node(1).get({ target: link })
+      assert.deepEqual(renames(got), [
+        '10:30 -> 10_30: not-portable',
+        'Why?.mp3 -> Why_.mp3: not-portable',
+        'a.txt -> a (2).txt: not-portable'
+      ])
+      await net.node(0).stop()
+      await net.node(1).stop()
+      const getter = await net.restart(1, { bootstrap: [] })
+      await eventually(() => announces(getter, cid), SOON)
+      const third = await net.add([1])
+      assert.deepEqual(await readTree((await third.get({ target: cid })).path), SAVED)
+      if (!isInShare) assert.equal((await getter.link(got.path)).cid, cid)
+      await third.stop()
+      await writeFile(join(got.path, 'Why_.mp3'), 'edited')
+      await eventually(async () => !(await announces(getter, cid)), SOON)
+    })
+  }
+
+  it('reports what it skips or saves beside an older version, and makes no duplicates', async () => {
+    const net = await start()
+    const getter = net.node(1)
+    const { link: target } = await shared(net.node(0), 'report', { 'figures.csv': 'new', 'text.md': 'text' })
+    const path = await writeTree(join(getter.folder, 'downloads/report'), { 'figures.csv': 'old' })
+    assert.deepEqual((await getter.get({ target, onExists: 'skip' })).skipped, [join(path, 'figures.csv')])
+    await getter.cancel((await getter.get({ target })).id)
+    assert.deepEqual(renames(await getter.get({ target })), ['figures.csv -> figures (2).csv: exists'])
+    assert.deepEqual(await readTree(path), {
+      'figures.csv': 'old',
+      'figures (2).csv': 'new',
+      'text.md': 'text'
+    })
+    assert.deepEqual(renames(await getter.get({ target, onExists: 'overwrite' })), [])
+    assert.equal((await readTree(path))['figures.csv'], 'new')
+  })
+
+  it('keeps apart long names that differ only at the end', async () => {
+    const net = await start()
+    const tree = { [`${'x'.repeat(249)}1.txt`]: 'one', [`${'x'.repeat(249)}2.txt`]: 'two' }
+    const { link } = await shared(net.node(0), 'long', tree)
+    assert.deepEqual(await readTree((await net.node(1).get({ target: link })).path), tree)
+  })
+
+  it('is decrypted after its caller left and the node restarted, and then forgets the key', async () => {
+    const net = await start()
+    const [key, plain] = [randomBytes(32), randomBytes(3 * MIB + 5)]
+    const { cid, addresses } = await shared(net.node(0), 'box', { 'a.p2pe': ctrFrom(key)(plain) }, 'a.p2pe')
+    const target = formatEncryptedLink({ cid, addresses, key, name: 'diary.bin' })
+    await net.node(1).stop()
+    const slow = await net.restart(1, { rates: { download: 1 } })
+    const output = join(net.folder, 'elsewhere')
+    const left = new AbortController()
+    await assert.rejects(
+      slow.get(
+        { target, output: `${output}/` },
+        { signal: left.signal, onProgress: ({ bytesDone }) => bytesDone > 0 && left.abort() }
+      )
+    )
+    await slow.kill()
+    const getter = await net.restart(1)
+    await eventually(async () => (await getter.downloads())[0]?.state === 'done', SOON)
+    const [download] = await getter.downloads()
+    assert.equal(download?.sources[0]?.bytes, plain.length, 'no block is fetched twice')
+    assert.ok(plain.equals(await readFile(join(output, 'diary.bin'))))
+    await getter.get({ target, output })
+    assert.deepEqual([await readdir(output), await getter.shares()], [['diary.bin'], []])
+    await getter.stop()
+    assert.ok(
+      !JSON.stringify(await readTree(join(getter.folder, 'data/downloads'))).includes(key.toString('base64'))
+    )
+  })
+
+  it('of a replica obeys the rate limit, is not listed, and resumes after a restart', async () => {
+    const node = { pledge: { size: 100 * MIB, forAll: true, peers: [] }, replicaTimes: { pollMs: 100 } }
+    const net = test.use(await Testnet.start({ nodes: 2, node }))
+    await net.node(1).stop()
+    const holder = await net.restart(1, { rates: { download: 1 } })
+    await net.linked()
+    const author = net.node(0)
+    const path = await writeTree(join(author.folder, 'films'), { 'Why?.mp4': randomBytes(4 * MIB) })
+    const putting = author.put({ path, replicas: 1 })
+    const copy = async () => (await author.replicas()).replicas[0]
+    await eventually(async () => (await copy())?.holders[0]?.bytes === MIB, SOON)
+    assert.deepEqual([await holder.downloads(), await holder.shares()], [[], []])
+    await holder.kill()
+    await net.restart(1)
+    await putting
+    await eventually(async () => (await copy())?.state === 'safe', SOON)
+  })
+
+  it('waits for its disk instead of writing under the mount point', async function () {
+    const whyNot = await whyNoDisks()
+    if (whyNot !== undefined) {
+      this.test!.title += ` [skipped: ${whyNot}]`
+      this.skip()
+    }
+    const net = await start()
+    const { link } = await shared(net.node(0), 'pub', { 'a.txt': 'a' })
+    const usb = join(net.node(1).folder, 'downloads')
+    {
+      await using _disk = await SmallDisk.mount(usb, MIB)
+      await net.node(1).stop()
+      await (await net.restart(1)).stop()
+    }
+    const getter = await net.restart(1)
+    assert.match((await getter.status()).warnings.join(), /is not mounted/)
+    const getting = getter.get({ target: link })
+    await eventually(async () => /is not mounted/.test((await getter.downloads())[0]?.error ?? ''), SOON)
+    assert.deepEqual(await readdir(usb), [])
+    test.use(await SmallDisk.mount(usb, MIB))
+    assert.deepEqual(await readTree((await getting).path), { 'a.txt': 'a' })
+    await eventually(async () => !/is not mounted/.test((await getter.status()).warnings.join()), SOON)
+  })
+})
