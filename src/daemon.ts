@@ -52,7 +52,6 @@ import { ListedRows } from './node/search/listed-rows.ts'
 import { fetchWanted } from './node/search/want-fetches.ts'
 import { Wants } from './node/search/wants.ts'
 import { AddedFiles } from './node/share/added-files.ts'
-import type { BlockSource } from './swarm/index.ts'
 
 export type { DaemonOptions, Log, NodeOptions, RunningDaemon, RunningNode } from './daemon/options.ts'
 
@@ -86,7 +85,13 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
     onError: err => log.error(err)
   })
   starting.defer(async () => await api.close())
-  await writeApiFile(options.data, { url: api.url, token, pid: process.pid, certificate: tls?.own })
+  await writeApiFile(options.data, {
+    url: api.url,
+    token,
+    pid: process.pid,
+    certificate: tls?.own,
+    temporary: options.temporary
+  })
   starting.defer(async () => await removeApiFile(options.data))
 
   const started = starting.move()
@@ -190,10 +195,7 @@ async function makeParts(
     shared: () => [...transfer.shares.openRoots(), ...send.sends.addresses],
     sent: text => send.sends.answer(text)
   })
-  const hidden: BlockSource = {
-    find: async (root, asker) => await send.sends.find(root, asker)
-  }
-  const transfer = createTransfer(context, network, catalog, search, hidden, folder.path)
+  const transfer = createTransfer(context, network, catalog, search, folder.path)
   const { replicas, entries } = createReplicas(context, network, search, transfer)
   const send = createSend(context, network, search, transfer, folder.path)
   const answers = createValues(context, network, transfer)

@@ -1,21 +1,32 @@
 /**
  * The node for a command that does not need one to run: that of the data folder, or one for as long as the command takes.
  */
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as wait } from 'node:timers/promises'
 import type { Command } from 'commander'
-import type { ApiClient } from '../client/client.ts'
-import { CliError } from '../client/errors.ts'
+import { readApiFile } from '../adapters/http/api-file.ts'
+import { type ApiClient, openClient } from '../client/client.ts'
+import { CliError, errorReport } from '../client/errors.ts'
+import type { DaemonOptions } from '../daemon.ts'
+import type { Peer, Status } from '../node/api/api.ts'
 import { interruptible, stopInTime, survivingBugs } from './commands/start.ts'
 import type { Context } from './context.ts'
 import { daemonOptions, type StartFlags } from './input/start-options.ts'
 import { collect } from './input/values.ts'
 import { t } from './language/language.ts'
 
+/** How long another process may hold the data folder without answering, while its node starts or stops, ms. */
+const HANDOVER_MS = 10_000
+const RETRY_MS = 100
+
 export type OwnNodeFlags = Pick<StartFlags, 'bootstrap' | 'lan' | 'listen' | 'relay'>
 
 export interface CommandNode extends AsyncDisposable {
   client: ApiClient
-  /** It ends with the command. */
-  isOwn: boolean
+  /** The node ends with this command, with another command, or when the user stops it. */
+  owner: 'this-command' | 'other-command' | 'user'
 }
 
 export function addOwnNodeOptions(command: Command): Command {
@@ -26,32 +37,127 @@ export function addOwnNodeOptions(command: Command): Command {
     .option('--relay <size|off>', 'when no node runs: how much to pass on for others behind routers')
 }
 
-/** @throws CliError for a wrong flag, `interrupted`, and when no node can be started */
-export async function nodeForCommand(context: Context, flags: OwnNodeFlags): Promise<CommandNode> {
-  const { dataFolder, world, out, signal } = context
-  const options = daemonOptions(flags, dataFolder, world)
-  const client = await runningNode(context)
-  if (client !== undefined) {
-    if (flags.lan === false || flags.listen !== undefined || flags.relay !== undefined)
-      out.note(t`a node is running already: --listen, --no-lan and --relay change nothing`)
-    for (const address of flags.bootstrap === undefined ? [] : options.bootstrap)
-      await client.ask('POST', '/peers', { body: { address } })
-    return { client, isOwn: false, [Symbol.asyncDispose]: async () => undefined }
+/**
+ * Runs `work` on the node of the data folder. When that node ends with another command, this command takes over the data
+ * folder and runs `work` again, so `work` must be able to resume.
+ *
+ * @throws CliError for a wrong flag, `interrupted`, and when no node can be started
+ */
+export async function withNode<T>(
+  context: Context,
+  flags: OwnNodeFlags,
+  work: (node: CommandNode) => Promise<T>
+): Promise<T> {
+  for (;;) {
+    await using node = await nodeOfDataFolder(context, flags)
+    try {
+      if (node.owner !== 'this-command') await applyFlags(context, flags, node.client)
+      return await work(node)
+    } catch (error) {
+      if (node.owner !== 'other-command' || !isStopped(error)) throw error
+      await wait(RETRY_MS, undefined, { signal: context.signal })
+    }
   }
+}
+
+/** A node that lasts as long as this command needs it: a code cannot move to another node. @throws as `withNode` */
+export async function nodeForSend(context: Context, flags: OwnNodeFlags): Promise<CommandNode> {
+  const node = await nodeOfDataFolder(context, flags)
+  if (node.owner === 'other-command') return await startBeside(context, flags, node.client)
+  if (node.owner === 'user') await applyFlags(context, flags, node.client)
+  return node
+}
+
+async function nodeOfDataFolder(context: Context, flags: OwnNodeFlags): Promise<CommandNode> {
+  const { dataFolder, world, signal } = context
+  const options = daemonOptions(flags, dataFolder, world)
+  for (let waitedMs = 0; ; waitedMs += RETRY_MS) {
+    const client = await runningNode(context)
+    const access = client && (await readApiFile(dataFolder))
+    if (client !== undefined && access !== undefined)
+      return {
+        client,
+        owner: access.temporary ? 'other-command' : 'user',
+        [Symbol.asyncDispose]: async () => undefined
+      }
+    try {
+      return await start(context, options)
+    } catch (error) {
+      if (errorReport(error).code !== 'conflict' || waitedMs >= HANDOVER_MS) throw error
+      await wait(RETRY_MS, undefined, { signal })
+    }
+  }
+}
+
+async function applyFlags(
+  { dataFolder, world, out }: Context,
+  flags: OwnNodeFlags,
+  client: ApiClient
+): Promise<void> {
+  if (flags.lan === false || flags.listen !== undefined || flags.relay !== undefined)
+    out.note(t`a node is running already: --listen, --no-lan and --relay change nothing`)
+  if (flags.bootstrap === undefined) return
+  for (const address of daemonOptions(flags, dataFolder, world).bootstrap)
+    await client.ask('POST', '/peers', { body: { address } })
+}
+
+/** @param cleanUp - runs after the node has stopped, or has failed to start */
+async function start(
+  { out, signal }: Context,
+  options: DaemonOptions,
+  cleanUp?: () => Promise<void>
+): Promise<CommandNode> {
+  await using starting = new AsyncDisposableStack()
+  if (cleanUp !== undefined) starting.defer(cleanUp)
   const { runDaemon } = await import('../daemon.ts')
   const logTo = { write: (line: string) => out.log(line) }
   const logLevel = out.verbose ? options.logLevel : 'error'
-  const daemon = await interruptible(runDaemon({ ...options, logLevel, logTo }), signal)
+  const daemon = await interruptible(runDaemon({ ...options, logLevel, logTo, temporary: true }), signal)
   if (daemon === undefined) throw new CliError('interrupted', 'interrupted')
-  const bugs = survivingBugs(out)
-  return {
-    client: await context.client(),
-    isOwn: true,
-    async [Symbol.asyncDispose]() {
-      await stopInTime(daemon)
-      bugs[Symbol.dispose]()
-    }
+  starting.use(survivingBugs(out))
+  starting.defer(async () => void (await stopInTime(daemon)))
+  const client = await openClient(options.data, signal)
+  const started = starting.move()
+  return { client, owner: 'this-command', [Symbol.asyncDispose]: () => started.disposeAsync() }
+}
+
+/** Starts a second node with a throwaway identity, in the same network as the `first`. */
+async function startBeside(context: Context, flags: OwnNodeFlags, first: ApiClient): Promise<CommandNode> {
+  const { dataFolder, world } = context
+  const options = daemonOptions(flags, dataFolder, world)
+  const { own, dialed } = await addressesOf(first)
+  const freePort = (port: string): string =>
+    own.some(address => address.includes(`${port}/`)) ? '/tcp/0' : port
+  const data = await mkdtemp(join(tmpdir(), 'p2pnode-node-'))
+  const beside: DaemonOptions = {
+    ...options,
+    data,
+    mainData: dataFolder,
+    bootstrap: [...new Set([...options.bootstrap, ...own.slice(0, 1), ...dialed])],
+    listen: options.listen?.map(address => address.replace(/\/tcp\/\d+/, freePort)),
+    announce: [],
+    shares: [],
+    pledge: undefined,
+    api: { host: '127.0.0.1', port: 0, explicit: true }
   }
+  return await start(context, beside, () => rm(data, { recursive: true, force: true }))
+}
+
+/** Where a node listens, and the peers that it has dialed. None when it has just stopped. */
+async function addressesOf(node: ApiClient): Promise<{ own: string[]; dialed: string[] }> {
+  try {
+    const { addresses } = await node.ask<Status>('GET', '/status')
+    const { peers } = await node.ask<{ peers: Peer[] }>('GET', '/peers')
+    const dialed = peers.filter(({ direction, path }) => direction === 'outbound' && path !== 'relayed')
+    return { own: addresses, dialed: dialed.map(({ address }) => address) }
+  } catch (error) {
+    if (!isStopped(error)) throw error
+    return { own: [], dialed: [] }
+  }
+}
+
+function isStopped(error: unknown): boolean {
+  return error instanceof CliError && (error.code === 'not-running' || error.code === 'stopping')
 }
 
 async function runningNode(context: Context): Promise<ApiClient | undefined> {
@@ -61,7 +167,7 @@ async function runningNode(context: Context): Promise<ApiClient | undefined> {
     await client.ask('GET', '/status')
     return client
   } catch (error) {
-    if (error instanceof CliError && error.code === 'not-running') return undefined
+    if (isStopped(error)) return undefined
     throw error
   }
 }

@@ -33,6 +33,7 @@ const EXIT_BY_CODE: Readonly<Record<string, number>> = {
   stopping: EXIT.notRunning,
   'not-authorised': EXIT.notAuthorised,
   forbidden: EXIT.notAuthorised,
+  incomplete: EXIT.partlyDone,
   'no-room': EXIT.partlyDone,
   interrupted: EXIT.interrupted
 }

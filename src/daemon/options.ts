@@ -19,6 +19,8 @@ export type Log = Pick<pino.Logger, 'debug' | 'info' | 'warn' | 'error'>
 export interface NodeOptions {
   /** Folder for identity and bookkeeping; made when it is not there. One node at a time. */
   data: string
+  /** The user's data folder, when `data` is a throwaway one. It is never sent either. */
+  mainData?: string | undefined
   /** Folder for downloads without a path of their own. */
   downloads: string
   /** Multiaddrs that are dialled for ever. */
@@ -71,6 +73,7 @@ export interface DaemonOptions
   extends Required<
     Omit<
       NodeOptions,
+      | 'mainData'
       | 'clock'
       | 'random'
       | 'log'
@@ -82,6 +85,9 @@ export interface DaemonOptions
       | 'replicaTimes'
     >
   > {
+  mainData?: NodeOptions['mainData']
+  /** The node ends with the command that started it. */
+  temporary?: boolean
   pledge?: NodeOptions['pledge']
   replicaTimes?: NodeOptions['replicaTimes']
   listen: string[] | undefined

@@ -2,16 +2,14 @@
  * Sending with codes, and receiving.
  */
 
-import { mimeType, Scanner, Watcher } from '../adapters/files/index.ts'
+import { rm } from 'node:fs/promises'
+import { mimeType, Scanner } from '../adapters/files/index.ts'
 import { webDoor } from '../adapters/http/index.ts'
 import { interfaces, ipOf, isLan } from '../adapters/libp2p/host/addresses.ts'
 import { SendStreams } from '../adapters/libp2p/send/send-streams.ts'
-import { Holdings } from '../node/holdings/holdings.ts'
 import { Receiving } from '../node/send/receiving.ts'
 import { Sends } from '../node/send/sends.ts'
-import type { HiddenShares } from '../node/send/sent-files.ts'
-import type { HashCache } from '../node/share/share-ports.ts'
-import { Shares } from '../node/share/shares.ts'
+import { ChangeSignal } from '../node/timing/change-signal.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
 import type { Search } from './search.ts'
@@ -27,43 +25,13 @@ export function createSend(
   context: NodeContext,
   { host, dialer, contacts, links, strike }: Network,
   { finder }: Search,
-  { hashCache, hashPool, downloads, reader, folders }: Transfer,
+  { hashCache, hashPool, downloads, holdings }: Transfer,
   dataFolder: string
 ): SendServices {
-  const { self, nickname, clock, random, log } = context
-  const cache: HashCache = {
-    find: file => hashCache.find(file),
-    lastAt: absolute => hashCache.lastAt(absolute),
-    digests: file => hashCache.digests(file),
-    put: files => hashCache.put(files),
-    // What is sent may also be shared: the shares say what can be forgotten.
-    sharedAfter: () => [],
-    forget: () => undefined
-  }
-  const hiddenShares = (): HiddenShares => {
-    const served = new Holdings(self, reader)
-    const shares = new Shares(
-      {
-        scanner: new Scanner(),
-        hasher: hashPool,
-        cache,
-        watcher: new Watcher(),
-        store: { load: async () => [], update: async () => undefined, compact: async () => undefined },
-        holdings: served,
-        folders,
-        sink: { changed: () => undefined },
-        clock,
-        random,
-        mimeOf: mimeType,
-        isLan: () => false,
-        emit: () => undefined,
-        onCacheError: err => log.warn({ err }, 'the cache of hashes'),
-        onError: err => log.error({ err }, 'files that are sent')
-      },
-      { dataFolder, reshare: false }
-    )
-    return { shares, served }
-  }
+  const { self, nickname, clock, random, log, options, inData } = context
+  const onError = (err: unknown): void => log.debug({ err }, 'send')
+  const joins = new ChangeSignal()
+  links.onJoin(() => joins.notify())
   const streams = new SendStreams({ host, dialer, onStrike: strike })
   const nicknameOf = (peer: string): string | undefined => links.nickname(peer)
   const sends = new Sends({
@@ -72,7 +40,12 @@ export function createSend(
     nicknameOf,
     links: streams,
     web: webDoor(() => lanAddress(host.getMultiaddrs().map(ipOf))),
-    hiddenShares,
+    scanner: new Scanner(),
+    hasher: hashPool,
+    cache: hashCache,
+    holdings,
+    dataFolders: [dataFolder, options.mainData ?? dataFolder],
+    onError,
     clock,
     random
   })
@@ -83,6 +56,11 @@ export function createSend(
     downloads,
     find: (cid, signal) => finder.find(cid, signal),
     neighbours: () => links.neighbours().length,
+    joins,
+    spool: inData('spool'),
+    remove: path => rm(path, { recursive: true, force: true }),
+    mimeOf: mimeType,
+    onError,
     contacts: () => contacts.list().length,
     clock,
     random

@@ -56,13 +56,11 @@ export interface Transfer {
   entries: EntrySink
 }
 
-/** @param hidden - what is sent with codes, for those who have proved one, and what is kept for others */
 export function createTransfer(
   context: NodeContext,
   network: Network,
   catalog: CatalogParts,
   search: Search,
-  hidden: BlockSource,
   dataFolder: string
 ): Transfer {
   const { self, options, inData, events, clock, random, log, onCorrupt } = context
@@ -104,9 +102,6 @@ export function createTransfer(
     },
     { dataFolder, reshare }
   )
-  const own: BlockSource = {
-    find: async (root, asker) => (await holdings.find(root, asker)) ?? (await hidden.find(root, asker))
-  }
 
   const rates = { ...NO_LIMITS, ...options.rates }
   const limit = new DownloadLimit(rates.download, clock)
@@ -126,7 +121,7 @@ export function createTransfer(
     files: partFiles,
     store: downloadStore,
     finder,
-    holdings: { find: own.find, findPublic: cid => holdings.findPublic(cid) },
+    holdings,
     overlapsShare: path => shares.overlaps(path),
     reshare,
     onError,
@@ -146,10 +141,10 @@ export function createTransfer(
   })
   const server = new FileServer({
     host,
-    sources: [own, downloads],
+    sources: [holdings, downloads],
     uploads,
     knownSources: (root, asker) =>
-      knownSources(root, asker, { self, store: catalog.store, uploads, downloads, own, contacts }),
+      knownSources(root, asker, { self, store: catalog.store, uploads, downloads, own: holdings, contacts }),
     onStrike: strike
   })
   return {
@@ -161,7 +156,7 @@ export function createTransfer(
     downloadStore,
     hashCache,
     hashPool,
-    own,
+    own: holdings,
     rates,
     setRates: next => {
       Object.assign(rates, NO_LIMITS, next)

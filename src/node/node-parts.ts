@@ -54,7 +54,7 @@ export interface NodeParts extends TargetPorts, Omit<EncryptedPorts, 'downloads'
   finder: ProviderFinder
   downloads: Downloads
   sends: Pick<Sends, 'send'>
-  receiving: Pick<Receiving, 'get'>
+  receiving: Pick<Receiving, 'get' | 'open'>
   replicas: Replicas
   mimeOf(name: string): string
   uploads: Uploads

@@ -10,7 +10,6 @@ import type {
   Audience,
   Contact,
   Content,
-  ContentRequest,
   DhtApi,
   DoctorCheck,
   Download,
@@ -35,6 +34,7 @@ import type {
   Want
 } from './api/api.ts'
 import { NodeError } from './api/errors.ts'
+import type { ReadRequest } from './api/requests.ts'
 import { openContent } from './download/content-reader.ts'
 import type { NodeParts } from './node-parts.ts'
 import { NodeSummary } from './node-summary.ts'
@@ -175,10 +175,11 @@ export class P2pNode implements NodeApi {
     yield* downloads.get({ ...request, target }, options)
   }
 
-  async openContent(request: ContentRequest, { signal, terminal }: AskOptions): Promise<Content> {
+  async openContent(request: ReadRequest, { signal, terminal }: AskOptions): Promise<Content> {
     const { own, self, mimeOf, downloads } = this.#parts
     if (isEncryptedLink(request.target))
       return await this.#encrypted.open(request, inner => this.openContent(inner, { signal }))
+    if (isCode(request.target)) return await this.#parts.receiving.open(request, signal)
     const target = await this.#targets.resolve(request.target, terminal)
     const ports = {
       own,

@@ -14,3 +14,4 @@ export {
 } from './code.ts'
 export { CpaceError } from './cpace.ts'
 export { Asking, CodeGuard, MAX_WRONG_TAGS } from './exchange.ts'
+export { judgeReceipt, type Verdict } from './receipt.ts'

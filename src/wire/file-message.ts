@@ -35,6 +35,8 @@ export interface FileTraits {
   modified?: number | undefined
   /** It may be run as a program. */
   executable?: boolean | undefined
+  /** Only its owner may read it. */
+  private?: boolean | undefined
 }
 
 /** Somebody who holds or fetches a file: a PeerId as text, with the addresses known for it. */
@@ -59,7 +61,13 @@ export type FileRequest =
 
 export type FileAnswer =
   /** `length` raw bytes of an inner node follow the frame. `restricted`: the server offers it to some peers only. */
-  | { type: 'node'; id: number; length: number; restricted?: boolean | undefined }
+  | {
+      type: 'node'
+      id: number
+      length: number
+      restricted?: boolean | undefined
+      private?: boolean | undefined
+    }
   /** `length` raw bytes of leaf `block` follow the frame. `restricted`: as above. */
   | ({
       type: 'block'
@@ -121,7 +129,7 @@ function toWire(message: FileMessage): Partial<pb.FileMessage> {
     case 'cancel':
       return { cancel: { id } }
     case 'node':
-      return { node: { id, length: nodeLength(message.length), ...audience(message) } }
+      return { node: { id, length: nodeLength(message.length), ...audience(message), ...traits(message) } }
     case 'block':
       return {
         block: {
@@ -171,7 +179,8 @@ function requestFromWire(wire: pb.FileMessage): FileRequest | undefined {
 
 function answerFromWire(wire: pb.FileMessage): FileAnswer | undefined {
   const { node, block, have, sources, end, refused } = wire
-  if (node != null) return { type: 'node', id: node.id, length: nodeLength(node.length), ...audience(node) }
+  if (node != null)
+    return { type: 'node', id: node.id, length: nodeLength(node.length), ...audience(node), ...traits(node) }
   if (block != null) {
     return {
       type: 'block',
@@ -238,10 +247,11 @@ function audience({ restricted }: { restricted?: boolean | undefined }): { restr
   return restricted === true ? { restricted } : {}
 }
 
-function traits({ modified, executable }: FileTraits): FileTraits {
+function traits({ modified, executable, private: isPrivate }: FileTraits): FileTraits {
   return {
     ...(modified === undefined ? {} : { modified: count(modified, 'modified') }),
-    ...(executable === true ? { executable } : {})
+    ...(executable === true ? { executable } : {}),
+    ...(isPrivate === true ? { private: true } : {})
   }
 }
 

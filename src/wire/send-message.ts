@@ -3,7 +3,7 @@
  */
 import { entryKeyFromWire, entryKeyToWire } from './entry.ts'
 import { WireError } from './errors.ts'
-import { count, exactly, wordFromNumber, wordToNumber } from './fields.ts'
+import { count, exactly, textFromBytes, textToBytes, wordFromNumber, wordToNumber } from './fields.ts'
 import { type FrameRules, parseFrame, writeFrame } from './frame.ts'
 import * as pb from './generated/send.js'
 import { cidFromBytes, cidToBytes } from './ids.ts'
@@ -19,20 +19,48 @@ export interface SentItem {
 
 export type SendRefusal = (typeof REFUSALS)[number]
 
+/** A receiver's report. */
+export interface Receipt {
+  bytes: number
+  /** Everything is saved. */
+  all: boolean
+  /** How the download ended; absent while it runs. `corrupt`: the bytes did not match the cid. */
+  outcome?: (typeof OUTCOMES)[number]
+}
+
 export type SendMessage =
   /** `address`: a cid that is made of the number and the first word of the code. */
   | { type: 'ask'; address: string; sid: Uint8Array; share: Uint8Array }
   | { type: 'share'; share: Uint8Array }
   | { type: 'tag'; tag: Uint8Array }
-  | ({ type: 'offer' } & SentItem)
-  | { type: 'refused'; reason: SendRefusal }
-  /** How much the asker has. `all`: it is where it should be. */
-  | { type: 'received'; bytes: number; all: boolean }
+  /** `acknowledges`: the sender echoes each receipt that has an outcome. */
+  | ({ type: 'offer'; acknowledges?: true } & SentItem)
+  /** `changed`: the files whose change ended the send, as far as they fit in a frame. */
+  | { type: 'refused'; reason: SendRefusal; changed?: { paths: string[]; total: number } }
+  | ({ type: 'received' } & Receipt)
 
 /** Numbers on the wire: place in the list, from 1. `unknown`: nothing is sent here under that address. */
 const REFUSALS = ['unknown', 'wrong', 'busy', 'used', 'over'] as const
+const OUTCOMES = ['saved', 'partial', 'failed', 'corrupt'] as const
+
+/** Room in a frame for changed paths, and the encoding overhead of each, bytes. */
+const MAX_CHANGED_BYTES = MAX_SEND_FRAME_BYTES - 32
+const PATH_OVERHEAD_BYTES = 3
 
 const RULES: FrameRules<pb.SendMessage> = { field: 'frame', maxBytes: MAX_SEND_FRAME_BYTES }
+
+/** The message that ends a send. @param changed - paths of the files that caused it, if any */
+export function stoppedBy(changed: readonly string[]): SendMessage {
+  const [first] = changed
+  if (first === undefined) return { type: 'refused', reason: 'over' }
+  let room = MAX_CHANGED_BYTES
+  const fitting = changed.filter(path => {
+    room -= Buffer.byteLength(path) + PATH_OVERHEAD_BYTES
+    return room >= 0
+  })
+  const paths = fitting.length > 0 ? fitting : [first.slice(first.lastIndexOf('/') + 1)]
+  return { type: 'refused', reason: 'over', changed: { paths, total: changed.length } }
+}
 
 export function encodeSendMessage(message: SendMessage): Uint8Array {
   return writeFrame(pb.SendMessage, toWire(message), RULES)
@@ -52,10 +80,25 @@ export function decodeSendMessage(bytes: Uint8Array): SendMessage {
   if (offer != null) {
     const { cid, path } = entryKeyFromWire(offer)
     checkName(path)
-    return { type: 'offer', cid, name: path, size: count(offer.size, 'size') }
+    return {
+      type: 'offer',
+      cid,
+      name: path,
+      size: count(offer.size, 'size'),
+      ...(offer.acknowledges === true && { acknowledges: true })
+    }
   }
-  if (refused != null) return { type: 'refused', reason: wordFromNumber(REFUSALS, refused.reason, 'reason') }
-  if (received != null) return { type: 'received', bytes: count(received.bytes, 'bytes'), all: received.all }
+  if (refused != null) {
+    const paths = refused.changed.map(path => textFromBytes(path, 'changed', MAX_CHANGED_BYTES))
+    const changed = paths.length > 0 && { changed: { paths, total: refused.changedTotal ?? paths.length } }
+    return { type: 'refused', reason: wordFromNumber(REFUSALS, refused.reason, 'reason'), ...changed }
+  }
+  if (received != null) {
+    const outcome = received.outcome !== undefined && {
+      outcome: wordFromNumber(OUTCOMES, received.outcome, 'outcome')
+    }
+    return { type: 'received', bytes: count(received.bytes, 'bytes'), all: received.all, ...outcome }
+  }
   throw new WireError({ code: 'unknown-message', field: 'frame' })
 }
 
@@ -76,12 +119,24 @@ function toWire(message: SendMessage): Partial<pb.SendMessage> {
     case 'offer': {
       checkName(message.name)
       const key = entryKeyToWire({ cid: message.cid, path: message.name })
-      return { offer: { ...key, size: count(message.size, 'size') } }
+      return { offer: { ...key, size: count(message.size, 'size'), acknowledges: message.acknowledges } }
     }
     case 'refused':
-      return { refused: { reason: wordToNumber(REFUSALS, message.reason, 'reason') } }
+      return {
+        refused: {
+          reason: wordToNumber(REFUSALS, message.reason, 'reason'),
+          changed: message.changed?.paths.map(path => textToBytes(path, 'changed', MAX_CHANGED_BYTES)) ?? [],
+          changedTotal: message.changed?.total
+        }
+      }
     case 'received':
-      return { received: { bytes: count(message.bytes, 'bytes'), all: message.all } }
+      return {
+        received: {
+          bytes: count(message.bytes, 'bytes'),
+          all: message.all,
+          outcome: message.outcome && wordToNumber(OUTCOMES, message.outcome, 'outcome')
+        }
+      }
   }
 }
 

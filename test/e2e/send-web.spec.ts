@@ -7,7 +7,6 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { EXIT } from '../../src/client/exit-codes.ts'
 import { Lan, ProgramRun } from '../../src/testnet/index.ts'
 import { ifLan, skipWithoutLan } from '../network/lan-nodes.ts'
 import { perTest } from '../support/per-test.ts'
@@ -48,7 +47,7 @@ describe(`send to a phone in the LAN${ifLan}`, function () {
     return [stdout, await readFile(path)]
   }
 
-  it('shows a page there, gives the file to nobody without the address, and ends when it has arrived', async () => {
+  it('shows a page there, gives the file to nobody without the address, and reports it as sent', async () => {
     const path = join(folder, 'lake <b>.jpg')
     const content = Buffer.alloc(5 * 1024 * 1024 + 7, 'lake')
     await writeFile(path, content)
@@ -64,9 +63,10 @@ describe(`send to a phone in the LAN${ifLan}`, function () {
     const [status, end] = await phone(file, '-r', '5242880-')
     assert.deepEqual([status, end], ['206', content.subarray(5242880)], 'its end alone is not all of it')
     assert.ok(content.equals((await phone(file))[1]))
-    assert.equal((await sending.ended).code, EXIT.done)
-    const last = JSON.parse(sending.lines.at(-1) as string)
-    assert.deepEqual([last.type, last.receivers[0].isBrowser, last.receivers[0].hasAll], ['done', true, true])
+    await sending.line(
+      ({ receivers: [who] = [] }: { receivers?: { hasAll: boolean }[] }) => who?.hasAll === true,
+      SOON_MS
+    )
   })
 
   it('makes one archive of a folder', async () => {

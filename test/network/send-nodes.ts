@@ -7,7 +7,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createNode, type NodeOptions, type RunningNode } from '../../src/daemon.ts'
-import type { GetEvent, SendEvent, SendProgress } from '../../src/node/api/api.ts'
+import type { GetEvent, SendEvent, SendProgress, SendRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 
 const never = new AbortController().signal
@@ -63,6 +63,9 @@ export class SendNodes implements AsyncDisposable {
 
 export interface Sent {
   code: string
+  first: Extract<SendEvent, { type: 'code' }>
+  /** With `web`. */
+  url: string | undefined
   ended: Promise<SendProgress>
   /** As it was told last. */
   last(): SendEvent
@@ -70,11 +73,17 @@ export interface Sent {
 }
 
 /** Begins to send; resolves with the code. */
-export async function send({ node }: RunningNode, paths: string[], keep = false): Promise<Sent> {
+export async function send(
+  { node }: RunningNode,
+  paths: string[],
+  keep = false,
+  more: Partial<SendRequest> = {}
+): Promise<Sent> {
   const stopping = new AbortController()
-  const events = node.send({ paths, keep }, { signal: stopping.signal })[Symbol.asyncIterator]()
+  const events = node.send({ paths, keep, ...more }, { signal: stopping.signal })[Symbol.asyncIterator]()
   const first = (await events.next()).value as SendEvent
   assert.equal(first.type, 'code')
+  const url: string | undefined = more.web ? (await events.next()).value.url : undefined
   let last: SendEvent = first
   const rest = async (): Promise<SendProgress> => {
     for (;;) {
@@ -86,7 +95,14 @@ export async function send({ node }: RunningNode, paths: string[], keep = false)
   }
   const ended = rest()
   ended.catch(() => undefined)
-  return { code: first.code, ended, last: () => last, stop: () => stopping.abort(new Error('enough')) }
+  return {
+    code: first.code,
+    first,
+    url,
+    ended,
+    last: () => last,
+    stop: () => stopping.abort(new Error('enough'))
+  }
 }
 
 /** Follows a download to its end. */
@@ -94,4 +110,17 @@ export async function getSent({ node }: RunningNode, target: string, timeoutMs =
   let last: GetEvent | undefined
   for await (const event of node.get({ target, timeoutMs }, { signal: never })) last = event
   return last as GetEvent
+}
+
+/** Waits until the sender's view of its first receiver satisfies `isWanted`. */
+export async function receiverOf(
+  sent: Sent,
+  isWanted: (receiver: SendProgress['receivers'][number]) => unknown
+): Promise<SendProgress['receivers'][number]> {
+  const current = (): SendProgress['receivers'] => (sent.last() as Partial<SendProgress>).receivers ?? []
+  await eventually(async () => current().some(isWanted), {
+    within: 20_000,
+    what: `a receiver with ${isWanted}`
+  })
+  return current()[0] as SendProgress['receivers'][number]
 }

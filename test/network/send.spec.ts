@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { mkdir, readFile } from 'node:fs/promises'
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Random } from '../../src/base/ports.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -140,11 +140,10 @@ describe('what is sent with a code', function () {
   it('is refused before there is a code when it cannot be sent', async () => {
     await using nodes = await SendNodes.create()
     const ann = await nodes.start('ann')
-    const [one, other] = [await nodes.write('a/x', '1'), await nodes.write('b/x', '2')]
     await assert.rejects(send(ann, [join(nodes.folder, 'nothing')]), /nothing does not exist/)
-    await assert.rejects(send(ann, [one, other]), /two of them are called x/)
-    await mkdir(join(nodes.folder, 'empty'))
-    await assert.rejects((await send(ann, [join(nodes.folder, 'empty')])).ended, /there is no file in it/)
+    await assert.rejects(send(ann, [join(nodes.folder, 'ann')]), /contains the data folder/)
+    await assert.rejects(send(ann, [join(nodes.folder, 'ann/data/key')]), /inside the data folder/)
+    await assert.rejects(send(ann, [join(await nodes.write('app/.env', 'x'), '..')]), /left out\napp\/.env/)
   })
 })
 

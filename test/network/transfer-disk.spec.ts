@@ -34,6 +34,7 @@ class SickDisk {
         if (this.room-- <= 0) throw FULL
         return await part.write(block, bytes, digest)
       },
+      makePrivate: () => part.makePrivate(),
       read: block => {
         this.blocksRead++
         return part.read(block)

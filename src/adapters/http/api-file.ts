@@ -12,6 +12,8 @@ export interface ApiAccess {
   pid: number
   /** PEM, with `https`: the only one that a command trusts, whatever name it is for. */
   certificate?: string | undefined
+  /** The node ends with the `send` or `get` that started it. */
+  temporary?: boolean | undefined
 }
 
 const FILE = 'api.json'
@@ -29,9 +31,15 @@ export async function writeApiFile(dataFolder: string, access: ApiAccess): Promi
 export async function readApiFile(dataFolder: string): Promise<ApiAccess | undefined> {
   try {
     const access = JSON.parse(await readFile(join(dataFolder, FILE), 'utf8')) as Partial<ApiAccess> | null
-    const { url, token, pid, certificate } = access ?? {}
+    const { url, token, pid, certificate, temporary } = access ?? {}
     if (typeof url !== 'string' || !URL.canParse(url) || typeof token !== 'string') return undefined
-    return { url, token, pid: Number(pid), ...(typeof certificate === 'string' ? { certificate } : {}) }
+    return {
+      url,
+      token,
+      pid: Number(pid),
+      ...(typeof certificate === 'string' ? { certificate } : {}),
+      ...(temporary === true && { temporary })
+    }
   } catch (error) {
     if (error instanceof SyntaxError || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
     throw error

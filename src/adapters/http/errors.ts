@@ -25,6 +25,7 @@ export const STATUS_BY_CODE: Readonly<Record<ErrorCode, number>> = {
   'not-found': 404,
   'method-not-allowed': 405,
   conflict: 409,
+  incomplete: 409,
   'too-large': 413,
   'unsupported-type': 415,
   'too-many-tries': 429,

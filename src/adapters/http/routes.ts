@@ -13,8 +13,8 @@ import type {
 import type { ZodTypeProvider } from 'fastify-type-provider-zod'
 import * as z from 'zod'
 import type { NodeApi } from '../../node/api/api.ts'
-import { NodeError } from '../../node/api/errors.ts'
-import { MAX_VALUES_BYTES } from '../../node/api/limits.ts'
+import { badInput, NodeError } from '../../node/api/errors.ts'
+import { MAX_SEND_BODY_BYTES, MAX_VALUES_BYTES } from '../../node/api/limits.ts'
 import {
   addValuesBodySchema,
   aggregateQuerySchema,
@@ -56,6 +56,7 @@ import {
   valueSchema,
   wantSchema
 } from '../../node/api/shapes.ts'
+import { isSentContent } from '../../node/send/receiving.ts'
 import type { Answers } from './answers.ts'
 import {
   asEntryEvents,
@@ -83,6 +84,7 @@ export type Api = FastifyInstance<
 /** The only one that a ticket opens. */
 export const CONTENT_ROUTE = '/content/:cid'
 
+const receiptSchema = z.object({ confirmed: z.literal(true) })
 const leavingSchema = z.object({ leaving: z.literal(true) })
 const entryEventSchema = z.discriminatedUnion('type', [
   entrySchema.extend({ type: z.literal('entry') }),
@@ -286,6 +288,7 @@ export function addRoutes(
   app.post(
     '/sends',
     {
+      bodyLimit: MAX_SEND_BODY_BYTES,
       schema: {
         body: sendBodySchema,
         ...streams('sends files to whoever has the code, for as long as the client listens', sendEventSchema)
@@ -306,7 +309,8 @@ export function addRoutes(
     schema: { params: contentParamsSchema, querystring: contentQuerySchema, ...contentAnswers },
     handler: async (request, reply) => {
       const signal = answers.signal(reply)
-      const wanted = { target: request.params.cid, timeoutMs: request.query.timeoutMs }
+      const { timeoutMs, confirm } = request.query
+      const wanted = { target: request.params.cid, timeoutMs, ...(confirm !== undefined && { confirm }) }
       const content = await node.openContent(wanted, { signal, terminal: terminalOf(request) })
       // It aborts with the end of every answer, also of one that is never sent.
       signal.addEventListener('abort', () => content.close(), { once: true })
@@ -314,6 +318,28 @@ export function addRoutes(
       return await sendContent(request, reply, content)
     }
   })
+  app.post(
+    `${CONTENT_ROUTE}/receipt`,
+    {
+      schema: {
+        params: contentParamsSchema,
+        ...gives('tells the sender of a code that the file was read and saved', receiptSchema)
+      }
+    },
+    async (request, reply) => {
+      const content = await node.openContent(
+        { target: request.params.cid },
+        { signal: answers.signal(reply) }
+      )
+      try {
+        if (!isSentContent(content)) throw badInput('cid', 'only the code of a send takes a receipt')
+        await content.confirm()
+        return { confirmed: true as const }
+      } finally {
+        content.close()
+      }
+    }
+  )
   app.get(
     `${CONTENT_ROUTE}/ticket`,
     {

@@ -15,7 +15,7 @@ import type { SendEvent, SendProgress } from '../../node/api/api.ts'
 import type { Context, Runner } from '../context.ts'
 import { typedPath } from '../input/paths.ts'
 import { t } from '../language/language.ts'
-import { addOwnNodeOptions, nodeForCommand, type OwnNodeFlags } from '../own-node.ts'
+import { addOwnNodeOptions, nodeForSend, type OwnNodeFlags } from '../own-node.ts'
 import { peerName } from '../render/peer-name.ts'
 import { hashProgressText, openProgressOf, type Progress, SILENT } from '../render/progress.ts'
 import { qrCode } from '../render/qr-code.ts'
@@ -24,10 +24,13 @@ import { formatRate, percent } from '../render/units.ts'
 
 /** What comes out of a pipe is text up to this size, bytes, if it can be. */
 const MAX_TEXT_BYTES = 1024 * 1024
+/** A scan that takes longer is mentioned, ms. */
+const SLOW_SCAN_MS = 3_000
 
 interface SendFlags extends OwnNodeFlags {
   keep?: boolean
   web?: boolean
+  withSecrets?: boolean
 }
 
 export function addSendCommand(program: Command, run: Runner): void {
@@ -36,6 +39,7 @@ export function addSendCommand(program: Command, run: Runner): void {
     .description('hand files, folders or piped text to somebody with a short code')
     .option('--keep', 'let several people get it, until Ctrl-C')
     .option('--web', 'for a phone in this network that has no p2pnode; not encrypted')
+    .option('--with-secrets', 'also send private keys, .env, .ssh and the like from inside folders')
   addOwnNodeOptions(command)
     .addHelpText('after', '\nThe other person types what it prints: p2pnode get 4821-apricot-fox-violin')
     .action(run(send, { stream: true }))
@@ -43,22 +47,27 @@ export function addSendCommand(program: Command, run: Runner): void {
 
 async function send(context: Context, typed: string[], flags: SendFlags) {
   const { out, world, signal } = context
+  if (typed.length > 1 && typed[0] === '-')
+    throw new CliError('usage', 'standard input cannot be sent together with paths', { field: 'path' })
   await using piped = typed.length === 0 || typed[0] === '-' ? await pipedFile(context) : undefined
   const paths = piped === undefined ? typed.map(path => typedPath('path', path, world)) : [piped.path]
-  await using node = await nodeForCommand(context, flags)
+  await using node = await nodeForSend(context, flags)
   const progress: Progress<Shown> =
     out.json || out.quiet ? SILENT : await openProgressOf<Shown>(world.stderr, ({ text }) => text)
   const news = new News(note => {
     progress.stop()
     out.note(note)
   })
-  const { keep = false, web = false } = flags
+  const { keep = false, web = false, withSecrets = false } = flags
+  using slowScan = setTimeout(() => out.note(t`listing the files`), SLOW_SCAN_MS)
   try {
     for await (const event of node.client.events<SendEvent>('POST', '/sends', {
-      body: { paths, keep, ...(web && { web }) }
+      body: { paths, keep, ...(web && { web }), ...(withSecrets && { secrets: true }) }
     })) {
       out.event(event)
       if (event.type === 'code') {
+        clearTimeout(slowScan)
+        showExceptions(context, event)
         if (!out.json && !web) world.stdout.write(`${event.command}\n`)
         continue
       }
@@ -68,7 +77,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
       }
       news.tell(event)
       if (event.type === 'done') return EXIT.done
-      progress.show(shownOf(event))
+      progress.show(shownOf(event, keep))
     }
   } catch (error) {
     // This is how one that is kept ends.
@@ -81,13 +90,25 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
   throw new CliError('not-running', 'the node stopped, and the code ended with it')
 }
 
+/** Printed even with --quiet: the user may delete the originals afterwards. */
+function showExceptions(
+  { out, world }: Context,
+  { errors = [], renamed = [] }: Extract<SendEvent, { type: 'code' }>
+): void {
+  const lines = [
+    ...errors.map(({ path, message }) => t`not sent: ${safe(path)}: ${safe(message)}`),
+    ...renamed.map(({ path, name }) => t`${safe(path)} is sent as ${safe(name)}`)
+  ]
+  if (!out.json && lines.length > 0) world.stderr.write(`${lines.join('\n')}\n`)
+}
+
 async function showAddress({ out, world }: Context, url: string): Promise<void> {
   if (out.json) return
   world.stdout.write(`${safe(url)}\n`)
   const code = world.stdout.isTTY === true && !out.quiet ? await qrCode([url], world.stdout) : undefined
   if (code !== undefined) world.stdout.write(code)
   out.note(t`scan or type this with a phone in the same network, which needs no program`)
-  out.note(t`it is not encrypted: others in this network could read along`)
+  out.note(t`it is not encrypted: anyone on this network can intercept it`)
 }
 
 interface Shown {
@@ -99,13 +120,15 @@ interface Shown {
 }
 
 /** The one to whom it goes now, or what is waited for. */
-function shownOf({ name, size, state, hashing, receivers }: SendProgress): Shown {
+function shownOf({ name, size, state, hashing, receivers }: SendProgress, keep: boolean): Shown {
   const receiver = receivers.find(({ hasAll, isThere }) => isThere && !hasAll)
   const shown = { name, size, bytesDone: receiver?.bytes ?? 0, state }
   if (receiver !== undefined && size !== null) {
     const done = `${percent(receiver.bytes, size)}, ${t`${formatBytes(receiver.bytes)} of ${formatBytes(size)}`}`
     return { ...shown, text: t`${done}, ${formatRate(receiver.rate)}, to ${nameOf(receiver)}` }
   }
+  if (!keep && receivers.some(({ hasAll }) => hasAll))
+    return { ...shown, state: 'sent', text: t`waiting 30 s in case the browser requests it again` }
   if (state !== 'hashing') return { ...shown, text: t`waiting for somebody with the code` }
   const isMoving = hashing !== null && hashing.bytesDone > 0
   return { ...shown, text: isMoving ? t`reading: ${hashProgressText(hashing)}` : t`reading` }
@@ -125,12 +148,16 @@ class News {
   }
 
   tell({ name, errors, receivers, wrongCodes }: SendProgress): void {
-    for (const { path, message } of errors) this.#once(t`not sent: ${safe(path)}: ${safe(message)}`)
-    if (wrongCodes > 0) this.#once(t`wrong codes tried: ${wrongCodes}; with the fifth this one ends`)
+    if (wrongCodes > 0)
+      this.#once(t`wrong codes tried: ${wrongCodes}; the code expires after 5 wrong attempts`)
+    const except = errors.length > 0 ? t` (without what is listed above as not sent)` : ''
     for (const receiver of receivers) {
+      const { hasAll, isBrowser, isThere, problem } = receiver
       const who = safe(nameOf(receiver))
-      if (receiver.hasAll) this.#once(t`${safe(name)} has arrived: ${who}`)
-      else if (!receiver.isThere) this.#once(t`${who} has gone, and can go on with the same code`)
+      if (hasAll && isBrowser) this.#once(t`${safe(name)} was sent to ${who}` + except)
+      else if (hasAll) this.#once(t`${safe(name)} has arrived: ${who}` + except)
+      else if (problem !== undefined) this.#once(`${who}: ${safe(problem)}`)
+      else if (!isThere && !isBrowser) this.#once(t`${who} disconnected; they can resume with the same code`)
     }
   }
 

@@ -15,7 +15,7 @@ import { type Typist, typedOutput } from '../input/paths.ts'
 import { collect, parseChoice, parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
 import type { Output } from '../output.ts'
-import { addOwnNodeOptions, nodeForCommand, type OwnNodeFlags } from '../own-node.ts'
+import { addOwnNodeOptions, type CommandNode, type OwnNodeFlags, withNode } from '../own-node.ts'
 import { noteRelayed } from '../reach-notes.ts'
 import { peerName } from '../render/peer-name.ts'
 import { openProgress, progressText, queuePlace, SILENT } from '../render/progress.ts'
@@ -24,6 +24,7 @@ import { savedNotes } from '../render/saved-notes.ts'
 import { table } from '../render/table.ts'
 import { formatDuration, formatRate, percent, ratesText } from '../render/units.ts'
 import type { Screen, World } from '../world.ts'
+import { cat, SENDER_SILENCE_MS } from './cat.ts'
 
 /** Uploads that are over, of which people see the last ones. */
 const SHOWN_OVER = 20
@@ -46,11 +47,11 @@ export function addTransferCommands(program: Command, run: Runner): void {
     .option('--sequential', 'download from beginning to end')
     .option('--timeout <t>', 'how long to look for a source: 30s, 5m (30s)')
   addOwnNodeOptions(getting).action(run(get, { stream: true }))
-  program
-    .command('cat <cid-link-or-row>')
-    .description('print a file while it downloads')
+  const printing = program
+    .command('cat <cid-link-or-row...>')
+    .description('print a file while it downloads; also one that is sent with a code')
     .option('--timeout <t>', 'how long to wait for a source: 30s, 5m (30s)')
-    .action(run(cat))
+  addOwnNodeOptions(printing).action(run(print))
   program.command('downloads').description('list downloads, with finished ones').action(run(downloads))
   program
     .command('pause <id-or-name>')
@@ -82,26 +83,59 @@ export function getRequest(target: string, flags: GetFlags, typist: Typist): Get
   return request
 }
 
-async function get(context: Context, words: string[], flags: GetFlags) {
-  const { client, out, signal, world } = context
+/** A code may be typed as several words. */
+async function targetOf(words: string[], world: World): Promise<{ target: string; isSent: boolean }> {
   const target = words.join(' ') === '-' ? await hiddenCode(world) : words.join(' ')
   const { isCode } = await import('../../send/index.ts')
   const isSent = isCode(target)
   if (words.length > 1 && !isSent)
     throw new CliError('usage', `unexpected argument '${words.slice(1).join(' ')}'`)
-  const body = getRequest(target, flags, world)
+  return { target, isSent }
+}
+
+async function print(context: Context, words: string[], flags: GetFlags): Promise<number> {
+  return await cat(context, await targetOf(words, context.world), flags)
+}
+
+async function get(context: Context, words: string[], flags: GetFlags): Promise<number> {
+  const { target, isSent } = await targetOf(words, context.world)
+  if (isSent && flags.output === '-') {
+    // Errors must not be mixed into the file.
+    context.out.streaming = false
+    return await cat(context, { target, isSent }, flags)
+  }
+  const body = getRequest(target, flags, context.world)
   // A code is typed by people who have never started a node.
-  await using own = isSent ? await nodeForCommand(context, flags) : undefined
-  const node = own?.client ?? (await client())
+  if (isSent) return await withNode(context, flags, node => download(context, node, body, isSent))
+  return await download(context, { client: await context.client(), owner: 'user' }, body, isSent)
+}
+
+async function download(
+  { out, signal, world }: Context,
+  { client: node, owner }: Pick<CommandNode, 'client' | 'owner'>,
+  body: GetRequest,
+  isSent: boolean
+): Promise<number> {
+  using silence = isSent
+    ? setTimeout(
+        () => out.note(t`no answer yet: the sender may be offline, or still reading its files`),
+        SENDER_SILENCE_MS
+      )
+    : undefined
   if (isSent) out.note(t`looking for the sender`)
   const progress = out.json || out.quiet ? SILENT : await openProgress(world.stderr)
-  let running: Download | undefined
+  let running: Extract<GetEvent, { type: 'progress' }> | undefined
   let told: string | null = null
   let isWayKnown = out.json || out.quiet
   try {
     for await (const event of node.events<GetEvent>('POST', '/downloads', { body })) {
+      clearTimeout(silence)
       out.event(event)
       if (event.type === 'progress') {
+        if (event.waiting !== undefined && running?.waiting === undefined) {
+          progress.stop()
+          out.note(t(event.waiting))
+        }
         running = event
         progress.show(event)
         if (!isWayKnown) isWayKnown = await noteRelayed(node, out, event)
@@ -118,8 +152,10 @@ async function get(context: Context, words: string[], flags: GetFlags) {
     }
   } catch (error) {
     progress.stop()
-    if (own?.isOwn === true) {
-      if (running !== undefined) out.note(t`what has come is kept; to go on, type the same again`)
+    if (error instanceof CliError && error.code === 'incomplete') throw error
+    if (owner !== 'user') {
+      if (running !== undefined && (owner === 'this-command' || signal.aborted))
+        out.note(t`what has come is kept; to go on, type the same again`)
     } else if (running !== undefined && (signal.aborted || (await goesOn(node, running.id)))) {
       out.note(t`the download continues in the background; see: p2pnode downloads`)
       out.note(t`cancel it with: p2pnode cancel ${running.id}`)
@@ -152,37 +188,6 @@ async function goesOn(node: ApiClient, id: string): Promise<boolean> {
     // The node cannot be asked any more: what went wrong is told all the same.
     return false
   }
-}
-
-async function cat({ client, world }: Context, target: string, { timeout }: Pick<GetFlags, 'timeout'>) {
-  const timeoutMs = timeout === undefined ? undefined : parseDurationMs('--timeout', timeout, MAX_GET_MS)
-  const node = await client()
-  let named = target
-  const onTag = (etag = ''): void => {
-    // After another search the same row is something else. A link says more than its cid.
-    if (!/^p2pe?:/i.test(target)) named = /^"(\w+)"$/.exec(etag)?.[1] ?? named
-  }
-  for (let at = 0, before = -1; ; ) {
-    const path = `/content/${encodeURIComponent(named)}`
-    try {
-      for await (const bytes of node.bytes(path, { query: { timeoutMs } }, at, onTag)) {
-        at += bytes.length
-        await printed(world.stdout, bytes)
-      }
-      return EXIT.done
-    } catch (error) {
-      // What broke off is asked for once more: either it goes on, or the node says what is wrong.
-      if (!(error instanceof CliError) || error.code !== 'cut' || at === before) throw error
-      before = at
-    }
-  }
-}
-
-/** Resolves when the screen has taken it, so that no more is asked for than is read. */
-function printed(screen: Screen, bytes: Uint8Array): Promise<void> {
-  const { promise, resolve, reject } = Promise.withResolvers<void>()
-  screen.write(bytes, error => (error == null ? resolve() : reject(error)))
-  return promise
 }
 
 async function downloads({ client, out, world }: Context) {

@@ -103,15 +103,23 @@ export const SPANISH: Readonly<Record<string, string>> = {
   reading: 'leyendo',
   'reading: {}': 'leyendo: {}',
   '{}, {}, to {}': '{}, {}, a {}',
-  '{} has gone, and can go on with the same code': '{} se fue, y puede seguir con el mismo código',
+  '{} disconnected; they can resume with the same code': '{} se fue, y puede seguir con el mismo código',
   '{} has arrived: {}': '{} ha llegado: {}',
+  '{} was sent to {}': '{} se envió a {}',
+  '{} is sent as {}': '{} se envía como {}',
+  ' (without what is listed above as not sent)': ' (salvo lo indicado arriba como sin enviar)',
+  'waiting for the sender': 'esperando a quien lo envía',
+  'no answer yet: the sender may be offline, or still reading its files':
+    'aún sin respuesta: quien envía puede estar desconectado, o leyendo sus archivos',
+  'listing the files': 'listando los archivos',
+  'waiting 30 s in case the browser requests it again': 'esperando 30 s por si el navegador lo pide de nuevo',
   'a browser at {}': 'un navegador en {}',
   'scan or type this with a phone in the same network, which needs no program':
     'escanéalo o escríbelo en un móvil de la misma red: no necesita ningún programa',
-  'it is not encrypted: others in this network could read along':
+  'it is not encrypted: anyone on this network can intercept it':
     'no va cifrado: otros en esta red podrían leerlo',
   'not sent: {}: {}': 'sin enviar: {}: {}',
-  'wrong codes tried: {}; with the fifth this one ends':
+  'wrong codes tried: {}; the code expires after 5 wrong attempts':
     'códigos erróneos probados: {}; con el quinto este deja de valer',
   'what has come is kept; to go on, type the same again':
     'lo recibido se conserva; para seguir, escribe lo mismo otra vez',
@@ -196,6 +204,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   busy: 'hay demasiados a la vez',
   'too-large': 'demasiado grande',
   'no-source': 'nadie disponible lo tiene',
+  incomplete: 'incompleto',
   unreachable: 'inalcanzable',
   'bad-content': 'el contenido recibido es incorrecto',
   disk: 'error de disco',

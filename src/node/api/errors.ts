@@ -11,6 +11,8 @@ export type NodeFault =
   | { code: 'conflict'; message: string }
   /** It would go later: others take all the room now. */
   | { code: 'busy'; message: string }
+  /** Only a part was delivered. */
+  | { code: 'incomplete'; message: string }
   | { code: 'unreachable'; message: string }
   | { code: 'stopping'; message: string }
 
@@ -27,6 +29,10 @@ export class NodeError extends Error {
 /** @param message - says what would do instead */
 export function badInput(field: string, message: string, cause?: Error): NodeError {
   return new NodeError({ code: 'bad-input', field, message }, cause === undefined ? undefined : { cause })
+}
+
+export function hasFault(error: unknown, code: NodeFault['code']): error is NodeError {
+  return error instanceof NodeError && error.fault.code === code
 }
 
 /** The disk takes nothing now, and may do so later: it is full, or away. */

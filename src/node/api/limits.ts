@@ -19,4 +19,6 @@ export const MAX_PATTERNS = 64
 /** Peers that a share may be limited to. */
 export const MAX_AUDIENCE = 256
 /** Paths that are sent with one code. */
-export const MAX_SENT_PATHS = 256
+export const MAX_SENT_PATHS = 200_000
+/** Body with paths to send, bytes. */
+export const MAX_SEND_BODY_BYTES = 64 * 1024 * 1024

@@ -125,8 +125,16 @@ export const contentQuerySchema = z.object({
     .max(MAX_GET_MS)
     .optional()
     .meta({ description: 'how long to wait for a source', examples: [30_000] }),
+  confirm: z
+    .stringbool()
+    .optional()
+    .meta({
+      description: 'with a code: false leaves the confirmation to POST /content/{cid}/receipt',
+      examples: ['false']
+    }),
   ticket: z.string().optional().meta({ description: 'of this content, instead of the token' })
 })
+export type ReadRequest = Pick<GetRequest, 'target'> & Omit<z.infer<typeof contentQuerySchema>, 'ticket'>
 /** A row of the last search is soon another one: no ticket is for that. */
 export const ticketParamsSchema = z.object({
   cid: getBodySchema.shape.target
@@ -160,7 +168,8 @@ export const sendBodySchema = z.object({
   web: z
     .boolean()
     .optional()
-    .meta({ description: 'also to a browser in the LAN, without encryption', examples: [true] })
+    .meta({ description: 'also to a browser in the LAN, without encryption', examples: [true] }),
+  secrets: shareBodySchema.shape.secrets
 })
 export type SendRequest = z.infer<typeof sendBodySchema>
 
@@ -203,7 +212,7 @@ export const handOverBodySchema = z.object({
   allShares: z
     .boolean()
     .optional()
-    .meta({ description: 'also each shared file that no other known node has', examples: [true] }),
+    .meta({ description: 'also every public share that no other node proves to have', examples: [true] }),
   withinMs: z
     .int()
     .min(1)

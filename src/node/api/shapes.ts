@@ -206,6 +206,8 @@ export const downloadSchema = z
     renamed: z.array(renamedFileSchema).optional(),
     /** Once done: existing files that were kept, so that the source's versions were not saved. */
     skipped: z.array(z.string()).optional(),
+    /** `only` excludes a part of the folder. */
+    filtered: z.boolean().optional(),
     /** It came from a share for some peers: it is not offered to others from here. */
     restricted: z.boolean().optional()
   })
@@ -215,7 +217,8 @@ export type DownloadState = Download['state']
 export type DownloadSource = Download['sources'][number]
 
 export const getEventSchema = z.discriminatedUnion('type', [
-  downloadSchema.extend({ type: z.literal('progress') }),
+  /** `waiting`: why a download by code makes no progress. */
+  downloadSchema.extend({ type: z.literal('progress'), waiting: z.string().optional() }),
   downloadSchema.extend({ type: z.literal('done') })
 ])
 export type GetEvent = z.infer<typeof getEventSchema>
@@ -235,23 +238,34 @@ const sendProgressSchema = z.object({
       /** That have arrived. */
       bytes: z.number(),
       rate: z.number(),
+      /** It has saved everything. For a browser, which confirms nothing: everything was sent. */
       hasAll: z.boolean(),
       /** False: it has gone, and may come back with the same code. */
       isThere: z.boolean(),
       /** It is a browser, and its `peerId` is an address of the LAN. */
-      isBrowser: z.literal(true).optional()
+      isBrowser: z.literal(true).optional(),
+      /** Why its download ended without `hasAll`. */
+      problem: z.string().optional()
     })
   ),
   /** Tries with a wrong code: after five this one ends. */
   wrongCodes: z.number(),
-  /** What is left out, and why. */
+  /** What is left out, and why: the first hundred in `progress`, all in `done`. */
   errors: z.array(shareErrorSchema)
 })
 export type SendProgress = z.infer<typeof sendProgressSchema>
 
 export const sendEventSchema = z.discriminatedUnion('type', [
   /** `command`: what the other person types. */
-  z.object({ type: z.literal('code'), code: z.string(), command: z.string() }),
+  z.object({
+    type: z.literal('code'),
+    code: z.string(),
+    command: z.string(),
+    /** Everything that is left out, and why; absent when nothing is. */
+    errors: z.array(shareErrorSchema).optional(),
+    /** Arguments that are sent under a numbered name, because another one has theirs. */
+    renamed: z.array(z.object({ path: z.string(), name: z.string() })).optional()
+  }),
   /** Only where `web` was asked for. `url`: what a phone opens. */
   z.object({ type: z.literal('web'), url: z.string() }),
   sendProgressSchema.extend({ type: z.literal('progress') }),

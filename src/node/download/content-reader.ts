@@ -58,7 +58,8 @@ export async function openOwn(
   return reader && contentOf(reader, cid, ports, signal)
 }
 
-function contentOf(
+/** The blocks of a reader as verified bytes. */
+export function contentOf(
   reader: BlockReader,
   cid: string,
   { mimeOf, onRead }: Pick<ContentPorts, 'mimeOf' | 'onRead'>,

@@ -86,9 +86,10 @@ export class DownloadItem {
   }
 
   /** An unfinished download was requested again. The new request decides its owner and sources. */
-  async askedAgain({ target, owner = 'user', sources, onExists }: DownloadRequest): Promise<void> {
+  async askedAgain({ target, owner = 'user', sources, onExists, code }: DownloadRequest): Promise<void> {
     const { record } = this
     record.owner = owner
+    record.code = code
     record.onExists = onExists ?? record.onExists
     if (target.restricted) this.restrict()
     if ((sources ?? record.sourcePolicy) !== undefined) {
@@ -246,6 +247,7 @@ export class DownloadItem {
       error: record.error,
       ...(pieces === undefined ? {} : { pieces }),
       ...(record.renamed && { renamed: record.renamed }),
+      ...(record.filtered && { filtered: true }),
       ...(record.skipped && { skipped: record.skipped }),
       ...(record.finish === 'keep-private' ? { restricted: true } : {})
     }

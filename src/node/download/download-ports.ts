@@ -24,6 +24,8 @@ export type BlockAnswer =
       traits?: FileTraits | undefined
     }
   | Refused
+/** `private`: only its owner may read the folder. */
+export type ManifestAnswer = { kind: 'end'; private?: boolean | undefined } | Refused
 export type HaveAnswer = { kind: 'have'; bits: Uint8Array; total: number } | Refused
 
 export interface AskOptions {
@@ -44,11 +46,7 @@ export interface BlockSession {
    * Inner nodes of `root` breadth first, each handed to `onNode` as it comes. When that throws, the peer is hung up
    * on and the promise rejects with the same.
    */
-  manifest(
-    root: string,
-    onNode: (bytes: Uint8Array) => void,
-    options: AskOptions
-  ): Promise<{ kind: 'end' } | Refused>
+  manifest(root: string, onNode: (bytes: Uint8Array) => void, options: AskOptions): Promise<ManifestAnswer>
   /** Flags of the blocks from `first` (a multiple of HAVE_WINDOW_BLOCKS) on. `total`: bytes of the file, as it claims. */
   have(root: string, first: number, options: AskOptions): Promise<HaveAnswer>
   /**
@@ -110,6 +108,8 @@ export interface PartFile {
    * Writes a block when its sha2-256 is `digest`, and says whether it is. Takes over the memory of `bytes`.
    */
   write(block: number, bytes: Uint8Array<ArrayBuffer>, digest: Uint8Array): Promise<boolean>
+  /** Denies other users access from now on. */
+  makePrivate(): Promise<void>
   /** What was written at a block's place; shorter than the block, or empty, when the file is. */
   read(block: number): Promise<Uint8Array>
   /**
@@ -196,9 +196,10 @@ export interface PartFiles {
   /**
    * Makes a folder, or takes the one that is there. Where a file has the name, the folder gets a number.
    *
+   * @param isPrivate - a new folder is accessible to its owner only
    * @returns its path, and whether it was made just now
    */
-  openFolder(path: string): Promise<{ path: string; isNew: boolean }>
+  openFolder(path: string, isPrivate?: boolean): Promise<{ path: string; isNew: boolean }>
   /** Makes the names in a folder durable, as far as the system can. Never rejects. */
   syncFolder(path: string): Promise<void>
   /** Hashes of a file that is there and has `size` bytes; with `key`, of its ciphertext. Rejects with the reason of `signal`, when that aborts. */

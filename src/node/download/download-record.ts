@@ -29,6 +29,8 @@ export interface DownloadRequest extends Omit<GetRequest, 'target'> {
   owner?: DownloadOwner
   /** Default: any peer. */
   sources?: SourcePolicy | undefined
+  /** The code of the send that offers it. */
+  code?: string | undefined
   /** Decrypts the content. */
   key?: Uint8Array | undefined
 }
@@ -66,6 +68,10 @@ export interface DownloadRecord extends FileTask {
   isFolder?: boolean
   /** Patterns that select files of a folder. */
   only?: string[]
+  /** `only` excludes something. */
+  filtered?: boolean
+  /** The code of its send, kept until it is done: the sender expects a receipt after a restart, too. */
+  code?: string | undefined
   /** The source's name for it, when `target` has a portable form of that name. */
   sourceName?: string
   renamed?: RenamedFile[]
@@ -98,6 +104,7 @@ export function newRecord(
     sourcePolicy: sources,
     finish: key !== undefined ? 'decrypt' : target.restricted ? 'keep-private' : 'hold',
     key,
+    code: request.code,
     path: null,
     onExists,
     sequential: sequential ?? owner === 'reader',

@@ -19,7 +19,14 @@ import { DownloadItem, PROGRESS_MS, waitFor } from './download-item.ts'
 import type { DownloadResult, DownloadsOptions, JobPorts } from './download-ports.ts'
 import { beginning } from './download-queue.ts'
 import { DownloadReading } from './download-reading.ts'
-import { answers, type Destination, type DownloadRequest, newRecord, type Target } from './download-record.ts'
+import {
+  answers,
+  type Destination,
+  type DownloadRecord,
+  type DownloadRequest,
+  newRecord,
+  type Target
+} from './download-record.ts'
 import { deviationsOf, isUnchanged, rememberFolder } from './finished-result.ts'
 import { IdleReaderTimeout } from './idle-reader-timeout.ts'
 import { FolderJob } from './jobs/folder-job.ts'
@@ -117,17 +124,18 @@ export class Downloads implements BlockSource {
   /**
    * A reader of a file: of the download that there is, or of a new one, which goes on for as long as it has readers.
    *
+   * @param options.id - read from this download
    * @throws NodeError as `get`; `busy` when too many others are read; `bad-input` for a folder
    */
   async read(
     of: Target,
-    options: { timeoutMs?: number | undefined; signal: AbortSignal }
+    options: { id?: string; timeoutMs?: number | undefined; signal: AbortSignal }
   ): Promise<DownloadReading> {
     const { files, store, clock } = this.#options
     const folder = this.#items
       .values()
       .find(({ job, isListed }) => isListed && job instanceof FolderJob && job.file(of.cid))
-    const item = folder ?? (await this.#itemToRead(of))
+    const item = options.id === undefined ? (folder ?? (await this.#itemToRead(of))) : this.#item(options.id)
     this.#idleReaders.onBack(item)
     const stopped = this.#stopped?.signal ?? AbortSignal.abort(nodeStops())
     const opening = DownloadReading.open(
@@ -142,6 +150,10 @@ export class Downloads implements BlockSource {
 
   warnings(): string[] {
     return this.#folderAway === undefined ? [] : [`downloads are on hold: ${this.#folderAway}`]
+  }
+
+  unfinished(): Array<Readonly<DownloadRecord>> {
+    return [...this.#items.values()].flatMap(({ record }) => (record.state === 'done' ? [] : record))
   }
 
   list(): Download[] {
@@ -415,6 +427,7 @@ export class Downloads implements BlockSource {
       path: result.path,
       size: record.size ?? ('manifest' in result ? result.manifest.size : 0),
       key: undefined,
+      code: undefined,
       finishedAt: clock.now(),
       mtimeMs: facts?.mtimeMs ?? 0
     })

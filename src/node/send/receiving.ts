@@ -1,256 +1,200 @@
 /**
- * Gets what somebody else sends with a code: finds the sender, proves the code, and downloads from that peer alone.
+ * Receives what somebody sends with a code, from that peer alone: as a download, or as a stream of bytes.
  */
-import { setTimeout as wait } from 'node:timers/promises'
-import type { Clock, PeerKey, Random } from '../../base/ports.ts'
-import { Asking, addressCid, CodeError, readCode, type SendCode } from '../../send/index.ts'
-import type { SendRefusal, SentItem } from '../../wire/send-message.ts'
-import type { Download, GetEvent, GetRequest } from '../api/api.ts'
-import { NodeError, nodeStops } from '../api/errors.ts'
+import { join } from 'node:path'
+import type { SentItem } from '../../wire/send-message.ts'
+import type { Content, GetEvent, GetRequest } from '../api/api.ts'
+import { badInput, hasFault } from '../api/errors.ts'
+import type { ReadRequest } from '../api/requests.ts'
+import { contentOf } from '../download/content-reader.ts'
+import type { DownloadRequest } from '../download/download-record.ts'
 import type { Downloads } from '../download/downloads.ts'
+import { isInside } from '../share/share-refusals.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import type { SendLinks, SendStream } from './send-ports.ts'
-import { expected, type Sends } from './sends.ts'
+import { Receipts, receiptOf } from './receipts.ts'
+import type { SenderLink } from './sender-link.ts'
+import { type Lease, SenderLinks } from './sender-links.ts'
+import type { SenderSearchPorts } from './sender-search.ts'
+import { CODE_MS } from './sends.ts'
+import { withWaitingReason } from './waiting-reason.ts'
 
-/** Each peer that claims an address can test one guess at the secret. */
-export const MAX_ANSWERERS = 5
-/** How long one has for each answer, ms. */
-const ANSWER_MS = 5_000
-/** How long a sender is looked for when nothing is said, ms. */
-const DEFAULT_TIMEOUT_MS = 30_000
-/** When one has refused, another with the same address may still come: a node that has just begun meets its neighbours, ms. */
-const OTHERS_MS = 3_000
-/** How long the same neighbours and the DHT are asked without a look at who has come since, ms. */
-const ROUND_MS = 6_000
-/** Pauses between two searches among the same neighbours: the first and the longest, ms. */
-const MIN_PAUSE_MS = 500
-const MAX_PAUSE_MS = 8_000
-/** How often it is looked for new neighbours, and what the sender is to be told, ms. */
-const LOOK_MS = 100
+/** How long a caller waits by default for a sender that stopped responding, ms: a laptop whose lid was closed briefly. */
+const PATIENCE_MS = 5 * 60_000
+/** After a failure, the sender has this long to name a changed file as its cause, ms. */
+const EXPLANATION_MS = 2_000
 
-export interface ReceivingPorts {
-  self: PeerKey
-  links: SendLinks
-  sends: Pick<Sends, 'own'>
-  downloads: Pick<Downloads, 'get' | 'list'>
-  /** Peers that may have a cid. */
-  find(cid: string, signal: AbortSignal): AsyncIterable<PeerKey>
-  neighbours(): number
-  /** Nodes that are connected. */
-  contacts(): number
-  clock: Clock
-  random: Random
+export interface ReceivingPorts extends SenderSearchPorts {
+  downloads: Pick<Downloads, 'get' | 'add' | 'watch' | 'read' | 'cancel' | 'unfinished' | 'list'>
+  /** Private folder that buffers files for readers. */
+  spool: string
+  /** Deletes a file or folder that may not exist. */
+  remove(path: string): Promise<void>
+  mimeOf(name: string): string
 }
 
-/** Somebody who has proved the code. */
-interface Sender {
-  peer: PeerKey
-  /** What is sent, once it is hashed there. */
-  item(signal: AbortSignal): Promise<SentItem>
-  /** Tells the sender how much has come. */
-  tell(bytes: number, all: boolean): Promise<void> | void
-  close(): Promise<void> | void
+export interface SentContent extends Content {
+  /** Tells the sender that the file has arrived. @throws NodeError `incomplete` when it has changed there */
+  confirm(): Promise<void>
+}
+
+export function isSentContent(content: Content): content is SentContent {
+  return 'confirm' in content
 }
 
 export class Receiving {
   readonly #ports: ReceivingPorts
-  readonly #telling = new Set<Promise<void>>()
-  #stopping = new AbortController()
+  readonly #links: SenderLinks
+  readonly #receipts: Receipts
+  #spooled = 0
 
   constructor(ports: ReceivingPorts) {
     this.#ports = ports
+    this.#links = new SenderLinks(ports)
+    this.#receipts = new Receipts(ports)
   }
 
-  start(): void {
-    this.#stopping = new AbortController()
+  /** Resumes the receipts of downloads from an earlier run. */
+  async start(): Promise<void> {
+    const { downloads, clock, spool } = this.#ports
+    await this.#discard(spool)
+    for (const { id, code, sourcePolicy, createdAt } of downloads.unfinished()) {
+      if (code === undefined || sourcePolicy === undefined || !('only' in sourcePolicy)) continue
+      if (clock.now() > createdAt + CODE_MS) continue
+      using lease = this.#links.restore(code, sourcePolicy.only)
+      this.#receipts.follow(id, lease)
+    }
   }
 
   async stop(): Promise<void> {
-    this.#stopping.abort(nodeStops())
-    await Promise.all(this.#telling)
+    await this.#links.stop()
+    await this.#receipts.stop()
+    await this.#discard(this.#ports.spool)
   }
 
-  /** `request.target`: the code. As a download. @throws NodeError `no-source` when nobody sends with this code, or not to us */
+  /** @throws NodeError as a download; `no-source` when nobody sends with this code; `incomplete` when a file changes */
   async *get(request: GetRequest, { signal }: { signal: AbortSignal }): AsyncGenerator<GetEvent> {
-    const { downloads } = this.#ports
-    const code = codeOf(request.target)
-    const { timeoutMs = DEFAULT_TIMEOUT_MS } = request
-    const sender = this.#own(code) ?? (await this.#find(code, timeoutMs, signal))
-    let telling: Promise<void> | undefined
+    using lease = await this.#links.open(request.target, request.timeoutMs, signal)
+    const left = new AbortController()
     try {
-      const item = await sender.item(AbortSignal.any([signal, this.#stopping.signal]))
-      const target = { cid: item.cid, name: item.name, restricted: true }
-      for await (const event of downloads.get(
-        { ...request, target, sources: { only: sender.peer } },
-        { signal }
-      )) {
-        telling ??= this.#keepTelling(sender, event)
-        // Whoever ends this node when it hears of the end would leave the sender waiting.
-        if (event.type === 'done') await telling
-        yield event
-      }
+      yield* withWaitingReason(
+        this.#download(request, lease, AbortSignal.any([signal, left.signal, lease.link.failed]))
+      )
+    } catch (error) {
+      signal.throwIfAborted()
+      lease.link.reportFailure(error)
+      await acknowledged(lease.link, EXPLANATION_MS, signal)
+      throw error
     } finally {
-      if (telling === undefined) await sender.close()
+      left.abort()
     }
   }
 
-  /** What this node sends itself: somebody tries it out. */
-  #own(code: SendCode): Sender | undefined {
-    const { sends, self, clock } = this.#ports
-    const sending = sends.own(code)
-    if (sending === undefined) return undefined
-    const onGone = sending.onReceiver(self, clock.now())
+  /** Opens a sent file without keeping it. Reading all of it confirms it, unless `request.confirm` is false. @throws as `get` */
+  async open(request: ReadRequest, signal: AbortSignal): Promise<SentContent> {
+    const { timeoutMs = PATIENCE_MS } = request
+    using opening = await this.#links.open(request.target, request.timeoutMs, signal)
+    const { link } = opening
+    const item = await link.offer(timeoutMs, signal)
+    const { cid, name, size } = item
+    const lease = opening.renew()
+    const closed = new AbortController()
+    const reading = AbortSignal.any([signal, closed.signal, link.failed])
+    const output = join(this.#ports.spool, `${++this.#spooled}`)
+    const spool = (): Promise<Content> => this.#spool(item, lease, { output, timeoutMs }, reading)
+    const confirm = async (): Promise<void> => {
+      link.report({ bytes: size, all: true, outcome: 'saved' })
+      await acknowledged(link, timeoutMs, signal)
+    }
+    let spooled: Promise<Content> | undefined
+    let readBytes = 0
     return {
-      peer: self,
-      item: signal => sending.item(signal),
-      tell: (bytes, all) => sending.onReceived(self, bytes, all, clock.now()),
-      close: onGone
-    }
-  }
-
-  async #find(code: SendCode, timeoutMs: number, signal: AbortSignal): Promise<Sender> {
-    const { neighbours, contacts, clock } = this.#ports
-    const address = addressCid(code)
-    const tried = new Set<PeerKey>()
-    const since = clock.now()
-    let refusal: SendRefusal | undefined
-    using limit = timeLimit(timeoutMs, signal, this.#stopping.signal)
-    const over = limit.signal
-    const isSettled = () => refusal !== undefined && refusal !== 'busy' && clock.now() >= since + OTHERS_MS
-    try {
-      for (let pauseMs = MIN_PAUSE_MS; !isSettled(); pauseMs = Math.min(MAX_PAUSE_MS, 2 * pauseMs)) {
-        // Who has no neighbours by then can still ask the DHT.
-        while (neighbours() === 0 && (contacts() === 0 || clock.now() < since + OTHERS_MS))
-          await wait(LOOK_MS, undefined, { signal: over })
-        const known = neighbours()
-        for await (const peer of this.#claimants(address, over)) {
-          if (tried.has(peer) || tried.size >= MAX_ANSWERERS) continue
-          const answer = await this.#ask(peer, address, code.secret, { tried, signal: over })
-          if (typeof answer !== 'string') return answer
-          if (answer !== 'unknown') refusal = answer
-        }
-        // The sender may come only now, and so may a neighbour who knows it.
-        const again = clock.now() + pauseMs
-        while (clock.now() < again && neighbours() <= known && !isSettled())
-          await wait(LOOK_MS, undefined, { signal: over })
+      cid,
+      name,
+      size,
+      mime: this.#ports.mimeOf(name),
+      confirm,
+      async *read({ start = 0, end = size } = {}) {
+        spooled ??= spool()
+        yield* (await spooled).read({ start, end })
+        if (start <= readBytes) readBytes = Math.max(readBytes, end)
+        if (readBytes >= size && request.confirm !== false) await confirm()
+      },
+      close: () => {
+        closed.abort()
+        lease[Symbol.dispose]()
+        void spooled?.then(content => content.close(), this.#ports.onError).then(() => this.#discard(output))
       }
-    } catch (error) {
-      signal.throwIfAborted()
-      this.#stopping.signal.throwIfAborted()
-      if (!over.aborted) throw error
     }
-    throw new NodeError({ code: 'no-source', message: whyNot(refusal, contacts()) })
   }
 
-  /** Those who are said to send something under an address now. */
-  async *#claimants(address: string, signal: AbortSignal): AsyncGenerator<PeerKey> {
-    const enough = new AbortController()
-    using round = timeLimit(ROUND_MS, signal, enough.signal)
+  async *#download(request: GetRequest, lease: Lease, signal: AbortSignal): AsyncGenerator<GetEvent> {
+    const { downloads, clock } = this.#ports
+    const { link, code } = lease
+    const { timeoutMs = PATIENCE_MS } = request
+    const wanted = { ...request, ...fromSender(await link.offer(timeoutMs, signal), link), code }
+    let bytesDone = -1
+    let movedAt = clock.now()
+    for (;;) {
+      const before = { bytesDone, outages: link.outages }
+      try {
+        for await (const event of downloads.get(wanted, { signal })) {
+          if (event.bytesDone > bytesDone) [bytesDone, movedAt] = [event.bytesDone, clock.now()]
+          if (event.type === 'progress') this.#receipts.follow(event.id, lease)
+          else {
+            // The caller may stop this node as soon as it sees `done`.
+            link.report(receiptOf(event, link))
+            await acknowledged(link, timeoutMs, signal)
+            signal.throwIfAborted()
+          }
+          yield event
+        }
+        return
+      } catch (error) {
+        const leftMs = movedAt + timeoutMs - clock.now()
+        // A sender that was reachable all along and delivered nothing is not asleep.
+        const isFutile = bytesDone === before.bytesDone && link.outages === before.outages
+        if (signal.aborted || !hasFault(error, 'no-source') || isFutile || leftMs <= 0) throw error
+        await link.reconnect(leftMs, signal)
+      }
+    }
+  }
+
+  async #spool(
+    item: SentItem,
+    lease: Lease,
+    { output, timeoutMs }: { output: string; timeoutMs: number },
+    signal: AbortSignal
+  ): Promise<Content> {
+    const { downloads } = this.#ports
+    signal.throwIfAborted()
+    const id = await downloads.add({ ...fromSender(item, lease.link), output, sequential: true })
+    this.#receipts.follow(id, lease, true)
     try {
-      yield* this.#ports.find(address, round.signal)
+      return contentOf(await downloads.read(item, { id, timeoutMs, signal }), item.cid, this.#ports, signal)
     } catch (error) {
-      signal.throwIfAborted()
-      if (!round.signal.aborted) throw error
-    } finally {
-      enough.abort()
+      if (!hasFault(error, 'bad-input')) throw error
+      throw badInput(
+        'target',
+        `${item.name} is a folder, and only files can be printed; save it with: p2pnode get`,
+        error
+      )
     }
   }
 
-  /** @param options.tried - gets the peer when it could test a guess */
-  async #ask(
-    peer: PeerKey,
-    address: string,
-    secret: string,
-    { tried, signal }: { tried: Set<PeerKey>; signal: AbortSignal }
-  ): Promise<Sender | SendRefusal> {
-    const { self, links, random } = this.#ports
-    const patience = { signal, timeoutMs: ANSWER_MS }
-    let stream: SendStream | undefined
-    let isProved = false
-    try {
-      stream = await links.open(peer, signal)
-      const asking = new Asking(secret, { asker: self, sender: peer }, random)
-      await stream.write({ type: 'ask', address, ...asking.ask })
-      const answer = await stream.read(patience)
-      if (answer?.type === 'refused') return answer.reason
-      const share = expected('share', answer)
-      if (share === undefined) return 'unknown'
-      const tag = asking.prove(share.share)
-      tried.add(peer)
-      await stream.write({ type: 'tag', tag })
-      const proof = await stream.read(patience)
-      if (proof?.type === 'refused') return proof.reason
-      isProved = proof?.type === 'tag' && asking.isProof(proof.tag)
-      return isProved ? senderOf(peer, stream) : 'wrong'
-    } catch {
-      signal.throwIfAborted()
-      // Not reached, gone, or no sender at all: another one may be.
-      return tried.has(peer) ? 'wrong' : 'unknown'
-    } finally {
-      if (!isProved) await stream?.close()
-    }
-  }
-
-  /** Until the file is here, or given up: whoever waits for the download here may go before. */
-  #keepTelling(sender: Sender, first: Download): Promise<void> {
-    const telling = this.#tellAll(sender, first)
-      .catch(() => undefined)
-      .finally(() => sender.close())
-    this.#telling.add(telling)
-    void telling.finally(() => this.#telling.delete(telling))
-    return telling
-  }
-
-  async #tellAll({ tell }: Sender, first: Download): Promise<void> {
-    const { signal } = this.#stopping
-    for (let told = -1; ; ) {
-      const listed = this.#ports.downloads.list().find(({ id }) => id === first.id)
-      // What was there already is in no list.
-      const { bytesDone, state } = listed ?? first
-      if (state === 'failed' || (listed === undefined && state !== 'done')) return
-      if (bytesDone !== told || state === 'done') await tell(bytesDone, state === 'done')
-      if (state === 'done') return
-      told = bytesDone
-      await wait(LOOK_MS, undefined, { signal })
-    }
+  /** Deletes a path in the spool, with its downloads. Never rejects. */
+  async #discard(path: string): Promise<void> {
+    const { downloads, remove, onError } = this.#ports
+    for (const download of downloads.list())
+      if (isInside(path, download.path)) await downloads.cancel(download.id).catch(onError)
+    await remove(path).catch(onError)
   }
 }
 
-function codeOf(text: string): SendCode {
-  try {
-    return readCode(text)
-  } catch (cause) {
-    if (!(cause instanceof CodeError)) throw cause
-    throw new NodeError({ code: 'bad-input', field: 'target', message: cause.message }, { cause })
-  }
+function fromSender({ cid, name }: SentItem, { peer }: SenderLink): DownloadRequest {
+  return { target: { cid, name, restricted: true }, sources: { only: peer } }
 }
 
-function senderOf(peer: PeerKey, stream: SendStream): Sender {
-  return {
-    peer,
-    item: async signal => {
-      const offer = await stream.read({ signal })
-      if (offer?.type === 'offer') return offer
-      throw new NodeError({ code: 'no-source', message: 'the sender has stopped' })
-    },
-    tell: (bytes, all) => stream.write({ type: 'received', bytes, all }),
-    close: () => stream.close()
-  }
-}
-
-function whyNot(refusal: SendRefusal | undefined, contacts: number): string {
-  switch (refusal) {
-    case 'wrong':
-      return 'the code is wrong: check its last two words'
-    case 'used':
-      return 'somebody else has used this code: ask for a new one'
-    case 'over':
-      return 'this code no longer works: ask for a new one'
-    case 'busy':
-      return 'others are trying this code just now: try again'
-    default:
-      return contacts === 0
-        ? 'no other node was found: is the sender on the same network? If not, name one that both know with --bootstrap'
-        : 'nobody is sending with this code: check its number and first word, and that `p2pnode send` is still running'
-  }
+async function acknowledged(link: SenderLink, withinMs: number, signal: AbortSignal): Promise<void> {
+  using limit = timeLimit(withinMs, signal)
+  await link.acknowledged(limit.signal)
 }

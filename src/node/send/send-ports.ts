@@ -4,6 +4,19 @@
 import type { PeerKey } from '../../base/ports.ts'
 import type { SendMessage } from '../../wire/send-message.ts'
 import type { Content } from '../api/api.ts'
+import type {
+  FoundError,
+  Ignored,
+  InventoryItem,
+  Remark,
+  ScanOptions,
+  ShareScanner
+} from '../share/share-ports.ts'
+
+export interface SendScanner extends Pick<ShareScanner, 'inspect' | 'facts'> {
+  /** The files and folders at and below a real path, and what is left out. */
+  inventory(root: string, options: ScanOptions): AsyncIterable<InventoryItem | FoundError | Ignored | Remark>
+}
 
 export interface SendStream {
   /** What comes next; undefined when the other side has ended. Rejects when it breaks off, or is silent for `timeoutMs`. */
@@ -20,15 +33,13 @@ export interface SendLinks {
   serve(handler: (peer: PeerKey, stream: SendStream) => Promise<void>): void
 }
 
-/** A file that goes to a browser. */
-export interface OfferedFile {
-  /** Its name, with folders before it. */
-  path: string
-  size: number
-  /** ms since the epoch. */
-  modified: number
-  /** Verified as it is read. */
-  open(signal: AbortSignal): Promise<Content>
+/** Bytes that are verified as they are read. */
+export type OfferedContent = Pick<Content, 'cid' | 'name' | 'size' | 'read'>
+
+/** A file or folder that goes to a browser. */
+export interface OfferedItem extends Pick<InventoryItem, 'path' | 'mode' | 'modified'> {
+  /** Absent for a folder. */
+  content?: OfferedContent
 }
 
 /** What is for a browser that has no p2pnode behind it. */
@@ -37,10 +48,17 @@ export interface WebOffer {
   nickname: string
   name: string
   /** Resolves when all is hashed. */
-  files(signal: AbortSignal): Promise<OfferedFile[]>
-  /** A browser begins to fetch. Call what it gives when it has ended. */
-  onReceiver(address: string): () => void
-  onReceived(address: string, bytes: number, hasAll: boolean): void
+  items(): Promise<OfferedItem[]>
+  /** Rejects when a file has changed, which also ends the send. */
+  checkUnchanged(): Promise<void>
+  /** Any request with the right path. */
+  onRequest(): void
+  /** A browser starts a download. Dispose of the result when the response ends. */
+  onReceiver(address: string): Disposable
+  /** @param fraction - from 0 to 1 */
+  onProgress(address: string, fraction: number): void
+  /** A response has ended, and the browser has been sent every byte. */
+  onSent(address: string): void
 }
 
 export interface WebDoor {

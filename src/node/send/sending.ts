@@ -1,112 +1,177 @@
 /**
- * One thing that is sent with a code: who has proved the code, and how much of it has arrived there.
+ * One send: who has proved its code, what each receiver has saved, and when it ends.
  */
-import type { PeerKey } from '../../base/ports.ts'
-import { type CodeGuard, formatCode, MAX_WRONG_TAGS, type SendCode } from '../../send/index.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
+import {
+  type CodeGuard,
+  formatCode,
+  judgeReceipt,
+  MAX_WRONG_TAGS,
+  type SendCode,
+  type Verdict
+} from '../../send/index.ts'
 import { RateMeter } from '../../swarm/index.ts'
-import type { SentItem } from '../../wire/send-message.ts'
+import type { Receipt, SentItem } from '../../wire/send-message.ts'
 import type { SendProgress } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
+import { ChangeSignal } from '../timing/change-signal.ts'
+import { listed } from './errors.ts'
+import { emptyFolders } from './selection.ts'
 import type { SentFiles } from './sent-files.ts'
 
+/**
+ * How long a send stays open once nothing happens, after a transfer that did not prove arrival, ms. Phones request a
+ * file again after asking their user, and a receiver that skipped files may want the rest.
+ */
+export const IDLE_MS = 30_000
+/** Left-out paths repeated in each progress event. The first and the last event list all. */
+const MAX_REPEATED_ERRORS = 100
+
 interface Receiver {
-  /** Remembered: who has all may be gone by then. */
+  /** Remembered, because the peer may disconnect. */
   nickname: string | null
   bytes: number
-  hasAll: boolean
-  /** Streams of it that are open. */
+  /** Undefined before its first report. For a browser, `arrived` only means that every byte was sent. */
+  verdict: Verdict | undefined
+  hasStarted: boolean
+  /** Open streams or requests. */
   streams: number
   isBrowser: boolean
   meter: RateMeter
+}
+
+export interface SendingOptions {
+  code: SendCode
+  guard: CodeGuard
+  files: SentFiles
+  keep: boolean
+  /** ms since the epoch. */
+  endsAt: number
+  /** Aborts when the send ends, with the reason. */
+  ended: AbortSignal
+  clock: Clock
+  nicknameOf(peer: PeerKey): string | undefined
 }
 
 export class Sending {
   readonly code: SendCode
   readonly guard: CodeGuard
   readonly files: SentFiles
-  /** Aborts when it is sent no more. */
   readonly ended: AbortSignal
-  readonly #nicknameOf: (peer: PeerKey) => string | undefined
+  readonly changes = new ChangeSignal()
+  readonly #options: SendingOptions
   readonly #receivers = new Map<PeerKey, Receiver>()
-  #item: SentItem | undefined
+  readonly #emptyFolders: string[]
+  #item: Promise<SentItem> | undefined
+  #isHashed = false
+  #activeAt = 0
 
-  constructor(
-    code: SendCode,
-    guard: CodeGuard,
-    files: SentFiles,
-    { nicknameOf, ended }: { nicknameOf(peer: PeerKey): string | undefined; ended: AbortSignal }
-  ) {
-    this.code = code
-    this.guard = guard
-    this.files = files
-    this.ended = ended
-    this.#nicknameOf = nicknameOf
+  constructor(options: SendingOptions) {
+    this.code = options.code
+    this.guard = options.guard
+    this.files = options.files
+    this.ended = options.ended
+    this.#options = options
+    const { items, root } = options.files.selection
+    this.#emptyFolders = emptyFolders(items).filter(path => path !== root)
   }
 
-  /** Somebody has it all. */
-  get hasArrived(): boolean {
-    return this.#receivers.values().some(({ hasAll }) => hasAll)
-  }
-
-  async item(signal: AbortSignal): Promise<SentItem> {
-    this.#item = await this.files.item(signal)
+  /** Resolves when everything is hashed and served. */
+  item(): Promise<SentItem> {
+    this.#item ??= this.files
+      .serve(asker => this.guard.isFor(asker))
+      .then(item => {
+        this.#isHashed = true
+        this.changes.notify()
+        return item
+      })
     return this.#item
   }
 
-  /** A peer has proved the code, or a browser the address. Call what it gives when it has gone. */
-  onReceiver(peer: PeerKey, now: number, isBrowser = false): () => void {
+  /** Restarts the idle period. */
+  onActivity(): void {
+    this.#activeAt = this.#options.clock.now()
+    this.changes.notify()
+  }
+
+  /** A peer has proved the code, or a browser has requested the file. Dispose of the result when it disconnects. */
+  onReceiver(peer: PeerKey, isBrowser = false): Disposable {
+    const { nicknameOf, clock } = this.#options
     const receiver = this.#receivers.get(peer) ?? {
-      nickname: this.#nicknameOf(peer) ?? null,
+      nickname: nicknameOf(peer) ?? null,
       bytes: 0,
-      hasAll: false,
+      verdict: undefined,
+      hasStarted: false,
       streams: 0,
       isBrowser,
-      meter: new RateMeter(now)
+      meter: new RateMeter(clock.now())
     }
     this.#receivers.set(peer, receiver)
     receiver.streams++
-    return () => {
-      receiver.streams--
+    this.onActivity()
+    return {
+      [Symbol.dispose]: () => {
+        receiver.streams--
+        this.onActivity()
+      }
     }
   }
 
-  /** It says how much it has: no more is believed than there is. */
-  onReceived(peer: PeerKey, told: number, hasAll: boolean, now: number): void {
+  /** @throws FilesChanged when the receiver's copy is no longer what the user has */
+  async onReceipt(peer: PeerKey, receipt: Receipt): Promise<void> {
     const receiver = this.#receivers.get(peer)
-    if (receiver === undefined) return
-    const bytes = Math.min(told, this.#item?.size ?? 0)
-    receiver.meter.add(Math.max(0, bytes - receiver.bytes), now)
-    Object.assign(receiver, { bytes, hasAll })
+    if (receiver === undefined || receiver.verdict === 'arrived') return
+    const { size } = this.files
+    const { hasStarted } = receiver
+    const verdict = judgeReceipt(receipt, {
+      size,
+      hasStarted,
+      hasEmptyFolders: this.#emptyFolders.length > 0
+    })
+    if (verdict !== 'receiving') await this.files.checkUnchanged()
+    if (receipt.outcome === 'corrupt') await this.files.rehash()
+    const bytes = Math.min(receipt.bytes, size)
+    receiver.meter.add(Math.max(0, bytes - receiver.bytes), this.#options.clock.now())
+    Object.assign(receiver, { bytes, verdict, hasStarted: hasStarted || verdict === 'receiving' })
+    this.onActivity()
   }
 
-  view(now: number): SendProgress {
-    const hashing = this.#item === undefined ? this.files.hashing : null
-    const receivers = [...this.#receivers].map(([peerId, receiver]) => ({
-      peerId,
-      nickname: receiver.nickname,
-      bytes: receiver.bytes,
-      rate: receiver.hasAll ? 0 : Math.round(receiver.meter.rate(now)),
-      hasAll: receiver.hasAll,
-      isThere: receiver.streams > 0,
-      ...(receiver.isBrowser && { isBrowser: true as const })
-    }))
+  view(): SendProgress {
+    const now = this.#options.clock.now()
+    const { name, leftOut } = this.files.selection
+    const receivers = [...this.#receivers].map(([peerId, receiver]) => {
+      const problem = this.#problemOf(receiver)
+      return {
+        peerId,
+        nickname: receiver.nickname,
+        bytes: receiver.bytes,
+        rate: receiver.verdict === 'receiving' ? Math.round(receiver.meter.rate(now)) : 0,
+        hasAll: receiver.verdict === 'arrived',
+        isThere: receiver.streams > 0,
+        ...(receiver.isBrowser && { isBrowser: true as const }),
+        ...(problem !== undefined && { problem })
+      }
+    })
     const isSending = receivers.some(({ hasAll, isThere }) => isThere && !hasAll)
     return {
       code: formatCode(this.code),
-      name: this.files.name,
-      size: this.#item?.size ?? null,
-      state: isSending ? 'sending' : this.#item === undefined ? 'hashing' : 'waiting',
-      hashing,
+      name,
+      size: this.#isHashed ? this.files.size : null,
+      state: !this.#isHashed ? 'hashing' : isSending ? 'sending' : 'waiting',
+      hashing: this.#isHashed ? null : this.files.hashing,
       receivers,
       wrongCodes: this.guard.wrong,
-      errors: this.files.errors
+      errors: leftOut.slice(0, MAX_REPEATED_ERRORS)
     }
   }
 
-  /** @throws NodeError when its time is over, or too many wrong codes were tried */
-  throwIfOver(isLate: boolean): void {
+  /** Whether the send has succeeded. @throws NodeError when it has ended in another way */
+  isFinished(): boolean {
+    const { keep, clock, endsAt } = this.#options
+    this.ended.throwIfAborted()
+    if (!keep && this.#isDelivered()) return true
     const { isGuessed } = this.guard
-    if (!isLate && !isGuessed) return
+    if (clock.now() < endsAt && !isGuessed) return false
     const why = isGuessed
       ? `${MAX_WRONG_TAGS} wrong codes were tried: somebody may be guessing`
       : 'its 24 hours are over'
@@ -114,5 +179,36 @@ export class Sending {
       code: 'unreachable',
       message: `the code no longer works, because ${why}; send again to get a new one`
     })
+  }
+
+  /** @throws NodeError `incomplete` when the receiver has settled for less than everything */
+  #isDelivered(): boolean {
+    const receivers = [...this.#receivers.values()]
+    const isIdle =
+      receivers.every(({ streams }) => streams === 0) && this.#options.clock.now() >= this.#activeAt + IDLE_MS
+    if (receivers.some(({ verdict, isBrowser }) => verdict === 'arrived' && (isIdle || !isBrowser)))
+      return true
+    const short = receivers.find(
+      ({ verdict }) =>
+        verdict === 'no-empty-folders' || (isIdle && (verdict === 'partial' || verdict === 'unverified'))
+    )
+    if (short === undefined) return false
+    const message = `${this.files.selection.name} was not delivered completely: ${this.#problemOf(short)}`
+    throw new NodeError({ code: 'incomplete', message })
+  }
+
+  #problemOf({ verdict }: Receiver): string | undefined {
+    switch (verdict) {
+      case 'failed':
+        return 'the download failed; the receiver can retry with the same code'
+      case 'partial':
+        return 'the receiver did not save every file (--only or --on-exists skip)'
+      case 'unverified':
+        return 'the receiver kept an existing file, and its older p2pnode does not report whether that is identical'
+      case 'no-empty-folders':
+        return `the receiver saved every file, but its older p2pnode drops empty folders: ${listed(this.#emptyFolders)}`
+      default:
+        return undefined
+    }
   }
 }

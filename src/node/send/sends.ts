@@ -2,17 +2,21 @@
  * What this node sends with codes: answers those who look for a code, and lets who proves it have the files.
  */
 import { setTimeout as wait } from 'node:timers/promises'
+import { abortable } from '../../base/abort.ts'
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import { addressCid, CodeGuard, CpaceError, formatCode, newCode, type SendCode } from '../../send/index.ts'
-import type { BlockSource, ServedFile } from '../../swarm/index.ts'
 import { WireError } from '../../wire/errors.ts'
 import type { WireHit } from '../../wire/search-message.ts'
-import type { SendMessage } from '../../wire/send-message.ts'
+import { type Receipt, type SendMessage, stoppedBy } from '../../wire/send-message.ts'
 import type { SendEvent, SendRequest } from '../api/api.ts'
 import { NodeError, nodeStops } from '../api/errors.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+import { FilesChanged } from './errors.ts'
+import { type SelectionPorts, select } from './selection.ts'
 import type { SendLinks, SendStream, WebDoor, WebOffer } from './send-ports.ts'
 import { Sending } from './sending.ts'
-import { type HiddenShares, SentFiles } from './sent-files.ts'
+import { SentFiles, type SentFilesPorts } from './sent-files.ts'
+import { streamPair } from './stream-pair.ts'
 
 /** The longest life of a code, ms. */
 export const CODE_MS = 24 * 60 * 60_000
@@ -20,24 +24,26 @@ export const CODE_MS = 24 * 60 * 60_000
 const MAX_SENDS = 64
 /** How long an asker has for its question, and then for its tag, ms. */
 const ANSWER_MS = 10_000
-/** Pause between two looks at what has changed, ms. */
-const LOOK_MS = 100
+/** Shortest interval between two progress events, ms. */
+const PROGRESS_MS = 100
+/** Rates and deadlines change with time alone, so they are refreshed at this interval, ms. */
+const REFRESH_MS = 1_000
 
-export interface SendsPorts {
-  self: PeerKey
+export interface SendsPorts extends SelectionPorts, SentFilesPorts {
   nickname: string
   nicknameOf(peer: PeerKey): string | undefined
   links: SendLinks
   web: WebDoor
-  hiddenShares(): HiddenShares
   clock: Clock
   random: Random
 }
 
-export class Sends implements BlockSource {
+export class Sends {
   readonly #ports: SendsPorts
   /** By the cid of their address. */
   readonly #open = new Map<string, Sending>()
+  /** With receivers that have proved a code. */
+  readonly #conversations = new Set<Promise<void>>()
   #stopping = new AbortController()
 
   constructor(ports: SendsPorts) {
@@ -49,8 +55,10 @@ export class Sends implements BlockSource {
     this.#stopping = new AbortController()
   }
 
-  stop(): void {
+  /** Resolves once the receivers have been told how their sends ended. */
+  async stop(): Promise<void> {
     this.#stopping.abort(nodeStops())
+    await Promise.allSettled(this.#conversations)
   }
 
   /** Cids by which askers look for this node. */
@@ -61,71 +69,80 @@ export class Sends implements BlockSource {
   /**
    * Sends until somebody has it all, or with `keep` until `signal` aborts.
    *
-   * @throws NodeError `bad-input` for a path; `unreachable` when nobody came, or too many with wrong codes
+   * @throws NodeError `bad-input` for a path; `unreachable` when nobody came, or too many with wrong codes;
+   * `incomplete` when a file changed, or the receiver did not save everything
    */
-  async *send(
-    { paths, keep = false, web = false }: SendRequest,
-    { signal }: { signal: AbortSignal }
-  ): AsyncGenerator<SendEvent> {
-    const { self, hiddenShares, clock, random, nicknameOf } = this.#ports
+  async *send(request: SendRequest, { signal }: { signal: AbortSignal }): AsyncGenerator<SendEvent> {
+    await using closing = new AsyncDisposableStack()
+    const ended = closing.adopt(new AbortController(), controller => controller.abort())
+    for (const cause of [signal, this.#stopping.signal]) {
+      cause.throwIfAborted()
+      cause.addEventListener('abort', () => ended.abort(cause.reason), { signal: ended.signal })
+    }
+    const sending = await this.#begin(request, ended)
+    const { leftOut: errors, renamed } = sending.files.selection
+    const code = formatCode(sending.code)
+    yield {
+      type: 'code',
+      code,
+      command: `p2pnode get ${code}`,
+      ...(errors.length > 0 && { errors }),
+      ...(renamed.length > 0 && { renamed })
+    }
+    if (request.web === true) {
+      const { url } = closing.use(await this.#ports.web.open(this.#webOffer(sending)))
+      yield { type: 'web', url }
+    }
+    yield* this.#progress(sending)
+    await closing.disposeAsync()
+    yield { type: 'done', ...sending.view(), errors }
+  }
+
+  /** Scans the paths, opens a code until `ended` aborts, and starts hashing. */
+  async #begin(request: SendRequest, ended: AbortController): Promise<Sending> {
+    const { self, clock, random, nicknameOf } = this.#ports
+    const { keep = false } = request
+    const files = new SentFiles(await select(request, this.#ports, ended.signal), this.#ports, ended)
+    ended.signal.throwIfAborted()
     if (this.#open.size >= MAX_SENDS)
       throw new NodeError({ code: 'busy', message: `${MAX_SENDS} codes are open already` })
     const code = this.#newCode()
-    const address = addressCid(code)
-    const files = new SentFiles(self, hiddenShares())
-    const now = clock.now()
-    const endsAt = now + CODE_MS
-    const guard = new CodeGuard({ secret: code.secret, self, keep, endsAt, random }, now)
-    const ended = new AbortController()
-    const sending = new Sending(code, guard, files, { nicknameOf, ended: ended.signal })
-    const over = AbortSignal.any([signal, this.#stopping.signal, ended.signal])
-    this.#open.set(address, sending)
-    await using closing = new AsyncDisposableStack()
-    try {
-      await files.open(paths)
-      const hashed = sending.item(over)
-      hashed.catch(error => ended.abort(error))
-      yield { type: 'code', code: formatCode(code), command: `p2pnode get ${formatCode(code)}` }
-      if (web) {
-        const { url } = closing.use(await this.#ports.web.open(this.#offer(sending, hashed)))
-        yield { type: 'web', url }
-      }
-      yield* this.#progress(sending, { keep, endsAt, over })
-    } finally {
-      this.#open.delete(address)
-      ended.abort()
-      await files.close()
-    }
-    yield { type: 'done', ...sending.view(clock.now()) }
+    const endsAt = clock.now() + CODE_MS
+    const guard = new CodeGuard({ secret: code.secret, self, keep, endsAt, random }, clock.now())
+    const sending = new Sending({ code, guard, files, keep, endsAt, ended: ended.signal, clock, nicknameOf })
+    this.#open.set(addressCid(code), sending)
+    ended.signal.addEventListener('abort', () => this.#open.delete(addressCid(code)))
+    sending.item().catch(error => ended.abort(error))
+    return sending
   }
 
-  /** Ends when somebody has it all, unless it is kept. */
-  async *#progress(
-    sending: Sending,
-    { keep, endsAt, over }: { keep: boolean; endsAt: number; over: AbortSignal }
-  ): AsyncGenerator<SendEvent> {
-    const { clock } = this.#ports
-    for (let told = ''; keep || !sending.hasArrived; ) {
-      const view = sending.view(clock.now())
-      const news = JSON.stringify(view)
-      if (news !== told) yield { type: 'progress', ...view }
-      told = news
-      sending.throwIfOver(clock.now() >= endsAt)
-      await wait(LOOK_MS, undefined, { signal: over }).catch(() => over.throwIfAborted())
+  async *#progress(sending: Sending): AsyncGenerator<SendEvent> {
+    for (let reported = ''; !sending.isFinished(); ) {
+      const seen = sending.changes.count
+      const view = sending.view()
+      const text = JSON.stringify(view)
+      if (text !== reported) yield { type: 'progress', ...view }
+      reported = text
+      using refresh = timeLimit(REFRESH_MS, sending.ended)
+      await Promise.all([sending.changes.after(seen, refresh.signal), wait(PROGRESS_MS)])
     }
   }
 
-  #offer(sending: Sending, hashed: Promise<unknown>): WebOffer {
-    const { nickname, clock } = this.#ports
+  #webOffer(sending: Sending): WebOffer {
+    const { nickname, onError } = this.#ports
+    const { files } = sending
+    const report = (address: string, receipt: Receipt): void =>
+      void sending.onReceipt(address, receipt).catch(onError)
     return {
       nickname,
-      name: sending.files.name,
-      files: async () => {
-        await hashed
-        return sending.files.each()
-      },
-      onReceiver: address => sending.onReceiver(address, clock.now(), true),
-      onReceived: (address, bytes, hasAll) => sending.onReceived(address, bytes, hasAll, clock.now())
+      name: files.selection.name,
+      items: () => sending.item().then(() => files.offered()),
+      checkUnchanged: () => files.checkUnchanged(),
+      onRequest: () => sending.onActivity(),
+      onReceiver: address => sending.onReceiver(address, true),
+      onProgress: (address, fraction) =>
+        report(address, { bytes: Math.round(fraction * files.size), all: false }),
+      onSent: address => report(address, { bytes: files.size, all: true, outcome: 'saved' })
     }
   }
 
@@ -138,18 +155,14 @@ export class Sends implements BlockSource {
     return { entry, providers: [{ peer: self, nickname, how: 'own' }] }
   }
 
-  /** What is sent with this very code from here. */
-  own(code: SendCode): Sending | undefined {
+  /** A stream to this node's own send with this code, past the proof; undefined when there is none. */
+  openOwn(code: SendCode): SendStream | undefined {
+    const { self, onError } = this.#ports
     const sending = this.#open.get(addressCid(code))
-    return sending?.code.secret === code.secret ? sending : undefined
-  }
-
-  async find(root: string, asker: PeerKey): Promise<ServedFile | undefined> {
-    for (const { guard, files } of this.#open.values()) {
-      const file = guard.isFor(asker) ? await files.find(root) : undefined
-      if (file !== undefined) return file
-    }
-    return undefined
+    if (sending?.code.secret !== code.secret) return undefined
+    const [ours, theirs] = streamPair()
+    this.#serve(sending, self, ours).catch(onError)
+    return theirs
   }
 
   #newCode(): SendCode {
@@ -165,25 +178,36 @@ export class Sends implements BlockSource {
     if (ask === undefined) return
     const sending = this.#open.get(ask.address)
     if (sending === undefined) return await stream.write({ type: 'refused', reason: 'unknown' })
-    if (!(await this.#prove(sending, peer, ask, stream))) return
-    const { clock } = this.#ports
-    const onGone = sending.onReceiver(peer, clock.now())
-    const over = AbortSignal.any([signal, sending.ended])
+    if (await this.#prove(sending, peer, ask, stream)) await this.#serve(sending, peer, stream)
+  }
+
+  async #serve(sending: Sending, peer: PeerKey, stream: SendStream): Promise<void> {
+    const conversation = this.#takeReceipts(sending, peer, stream).finally(() => stream.close())
+    this.#conversations.add(conversation)
+    await conversation.finally(() => this.#conversations.delete(conversation))
+  }
+
+  /** Makes the offer, acknowledges each final receipt, and tells the receiver when the send ends. */
+  async #takeReceipts(sending: Sending, peer: PeerKey, stream: SendStream): Promise<void> {
+    const { ended } = sending
+    using _ = sending.onReceiver(peer)
     try {
-      await stream.write({ type: 'offer', ...(await sending.item(over)) })
+      await stream.write({ type: 'offer', ...(await abortable(sending.item(), ended)), acknowledges: true })
       for (;;) {
-        const received = expected('received', await stream.read({ signal: over }))
-        if (received === undefined) return
-        sending.onReceived(peer, received.bytes, received.all, clock.now())
+        const receipt = expected('received', await stream.read({ signal: ended }))
+        if (receipt === undefined) return
+        await sending.onReceipt(peer, receipt)
+        if (receipt.outcome !== undefined) await stream.write(receipt)
       }
-    } finally {
-      onGone()
+    } catch (error) {
+      if (!ended.aborted) throw error
+      await stream.write(stoppedBy(ended.reason instanceof FilesChanged ? ended.reason.paths : []))
     }
   }
 
   /** Whether the peer has proved that it knows the code. */
   async #prove(
-    { guard }: Sending,
+    { guard, changes }: Sending,
     peer: PeerKey,
     ask: Extract<SendMessage, { type: 'ask' }>,
     stream: SendStream
@@ -204,6 +228,7 @@ export class Sends implements BlockSource {
       return isProved
     } finally {
       guard.onGone(peer)
+      changes.notify()
     }
   }
 }

@@ -1,112 +1,213 @@
 /**
- * The files of one send: shares of which nobody hears. Who may have them is decided by who asks here.
+ * The files of one send, in the state in which they were selected: hashes them, serves them, and detects changes.
  */
 import { basename } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
-import type { BlockSource, ServedFile } from '../../swarm/index.ts'
+import { buildManifest, ContentError } from '../../content/index.ts'
+import type { FileTraits } from '../../wire/file-message.ts'
 import type { SentItem } from '../../wire/send-message.ts'
-import type { HashProgress, ShareError } from '../api/api.ts'
-import { NodeError } from '../api/errors.ts'
+import type { HashProgress } from '../api/api.ts'
 import { openOwn } from '../download/content-reader.ts'
+import type { Holdings } from '../holdings/holdings.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
-import { FOLDER_MIME } from '../share/entries/share-entries.ts'
-import type { Shares } from '../share/shares.ts'
+import { HashMeter } from '../share/hashing/hash-meter.ts'
+import { isSameState } from '../share/share-files.ts'
+import type { FileHasher, HashCache, HashedFile, InventoryItem } from '../share/share-ports.ts'
+import { forEachLimit } from '../timing/for-each-limit.ts'
 import { runInSlices } from '../timing/run-in-slices.ts'
-import type { OfferedFile } from './send-ports.ts'
+import { FilesChanged } from './errors.ts'
+import { emptyFolders, type Selection } from './selection.ts'
+import type { OfferedItem, SendScanner } from './send-ports.ts'
 
-/** Shares that are kept and announced nowhere, and the files in them. */
-export interface HiddenShares {
-  shares: Shares
-  served: BlockSource
+/** Files handed to the hasher at once: enough to fill its batches. */
+const CONCURRENT_HASHES = 256
+const CONCURRENT_STATS = 32
+/** Smaller files are hashed about as quickly as they are looked up, so they bypass the cache. */
+const MIN_CACHED_BYTES = 1024 * 1024
+
+type SelectedFile = Extract<InventoryItem, { kind: 'file' }>
+
+export interface SentFilesPorts {
+  self: PeerKey
+  scanner: SendScanner
+  hasher: FileHasher
+  cache: Pick<HashCache, 'digests' | 'put'>
+  holdings: Pick<Holdings, 'hold' | 'find'>
+  /** Logs an error that does not end the send. */
+  onError(error: unknown): void
 }
 
 export class SentFiles {
-  readonly #self: PeerKey
-  readonly #hidden: HiddenShares
-  /** Around several things that are sent together. */
-  #around = new FolderTree()
-  readonly #ended = new AbortController()
-  #names: string[] = []
+  readonly selection: Selection
+  /** Bytes. */
+  readonly size: number
+  readonly #ports: SentFilesPorts
+  readonly #ended: AbortController
+  readonly #files: SelectedFile[]
+  readonly #hashed = new Map<SelectedFile, HashedFile>()
+  readonly #meter = new HashMeter(() => performance.now())
+  #hashedBytes = 0
+  #checking: Promise<void> | undefined
+  #rehashing: Promise<void> | undefined
 
-  constructor(self: PeerKey, hidden: HiddenShares) {
-    this.#self = self
-    this.#hidden = hidden
+  /** @param ended - the files are served until it aborts; a change aborts it with `FilesChanged` */
+  constructor(selection: Selection, ports: SentFilesPorts, ended: AbortController) {
+    this.selection = selection
+    this.#ports = ports
+    this.#ended = ended
+    this.#files = selection.items.filter(item => item.kind === 'file')
+    this.size = this.#files.reduce((sum, { file }) => sum + file.size, 0)
   }
 
-  /** `holiday`, or `a.jpg and 2 more`. */
-  get name(): string {
-    const [first = '', ...others] = this.#names
-    return others.length === 0 ? first : `${first} and ${others.length} more`
+  get hashing(): HashProgress {
+    const total = { files: this.#files.length, bytes: this.size }
+    return this.#meter.progress(total, { files: this.#hashed.size, bytes: this.#hashedBytes })
   }
 
-  get hashing(): HashProgress | null {
-    return this.#hidden.shares.list().find(({ progress }) => progress !== null)?.progress ?? null
-  }
+  /** Hashes the files and serves them to `audience`. @throws FilesChanged; NodeError `disk` */
+  async serve(audience: (asker: PeerKey) => boolean): Promise<SentItem> {
+    const { name, root, items } = this.selection
+    const { signal } = this.#ended
+    const tree = new FolderTree()
+    await forEachLimit(this.#files, CONCURRENT_HASHES, async selected => {
+      const hashed = this.#cached(selected) ?? (await this.#hash(selected))
+      this.#hashed.set(selected, hashed)
+      this.#hashedBytes += selected.file.size
+      tree.set(selected.path, { cid: hashed.root, size: selected.file.size })
+    })
+    for (const path of emptyFolders(items)) tree.addFolder(path)
+    await runInSlices(tree.build())
+    signal.throwIfAborted()
 
-  /** What is left out, and why. */
-  get errors(): ShareError[] {
-    return this.#hidden.shares.list().flatMap(({ errors }) => errors)
-  }
-
-  /** Resolves before anything is hashed. @throws NodeError `bad-input` for what cannot be shared either */
-  async open(paths: readonly string[]): Promise<void> {
-    const { shares } = this.#hidden
-    this.#names = paths.map(path => basename(path).normalize('NFC'))
-    const twice = this.#names.find((name, i) => this.#names.indexOf(name) < i)
-    if (twice !== undefined) {
-      const message = `two of them are called ${twice}: send them one after the other`
-      throw new NodeError({ code: 'bad-input', field: 'paths', message })
-    }
-    await shares.start(this.#ended.signal)
-    for (const path of paths) await shares.share(path, { to: [] })
-  }
-
-  /** Resolves when all is hashed. @throws NodeError `bad-input` when nothing of it can be sent */
-  async item(signal: AbortSignal): Promise<SentItem> {
-    const { shares } = this.#hidden
-    const all = await shares.scan(undefined, { signal })
-    const size = all.reduce((sum, { bytes }) => sum + bytes, 0)
-    const cid = all.length === 1 ? all[0]?.cid : await this.#cidOfAll()
-    if (cid != null && all.some(({ files }) => files > 0)) return { cid, name: this.name, size }
-    const why = this.errors[0]?.message ?? 'there is no file in it'
-    throw new NodeError({ code: 'bad-input', field: 'paths', message: `cannot send ${this.name}: ${why}` })
-  }
-
-  /** For whoever may have it. */
-  async find(root: string): Promise<ServedFile | undefined> {
-    const { served } = this.#hidden
-    const found = await served.find(root, this.#self)
-    const file = found ?? this.#around.find(root)
-    return file && { ...file, restricted: true }
-  }
-
-  /** Each for itself, as a browser gets them. */
-  each(): OfferedFile[] {
-    const files = this.#hidden.shares.entries().filter(({ mime }) => mime !== FOLDER_MIME)
-    return files.map(({ cid, path, size, modified, mime }) => ({
-      path,
-      size,
-      modified,
-      open: async signal => {
-        const content = await openOwn(cid, { own: this, self: this.#self, mimeOf: () => mime }, signal)
-        if (content === undefined)
-          throw new NodeError({ code: 'conflict', message: `${path} has changed since: send it again` })
-        return content
-      }
+    const cidOf = (item: InventoryItem): string =>
+      (item.kind === 'file' ? this.#hashed.get(item)?.root : tree.cidAt(item.path)) as string
+    const cid = root === '' ? (tree.cid as string) : cidOf(items[0] as InventoryItem)
+    const traits = traitsByCid(items, cidOf)
+    const files = [...this.#hashed.values()].map(({ root, ...hashed }) => ({
+      ...hashed,
+      cid: root,
+      traits: traits.get(root)
     }))
+    const folders = [...new Set([cid, ...traits.keys()])]
+      .flatMap(each => tree.find(each) ?? [])
+      .map(folder => ({ ...folder, private: traits.get(folder.root)?.private }))
+    const onStale = (): void => void this.checkUnchanged().catch(this.#ports.onError)
+    const held = this.#ports.holdings.hold({ files, folders }, { audience, onStale })
+    signal.addEventListener('abort', () => held[Symbol.dispose]())
+    return { cid, name, size: this.size }
   }
 
-  async close(): Promise<void> {
-    this.#ended.abort()
-    await this.#hidden.shares.stop()
+  /** Compares each file's size, date and inode with the selected state. @throws FilesChanged */
+  checkUnchanged(): Promise<void> {
+    this.#checking ??= this.#checkEach(async ({ file }) => {
+      const now = await this.#ports.scanner.facts(file.absolute)
+      return now !== undefined && isSameState(now, file)
+    }).finally(() => {
+      this.#checking = undefined
+    })
+    return this.#checking
   }
 
-  async #cidOfAll(): Promise<string | undefined> {
-    const around = new FolderTree()
-    for (const entry of this.#hidden.shares.entries())
-      if (entry.mime !== FOLDER_MIME) around.set(entry.path, entry)
-    await runInSlices(around.build())
-    this.#around = around
-    return around.cid
+  /** Finds changes that kept size and date. Runs once, because a receiver can trigger it. @throws FilesChanged */
+  rehash(): Promise<void> {
+    this.#rehashing ??= this.#checkEach(
+      async selected => (await this.#hash(selected)).root === this.#hashed.get(selected)?.root
+    )
+    return this.#rehashing
   }
+
+  /** The files, and the folders that their paths do not fully describe. Call after `serve`. */
+  offered(): OfferedItem[] {
+    const { items } = this.selection
+    const empty = new Set(emptyFolders(items))
+    return items.flatMap((item): OfferedItem | [] => {
+      const { path, mode, modified } = item
+      if (item.kind === 'folder') return empty.has(path) || isPrivate(item) ? { path, mode, modified } : []
+      const { root: cid, file } = this.#hashed.get(item) as HashedFile
+      const read = (range?: { start?: number; end?: number }): AsyncIterable<Uint8Array> =>
+        this.#read(path, cid, range)
+      return { path, mode, modified, content: { cid, name: basename(path), size: file.size, read } }
+    })
+  }
+
+  async *#read(
+    path: string,
+    cid: string,
+    range?: { start?: number; end?: number }
+  ): AsyncGenerator<Uint8Array> {
+    const { holdings, self, onError } = this.#ports
+    try {
+      const content = await openOwn(cid, { own: holdings, self, mimeOf: () => '' }, this.#ended.signal)
+      if (content !== undefined) return yield* content.read(range)
+    } catch (error) {
+      onError(error)
+    }
+    throw this.#changed([path])
+  }
+
+  async #checkEach(isUnchanged: (selected: SelectedFile) => Promise<boolean>): Promise<void> {
+    const changed: string[] = []
+    await forEachLimit(this.#files, CONCURRENT_STATS, async selected => {
+      this.#ended.signal.throwIfAborted()
+      if (!(await isUnchanged(selected))) changed.push(selected.path)
+    })
+    if (changed.length > 0) throw this.#changed(changed.sort())
+  }
+
+  #changed(paths: readonly string[]): FilesChanged {
+    const error = new FilesChanged(paths)
+    this.#ended.abort(error)
+    return error
+  }
+
+  #cached({ file }: SelectedFile): HashedFile | undefined {
+    const digests = this.#withCache(file.size, cache => cache.digests(file))
+    return digests && { file, digests, root: buildManifest(digests, file.size).root }
+  }
+
+  async #hash({ path, file }: SelectedFile): Promise<HashedFile> {
+    try {
+      const onProgress = (bytes: number): void => this.#meter.add(bytes)
+      const digests = await this.#ports.hasher.hash(file, { signal: this.#ended.signal, onProgress })
+      this.#meter.end(file.size)
+      const hashed = { file, digests, root: buildManifest(digests, file.size).root }
+      this.#withCache(file.size, cache => cache.put([hashed]))
+      return hashed
+    } catch (error) {
+      throw error instanceof ContentError ? this.#changed([path]) : error
+    }
+  }
+
+  /** A cache that fails, as on a full disk, only costs time. */
+  #withCache<T>(sizeBytes: number, use: (cache: SentFilesPorts['cache']) => T): T | undefined {
+    try {
+      return sizeBytes < MIN_CACHED_BYTES ? undefined : use(this.#ports.cache)
+    } catch (error) {
+      this.#ports.onError(error)
+      return undefined
+    }
+  }
+}
+
+/** Other users of the machine cannot read it. */
+function isPrivate({ mode }: InventoryItem): boolean {
+  return (mode & 0o004) === 0
+}
+
+/** Content is requested by cid, so identical items share their traits: one private item makes all of them private. */
+function traitsByCid(
+  items: readonly InventoryItem[],
+  cidOf: (item: InventoryItem) => string
+): Map<string, FileTraits> {
+  const traits = new Map<string, FileTraits>()
+  for (const item of items) {
+    const cid = cidOf(item)
+    traits.set(cid, {
+      ...(item.modified >= 0 && { modified: item.modified }),
+      ...((item.mode & 0o111) !== 0 && { executable: true }),
+      ...(isPrivate(item) && { private: true }),
+      ...traits.get(cid)
+    })
+  }
+  return traits
 }

@@ -23,7 +23,7 @@ export function SendPanel() {
         </button>
       </section>
     )
-  const { name, code, command, url, progress, isOver, failure } = value
+  const { name, code, command, url, leftOut, progress, isOver, failure } = value
   const size = progress?.size ?? null
   return (
     <section class="send">
@@ -34,6 +34,18 @@ export function SendPanel() {
         </b>
         {size !== null && `, ${w.f.bytes(size)}`}
       </p>
+      {leftOut !== undefined && (
+        <>
+          <p class="trouble">{w.notSent}</p>
+          <ul class="left-out">
+            {leftOut.map(({ path, message }) => (
+              <li key={path}>
+                <bdi>{path}</bdi>: {message}
+              </li>
+            ))}
+          </ul>
+        </>
+      )}
       {code !== undefined && !isOver && failure === undefined && (
         <>
           <h2>{w.tellCode}</h2>
@@ -81,8 +93,12 @@ export function SendPanel() {
 function State({ sent: { progress, isOver, failure } }: { sent: Sent }) {
   const w = words.value
   if (failure !== undefined) return <p class="trouble">{failure}</p>
-  const receiver = progress?.receivers[0]
+  const receivers = progress?.receivers ?? []
+  const complete = receivers.filter(({ hasAll }) => hasAll)
+  const receiver = complete.find(({ isBrowser }) => !isBrowser) ?? complete[0] ?? receivers[0]
   const name = receiver === undefined ? '' : receiver.isBrowser ? w.thePhone : shownName(receiver)
+  if (receiver?.isBrowser && receiver.hasAll) return <p>{w.sentToPhone}</p>
+  if (receiver?.problem !== undefined) return <p class="trouble">{receiver.problem}</p>
   if (isOver) return <p>{name === '' ? w.sendOver : <bdi>{w.friendHas(name)}</bdi>}</p>
   if (receiver !== undefined)
     return (
@@ -97,7 +113,7 @@ function State({ sent: { progress, isOver, failure } }: { sent: Sent }) {
     <p class="life">
       <Wave />
       <span>
-        {progress?.state === 'hashing' ? w.preparing : w.waitFriend}
+        {progress === undefined || progress.state === 'hashing' ? w.preparing : w.waitFriend}
         {(progress?.wrongCodes ?? 0) > 0 && ` ${w.guesses(progress?.wrongCodes ?? 0)}`}
       </span>
     </p>

@@ -2,7 +2,7 @@
  * What this page hands over with a code. The node sends for as long as somebody listens, so it ends with the page.
  */
 import { signal } from '@preact/signals'
-import type { SendEvent, SendProgress } from '../../node/api/api.ts'
+import type { SendEvent, SendProgress, ShareError } from '../../node/api/api.ts'
 import { stream } from '../api/client.ts'
 
 export interface Sent {
@@ -11,6 +11,7 @@ export interface Sent {
   command?: string
   /** What a phone without p2pnode opens; none where it could not reach this node. */
   url?: string
+  leftOut?: ShareError[] | undefined
   progress?: SendProgress
   isOver?: boolean
   failure?: string
@@ -31,7 +32,7 @@ export async function send(path: string): Promise<void> {
   const body = { paths: [path], web: true }
   try {
     for await (const { data } of stream<SendEvent>('POST', '/sends', { body, signal })) {
-      if (data.type === 'code') add({ code: data.code, command: data.command })
+      if (data.type === 'code') add({ code: data.code, command: data.command, leftOut: data.errors })
       else if (data.type === 'web') add(/\/\/127\./.test(data.url) ? {} : { url: data.url })
       else add({ progress: data, isOver: data.type === 'done' })
     }

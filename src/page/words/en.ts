@@ -224,16 +224,21 @@ export const en = {
   copies: {
     order: 'Keep copies elsewhere',
     ownTitle: 'Copies on other computers',
+    putAt: (time: string) => `Version of ${time}.`,
+    old: 'Old version: a newer one was put since.',
+    changed: 'The original has changed since.',
+    damaged: 'has a damaged or incomplete copy.',
+    leftOut: (names: string) => `Not in the copies: ${names}`,
     ownHelp:
-      'Copies stay available for up to 90 days while you are away. Whoever holds one can read it, unless it is encrypted.',
+      'Copies stay available for up to 90 days while you are away. Anyone in the network can find and read them, unless they are encrypted.',
     keptTitle: 'Copies you keep for others',
     room: (used: string, free: string) => `${used} used, ${free} free.`,
     count: (copies: number, wanted: number) => `${copies} of ${wanted} ${wanted === 1 ? 'copy' : 'copies'}.`,
     states: {
       safe: '',
       copying: 'Copying…',
-      short: 'No other computer has room right now.',
-      lost: 'Lost: you no longer have it, and no holder answers.'
+      short: 'No other computer has room right now. A computer offers room with: p2pnode start --pledge SIZE',
+      lost: 'Lost: you no longer have it, and no holder that answers has an intact copy.'
     },
     holders: {
       here: (since: string) => `has had it since ${since}.`,
@@ -271,6 +276,8 @@ export const en = {
   waitFriend: 'Waiting for your friend. The code works once, for a day. Keep this page open.',
   friendGets: (name: string) => `${name} is downloading it.`,
   friendHas: (name: string) => `${name} has it all.`,
+  notSent: 'Not sent:',
+  sentToPhone: 'Sent to the phone. Check there that it was saved.',
   sendOver: 'It has arrived.',
   guesses: (n: number) => (n === 1 ? 'One wrong code was tried.' : `${n} wrong codes were tried.`),
   sendAnother: 'Hand over something else',

@@ -228,16 +228,22 @@ export const es: Words = {
   copies: {
     order: 'Guardar copias fuera',
     ownTitle: 'Copias en otros equipos',
+    putAt: time => `Versión del ${time}.`,
+    old: 'Versión antigua: hay otra más reciente.',
+    changed: 'El original ha cambiado desde entonces.',
+    damaged: 'tiene una copia dañada o incompleta.',
+    leftOut: names => `No incluido en las copias: ${names}`,
     ownHelp:
-      'Las copias siguen disponibles hasta 90 días mientras no estás. Quien guarda una puede leerla, salvo que esté cifrada.',
+      'Las copias siguen disponibles hasta 90 días mientras no estás. Cualquiera en la red puede encontrarlas y leerlas, salvo que estén cifradas.',
     keptTitle: 'Copias que guardas para otros',
     room: (used, free) => `${used} en uso, ${free} libres.`,
     count: (copies, wanted) => `${copies} de ${wanted} ${wanted === 1 ? 'copia' : 'copias'}.`,
     states: {
       safe: '',
       copying: 'Copiando…',
-      short: 'Ningún otro equipo tiene espacio ahora.',
-      lost: 'Perdido: ya no lo tienes y nadie que lo guarde responde.'
+      short:
+        'Ningún otro equipo tiene espacio ahora. Un equipo ofrece espacio con: p2pnode start --pledge TAMAÑO',
+      lost: 'Perdido: ya no lo tienes y ningún equipo que responde tiene una copia intacta.'
     },
     holders: {
       here: since => `tiene una copia (desde: ${since}).`,
@@ -277,6 +283,8 @@ export const es: Words = {
     'Esperando a la otra persona. El código sirve una vez, durante un día. Deja esta página abierta.',
   friendGets: name => `${name} lo está recibiendo.`,
   friendHas: name => `${name} lo tiene todo.`,
+  notSent: 'No se envía:',
+  sentToPhone: 'Enviado al móvil. Comprueba allí que se ha guardado.',
   sendOver: 'Ha llegado.',
   guesses: n => (n === 1 ? 'Alguien probó un código equivocado.' : `Se probaron ${n} códigos equivocados.`),
   sendAnother: 'Pasar otra cosa',

@@ -82,6 +82,10 @@ export declare namespace FileMessage {
         field: '$.node.restricted';
         value: boolean;
     }
+    interface FileMessageNodePrivateFieldEvent {
+        field: '$.node.private';
+        value: boolean;
+    }
     interface FileMessageBlockIdFieldEvent {
         field: '$.block.id';
         value: number;
@@ -104,6 +108,10 @@ export declare namespace FileMessage {
     }
     interface FileMessageBlockExecutableFieldEvent {
         field: '$.block.executable';
+        value: boolean;
+    }
+    interface FileMessageBlockPrivateFieldEvent {
+        field: '$.block.private';
         value: boolean;
     }
     interface FileMessageHaveIdFieldEvent {
@@ -158,7 +166,7 @@ export declare namespace FileMessage {
     }
     function encode(obj: Partial<FileMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FileMessage>): FileMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FileMessage>): Generator<FileMessageGetManifestIdFieldEvent | FileMessageGetManifestRootFieldEvent | FileMessageGetHaveIdFieldEvent | FileMessageGetHaveRootFieldEvent | FileMessageGetHaveFirstFieldEvent | FileMessageGetBlocksIdFieldEvent | FileMessageGetBlocksRootFieldEvent | FileMessageGetBlocksBlocksFieldEvent | FileMessageGetSourcesIdFieldEvent | FileMessageGetSourcesRootFieldEvent | FileMessageCancelIdFieldEvent | FileMessageGetLeavesIdFieldEvent | FileMessageGetLeavesRootsFieldEvent | FileMessageNodeIdFieldEvent | FileMessageNodeLengthFieldEvent | FileMessageNodeRestrictedFieldEvent | FileMessageBlockIdFieldEvent | FileMessageBlockBlockFieldEvent | FileMessageBlockLengthFieldEvent | FileMessageBlockRestrictedFieldEvent | FileMessageBlockModifiedFieldEvent | FileMessageBlockExecutableFieldEvent | FileMessageHaveIdFieldEvent | FileMessageHaveFirstFieldEvent | FileMessageHaveBitsFieldEvent | FileMessageHaveTotalFieldEvent | FileMessageSourcesIdFieldEvent | FileMessageSourcesSourcesPeerFieldEvent | FileMessageSourcesSourcesAddressesFieldEvent | FileMessageEndIdFieldEvent | FileMessageRefusedIdFieldEvent | FileMessageRefusedReasonFieldEvent | FileMessageRefusedBlockFieldEvent | FileMessageRefusedPositionFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FileMessage>): Generator<FileMessageGetManifestIdFieldEvent | FileMessageGetManifestRootFieldEvent | FileMessageGetHaveIdFieldEvent | FileMessageGetHaveRootFieldEvent | FileMessageGetHaveFirstFieldEvent | FileMessageGetBlocksIdFieldEvent | FileMessageGetBlocksRootFieldEvent | FileMessageGetBlocksBlocksFieldEvent | FileMessageGetSourcesIdFieldEvent | FileMessageGetSourcesRootFieldEvent | FileMessageCancelIdFieldEvent | FileMessageGetLeavesIdFieldEvent | FileMessageGetLeavesRootsFieldEvent | FileMessageNodeIdFieldEvent | FileMessageNodeLengthFieldEvent | FileMessageNodeRestrictedFieldEvent | FileMessageNodePrivateFieldEvent | FileMessageBlockIdFieldEvent | FileMessageBlockBlockFieldEvent | FileMessageBlockLengthFieldEvent | FileMessageBlockRestrictedFieldEvent | FileMessageBlockModifiedFieldEvent | FileMessageBlockExecutableFieldEvent | FileMessageBlockPrivateFieldEvent | FileMessageHaveIdFieldEvent | FileMessageHaveFirstFieldEvent | FileMessageHaveBitsFieldEvent | FileMessageHaveTotalFieldEvent | FileMessageSourcesIdFieldEvent | FileMessageSourcesSourcesPeerFieldEvent | FileMessageSourcesSourcesAddressesFieldEvent | FileMessageEndIdFieldEvent | FileMessageRefusedIdFieldEvent | FileMessageRefusedReasonFieldEvent | FileMessageRefusedBlockFieldEvent | FileMessageRefusedPositionFieldEvent>;
 }
 export interface GetManifest {
     id: number;
@@ -279,6 +287,7 @@ export interface Node {
     id: number;
     length: number;
     restricted?: boolean;
+    private?: boolean;
 }
 export declare namespace Node {
     const codec: () => Codec<Node>;
@@ -294,9 +303,13 @@ export declare namespace Node {
         field: '$.restricted';
         value: boolean;
     }
+    interface NodePrivateFieldEvent {
+        field: '$.private';
+        value: boolean;
+    }
     function encode(obj: Partial<Node>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Node>): Node;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Node>): Generator<NodeIdFieldEvent | NodeLengthFieldEvent | NodeRestrictedFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Node>): Generator<NodeIdFieldEvent | NodeLengthFieldEvent | NodeRestrictedFieldEvent | NodePrivateFieldEvent>;
 }
 export interface Block {
     id: number;
@@ -305,6 +318,7 @@ export interface Block {
     restricted?: boolean;
     modified?: number;
     executable?: boolean;
+    private?: boolean;
 }
 export declare namespace Block {
     const codec: () => Codec<Block>;
@@ -332,9 +346,13 @@ export declare namespace Block {
         field: '$.executable';
         value: boolean;
     }
+    interface BlockPrivateFieldEvent {
+        field: '$.private';
+        value: boolean;
+    }
     function encode(obj: Partial<Block>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Block>): Block;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Block>): Generator<BlockIdFieldEvent | BlockBlockFieldEvent | BlockLengthFieldEvent | BlockRestrictedFieldEvent | BlockModifiedFieldEvent | BlockExecutableFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Block>): Generator<BlockIdFieldEvent | BlockBlockFieldEvent | BlockLengthFieldEvent | BlockRestrictedFieldEvent | BlockModifiedFieldEvent | BlockExecutableFieldEvent | BlockPrivateFieldEvent>;
 }
 export interface Have {
     id: number;

@@ -1137,6 +1137,10 @@ export var Node;
                     w.uint32(24);
                     w.bool(obj.restricted);
                 }
+                if (obj.private != null) {
+                    w.uint32(32);
+                    w.bool(obj.private);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -1159,6 +1163,10 @@ export var Node;
                         }
                         case 3: {
                             obj.restricted = reader.bool();
+                            break;
+                        }
+                        case 4: {
+                            obj.private = reader.bool();
                             break;
                         }
                         default: {
@@ -1190,6 +1198,13 @@ export var Node;
                         case 3: {
                             yield {
                                 field: `${prefix}.restricted`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.private`,
                                 value: reader.bool()
                             };
                             break;
@@ -1250,6 +1265,10 @@ export var Block;
                     w.uint32(48);
                     w.bool(obj.executable);
                 }
+                if (obj.private != null) {
+                    w.uint32(56);
+                    w.bool(obj.private);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -1285,6 +1304,10 @@ export var Block;
                         }
                         case 6: {
                             obj.executable = reader.bool();
+                            break;
+                        }
+                        case 7: {
+                            obj.private = reader.bool();
                             break;
                         }
                         default: {
@@ -1337,6 +1360,13 @@ export var Block;
                         case 6: {
                             yield {
                                 field: `${prefix}.executable`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 7: {
+                            yield {
+                                field: `${prefix}.private`,
                                 value: reader.bool()
                             };
                             break;

@@ -42,8 +42,21 @@ export declare namespace SendMessage {
         field: '$.offer.size';
         value: number;
     }
+    interface SendMessageOfferAcknowledgesFieldEvent {
+        field: '$.offer.acknowledges';
+        value: boolean;
+    }
     interface SendMessageRefusedReasonFieldEvent {
         field: '$.refused.reason';
+        value: number;
+    }
+    interface SendMessageRefusedChangedFieldEvent {
+        field: '$.refused.changed[]';
+        index: number;
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface SendMessageRefusedChangedTotalFieldEvent {
+        field: '$.refused.changedTotal';
         value: number;
     }
     interface SendMessageReceivedBytesFieldEvent {
@@ -54,9 +67,13 @@ export declare namespace SendMessage {
         field: '$.received.all';
         value: boolean;
     }
+    interface SendMessageReceivedOutcomeFieldEvent {
+        field: '$.received.outcome';
+        value: number;
+    }
     function encode(obj: Partial<SendMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SendMessage>): SendMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SendMessage>): Generator<SendMessageAskAddressFieldEvent | SendMessageAskSidFieldEvent | SendMessageAskShareFieldEvent | SendMessageShareShareFieldEvent | SendMessageTagTagFieldEvent | SendMessageOfferCidFieldEvent | SendMessageOfferPathFieldEvent | SendMessageOfferSizeFieldEvent | SendMessageRefusedReasonFieldEvent | SendMessageReceivedBytesFieldEvent | SendMessageReceivedAllFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SendMessage>): Generator<SendMessageAskAddressFieldEvent | SendMessageAskSidFieldEvent | SendMessageAskShareFieldEvent | SendMessageShareShareFieldEvent | SendMessageTagTagFieldEvent | SendMessageOfferCidFieldEvent | SendMessageOfferPathFieldEvent | SendMessageOfferSizeFieldEvent | SendMessageOfferAcknowledgesFieldEvent | SendMessageRefusedReasonFieldEvent | SendMessageRefusedChangedFieldEvent | SendMessageRefusedChangedTotalFieldEvent | SendMessageReceivedBytesFieldEvent | SendMessageReceivedAllFieldEvent | SendMessageReceivedOutcomeFieldEvent>;
 }
 export interface Ask {
     address: Uint8Array<ArrayBuffer>;
@@ -111,6 +128,7 @@ export interface Offer {
     cid: Uint8Array<ArrayBuffer>;
     path: Uint8Array<ArrayBuffer>;
     size: number;
+    acknowledges?: boolean;
 }
 export declare namespace Offer {
     const codec: () => Codec<Offer>;
@@ -126,12 +144,18 @@ export declare namespace Offer {
         field: '$.size';
         value: number;
     }
+    interface OfferAcknowledgesFieldEvent {
+        field: '$.acknowledges';
+        value: boolean;
+    }
     function encode(obj: Partial<Offer>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Offer>): Offer;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Offer>): Generator<OfferCidFieldEvent | OfferPathFieldEvent | OfferSizeFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Offer>): Generator<OfferCidFieldEvent | OfferPathFieldEvent | OfferSizeFieldEvent | OfferAcknowledgesFieldEvent>;
 }
 export interface Refused {
     reason: number;
+    changed: Uint8Array<ArrayBuffer>[];
+    changedTotal?: number;
 }
 export declare namespace Refused {
     const codec: () => Codec<Refused>;
@@ -139,13 +163,23 @@ export declare namespace Refused {
         field: '$.reason';
         value: number;
     }
+    interface RefusedChangedFieldEvent {
+        field: '$.changed[]';
+        index: number;
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface RefusedChangedTotalFieldEvent {
+        field: '$.changedTotal';
+        value: number;
+    }
     function encode(obj: Partial<Refused>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Refused>): Refused;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Refused>): Generator<RefusedReasonFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Refused>): Generator<RefusedReasonFieldEvent | RefusedChangedFieldEvent | RefusedChangedTotalFieldEvent>;
 }
 export interface Received {
     bytes: number;
     all: boolean;
+    outcome?: number;
 }
 export declare namespace Received {
     const codec: () => Codec<Received>;
@@ -157,7 +191,11 @@ export declare namespace Received {
         field: '$.all';
         value: boolean;
     }
+    interface ReceivedOutcomeFieldEvent {
+        field: '$.outcome';
+        value: number;
+    }
     function encode(obj: Partial<Received>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Received>): Received;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Received>): Generator<ReceivedBytesFieldEvent | ReceivedAllFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Received>): Generator<ReceivedBytesFieldEvent | ReceivedAllFieldEvent | ReceivedOutcomeFieldEvent>;
 }

@@ -1,4 +1,4 @@
-import { decodeMessage, encodeMessage, message, streamMessage } from 'protons-runtime';
+import { decodeMessage, encodeMessage, MaxLengthError, message, streamMessage } from 'protons-runtime';
 import { alloc as uint8ArrayAlloc } from 'uint8arrays/alloc';
 export var SendMessage;
 (function (SendMessage) {
@@ -497,6 +497,10 @@ export var Offer;
                     w.uint32(24);
                     w.uint64Number(obj.size);
                 }
+                if (obj.acknowledges != null) {
+                    w.uint32(32);
+                    w.bool(obj.acknowledges);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -520,6 +524,10 @@ export var Offer;
                         }
                         case 3: {
                             obj.size = reader.uint64Number();
+                            break;
+                        }
+                        case 4: {
+                            obj.acknowledges = reader.bool();
                             break;
                         }
                         default: {
@@ -552,6 +560,13 @@ export var Offer;
                             yield {
                                 field: `${prefix}.size`,
                                 value: reader.uint64Number()
+                            };
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.acknowledges`,
+                                value: reader.bool()
                             };
                             break;
                         }
@@ -591,12 +606,23 @@ export var Refused;
                     w.uint32(8);
                     w.uint32(obj.reason);
                 }
+                if (obj.changed != null && obj.changed.length > 0) {
+                    for (const value of obj.changed) {
+                        w.uint32(18);
+                        w.bytes(value);
+                    }
+                }
+                if (obj.changedTotal != null) {
+                    w.uint32(24);
+                    w.uint32(obj.changedTotal);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
             }, (reader, length, opts = {}) => {
                 const obj = {
-                    reason: 0
+                    reason: 0,
+                    changed: []
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -604,6 +630,17 @@ export var Refused;
                     switch (tag >>> 3) {
                         case 1: {
                             obj.reason = reader.uint32();
+                            break;
+                        }
+                        case 2: {
+                            if (opts.limits?.changed != null && obj.changed.length === opts.limits.changed) {
+                                throw new MaxLengthError('Decode error - repeated field "changed" had too many elements');
+                            }
+                            obj.changed.push(reader.bytes());
+                            break;
+                        }
+                        case 3: {
+                            obj.changedTotal = reader.uint32();
                             break;
                         }
                         default: {
@@ -614,6 +651,9 @@ export var Refused;
                 }
                 return obj;
             }, function* (reader, length, prefix, opts = {}) {
+                const obj = {
+                    changed: 0
+                };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
                     const tag = reader.uint32();
@@ -621,6 +661,25 @@ export var Refused;
                         case 1: {
                             yield {
                                 field: `${prefix}.reason`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            if (opts.limits?.changed != null && obj.changed === opts.limits.changed) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "changed" had too many elements');
+                            }
+                            yield {
+                                field: `${prefix}.changed[]`,
+                                index: obj.changed,
+                                value: reader.bytes()
+                            };
+                            obj.changed++;
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.changedTotal`,
                                 value: reader.uint32()
                             };
                             break;
@@ -665,6 +724,10 @@ export var Received;
                     w.uint32(16);
                     w.bool(obj.all);
                 }
+                if (obj.outcome != null) {
+                    w.uint32(24);
+                    w.uint32(obj.outcome);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -683,6 +746,10 @@ export var Received;
                         }
                         case 2: {
                             obj.all = reader.bool();
+                            break;
+                        }
+                        case 3: {
+                            obj.outcome = reader.uint32();
                             break;
                         }
                         default: {
@@ -708,6 +775,13 @@ export var Received;
                             yield {
                                 field: `${prefix}.all`,
                                 value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.outcome`,
+                                value: reader.uint32()
                             };
                             break;
                         }

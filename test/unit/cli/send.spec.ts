@@ -18,7 +18,7 @@ describe('send', () => {
     assert.deepEqual(cli.node.asked, [['send', { paths: ['/here/photo.jpg', '/here/notes'], keep: false }]])
     assert.match(err, /^photo\.jpg: waiting for somebody with the code$/m)
     assert.match(err, /^photo\.jpg: 50%, 6 B of 12 B, 3 B\/s, to bob~/m)
-    assert.match(err, /^wrong codes tried: 1; with the fifth this one ends$/m)
+    assert.match(err, /^wrong codes tried: 1; the code expires after 5 wrong attempts$/m)
     assert.match(err, /^photo\.jpg has arrived: bob~/m)
   })
 

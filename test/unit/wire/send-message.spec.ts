@@ -37,7 +37,12 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, deco
   ['a name that is a path', 'malformed', 'name', () => named('a/b')],
   ['a name that leads out', 'malformed', 'path', () => named('..')],
   ['a name of over 255 bytes', 'too-long', 'name', () => named('a'.repeat(256))],
-  ['a refusal for no known reason', 'out-of-range', 'reason', () => read({ refused: { reason: 6 } })]
+  [
+    'a refusal for no known reason',
+    'out-of-range',
+    'reason',
+    () => read({ refused: { changed: [], reason: 6 } })
+  ]
 ]
 
 describe('messages of the send protocol', () => {

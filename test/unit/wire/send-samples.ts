@@ -2,7 +2,7 @@
  * One small message of every kind of the send protocol, and a generator of any valid one.
  */
 import fc from 'fast-check'
-import type { SendMessage } from '../../../src/wire/send-message.ts'
+import { type SendMessage, stoppedBy } from '../../../src/wire/send-message.ts'
 import { anyEntry } from './arbitraries.ts'
 import { CID_TEXT } from './samples.ts'
 
@@ -36,5 +36,12 @@ export const anySendMessage: fc.Arbitrary<SendMessage> = fc.oneof(
     type: fc.constant('refused' as const),
     reason: fc.constantFrom('unknown' as const, 'busy' as const, 'used' as const, 'over' as const)
   }),
-  fc.record({ type: fc.constant('received' as const), bytes: counts, all: fc.boolean() })
+  fc.record({ type: fc.constant('received' as const), bytes: counts, all: fc.boolean() }),
+  anyEntry.map(
+    ({ cid, name, size }): SendMessage => ({ type: 'offer', cid, name, size, acknowledges: true })
+  ),
+  fc.array(anyEntry, { maxLength: 40 }).map(entries => stoppedBy(entries.map(({ path }) => path))),
+  fc
+    .constantFrom('saved', 'partial', 'failed', 'corrupt')
+    .map((outcome): SendMessage => ({ type: 'received', bytes: 1, all: false, outcome }))
 )

@@ -4,11 +4,14 @@
  * a launcher that is.
  */
 import type { FileTraits } from '../../../wire/file-message.ts'
+import { errorCode } from '../common/disk-error.ts'
 
 /** First bytes of scripts (#!), of ELF and of Mach-O. */
 const PROGRAMS = ['2321', '7f454c46', 'cffaedfe', 'cefaedfe', 'cafebabe'].map(hex => Buffer.from(hex, 'hex'))
 /** As many as the longest of them has. */
 export const HEAD_BYTES = 4
+export const PRIVATE_FILE_MODE = 0o600
+export const PRIVATE_FOLDER_MODE = 0o700
 
 export function traitsOf({ mode, mtimeNs }: { mode: number | bigint; mtimeNs: bigint }): FileTraits {
   const modified = Number(mtimeNs / 1_000_000n)
@@ -26,13 +29,24 @@ export function traitsOf({ mode, mtimeNs }: { mode: number | bigint; mtimeNs: bi
  * @returns `date` in seconds, as `utimes` takes it
  */
 export function traitsToSet(
-  { modified, executable }: FileTraits,
+  { modified, executable, private: isPrivate }: FileTraits,
   head: Uint8Array,
   { mode, now }: { mode: number; now: number }
 ): { mode?: number; date?: number } {
+  const base = mode & (isPrivate ? PRIVATE_FILE_MODE : 0o666)
   return {
-    ...(executable && isProgram(head) ? { mode: (mode & 0o666) | ((mode & 0o444) >> 2) } : {}),
+    ...(isPrivate ? { mode: base } : {}),
+    ...(executable && isProgram(head) ? { mode: base | ((base & 0o444) >> 2) } : {}),
     ...(modified !== undefined && modified <= now ? { date: modified / 1_000 } : {})
+  }
+}
+
+/** FAT and some network disks have no modes, and reject a change. */
+export async function whereModesExist(chmod: Promise<void>): Promise<void> {
+  try {
+    await chmod
+  } catch (error) {
+    if (!['EPERM', 'ENOTSUP', 'ENOSYS'].includes(errorCode(error) ?? '')) throw error
   }
 }
 

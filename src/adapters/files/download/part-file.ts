@@ -14,6 +14,7 @@ import { BLOCK_BYTES, MAX_NAME_BYTES } from '../../../wire/limits.ts'
 import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
 import { makeFolder, syncFolder } from '../common/sync-folder.ts'
 import { applyKey } from './apply-key.ts'
+import { PRIVATE_FILE_MODE, whereModesExist } from './file-traits.ts'
 import { roomFault } from './free-room.ts'
 import { safeName } from './safe-name.ts'
 import type { WriteThread } from './write-thread.ts'
@@ -118,6 +119,12 @@ export class PartFile {
       this.#syncing.catch(() => undefined)
     }
     return isRight
+  }
+
+  async makePrivate(): Promise<void> {
+    await whereModesExist(this.#handle.chmod(PRIVATE_FILE_MODE)).catch(error => {
+      throw diskError(error, 'write', this.path)
+    })
   }
 
   /** What lies at the place of leaf `block`: its bytes, if they were written; fewer at the end of the file. */

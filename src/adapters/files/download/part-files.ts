@@ -2,7 +2,7 @@
  * The disk as downloads see it.
  */
 
-import { lstat, open, stat } from 'node:fs/promises'
+import { chmod, lstat, open, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { blockCount, buildManifest, type Manifest, sha256 } from '../../../content/index.ts'
 import type { PartFiles } from '../../../node/download/download-ports.ts'
@@ -10,6 +10,7 @@ import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
 import { makeFolder, syncFolder } from '../common/sync-folder.ts'
 import { applyKey } from './apply-key.ts'
+import { PRIVATE_FOLDER_MODE, whereModesExist } from './file-traits.ts'
 import { diskOf } from './free-room.ts'
 import type { MountedDisks } from './mounted-disks.ts'
 import { deletePart, deletePartsIn, deleteStrayParts, openPartFile, partPath } from './part-file.ts'
@@ -24,7 +25,7 @@ export function diskPartFiles(disks?: MountedDisks): PartFiles & { stop(): Promi
     ...FILES,
     checkMounted,
     open: options => checkMounted(dirname(options.target)).then(() => openPartFile(options, thread)),
-    openFolder: path => checkMounted(path).then(() => openFolder(path)),
+    openFolder: (path, isPrivate) => checkMounted(path).then(() => openFolder(path, isPrivate)),
     expectSmall: () => thread.start(),
     async place(files) {
       if (files[0] !== undefined) await checkMounted(dirname(files[0].target))
@@ -68,13 +69,14 @@ const FILES: Omit<PartFiles, 'checkMounted' | 'open' | 'openFolder' | 'expectSma
   }
 }
 
-async function openFolder(path: string): Promise<{ path: string; isNew: boolean }> {
+async function openFolder(path: string, isPrivate = false): Promise<{ path: string; isNew: boolean }> {
   try {
     for (let number = 1; ; number++) {
       const folder = number === 1 ? path : join(dirname(path), numberedName(basename(path), number))
       const facts = await stat(folder).catch(() => undefined)
       if (facts !== undefined && !facts.isDirectory()) continue
       const made = await makeFolder(folder)
+      if (isPrivate && made !== undefined) await whereModesExist(chmod(folder, PRIVATE_FOLDER_MODE))
       return { path: folder, isNew: made !== undefined }
     }
   } catch (error) {

@@ -18,6 +18,8 @@ const SCHEMA = z.looseObject({
   forReaders: z.boolean().optional(),
   isTemporary: z.boolean().optional(),
   only: z.array(z.string()).optional(),
+  filtered: z.boolean().optional(),
+  code: z.string().optional(),
   restricted: z.boolean().optional(),
   from: z.string().optional(),
   isReplica: z.boolean().optional(),

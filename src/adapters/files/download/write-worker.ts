@@ -28,7 +28,7 @@ import type { FileTraits } from '../../../wire/file-message.ts'
 import { answerRequests } from '../common/answering-thread.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
 import { applyKey } from './apply-key.ts'
-import { HEAD_BYTES, traitsToSet } from './file-traits.ts'
+import { HEAD_BYTES, PRIVATE_FILE_MODE, traitsToSet } from './file-traits.ts'
 import { roomFault } from './free-room.ts'
 import { placeFile } from './place-file.ts'
 
@@ -129,7 +129,8 @@ function attempt<T>({ part, target, bytes }: FileToPlace, work: () => T): Step<T
 }
 
 function prepare({ part, bytes, size, traits = {} }: FileToPlace): number {
-  const fd = bytes === undefined ? openSync(part, 'r+') : create(part)
+  const fd =
+    bytes === undefined ? openSync(part, 'r+') : create(part, traits.private ? PRIVATE_FILE_MODE : undefined)
   try {
     for (let at = 0; bytes !== undefined && at < size; ) at += writeSync(fd, bytes, at, size - at, at)
     // An earlier run may have left more behind it.
@@ -144,7 +145,7 @@ function prepare({ part, bytes, size, traits = {} }: FileToPlace): number {
 
 /** A disk without dates or rights keeps its own: the content is what was asked for. */
 function setTraits(fd: number, traits: FileTraits): void {
-  if (traits.modified === undefined && traits.executable === undefined) return
+  if (traits.modified === undefined && traits.executable === undefined && !traits.private) return
   try {
     const head = Buffer.alloc(HEAD_BYTES)
     readSync(fd, head, 0, HEAD_BYTES, 0)
@@ -154,13 +155,13 @@ function setTraits(fd: number, traits: FileTraits): void {
   } catch {}
 }
 
-function create(part: string): number {
+function create(part: string, mode?: number): number {
   try {
-    return openSync(part, 'w+')
+    return openSync(part, 'w+', mode)
   } catch (error) {
     if (!isMissing(error)) throw error
     mkdirSync(dirname(part), { recursive: true })
-    return openSync(part, 'w+')
+    return openSync(part, 'w+', mode)
   }
 }
 

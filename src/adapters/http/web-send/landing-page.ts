@@ -19,7 +19,7 @@ const WORDS = {
   en: {
     sends: 'sends you',
     save: 'Save',
-    open: 'This connection is not encrypted: others in this network could read along.'
+    open: 'This connection is not encrypted: anyone on this network can intercept it.'
   },
   es: {
     sends: 'te envía',

@@ -7,12 +7,12 @@
 import { randomBytes } from 'node:crypto'
 import type { AddressInfo } from 'node:net'
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify'
-import type { Content } from '../../../node/api/api.ts'
-import type { WebDoor, WebOffer } from '../../../node/send/send-ports.ts'
+import type { OfferedContent, WebDoor, WebOffer } from '../../../node/send/send-ports.ts'
 import { sendContent } from '../content.ts'
 import { sameToken } from '../guard.ts'
 import { close } from '../server.ts'
 import { landingPage, POLICY } from './landing-page.ts'
+import { SentRanges } from './sent-ranges.ts'
 import { zipOf } from './zip.ts'
 
 /** One that a firewall can be opened for; when it is taken, any. */
@@ -20,6 +20,8 @@ const PORT = 4802
 const PATH_BYTES = 16
 /** That fetch the same thing: whoever reads along has the path, too. */
 const MAX_BROWSERS = 64
+/** A response that nobody reads is dropped after this time, ms: it would keep the send open. */
+const STALLED_MS = 120_000
 
 /** @param address - of this machine, in the LAN */
 export function webDoor(address: () => string): WebDoor {
@@ -36,18 +38,18 @@ export function webDoor(address: () => string): WebDoor {
 }
 
 function doorTo(offer: WebOffer, path: string): FastifyInstance {
-  const closing = new AbortController()
   const app = fastify({ exposeHeadRoutes: false, forceCloseConnections: 'idle' })
-  /** Bytes from the first one on that each browser has. */
-  const had = new Map<string, number>()
+  /** By IP address. */
+  const browsers = new Map<string, SentRanges>()
+  let made: Promise<OfferedContent> | undefined
   app.addHook('onRequest', async (request, reply) => {
     const [, given = ''] = request.url.split(/[/?]/)
     if (!sameToken(given, path)) return await reply.code(404).send('')
+    offer.onRequest()
     reply.header('referrer-policy', 'no-referrer').header('x-content-type-options', 'nosniff')
     // One that is kept alive would keep the door open.
     reply.header('connection', 'close')
   })
-  app.addHook('preClose', async () => closing.abort())
   app.setErrorHandler((error, _, reply) =>
     reply
       .code(503)
@@ -63,40 +65,57 @@ function doorTo(offer: WebOffer, path: string): FastifyInstance {
   app.route({
     method: ['GET', 'HEAD'],
     url: '/:path/file',
-    handler: async (request, reply) =>
-      await sendContent(request, reply, counted(await content(), request, reply))
+    handler: async (request, reply) => {
+      const whole = await content()
+      await offer.checkUnchanged()
+      // Without a media type the browser saves the file instead of showing it.
+      return await sendContent(request, reply, {
+        ...counted(whole, request, reply),
+        mime: '',
+        close: () => undefined
+      })
+    }
   })
   return app
 
-  /** Without a type, so that it is saved and not shown. */
-  async function content(): Promise<Content> {
-    const files = await offer.files(closing.signal)
-    const [only, another] = files
-    if (only === undefined || another !== undefined) return zipOf(files, offer.name, closing.signal)
-    return { ...(await only.open(closing.signal)), mime: '' }
+  /** Made once, so that every range comes from the same bytes. */
+  function content(): Promise<OfferedContent> {
+    made ??= offer.items().then(items => {
+      const [only, another] = items
+      return only?.content !== undefined && another === undefined
+        ? only.content
+        : zipOf(items, offer.name, Date.now())
+    })
+    return made
   }
 
-  /** Tells how much has gone out. A part is counted when its browser has all before it. */
-  function counted(content: Content, { socket, method }: FastifyRequest, reply: FastifyReply): Content {
+  /** Reports how much of the content this browser was sent, over all its requests. */
+  function counted(
+    content: OfferedContent,
+    { socket, method }: FastifyRequest,
+    reply: FastifyReply
+  ): OfferedContent {
     const { remoteAddress: ip } = socket
-    // It may have gone while the files were read.
-    if (ip === undefined || method === 'HEAD' || (!had.has(ip) && had.size >= MAX_BROWSERS)) return content
-    const onGone = offer.onReceiver(ip)
-    let end = Number.NaN
-    reply.raw.once('finish', () => end >= content.size && offer.onReceived(ip, content.size, true))
-    reply.raw.once('close', onGone)
+    // The browser may have disconnected while the files were hashed.
+    if (ip === undefined || socket.destroyed || method === 'HEAD') return content
+    if (!browsers.has(ip) && browsers.size >= MAX_BROWSERS) return content
+    const sent = browsers.get(ip) ?? new SentRanges()
+    browsers.set(ip, sent)
+    const receiver = offer.onReceiver(ip)
+    socket.setTimeout(STALLED_MS)
+    reply.raw.once('close', () => receiver[Symbol.dispose]())
     return {
       ...content,
       async *read(range = {}) {
         const { start = 0 } = range
-        end = start <= (had.get(ip) ?? 0) ? start : Number.NaN
+        let end = start
         for await (const bytes of content.read(range)) {
           yield bytes
           end += bytes.byteLength
-          if (!(end > (had.get(ip) ?? 0))) continue
-          had.set(ip, end)
-          offer.onReceived(ip, end, false)
+          sent.add({ start, end })
+          offer.onProgress(ip, sent.bytes / content.size)
         }
+        reply.raw.once('finish', () => sent.bytes === content.size && offer.onSent(ip))
       }
     }
   }

@@ -1,35 +1,124 @@
 /**
- * Several files as one, since a browser saves one at a time. Not compressed, so its length is known before.
+ * Several files as one ZIP archive, since a browser saves one file at a time. Nothing is compressed, so the position of
+ * every byte is known in advance and any range can be served.
  */
-import { makeZip, predictLength } from 'client-zip'
-import type { Content } from '../../../node/api/api.ts'
-import type { OfferedFile } from '../../../node/send/send-ports.ts'
+import { createHash } from 'node:crypto'
+import { constants } from 'node:fs'
+import { crc32 } from 'node:zlib'
+import type { OfferedContent, OfferedItem } from '../../../node/send/send-ports.ts'
+import { runInSlices } from '../../../node/timing/run-in-slices.ts'
+import type { ByteRange } from '../byte-range.ts'
+import { centralHeader, dataDescriptor, endRecords, localHeader, type ZipEntry } from './zip-records.ts'
 
-export function zipOf(files: readonly OfferedFile[], name: string, signal: AbortSignal): Content {
-  const entries = files.map(file => ({
-    file,
-    name: file.path,
-    size: file.size,
-    lastModified: new Date(file.modified)
-  }))
-  async function* inputs() {
-    for (const { file, ...entry } of entries) yield { ...entry, input: (await file.open(signal)).read() }
+/**
+ * Files up to this size are read twice, to put the checksum before the data: streaming extractors such as Java's
+ * ZipInputStream need it there. For larger files the first pass would stall the response.
+ */
+const MAX_PREREAD_BYTES = 64 * 1024 * 1024
+
+/** Consecutive bytes of the archive. */
+interface Segment {
+  size: number
+  read(range: ByteRange): AsyncIterable<Uint8Array>
+}
+
+/** The `cid` of the result identifies its exact bytes. @param now - ms since the epoch; later dates are replaced by it */
+export function zipOf(items: readonly OfferedItem[], name: string, now: number): Promise<OfferedContent> {
+  return runInSlices(layOut(items, name, now))
+}
+
+function* layOut(items: readonly OfferedItem[], name: string, now: number): Generator<void, OfferedContent> {
+  const segments: Segment[] = []
+  const directory: Segment[] = []
+  const identity = createHash('sha256')
+  let size = 0
+  const append = (segment: Segment): void => {
+    segments.push(segment)
+    size += segment.size
   }
+  for (const item of items) {
+    const entry = entryOf(item, size, now)
+    const data = new EntryData(item.content)
+    append(record(crc => localHeader(entry, crc), entry.hasDescriptor ? undefined : data))
+    append(data)
+    if (entry.hasDescriptor) append(record(crc => dataDescriptor(entry, crc), data))
+    directory.push(record(crc => centralHeader(entry, crc), data))
+    identity.update(centralHeader(entry, 0)).update(item.content?.cid ?? '')
+    yield
+  }
+  const directoryOffset = size
+  directory.forEach(append)
+  const trailer = endRecords(items.length, directoryOffset, size - directoryOffset)
+  append(record(() => trailer))
   return {
-    cid: 'zip',
+    cid: identity.digest('hex'),
     name: `${name}.zip`,
-    size: Number(predictLength(entries.map(({ file: _, ...entry }) => entry))),
-    mime: '',
-    // Made anew for each part that is asked for: the same files give the same bytes.
-    async *read({ start = 0, end = Infinity } = {}) {
-      let at = 0
-      for await (const bytes of makeZip(inputs())) {
-        const part = bytes.subarray(Math.max(0, start - at), Math.max(0, end - at))
-        at += bytes.byteLength
-        if (part.byteLength > 0) yield part
-        if (at >= end) return
+    size,
+    read: ({ start = 0, end = size } = {}) => readSegments(segments, { start, end })
+  }
+}
+
+async function* readSegments(segments: readonly Segment[], range: ByteRange): AsyncGenerator<Uint8Array> {
+  let at = 0
+  for (const segment of segments) {
+    const start = Math.max(0, range.start - at)
+    const end = Math.min(segment.size, range.end - at)
+    if (start < end) yield* segment.read({ start, end })
+    at += segment.size
+  }
+}
+
+function entryOf({ path, mode, modified, content }: OfferedItem, offset: number, now: number): ZipEntry {
+  const size = content?.size ?? 0
+  const earliest = new Date(1980, 0, 1).getTime()
+  return {
+    name: Buffer.from(content === undefined ? `${path}/` : path),
+    size,
+    mode: mode | (content === undefined ? constants.S_IFDIR : constants.S_IFREG),
+    modified: new Date(Math.max(earliest, Math.min(modified, now))),
+    offset,
+    hasDescriptor: size > MAX_PREREAD_BYTES
+  }
+}
+
+/** A record of fixed length that may contain the checksum of `data`. */
+function record(encode: (crc: number) => Buffer, data?: EntryData): Segment {
+  return {
+    size: encode(0).length,
+    async *read({ start, end }) {
+      yield encode((await data?.crc()) ?? 0).subarray(start, end)
+    }
+  }
+}
+
+/** The bytes of one entry. Keeps the checksum of what has been read, so a resumed download does not read it again. */
+class EntryData implements Segment {
+  readonly size: number
+  readonly #content: OfferedContent | undefined
+  #crc = 0
+  #summedBytes = 0
+
+  constructor(content: OfferedContent | undefined) {
+    this.size = content?.size ?? 0
+    this.#content = content
+  }
+
+  async *read(range: ByteRange): AsyncGenerator<Uint8Array> {
+    let at = range.start
+    for await (const bytes of this.#content?.read(range) ?? []) {
+      const end = at + bytes.length
+      if (at <= this.#summedBytes && this.#summedBytes < end) {
+        this.#crc = crc32(bytes.subarray(this.#summedBytes - at), this.#crc)
+        this.#summedBytes = end
       }
-    },
-    close: () => undefined
+      at = end
+      yield bytes
+    }
+  }
+
+  async crc(): Promise<number> {
+    if (this.#summedBytes < this.size)
+      for await (const _ of this.read({ start: this.#summedBytes, end: this.size }));
+    return this.#crc
   }
 }

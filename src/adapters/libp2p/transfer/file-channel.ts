@@ -8,6 +8,7 @@ import type {
   BlockAnswer,
   BlockOptions,
   HaveAnswer,
+  ManifestAnswer,
   Refused,
   SessionEvents
 } from '../../../node/download/download-ports.ts'
@@ -39,8 +40,8 @@ export function costOf(length: number | undefined): number {
 }
 
 function traitsOf(answer: FileAnswer): FileTraits {
-  const { modified, executable } = answer as Extract<FileAnswer, { type: 'block' }>
-  return { modified, executable }
+  const { modified, executable, private: isPrivate } = answer as Extract<FileAnswer, { type: 'block' }>
+  return { modified, executable, ...(isPrivate === true && { private: true }) }
 }
 
 /** The server refuses the whole request or the block that it asks for. */
@@ -175,7 +176,8 @@ export class FileChannel {
     root: string,
     onNode: (bytes: Uint8Array) => void,
     options: ChannelOptions
-  ): Promise<{ kind: 'end' } | Refused> {
+  ): Promise<ManifestAnswer> {
+    let isPrivate = false
     const answer = await this.#ask<true>(id => ({ type: 'get-manifest', id, root }), options, {
       cost: 0,
       lengthAfter(answer) {
@@ -186,11 +188,12 @@ export class FileChannel {
       },
       take(answer, bytes) {
         if (answer.type === 'end') return true
+        isPrivate ||= answer.type === 'node' && answer.private === true
         onNode(bytes)
         return undefined
       }
     })
-    return answer.kind === 'ok' ? { kind: 'end' } : answer
+    return answer.kind === 'ok' ? { kind: 'end', ...(isPrivate ? { private: true } : {}) } : answer
   }
 
   async have(root: string, first: number, options: ChannelOptions): Promise<HaveAnswer> {

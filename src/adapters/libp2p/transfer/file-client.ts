@@ -13,7 +13,7 @@ import type {
   BlockOptions,
   BlockSession,
   HaveAnswer,
-  Refused,
+  ManifestAnswer,
   SessionEvents
 } from '../../../node/download/download-ports.ts'
 import { SourceError } from '../../../swarm/index.ts'
@@ -210,11 +210,7 @@ class Session implements BlockSession {
     this.events = events
   }
 
-  manifest(
-    root: string,
-    onNode: (bytes: Uint8Array) => void,
-    options: AskOptions
-  ): Promise<{ kind: 'end' } | Refused> {
+  manifest(root: string, onNode: (bytes: Uint8Array) => void, options: AskOptions): Promise<ManifestAnswer> {
     return this.#ask(0, options.signal, (channel, own) => channel.manifest(root, onNode, own))
   }
 

@@ -166,7 +166,16 @@ export class FileServerSession {
         // Cancelled meanwhile, or a file of one block.
         if (first === undefined || !this.#queue.isOpen(request)) return end
         const withHeader = (node: Uint8Array): Uint8Array[] => {
-          return [header({ type: 'node', id, length: node.byteLength, restricted: file.restricted }), node]
+          return [
+            header({
+              type: 'node',
+              id,
+              length: node.byteLength,
+              restricted: file.restricted,
+              private: file.private
+            }),
+            node
+          ]
         }
         this.#queue.addNext(request, [...others.map(withHeader), end])
         return withHeader(first)
@@ -227,7 +236,8 @@ export class FileServerSession {
         sentBytes = bytes.byteLength
         const length = bytes.byteLength
         const { restricted, modified, executable } = file
-        const head = header({ type: 'block', id, block: place, length, restricted, modified, executable })
+        const traits = { modified, executable, private: file.private }
+        const head = header({ type: 'block', id, block: place, length, restricted, ...traits })
         return joined(head, bytes, memory)
       } catch (error) {
         return [header({ type: 'refused', id, reason: refusalFor(error), block: place })]

@@ -329,6 +329,7 @@ export class DownloadJob {
     { bytes, traits }: Extract<BlockAnswer, { kind: 'block' }>
   ): Promise<boolean> {
     const { length } = bytes
+    if (traits?.private && !this.#traits.private) await part.makePrivate()
     if (!(await part.write(block, bytes, manifest.digest(block)))) return false
     if (blocks.flags.has(block)) return true
     this.#traits = withTraits(this.#traits, traits)

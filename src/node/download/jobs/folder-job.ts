@@ -270,7 +270,13 @@ export class FolderJob {
     )
     this.#total = wanted.reduce((sum, { size }) => sum + size, 0)
     this.#record.size = this.#total
-    const folder = await files.openFolder(this.#record.path ?? this.#record.target)
+    if (listing.isFiltered) this.#record.filtered = true
+    const { privateFolders } = listing
+    const folder = await files.openFolder(
+      this.#record.path ?? this.#record.target,
+      privateFolders.includes('')
+    )
+    for (const path of privateFolders) await files.openFolder(join(folder.path, path), true)
     const tree = {
       ...listing,
       ...folder,

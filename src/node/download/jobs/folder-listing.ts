@@ -33,6 +33,10 @@ export interface Listing {
   /** Wanted subfolders. */
   folders: Array<Pick<ListedFile, 'path' | 'shown'> & { isEmpty: boolean }>
   nodes: Map<string, Uint8Array[]>
+  /** Paths of the folders that only their owner may read, parents first; empty for the root. */
+  privateFolders: string[]
+  /** `only` excludes a file or an empty folder. */
+  isFiltered: boolean
 }
 
 /** @throws NodeError `bad-content`, or `bad-input` when nothing fits `only`; or what `read` throws */
@@ -43,7 +47,9 @@ export async function listFolder(
 ): Promise<Listing> {
   const folders: Listing['folders'] = []
   const nodes: Listing['nodes'] = new Map()
+  const privateFolders: string[] = []
   let entries = 0
+  let isFiltered = false
   const wanted: ListedFile[] = []
   const isWanted = wantedBy(only)
   /** `shown`: the path as the provider has it. */
@@ -56,11 +62,14 @@ export async function listFolder(
       if (found.kind === 'file') {
         if (isWanted(path, shown))
           wanted.push({ path, shown, name: lastPart(path), cid, size: fileSizeOf(found.root), isLarge: true })
+        else isFiltered = true
         return
       }
       nodes.set(cid, found.nodes)
       if (path !== '' && isWanted(path, shown))
         folders.push({ path, shown, isEmpty: found.entries.length === 0 })
+      else if (path !== '' && found.entries.length === 0) isFiltered = true
+      if (found.isPrivate) privateFolders.push(path)
       for (const { name, link } of named(found.entries, files)) {
         const inside = path === '' ? name : `${path}/${name}`
         const insideShown = path === '' ? link.name : `${shown}/${link.name}`
@@ -75,6 +84,7 @@ export async function listFolder(
             size: link.dagSize,
             isLarge: false
           })
+        else isFiltered = true
       }
       // The same folder can be in itself a thousand times by a thousand names; only the sum tells.
       entries += found.entries.length
@@ -87,7 +97,14 @@ export async function listFolder(
     const message = `nothing in the folder matches ${only.join(' or ')}`
     throw new NodeError({ code: 'bad-input', field: 'only', message })
   }
-  return { files: wanted, folders, nodes }
+  const needed = withAncestors(privateFolders.length === 0 ? [] : [...wanted, ...folders])
+  return {
+    files: wanted,
+    folders,
+    nodes,
+    privateFolders: privateFolders.filter(path => needed.has(path)),
+    isFiltered
+  }
 }
 
 /** Entries that got a portable name. What is inside a renamed folder is not listed again. @param root - the folder on disk */
@@ -122,6 +139,13 @@ function named(
     taken.add(entry.name.toLowerCase())
   }
   return all
+}
+
+function withAncestors(entries: ReadonlyArray<{ path: string }>): Set<string> {
+  const paths = new Set([''])
+  for (const { path } of entries)
+    for (let at = path; !paths.has(at); at = at.slice(0, Math.max(0, at.lastIndexOf('/')))) paths.add(at)
+  return paths
 }
 
 function lastPart(path: string): string {

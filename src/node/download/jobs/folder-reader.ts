@@ -13,7 +13,7 @@ const NODE_TIMEOUT_MS = 15_000
 
 /** What a cid of dag-pb turned out to be. */
 export type FolderOrFile =
-  | { kind: 'folder'; entries: readonly DirectoryLink[]; nodes: Uint8Array[] }
+  | { kind: 'folder'; entries: readonly DirectoryLink[]; nodes: Uint8Array[]; isPrivate?: boolean }
   /** `root`: its first node, verified. */
   | { kind: 'file'; root: Uint8Array }
 
@@ -47,6 +47,7 @@ async function ask(cid: string, session: BlockSession, signal: AbortSignal): Pro
   const tooLate = (): void => enough.abort(new SourceError({ code: 'timeout', afterMs: NODE_TIMEOUT_MS }))
   const timer = setTimeout(tooLate, NODE_TIMEOUT_MS)
   const nodes: Uint8Array[] = []
+  let isPrivate = false
   let file: Uint8Array | undefined
   const onNode = (bytes: Uint8Array): void => {
     timer.refresh()
@@ -64,6 +65,7 @@ async function ask(cid: string, session: BlockSession, signal: AbortSignal): Pro
     const either = AbortSignal.any([signal, enough.signal])
     const answer = await session.manifest(cid, onNode, { signal: either })
     if (answer.kind === 'refused') throw new SourceRefused(answer)
+    isPrivate = answer.private === true
     if (!verifier.done && file === undefined) throw new Error('the folder is not complete')
   } catch (error) {
     if (file === undefined) throw error
@@ -71,7 +73,7 @@ async function ask(cid: string, session: BlockSession, signal: AbortSignal): Pro
     clearTimeout(timer)
   }
   return file === undefined
-    ? { kind: 'folder', entries: verifier.entries, nodes }
+    ? { kind: 'folder', entries: verifier.entries, nodes, isPrivate }
     : { kind: 'file', root: file }
 }
 

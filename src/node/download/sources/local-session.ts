@@ -13,7 +13,7 @@ export function localSession(file: ServedFile): BlockSession {
   return {
     async manifest(_root, onNode) {
       for (const node of await file.innerNodes()) onNode(node)
-      return { kind: 'end' }
+      return { kind: 'end', private: file.private }
     },
     async have(_root, first): Promise<HaveAnswer> {
       const count = Math.min(file.blocks - first, 8 * BLOCK_BYTES)

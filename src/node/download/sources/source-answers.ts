@@ -68,10 +68,14 @@ export async function askHave(
 }
 
 /** Nobody can prove date and rights of a file. The oldest date counts: a copy may have that of its download. */
-export function withTraits(known: FileTraits, { modified, executable }: FileTraits = {}): FileTraits {
+export function withTraits(
+  known: FileTraits,
+  { modified, executable, private: isPrivate }: FileTraits = {}
+): FileTraits {
   const dates = [known.modified, modified].filter(date => date !== undefined)
   return {
     ...(dates.length > 0 ? { modified: Math.min(...dates) } : {}),
-    ...(known.executable || executable ? { executable: true } : {})
+    ...(known.executable || executable ? { executable: true } : {}),
+    ...(known.private || isPrivate ? { private: true } : {})
   }
 }

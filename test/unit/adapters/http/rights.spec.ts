@@ -36,6 +36,7 @@ const LEAST: Record<string, (typeof ROLES)[number] | 'all'> = {
   'GET /api/v1/folders': 'admin',
   'PUT /api/v1/files': 'user',
   'POST /api/v1/sends': 'admin',
+  'POST /api/v1/content/:cid/receipt': 'admin',
   'GET /api/v1/search': 'user',
   'GET /api/v1/browse/:peer': 'user',
   'GET /api/v1/wants': 'viewer',

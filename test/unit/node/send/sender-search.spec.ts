@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../../../src/base/random.ts'
-import { MAX_ANSWERERS, Receiving } from '../../../../src/node/send/receiving.ts'
 import type { SendStream } from '../../../../src/node/send/send-ports.ts'
-import { CodeGuard, EXAMPLE_CODE } from '../../../../src/send/index.ts'
+import { MAX_ANSWERERS, SenderSearch } from '../../../../src/node/send/sender-search.ts'
+import { ChangeSignal } from '../../../../src/node/timing/change-signal.ts'
+import { CodeGuard, EXAMPLE_CODE, readCode } from '../../../../src/send/index.ts'
 import type { SendMessage } from '../../../../src/wire/send-message.ts'
 
 const random = seededRandom(3)
@@ -29,11 +30,12 @@ describe('who asks with a code', () => {
   it('lets five peers at most test a guess @slow', async () => {
     const tested: string[] = []
     let now = 0
-    const receiving = new Receiving({
+    const search = new SenderSearch({
       self: 'bob',
       links: { open: async peer => toLiar(peer, () => tested.push(peer)), serve: () => undefined },
-      sends: { own: () => undefined },
-      downloads: { get: () => assert.fail('nobody has proved the code'), list: () => [] },
+      sends: { openOwn: () => undefined },
+      joins: new ChangeSignal(),
+      onError: assert.ifError,
       async *find() {
         for (let i = 0; i < 20; i++) yield `eve${i}`
         now += 10_000
@@ -43,8 +45,7 @@ describe('who asks with a code', () => {
       clock: { now: () => now },
       random
     })
-    const getting = receiving.get({ target: EXAMPLE_CODE }, { signal: never })
-    await assert.rejects(getting.next(), /the code is wrong/)
+    await assert.rejects(search.find(readCode(EXAMPLE_CODE), 30_000, never), /the code is wrong/)
     assert.equal(tested.length, MAX_ANSWERERS)
     assert.equal(new Set(tested).size, MAX_ANSWERERS)
   })

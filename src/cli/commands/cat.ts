@@ -1,0 +1,85 @@
+/**
+ * cat: prints a file while it downloads.
+ */
+import type { ApiClient, Query } from '../../client/client.ts'
+import { CliError } from '../../client/errors.ts'
+import { EXIT } from '../../client/exit-codes.ts'
+import { MAX_GET_MS } from '../../node/api/limits.ts'
+import type { Context } from '../context.ts'
+import { parseDurationMs } from '../input/values.ts'
+import { t } from '../language/language.ts'
+import { type OwnNodeFlags, withNode } from '../own-node.ts'
+import type { Screen } from '../world.ts'
+
+/** Silence of a sender after which the user is told, ms. */
+export const SENDER_SILENCE_MS = 8_000
+
+export async function cat(
+  context: Context,
+  { target, isSent }: { target: string; isSent: boolean },
+  flags: OwnNodeFlags & { timeout?: string }
+): Promise<number> {
+  const { client, out, world } = context
+  const timeoutMs =
+    flags.timeout === undefined ? undefined : parseDurationMs('--timeout', flags.timeout, MAX_GET_MS)
+  if (!isSent) {
+    for await (const bytes of bytesOf(await client(), target, { timeoutMs }, 0))
+      await printed(world.stdout, bytes)
+    return EXIT.done
+  }
+  // After a broken pipe, the node still has to delete its buffer.
+  world.outlivesOutput = true
+  const noteSilence = (): NodeJS.Timeout =>
+    setTimeout(() => out.note(t`waiting for the sender`), SENDER_SILENCE_MS)
+  let at = 0
+  await withNode(context, flags, async ({ client: node }) => {
+    let silence = noteSilence()
+    try {
+      for await (const bytes of bytesOf(node, target, { timeoutMs, confirm: false }, at)) {
+        clearTimeout(silence)
+        await printed(world.stdout, bytes).catch((cause: Error) => {
+          throw new CliError('disk', `cannot write to standard output: ${cause.message}`, { cause })
+        })
+        at += bytes.length
+        silence = noteSilence()
+      }
+      await node.ask('POST', `/content/${encodeURIComponent(target)}/receipt`)
+    } finally {
+      clearTimeout(silence)
+    }
+  })
+  return EXIT.done
+}
+
+async function* bytesOf(
+  node: ApiClient,
+  target: string,
+  query: Query,
+  start: number
+): AsyncGenerator<Uint8Array> {
+  let named = target
+  const onTag = (etag = ''): void => {
+    // After another search the same row is something else.
+    if (/^\d+$/.test(target)) named = /^"(\w+)"$/.exec(etag)?.[1] ?? named
+  }
+  for (let at = start, before = -1; ; ) {
+    try {
+      for await (const bytes of node.bytes(`/content/${encodeURIComponent(named)}`, { query }, at, onTag)) {
+        at += bytes.length
+        yield bytes
+      }
+      return
+    } catch (error) {
+      // A second request either resumes, or makes the node say what is wrong.
+      if (!(error instanceof CliError) || error.code !== 'cut' || at === before) throw error
+      before = at
+    }
+  }
+}
+
+/** Resolves when the screen has taken it, so that no more is asked for than is read. */
+function printed(screen: Screen, bytes: Uint8Array): Promise<void> {
+  const { promise, resolve, reject } = Promise.withResolvers<void>()
+  screen.write(bytes, error => (error == null ? resolve() : reject(error)))
+  return promise
+}

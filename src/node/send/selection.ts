@@ -1,0 +1,153 @@
+/**
+ * Turns the paths that a user named into the list of what is sent, and of what is left out.
+ */
+import { basename, extname, isAbsolute, resolve } from 'node:path'
+import { MAX_DIRECTORY_ENTRIES, MAX_NAME_BYTES, MAX_PATH_DEPTH } from '../../wire/limits.ts'
+import type { SendRequest, ShareError } from '../api/api.ts'
+import { badInput, type NodeError } from '../api/errors.ts'
+import { MAX_SENT_PATHS } from '../api/limits.ts'
+import type { InventoryItem } from '../share/share-ports.ts'
+import { isInside } from '../share/share-refusals.ts'
+import { forEachLimit } from '../timing/for-each-limit.ts'
+import type { SendScanner } from './send-ports.ts'
+
+/** Arguments scanned at once. */
+const CONCURRENT_SCANS = 16
+/** A longer ending is treated as part of the name, characters. */
+const MAX_EXTENSION_CHARS = 16
+
+const PROBLEMS = {
+  missing: 'does not exist',
+  unreadable: 'cannot be read',
+  special: 'is neither a file nor a folder'
+}
+
+export interface Selection {
+  /** `holiday`, or `a.jpg and 2 more`. */
+  name: string
+  /** Path of the item that is offered; empty for the folder around several arguments. */
+  root: string
+  /** Sorted by path, which starts with the name of the argument. */
+  items: InventoryItem[]
+  leftOut: ShareError[]
+  /** Arguments that were numbered because an earlier one has the same name. */
+  renamed: Array<{ path: string; name: string }>
+}
+
+export interface SelectionPorts {
+  scanner: SendScanner
+  /** These hold keys, and are never sent. */
+  dataFolders: readonly string[]
+}
+
+/** @throws NodeError `bad-input` when an argument cannot be sent, or when every file is left out */
+export async function select(
+  { paths, secrets = false }: SendRequest,
+  { scanner, dataFolders }: SelectionPorts,
+  signal: AbortSignal
+): Promise<Selection> {
+  if (paths.length === 0 || paths.length > MAX_SENT_PATHS)
+    throw badInput('paths', `name 1 to ${MAX_SENT_PATHS} paths, or the folder that contains them`)
+  const named = withUniqueNames([...new Set(paths)])
+  const first = named[0]?.name ?? ''
+  const isSingle = named.length === 1
+  const name = isSingle ? first : fitted(first, ` and ${named.length - 1} more`)
+  // The folder around several arguments takes one level.
+  const maxDepth = MAX_PATH_DEPTH - (isSingle ? 0 : 1)
+  const forbidden = await realPaths(dataFolders, scanner)
+  const items: InventoryItem[] = []
+  const leftOut: ShareError[] = []
+  await forEachLimit(named, CONCURRENT_SCANS, async argument => {
+    signal.throwIfAborted()
+    const real = await sendable(argument.path, scanner, forbidden)
+    let isFound = false
+    for await (const found of scanner.inventory(real, {
+      signal,
+      everything: true,
+      leaveOutSecrets: !secrets
+    })) {
+      if (found.kind === 'remark') continue
+      isFound = true
+      const path = found.path === '' ? argument.name : `${argument.name}/${found.path}`
+      if (found.kind === 'error') leftOut.push({ path, message: found.message })
+      else if (found.kind === 'ignored') leftOut.push({ path, message: `ignored (${found.reason})` })
+      else if (path.split('/').length > maxDepth)
+        leftOut.push({ path, message: `more than ${maxDepth} folders deep` })
+      else items.push({ ...found, path })
+      if (items.length > MAX_DIRECTORY_ENTRIES)
+        throw badInput('paths', `cannot send ${name}: more than ${MAX_DIRECTORY_ENTRIES} files and folders`)
+    }
+    if (!isFound) throw refusal(argument.path, PROBLEMS.missing)
+  })
+  leftOut.sort(byPath)
+  if (leftOut.length > 0 && !items.some(({ kind }) => kind === 'file')) {
+    const reasons = leftOut.map(({ path, message }) => `\n${path}: ${message}`).join('')
+    throw badInput('paths', `cannot send ${name}: every file in it is left out${reasons}`)
+  }
+  const renamed = named.filter(argument => argument.name !== nameOf(argument.path))
+  return { name, root: isSingle ? first : '', items: items.sort(byPath), leftOut, renamed }
+}
+
+/** Paths of the folders that contain nothing. */
+export function emptyFolders(items: readonly InventoryItem[]): string[] {
+  const parents = new Set(items.map(({ path }) => path.slice(0, path.lastIndexOf('/') + 1)))
+  return items.flatMap(({ kind, path }) => (kind === 'folder' && !parents.has(`${path}/`) ? path : []))
+}
+
+async function realPaths(paths: readonly string[], scanner: SendScanner): Promise<string[]> {
+  const found = await Promise.all(paths.map(path => scanner.inspect(path)))
+  return found.map((root, i) => (typeof root === 'string' ? (paths[i] as string) : root.real))
+}
+
+/** Returns the real path of an argument. */
+async function sendable(path: string, scanner: SendScanner, dataFolders: readonly string[]): Promise<string> {
+  if (!isAbsolute(path)) throw refusal(path, 'is not an absolute path')
+  const root = await scanner.inspect(path)
+  if (typeof root === 'string') throw refusal(path, PROBLEMS[root])
+  for (const folder of dataFolders) {
+    if (isInside(folder, root.real)) throw refusal(path, 'is inside the data folder of this node')
+    if (isInside(root.real, folder)) throw refusal(path, 'contains the data folder of this node')
+  }
+  return root.real
+}
+
+function refusal(path: string, problem: string): NodeError {
+  return badInput('path', `cannot send: ${path} ${problem}`)
+}
+
+/** The second `a.jpg` becomes `a (2).jpg`, unless another argument has that name. */
+function withUniqueNames(paths: readonly string[]): Selection['renamed'] {
+  const taken = new Set(paths.map(nameOf))
+  const lastNumbers = new Map<string, number>()
+  return paths.map(path => {
+    const own = nameOf(path)
+    let name = own
+    let number = lastNumbers.get(own)
+    while (number !== undefined && taken.has(name)) name = numbered(own, ++number)
+    lastNumbers.set(own, number ?? 1)
+    taken.add(name)
+    return { path, name }
+  })
+}
+
+function nameOf(path: string): string {
+  return basename(resolve(path)).normalize('NFC') || 'files'
+}
+
+function numbered(name: string, number: number): string {
+  const extension = extname(name).length > MAX_EXTENSION_CHARS ? '' : extname(name)
+  return fitted(name.slice(0, name.length - extension.length), ` (${number})${extension}`)
+}
+
+/** Shortens `stem` until the result is a valid file name. */
+function fitted(stem: string, suffix: string): string {
+  const { read } = new TextEncoder().encodeInto(
+    stem,
+    new Uint8Array(MAX_NAME_BYTES - Buffer.byteLength(suffix))
+  )
+  return stem.slice(0, read) + suffix
+}
+
+function byPath(a: { path: string }, b: { path: string }): number {
+  return a.path < b.path ? -1 : Number(a.path > b.path)
+}

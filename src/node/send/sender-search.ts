@@ -1,0 +1,157 @@
+/**
+ * Finds the peer that sends with a code, and proves the code to it.
+ */
+import type { Clock, PeerKey, Random } from '../../base/ports.ts'
+import { Asking, addressCid, type SendCode } from '../../send/index.ts'
+import type { SendRefusal } from '../../wire/send-message.ts'
+import { NodeError } from '../api/errors.ts'
+import type { ChangeSignal } from '../timing/change-signal.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+import type { SendLinks, SendStream } from './send-ports.ts'
+import { expected, type Sends } from './sends.ts'
+
+/** Each peer that claims an address can test one guess at the secret. */
+export const MAX_ANSWERERS = 5
+/** How long one has for each answer, ms. */
+const ANSWER_MS = 5_000
+/** When one has refused, another with the same address may still come: a node that has just begun meets its neighbours, ms. */
+const OTHERS_MS = 3_000
+/** How long the same neighbours and the DHT are asked without a look at who has come since, ms. */
+const ROUND_MS = 6_000
+/** Pauses between two searches among the same neighbours: the first and the longest, ms. */
+const MIN_PAUSE_MS = 500
+const MAX_PAUSE_MS = 8_000
+
+export interface SenderSearchPorts {
+  self: PeerKey
+  links: SendLinks
+  sends: Pick<Sends, 'openOwn'>
+  /** Peers that may have a cid. */
+  find(cid: string, signal: AbortSignal): AsyncIterable<PeerKey>
+  neighbours(): number
+  /** Notified when a neighbour joins. */
+  joins: ChangeSignal
+  /** Nodes that are connected. */
+  contacts(): number
+  clock: Clock
+  random: Random
+  onError(error: unknown): void
+}
+
+/** A stream on which both sides have proved the code, or the reason why there is none. */
+export type Answer = SendStream | SendRefusal | 'unreachable'
+
+export class SenderSearch {
+  readonly #ports: SenderSearchPorts
+
+  constructor(ports: SenderSearchPorts) {
+    this.#ports = ports
+  }
+
+  /** @throws NodeError `no-source` when nobody sends with this code, or not to this node */
+  async find(
+    code: SendCode,
+    timeoutMs: number,
+    signal: AbortSignal
+  ): Promise<{ peer: PeerKey; stream: SendStream }> {
+    const { self, sends, neighbours, joins, contacts, clock } = this.#ports
+    const own = sends.openOwn(code)
+    if (own !== undefined) return { peer: self, stream: own }
+    const tried = new Set<PeerKey>()
+    const settlesAt = clock.now() + OTHERS_MS
+    let refusal: SendRefusal | undefined
+    using limit = timeLimit(timeoutMs, signal)
+    const over = limit.signal
+    const remainingMs = (): number =>
+      refusal === undefined || refusal === 'busy' ? Number.POSITIVE_INFINITY : settlesAt - clock.now()
+    try {
+      // A node that has no neighbour by then can still ask the DHT.
+      if (neighbours() === 0) await this.#nextJoin(joins.count, OTHERS_MS, over)
+      for (let pauseMs = MIN_PAUSE_MS; remainingMs() > 0; pauseMs = Math.min(MAX_PAUSE_MS, 2 * pauseMs)) {
+        const seen = joins.count
+        for await (const peer of contacts() === 0 ? [] : this.#claimants(addressCid(code), over)) {
+          if (tried.has(peer) || tried.size >= MAX_ANSWERERS) continue
+          const answer = await this.ask(peer, code, over, tried)
+          if (typeof answer !== 'string') return { peer, stream: answer }
+          if (answer !== 'unknown' && answer !== 'unreachable') refusal = answer
+          else if (tried.has(peer)) refusal = 'wrong'
+        }
+        // The sender may start only now, and a new neighbour may know it.
+        await this.#nextJoin(seen, Math.max(0, Math.min(pauseMs, remainingMs())), over)
+      }
+    } catch (error) {
+      signal.throwIfAborted()
+      if (!over.aborted) throw error
+    }
+    throw new NodeError({ code: 'no-source', message: whyNot(refusal, contacts()) })
+  }
+
+  /** @param tried - receives the peer once it has been able to test a guess */
+  async ask(peer: PeerKey, code: SendCode, signal: AbortSignal, tried?: Set<PeerKey>): Promise<Answer> {
+    const { self, sends, links, random, onError } = this.#ports
+    if (peer === self) return sends.openOwn(code) ?? 'unknown'
+    const patience = { signal, timeoutMs: ANSWER_MS }
+    let stream: SendStream | undefined
+    let isProved = false
+    try {
+      stream = await links.open(peer, signal)
+      const asking = new Asking(code.secret, { asker: self, sender: peer }, random)
+      await stream.write({ type: 'ask', address: addressCid(code), ...asking.ask })
+      const answer = await stream.read(patience)
+      if (answer?.type === 'refused') return answer.reason
+      const share = expected('share', answer)
+      if (share === undefined) return 'unreachable'
+      const tag = asking.prove(share.share)
+      tried?.add(peer)
+      await stream.write({ type: 'tag', tag })
+      const proof = await stream.read(patience)
+      if (proof === undefined) return 'unreachable'
+      if (proof.type === 'refused') return proof.reason
+      isProved = proof.type === 'tag' && asking.isProof(proof.tag)
+      return isProved ? stream : 'wrong'
+    } catch (error) {
+      signal.throwIfAborted()
+      onError(error)
+      return 'unreachable'
+    } finally {
+      if (!isProved) await stream?.close()
+    }
+  }
+
+  async #nextJoin(seen: number, withinMs: number, signal: AbortSignal): Promise<void> {
+    using pause = timeLimit(withinMs, signal)
+    await this.#ports.joins.after(seen, pause.signal)
+    signal.throwIfAborted()
+  }
+
+  /** Those who are said to send something under an address now. */
+  async *#claimants(address: string, signal: AbortSignal): AsyncGenerator<PeerKey> {
+    const enough = new AbortController()
+    using round = timeLimit(ROUND_MS, signal, enough.signal)
+    try {
+      yield* this.#ports.find(address, round.signal)
+    } catch (error) {
+      signal.throwIfAborted()
+      if (!round.signal.aborted) throw error
+    } finally {
+      enough.abort()
+    }
+  }
+}
+
+function whyNot(refusal: SendRefusal | undefined, contacts: number): string {
+  switch (refusal) {
+    case 'wrong':
+      return 'the code is wrong: check its last two words'
+    case 'used':
+      return 'somebody else has used this code: ask for a new one'
+    case 'over':
+      return 'this code no longer works: ask for a new one'
+    case 'busy':
+      return 'others are trying this code just now: try again'
+    default:
+      return contacts === 0
+        ? 'no other node was found: is the sender on the same network? If not, name one that both know with --bootstrap'
+        : 'nobody is sending with this code: check its number and first word, and that `p2pnode send` is still running'
+  }
+}

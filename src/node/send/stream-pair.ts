@@ -1,0 +1,31 @@
+/**
+ * Two connected streams in memory, for a node that receives its own send.
+ */
+import type { SendMessage } from '../../wire/send-message.ts'
+import { ChangeSignal } from '../timing/change-signal.ts'
+import type { SendStream } from './send-ports.ts'
+
+export function streamPair(): [SendStream, SendStream] {
+  const changes = new ChangeSignal()
+  let isClosed = false
+  const end = (inbox: SendMessage[], outbox: SendMessage[]): SendStream => ({
+    async read({ signal }) {
+      while (inbox.length === 0 && !isClosed) {
+        signal.throwIfAborted()
+        await changes.after(changes.count, signal)
+      }
+      return inbox.shift()
+    },
+    async write(message) {
+      outbox.push(message)
+      changes.notify()
+    },
+    async close() {
+      isClosed = true
+      changes.notify()
+    }
+  })
+  const there: SendMessage[] = []
+  const back: SendMessage[] = []
+  return [end(back, there), end(there, back)]
+}

@@ -1,0 +1,60 @@
+/**
+ * Commands with codes that share a data folder or write to a pipe, with no node running.
+ */
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { readdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import { EXIT } from '../../src/client/exit-codes.ts'
+import { getSent, receiverOf, send } from '../network/send-nodes.ts'
+import { codeOf, type SendCommands, SOON_MS, sendCommands } from '../support/send-commands.ts'
+
+describe('commands with codes and no running node', function () {
+  this.timeout(SOON_MS)
+  let commands: SendCommands
+  before(async () => {
+    commands = await sendCommands()
+  })
+  after(() => commands[Symbol.asyncDispose]())
+
+  it('outlive the command that started first', async () => {
+    const { nodes, hub, run } = commands
+    const photos = await Promise.all(
+      Array.from({ length: 300 }, (_, i) => nodes.write(`${'x'.repeat(240)}${i}.jpg`, `${i}`))
+    )
+    const first = run('ann', ['send', '--json', ...photos], { env: { P2PNODE_DOWNLOAD_RATE: '100KB' } })
+    const code = await codeOf(first)
+    const incoming = await send(hub, [await nodes.write('film', randomBytes(16 * 1024 * 1024))])
+    const second = run('ann', ['send', '--json', await nodes.write('two', '2')])
+    const getting = run('ann', ['get', incoming.code])
+    const key = run('ann', ['send', join(nodes.folder, 'ann/data/key')])
+    await Promise.all([codeOf(second), key.ended])
+    await receiverOf(incoming, ({ isThere }) => isThere)
+    assert.match(key.stderr, /inside the data folder/)
+
+    assert.equal((await readdir((await getSent(hub, code)).path)).length, photos.length)
+    assert.equal((await first.ended).code, EXIT.done, first.stderr)
+    await getSent(hub, await codeOf(second))
+    for (const other of [second, getting]) assert.equal((await other.ended).code, EXIT.done, other.stderr)
+    await incoming.ended
+  })
+
+  it('confirm a printed file only when the pipe took it, and keep no copy', async () => {
+    const { nodes, hub, run } = commands
+    const sent = await send(hub, [await nodes.write('note', 'dear bob')])
+    await run('bob', ['cat', sent.code], { prefix: ['bash', '-c', 'exec "$@" > >(true)', '-'] }).ended
+    assert.equal((await receiverOf(sent, ({ isThere }) => !isThere)).hasAll, false)
+    const printing = run('bob', ['get', sent.code, '-o', '-'])
+    assert.deepEqual(
+      [(await printing.ended).code, printing.lines],
+      [EXIT.done, ['dear bob']],
+      printing.stderr
+    )
+    await sent.ended
+    const left = await readdir(join(nodes.folder, 'bob'), { recursive: true })
+    assert.deepEqual(
+      left.filter(path => /note|spool\//.test(path)),
+      []
+    )
+  })
+})

@@ -1,0 +1,222 @@
+/**
+ * A send delivers what was named, and reports arrival only for what the receiver saved.
+ */
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { chmod, mkdir, readdir, readFile, rm, stat, symlink, utimes, writeFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import type { RunningNode } from '../../src/daemon.ts'
+import type { Download, GetRequest } from '../../src/node/api/api.ts'
+import { IDLE_MS } from '../../src/node/send/sending.ts'
+import { collectGet } from '../../src/testnet/test-node.ts'
+import { getSent, receiverOf, SendNodes, type Sent, send } from './send-nodes.ts'
+
+const MIB = 1024 * 1024
+const signal = new AbortController().signal
+const listing = async (folder: string): Promise<string[]> =>
+  (await readdir(folder, { recursive: true })).sort()
+const modeOf = async (...path: string[]): Promise<number> => (await stat(join(...path))).mode & 0o777
+
+describe('the delivery of a send', () => {
+  let nodes: SendNodes
+  let ann: RunningNode
+  /** A sender whose transfers last long enough to be disturbed. */
+  let slow: RunningNode
+  let bob: RunningNode
+  let skippedMs = 0
+  before(async () => {
+    nodes = await SendNodes.create()
+    ann = await nodes.start('ann', [], { clock: { now: () => Date.now() + skippedMs } })
+    slow = await nodes.start('slow', [], { rates: { upload: 4 * MIB } })
+    bob = await nodes.start('bob', [ann, slow])
+  })
+  after(() => nodes[Symbol.asyncDispose]())
+
+  const get = ({ code }: Sent, more: Partial<GetRequest> = {}): Promise<Download> =>
+    collectGet(bob.node.get({ target: code, ...more }, { signal }), undefined)
+  const underWay = (sent: Sent): Promise<unknown> => receiverOf(sent, ({ bytes }) => bytes >= MIB)
+  const film = (name: string): Promise<string> => nodes.write(name, randomBytes(7 * MIB))
+  async function tree(name: string, files: readonly string[]): Promise<string> {
+    for (const file of files) await nodes.write(`${name}/${file}`, `${name}/${file}`)
+    return join(nodes.folder, 'files', name)
+  }
+
+  it('includes dotfiles, partial files and empty folders, also of a shared folder', async () => {
+    const folder = await tree('project', ['main.c', '.git/HEAD', '.env.example', 'gear.part', 'Thumbs.db'])
+    await mkdir(join(folder, 'uploads/new'), { recursive: true })
+    await ann.node.share(folder)
+    const sent = await send(ann, [folder])
+    assert.deepEqual(await listing((await get(sent)).path), await listing(folder))
+    assert.deepEqual((await sent.ended).errors, [])
+    assert.equal((await ann.node.scan(undefined, { signal }))[0]?.files, 1)
+    const empty = await send(ann, [join(folder, 'uploads/new')])
+    assert.deepEqual(await listing((await get(empty)).path), [])
+    await empty.ended
+  })
+
+  it('names everything that is left out together with the code', async () => {
+    const logs = Array.from({ length: 150 }, (_, i) => `${i}.log`)
+    const deep = `${'d/'.repeat(31)}x`
+    const folder = await tree('odd', ['.env', '.ssh/config', '\u00e9', 'e\u0301', deep, ...logs])
+    await writeFile(join(folder, '.p2pignore'), '*.log')
+    await writeFile(Buffer.concat([Buffer.from(`${folder}/`), Buffer.of(0xff)]), '')
+    await symlink('nowhere', join(folder, 'broken'))
+    await symlink(join(nodes.folder, 'ann/data/key'), join(folder, 'outside'))
+    execFileSync('mkfifo', [join(folder, 'pipe')])
+    const sent = await send(ann, [folder])
+    const expected = ['.env', '.ssh', '\u00e9', '\u00ff', 'broken', 'outside', 'pipe', deep, ...logs]
+    assert.deepEqual(
+      sent.first.errors?.map(({ path }) => path),
+      expected.map(name => `odd/${name}`).sort()
+    )
+    assert.deepEqual((await readdir((await get(sent)).path)).sort(), ['.p2pignore', 'd', '\u00e9'])
+    assert.deepEqual((await sent.ended).errors, sent.first.errors)
+  })
+
+  it('includes secrets that are named or asked for', async () => {
+    const folder = await tree('app', ['.env', '.aws/credentials'])
+    assert.equal((await get(await send(ann, [join(folder, '.env')]))).name, '.env')
+    const { path } = await get(await send(ann, [folder], false, { secrets: true }))
+    assert.deepEqual(await listing(path), await listing(folder))
+  })
+
+  it('numbers arguments with the same name', async () => {
+    const files = ['a/x.txt', 'b/x.txt', 'x (2).txt']
+    const folder = await tree('twins', files)
+    const sent = await send(
+      ann,
+      [...files, 'a/x.txt', 'a'].map(file => join(folder, file))
+    )
+    assert.deepEqual(sent.first.renamed, [{ path: join(folder, 'b/x.txt'), name: 'x (3).txt' }])
+    const { path } = await get(sent)
+    assert.deepEqual(await listing(path), ['a', 'a/x.txt', 'x (2).txt', 'x (3).txt', 'x.txt'])
+    assert.equal(await readFile(join(path, 'x (3).txt'), 'utf8'), 'twins/b/x.txt')
+  })
+
+  it('keeps private files and folders private, also while they are written', async () => {
+    const folder = await tree('modes', ['open', 'diary', 'vault/inside'])
+    await nodes.write('modes/a-twin', 'modes/diary')
+    await nodes.write('modes/run', '#!/bin/sh')
+    await film('modes/film')
+    const modes = { diary: 0o600, film: 0o600, run: 0o700, vault: 0o700, open: await modeOf(folder, 'open') }
+    for (const [name, mode] of Object.entries(modes)) await chmod(join(folder, name), mode)
+    const sent = await send(slow, [folder])
+    const output = join(nodes.folder, 'modes')
+    const getting = get(sent, { output })
+    await underWay(sent)
+    const part = (await readdir(output)).find(name => name.startsWith('film')) as string
+    assert.equal(await modeOf(output, part), 0o600)
+    await getting
+    for (const [name, mode] of Object.entries(modes)) assert.equal(await modeOf(output, name), mode, name)
+  })
+
+  it('has not arrived after `only`, until the receiver fetches the rest', async () => {
+    const folder = await tree('some', ['a.jpg'])
+    await nodes.write('some/empty.txt', '')
+    const sent = await send(ann, [folder])
+    await get(sent, { only: ['*.jpg'] })
+    assert.equal((await receiverOf(sent, ({ problem }) => problem)).hasAll, false)
+    await get(sent, { only: ['*.jpg', '*.txt'] })
+    assert.equal((await sent.ended).receivers[0]?.hasAll, true)
+  })
+
+  it('has not arrived when a different file was skipped', async () => {
+    const [ours, theirs] = [await tree('skip1', ['a']), await tree('skip2', ['a', 'skip1/a'])]
+    const sends = [await send(ann, [ours]), await send(ann, [join(ours, 'a')])]
+    for (const sent of sends) {
+      await get(sent, { output: theirs, onExists: 'skip' })
+      await receiverOf(sent, ({ problem, isThere }) => problem && !isThere)
+    }
+    skippedMs += IDLE_MS
+    for (const { ended } of sends) await assert.rejects(ended, /not delivered completely/)
+  })
+
+  it('has not arrived after a failed download, which can be repeated', async () => {
+    const path = await nodes.write('retry', 'retry')
+    const sent = await send(ann, [path])
+    await assert.rejects(get(sent, { output: join(path, 'below-a-file') }))
+    assert.equal((await receiverOf(sent, ({ problem }) => problem)).hasAll, false)
+    await get(sent)
+    await sent.ended
+  })
+
+  const changes: Record<string, [name: string, change: (path: string) => Promise<void>]> = {
+    'is rewritten while it is fetched': ['film', path => writeFile(path, 'new')],
+    'is deleted while it is fetched': ['film', path => rm(path)],
+    'is edited after it was fetched': ['note', path => writeFile(path, 'new')]
+  }
+  for (const [what, [name, change]] of Object.entries(changes)) {
+    it(`names a file on both sides that ${what}`, async () => {
+      const folder = await tree(what, ['note'])
+      await film(`${what}/film`)
+      const sent = await send(slow, [folder])
+      const named = new RegExp(`${what}/${name} changed`)
+      const failing = assert.rejects(get(sent), named)
+      await underWay(sent)
+      await change(join(folder, name))
+      await Promise.all([failing, assert.rejects(sent.ended, named)])
+    })
+  }
+
+  it('names a file on both sides that changes during hashing', async () => {
+    const path = await nodes.write('draft', 'first')
+    ann.node.pauseHashing()
+    const sent = await send(ann, [path])
+    const failing = assert.rejects(get(sent), /draft changed/)
+    await receiverOf(sent, ({ isThere }) => isThere)
+    await writeFile(path, 'second')
+    ann.node.resumeHashing()
+    await Promise.all([failing, assert.rejects(sent.ended, /draft changed/)])
+  })
+
+  it('names a file on both sides whose change kept its size and date', async () => {
+    const write = async (): Promise<string> => {
+      const path = await nodes.write('volume', randomBytes(2 * MIB))
+      await utimes(path, 1e9, 1e9)
+      return path
+    }
+    const sent = await send(ann, [await write()])
+    const offered = await bob.node.openContent({ target: sent.code }, { signal })
+    offered.close()
+    const path = await write()
+    await assert.rejects(get(sent), /volume changed/)
+    await assert.rejects(sent.ended, /volume changed/)
+    assert.ok((await readFile((await get(await send(ann, [path]))).path)).equals(await readFile(path)))
+  })
+
+  it('tells the receiver when the sender stops', async () => {
+    const sent = await send(slow, [await film('stopped')])
+    const failing = assert.rejects(get(sent), /the sender has stopped/)
+    await underWay(sent)
+    sent.stop()
+    await failing
+  })
+
+  it('is confirmed by a receiver that restarts', async () => {
+    const carl = await nodes.start('carl', [slow])
+    const sent = await send(slow, [await film('restart')])
+    const failing = assert.rejects(getSent(carl, sent.code))
+    await underWay(sent)
+    await carl.stop()
+    await failing
+    const again = await nodes.start('carl', [slow])
+    assert.equal((await sent.ended).receivers[0]?.hasAll, true)
+    assert.equal((await stat((await getSent(again, sent.code)).path)).size, 7 * MIB)
+  })
+
+  it('has arrived at a reader only when that has read it all', async () => {
+    const bytes = randomBytes(2 * MIB + 1)
+    const path = await nodes.write('read/stream', bytes)
+    const sent = await send(ann, [path])
+    const content = await bob.node.openContent({ target: sent.code }, { signal })
+    await Array.fromAsync(content.read({ start: 1 }))
+    assert.equal((await receiverOf(sent, ({ bytes }) => bytes > 0)).hasAll, false)
+    assert.ok(Buffer.concat(await Array.fromAsync(content.read())).equals(bytes))
+    content.close()
+    await sent.ended
+    const folder = await bob.node.openContent({ target: (await send(ann, [dirname(path)])).code }, { signal })
+    await assert.rejects(Array.fromAsync(folder.read()), /is a folder/)
+    folder.close()
+  })
+})
