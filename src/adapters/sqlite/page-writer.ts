@@ -37,8 +37,7 @@ export class PageWriter {
 
   put(provider: PeerKey, hash: string, entries: readonly Entry[]): void {
     const number = this.#numberOf(provider)
-    const id = this.#nextPage++
-    const moved = this.#move(entries, id)
+    const { id, moved } = this.#move(entries)
     const ids = entries.map(entry => {
       const known = this.ids.get(entry)
       return known !== undefined && moved.has(known) ? known : this.#addEntry(entry, id, number)
@@ -56,15 +55,24 @@ export class PageWriter {
     this.#pages.add({ id, provider, hash, count: entries.length, bytes, firstKey, live: entries.length })
   }
 
-  /** Puts into page `page` those entries that are in another one; their numbers. All at once: a page has up to 256. */
-  #move(entries: readonly Entry[], page: number): ReadonlySet<number> {
-    const known = entries.map(entry => this.ids.get(entry)).filter(id => id !== undefined)
-    if (known.length === 0) return new Set()
-    const rows = this.#sql.pagesOf.all(JSON.stringify(known)) as unknown as Array<[number, number]>
-    const ids = rows.map(([id]) => id)
-    this.#sql.moveEntries.run(page, JSON.stringify(ids))
+  /** Numbers a new page, and moves into it those of its entries that are in another one. */
+  #move(entries: readonly Entry[]): { id: number; moved: ReadonlySet<number> } {
+    const known = new Set(entries.map(entry => this.ids.get(entry)).filter(id => id !== undefined))
+    const fresh = this.#nextPage++
+    if (known.size === 0) return { id: fresh, moved: known }
+    const rows = this.#sql.pagesOf.all(JSON.stringify([...known])) as unknown as Array<[number, number]>
     for (const [, before] of rows) this.#pages.loseOne(before)
-    return new Set(ids)
+    // A page that only grew keeps its number. Otherwise one new file would rewrite up to 256 rows all over the table.
+    const emptied = rows.map(([, before]) => this.#pages.byId(before)).find(page => page?.live === 0)
+    const id = emptied?.id ?? fresh
+    if (emptied !== undefined) {
+      this.#sql.renumberPage.run(fresh, id)
+      this.#pages.remove(emptied)
+      this.#pages.add({ ...emptied, id: fresh })
+    }
+    const others = rows.flatMap(([entry, before]) => (before === id ? [] : entry))
+    if (others.length > 0) this.#sql.moveEntries.run(id, JSON.stringify(others))
+    return { id, moved: new Set(rows.map(([entry]) => entry)) }
   }
 
   /** The new entry's number. */

@@ -37,6 +37,7 @@ export function prepareStatements(database: DatabaseSync) {
     ),
     // With how many entries it still has: so a start need not count them all.
     dropPage: prepare('update page set gone = 1, count = ? where id = ?'),
+    renumberPage: prepare('update page set id = ? where id = ?'),
     deletePage: prepare('delete from page where id = ?'),
     entriesOf: prepare('select entries from page where id = ?'),
     addEntry: prepare('insert into entry values (?, ?, ?, ?, ?, ?, ?)'),
