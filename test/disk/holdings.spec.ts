@@ -76,6 +76,16 @@ describe('Holdings', () => {
     await assert.rejects(served.read(3), RangeError)
   })
 
+  it('serves the traits of a send that overlaps a restricted share', async () => {
+    await using folder = await temporaryFolder()
+    const { root: cid } = manifestOf(Buffer.from('x'))
+    const file = await factsNow(await folder.write('a', 'x'))
+    const files = holdings()
+    hold(files, cid, file, () => true)
+    files.hold({ files: [{ cid, file, traits: { private: true } }] }, { audience: () => true })
+    assert.equal((await files.find(cid, 'ann'))?.private, true)
+  })
+
   it('serves an empty file', async () => {
     await using folder = await temporaryFolder()
     const { root } = manifestOf(new Uint8Array(0))

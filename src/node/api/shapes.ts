@@ -208,6 +208,8 @@ export const downloadSchema = z
     skipped: z.array(z.string()).optional(),
     /** `only` excludes a part of the folder. */
     filtered: z.boolean().optional(),
+    /** `path` has the plaintext of what `cid` names. */
+    decrypted: z.boolean().optional(),
     /** It came from a share for some peers: it is not offered to others from here. */
     restricted: z.boolean().optional()
   })
@@ -395,8 +397,8 @@ export const nodeEventSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('share:added'), share: shareSchema }),
   z.object({ type: z.literal('share:updated'), share: shareSchema }),
   z.object({ type: z.literal('share:removed'), id: z.string(), path: z.string() }),
-  /** At this path lies something else than was fetched to it: from there nothing is offered any more. */
   z.object({ type: z.literal('replica:updated'), cid: z.string() }),
+  /** At this path lies something else than was fetched to it: from there nothing is offered any more. */
   z.object({ type: z.literal('share:withheld'), id: z.string(), path: z.string() }),
   z.object({ type: z.literal('catalogue:changed'), provider: peerId, entries: z.number() }),
   z.object({ type: z.literal('search:started'), text: z.string() }),

@@ -246,6 +246,7 @@ export class DownloadItem {
       path: record.path ?? record.target,
       error: record.error,
       ...(pieces === undefined ? {} : { pieces }),
+      ...(record.finish === 'decrypt' && { decrypted: true }),
       ...(record.renamed && { renamed: record.renamed }),
       ...(record.filtered && { filtered: true }),
       ...(record.skipped && { skipped: record.skipped }),

@@ -24,7 +24,7 @@ interface Holding {
 }
 
 /** By cid. The same content may be held at several paths, and one path by several owners. */
-type Index = Map<string, Set<Holding>>
+type Index = Map<string, Holding[]>
 
 export class Holdings implements BlockSource {
   readonly #self: PeerKey
@@ -45,14 +45,14 @@ export class Holdings implements BlockSource {
     for (const holding of held) this.#add(holding)
     return {
       [Symbol.dispose]: () => {
-        for (const holding of held.splice(0)) this.#remove(holding)
+        for (const holding of held.splice(0).reverse()) this.#remove(holding)
       }
     }
   }
 
-  /** Prefers content held for `asker` in particular, so that a send delivers its own dates and modes. */
+  /** Prefers the newest content held for `asker` in particular, so that a send delivers its own dates and modes. */
   async find(cid: string, asker: PeerKey): Promise<ServedFile | undefined> {
-    for (const holding of this.#private.get(cid) ?? []) {
+    for (const holding of newestFirst(this.#private.get(cid))) {
       const served = this.#allows(holding.terms, asker) ? await this.#open(holding) : undefined
       if (served !== undefined) return { ...served, restricted: !this.isPublic(cid) }
     }
@@ -61,7 +61,7 @@ export class Holdings implements BlockSource {
 
   /** Only content that anyone may read. Use it whenever a peer chose the cid and the bytes will be copied. */
   async findPublic(cid: string): Promise<ServedFile | undefined> {
-    for (const holding of this.#public.get(cid) ?? []) {
+    for (const holding of newestFirst(this.#public.get(cid))) {
       const served = await this.#open(holding)
       if (served !== undefined) return { ...served, restricted: false }
     }
@@ -87,15 +87,17 @@ export class Holdings implements BlockSource {
 
   #add(holding: Holding): void {
     const [index, cid] = this.#slotOf(holding)
-    index.set(cid, (index.get(cid) ?? new Set()).add(holding))
+    const others = index.get(cid)
+    if (others === undefined) index.set(cid, [holding])
+    else others.push(holding)
     if ('file' in holding.content) this.#countPath(holding.content.file.absolute, 1)
   }
 
   #remove(holding: Holding): void {
     const [index, cid] = this.#slotOf(holding)
     const others = index.get(cid)
-    others?.delete(holding)
-    if (others?.size === 0) index.delete(cid)
+    others?.splice(others.lastIndexOf(holding), 1)
+    if (others?.length === 0) index.delete(cid)
     if ('file' in holding.content) this.#countPath(holding.content.file.absolute, -1)
   }
 
@@ -113,4 +115,9 @@ export class Holdings implements BlockSource {
     // The path may name a different file than the cached handle does.
     this.#reader.release(absolute)
   }
+}
+
+/** Without copying: one cid may have thousands of holdings. The list may shrink meanwhile. */
+function* newestFirst(holdings: readonly Holding[] = []): Generator<Holding> {
+  for (let i = holdings.length - 1; i >= 0; i = Math.min(i, holdings.length) - 1) yield holdings[i] as Holding
 }

@@ -15,6 +15,7 @@ import { piecesOf, progressOf } from './progress.ts'
 
 /** That go out, or went, and are listed. */
 const SHOWN = 50
+const SHOWN_NOTES = 10
 
 export function Transfers() {
   const w = words.value
@@ -76,7 +77,7 @@ export function Transfers() {
 
 function DownloadRow({ download }: { download: Download }) {
   const w = words.value
-  const { id, name, state, size, path } = download
+  const { id, name, state } = download
   const end = async (): Promise<void> => {
     await ask('DELETE', `/downloads/${id}`)
     forget(id)
@@ -98,7 +99,9 @@ function DownloadRow({ download }: { download: Download }) {
               {isMoving(download) && (
                 <Act label={w.pause} name={name} onClick={() => pauseOrResume(id, 'pause')} />
               )}
-              {state === 'done' && labelOf(name) !== '' && <Act label={w.open} name={name} onClick={open} />}
+              {state === 'done' && labelOf(name) !== '' && !download.decrypted && (
+                <Act label={w.open} name={name} onClick={open} />
+              )}
               {state === 'paused' && (
                 <Act label={w.resume} name={name} onClick={() => pauseOrResume(id, 'resume')} />
               )}
@@ -110,9 +113,7 @@ function DownloadRow({ download }: { download: Download }) {
           )}
         </div>
         {state === 'done' ? (
-          <p>
-            <bdi>{w.arrived(w.f.bytes(size ?? 0), folderOf(path))}</bdi>
-          </p>
+          <Saved download={download} />
         ) : (
           <>
             <Strip pieces={piecesOf(download)} />
@@ -126,6 +127,26 @@ function DownloadRow({ download }: { download: Download }) {
         )}
       </div>
     </li>
+  )
+}
+
+/** Where a finished download is, and which of its files were skipped or renamed. */
+function Saved({ download: { size, path, renamed = [], skipped = [] } }: { download: Download }) {
+  const w = words.value
+  const notes = [...skipped.map(w.skippedFile), ...renamed.map(file => w.savedAs(file.name, file.path))]
+  const lines = [
+    skipped.length > 0 ? w.savedPartly(folderOf(path)) : w.arrived(w.f.bytes(size ?? 0), folderOf(path)),
+    ...notes.slice(0, SHOWN_NOTES),
+    ...(notes.length > SHOWN_NOTES ? [w.andMoreFiles(notes.length - SHOWN_NOTES)] : [])
+  ]
+  return (
+    <>
+      {lines.map(line => (
+        <p key={line}>
+          <bdi>{line}</bdi>
+        </p>
+      ))}
+    </>
   )
 }
 

@@ -192,6 +192,10 @@ export const en = {
   inQueue: (name: string, before: number) =>
     `${name} sends to ${others(before)} first. Then it is your turn.`,
   arrived: (size: string, folder: string) => `Arrived complete. ${size}, in ${folder}.`,
+  savedPartly: (folder: string) => `Saved in ${folder}, except:`,
+  savedAs: (name: string, path: string) => `${name} was saved as ${path}`,
+  skippedFile: (path: string) => `${path} already exists and was not replaced`,
+  andMoreFiles: (n: number) => `and ${n} more; see p2pnode downloads --json`,
   sentNow: (size: string) => `${size} sent`,
   waitsInQueue: (place: number) => `Waiting, number ${place} in line.`,
   gotFromYou: 'What others got from you',

@@ -197,6 +197,10 @@ export const es: Words = {
   inQueue: (name, before) =>
     `${name} envía antes a ${before === 1 ? 'otra persona' : `otras ${f.number(before)} personas`}. Después te toca a ti.`,
   arrived: (size, folder) => `Llegó completo. ${size}, en ${folder}.`,
+  savedPartly: folder => `Guardado en ${folder}, excepto:`,
+  savedAs: (name, path) => `${name} se guardó como ${path}`,
+  skippedFile: path => `${path} ya existe y no se reemplazó`,
+  andMoreFiles: n => `y ${n} más; consulta p2pnode downloads --json`,
   sentNow: size => `${size} enviados`,
   waitsInQueue: place => `En espera, número ${place} de la cola.`,
   gotFromYou: 'Lo que otros recibieron de ti',
