@@ -32,7 +32,7 @@ export function createSend(
   const onError = (err: unknown): void => log.debug({ err }, 'send')
   const joins = new ChangeSignal()
   links.onJoin(() => joins.notify())
-  const streams = new SendStreams({ host, dialer, onStrike: strike })
+  const streams = new SendStreams({ host, dialer, onStrike: strike, onError })
   const nicknameOf = (peer: string): string | undefined => links.nickname(peer)
   const sends = new Sends({
     self,

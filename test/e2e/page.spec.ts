@@ -123,9 +123,11 @@ describe('the page', () => {
     assert.deepEqual(faults, [])
   }).timeout(120_000)
 
-  it('hands a file over with a code, chosen without typing its path', async () => {
-    const path = join(sharer.folder, 'letter.txt')
-    await writeFile(path, 'dear friend')
+  it('hands a folder over with a code, chosen without typing its path, and names what is left out', async () => {
+    const path = join(sharer.folder, 'mail')
+    await mkdir(path)
+    await writeFile(join(path, 'letter.txt'), 'dear friend')
+    await writeFile(join(path, '.env'), 'TOKEN=1')
     const { page: sending } = await open(sharer)
     const choose = sending.getByRole('button', { name: 'Choose a file' })
     const picker = sending.getByRole('dialog')
@@ -144,6 +146,8 @@ describe('the page', () => {
         .getByRole('button')
         .filter({ has: sending.getByText(name, { exact: true }) })
         .click()
+    await picker.getByRole('button', { name: 'Hand over mail' }).click()
+    await sending.getByText('mail/.env').waitFor()
     const code = (await sending.locator('.spoken').textContent()) ?? ''
 
     const { page: getting } = await open(getter)
@@ -152,7 +156,7 @@ describe('the page', () => {
     await getting.keyboard.press('Enter')
     await getting.getByText(/^Arrived complete. 11 B/).waitFor()
     await sending.getByText('node1 has it all.').waitFor()
-    assert.equal(await readFile(join(getter.folder, 'downloads/letter.txt'), 'utf8'), 'dear friend')
+    assert.equal(await readFile(join(getter.folder, 'downloads/mail/letter.txt'), 'utf8'), 'dear friend')
   }).timeout(120_000)
 
   it('shares what is dropped on it', async () => {

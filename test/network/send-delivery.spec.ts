@@ -165,6 +165,7 @@ describe('the delivery of a send', () => {
     const sent = await send(ann, [path])
     const failing = assert.rejects(get(sent), /draft changed/)
     await receiverOf(sent, ({ isThere }) => isThere)
+    assert.ok('isPaused' in sent.last())
     await writeFile(path, 'second')
     ann.node.resumeHashing()
     await Promise.all([failing, assert.rejects(sent.ended, /draft changed/)])

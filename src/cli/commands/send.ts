@@ -120,7 +120,7 @@ interface Shown {
 }
 
 /** The one to whom it goes now, or what is waited for. */
-function shownOf({ name, size, state, hashing, receivers }: SendProgress, keep: boolean): Shown {
+function shownOf({ name, size, state, hashing, isPaused, receivers }: SendProgress, keep: boolean): Shown {
   const receiver = receivers.find(({ hasAll, isThere }) => isThere && !hasAll)
   const shown = { name, size, bytesDone: receiver?.bytes ?? 0, state }
   if (receiver !== undefined && size !== null) {
@@ -130,6 +130,7 @@ function shownOf({ name, size, state, hashing, receivers }: SendProgress, keep: 
   if (!keep && receivers.some(({ hasAll }) => hasAll))
     return { ...shown, state: 'sent', text: t`waiting 30 s in case the browser requests it again` }
   if (state !== 'hashing') return { ...shown, text: t`waiting for somebody with the code` }
+  if (isPaused) return { ...shown, state: 'paused', text: t`waiting, because hashing is paused on this node` }
   const isMoving = hashing !== null && hashing.bytesDone > 0
   return { ...shown, text: isMoving ? t`reading: ${hashProgressText(hashing)}` : t`reading` }
 }
@@ -152,8 +153,9 @@ class News {
       this.#once(t`wrong codes tried: ${wrongCodes}; the code expires after 5 wrong attempts`)
     const except = errors.length > 0 ? t` (without what is listed above as not sent)` : ''
     for (const receiver of receivers) {
-      const { hasAll, isBrowser, isThere, problem } = receiver
+      const { hasAll, isBrowser, isThere, problem, warning } = receiver
       const who = safe(nameOf(receiver))
+      if (warning !== undefined) this.#once(`${who}: ${safe(warning)}`)
       if (hasAll && isBrowser) this.#once(t`${safe(name)} was sent to ${who}` + except)
       else if (hasAll) this.#once(t`${safe(name)} has arrived: ${who}` + except)
       else if (problem !== undefined) this.#once(`${who}: ${safe(problem)}`)

@@ -111,6 +111,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'waiting for the sender': 'esperando a quien lo envía',
   'no answer yet: the sender may be offline, or still reading its files':
     'aún sin respuesta: quien envía puede estar desconectado, o leyendo sus archivos',
+  'waiting, because hashing is paused on this node':
+    'esperando, porque el cálculo de hashes está en pausa en este nodo',
   'listing the files': 'listando los archivos',
   'waiting 30 s in case the browser requests it again': 'esperando 30 s por si el navegador lo pide de nuevo',
   'a browser at {}': 'un navegador en {}',

@@ -232,6 +232,8 @@ const sendProgressSchema = z.object({
   size: z.number().nullable(),
   state: z.enum(['hashing', 'waiting', 'sending']),
   hashing: hashProgressSchema.nullable(),
+  /** It waits because the user has paused hashing. */
+  isPaused: z.boolean().optional(),
   /** Who has proved the code. */
   receivers: z.array(
     z.object({
@@ -247,7 +249,9 @@ const sendProgressSchema = z.object({
       /** It is a browser, and its `peerId` is an address of the LAN. */
       isBrowser: z.literal(true).optional(),
       /** Why its download ended without `hasAll`. */
-      problem: z.string().optional()
+      problem: z.string().optional(),
+      /** Something to know about a download that succeeded. */
+      warning: z.string().optional()
     })
   ),
   /** Tries with a wrong code: after five this one ends. */

@@ -26,6 +26,8 @@ import type { SentFiles } from './sent-files.ts'
 export const IDLE_MS = 30_000
 /** Left-out paths repeated in each progress event. The first and the last event list all. */
 const MAX_REPEATED_ERRORS = 100
+const MODES_IGNORED =
+  'its older p2pnode ignores private modes, so other users of that machine may be able to read the files'
 
 interface Receiver {
   /** Remembered, because the peer may disconnect. */
@@ -34,6 +36,8 @@ interface Receiver {
   /** Undefined before its first report. For a browser, `arrived` only means that every byte was sent. */
   verdict: Verdict | undefined
   hasStarted: boolean
+  /** Its version ignores private modes. */
+  isOlder?: boolean
   /** Open streams or requests. */
   streams: number
   isBrowser: boolean
@@ -130,6 +134,8 @@ export class Sending {
     })
     if (verdict !== 'receiving') await this.files.checkUnchanged()
     if (receipt.outcome === 'corrupt') await this.files.rehash()
+    receiver.nickname ??= this.#options.nicknameOf(peer) ?? null
+    receiver.isOlder = receipt.all && receipt.outcome === undefined
     const bytes = Math.min(receipt.bytes, size)
     receiver.meter.add(Math.max(0, bytes - receiver.bytes), this.#options.clock.now())
     Object.assign(receiver, { bytes, verdict, hasStarted: hasStarted || verdict === 'receiving' })
@@ -149,7 +155,8 @@ export class Sending {
         hasAll: receiver.verdict === 'arrived',
         isThere: receiver.streams > 0,
         ...(receiver.isBrowser && { isBrowser: true as const }),
-        ...(problem !== undefined && { problem })
+        ...(problem !== undefined && { problem }),
+        ...(receiver.isOlder && this.files.hasPrivate && { warning: MODES_IGNORED })
       }
     })
     const isSending = receivers.some(({ hasAll, isThere }) => isThere && !hasAll)
@@ -159,6 +166,7 @@ export class Sending {
       size: this.#isHashed ? this.files.size : null,
       state: !this.#isHashed ? 'hashing' : isSending ? 'sending' : 'waiting',
       hashing: this.#isHashed ? null : this.files.hashing,
+      ...(!this.#isHashed && this.files.isPaused && { isPaused: true }),
       receivers,
       wrongCodes: this.guard.wrong,
       errors: leftOut.slice(0, MAX_REPEATED_ERRORS)

@@ -30,7 +30,7 @@ type SelectedFile = Extract<InventoryItem, { kind: 'file' }>
 export interface SentFilesPorts {
   self: PeerKey
   scanner: SendScanner
-  hasher: FileHasher
+  hasher: FileHasher & { readonly isPaused: boolean }
   cache: Pick<HashCache, 'digests' | 'put'>
   holdings: Pick<Holdings, 'hold' | 'find'>
   /** Logs an error that does not end the send. */
@@ -41,6 +41,7 @@ export class SentFiles {
   readonly selection: Selection
   /** Bytes. */
   readonly size: number
+  readonly hasPrivate: boolean
   readonly #ports: SentFilesPorts
   readonly #ended: AbortController
   readonly #files: SelectedFile[]
@@ -56,7 +57,13 @@ export class SentFiles {
     this.#ports = ports
     this.#ended = ended
     this.#files = selection.items.filter(item => item.kind === 'file')
+    this.hasPrivate = selection.items.some(isPrivate)
     this.size = this.#files.reduce((sum, { file }) => sum + file.size, 0)
+  }
+
+  /** The user has paused all hashing. */
+  get isPaused(): boolean {
+    return this.#ports.hasher.isPaused
   }
 
   get hashing(): HashProgress {

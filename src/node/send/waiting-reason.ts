@@ -15,7 +15,7 @@ export async function* withWaitingReason(events: AsyncIterator<GetEvent>): Async
     using _ = setTimeout(() => silence.resolve(undefined), STALL_MS / 4)
     const step = await Promise.race([next, silence.promise])
     if (step?.done === true) return
-    if (step !== undefined && step.value.bytesDone !== last?.bytesDone) movedAt = performance.now()
+    if (step !== undefined && hasMoved(last, step.value)) movedAt = performance.now()
     last = step?.value ?? last
     const isStalled =
       performance.now() - movedAt >= STALL_MS && (last?.state === 'finding' || last?.state === 'downloading')
@@ -23,4 +23,9 @@ export async function* withWaitingReason(events: AsyncIterator<GetEvent>): Async
     else if (step !== undefined) yield step.value
     if (step !== undefined) next = events.next()
   }
+}
+
+/** On a slow line only the rate shows the bytes of an unfinished block. */
+function hasMoved(before: GetEvent | undefined, now: GetEvent): boolean {
+  return now.bytesDone !== before?.bytesDone || now.rate > before.rate
 }

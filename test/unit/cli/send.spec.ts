@@ -36,6 +36,30 @@ describe('send', () => {
     assert.equal(err, '')
   })
 
+  it('names what is left out even with --quiet, and says "sent" of a browser', async () => {
+    const errors = [{ path: 'app/link', message: 'a broken link' }]
+    const { send } = cli.node
+    cli.node.send = async function* (request, options) {
+      assert.equal(request.secrets, true)
+      for await (const event of send.call(cli.node, request, options)) {
+        if (event.type === 'code') yield { ...event, errors }
+        if (event.type === 'done')
+          yield {
+            ...event,
+            errors,
+            receivers: event.receivers.map(receiver => ({ ...receiver, isBrowser: true }))
+          }
+      }
+    }
+    assert.equal(
+      (await cli.command('send app --with-secrets --quiet')).err,
+      'not sent: app/link: a broken link\n'
+    )
+    const { err } = await cli.command('send app --with-secrets --web')
+    assert.match(err, /was sent to a browser at .*without what is listed above/)
+    assert.doesNotMatch(err, /arrived/)
+  })
+
   it('is done when one that is kept is interrupted, and interrupted otherwise', async () => {
     cli.node.endless = true
     for (const [line, expected] of [

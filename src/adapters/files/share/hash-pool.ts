@@ -75,6 +75,10 @@ export class HashPool implements FileHasher {
     return this.#bytesHashed
   }
 
+  get isPaused(): boolean {
+    return this.#paused
+  }
+
   /** Workers that are running. */
   get threads(): number {
     return this.#threads.filter(({ isRunning }) => isRunning).length

@@ -23,6 +23,7 @@ export interface SendStreamsOptions {
   dialer: Pick<Libp2p, 'dialProtocol'>
   /** A peer sent what breaks the protocol. */
   onStrike(peer: PeerKey, reason: 'malformed'): void
+  onError(error: unknown): void
 }
 
 export class SendStreams implements SendLinks {
@@ -66,6 +67,7 @@ export class SendStreams implements SendLinks {
     try {
       await this.#handler(peer, messages)
     } catch (error) {
+      this.#options.onError(error)
       if (isMalformed(error)) this.#options.onStrike(peer, 'malformed')
     } finally {
       await messages.close()
