@@ -188,7 +188,10 @@ async function makeParts(
 
   const hooks: CatalogHooks = {
     announced: () => [...transfer.shares.announced(), ...entries.all()],
-    onEntries: (provider, entries) => wants.onEntries(provider, entries)
+    onEntries: (provider, entries) => {
+      wants.onEntries(provider, entries)
+      replicas.onEntries(provider, entries)
+    }
   }
   const catalog = await openCatalog(context, network, hooks, closing)
   const search = createSearch(context, network, catalog, {
@@ -196,7 +199,7 @@ async function makeParts(
     sent: text => send.sends.answer(text)
   })
   const transfer = createTransfer(context, network, catalog, search, folder.path)
-  const { replicas, entries } = createReplicas(context, network, search, transfer)
+  const { replicas, entries, putParts } = createReplicas(context, network, search, transfer)
   const send = createSend(context, network, search, transfer, folder.path)
   const answers = createValues(context, network, transfer)
   const wants = new Wants({
@@ -259,6 +262,7 @@ async function makeParts(
     sends: send.sends,
     receiving: send.receiving,
     replicas,
+    putParts,
     own,
     mimeOf: mimeType,
     uploads,

@@ -1,11 +1,26 @@
-import { DiskCopyFolders, JsonReplicaStore, mimeType, Scanner } from '../adapters/files/index.ts'
-import { EnvelopeSeal, REPLICA_ORDER } from '../adapters/libp2p/announce/envelope.ts'
+/**
+ * Wires the replica service.
+ */
+import { createHmac } from 'node:crypto'
+import { readdir } from 'node:fs/promises'
+import {
+  DiskCopyFolders,
+  JsonReplicaStore,
+  JsonTombstoneStore,
+  mimeType,
+  PutKeyFiles,
+  Scanner
+} from '../adapters/files/index.ts'
+import { EnvelopeSeal, REPLICA_ORDER, REPLICA_REVOCATION } from '../adapters/libp2p/announce/envelope.ts'
 import { ReplicaStreams } from '../adapters/libp2p/replicas/replica-streams.ts'
 import { BlockProofs } from '../node/replicas/block-proofs.ts'
 import { HeldCopies } from '../node/replicas/copy-files.ts'
+import { Originals } from '../node/replicas/originals.ts'
 import { ReplicaEntries } from '../node/replicas/replica-entries.ts'
+import type { PutParts } from '../node/replicas/replica-requests.ts'
 import { Replicas } from '../node/replicas/replicas.ts'
 import { REPLICA_DEFAULTS } from '../replicas/index.ts'
+import { PATH_ID_BYTES } from '../wire/limits.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
 import type { Search } from './search.ts'
@@ -16,11 +31,14 @@ export function createReplicas(
   network: Network,
   search: Search,
   transfer: Transfer
-): { replicas: Replicas; entries: ReplicaEntries } {
-  const { self, options, inData, clock, random, log, onCorrupt } = context
+): { replicas: Replicas; putParts: PutParts; entries: ReplicaEntries } {
+  const { self, privateKey, events, options, inData, clock, random, log, onCorrupt } = context
   const { host, dialer, contacts, links, strike } = network
-  const { own } = transfer
+  const { own, shares } = transfer
   const onError = (err: unknown): void => log.warn({ err }, 'replicas')
+  const onDebug = (err: unknown, what: string): void => log.debug({ err }, `replicas: ${what}`)
+  const scanner = new Scanner()
+  const proofs = new BlockProofs({ client: search.client, own, self, random, onDebug })
   const entries = new ReplicaEntries(transfer.entries, mimeType)
   const copies = new HeldCopies({
     disk: new DiskCopyFolders(inData('replicas'), self),
@@ -30,24 +48,47 @@ export function createReplicas(
     folders: transfer.folders,
     hasher: transfer.hashPool,
     cache: transfer.hashCache,
-    scanner: new Scanner(),
+    scanner,
     entries,
     onError
   })
   const replicas = new Replicas({
     self,
-    links: new ReplicaStreams({ host, dialer, contacts, onStrike: strike }),
-    seal: new EnvelopeSeal(context.privateKey, REPLICA_ORDER),
+    links: new ReplicaStreams({ host, dialer, contacts, onStrike: strike, onDebug }),
+    seals: {
+      order: new EnvelopeSeal(privateKey, REPLICA_ORDER),
+      revocation: new EnvelopeSeal(privateKey, REPLICA_REVOCATION)
+    },
     store: new JsonReplicaStore(inData('replicas.json'), { onCorrupt }),
+    tombstoneStore: new JsonTombstoneStore(inData('replica-drops.json'), { onCorrupt }),
     disk: copies,
-    proofs: new BlockProofs({ client: search.client, own, self, random }),
+    proofs,
     own,
     pledge: options.pledge,
     options: options.replicaTimes,
     nicknameOf: peer => links.nickname(peer),
+    pathIdOf: path =>
+      createHmac('sha256', privateKey.raw)
+        .update(`p2pnode-path ${path}`)
+        .digest()
+        .toString('hex', 0, PATH_ID_BYTES),
+    onUpdated: cid => events.emit({ type: 'replica:updated', cid }),
     clock,
     random,
-    onError
+    onError,
+    onDebug
   })
-  return { replicas, entries }
+  const originals = new Originals({
+    self,
+    own,
+    shares,
+    scanner,
+    readFolder: path =>
+      readdir(path, { withFileTypes: true }).then(
+        found => found.map(entry => ({ name: entry.name, isFolder: entry.isDirectory() })),
+        error => void onDebug(error, `reading ${path}`)
+      )
+  })
+  const keys = new PutKeyFiles(inData('put-keys'), { onCorrupt })
+  return { replicas, entries, putParts: { originals, proofs, scanner, keys } }
 }

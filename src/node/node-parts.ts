@@ -12,7 +12,7 @@ import type { HostView, MachineCheck, NeighbourLinks } from './node-ports.ts'
 import type { Contacts } from './peers/ports.ts'
 import type { Supervisor } from './peers/supervisor.ts'
 import type { ReachFacts } from './reach/reach-view.ts'
-import type { EncryptedPorts } from './replicas/encrypted-files.ts'
+import type { ReplicaRequestsPorts } from './replicas/replica-requests.ts'
 import type { Replicas } from './replicas/replicas.ts'
 import type { ListedRows } from './search/listed-rows.ts'
 import type { Searches } from './search/searches.ts'
@@ -27,7 +27,7 @@ import type { Aggregates } from './values/aggregates.ts'
 import type { Values } from './values/values.ts'
 import type { WordIndex } from './word-index/word-index.ts'
 
-export interface NodeParts extends TargetPorts, Omit<EncryptedPorts, 'downloads' | 'added' | 'remember'> {
+export interface NodeParts extends TargetPorts, Pick<ReplicaRequestsPorts, 'files' | 'random' | 'putParts'> {
   nickname: string
   version: string
   /** On this machine. */

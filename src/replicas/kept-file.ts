@@ -6,7 +6,8 @@
  *               └────────────says that it does not have it────────────┴──▶ forgotten
  */
 import type { PeerKey } from '../base/ports.ts'
-import type { KeptItem, Order } from '../wire/replica-message.ts'
+import type { KeptItem, Order, OrderKey } from '../wire/replica-message.ts'
+import type { Audit, BlockRef } from './audit.ts'
 import type { ReplicaOptions } from './options.ts'
 import { inOrder } from './placement.ts'
 
@@ -15,7 +16,7 @@ export interface Holder {
   peer: PeerKey
   /** When it said that it would; ms since the epoch, for people. */
   since: number
-  /** When it gave the last block that it was asked for as a proof. */
+  /** When the last audit that this copy passed began. */
   checkedAt: number | null
   /**
    * For how long it has been silent while this node asked. Time in which this node slept does not count, nor does a clock that
@@ -27,11 +28,30 @@ export interface Holder {
   bytes: number
   /** See `Candidate`. */
   group?: string | undefined
+  /** Undefined until the copy is audited. `failed` also covers a transfer that has stalled. */
+  verdict?: 'passed' | 'failed' | undefined
+  /** Where its last proof failed. The next proof starts there. */
+  badBlock?: BlockRef | undefined
+  /** When the last audit ended, whatever its verdict. */
+  auditedAt?: number | undefined
+  /** It does not rehash its copy on request. */
+  isSampledOnly?: boolean | undefined
+
+  // The remaining fields are not stored.
+  /** Uptime at its last poll, ms. Undefined: its state is not trusted until it is polled. */
+  polledAt?: number | undefined
+  audit?: Audit | undefined
+  /** It has an earlier order than this node. */
+  needsOrder?: boolean
+  /** The other holders, as last reported to it. */
+  told?: string | undefined
 }
 
 /** What this node itself keeps for the author. */
 export interface OwnCopy {
   hasAll: boolean
+  /** It may have been complete, so what remains may be the last copy: a failed fetch must not delete it. */
+  isRepair?: boolean | undefined
   since: number
   /** Until then somebody counts on it. */
   leaseUntil: number
@@ -53,6 +73,10 @@ export interface KeptFile {
   authorAwayMs: number
   /** ms since the epoch. */
   authorHeardAt: number
+  /** At the author: the path from which it was last put. */
+  path?: string | undefined
+  /** No complete copy was reachable at the last poll, here or at a holder. Not stored. */
+  hasNoSource?: boolean
 }
 
 /** A holder that was away for so many times the time after which it was replaced is not expected any more. */
@@ -80,7 +104,7 @@ export function dutiesOf(
   isLeaving = false
 ): Duties {
   const { order, copy, holders, authorAwayMs } = file
-  const others = holders.filter(({ awayMs }) => awayMs < repairAfterMs)
+  const others = holders.filter(({ awayMs, verdict }) => awayMs < repairAfterMs && verdict !== 'failed')
   const own = copy === undefined || isLeaving ? [] : [{ peer: self, hasAll: copy.hasAll }]
   const all = inOrder([...others, ...own], order)
   const whole = all.filter(({ hasAll }) => hasAll)
@@ -98,15 +122,47 @@ export function dutiesOf(
   }
 }
 
-/** Whole copies at other nodes. */
+/** Identifies an order in maps and stores. */
+export function keyOf({ cid, author }: OrderKey): string {
+  return `${cid} ${author}`
+}
+
+/** Adds a peer that is said to hold the file; polls and audits establish whether it does. */
+export function addHolder(file: KeptFile, peer: PeerKey, now: number): Holder {
+  const known = file.holders.find(holder => holder.peer === peer)
+  if (known !== undefined) return known
+  const holder: Holder = { peer, since: now, checkedAt: null, awayMs: 0, hasAll: false, bytes: 0 }
+  file.holders.push(holder)
+  return holder
+}
+
+/** Whether a holder answers and its copy has passed its audit. */
+export function isVerified({ hasAll, awayMs, verdict }: Holder): boolean {
+  return hasAll && awayMs === 0 && verdict === 'passed'
+}
+
+/** Whether a holder answers and its copy is being fetched or awaits its verdict. */
+export function isUnderWay({ awayMs, verdict }: Holder): boolean {
+  return awayMs === 0 && verdict === undefined
+}
+
+/** Whether a holder answers and may have every byte. */
+export function isSource({ awayMs, verdict, hasAll, bytes }: Holder, { size }: Order): boolean {
+  return awayMs === 0 && verdict !== 'failed' && (hasAll || bytes >= size)
+}
+
+/** Verified copies at other nodes. */
 export function copiesElsewhere({ holders }: KeptFile): number {
-  return holders.filter(({ hasAll, awayMs }) => hasAll && awayMs === 0).length
+  return holders.filter(isVerified).length
 }
 
 /** A holder said what it has. */
 export function onAnswer(file: KeptFile, peer: PeerKey, { state, bytes }: KeptItem): void {
   const holder = file.holders.find(each => each.peer === peer)
   if (holder === undefined) return
+  // A copy that was damaged, or has been repaired, needs a new verdict.
+  if (holder.hasAll !== (state === 'here')) holder.verdict = undefined
+  if (holder.hasAll && state !== 'here') holder.audit = undefined
   if (state === 'gone') file.holders = file.holders.filter(each => each !== holder)
   else Object.assign(holder, { awayMs: 0, hasAll: state === 'here', bytes })
 }
@@ -133,7 +189,7 @@ export function endOf(
   { reserveMs, keepMs }: ReplicaOptions
 ): 'nothing-came' | 'author-gone' | undefined {
   if (copy === undefined) return undefined
-  if (!copy.hasAll && copy.stillMs >= reserveMs) return 'nothing-came'
+  if (!copy.hasAll && copy.isRepair !== true && copy.stillMs >= reserveMs) return 'nothing-came'
   return now - authorHeardAt > keepMs ? 'author-gone' : undefined
 }
 

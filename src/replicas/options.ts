@@ -14,7 +14,7 @@ export interface ReplicaOptions {
   leaseMs: number
   /** Room that was promised is free again when nothing came for so long, ms. */
   reserveMs: number
-  /** Each holder has to show one block so often, ms. */
+  /** Shortest interval between two audits of a copy, ms. */
   checkMs: number
   /** A copy ends when its author was not heard for so long, ms. */
   keepMs: number

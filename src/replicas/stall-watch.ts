@@ -8,7 +8,7 @@ import type { ReplicaOptions } from './options.ts'
 
 export class StallWatch {
   /** For each holder with copies on their way: the most that it has reported, and when. */
-  #marks = new Map<PeerKey, { progress: number; at: number }>()
+  #marks = new Map<PeerKey, { progress: number; files: number; at: number }>()
 
   /**
    * Holders that have received neither a block nor a whole file for twice the time after which an honest one gives up. All files
@@ -20,7 +20,9 @@ export class StallWatch {
     { reserveMs }: Pick<ReplicaOptions, 'reserveMs'>
   ): PeerKey[] {
     const copies = files.flatMap(({ order, holders }) =>
-      holders.map(holder => ({ ...holder, size: order.size }))
+      holders.flatMap(({ peer, hasAll, bytes, verdict }) =>
+        verdict === 'failed' ? [] : { peer, hasAll, bytes, size: order.size }
+      )
     )
     const before = this.#marks
     this.#marks = new Map()
@@ -33,7 +35,8 @@ export class StallWatch {
         0
       )
       const mark = before.get(peer)
-      if (mark === undefined || progress > mark.progress) this.#marks.set(peer, { progress, at: now })
+      if (mark === undefined || progress > mark.progress || held.length < mark.files)
+        this.#marks.set(peer, { progress, files: held.length, at: now })
       else if (now - mark.at < 2 * reserveMs) this.#marks.set(peer, mark)
       else stalled.push(peer)
     }

@@ -161,6 +161,14 @@ export const MAX_COPIES = 16
 export const MAX_KEEP_ITEMS = 100
 /** Salt of an order, bytes. */
 export const SALT_BYTES = 16
+/** Paths that one order records, and their encoded size, which leaves room for the rest of the envelope. */
+export const MAX_ORIGINS = 48
+export const MAX_ORIGINS_BYTES = 1_400
+export const PATH_ID_BYTES = 8
+/** A signed revocation: MAX_KEEP_ITEMS of them fit into a frame. */
+export const MAX_REVOCATION_BYTES = 512
+/** The largest time that a `Date` can hold, ms since the epoch. */
+export const MAX_TIME_MS = 8.64e15
 /** Longest time for which a holder promises to keep a file, s. */
 export const MAX_LEASE_S = 7 * 24 * 60 * 60
 

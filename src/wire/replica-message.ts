@@ -1,15 +1,13 @@
 /**
- * Messages of `/p2pnode/replicas/1.0.0`: files that nodes keep for others.
+ * Messages of `/p2pnode/replicas`: files that nodes keep for others.
  */
 import type { PeerKey } from '../base/ports.ts'
-import { entryKeyFromWire, entryKeyToWire } from './entry.ts'
 import { WireError } from './errors.ts'
 import {
   addressesFromBytes,
   addressesToBytes,
   checkCount,
   count,
-  exactly,
   some,
   whole,
   wordFromNumber,
@@ -25,27 +23,11 @@ import {
   MAX_ENVELOPE_BYTES,
   MAX_KEEP_ITEMS,
   MAX_LEASE_S,
-  SALT_BYTES
+  MAX_REVOCATION_BYTES
 } from './limits.ts'
+import { keyFromWire, keyToWire, type OrderKey } from './replica-order.ts'
 
-/** What an author signs about a file of which others are to keep copies. */
-export interface Order {
-  author: PeerKey
-  cid: string
-  name: string
-  /** Bytes that a copy takes at most. */
-  size: number
-  /** Besides the author's own. */
-  copies: number
-  /** Drawn once the candidates are known: who could place a PeerId before would choose what it gets to keep. */
-  salt: Uint8Array
-}
-
-/** A file as one author ordered it. */
-export interface OrderKey {
-  cid: string
-  author: PeerKey
-}
+export { decodeOrder, encodeOrder, type Order, type OrderKey } from './replica-order.ts'
 
 export interface HolderContact {
   peer: PeerKey
@@ -58,22 +40,45 @@ export interface KeepItem extends OrderKey {
   renew: boolean
   /** All holders, when there are others than the receiver was told of. */
   holders: HolderContact[]
+  /** Asks the holder to check every byte of its copy against the cid. */
+  rehash?: boolean
 }
 
 export interface KeptItem {
   state: KeptState
   /** That have arrived. */
   bytes: number
+  /** The latest rehash since the holder started. Absent if the holder does not rehash for this asker. */
+  rehash?: RehashState
+  /** With `gone`: the author's signed revocation. */
+  revocation?: Uint8Array
+}
+
+export interface DropItem extends OrderKey {
+  /** Signed by the author, so that any peer can forward it. */
+  revocation?: Uint8Array
+}
+
+/** A signed order of the asker, or its signed revocation. */
+export interface ListedItem {
+  cid: string
+  envelope: Uint8Array
+  revoked: boolean
 }
 
 export type KeptState = (typeof STATES)[number]
+export type RehashState = (typeof REHASH_STATES)[number]
 export type ReplicaRefusal = (typeof REFUSALS)[number]
 
 export type ReplicaMessage =
   /** `order`: in its envelope. `holders`: those that were asked before; the file is fetched from the last of them. */
   | { type: 'offer'; order: Uint8Array; holders: HolderContact[] }
   | { type: 'keep'; items: KeepItem[] }
-  | { type: 'drop'; items: OrderKey[] }
+  | { type: 'drop'; items: DropItem[] }
+  /** `after`: the last cid of the previous page. */
+  | { type: 'list'; after?: string }
+  /** Sorted by cid. An empty page is the last. */
+  | { type: 'listed'; items: ListedItem[] }
   | { type: 'accepted'; leaseS: number }
   | { type: 'refused'; reason: ReplicaRefusal }
   /** In the order of the question. */
@@ -81,6 +86,7 @@ export type ReplicaMessage =
 
 /** Numbers on the wire: place in the list, from 1. */
 const STATES = ['here', 'coming', 'gone'] as const
+const REHASH_STATES = ['none', 'running', 'passed'] as const
 const REFUSALS = ['full', 'unwilling', 'too-many', 'dropped', 'busy'] as const
 
 const RULES: FrameRules<pb.ReplicaMessage> = {
@@ -93,34 +99,8 @@ const RULES: FrameRules<pb.ReplicaMessage> = {
       items$: { holders: MAX_COPIES, holders$: { addresses: MAX_CONTACT_ADDRESSES } }
     },
     kept: { items: MAX_KEEP_ITEMS },
+    listed: { items: MAX_KEEP_ITEMS },
     drop: { items: MAX_KEEP_ITEMS }
-  }
-}
-const ORDER_RULES: FrameRules<pb.Order> = { field: 'order', maxBytes: MAX_ENVELOPE_BYTES }
-
-/** Payload of a signed envelope. */
-export function encodeOrder(order: Order): Uint8Array {
-  const { cid, path: name } = entryKeyToWire({ cid: order.cid, path: checkedName(order.name) })
-  const wire = {
-    ...checkedNumbers(order),
-    author: peerToBytes(order.author, 'author'),
-    cid,
-    name,
-    salt: exactly(order.salt, 'salt', SALT_BYTES)
-  }
-  return writeFrame(pb.Order, wire, ORDER_RULES)
-}
-
-/** Whether its signer is the author is for the caller to check. */
-export function decodeOrder(payload: Uint8Array): Order {
-  const wire = parseFrame(pb.Order, payload, ORDER_RULES)
-  const { cid, path } = entryKeyFromWire({ cid: wire.cid, path: wire.name })
-  return {
-    ...checkedNumbers(wire),
-    author: peerFromBytes(wire.author, 'author'),
-    cid,
-    name: checkedName(path),
-    salt: exactly(wire.salt, 'salt', SALT_BYTES)
   }
 }
 
@@ -129,7 +109,11 @@ export function encodeReplicaMessage(message: ReplicaMessage): Uint8Array {
 }
 
 export function decodeReplicaMessage(bytes: Uint8Array): ReplicaMessage {
-  const { offer, keep, drop, accepted, refused, kept } = parseFrame(pb.ReplicaMessage, bytes, RULES)
+  const { offer, keep, drop, accepted, refused, kept, list, listed } = parseFrame(
+    pb.ReplicaMessage,
+    bytes,
+    RULES
+  )
   if (offer != null)
     return {
       type: 'offer',
@@ -142,18 +126,32 @@ export function decodeReplicaMessage(bytes: Uint8Array): ReplicaMessage {
       items: keep.items.map(item => ({
         ...keyFromWire(item),
         renew: item.renew,
-        holders: item.holders.map(holderFromWire)
+        holders: item.holders.map(holderFromWire),
+        ...(item.rehash === true && { rehash: true })
       }))
     }
-  if (drop != null) return { type: 'drop', items: drop.items.map(keyFromWire) }
+  if (drop != null)
+    return { type: 'drop', items: drop.items.map(item => ({ ...keyFromWire(item), ...revocationOf(item) })) }
+  if (list != null) return { type: 'list', ...(list.after && { after: cidFromBytes(list.after) }) }
+  if (listed != null)
+    return {
+      type: 'listed',
+      items: listed.items.map(({ cid, envelope, revoked }) => ({
+        cid: cidFromBytes(cid),
+        envelope: some(envelope, 'envelope', MAX_ENVELOPE_BYTES),
+        revoked
+      }))
+    }
   if (accepted != null) return { type: 'accepted', leaseS: whole(accepted.leaseS, 'lease', 1, MAX_LEASE_S) }
   if (refused != null) return { type: 'refused', reason: wordFromNumber(REFUSALS, refused.reason, 'reason') }
   if (kept != null)
     return {
       type: 'kept',
-      items: kept.items.map(({ state, bytes }) => ({
+      items: kept.items.map(({ state, bytes, rehash, ...rest }) => ({
         state: wordFromNumber(STATES, state, 'state'),
-        bytes: count(bytes, 'bytes')
+        bytes: count(bytes, 'bytes'),
+        ...(rehash !== undefined && { rehash: wordFromNumber(REHASH_STATES, rehash, 'rehash') }),
+        ...revocationOf(rest)
       }))
     }
   throw new WireError({ code: 'unknown-message', field: 'frame' })
@@ -172,13 +170,31 @@ function toWire(message: ReplicaMessage): Partial<pb.ReplicaMessage> {
         keep: {
           items: message.items.map(item => {
             checkCount(item.holders, 'holders', MAX_COPIES)
-            return { ...keyToWire(item), renew: item.renew, holders: item.holders.map(holderToWire) }
+            return {
+              ...keyToWire(item),
+              renew: item.renew,
+              holders: item.holders.map(holderToWire),
+              ...(item.rehash === true && { rehash: true })
+            }
           })
         }
       }
     case 'drop':
       checkCount(message.items, 'items', MAX_KEEP_ITEMS)
-      return { drop: { items: message.items.map(keyToWire) } }
+      return { drop: { items: message.items.map(item => ({ ...keyToWire(item), ...revocationOf(item) })) } }
+    case 'list':
+      return { list: message.after === undefined ? {} : { after: cidToBytes(message.after) } }
+    case 'listed':
+      checkCount(message.items, 'items', MAX_KEEP_ITEMS)
+      return {
+        listed: {
+          items: message.items.map(({ cid, envelope, revoked }) => ({
+            cid: cidToBytes(cid),
+            envelope: some(envelope, 'envelope', MAX_ENVELOPE_BYTES),
+            revoked
+          }))
+        }
+      }
     case 'accepted':
       return { accepted: { leaseS: whole(message.leaseS, 'lease', 1, MAX_LEASE_S) } }
     case 'refused':
@@ -187,30 +203,19 @@ function toWire(message: ReplicaMessage): Partial<pb.ReplicaMessage> {
       checkCount(message.items, 'items', MAX_KEEP_ITEMS)
       return {
         kept: {
-          items: message.items.map(({ state, bytes }) => ({
+          items: message.items.map(({ state, bytes, rehash, ...rest }) => ({
             state: wordToNumber(STATES, state, 'state'),
-            bytes: count(bytes, 'bytes')
+            bytes: count(bytes, 'bytes'),
+            ...(rehash !== undefined && { rehash: wordToNumber(REHASH_STATES, rehash, 'rehash') }),
+            ...revocationOf(rest)
           }))
         }
       }
   }
 }
 
-function checkedNumbers({ size, copies }: Pick<Order, 'size' | 'copies'>): Pick<Order, 'size' | 'copies'> {
-  return { size: count(size, 'size'), copies: whole(copies, 'copies', 1, MAX_COPIES) }
-}
-
-function checkedName(name: string): string {
-  if (name.includes('/')) throw new WireError({ code: 'malformed', field: 'name' })
-  return name
-}
-
-function keyToWire({ cid, author }: OrderKey): pb.DropItem {
-  return { cid: cidToBytes(cid), author: peerToBytes(author, 'author') }
-}
-
-function keyFromWire({ cid, author }: pb.DropItem): OrderKey {
-  return { cid: cidFromBytes(cid), author: peerFromBytes(author, 'author') }
+function revocationOf({ revocation }: Pick<DropItem, 'revocation'>): Pick<pb.DropItem, 'revocation'> {
+  return revocation === undefined ? {} : { revocation: some(revocation, 'revocation', MAX_REVOCATION_BYTES) }
 }
 
 function holderToWire({ peer, addresses }: HolderContact): pb.Holder {

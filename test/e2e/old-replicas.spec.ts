@@ -82,4 +82,16 @@ describe('Data folders of an author and a holder, written by the previous releas
     }, WITHIN)
     for (const node of [author, holder]) assert.deepEqual((await node.status()).warnings, [])
   })
+
+  it('show the link of a new encrypted put to administrators only', async () => {
+    const { cid } = await author.put({ path: join(folder, 'diary.txt'), replicas: 1, encrypt: true })
+    const shownTo = async (token: string): Promise<string> =>
+      await (
+        await fetch(`${author.url}/replicas?cid=${cid}`, { headers: { authorization: `Bearer ${token}` } })
+      ).text()
+    assert.match(await shownTo(JSON.parse(await text('author', 'api.json')).token), /key=/)
+    const viewed = await shownTo(await text('vic.token'))
+    assert.ok(viewed.includes(cid))
+    assert.doesNotMatch(viewed, /key=|diary/)
+  })
 })

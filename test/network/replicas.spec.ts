@@ -98,16 +98,18 @@ describe('files that outlive their node', () => {
     const [leaving, ...others] = net.nodes as [TestNode, ...TestNode[]]
     const folder = join(leaving.folder, 'album')
     await mkdir(folder)
-    for (let i = 0; i < 30; i++) await writeNoise(join(folder, `${i}.jpg`), 200_000 + i, i)
-    await leaving.share(folder)
-    await net.caughtUp(31)
+    for (let i = 0; i < 30; i++) {
+      await writeNoise(join(folder, `${i}.jpg`), 200_000 + i, i)
+      await leaving.share(join(folder, `${i}.jpg`))
+    }
     const enough = Promise.withResolvers<number>()
     const handing = leaving.handOver({ allShares: true }, ({ filesDone }) => {
       if (filesDone >= 5) enough.resolve(filesDone)
     })
-    handing.catch(() => undefined)
+    const ended = Promise.allSettled([handing])
     const acknowledged = await enough.promise
     await leaving.kill()
+    await ended
     const copies = (await Promise.all(others.map(node => node.replicas()))).flatMap(
       ({ replicas }) => replicas
     )

@@ -9,7 +9,8 @@ import type {
   PutRequest,
   Replica,
   Replicas,
-  ReplicasApi
+  ReplicasApi,
+  RestoreEvent
 } from '../../src/node/api/api.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
 
@@ -55,6 +56,10 @@ export class FakeReplicas implements ReplicasApi {
     if (dropped.length === 0) throw new NodeError({ code: 'not-found', message: `nothing under ${target}` })
     this.kept = this.kept.filter(each => !dropped.includes(each))
     return dropped
+  }
+
+  async *restore(): AsyncGenerator<RestoreEvent> {
+    yield { type: 'done', restored: 0, failed: 0, unlisted: [] }
   }
 
   async *handOver(_: HandOverRequest): AsyncGenerator<HandOverEvent> {

@@ -3,7 +3,8 @@
  */
 
 export { JsonFolderStore } from './common/folder-store.ts'
-export { JsonReplicaStore } from './common/replica-store.ts'
+export { PutKeyFiles } from './common/put-key-files.ts'
+export { JsonReplicaStore, JsonTombstoneStore } from './common/replica-store.ts'
 export {
   JsonAccountStore,
   JsonRowStore,

@@ -182,7 +182,7 @@ export function buildApi(options: ApiOptions): Api {
     async scope => {
       addRoutes(scope as Api, node, answers, contentPath)
       addFileRoutes(scope as Api, node, answers)
-      addReplicaRoutes(scope as Api, node, answers)
+      addReplicaRoutes(scope as Api, node, answers, roleOf)
       addDhtRoutes(scope as Api, node, answers)
       addSessionRoutes(scope as Api, callers)
       addUserRoutes(scope as Api, accounts, name => sessions.endAllOf(name))

@@ -8,12 +8,18 @@ import { EXIT } from '../../client/exit-codes.ts'
 import type { HandOverEvent, HandOverRequest } from '../../node/api/api.ts'
 import type { Context, Runner } from '../context.ts'
 import { parseDurationMs } from '../input/values.ts'
+import { leftOutLines } from '../render/left-out.ts'
 import { openProgressOf, type Progress, SILENT } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
+import { explainSlowStart } from '../render/slow-start.ts'
 import { count, formatDuration } from '../render/units.ts'
 import { untilGone } from './node.ts'
 
 const MAX_WITHIN_MS = 7 * 24 * 3_600_000
+const MAX_NAMED = 10
+
+type Outcome = Pick<Extract<HandOverEvent, { type: 'done' }>, 'missing' | 'leftOut'>
+const NOTHING: Outcome = { missing: [] }
 
 interface LeaveFlags {
   allShares?: boolean
@@ -25,7 +31,7 @@ export function addLeaveCommand(program: Command, run: Runner): void {
   program
     .command('leave')
     .description('hand over what you have put, then stop the node for good')
-    .option('--all-shares', 'also every shared file that no other known node has')
+    .option('--all-shares', 'also every public share that no other node proves to have')
     .option('--within <time>', 'stop after this time at the latest, such as 10m; the rarest files go first')
     .option('--now', 'hand over nothing, as stop does')
     .addHelpText(
@@ -36,46 +42,58 @@ export function addLeaveCommand(program: Command, run: Runner): void {
 }
 
 async function leave(context: Context, flags: LeaveFlags) {
-  const { client, out, signal } = context
+  const { client, out, world, signal } = context
   const withinMs =
     flags.within === undefined ? undefined : parseDurationMs('--within', flags.within, MAX_WITHIN_MS)
-  const missing =
-    flags.now === true ? [] : await handOver(context, { allShares: flags.allShares === true, withinMs })
+  const { missing, leftOut = [] }: Outcome =
+    flags.now === true ? NOTHING : await handOver(context, { allShares: flags.allShares === true, withinMs })
+  const named = { ...(missing.length > 0 && { missing }), ...(leftOut.length > 0 && { leftOut }) }
+  if (!out.json) world.stderr.write(leftOutLines('not handed over:', leftOut))
   if (missing.length > 0 && withinMs === undefined) {
-    const message = `no other node has room for ${missing.join(', ')}\nthe node keeps running; to stop it anyway: p2pnode leave --now`
+    out.result({ left: false, ...named }, () => '')
+    const message = `no other node has confirmed a copy of ${namesOf(missing)}; nodes offer room with: p2pnode start --pledge SIZE\nthe node keeps running; to stop it anyway: p2pnode leave --now`
     throw new CliError('no-room', message)
   }
   const node = await client()
   await node.ask('POST', '/leave')
   await untilGone(node, signal)
-  if (missing.length > 0) out.note(`not handed over: ${missing.map(safe).join(', ')}`)
-  out.result(
-    { left: true, ...(missing.length > 0 && { missing }) },
-    () => 'the node has left the network and stopped\n'
-  )
+  if (missing.length > 0) out.note(`no other node has confirmed a copy of ${safe(namesOf(missing))}`)
+  out.result({ left: true, ...named }, () => 'the node has left the network and stopped\n')
   return missing.length > 0 ? EXIT.partlyDone : EXIT.done
 }
 
-/** @returns names of files that no other node has got */
-async function handOver({ client, out, world }: Context, body: HandOverRequest): Promise<string[]> {
+function namesOf(names: readonly string[]): string {
+  const more = names.length - MAX_NAMED
+  return names.slice(0, MAX_NAMED).join(', ') + (more > 0 ? ` and ${more} more` : '')
+}
+
+async function handOver({ client, out, world }: Context, body: HandOverRequest): Promise<Outcome> {
   const node = await client()
   const progress: Progress<Shown> =
     out.json || out.quiet ? SILENT : await openProgressOf<Shown>(world.stderr, ({ text }) => text)
   let last: HandOverEvent | undefined
   try {
-    for await (const event of node.events<HandOverEvent>('POST', '/hand-over', { body })) {
+    const events = node.events<HandOverEvent>('POST', '/hand-over', { body })
+    for await (const event of explainSlowStart(events, () =>
+      out.note('hashing the shares, and checking which of them other nodes have')
+    )) {
       if (last === undefined && event.files > 0)
-        out.note(`to hand over: ${count(event.files, 'file')}, ${formatBytes(event.bytes - event.bytesDone)}`)
+        out.note(`to hand over: ${count(event.files, 'file')}, ${formatBytes(event.bytes)}`)
       last = event
       progress.show(shownOf(event))
     }
   } catch (error) {
     // A node of version 0.1.0 has no such route, and nothing that was put.
     if (body.allShares === true || !(error instanceof CliError) || error.code !== 'not-found') throw error
+    return NOTHING
   } finally {
     progress.stop()
   }
-  return last?.missing ?? []
+  if (last?.type !== 'done')
+    throw new CliError('not-running', 'the node stopped before the hand-over was complete')
+  if (last.missing.length === 0 && last.filesDone < last.files)
+    out.note(`${count(last.files - last.filesDone, 'file has', 'files have')} fewer copies than were ordered`)
+  return last
 }
 
 interface Shown {
@@ -86,8 +104,10 @@ interface Shown {
   text: string
 }
 
-function shownOf({ files, filesDone, bytes, bytesDone, etaS, type }: HandOverEvent): Shown {
+function shownOf(event: HandOverEvent): Shown {
+  const { files, filesDone, bytes, bytesDone, etaS, type } = event
+  const reason = event.type === 'progress' && event.reason !== undefined ? `, ${safe(event.reason)}` : ''
   const left = etaS === null ? '' : `, ${formatDuration(etaS * 1_000)} left`
-  const text = `${filesDone} of ${count(files, 'file')}, ${formatBytes(bytesDone)} of ${formatBytes(bytes)}${left}`
+  const text = `${filesDone} of ${count(files, 'file')}, ${formatBytes(bytesDone)} of ${formatBytes(bytes)}${left}${reason}`
   return { name: 'handing over', size: bytes, bytesDone, state: type, text }
 }

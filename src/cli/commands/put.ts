@@ -10,22 +10,28 @@ import { MAX_COPIES } from '../../wire/limits.ts'
 import type { Context, Runner } from '../context.ts'
 import { typedPath } from '../input/paths.ts'
 import { parseWhole } from '../input/values.ts'
+import { leftOutLines } from '../render/left-out.ts'
 import { peerName } from '../render/peer-name.ts'
 import { openProgressOf, type Progress, SILENT } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
+import { explainSlowStart } from '../render/slow-start.ts'
 import { count } from '../render/units.ts'
+
+/** For nodes that report no reason. */
+const NO_ROOM = 'no other connected node has room (see: p2pnode start --pledge)'
 
 export function addPutCommand(program: Command, run: Runner): void {
   program
     .command('put <path>')
     .description('share a file or folder, and have other nodes keep copies')
     .option('--replicas <n>', 'copies at other nodes', '3')
-    .option('--encrypt', 'encrypt the copies; the link holds the only key, so keep it')
+    .option('--encrypt', 'encrypt the copies; the link holds the key, so keep it')
     .addHelpText(
       'after',
       `
-Copies go to nodes that offer room (start --pledge). Their owners can read them,
-unless you use --encrypt. Copies expire after this node is away for 90 days.`
+Copies go to nodes that offer room (start --pledge). Anyone in the network can
+find and read them, unless you use --encrypt.
+Copies expire after this node is away for 90 days.`
     )
     .action(run(put, { stream: true }))
 }
@@ -41,20 +47,28 @@ async function put(
   const node = await client()
   const progress: Progress<Shown> =
     out.json || out.quiet ? SILENT : await openProgressOf<Shown>(world.stderr, ({ text }) => text)
+  const events = node.events<PutEvent>('POST', '/replicas', { body })
+  const preparing = `${flags.encrypt === true ? 'encrypting' : 'hashing'} ${safe(path)}; see: p2pnode shares`
+  let hasPrintedLink = out.json
   try {
-    for await (const event of node.events<PutEvent>('POST', '/replicas', { body })) {
+    for await (const event of explainSlowStart(events, () => out.note(preparing))) {
       out.event(event)
+      if (event.type === 'done') progress.stop()
+      // The node keeps copying after Ctrl-C, so a key is printed before the wait.
+      if (!hasPrintedLink && event.link !== undefined && (event.type === 'done' || flags.encrypt === true)) {
+        world.stdout.write(`${event.link}\n`)
+        hasPrintedLink = true
+      }
       if (event.type === 'progress') {
         progress.show(shownOf(event))
         continue
       }
-      progress.stop()
-      if (!out.json) world.stdout.write(`${event.link}\n`)
       out.note(placesText(event))
+      if (!out.json) world.stderr.write(leftOutLines('left out of the copies:', event.leftOut))
       out.note(
         flags.encrypt === true
-          ? 'keep the link: without it nobody can read the copies'
-          : 'whoever holds a copy can read it; --encrypt prevents that'
+          ? `keep the link somewhere else: without it nobody can read the copies\nthis node shows it again with: p2pnode replicas ${event.cid}`
+          : 'anyone in the network can find and read these files; --encrypt prevents that'
       )
       out.note('copies expire after this node is away for 90 days')
       return event.copies < event.wanted ? EXIT.partlyDone : EXIT.done
@@ -73,16 +87,17 @@ interface Shown {
   text: string
 }
 
-function shownOf({ name, size, wanted, copies, holders, state }: Replica): Shown {
+function shownOf({ name, size, wanted, copies, holders, state, reason }: Replica): Shown {
   const bytesDone = holders.reduce((sum, { bytes }) => sum + bytes, 0)
-  const text = `${copies} of ${wanted} copies, ${formatBytes(bytesDone)} of ${formatBytes(size * wanted)}`
+  const text = `${copies} of ${wanted} copies, ${formatBytes(bytesDone)} of ${formatBytes(size * wanted)}${reason === undefined ? '' : `, ${safe(reason)}`}`
   return { name, size: size * wanted, bytesDone, state, text }
 }
 
-function placesText({ name, wanted, copies, holders }: Replica): string {
+function placesText({ name, wanted, copies, holders, reason = NO_ROOM }: Replica): string {
   const names = holders.filter(({ state }) => state === 'here').map(peerName)
   const where = names.length === 0 ? '' : `: ${names.map(safe).join(', ')}`
   const done = `${safe(name)} has ${count(copies, 'copy', 'copies')} elsewhere${where}`
   if (copies >= wanted) return done
-  return `${done}\n${wanted - copies} more are wanted, and no other connected node has room; they are made as soon as one has (see: p2pnode replicas)`
+  const needed = count(wanted - copies, 'more copy is', 'more copies are')
+  return `${done}\n${needed} needed: ${safe(reason)}\nthe node keeps trying; see: p2pnode replicas`
 }

@@ -1,8 +1,11 @@
 /**
  * replicas: what other nodes keep for this one, and this one for them.
  */
+
+import { basename } from 'node:path'
 import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
+import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import type { Replica, Replicas } from '../../node/api/api.ts'
 import type { Context, Runner } from '../context.ts'
@@ -11,6 +14,7 @@ import { safe } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
 import { count, formatDuration } from '../render/units.ts'
 import type { Screen } from '../world.ts'
+import { restore } from './restore.ts'
 
 export function addReplicasCommand(program: Command, run: Runner): void {
   program
@@ -20,10 +24,24 @@ export function addReplicasCommand(program: Command, run: Runner): void {
       '--drop <what>',
       'delete copies: give a cid, the PeerId of an author, or all (those you keep for others)'
     )
+    .option(
+      '--restore <dir>',
+      'download everything that you have put; your key file is enough, but encrypted puts then need their links'
+    )
     .action(run(replicas))
 }
 
-async function replicas({ client, out, world }: Context, cid: string | undefined, flags: { drop?: string }) {
+async function replicas(
+  context: Context,
+  cid: string | undefined,
+  flags: { drop?: string; restore?: string }
+): Promise<number> {
+  const { client, out, world } = context
+  if (flags.restore !== undefined) {
+    if (cid !== undefined || flags.drop !== undefined)
+      throw new CliError('usage', '--restore takes neither a cid nor --drop; for one file: p2pnode get CID')
+    return await restore(context, flags.restore)
+  }
   const node = await client()
   if (flags.drop !== undefined) {
     const dropped = await node.ask<{ replicas: Replica[] }>(
@@ -32,6 +50,11 @@ async function replicas({ client, out, world }: Context, cid: string | undefined
     )
     const size = dropped.replicas.reduce((sum, each) => sum + each.size, 0)
     out.result(dropped, () => `dropped ${count(dropped.replicas.length, 'file')}, ${formatBytes(size)}\n`)
+    const away = dropped.replicas.flatMap(({ isOwn, holders }) =>
+      holders.filter(({ state }) => isOwn && state === 'away')
+    )
+    for (const holder of away)
+      out.note(`${safe(peerName(holder))} is away; it deletes its copy when it is back`)
     return EXIT.done
   }
   const all = await node.ask<Replicas>('GET', '/replicas', { query: { cid } })
@@ -39,6 +62,7 @@ async function replicas({ client, out, world }: Context, cid: string | undefined
   out.result(all, () => (isOne ? holderLines(all.replicas, Date.now()) : fileLines(all, world.stdout)))
   if (all.replicas.length === 0)
     out.note(isOne ? 'there are no copies of it' : 'no copies; have some made with: p2pnode put PATH')
+  if (!isOne) for (const hint of new Set(all.replicas.flatMap(hintsFor))) out.note(hint)
   return EXIT.done
 }
 
@@ -52,7 +76,8 @@ function fileLines({ replicas, pledge }: Replicas, screen: Screen): string {
     { title: 'STATE', of: ({ state }: Replica) => state },
     { title: 'SIZE', of: ({ size }: Replica) => formatBytes(size), right: true },
     { title: 'AUTHOR', of: (each: Replica) => (each.isOwn ? 'you' : authorName(each)) },
-    { title: 'NAME', of: ({ name }: Replica) => name, cut: 'middle' as const },
+    { title: 'NAME', of: nameOf, cut: 'middle' as const },
+    { title: 'VERSION', of: versionOf },
     { title: 'CID', of: ({ cid }: Replica) => cid }
   ]
   return room + (replicas.length === 0 ? '' : table(replicas, columns, screen))
@@ -62,10 +87,10 @@ function holderLines(replicas: readonly Replica[], now: number): string {
   return replicas
     .map(each => {
       const whose = each.isOwn ? 'yours' : `of ${safe(authorName(each))}, kept here`
-      const head = `${safe(each.name)}, ${whose}: ${each.copies} of ${each.wanted} copies, ${each.state}\n`
+      const head = `${safe(nameOf(each))}, ${whose}: ${each.copies} of ${each.wanted} copies, ${each.state}\n${detailLines(each)}`
       const rows = each.holders.map(holder => ({
         peer: peerName(holder),
-        state: holder.state,
+        state: holder.isDamaged === true && holder.state !== 'away' ? 'damaged' : holder.state,
         since: formatDuration(now - holder.since),
         checked: holder.checkedAt === null ? 'not yet' : `${formatDuration(now - holder.checkedAt)} ago`
       }))
@@ -79,6 +104,41 @@ function holderLines(replicas: readonly Replica[], now: number): string {
       return head + table(rows, columns)
     })
     .join('\n')
+}
+
+function detailLines(replica: Replica): string {
+  const {
+    reason,
+    path,
+    isEncrypted,
+    link = isEncrypted && 'unknown here; use the link that put printed'
+  } = replica
+  const details = Object.entries({ reason, version: versionOf(replica), path, link })
+  return details.map(([label, text]) => (text ? `${label}: ${safe(text)}\n` : '')).join('')
+}
+
+function hintsFor({ isOwn, state, reason, isOld, hasChanged, isEncrypted }: Replica): string[] {
+  const hints = [
+    reason !== undefined && state !== 'copying' && `${state}: ${safe(reason)}`,
+    isOld && 'old: a newer version was put; free the room with: p2pnode replicas --drop CID',
+    hasChanged && !isOld && 'outdated: the original has changed since; put it again',
+    isEncrypted &&
+      'encrypted puts need their links; if this node has one, it is shown by: p2pnode replicas CID'
+  ]
+  return isOwn ? hints.filter(hint => typeof hint === 'string') : []
+}
+
+function nameOf({ name, path, isEncrypted }: Replica): string {
+  return isEncrypted === true ? `${basename(path ?? name)} (encrypted)` : name
+}
+
+/** In local time, such as `2026-03-01 14:05:09 old`. */
+function versionOf({ putAt, isOld, hasChanged }: Replica): string {
+  if (putAt === undefined) return ''
+  // Swedish dates have the ISO order.
+  const date = new Date(putAt).toLocaleString('sv')
+  if (isOld === true) return `${date} old`
+  return hasChanged === true ? `${date} outdated` : date
 }
 
 function authorName({ author, nickname }: Replica): string {

@@ -44,6 +44,8 @@ function text(event: NodeEvent): string {
       return `${peerName(event)} gets ${event.name}`
     case 'want:matched':
       return `found for ${event.text}: ${event.match.name}, from ${peerName(event.match)}`
+    case 'replica:updated':
+      return `the copies of ${event.cid} have changed`
     case 'node:leaving':
       return 'leaving the network'
     default:

@@ -6,7 +6,7 @@ import { t } from '../language/language.ts'
 import { safe } from './safe-text.ts'
 
 /** One line for each renamed or skipped file. */
-export function savedNotes({ renamed = [], skipped = [] }: Download): string[] {
+export function savedNotes({ renamed = [], skipped = [] }: Pick<Download, 'renamed' | 'skipped'>): string[] {
   return [
     ...renamed.map(({ name, path, reason }) =>
       reason === 'exists'

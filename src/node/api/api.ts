@@ -3,7 +3,14 @@
  */
 import type { SessionEvent as SearchEvent } from '../../search/index.ts'
 import type { Entry } from '../../wire/entry.ts'
-import type { HandOverEvent, PutEvent, Replica, Replicas } from './replica-shapes.ts'
+import type {
+  HandOverEvent,
+  PutEvent,
+  Replica,
+  Replicas,
+  RestoreEvent,
+  RestoreRequest
+} from './replica-shapes.ts'
 import type {
   AggregateRequest,
   GetRequest,
@@ -42,7 +49,15 @@ export type {
   StageReport
 } from '../../search/index.ts'
 export type { Visit } from '../../wire/search-message.ts'
-export type { HandOverEvent, PutEvent, Replica, Replicas } from './replica-shapes.ts'
+export type {
+  HandOverEvent,
+  LeftOut,
+  PutEvent,
+  Replica,
+  Replicas,
+  RestoreEvent,
+  RestoreRequest
+} from './replica-shapes.ts'
 export type {
   AggregateRequest,
   GetRequest,
@@ -154,12 +169,14 @@ export interface DhtApi {
 export interface ReplicasApi {
   /** Shares something from where it lies, and has other nodes keep copies; the last event has fewer when nobody has room. */
   put(request: PutRequest, options: { signal: AbortSignal }): AsyncIterable<PutEvent>
-  /** What others keep for this node, and this node for them. */
-  list(cid?: string): Promise<Replicas>
+  /** What others keep for this node, and this node for them. `isOwner: false` omits local paths and keys. */
+  list(cid?: string, options?: { isOwner?: boolean }): Promise<Replicas>
   /** `target`: a cid, the PeerId of an author, or `all` that is kept for others. Gives what was dropped. */
   drop(target: string): Promise<Replica[]>
   /** Gives others copies of what would go with this node, before it leaves for good. */
   handOver(request: HandOverRequest, options: { signal: AbortSignal }): AsyncIterable<HandOverEvent>
+  /** Gets the list of own puts back from the holders, and downloads all of them. */
+  restore(request: RestoreRequest, options: { signal: AbortSignal }): AsyncIterable<RestoreEvent>
 }
 
 export interface NodeApi {

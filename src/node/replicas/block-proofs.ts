@@ -1,49 +1,164 @@
 /**
- * Has holders show that they serve what they hold: one random block, compared with that of this node.
+ * Proofs of possession: a random walk from a cid through folder and inner nodes to blocks, each verified against the link that
+ * led to it. It uses only the file protocol and needs no local copy.
  */
 import type { PeerKey, Random } from '../../base/ports.ts'
+import { sample } from '../../base/random.ts'
+import {
+  blockLength,
+  ContentError,
+  cidText,
+  DirectoryVerifier,
+  isDirectoryNode,
+  type Manifest,
+  ManifestVerifier,
+  parseCid,
+  sha256
+} from '../../content/index.ts'
+import type { BlockRef, Sample } from '../../replicas/index.ts'
 import type { BlockSource } from '../../swarm/index.ts'
-import type { BlockClient } from '../download/download-ports.ts'
+import { MAX_PATH_DEPTH } from '../../wire/limits.ts'
+import type { BlockClient, BlockSession, Refused } from '../download/download-ports.ts'
+import { localSession } from '../download/sources/local-session.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import type { Proofs } from './ports.ts'
+import type { Proof, Proofs, Reporting } from './ports.ts'
 
-const ANSWER_TIMEOUT_MS = 60_000
+/** Enough for a block at 2 KiB/s. The session gives up on a silent peer much sooner. */
+const REQUEST_TIMEOUT_MS = 10 * 60_000
+const NOT_FOUND: Refused = { kind: 'refused', reason: 'not-found' }
+
+type Session = Pick<BlockSession, 'manifest' | 'block' | 'close'>
+
+export interface BlockProofsPorts extends Pick<Reporting, 'onDebug'> {
+  client: BlockClient
+  own: BlockSource
+  self: PeerKey
+  random: Random
+}
 
 export class BlockProofs implements Proofs {
-  readonly #ports: { client: BlockClient; own: BlockSource; self: PeerKey; random: Random }
+  readonly #ports: BlockProofsPorts
 
-  constructor(ports: { client: BlockClient; own: BlockSource; self: PeerKey; random: Random }) {
+  constructor(ports: BlockProofsPorts) {
     this.#ports = ports
   }
 
-  async ask(peer: PeerKey, cid: string, signal: AbortSignal): ReturnType<Proofs['ask']> {
-    const { client, own, self, random } = this.#ports
-    const file = await own.find(cid, self)
-    if (file === undefined) return 'unsure'
-    using limit = timeLimit(ANSWER_TIMEOUT_MS, signal)
-    const options = { signal: limit.signal }
+  async ask(
+    peer: PeerKey,
+    cid: string,
+    { sample, first, signal }: Parameters<Proofs['ask']>[2]
+  ): Promise<Proof> {
+    const { client, self, random, onDebug } = this.#ports
+    let session: Session | undefined
+    let walk: ProofWalk | undefined
     try {
-      const session = await client.open(peer, options)
-      try {
-        if (file.blocks === 0) {
-          // Of a folder the list of what is in it.
-          const nodes: Uint8Array[] = []
-          const answer = await session.manifest(cid, node => void nodes.push(node.slice()), options)
-          if (answer.kind === 'refused') return answer.reason === 'busy' ? 'unsure' : 'failed'
-          const expected = await file.innerNodes()
-          return Buffer.concat(nodes).equals(Buffer.concat(expected)) ? 'shown' : 'failed'
-        }
-        const block = Math.floor(random.next() * file.blocks)
-        const expected = (await file.read(block)).slice()
-        const answer = await session.block(cid, block, { ...options, length: expected.length })
-        if (answer.kind === 'refused') return answer.reason === 'busy' ? 'unsure' : 'failed'
-        return Buffer.compare(answer.bytes, expected) === 0 ? 'shown' : 'failed'
-      } finally {
-        await session.close()
-      }
-    } catch {
-      // Who does not answer at all is away, which is found out elsewhere.
-      return 'unsure'
+      session = peer === self ? this.#ownSession() : await client.open(peer, { signal })
+      walk = new ProofWalk(session, sample, random, signal)
+      if (first !== undefined) await walk.visit(first.cid, { block: first.block })
+      await walk.visit(cid)
+      return { verdict: 'passed' }
+    } catch (error) {
+      signal.throwIfAborted()
+      onDebug(error, `proof of ${cid} by ${peer}`)
+      return error instanceof ContentError && walk?.at !== undefined
+        ? { verdict: 'failed', at: walk.at }
+        : { verdict: 'unsure' }
+    } finally {
+      await session?.close()
     }
   }
+
+  /** What this node serves to everybody. */
+  #ownSession(): Session {
+    const { own, self } = this.#ports
+    const open = async (cid: string): Promise<Session | undefined> => {
+      const file = await own.find(cid, self)
+      return file === undefined || file.restricted === true ? undefined : localSession(file)
+    }
+    return {
+      manifest: async (cid, ...rest) => (await open(cid))?.manifest(cid, ...rest) ?? NOT_FOUND,
+      block: async (cid, ...rest) => (await open(cid))?.block(cid, ...rest) ?? NOT_FOUND,
+      close: async () => undefined
+    }
+  }
+}
+
+/** Depth first, in random order, until the sample is complete. Missing or wrong content throws ContentError. */
+class ProofWalk {
+  /** What was requested last. */
+  at: BlockRef | undefined
+  readonly #session: Session
+  readonly #left: Sample
+  readonly #random: Random
+  readonly #signal: AbortSignal
+
+  constructor(session: Session, wanted: Sample, random: Random, signal: AbortSignal) {
+    this.#session = session
+    this.#left = { ...wanted }
+    this.#random = random
+    this.#signal = signal
+  }
+
+  get #isComplete(): boolean {
+    return this.#left.bytes <= 0 || this.#left.requests <= 0
+  }
+
+  /** @param options.block - of a file: only this one */
+  async visit(cid: string, { depth = 0, block }: { depth?: number; block?: number } = {}): Promise<void> {
+    if (depth > MAX_PATH_DEPTH) throw missing(cid)
+    const { codec, digest } = parseCid(cid)
+    if (codec === 'raw') return await this.#verifyBlock({ cid, block: 0 }, digest)
+    const nodes = await this.#readNodes(cid)
+    if (nodes instanceof ManifestVerifier) return await this.#visitFile(nodes.manifest(), block)
+    for (const link of sample(nodes.entries, this.#left.requests, this.#random)) {
+      if (this.#isComplete) return
+      await this.visit(cidText(link.codec, link.digest), { depth: depth + 1 })
+    }
+  }
+
+  async #visitFile(manifest: Manifest, only: number | undefined): Promise<void> {
+    const { root: cid, size, blocks } = manifest
+    const start = only ?? Math.floor(this.#random.next() * blocks)
+    for (let i = 0; i < blocks; i++) {
+      const block = (start + i) % blocks
+      await this.#verifyBlock({ cid, block }, manifest.digest(block), blockLength(size, block))
+      if (only !== undefined || this.#isComplete) return
+    }
+  }
+
+  async #readNodes(cid: string): Promise<DirectoryVerifier | ManifestVerifier> {
+    let verifier = undefined as DirectoryVerifier | ManifestVerifier | undefined
+    const onNode = (node: Uint8Array): void => {
+      verifier ??= isDirectoryNode(node) ? new DirectoryVerifier(cid) : new ManifestVerifier(cid)
+      verifier.add(Uint8Array.from(node))
+    }
+    await this.#request({ cid, block: 0 }, signal => this.#session.manifest(cid, onNode, { signal }))
+    if (verifier?.done !== true) throw missing(cid)
+    return verifier
+  }
+
+  async #verifyBlock(at: BlockRef, digest: Uint8Array, length?: number): Promise<void> {
+    const { cid, block } = at
+    const { bytes } = await this.#request(at, signal => this.#session.block(cid, block, { signal, length }))
+    if (Buffer.compare(sha256(bytes), digest) !== 0)
+      throw new ContentError({ code: 'bad-block', root: cid, block })
+    this.#left.bytes -= bytes.length
+  }
+
+  async #request<Answer extends { kind: 'end' | 'block' }>(
+    at: BlockRef,
+    send: (signal: AbortSignal) => Promise<Answer | Refused>
+  ): Promise<Answer> {
+    this.#signal.throwIfAborted()
+    this.at = at
+    this.#left.requests--
+    using limit = timeLimit(REQUEST_TIMEOUT_MS, this.#signal)
+    const answer = await send(limit.signal)
+    if (answer.kind !== 'refused') return answer
+    throw answer.reason === 'busy' ? new Error('the peer is busy') : missing(at.cid)
+  }
+}
+
+function missing(cid: string): ContentError {
+  return new ContentError({ code: 'vanished', name: cid })
 }

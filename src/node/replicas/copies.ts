@@ -1,71 +1,86 @@
 /**
- * What this node keeps for others: offers are judged, files fetched, and let go when their time is over.
+ * The holder's side: accepts offers, answers polls, and ends copies.
  */
-import type { Clock, PeerKey } from '../../base/ports.ts'
+import type { PeerKey } from '../../base/ports.ts'
 import {
+  addHolder,
   endOf,
   isSurplus,
+  isVerified,
   judgeOffer,
   type KeptFile,
+  MAX_COPIES_HELD,
+  type OwnCopy,
   type Pledge,
-  type ReplicaOptions,
+  SAMPLES,
   sizeOf
 } from '../../replicas/index.ts'
-import {
-  decodeOrder,
-  type HolderContact,
-  type KeepItem,
-  type KeptItem,
-  type Order,
-  type OrderKey,
-  type ReplicaMessage
+import type {
+  DropItem,
+  HolderContact,
+  KeepItem,
+  KeptItem,
+  ReplicaMessage,
+  ReplicaRefusal
 } from '../../wire/replica-message.ts'
-import type { KeptFiles } from './kept-files.ts'
-import type { CopyFiles, OrderSeal, Proofs, ReplicaLinks } from './ports.ts'
+import type { Order, OrderKey } from '../../wire/replica-order.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
+import { CopyJobs } from './copy-jobs.ts'
+import type { KeptCopy } from './kept-files.ts'
+import type { CopyFiles } from './ports.ts'
+import type { ReplicaContext } from './replica-context.ts'
+import type { Tombstones } from './tombstones.ts'
 
-/** Files that are fetched for others and dropped are remembered; the oldest goes. */
-const MAX_DROPPED = 10_000
+/** The author's last contact is stored this many times per `keepMs`, rather than at each poll. */
+const CONTACTS_STORED = 100
 
-export interface CopiesPorts {
-  self: PeerKey
-  files: KeptFiles
+type SignedOrder = Pick<KeptFile, 'order' | 'envelope'>
+
+export interface CopiesPorts extends ReplicaContext {
   disk: CopyFiles
-  seal: OrderSeal
-  links: ReplicaLinks
-  proofs: Proofs
+  tombstones: Tombstones
   pledge: Pledge
   /** Authors that the owner named, whoever offers their files. */
   named: ReadonlySet<PeerKey>
-  options: ReplicaOptions
-  clock: Clock
-  onError(error: unknown): void
 }
 
 export class Copies {
   readonly #ports: CopiesPorts
-  readonly #fetches = new Map<KeptFile, AbortController>()
-  readonly #running = new Set<Promise<void>>()
-  #stopping = new AbortController()
-  /** Something came for one of them since the last tick. */
-  #hasMoved = false
+  readonly #jobs: CopyJobs
+  readonly #removals = new TaskLanes<KeptFile | 'surplus'>(1)
+  #arrivalsAtTick = 0
 
   constructor(ports: CopiesPorts) {
     this.#ports = ports
+    this.#jobs = new CopyJobs({ ...ports, onUnfetchable: file => void this.end(file).catch(ports.onError) })
   }
 
   get used(): number {
     return sizeOf(this.#ports.files.copies().map(({ order }) => order))
   }
 
-  /** What an earlier run has not finished goes on. */
-  start(): void {
-    this.#stopping = new AbortController()
-    for (const file of this.#ports.files.copies()) if (!file.copy.hasAll) this.#fetch(file)
+  /** Serves the copies on disk, including those that a damaged list has lost. */
+  async start(): Promise<void> {
+    const { files, disk, signers, self, signal } = this.#ports
+    for (const envelope of await disk.start(files.copies(), signal)) {
+      const order = await signers.order.open(envelope)
+      if (order !== undefined && order.author !== self && files.get(order) === undefined)
+        this.#add({ order, envelope }, { isRepair: true })
+    }
+    for (const file of files.copies()) {
+      // Its completion may have been acknowledged, but not stored before a crash.
+      if (!file.copy.hasAll && (await disk.has(file.order))) file.copy.isRepair = true
+    }
   }
 
-  async stop(): Promise<void> {
-    this.#stopping.abort(new Error('the node stops'))
-    await Promise.all(this.#running)
+  async idle(): Promise<void> {
+    await this.#jobs.idle()
+    await this.#removals.idle()
+  }
+
+  /** Resumes unfinished fetches and failed repairs. */
+  resume(): void {
+    for (const file of this.#ports.files.copies()) if (!file.copy.hasAll) this.#jobs.fetch(file)
   }
 
   async onOffer(
@@ -73,199 +88,219 @@ export class Copies {
     envelope: Uint8Array,
     holders: readonly HolderContact[]
   ): Promise<ReplicaMessage> {
-    const { files, disk, links, self, pledge, named, options, clock } = this.#ports
-    const order = await this.#open(envelope)
-    if (order === undefined || order.author === self) return { type: 'refused', reason: 'unwilling' }
-    await this.#learn(from, holders)
-    const freeBytes = await disk.freeBytes()
-    // No waiting from here until it is counted, or many offers at once would each find the same room.
-    const known = files.get(order)
-    const accepted: ReplicaMessage = {
-      type: 'accepted',
-      leaseS: Math.max(1, Math.floor(options.leaseMs / 1000))
-    }
-    if (known?.copy !== undefined) return accepted
-    if (known !== undefined) return { type: 'refused', reason: 'dropped' }
-    const { isNear, group } = links.standing(from)
-    const isKnown = isNear || named.has(order.author)
-    const offer = { author: order.author, size: order.size, group: isKnown ? undefined : group, isKnown }
-    const claims = files
-      .copies()
-      .map(({ order: { author, size }, copy }) => ({ author, size, group: copy.group }))
-    const promisedBytes = files
-      .copies()
-      .reduce((sum, { order, copy }) => sum + (copy.hasAll ? 0 : order.size - copy.bytes), 0)
-    const verdict = judgeOffer(offer, claims, pledge, freeBytes - promisedBytes)
-    if (verdict !== 'accept') {
-      // The next offer may find room.
-      if (verdict === 'full' && isKnown) this.#track(this.#letGo(order.size))
-      return { type: 'refused', reason: verdict }
-    }
-    const now = clock.now()
-    const others = holders.filter(({ peer }) => peer !== self && peer !== order.author)
-    const file: KeptFile = {
-      order,
-      envelope,
-      copy: {
-        hasAll: false,
-        since: now,
-        leaseUntil: now + options.leaseMs,
-        bytes: 0,
-        stillMs: 0,
-        group: offer.group
-      },
-      holders: others.map(({ peer }) => holderSeen(peer, now)),
-      authorAwayMs: 0,
-      authorHeardAt: now
-    }
-    files.set(file)
-    try {
-      await files.save()
-    } catch {
-      // What would be forgotten after a crash cannot be promised.
-      files.delete(order)
-      return { type: 'refused', reason: 'full' }
-    }
-    this.#fetch(file, [holders.at(-1)?.peer ?? from])
-    return accepted
+    const { signers, self, options } = this.#ports
+    const order = await signers.order.open(envelope)
+    const reason =
+      order === undefined || order.author === self
+        ? 'unwilling'
+        : await this.#take(from, { order, envelope }, holders)
+    if (reason !== undefined) return { type: 'refused', reason }
+    return { type: 'accepted', leaseS: Math.max(1, Math.floor(options.leaseMs / 1000)) }
   }
 
-  /** Somebody who cares for a file asks for it. */
   async onKeep(from: PeerKey, item: KeepItem): Promise<KeptItem> {
-    const { files, disk, self, options, clock } = this.#ports
-    const file = files.get(item)
-    const copy = file?.copy
-    if (file === undefined || copy === undefined) return { state: 'gone', bytes: 0 }
-    const isAuthor = from === file.order.author
-    if (isAuthor || file.holders.some(({ peer }) => peer === from)) {
-      const now = clock.now()
-      if (isAuthor) Object.assign(file, { authorAwayMs: 0, authorHeardAt: now })
-      if (item.renew && copy.leaseUntil - now < options.leaseMs / 2) copy.leaseUntil = now + options.leaseMs
+    const file = this.#copyOf(item)
+    const isTrusted = file !== undefined && isMember(file, from)
+    if (isTrusted) {
+      this.#renew(file, from, item.renew)
+      this.#addHolders(file, item.holders)
+      if (item.rehash !== true && this.#jobs.rehashState(file) !== 'running') await this.#jobs.inspect(file)
       await this.#learn(from, item.holders)
-      for (const { peer } of item.holders) {
-        const isNew =
-          peer !== self && peer !== file.order.author && !file.holders.some(each => each.peer === peer)
-        if (isNew && file.holders.length < 2 * file.order.copies) file.holders.push(holderSeen(peer, now))
-      }
-      files.saveSoon()
     }
-    if (!copy.hasAll) return { state: 'coming', bytes: copy.bytes }
-    if (await disk.has(file.order)) return { state: 'here', bytes: file.order.size }
-    // Somebody has deleted or changed it on the disk.
-    Object.assign(copy, { hasAll: false, bytes: 0, stillMs: 0 })
-    this.#fetch(file)
-    return { state: 'coming', bytes: 0 }
+    if (file === undefined || this.#copyOf(item) !== file) {
+      const revocation = this.#ports.tombstones.get(item)?.envelope
+      return { state: 'gone', bytes: 0, ...(revocation && { revocation }) }
+    }
+    if (isTrusted && item.rehash === true) this.#jobs.rehash(file)
+    const { hasAll, bytes } = file.copy
+    return {
+      state: hasAll ? 'here' : 'coming',
+      bytes: hasAll ? file.order.size : bytes,
+      ...(isTrusted && { rehash: this.#jobs.rehashState(file) })
+    }
   }
 
-  /** The author wants no copies any more. */
-  async onDrop(from: PeerKey, items: readonly OrderKey[]): Promise<void> {
+  async onDrop(from: PeerKey, items: readonly DropItem[]): Promise<void> {
     for (const item of items) {
-      const file = this.#ports.files.get(item)
-      if (from === item.author && file?.copy !== undefined) await this.end(file)
+      const file = this.#copyOf(item)
+      if (file === undefined) continue
+      if (item.revocation !== undefined) await this.#ports.tombstones.receive(item.revocation)
+      else if (from === item.author) await this.end(file)
     }
   }
 
-  /** Time has passed in which this node ran, ms. */
-  async tick(elapsedMs: number): Promise<void> {
-    const { files, options, clock } = this.#ports
-    const isMoving = this.#hasMoved
-    this.#hasMoved = false
+  /** @param elapsedMs - uptime since the last tick */
+  tick(elapsedMs: number): void {
+    const { files, options, clock, onError } = this.#ports
+    const isMoving = this.#jobs.arrivals !== this.#arrivalsAtTick
+    this.#arrivalsAtTick = this.#jobs.arrivals
     for (const file of files.copies()) {
       file.authorAwayMs += elapsedMs
-      // Of many that are promised some wait for their turn.
-      const isWaiting = isMoving && file.copy.bytes === 0
-      if (!file.copy.hasAll && !isWaiting) file.copy.stillMs += elapsedMs
-      if (endOf(file, clock.now(), options) !== undefined) await this.end(file)
+      // A copy that is queued behind others is not stalled.
+      const isQueued = isMoving && file.copy.bytes === 0
+      if (!file.copy.hasAll && !isQueued) file.copy.stillMs += elapsedMs
+      if (endOf(file, clock.now(), options) !== undefined && !this.#removals.isBusy(file))
+        this.end(file).catch(onError)
     }
   }
 
-  /** @param isDropped - by the owner of this node: it is not taken again */
-  async end(file: KeptFile, isDropped = false): Promise<void> {
+  /** @param isRefused - by the owner of this node: it is not accepted again */
+  async end(file: KeptFile, isRefused = false): Promise<void> {
     const { files, disk } = this.#ports
-    this.#fetches.get(file)?.abort(new Error('the copy has ended'))
-    file.copy = undefined
-    file.holders = []
-    if (isDropped) this.#forgetOldestDropped()
-    else files.delete(file.order)
-    await files.save()
-    await disk.remove(file.order)
+    await this.#removals.run(file, async () => {
+      if (!files.isActive(file)) return
+      // Content first: a copy without a record would be adopted at the next start.
+      if (file.copy !== undefined) await this.#jobs.cancel(file, () => disk.remove(file.order))
+      if (isRefused) {
+        files.changed(Object.assign(file, { copy: undefined, holders: [] }))
+        for (const oldest of files.refused().slice(0, -MAX_COPIES_HELD)) files.delete(oldest)
+      } else files.delete(file)
+      await files.save()
+    })
   }
 
-  #forgetOldestDropped(): void {
-    const { files, self } = this.#ports
-    const dropped = files.all().filter(({ order, copy }) => copy === undefined && order.author !== self)
-    for (const { order } of dropped.slice(0, Math.max(0, dropped.length - MAX_DROPPED))) files.delete(order)
+  #copyOf(key: OrderKey): KeptCopy | undefined {
+    const file = this.#ports.files.get(key)
+    return file?.copy === undefined || this.#removals.isBusy(file) ? undefined : (file as KeptCopy)
   }
 
-  async #open(envelope: Uint8Array): Promise<Order | undefined> {
-    const opened = await this.#ports.seal.open(envelope)
+  /** @returns why the offer is refused, if it is */
+  async #take(
+    from: PeerKey,
+    signed: SignedOrder,
+    holders: readonly HolderContact[]
+  ): Promise<ReplicaRefusal | undefined> {
+    const { files, disk, links, named, tombstones, onError } = this.#ports
+    const { order } = signed
+    await this.#learn(from, holders)
+    const freeBytes = await disk.freeBytes()
+    // No await from here until it is counted, or concurrent offers would each find the same room.
+    const known = files.get(order)
+    if (known !== undefined && this.#removals.isBusy(known)) return 'busy'
+    if (tombstones.isRevoked(order)) return 'dropped'
+    if (known !== undefined)
+      return known.copy === undefined ? 'dropped' : await this.#retake(known as KeptCopy, from, signed)
+    const standing = links.standing(from)
+    const isKnown = standing.isNear || named.has(order.author)
+    const group = isKnown ? undefined : standing.group
+    const refusal = this.#judge(order, { isKnown, group }, freeBytes)
+    if (refusal !== undefined) return refusal
+    const file = this.#add(signed, { group })
+    this.#addHolders(file, [{ peer: from }, ...holders])
     try {
-      const order = opened && decodeOrder(opened.payload)
-      return order?.author === opened?.signer ? order : undefined
-    } catch {
-      // A codec throws nothing but WireError, and which field was wrong helps nobody here.
-      return undefined
+      await files.save()
+      await tombstones.lift(order)
+    } catch (error) {
+      // What a crash would forget cannot be promised.
+      onError(error)
+      files.delete(file)
+      return 'full'
+    }
+    if (files.isActive(file)) this.#jobs.fetch(file, [holders.at(-1)?.peer ?? from])
+    return undefined
+  }
+
+  /** An offer of a copy that is already here updates its order, and has it verified. */
+  async #retake(file: KeptCopy, from: PeerKey, signed: SignedOrder): Promise<undefined> {
+    const { files, clock } = this.#ports
+    const { issuedAt = 0, size, name } = signed.order
+    // The size was counted against the pledge, and the name is that on disk.
+    if (issuedAt > (file.order.issuedAt ?? 0) && size === file.order.size && name === file.order.name)
+      files.setOrder(signed, clock.now())
+    if (isMember(file, from)) {
+      if (file.copy.hasAll) this.#jobs.rehash(file)
+      else this.#jobs.fetch(file)
+    }
+    await files.save()
+  }
+
+  #judge(
+    { author, size }: Order,
+    standing: { isKnown: boolean; group: string | undefined },
+    freeBytes: number
+  ): ReplicaRefusal | undefined {
+    const { files, pledge, onError } = this.#ports
+    const copies = files.copies()
+    const claims = copies.map(({ order, copy }) => ({
+      author: order.author,
+      size: order.size,
+      group: copy.group
+    }))
+    const promisedBytes = copies.reduce(
+      (sum, { order, copy }) => sum + (copy.hasAll ? 0 : order.size - copy.bytes),
+      0
+    )
+    const verdict = judgeOffer({ author, size, ...standing }, claims, pledge, freeBytes - promisedBytes)
+    // The next offer may find room.
+    if (verdict === 'full' && standing.isKnown && !this.#removals.isBusy('surplus'))
+      this.#removals.run('surplus', () => this.#removeSurplus(size)).catch(onError)
+    return verdict === 'accept' ? undefined : verdict
+  }
+
+  #add(signed: SignedOrder, facts: Pick<OwnCopy, 'group' | 'isRepair'>): KeptCopy {
+    const { files, clock, options } = this.#ports
+    const now = clock.now()
+    const copy = {
+      hasAll: false,
+      since: now,
+      leaseUntil: now + options.leaseMs,
+      bytes: 0,
+      stillMs: 0,
+      ...facts
+    }
+    return Object.assign(files.setOrder(signed, now), { copy })
+  }
+
+  #renew(file: KeptCopy, from: PeerKey, isNeeded: boolean): void {
+    const { files, clock, options } = this.#ports
+    const now = clock.now()
+    if (from === file.order.author) {
+      const periodOf = (time: number): number => Math.floor((time * CONTACTS_STORED) / options.keepMs)
+      if (periodOf(now) !== periodOf(file.authorHeardAt)) files.changed(file)
+      Object.assign(file, { authorAwayMs: 0, authorHeardAt: now })
+    }
+    if (isNeeded && file.copy.leaseUntil - now < options.leaseMs / 2) {
+      file.copy.leaseUntil = now + options.leaseMs
+      files.changed(file)
+    }
+  }
+
+  #addHolders(file: KeptFile, others: ReadonlyArray<{ peer: PeerKey }>): void {
+    const { files, self, clock } = this.#ports
+    for (const { peer } of others) {
+      if (peer === self || isMember(file, peer) || file.holders.length >= 2 * file.order.copies) continue
+      addHolder(file, peer, clock.now())
+      files.changed(file)
     }
   }
 
   async #learn(from: PeerKey, contacts: readonly HolderContact[]): Promise<void> {
+    const { links, self } = this.#ports
     for (const contact of contacts)
-      if (contact.peer !== this.#ports.self && contact.addresses.length > 0)
-        await this.#ports.links.learn(contact, from)
+      if (contact.peer !== self && contact.addresses.length > 0) await links.learn(contact, from)
   }
 
-  #fetch(file: KeptFile, sources: readonly PeerKey[] = []): void {
-    const { copy, order } = file
-    if (copy === undefined) return
-    const { disk, files, onError } = this.#ports
-    const ended = new AbortController()
-    this.#fetches.set(file, ended)
-    const signal = AbortSignal.any([ended.signal, this.#stopping.signal])
-    const onBytes = (bytes: number): void => {
-      if (bytes <= copy.bytes) return
-      Object.assign(copy, { bytes, stillMs: 0 })
-      this.#hasMoved = true
-    }
-    const fetching = disk
-      .fetch(order, { envelope: file.envelope, sources, onBytes, signal })
-      .then(async () => {
-        if (signal.aborted) return
-        copy.hasAll = true
-        await files.save()
-      })
-      .catch(async error => {
-        if (signal.aborted) return
-        onError(error)
-        await this.end(file)
-      })
-      .finally(() => this.#fetches.delete(file))
-    this.#track(fetching)
-  }
-
-  /** Makes room by copies that are surely too many. */
-  async #letGo(bytes: number): Promise<void> {
-    const { files, proofs, clock } = this.#ports
+  /** Makes room by deleting copies that enough other holders prove to have. */
+  async #removeSurplus(bytes: number): Promise<void> {
+    const { files, proofs, clock, signal } = this.#ports
     let freed = 0
     for (const file of files.copies()) {
-      if (freed >= bytes || this.#stopping.signal.aborted) return
+      if (freed >= bytes) return
       if (!isSurplus(file, clock.now())) continue
       const { order, holders } = file
       const answers = await Promise.all(
-        holders.map(({ peer }) => proofs.ask(peer, order.cid, this.#stopping.signal))
+        holders
+          .filter(isVerified)
+          .map(({ peer }) => proofs.ask(peer, order.cid, { sample: SAMPLES.wide, signal }))
       )
-      if (answers.filter(answer => answer === 'shown').length < order.copies) continue
+      if (answers.filter(({ verdict }) => verdict === 'passed').length < order.copies) continue
       freed += order.size
       await this.end(file)
     }
   }
-
-  #track(work: Promise<void>): void {
-    const tracked = work.catch(this.#ports.onError).finally(() => this.#running.delete(tracked))
-    this.#running.add(tracked)
-  }
 }
 
-/** Somebody says that it holds the file, too: it will be asked. */
-function holderSeen(peer: PeerKey, now: number): KeptFile['holders'][number] {
-  return { peer, since: now, checkedAt: null, awayMs: 0, hasAll: false, bytes: 0 }
+/** Whether a peer is the author of a file or one of its holders. */
+function isMember({ order, holders }: KeptFile, peer: PeerKey): boolean {
+  return peer === order.author || holders.some(holder => holder.peer === peer)
 }

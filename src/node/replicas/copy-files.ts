@@ -1,3 +1,6 @@
+/**
+ * Copies on disk: fetched through the download queue, and served from the holdings.
+ */
 import type { Order, OrderKey } from '../../wire/replica-message.ts'
 import { NodeError } from '../api/errors.ts'
 import type { DownloadResult } from '../download/download-ports.ts'

@@ -1,21 +1,14 @@
-import type { Random } from '../../base/ports.ts'
+/**
+ * Reads and downloads what the link of an encrypted put names.
+ */
 import { ContentError, formatLink, type Link } from '../../content/index.ts'
-import { ctrFrom, KEY_BYTES, parseEncryptedLink } from '../../encryption/index.ts'
-import { BLOCK_BYTES } from '../../wire/limits.ts'
+import { ctrFrom, parseEncryptedLink } from '../../encryption/index.ts'
 import type { Content, ContentRequest, GetEvent, GetRequest } from '../api/api.ts'
 import { badInput } from '../api/errors.ts'
-import type { PartFiles } from '../download/download-ports.ts'
 import type { Downloads } from '../download/downloads.ts'
-import type { AddedFiles } from '../share/added-files.ts'
-
-/** Beside others that are shared by their bytes. */
-const FOLDER = 'encrypted'
 
 export interface EncryptedPorts {
-  added: Pick<AddedFiles, 'add'>
-  files: Pick<PartFiles, 'stat' | 'readBlock'>
   downloads: Pick<Downloads, 'get'>
-  random: Random
   mimeOf(name: string): string
   /** Keeps in mind where a link says that its file is. */
   remember(link: string): Promise<void>
@@ -26,21 +19,6 @@ export class EncryptedFiles {
 
   constructor(ports: EncryptedPorts) {
     this.#ports = ports
-  }
-
-  /** Writes an encrypted copy of a file to where it is shared. Its name says nothing. */
-  async copy(path: string, signal: AbortSignal): Promise<{ path: string; key: Uint8Array }> {
-    const { added, files, random } = this.#ports
-    const facts = await files.stat(path)
-    if (facts === undefined) throw badInput('path', `${path} does not exist`)
-    if (facts.isFolder)
-      throw badInput('path', `${path} is a folder: encrypt it as one file, such as a zip archive`)
-    const { size } = facts
-    const key = random.bytes(KEY_BYTES)
-    const name = Buffer.from(random.bytes(8)).toString('hex')
-    const bytes = through(this.#bytesOf(path, size), key)
-    const copy = await added.add({ path: `${FOLDER}/${name}.p2pe`, bytes, size }, { signal })
-    return { path: copy.path, key }
   }
 
   /** Downloads what a link to an encrypted file names. The queue decrypts it. */
@@ -75,11 +53,6 @@ export class EncryptedFiles {
       if (!(cause instanceof ContentError)) throw cause
       throw badInput('target', cause.message, cause)
     }
-  }
-
-  async *#bytesOf(path: string, size: number): AsyncGenerator<Uint8Array> {
-    for (let block = 0; block * BLOCK_BYTES < size; block++)
-      yield await this.#ports.files.readBlock(path, block)
   }
 }
 

@@ -1,124 +1,128 @@
 /**
- * What a node does before it leaves for good: others get copies of what would go with it, the rarest first.
+ * Before a node leaves for good, other nodes get verified copies of what would be lost with it, the rarest first.
  */
-import { setTimeout as wait } from 'node:timers/promises'
-import type { PeerKey } from '../../base/ports.ts'
-import type { EntryStore } from '../../catalog/index.ts'
-import { copiesElsewhere, type KeptFile } from '../../replicas/index.ts'
-import type { BlockSource } from '../../swarm/index.ts'
+import { copiesElsewhere, isVerified, type KeptFile } from '../../replicas/index.ts'
 import type { HandOverEvent, HandOverRequest } from '../api/api.ts'
-import { FOLDER_MIME } from '../share/entries/share-entries.ts'
-import type { Shares } from '../share/shares.ts'
-import { forEachLimit } from '../timing/for-each-limit.ts'
-import type { Replicas } from './replicas.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+import { HandOverPlan, type HandOverPorts, type Loss } from './hand-over-plan.ts'
 
-const LOOK_MS = 500
+/** Names in a progress event. The last event has all. */
 const MAX_NAMED = 10
-/** They are saved together: one by one, each would write the whole list again. */
-const ORDERS_AT_ONCE = 1_000
+/** The longest delay of a timer, ms. */
+const FOREVER_MS = 2 ** 31 - 1
+/** How long the final checks may exceed a time limit, ms. */
+const GRACE_MS = 3_000
 
-export interface HandOverPorts {
-  self: PeerKey
-  replicas: Pick<Replicas, 'order' | 'ordered' | 'setLeaving' | 'place'>
-  shares: Pick<Shares, 'announced'>
-  store: Pick<EntryStore, 'byCid'>
-  /** What this node has itself. */
-  own: BlockSource
-}
-
-/**
- * @param request.allShares - also each file of which this node is the only one known to have it
- * @param options.signal - ends it; what was handed over stays there
- * @returns with the last event: `missing` is what nobody has room for, or what there was no time for
- */
+/** An abort keeps what was handed over. In the last event, `missing` is empty only if live holders have confirmed everything. */
 export async function* handOver(
   ports: HandOverPorts,
-  { allShares = false, withinMs = Number.POSITIVE_INFINITY }: HandOverRequest,
-  { signal }: { signal: AbortSignal }
+  { allShares = false, withinMs = FOREVER_MS }: HandOverRequest,
+  signal: AbortSignal
 ): AsyncGenerator<HandOverEvent> {
   const { replicas } = ports
-  const deadline = performance.now() + withinMs
-  const isLate = (): boolean => performance.now() >= deadline
-  if (allShares) await orderAll(ports, signal)
-  const files = await present(ports, replicas.setLeaving(true))
-  const progress = new HandOverProgress(files)
+  using _closed = replicas.refuseOffers()
+  using limit = timeLimit(Math.min(withinMs, FOREVER_MS), signal)
+  using grace = timeLimit(Math.min(withinMs + GRACE_MS, FOREVER_MS), signal)
+  // One slow share must not use up the time of all others.
+  using planning = timeLimit(Math.min(withinMs / 2, FOREVER_MS), signal)
+  await replicas.ready(signal)
+  const plan = new HandOverPlan(ports)
+  await (allShares ? plan.addShares(planning.signal) : plan.skipShares(signal))
+  const progress = new HandOverProgress(plan)
+  const audited = new Set<KeptFile>()
   try {
-    for (;;) {
-      const left = progress.left
-      if (left.length === 0 || isLate()) return yield { type: 'done', ...progress.view() }
-      yield { type: 'progress', ...progress.view() }
-      let isMoving = false
-      for (const file of left) {
-        if (isLate()) break
-        await replicas.place(file, signal)
-        isMoving ||= file.holders.some(({ hasAll, awayMs }) => !hasAll && awayMs === 0)
+    // Later passes take the files of split folders, and what was put meanwhile.
+    for (
+      let files = plan.files();
+      files.length > 0;
+      files = plan.files().filter(file => !audited.has(file))
+    ) {
+      files.sort((a, b) => copiesElsewhere(a) - copiesElsewhere(b) || a.order.size - b.order.size)
+      for (const file of files) audited.add(file)
+      for await (const _ of replicas.caretaker.secure(files, 'leave', limit.signal)) {
+        const awaited = files.find(file => replicas.caretaker.isUnsettled(file))
+        yield {
+          type: 'progress',
+          ...progress.view(),
+          ...(awaited && { reason: replicas.caretaker.reasonFor(awaited) })
+        }
       }
-      // Nobody else has room.
-      if (!isMoving && progress.left.length > 0) return yield { type: 'done', ...progress.view() }
-      await wait(LOOK_MS, undefined, { signal })
+      if (allShares && (await replicas.hasCandidates()))
+        for (const file of files) if (copiesElsewhere(file) === 0) await plan.split(file, limit.signal)
     }
-  } finally {
-    replicas.setLeaving(false)
+  } catch (error) {
+    if (signal.aborted || !limit.signal.aborted) throw error
+  }
+  const isLate = limit.signal.aborted
+  await plan.recheck(grace.signal)
+  await replicas.caretaker.rollCall(plan.files(), grace.signal)
+  signal.throwIfAborted()
+  const losses = [...(await unconfirmed(ports, plan, isLate)), ...plan.losses]
+  const reasons = new Map([...plan.excluded, ...losses.map(({ path, reason }) => [path, reason] as const)])
+  const missing = [...new Map(losses.map(({ path, name }) => [path, name])).values()]
+  yield {
+    type: 'done',
+    ...progress.view(),
+    missing,
+    leftOut: [...reasons].map(([path, reason]) => ({ path, reason }))
   }
 }
 
-async function orderAll(
-  { self, replicas, shares, store }: HandOverPorts,
-  signal: AbortSignal
-): Promise<void> {
-  const files = new Map(shares.announced().map(entry => [entry.cid, entry]))
-  await forEachLimit([...files.values()], ORDERS_AT_ONCE, async ({ cid, name, size, mime }) => {
-    signal.throwIfAborted()
-    const isElsewhere = store.byCid(cid).some(({ provider }) => provider !== self)
-    if (mime !== FOLDER_MIME && !isElsewhere && replicas.ordered(cid) === undefined)
-      await replicas.order({ cid, name, size, copies: 1 })
-  })
-}
-
-/** What has changed since it was put cannot be given to anybody. */
-async function present({ own, self }: HandOverPorts, files: readonly KeptFile[]): Promise<KeptFile[]> {
-  const present: KeptFile[] = []
-  for (const file of files) if ((await own.find(file.order.cid, self)) !== undefined) present.push(file)
-  return present
+async function unconfirmed(
+  { replicas }: HandOverPorts,
+  plan: HandOverPlan,
+  isLate: boolean
+): Promise<Loss[]> {
+  const losses: Loss[] = []
+  for (const file of plan.files()) {
+    if (file.holders.some(holder => isVerified(holder) && holder.polledAt !== undefined)) continue
+    const { cid, name, state, reason, isOld } = await replicas.view(file)
+    const path = file.path ?? name
+    if (state === 'lost')
+      losses.push({
+        name,
+        path: isOld === true ? `${path} (old version ${cid})` : path,
+        reason: `${reason}; to give it up: p2pnode replicas --drop ${cid}`
+      })
+    else if (file.copy?.hasAll === false)
+      losses.push({ name, path, reason: 'the copy here is damaged, and no other holder has confirmed one' })
+    else losses.push({ name, path, reason: isLate ? 'the time ran out' : replicas.caretaker.reasonFor(file) })
+  }
+  return losses
 }
 
 class HandOverProgress {
-  readonly #files: readonly KeptFile[]
+  readonly #plan: HandOverPlan
   readonly #begun = performance.now()
-  readonly #bytesLeftFirst: number
+  #bytesDoneFirst: number | undefined
 
-  constructor(files: readonly KeptFile[]) {
-    this.#files = files
-    this.#bytesLeftFirst = this.#bytesLeft
+  constructor(plan: HandOverPlan) {
+    this.#plan = plan
   }
 
-  /** The rarest first: time may run out. */
-  get left(): KeptFile[] {
-    return this.#files
-      .filter(file => copiesElsewhere(file) < file.order.copies)
-      .sort((a, b) => copiesElsewhere(a) - copiesElsewhere(b))
-  }
-
-  get #bytesLeft(): number {
-    return this.left.reduce((sum, { order, holders }) => {
-      const arrived = holders.reduce((all, { bytes }) => all + Math.min(order.size, bytes), 0)
-      return sum + Math.max(0, order.size * order.copies - arrived)
-    }, 0)
-  }
-
-  view(): Omit<HandOverEvent, 'type'> {
-    const bytes = this.#files.reduce((sum, { order }) => sum + order.size * order.copies, 0)
-    const left = this.#bytesLeft
-    const moved = this.#bytesLeftFirst - left
+  view(): Pick<HandOverEvent, 'files' | 'filesDone' | 'bytes' | 'bytesDone' | 'etaS' | 'missing'> {
+    const sum = { files: 0, filesDone: 0, bytes: 0, bytesDone: 0 }
+    const missing: string[] = []
+    for (const file of this.#plan.files()) {
+      const { name, size, copies } = file.order
+      const verified = copiesElsewhere(file)
+      const arrived = file.holders.reduce(
+        (all, { bytes, awayMs }) => all + (awayMs > 0 ? 0 : Math.min(size, bytes)),
+        0
+      )
+      sum.files += this.#plan.fileCount(file)
+      sum.filesDone += verified >= copies ? this.#plan.fileCount(file) : 0
+      sum.bytes += size * copies
+      sum.bytesDone += Math.min(size * copies, arrived)
+      if (verified === 0 && missing.length < MAX_NAMED) missing.push(name)
+    }
+    this.#bytesDoneFirst ??= sum.bytesDone
+    const moved = sum.bytesDone - this.#bytesDoneFirst
     const elapsedS = (performance.now() - this.#begun) / 1_000
-    const missing = this.#files.filter(file => copiesElsewhere(file) === 0)
     return {
-      files: this.#files.length,
-      filesDone: this.#files.length - this.left.length,
-      bytes,
-      bytesDone: bytes - left,
-      etaS: moved > 0 ? Math.round((elapsedS * left) / moved) : null,
-      missing: missing.slice(0, MAX_NAMED).map(({ order }) => order.name)
+      ...sum,
+      etaS: moved > 0 ? Math.round((elapsedS * (sum.bytes - sum.bytesDone)) / moved) : null,
+      missing
     }
   }
 }

@@ -1,74 +1,186 @@
 /**
- * All files that this node has others keep, or keeps for others, and the memory of what its owner dropped.
+ * The files that this node has put, keeps for others, or refuses to keep again. Every change is stored and reported from here.
  */
-import type { KeptFile } from '../../replicas/index.ts'
-import type { OrderKey } from '../../wire/replica-message.ts'
+import type { PeerKey } from '../../base/ports.ts'
+import { type KeptFile, keyOf, type OwnCopy, type Version, versionsOf } from '../../replicas/index.ts'
+import type { OrderKey } from '../../wire/replica-order.ts'
+import { ChangeSignal } from '../timing/change-signal.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
-import type { KeptFileStore } from './ports.ts'
+import type { KeptFileStore, Reporting } from './ports.ts'
 
-/** What can be found out again is written together, ms after the first change. */
+/** Delay before storing what a poll could find out again, ms. */
 const SAVE_MS = 2_000
+/** Changes of one file within this time make one event, ms. */
+const REPORT_MS = 250
+
+export type KeptCopy = KeptFile & { copy: OwnCopy }
+
+export interface KeptFilesPorts extends Pick<Reporting, 'onError'> {
+  self: PeerKey
+  store: KeptFileStore
+  onUpdated(cid: string): void
+}
 
 export class KeptFiles {
-  readonly #store: KeptFileStore
+  /** Notified when any file changes. */
+  readonly changes = new ChangeSignal()
+  readonly #ports: KeptFilesPorts
   readonly #files = new Map<string, KeptFile>()
+  /** By author and path id: when each cid was put from that path. */
+  readonly #versions = new Map<string, Map<string, number>>()
+  readonly #signals = new WeakMap<KeptFile, ChangeSignal>()
+  readonly #unsaved = new Set<string>()
+  readonly #unreported = new Set<string>()
   readonly #saving: DelayedTask
-  #last: Promise<void> = Promise.resolve()
-  /** The next writing, until it begins. */
-  #next: Promise<void> | undefined
+  readonly #reporting: DelayedTask
+  #lastWrite: Promise<unknown> = Promise.resolve()
+  /** The next write, until it begins. */
+  #nextWrite: Promise<void> | undefined
 
-  constructor(store: KeptFileStore, onError: (error: unknown) => void) {
-    this.#store = store
-    this.#saving = new DelayedTask(() => this.save(), onError)
+  constructor(ports: KeptFilesPorts) {
+    this.#ports = ports
+    this.#saving = new DelayedTask(() => this.save(), ports.onError)
+    this.#reporting = new DelayedTask(() => this.#report(), ports.onError)
   }
 
   async load(): Promise<void> {
-    for (const file of await this.#store.load()) this.#files.set(keyOf(file.order), file)
+    for (const file of await this.#ports.store.load()) {
+      // A holder counts again once it has answered in this run.
+      for (const holder of file.holders) holder.awayMs ||= 1
+      this.#add(file)
+    }
   }
 
   async close(): Promise<void> {
+    await this.#reporting.cancel()
     await this.#saving.cancel()
     await this.save()
+    await this.#ports.store.compact()
   }
 
   get(key: OrderKey): KeptFile | undefined {
     return this.#files.get(keyOf(key))
   }
 
-  all(): KeptFile[] {
-    return [...this.#files.values()]
+  /** Whether a file is still put by this node, or kept by it. */
+  isActive(file: KeptFile): boolean {
+    return this.get(file.order) === file && !this.#isRefused(file)
+  }
+
+  active(): KeptFile[] {
+    return [...this.#files.values()].filter(file => !this.#isRefused(file))
   }
 
   /** Copies that this node keeps for others. */
-  copies(): Array<KeptFile & { copy: NonNullable<KeptFile['copy']> }> {
-    return this.all().filter(file => file.copy !== undefined) as ReturnType<KeptFiles['copies']>
+  copies(): KeptCopy[] {
+    return [...this.#files.values()].filter((file): file is KeptCopy => file.copy !== undefined)
   }
 
-  set(file: KeptFile): void {
-    this.#files.set(keyOf(file.order), file)
+  /** Copies that the owner of this node has dropped, oldest first. */
+  refused(): KeptFile[] {
+    return [...this.#files.values()].filter(file => this.#isRefused(file))
   }
 
-  delete(key: OrderKey): void {
-    this.#files.delete(keyOf(key))
+  versionsOf(file: KeptFile): Version[] {
+    return versionsOf(file, pathId => this.newestPut(file.order.author, pathId))
   }
 
-  /** Once for all that changes until it is the turn: offers come by the thousand. @throws NodeError `disk` */
-  save(): Promise<void> {
-    if (this.#next !== undefined) return this.#next
-    const next = this.#last.then(async () => {
-      this.#next = undefined
-      await this.#store.save(this.all())
-    })
-    this.#next = next
-    this.#last = next.catch(() => undefined)
-    return next
+  /** When a path was last put; 0 for never. */
+  newestPut(author: PeerKey, pathId: string): number {
+    return Math.max(0, ...(this.#versions.get(`${author} ${pathId}`)?.values() ?? []))
   }
 
-  saveSoon(): void {
+  /** Adds a file, or replaces the order of a known one. */
+  setOrder({ order, envelope }: Pick<KeptFile, 'order' | 'envelope'>, now: number): KeptFile {
+    const file = this.get(order) ?? { order, envelope, holders: [], authorAwayMs: 0, authorHeardAt: now }
+    this.#forgetVersions(file)
+    this.#add(Object.assign(file, { order, envelope }))
+    this.changed(file)
+    return file
+  }
+
+  delete(file: KeptFile): void {
+    if (this.get(file.order) !== file) return
+    this.#files.delete(keyOf(file.order))
+    this.#forgetVersions(file)
+    file.holders = []
+    this.changed(file)
+  }
+
+  /** Reports a change, and stores it soon. */
+  changed(file: KeptFile): void {
+    this.#unsaved.add(keyOf(file.order))
     this.#saving.within(SAVE_MS)
+    this.progressed(file)
   }
-}
 
-function keyOf({ cid, author }: OrderKey): string {
-  return `${cid} ${author}`
+  /** Reports a change that is not worth storing. */
+  progressed(file: KeptFile): void {
+    this.#unreported.add(file.order.cid)
+    this.#reporting.within(REPORT_MS)
+    this.notify(file)
+  }
+
+  /** Wakes whatever waits for a file, without an event. */
+  notify(file: KeptFile): void {
+    this.#signals.get(file)?.notify()
+    this.changes.notify()
+  }
+
+  changesOf(file: KeptFile): ChangeSignal {
+    const changes = this.#signals.get(file) ?? new ChangeSignal()
+    this.#signals.set(file, changes)
+    return changes
+  }
+
+  /** Stores all changes so far. Concurrent calls share one write. @throws NodeError `disk` */
+  save(): Promise<void> {
+    if (this.#nextWrite === undefined) {
+      this.#nextWrite = this.#lastWrite.then(() => this.#write())
+      this.#lastWrite = Promise.allSettled([this.#nextWrite])
+    }
+    return this.#nextWrite
+  }
+
+  async #write(): Promise<void> {
+    this.#nextWrite = undefined
+    const keys = [...this.#unsaved]
+    if (keys.length === 0) return
+    this.#unsaved.clear()
+    try {
+      await this.#ports.store.update(
+        keys.flatMap(key => this.#files.get(key) ?? []),
+        keys.filter(key => !this.#files.has(key))
+      )
+    } catch (error) {
+      for (const key of keys) this.#unsaved.add(key)
+      throw error
+    }
+  }
+
+  #report(): void {
+    for (const cid of this.#unreported) this.#ports.onUpdated(cid)
+    this.#unreported.clear()
+  }
+
+  #isRefused({ order, copy }: KeptFile): boolean {
+    return copy === undefined && order.author !== this.#ports.self
+  }
+
+  #add(file: KeptFile): void {
+    const { cid, author, origins = [] } = file.order
+    this.#files.set(keyOf(file.order), file)
+    for (const { pathId, putAt } of origins) {
+      const path = `${author} ${pathId}`
+      this.#versions.set(path, (this.#versions.get(path) ?? new Map()).set(cid, putAt))
+    }
+  }
+
+  #forgetVersions({ order: { cid, author, origins = [] } }: KeptFile): void {
+    for (const { pathId } of origins) {
+      const path = `${author} ${pathId}`
+      this.#versions.get(path)?.delete(cid)
+      if (this.#versions.get(path)?.size === 0) this.#versions.delete(path)
+    }
+  }
 }

@@ -2,7 +2,7 @@
  * What keeping files for one another needs from outside.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import type { Candidate, KeptFile } from '../../replicas/index.ts'
+import type { BlockRef, Candidate, KeptFile, Sample } from '../../replicas/index.ts'
 import type { HolderContact, Order, OrderKey, ReplicaMessage } from '../../wire/replica-message.ts'
 
 export interface ReplicaLinks {
@@ -12,6 +12,9 @@ export interface ReplicaLinks {
   request(peer: PeerKey, message: ReplicaMessage, signal: AbortSignal): Promise<ReplicaMessage>
   /** Connected peers that keep files for others. */
   candidates(): Promise<Candidate[]>
+  /** Reports each new connection to such a peer. */
+  onCandidate(listener: (peer: PeerKey) => void): Disposable
+  isConnected(peer: PeerKey): boolean
   /** What a connected peer counts as. */
   standing(peer: PeerKey): { isNear: boolean; group: string | undefined }
   /** Where `asker` may find a peer. */
@@ -32,10 +35,22 @@ export interface OrderSeal {
   open(envelope: Uint8Array): Promise<{ signer: PeerKey; payload: Uint8Array } | undefined>
 }
 
-export interface KeptFileStore {
-  load(): Promise<KeptFile[]>
+export interface ListStore<Item> {
+  load(): Promise<Item[]>
   /** Durable when it resolves. @throws NodeError `disk` */
-  save(files: readonly KeptFile[]): Promise<void>
+  update(changed: readonly Item[], removedKeys: readonly string[]): Promise<void>
+}
+
+export interface KeptFileStore extends ListStore<KeptFile> {
+  /** Leaves everything in one file. */
+  compact(): Promise<void>
+}
+
+export interface Reporting {
+  /** A failure that the owner may have to act on. */
+  onError(error: unknown): void
+  /** An expected failure, such as a peer that does not answer. */
+  onDebug(error: unknown, what: string): void
 }
 
 /** Copies on the disk of this node, and served from there. */
@@ -75,12 +90,18 @@ export interface CopyFiles {
   freeBytes(): Promise<number>
 }
 
-/** Has holders show what they hold. */
+/** `unsure`: the peer is busy or unreachable. */
+export type Proof = { verdict: 'passed' | 'unsure' } | { verdict: 'failed'; at: BlockRef }
+
 export interface Proofs {
   /**
-   * Asks for a random block and compares it with that of this node.
+   * Reads random blocks of a file or folder from a peer, which may be this node, and verifies them against `cid`.
    *
-   * @returns `unsure` when nothing can be said: the peer is busy or away, or this node does not have the file
+   * @param options.first - a block to read before the random ones
    */
-  ask(peer: PeerKey, cid: string, signal: AbortSignal): Promise<'shown' | 'failed' | 'unsure'>
+  ask(
+    peer: PeerKey,
+    cid: string,
+    options: { sample: Sample; first?: BlockRef | undefined; signal: AbortSignal }
+  ): Promise<Proof>
 }

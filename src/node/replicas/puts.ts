@@ -1,100 +1,63 @@
 /**
- * Putting something where it stays: it is shared from where it lies, and others keep copies.
+ * put: shares a file or folder in place, and has other nodes keep verified copies.
  */
-import { basename } from 'node:path'
-import { setTimeout as wait } from 'node:timers/promises'
-import type { PeerKey } from '../../base/ports.ts'
-import { readPasted } from '../../content/index.ts'
-import { formatEncryptedLink } from '../../encryption/index.ts'
-import type { BlockSource } from '../../swarm/index.ts'
-import type { Entry } from '../../wire/entry.ts'
+import type { KeptFile } from '../../replicas/index.ts'
 import type { PutEvent, PutRequest } from '../api/api.ts'
-import { badInput, NodeError } from '../api/errors.ts'
-import { isInside } from '../share/share-refusals.ts'
-import type { Shares } from '../share/shares.ts'
-import type { EncryptedFiles } from './encrypted-files.ts'
+import { NodeError } from '../api/errors.ts'
+import type { EncryptedCopies } from './encrypted-copies.ts'
+import type { Originals } from './originals.ts'
+import { checkCopies } from './own-orders.ts'
 import type { Replicas } from './replicas.ts'
 
-/** Pause between two looks at whether it is hashed, ms. */
-const LOOK_MS = 100
-const SERVED_LOOKS = 100
 export const DEFAULT_REPLICAS = 3
 
-export interface PutsPorts {
-  encrypted: Pick<EncryptedFiles, 'copy'>
-  shares: Pick<Shares, 'share' | 'locate' | 'list'>
-  replicas: Pick<Replicas, 'order' | 'follow'>
-  /** What this node shares, for itself. */
-  own: BlockSource
-  self: PeerKey
-  linkTo(path: string): Promise<string>
+export interface PutPorts {
+  replicas: Replicas
+  originals: Originals
+  encrypted: EncryptedCopies
+  linkOf(file: KeptFile): Promise<string>
 }
 
-export class Puts {
-  readonly #ports: PutsPorts
-
-  constructor(ports: PutsPorts) {
-    this.#ports = ports
+/**
+ * The order is durable before the first event; the node continues after an abort.
+ *
+ * @throws NodeError as `share`; `conflict` when the original changes before it is copied
+ */
+export async function* put(
+  { replicas, originals, encrypted, linkOf }: PutPorts,
+  { path: given, replicas: copies = DEFAULT_REPLICAS, encrypt = false }: PutRequest,
+  signal: AbortSignal
+): AsyncGenerator<PutEvent> {
+  const { orders, caretaker, files } = replicas
+  checkCopies(copies)
+  const original = await originals.share(encrypt ? await encrypted.make(given, signal) : given, signal)
+  const { leftOut } = await originals.coverage(original, signal)
+  const path = encrypt ? await originals.realPath(given) : original.path
+  const isNew = orders.get(original.cid) === undefined
+  const file = await orders.issue({ ...original, path, copies })
+  if (!orders.isLatest(file, path))
+    leftOut.push({
+      path,
+      reason: `only its name: the same content was put from too many paths, such as ${file.order.name}`
+    })
+  const outcome = { link: await linkOf(file), leftOut }
+  let first: typeof outcome | undefined = outcome
+  for await (const _ of caretaker.secure([file], 'put', signal)) {
+    yield { type: 'progress', ...(await replicas.view(file)), ...first }
+    first = undefined
   }
-
-  /** @throws NodeError as `share`; `conflict` when it changes before it is copied */
-  async *put(
-    { path: given, replicas: copies = DEFAULT_REPLICAS, encrypt = false }: PutRequest,
-    { signal }: { signal: AbortSignal }
-  ): AsyncGenerator<PutEvent> {
-    const encrypted = encrypt ? await this.#ports.encrypted.copy(given, signal) : undefined
-    const path = encrypted?.path ?? given
-    const { replicas, linkTo } = this.#ports
-    const { cid, name, size } = await this.#served(path, signal)
-    const file = await replicas.order({ cid, name, size, copies })
-    let last: PutEvent | undefined
-    for await (const replica of replicas.follow(file, { signal })) {
-      last = { type: 'progress', ...replica }
-      yield last
-    }
-    if (last !== undefined) {
-      const { key } = encrypted ?? {}
-      const link = await linkTo(cid)
-      yield { ...last, type: 'done', link: key ? encryptedLink(link, basename(given), key) : link }
-    }
+  if (!files.isActive(file)) throw conflict(`${original.name} was dropped while it was being put`)
+  const replica = await replicas.view(file)
+  if (replica.state === 'lost') {
+    const wasCopied = file.holders.some(
+      ({ bytes, checkedAt }) => bytes >= original.size || checkedAt !== null
+    )
+    if (isNew && !wasCopied) await orders.cancel(file)
+    throw conflict(`${original.name} has changed or was deleted before it was copied: put it again`)
   }
-
-  /** A file that was edited a moment ago still has its old cid, and one that was just hashed is not served yet. */
-  async #served(path: string, signal: AbortSignal): Promise<Pick<Entry, 'cid' | 'name' | 'size'>> {
-    const { own, self } = this.#ports
-    for (let look = 0; look < SERVED_LOOKS; look++) {
-      const entry = await this.#shared(path, signal)
-      const served = await own.find(entry.cid, self)
-      if (served?.restricted === true)
-        throw badInput('path', `${path} is in a restricted share, and its copies would be open to everybody`)
-      if (served !== undefined) return entry
-      await wait(LOOK_MS, undefined, { signal })
-    }
-    throw new NodeError({ code: 'conflict', message: `${path} keeps changing or cannot be read` })
-  }
-
-  /** Shares it, unless it is shared, and waits until it is hashed. */
-  async #shared(path: string, signal: AbortSignal): Promise<Pick<Entry, 'cid' | 'name' | 'size'>> {
-    const { shares } = this.#ports
-    for (let id: string | undefined; ; await wait(LOOK_MS, undefined, { signal })) {
-      try {
-        return await shares.locate(path)
-      } catch (error) {
-        const code = error instanceof NodeError ? error.fault.code : undefined
-        const share = shares.list().find(each => each.id === id || isInside(each.path, path))
-        if (share?.state === 'paused') {
-          const message = `${path} cannot be read now: its folder is missing, or hashing is paused (p2pnode scan --resume)`
-          throw new NodeError({ code: 'conflict', message }, { cause: error })
-        }
-        if (share?.state === 'scanning' || code === 'conflict') continue
-        if (share !== undefined || code !== 'not-found') throw error
-        id = (await shares.share(path)).id
-      }
-    }
-  }
+  yield { type: 'done', ...replica, ...outcome }
 }
 
-/** It says what the file is called, which nobody else is told. */
-function encryptedLink(link: string, name: string, key: Uint8Array): string {
-  return formatEncryptedLink({ ...readPasted(link), name: name.normalize('NFC'), key })
+function conflict(message: string): NodeError {
+  return new NodeError({ code: 'conflict', message })
 }

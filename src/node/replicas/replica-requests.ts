@@ -1,6 +1,9 @@
 /**
- * What people ask of a node about files that nodes keep for one another.
+ * The replica part of the node's API.
  */
+import { formatPlainLink, readPasted } from '../../content/index.ts'
+import { formatEncryptedLink } from '../../encryption/index.ts'
+import type { KeptFile } from '../../replicas/index.ts'
 import type {
   HandOverEvent,
   HandOverRequest,
@@ -8,32 +11,80 @@ import type {
   PutRequest,
   Replica,
   Replicas as ReplicaList,
-  ReplicasApi
+  ReplicasApi,
+  RestoreEvent,
+  RestoreRequest
 } from '../api/api.ts'
-import { type HandOverPorts, handOver } from './hand-over.ts'
-import { Puts, type PutsPorts } from './puts.ts'
-import type { Replicas } from './replicas.ts'
+import { EncryptedCopies, type EncryptedCopiesPorts, isEncryptedName } from './encrypted-copies.ts'
+import { handOver } from './hand-over.ts'
+import type { HandOverPorts } from './hand-over-plan.ts'
+import { type PutPorts, put } from './puts.ts'
+import { type RestorePorts, restore } from './restore.ts'
+
+/** What only these requests need. */
+export type PutParts = Pick<HandOverPorts, 'originals' | 'proofs'> &
+  Pick<EncryptedCopiesPorts, 'scanner' | 'keys'>
+
+export type ReplicaRequestsPorts = Omit<
+  HandOverPorts & RestorePorts & EncryptedCopiesPorts,
+  keyof PutParts | 'encrypted'
+> & {
+  putParts: PutParts
+  encrypted?: unknown
+  linkTo(cid: string): Promise<string>
+}
 
 export class ReplicaRequests implements ReplicasApi {
-  readonly #ports: HandOverPorts & PutsPorts & { replicas: Replicas }
+  readonly #ports: ReplicaRequestsPorts & HandOverPorts & RestorePorts & PutPorts
 
-  constructor(ports: HandOverPorts & PutsPorts & { replicas: Replicas }) {
-    this.#ports = ports
+  constructor(given: ReplicaRequestsPorts) {
+    const ports = { ...given, ...given.putParts }
+    this.#ports = { ...ports, encrypted: new EncryptedCopies(ports), linkOf: file => this.#linkOf(file) }
   }
 
-  put(request: PutRequest, options: { signal: AbortSignal }): AsyncIterable<PutEvent> {
-    return new Puts(this.#ports).put(request, options)
+  put(request: PutRequest, { signal }: { signal: AbortSignal }): AsyncIterable<PutEvent> {
+    return put(this.#ports, request, this.#untilStop(signal))
   }
 
-  list(cid?: string): Promise<ReplicaList> {
-    return this.#ports.replicas.list(cid)
+  async list(cid?: string, { isOwner = true }: { isOwner?: boolean } = {}): Promise<ReplicaList> {
+    const { replicas, originals, encrypted } = this.#ports
+    const list = await replicas.list(cid)
+    for (const replica of list.replicas) {
+      const file = replica.isOwn ? replicas.orders.get(replica.cid) : undefined
+      if (file === undefined) continue
+      const { path, order } = file
+      const isEncrypted = isEncryptedName(order.name)
+      if (isEncrypted) replica.isEncrypted = true
+      else if (path !== undefined && (await originals.hasChanged({ path, cid: order.cid })))
+        replica.hasChanged = true
+      if (!isOwner) continue
+      if (path !== undefined) replica.path = path
+      if (cid !== undefined && (!isEncrypted || (await encrypted.keyOf(order.name))))
+        replica.link = await this.#linkOf(file)
+    }
+    return list
   }
 
   drop(target: string): Promise<Replica[]> {
     return this.#ports.replicas.drop(target)
   }
 
-  handOver(request: HandOverRequest, options: { signal: AbortSignal }): AsyncIterable<HandOverEvent> {
-    return handOver(this.#ports, request, options)
+  handOver(request: HandOverRequest, { signal }: { signal: AbortSignal }): AsyncIterable<HandOverEvent> {
+    return handOver(this.#ports, request, this.#untilStop(signal))
+  }
+
+  restore(request: RestoreRequest, { signal }: { signal: AbortSignal }): AsyncIterable<RestoreEvent> {
+    return restore(this.#ports, request, this.#untilStop(signal))
+  }
+
+  #untilStop(signal: AbortSignal): AbortSignal {
+    return AbortSignal.any([signal, this.#ports.replicas.stopping])
+  }
+
+  async #linkOf({ order: { cid, name, size, origins } }: KeptFile): Promise<string> {
+    const { linkTo, encrypted } = this.#ports
+    const link = { ...readPasted(await linkTo(cid)), name: origins?.at(-1)?.name ?? name, size }
+    const secret = await encrypted.keyOf(name)
+    return secret === undefined ? formatPlainLink(link) : formatEncryptedLink({ ...link, ...secret })
   }
 }

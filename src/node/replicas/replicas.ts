@@ -1,7 +1,8 @@
 /**
- * Files that outlive their node: what this node has others keep, and what it keeps for them.
+ * The replica service: what other nodes keep for this one, and what it keeps for them.
  */
 import { setTimeout as wait } from 'node:timers/promises'
+import { abortable } from '../../base/abort.ts'
 import { PeerBuckets } from '../../base/peer-buckets.ts'
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import {
@@ -12,297 +13,339 @@ import {
   type ReplicaOptions
 } from '../../replicas/index.ts'
 import type { BlockSource } from '../../swarm/index.ts'
-import { MAX_COPIES, SALT_BYTES } from '../../wire/limits.ts'
-import { encodeOrder, type Order, type ReplicaMessage } from '../../wire/replica-message.ts'
+import type { EntryKey } from '../../wire/entry.ts'
+import type { KeptItem, ReplicaMessage } from '../../wire/replica-message.ts'
+import { decodeOrder, decodeRevocation, encodeOrder, encodeRevocation } from '../../wire/replica-order.ts'
 import type { Replica, Replicas as ReplicaList } from '../api/api.ts'
-import { badInput, NodeError, nodeStops } from '../api/errors.ts'
+import { NodeError, nodeStops } from '../api/errors.ts'
+import { timeLimit } from '../timing/time-limit.ts'
 import { Caretaker } from './caretaker.ts'
 import { Copies } from './copies.ts'
 import { KeptFiles } from './kept-files.ts'
-import type { CopyFiles, KeptFileStore, OrderSeal, Proofs, ReplicaLinks, ReplicaServer } from './ports.ts'
+import { OrderLists } from './order-lists.ts'
+import { OwnOrders } from './own-orders.ts'
+import type {
+  CopyFiles,
+  KeptFileStore,
+  ListStore,
+  OrderSeal,
+  Proofs,
+  ReplicaLinks,
+  ReplicaServer,
+  Reporting
+} from './ports.ts'
+import { ReplicaClient } from './replica-client.ts'
+import type { ReplicaContext } from './replica-context.ts'
+import { authorOf } from './replica-name.ts'
+import { isLost, LOST_REASON, type ViewPorts, viewOf } from './replica-view.ts'
+import { signer } from './signer.ts'
+import { type Tombstone, Tombstones } from './tombstones.ts'
 
-/** How often it is looked for what is due, ms. */
-const TICK_MS = 1_000
-/** Pause between two looks at how copies come along, ms. */
-const LOOK_MS = 250
-/** Requests of one peer. A folder of files is offered one by one. */
-const REQUEST_RATE = { perSecond: 20, burst: 500 }
+/** Interval between two ticks when nothing happens, and while something does, ms. */
+const IDLE_TICK_MS = 1_000
+const BUSY_TICK_MS = 50
+/** A tick visits every file. With many files, the pause after it is this many times its duration. */
+const TICK_PAUSE_FACTOR = 50
+/** Requests of one peer. Each put is an offer of its own. */
+const REQUEST_RATE = { perSecond: 100, burst: 1_000 }
 const MAX_LIMITED_PEERS = 1_024
 
-export interface ReplicasPorts {
+export interface ReplicasPorts extends Reporting {
   self: PeerKey
   links: ReplicaLinks
-  seal: OrderSeal
+  seals: { order: OrderSeal; revocation: OrderSeal }
   store: KeptFileStore
-  /** Undefined: there is nothing, and nothing will be. */
-  disk: CopyFiles | undefined
+  tombstoneStore: ListStore<Tombstone>
+  disk: CopyFiles
   proofs: Proofs
-  /** What this node has itself: shares, and copies. */
+  /** What this node serves. */
   own: BlockSource
-  /** Undefined: it keeps nothing for others. */
+  /** Undefined: this node offers no room. */
   pledge: (Pledge & { peers: readonly PeerKey[] }) | undefined
   options?: Partial<ReplicaOptions> | undefined
   nicknameOf(peer: PeerKey): string | undefined
+  pathIdOf(path: string): string
+  onUpdated(cid: string): void
   clock: Clock
   random: Random
-  /** Time in which this machine was awake, ms. That of this process without it. */
+  /** Time in which this machine was awake, ms. Default: that of this process. */
   uptime?: () => number
-  onError(error: unknown): void
-}
-
-const NO_DISK: CopyFiles = {
-  start: async () => [],
-  verify: async () => false,
-  stop: async () => undefined,
-  fetch: async () => Promise.reject(new Error('this node keeps nothing for others')),
-  has: async () => false,
-  remove: async () => undefined,
-  freeBytes: async () => 0
 }
 
 export class Replicas implements ReplicaServer {
+  readonly files: KeptFiles
+  readonly orders: OwnOrders
+  readonly caretaker: Caretaker
   readonly #ports: ReplicasPorts
-  readonly #options: ReplicaOptions
-  readonly #files: KeptFiles
+  readonly #context: ReplicaContext
+  readonly #viewPorts: ViewPorts
+  readonly #tombstones: Tombstones
   readonly #copies: Copies
-  readonly #caretaker: Caretaker
+  readonly #lists: OrderLists
   readonly #rates = new PeerBuckets(REQUEST_RATE, MAX_LIMITED_PEERS)
-  readonly #uptime: () => number
   readonly #stopping = new AbortController()
+  readonly #ready = Promise.withResolvers<void>()
+  /** Possible holders that have appeared since the last tick. */
+  readonly #newcomers = new Set<PeerKey>()
   #running: Promise<void> = Promise.resolve()
-  #isReady = false
-  /** Names. */
-  #lost: string[] = []
+  #lost: KeptFile[] = []
+  #handOvers = 0
 
   constructor(ports: ReplicasPorts) {
-    const { self, links, seal, disk = NO_DISK, proofs, pledge, clock, random, onError } = ports
+    const { self, own, disk, pledge, random, pathIdOf, nicknameOf } = ports
+    const context = contextOf(ports, this.stopping)
+    const tombstones = new Tombstones({
+      ...context,
+      store: ports.tombstoneStore,
+      end: file => this.#copies.end(file)
+    })
+    const isServed = async ({ order, copy }: KeptFile): Promise<boolean> => {
+      if (copy !== undefined) return copy.hasAll
+      const served = await own.find(order.cid, self)
+      return served !== undefined && served.restricted !== true
+    }
     this.#ports = ports
-    this.#options = { ...REPLICA_DEFAULTS, ...ports.options }
-    this.#uptime = ports.uptime ?? (() => performance.now())
-    this.#files = new KeptFiles(ports.store, onError)
-    const common = { self, files: this.#files, links, proofs, options: this.#options, clock, onError }
+    this.#context = context
+    this.#tombstones = tombstones
     this.#copies = new Copies({
-      ...common,
+      ...context,
+      tombstones,
       disk,
-      seal,
       pledge: pledge ?? { size: 0, forAll: false },
       named: new Set(pledge?.peers)
     })
-    this.#caretaker = new Caretaker({ ...common, random, uptime: this.#uptime })
+    this.#lists = new OrderLists({ ...context, tombstones })
+    this.files = context.files
+    this.orders = new OwnOrders({ ...context, tombstones, random, pathIdOf })
+    this.caretaker = new Caretaker({ ...context, tombstones, isServed })
+    this.#viewPorts = { files: this.files, caretaker: this.caretaker, isServed, nicknameOf }
   }
 
-  /** Before peers hear which protocols this node speaks. */
+  /** Aborts when the node stops. */
+  get stopping(): AbortSignal {
+    return this.#stopping.signal
+  }
+
+  /** Call before the host starts, so that identify reports the protocol. */
   async serve(): Promise<void> {
-    await this.#files.load()
-    // Also without a pledge, while it holds something from a time with one.
-    if (this.#ports.pledge !== undefined || this.#files.copies().length > 0)
-      await this.#ports.links.serve(this)
+    await this.files.load()
+    await this.#tombstones.load()
+    await this.#serveIfHolder()
   }
 
   start(signal: AbortSignal): void {
     signal.addEventListener('abort', () => this.#stopping.abort(nodeStops()), { once: true })
-    this.#running = this.#run(this.#stopping.signal).catch(error => {
-      if (!this.#stopping.signal.aborted) this.#ports.onError(error)
-    })
+    this.#running = this.#run().catch(this.#context.onError)
   }
 
   async stop(): Promise<void> {
     this.#stopping.abort(nodeStops())
-    await this.#ports.links.serve(undefined)
     await this.#running
-    await this.#copies.stop()
-    await this.#ports.disk?.stop()
-    await this.#files.close()
+    await this.#ports.links.serve(undefined)
+    for (const part of [this.caretaker, this.#lists, this.#tombstones, this.#copies]) await part.idle()
+    await this.#ports.disk.stop()
+    await this.files.close()
+  }
+
+  /** Resolves when the copies on disk are known. */
+  async ready(signal: AbortSignal): Promise<void> {
+    await abortable(this.#ready.promise, signal)
+  }
+
+  /** A node that is leaving accepts no offers, until this is disposed. */
+  refuseOffers(): Disposable {
+    this.#handOvers++
+    return { [Symbol.dispose]: () => void this.#handOvers-- }
+  }
+
+  /** Whether any connected peer keeps files for others. */
+  async hasCandidates(): Promise<boolean> {
+    return (await this.#ports.links.candidates()).length > 0
   }
 
   async answer(from: PeerKey, request: ReplicaMessage): Promise<ReplicaMessage | undefined> {
-    // What an earlier run has kept is not served yet: silence is better than a no.
-    if (!this.#isReady) throw new Error('not ready yet')
     const now = this.#ports.clock.now()
     if (!this.#rates.of(from, now).take(1, now)) return { type: 'refused', reason: 'busy' }
+    await this.ready(this.stopping)
     switch (request.type) {
       case 'offer':
+        if (this.#handOvers > 0) return { type: 'refused', reason: 'unwilling' }
         return await this.#copies.onOffer(from, request.order, request.holders)
       case 'keep': {
-        const items = []
+        const items: KeptItem[] = []
         for (const item of request.items) items.push(await this.#copies.onKeep(from, item))
         return { type: 'kept', items }
       }
       case 'drop':
         await this.#copies.onDrop(from, request.items)
         return { type: 'kept', items: request.items.map(() => ({ state: 'gone', bytes: 0 })) }
+      case 'list':
+        return { type: 'listed', items: this.#lists.page(from, request.after) }
       default:
         return undefined
     }
   }
 
-  /** What nobody has any more, for people. */
+  /** The catalog reveals holders that this node neither knows nor is connected to. */
+  onEntries(provider: PeerKey, entries: readonly EntryKey[]): void {
+    const { self } = this.#ports
+    const isUnknownCopy = (entry: EntryKey): boolean =>
+      authorOf(entry) === self &&
+      entry.path.split('/').length === 2 &&
+      this.orders.get(entry.cid)?.holders.some(({ peer }) => peer === provider) !== true
+    if (provider !== self && entries.some(isUnknownCopy)) this.#newcomers.add(provider)
+  }
+
+  /** Merges the lists of all connected holders into that of this node. @returns the peers whose list did not arrive */
+  async recover(signal: AbortSignal): Promise<PeerKey[]> {
+    const peers = (await this.#ports.links.candidates()).map(({ peer }) => peer)
+    const arrived = await abortable(Promise.all(peers.map(peer => this.#lists.read(peer))), signal)
+    return peers.filter((_, i) => !arrived[i])
+  }
+
   warnings(): string[] {
-    return this.#lost.map(
-      name => `${name} is lost: this node no longer has it, and none of its holders answers`
-    )
+    return this.#lost
+      .filter(file => this.files.isActive(file) && copiesElsewhere(file) === 0)
+      .map(({ order }) => `${order.name} is lost: ${LOST_REASON}`)
+  }
+
+  view(file: KeptFile): Promise<Replica> {
+    return viewOf(file, this.#viewPorts)
   }
 
   async list(cid?: string): Promise<ReplicaList> {
-    const { pledge, self } = this.#ports
-    const files = this.#files
-      .all()
-      .filter(({ order, copy }) => copy !== undefined || order.author === self)
-      .filter(({ order }) => cid === undefined || order.cid === cid)
+    const { pledge } = this.#ports
     const replicas: Replica[] = []
-    for (const file of files) replicas.push(await this.#view(file))
+    for (const file of this.files.active())
+      if (cid === undefined || file.order.cid === cid) replicas.push(await this.view(file))
     const room = pledge && { size: pledge.size, used: this.#copies.used, forAll: pledge.forAll }
     return { replicas, pledge: room ?? null }
-  }
-
-  /** Orders copies of something that this node shares. Again: with another number of copies. */
-  async order({
-    cid,
-    name,
-    size,
-    copies
-  }: Pick<Order, 'cid' | 'name' | 'size' | 'copies'>): Promise<KeptFile> {
-    if (copies < 1 || copies > MAX_COPIES)
-      throw badInput('replicas', `replicas: must be from 1 to ${MAX_COPIES}, got ${copies}; for example: 3`)
-    const { self, random, seal, clock } = this.#ports
-    const known = this.ordered(cid)
-    if (known?.order.copies === copies) return known
-    const order = {
-      author: self,
-      cid,
-      name,
-      size,
-      copies,
-      salt: known?.order.salt ?? random.bytes(SALT_BYTES)
-    }
-    const envelope = await seal.seal(encodeOrder(order))
-    const file = known ?? { order, envelope, holders: [], authorAwayMs: 0, authorHeardAt: clock.now() }
-    Object.assign(file, { order, envelope })
-    this.#files.set(file)
-    await this.#files.save()
-    return file
-  }
-
-  ordered(cid: string): KeptFile | undefined {
-    return this.#files.get({ cid, author: this.#ports.self })
-  }
-
-  /** Finds holders for what is missing of a file. */
-  async place(file: KeptFile, signal: AbortSignal): Promise<void> {
-    await this.#caretaker.place(file, signal)
-  }
-
-  /** How the copies of a file come along, until all are there or nobody is left to ask. */
-  async *follow(file: KeptFile, { signal }: { signal: AbortSignal }): AsyncGenerator<Replica> {
-    const ended = AbortSignal.any([signal, this.#stopping.signal])
-    for (;;) {
-      await this.#caretaker.place(file, ended)
-      const view = await this.#view(file)
-      yield view
-      if (view.copies === 0 && (await this.#ports.own.find(view.cid, view.author)) === undefined) {
-        const message = `${view.name} has changed or was deleted before it was copied: put it again`
-        await this.drop(file.order.cid)
-        throw new NodeError({ code: 'conflict', message })
-      }
-      const isMoving = view.holders.some(({ state }) => state === 'coming')
-      if (view.copies >= view.wanted || !isMoving) return
-      await wait(LOOK_MS, undefined, { signal: ended })
-    }
   }
 
   /**
    * Ends copies: of a cid, of an author, or `all` that this node keeps for others.
    *
+   * @returns what was dropped; holders that could not be told yet are `away`
    * @throws NodeError `not-found`
    */
   async drop(target: string): Promise<Replica[]> {
-    const { self } = this.#ports
-    const all = this.#files.all().filter(({ order, copy }) => copy !== undefined || order.author === self)
-    const dropped = all.filter(({ order, copy }) =>
-      target === 'all'
-        ? copy !== undefined
-        : order.cid === target || (copy !== undefined && order.author === target)
-    )
+    await this.ready(this.stopping)
+    const dropped = this.files
+      .active()
+      .filter(
+        ({ order, copy }) =>
+          order.cid === target || (copy !== undefined && (target === 'all' || order.author === target))
+      )
     if (dropped.length === 0 && target !== 'all') {
       const message = `nothing is kept here under ${target}; see: p2pnode replicas`
       throw new NodeError({ code: 'not-found', message })
     }
     const views: Replica[] = []
     for (const file of dropped) {
-      views.push(await this.#view(file))
-      if (file.copy !== undefined) await this.#copies.end(file, true)
-      else {
-        this.#files.delete(file.order)
-        await this.#files.save()
-        await this.#caretaker.recall(file, this.#stopping.signal)
-      }
+      const view = await this.view(file)
+      if (file.order.author === this.#ports.self) {
+        const pending = await this.#tombstones.revoke(file)
+        for (const holder of view.holders) if (pending.includes(holder.peerId)) holder.state = 'away'
+      } else await this.#copies.end(file, true)
+      views.push(view)
     }
     return views
   }
 
-  /** Copies here count no more until that is taken back: others are asked to take their place. Gives what that is about. */
-  setLeaving(isLeaving: boolean): KeptFile[] {
-    this.#caretaker.isLeaving = isLeaving
-    const { self } = this.#ports
-    return this.#files.all().filter(({ order, copy }) => copy?.hasAll === true || order.author === self)
+  /** Also without a pledge, while it has copies from a run with one. */
+  async #serveIfHolder(): Promise<void> {
+    if (this.#ports.pledge !== undefined || this.files.copies().length > 0)
+      await this.#ports.links.serve(this)
   }
 
-  async #run(signal: AbortSignal): Promise<void> {
-    await this.#ports.disk?.start(this.#files.copies(), signal)
-    this.#isReady = true
-    this.#copies.start()
-    let lookedAt = this.#uptime()
-    for (let before = lookedAt; !signal.aborted; ) {
-      const now = this.#uptime()
-      if (now - lookedAt >= this.#options.pollMs) {
-        this.#lost = await this.#findLost()
-        lookedAt = now
-      }
-      await this.#copies.tick(Math.min(now - before, this.#options.pollMs))
-      before = now
-      await this.#caretaker.tick(signal).catch(error => {
-        if (!signal.aborted) this.#ports.onError(error)
+  async #run(): Promise<void> {
+    const { links, files, options, uptime, signal, onError } = this.#context
+    using _watching = links.onCandidate(peer => {
+      this.#newcomers.add(peer)
+      files.changes.notify()
+    })
+    await this.#open().catch(onError)
+    this.#ready.resolve()
+    const idleMs = Math.min(IDLE_TICK_MS, options.pollMs)
+    const chores = [
+      every(idleMs, uptime, elapsedMs => this.#copies.tick(Math.min(elapsedMs, options.pollMs))),
+      every(options.pollMs, uptime, () => this.#review()),
+      every(options.checkMs, uptime, async () => {
+        for (const { peer } of await links.candidates()) this.#lists.readInBackground(peer)
       })
-      await wait(Math.min(TICK_MS, this.#options.pollMs), undefined, { signal }).catch(() => undefined)
+    ]
+    while (!signal.aborted) {
+      const seen = files.changes.count
+      this.#greetNewcomers()
+      for (const chore of chores) await chore().catch(onError)
+      const begun = uptime()
+      const isBusy = this.caretaker.tick()
+      using idle = timeLimit(idleMs, signal)
+      const pauseMs = Math.max(BUSY_TICK_MS, (uptime() - begun) * TICK_PAUSE_FACTOR)
+      await wait(Math.min(pauseMs, idleMs), undefined, { signal })
+      if (!isBusy) await files.changes.after(seen, idle.signal)
     }
   }
 
-  async #findLost(): Promise<string[]> {
-    const lost: string[] = []
-    for (const file of this.#files.all())
-      if (file.copy === undefined && file.order.author === this.#ports.self && file.holders.length > 0)
-        if (copiesElsewhere(file) === 0 && (await this.#view(file)).state === 'lost')
-          lost.push(file.order.name)
-    return lost
+  async #open(): Promise<void> {
+    await this.#copies.start()
+    // A crash may have come between a revocation and its effect.
+    for (const file of this.files.active())
+      if (this.#tombstones.isRevoked(file.order)) await this.#copies.end(file)
+    await this.#serveIfHolder()
   }
 
-  async #view(file: KeptFile): Promise<Replica> {
-    const { self, nicknameOf, own } = this.#ports
-    const { order, copy, holders } = file
-    const { cid, name, size, author } = order
-    const others = copiesElsewhere(file)
-    const copies = others + Number(copy?.hasAll === true)
-    const isMoving = holders.some(({ hasAll, awayMs }) => !hasAll && awayMs === 0) || copy?.hasAll === false
-    const isLost = copies === 0 && !isMoving && (await own.find(cid, self)) === undefined
-    const short = isMoving ? 'copying' : 'short'
-    return {
-      cid,
-      name,
-      size,
-      author,
-      nickname: nicknameOf(author) ?? null,
-      isOwn: copy === undefined,
-      wanted: order.copies,
-      copies,
-      state: isLost ? 'lost' : copies >= order.copies ? 'safe' : short,
-      holders: holders.map(({ peer, hasAll, awayMs, bytes, since, checkedAt }) => ({
-        peerId: peer,
-        nickname: nicknameOf(peer) ?? null,
-        state: awayMs > 0 ? 'away' : hasAll ? 'here' : 'coming',
-        bytes,
-        since,
-        checkedAt
-      }))
-    }
+  #greetNewcomers(): void {
+    if (this.#newcomers.size === 0) return
+    this.#tombstones.deliver(this.#newcomers)
+    this.caretaker.onConnected(this.#newcomers)
+    for (const peer of this.#newcomers) this.#lists.readInBackground(peer)
+    this.#newcomers.clear()
+  }
+
+  async #review(): Promise<void> {
+    this.#copies.resume()
+    this.#tombstones.deliver()
+    this.caretaker.review()
+    const lost: KeptFile[] = []
+    for (const file of this.files.active())
+      if (file.holders.length > 0 && (await isLost(file, this.#viewPorts))) lost.push(file)
+    this.#lost = lost
+  }
+}
+
+function contextOf(ports: ReplicasPorts, signal: AbortSignal): ReplicaContext {
+  const { self, links, proofs, seals, clock, onDebug, uptime = () => performance.now() } = ports
+  return {
+    self,
+    links,
+    proofs,
+    clock,
+    uptime,
+    signal,
+    files: new KeptFiles(ports),
+    client: new ReplicaClient({ links, signal, onDebug }),
+    signers: {
+      order: signer(seals.order, { encode: encodeOrder, decode: decodeOrder }, onDebug),
+      revocation: signer(seals.revocation, { encode: encodeRevocation, decode: decodeRevocation }, onDebug)
+    },
+    options: { ...REPLICA_DEFAULTS, ...ports.options },
+    onDebug,
+    onError: error => (signal.aborted ? onDebug(error, 'stopping') : ports.onError(error))
+  }
+}
+
+/** Returns a function that runs `task` at its first call, and then whenever the interval has passed. */
+function every(
+  intervalMs: number,
+  uptime: () => number,
+  task: (elapsedMs: number) => void | Promise<void>
+): () => Promise<void> {
+  let ranAt: number | undefined
+  return async () => {
+    const elapsedMs = ranAt === undefined ? 0 : uptime() - ranAt
+    if (ranAt !== undefined && elapsedMs < intervalMs) return
+    ranAt = uptime()
+    await task(elapsedMs)
   }
 }

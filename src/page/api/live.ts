@@ -1,5 +1,5 @@
 /**
- * What the node is like now. One stream of events keeps it true; nothing is asked again and again.
+ * The current state of the node, kept up to date by one event stream. Only running uploads are polled.
  */
 import { batch, computed, signal } from '@preact/signals'
 import type { Download, NodeEvent, Peer, Share, Status, Upload } from '../../node/api/api.ts'
@@ -21,6 +21,8 @@ export const peers = signal<readonly Peer[]>([])
 export const shares = signal<readonly Share[]>([])
 export const downloads = signal<readonly Download[]>([])
 export const uploads = signal<readonly Upload[]>([])
+/** Counts the occasions on which the list of copies may have changed. */
+export const replicaChanges = signal(0)
 /** What a saved search has found while this page was open. */
 export const found = signal<readonly Extract<NodeEvent, { type: 'want:matched' }>[]>([])
 
@@ -85,6 +87,7 @@ async function refresh(): Promise<void> {
     shares.value = newShares.shares
     downloads.value = newDownloads.downloads
     uploads.value = newUploads.uploads
+    replicaChanges.value++
   })
   watchUploads()
 }
@@ -105,6 +108,7 @@ function draw(): void {
         shares.value = withItem(shares.value, event.share)
       else if (event.type === 'share:removed') shares.value = shares.value.filter(({ id }) => id !== event.id)
       else if (event.type === 'want:matched') found.value = [...found.value, event].slice(-20)
+      else if (event.type === 'replica:updated') replicaChanges.value++
       else if (event.type === 'upload:began') watchUploads(true)
       else if (/^(peer|neighbour|catalogue):/.test(event.type)) isNetNews = true
     }

@@ -10,13 +10,12 @@ import { labelOf } from '../ui/kinds.ts'
 import { Pages, partOf } from '../ui/pages.tsx'
 import { Badge, Dots } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
-import { dropCopies, followReplicas, replicas } from './replicas.ts'
+import { dropCopies, followReplicas, leftOut, replicas } from './replicas.ts'
 
 export function Copies() {
   const { f, copies: w } = words.value
   const { replicas: all, pledge } = replicas.value
-  const isCopying = all.some(({ state }) => state === 'copying')
-  useEffect(() => followReplicas(isCopying), [isCopying])
+  useEffect(followReplicas, [])
   const own = all.filter(({ isOwn }) => isOwn)
   const kept = all.filter(({ isOwn }) => !isOwn)
   return (
@@ -60,6 +59,7 @@ function CopyList({ title, help, files }: { title: string; help: string; files: 
 function CopyRow({ file }: { file: Replica }) {
   const { f, copies: w } = words.value
   const { cid, name, size, author, nickname, isOwn, copies, wanted, state, holders } = file
+  const omitted = leftOut.value[cid] ?? []
   const owner = shownName({ peerId: author, nickname })
   return (
     <li class="row">
@@ -77,10 +77,22 @@ function CopyRow({ file }: { file: Replica }) {
             <bdi>{w.keptFor(f.bytes(size), owner)}</bdi>
           </p>
         )}
+        {file.putAt !== undefined && (
+          <p>
+            {w.putAt(f.time(file.putAt))}{' '}
+            {file.isOld === true ? w.old : file.hasChanged === true && w.changed}
+          </p>
+        )}
+        {omitted.length > 0 && (
+          <p class="trouble">
+            <bdi>{w.leftOut(omitted.map(({ path }) => path).join(', '))}</bdi>
+          </p>
+        )}
         {isOwn &&
           holders.map(holder => (
             <p key={holder.peerId}>
-              <bdi>{shownName(holder)}</bdi> {w.holders[holder.state](f.time(holder.since))}{' '}
+              <bdi>{shownName(holder)}</bdi>{' '}
+              {holder.isDamaged === true ? w.damaged : w.holders[holder.state](f.time(holder.since))}{' '}
               {holder.checkedAt !== null && w.checked(f.time(holder.checkedAt))}
             </p>
           ))}

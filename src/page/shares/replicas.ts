@@ -1,34 +1,50 @@
 /**
  * Copies that others keep for this node, and this node for others.
  */
-import { signal } from '@preact/signals'
-import type { PutEvent, Replicas } from '../../node/api/api.ts'
+import { effect, signal } from '@preact/signals'
+import type { LeftOut, PutEvent, Replicas } from '../../node/api/api.ts'
 import { ask, stream } from '../api/client.ts'
+import { replicaChanges } from '../api/live.ts'
 
-/** No event reports copies, so the list is read again while it is shown, ms. */
-const COPYING_MS = 1_000
-const RESTING_MS = 15_000
+/** Shortest interval between two reads of the list, ms. */
+const REFRESH_MS = 500
 
 export const replicas = signal<Replicas>({ replicas: [], pledge: null })
+/** What the puts of this page have left out, by cid. */
+export const leftOut = signal<Readonly<Record<string, readonly LeftOut[]>>>({})
+
+let changesRead: number | undefined
+let isReading = false
 
 async function refresh(): Promise<void> {
   replicas.value = await ask<Replicas>('GET', '/replicas')
 }
 
-/** Keeps the list current. @returns what ends that */
-export function followReplicas(isCopying: boolean): () => void {
-  const look = (): void => {
-    // The page says elsewhere when the node is gone.
-    if (!document.hidden) refresh().catch(() => undefined)
+/** Reads the list now and after each change, until the returned function is called. */
+export function followReplicas(): () => void {
+  return effect(() => {
+    if (replicaChanges.value !== changesRead) void catchUp()
+  })
+}
+
+async function catchUp(): Promise<void> {
+  if (isReading) return
+  isReading = true
+  while (changesRead !== replicaChanges.peek()) {
+    changesRead = replicaChanges.peek()
+    // A lost connection is shown elsewhere, and reconnecting counts as a change.
+    await refresh().catch(() => undefined)
+    await new Promise(resolve => setTimeout(resolve, REFRESH_MS))
   }
-  look()
-  const timer = setInterval(look, isCopying ? COPYING_MS : RESTING_MS)
-  return () => clearInterval(timer)
+  isReading = false
 }
 
 /** Resolves when the copies are ordered; the node goes on without the page. */
 export async function orderCopies(path: string): Promise<void> {
-  for await (const _ of stream<PutEvent>('POST', '/replicas', { body: { path } })) break
+  for await (const { data } of stream<PutEvent>('POST', '/replicas', { body: { path } })) {
+    leftOut.value = { ...leftOut.value, [data.cid]: data.leftOut ?? [] }
+    break
+  }
   await refresh()
 }
 

@@ -7,6 +7,8 @@ export interface ReplicaMessage {
     accepted?: Accepted;
     refused?: Refused;
     kept?: Kept;
+    list?: List;
+    listed?: Listed;
 }
 export declare namespace ReplicaMessage {
     const codec: () => Codec<ReplicaMessage>;
@@ -49,6 +51,11 @@ export declare namespace ReplicaMessage {
         index: number;
         value: Uint8Array<ArrayBuffer>;
     }
+    interface ReplicaMessageKeepItemsRehashFieldEvent {
+        field: '$.keep.items[].rehash';
+        value: boolean;
+        index: number;
+    }
     interface ReplicaMessageDropItemsCidFieldEvent {
         field: '$.drop.items[].cid';
         value: Uint8Array<ArrayBuffer>;
@@ -56,6 +63,11 @@ export declare namespace ReplicaMessage {
     }
     interface ReplicaMessageDropItemsAuthorFieldEvent {
         field: '$.drop.items[].author';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ReplicaMessageDropItemsRevocationFieldEvent {
+        field: '$.drop.items[].revocation';
         value: Uint8Array<ArrayBuffer>;
         index: number;
     }
@@ -77,9 +89,38 @@ export declare namespace ReplicaMessage {
         value: number;
         index: number;
     }
+    interface ReplicaMessageKeptItemsRehashFieldEvent {
+        field: '$.kept.items[].rehash';
+        value: number;
+        index: number;
+    }
+    interface ReplicaMessageKeptItemsRevocationFieldEvent {
+        field: '$.kept.items[].revocation';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ReplicaMessageListAfterFieldEvent {
+        field: '$.list.after';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ReplicaMessageListedItemsCidFieldEvent {
+        field: '$.listed.items[].cid';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ReplicaMessageListedItemsEnvelopeFieldEvent {
+        field: '$.listed.items[].envelope';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ReplicaMessageListedItemsRevokedFieldEvent {
+        field: '$.listed.items[].revoked';
+        value: boolean;
+        index: number;
+    }
     function encode(obj: Partial<ReplicaMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<ReplicaMessage>): ReplicaMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<ReplicaMessage>): Generator<ReplicaMessageOfferOrderFieldEvent | ReplicaMessageOfferHoldersPeerFieldEvent | ReplicaMessageOfferHoldersAddressesFieldEvent | ReplicaMessageKeepItemsCidFieldEvent | ReplicaMessageKeepItemsAuthorFieldEvent | ReplicaMessageKeepItemsRenewFieldEvent | ReplicaMessageKeepItemsHoldersPeerFieldEvent | ReplicaMessageKeepItemsHoldersAddressesFieldEvent | ReplicaMessageDropItemsCidFieldEvent | ReplicaMessageDropItemsAuthorFieldEvent | ReplicaMessageAcceptedLeaseSFieldEvent | ReplicaMessageRefusedReasonFieldEvent | ReplicaMessageKeptItemsStateFieldEvent | ReplicaMessageKeptItemsBytesFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<ReplicaMessage>): Generator<ReplicaMessageOfferOrderFieldEvent | ReplicaMessageOfferHoldersPeerFieldEvent | ReplicaMessageOfferHoldersAddressesFieldEvent | ReplicaMessageKeepItemsCidFieldEvent | ReplicaMessageKeepItemsAuthorFieldEvent | ReplicaMessageKeepItemsRenewFieldEvent | ReplicaMessageKeepItemsHoldersPeerFieldEvent | ReplicaMessageKeepItemsHoldersAddressesFieldEvent | ReplicaMessageKeepItemsRehashFieldEvent | ReplicaMessageDropItemsCidFieldEvent | ReplicaMessageDropItemsAuthorFieldEvent | ReplicaMessageDropItemsRevocationFieldEvent | ReplicaMessageAcceptedLeaseSFieldEvent | ReplicaMessageRefusedReasonFieldEvent | ReplicaMessageKeptItemsStateFieldEvent | ReplicaMessageKeptItemsBytesFieldEvent | ReplicaMessageKeptItemsRehashFieldEvent | ReplicaMessageKeptItemsRevocationFieldEvent | ReplicaMessageListAfterFieldEvent | ReplicaMessageListedItemsCidFieldEvent | ReplicaMessageListedItemsEnvelopeFieldEvent | ReplicaMessageListedItemsRevokedFieldEvent>;
 }
 export interface Order {
     author: Uint8Array<ArrayBuffer>;
@@ -88,6 +129,8 @@ export interface Order {
     size: number;
     copies: number;
     salt: Uint8Array<ArrayBuffer>;
+    issuedAt?: number;
+    origins: Origin[];
 }
 export declare namespace Order {
     const codec: () => Codec<Order>;
@@ -115,9 +158,74 @@ export declare namespace Order {
         field: '$.salt';
         value: Uint8Array<ArrayBuffer>;
     }
+    interface OrderIssuedAtFieldEvent {
+        field: '$.issuedAt';
+        value: number;
+    }
+    interface OrderOriginsPathIdFieldEvent {
+        field: '$.origins[].pathId';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface OrderOriginsNameFieldEvent {
+        field: '$.origins[].name';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface OrderOriginsPutAtFieldEvent {
+        field: '$.origins[].putAt';
+        value: number;
+        index: number;
+    }
     function encode(obj: Partial<Order>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Order>): Order;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Order>): Generator<OrderAuthorFieldEvent | OrderCidFieldEvent | OrderNameFieldEvent | OrderSizeFieldEvent | OrderCopiesFieldEvent | OrderSaltFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Order>): Generator<OrderAuthorFieldEvent | OrderCidFieldEvent | OrderNameFieldEvent | OrderSizeFieldEvent | OrderCopiesFieldEvent | OrderSaltFieldEvent | OrderIssuedAtFieldEvent | OrderOriginsPathIdFieldEvent | OrderOriginsNameFieldEvent | OrderOriginsPutAtFieldEvent>;
+}
+export interface Origin {
+    pathId: Uint8Array<ArrayBuffer>;
+    name: Uint8Array<ArrayBuffer>;
+    putAt: number;
+}
+export declare namespace Origin {
+    const codec: () => Codec<Origin>;
+    interface OriginPathIdFieldEvent {
+        field: '$.pathId';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface OriginNameFieldEvent {
+        field: '$.name';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface OriginPutAtFieldEvent {
+        field: '$.putAt';
+        value: number;
+    }
+    function encode(obj: Partial<Origin>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Origin>): Origin;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Origin>): Generator<OriginPathIdFieldEvent | OriginNameFieldEvent | OriginPutAtFieldEvent>;
+}
+export interface Revocation {
+    author: Uint8Array<ArrayBuffer>;
+    cid: Uint8Array<ArrayBuffer>;
+    issuedAt: number;
+}
+export declare namespace Revocation {
+    const codec: () => Codec<Revocation>;
+    interface RevocationAuthorFieldEvent {
+        field: '$.author';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface RevocationCidFieldEvent {
+        field: '$.cid';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface RevocationIssuedAtFieldEvent {
+        field: '$.issuedAt';
+        value: number;
+    }
+    function encode(obj: Partial<Revocation>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Revocation>): Revocation;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Revocation>): Generator<RevocationAuthorFieldEvent | RevocationCidFieldEvent | RevocationIssuedAtFieldEvent>;
 }
 export interface Offer {
     order: Uint8Array<ArrayBuffer>;
@@ -192,15 +300,21 @@ export declare namespace Keep {
         index: number;
         value: Uint8Array<ArrayBuffer>;
     }
+    interface KeepItemsRehashFieldEvent {
+        field: '$.items[].rehash';
+        value: boolean;
+        index: number;
+    }
     function encode(obj: Partial<Keep>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Keep>): Keep;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Keep>): Generator<KeepItemsCidFieldEvent | KeepItemsAuthorFieldEvent | KeepItemsRenewFieldEvent | KeepItemsHoldersPeerFieldEvent | KeepItemsHoldersAddressesFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Keep>): Generator<KeepItemsCidFieldEvent | KeepItemsAuthorFieldEvent | KeepItemsRenewFieldEvent | KeepItemsHoldersPeerFieldEvent | KeepItemsHoldersAddressesFieldEvent | KeepItemsRehashFieldEvent>;
 }
 export interface KeepItem {
     cid: Uint8Array<ArrayBuffer>;
     author: Uint8Array<ArrayBuffer>;
     renew: boolean;
     holders: Holder[];
+    rehash?: boolean;
 }
 export declare namespace KeepItem {
     const codec: () => Codec<KeepItem>;
@@ -226,9 +340,13 @@ export declare namespace KeepItem {
         index: number;
         value: Uint8Array<ArrayBuffer>;
     }
+    interface KeepItemRehashFieldEvent {
+        field: '$.rehash';
+        value: boolean;
+    }
     function encode(obj: Partial<KeepItem>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<KeepItem>): KeepItem;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<KeepItem>): Generator<KeepItemCidFieldEvent | KeepItemAuthorFieldEvent | KeepItemRenewFieldEvent | KeepItemHoldersPeerFieldEvent | KeepItemHoldersAddressesFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<KeepItem>): Generator<KeepItemCidFieldEvent | KeepItemAuthorFieldEvent | KeepItemRenewFieldEvent | KeepItemHoldersPeerFieldEvent | KeepItemHoldersAddressesFieldEvent | KeepItemRehashFieldEvent>;
 }
 export interface Kept {
     items: KeptItem[];
@@ -245,13 +363,25 @@ export declare namespace Kept {
         value: number;
         index: number;
     }
+    interface KeptItemsRehashFieldEvent {
+        field: '$.items[].rehash';
+        value: number;
+        index: number;
+    }
+    interface KeptItemsRevocationFieldEvent {
+        field: '$.items[].revocation';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
     function encode(obj: Partial<Kept>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Kept>): Kept;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Kept>): Generator<KeptItemsStateFieldEvent | KeptItemsBytesFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Kept>): Generator<KeptItemsStateFieldEvent | KeptItemsBytesFieldEvent | KeptItemsRehashFieldEvent | KeptItemsRevocationFieldEvent>;
 }
 export interface KeptItem {
     state: number;
     bytes: number;
+    rehash?: number;
+    revocation?: Uint8Array<ArrayBuffer>;
 }
 export declare namespace KeptItem {
     const codec: () => Codec<KeptItem>;
@@ -263,9 +393,17 @@ export declare namespace KeptItem {
         field: '$.bytes';
         value: number;
     }
+    interface KeptItemRehashFieldEvent {
+        field: '$.rehash';
+        value: number;
+    }
+    interface KeptItemRevocationFieldEvent {
+        field: '$.revocation';
+        value: Uint8Array<ArrayBuffer>;
+    }
     function encode(obj: Partial<KeptItem>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<KeptItem>): KeptItem;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<KeptItem>): Generator<KeptItemStateFieldEvent | KeptItemBytesFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<KeptItem>): Generator<KeptItemStateFieldEvent | KeptItemBytesFieldEvent | KeptItemRehashFieldEvent | KeptItemRevocationFieldEvent>;
 }
 export interface Drop {
     items: DropItem[];
@@ -282,13 +420,19 @@ export declare namespace Drop {
         value: Uint8Array<ArrayBuffer>;
         index: number;
     }
+    interface DropItemsRevocationFieldEvent {
+        field: '$.items[].revocation';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
     function encode(obj: Partial<Drop>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Drop>): Drop;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Drop>): Generator<DropItemsCidFieldEvent | DropItemsAuthorFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Drop>): Generator<DropItemsCidFieldEvent | DropItemsAuthorFieldEvent | DropItemsRevocationFieldEvent>;
 }
 export interface DropItem {
     cid: Uint8Array<ArrayBuffer>;
     author: Uint8Array<ArrayBuffer>;
+    revocation?: Uint8Array<ArrayBuffer>;
 }
 export declare namespace DropItem {
     const codec: () => Codec<DropItem>;
@@ -300,9 +444,73 @@ export declare namespace DropItem {
         field: '$.author';
         value: Uint8Array<ArrayBuffer>;
     }
+    interface DropItemRevocationFieldEvent {
+        field: '$.revocation';
+        value: Uint8Array<ArrayBuffer>;
+    }
     function encode(obj: Partial<DropItem>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<DropItem>): DropItem;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<DropItem>): Generator<DropItemCidFieldEvent | DropItemAuthorFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<DropItem>): Generator<DropItemCidFieldEvent | DropItemAuthorFieldEvent | DropItemRevocationFieldEvent>;
+}
+export interface List {
+    after?: Uint8Array<ArrayBuffer>;
+}
+export declare namespace List {
+    const codec: () => Codec<List>;
+    interface ListAfterFieldEvent {
+        field: '$.after';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<List>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<List>): List;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<List>): Generator<ListAfterFieldEvent>;
+}
+export interface Listed {
+    items: ListedItem[];
+}
+export declare namespace Listed {
+    const codec: () => Codec<Listed>;
+    interface ListedItemsCidFieldEvent {
+        field: '$.items[].cid';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ListedItemsEnvelopeFieldEvent {
+        field: '$.items[].envelope';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ListedItemsRevokedFieldEvent {
+        field: '$.items[].revoked';
+        value: boolean;
+        index: number;
+    }
+    function encode(obj: Partial<Listed>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Listed;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Generator<ListedItemsCidFieldEvent | ListedItemsEnvelopeFieldEvent | ListedItemsRevokedFieldEvent>;
+}
+export interface ListedItem {
+    cid: Uint8Array<ArrayBuffer>;
+    envelope: Uint8Array<ArrayBuffer>;
+    revoked: boolean;
+}
+export declare namespace ListedItem {
+    const codec: () => Codec<ListedItem>;
+    interface ListedItemCidFieldEvent {
+        field: '$.cid';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ListedItemEnvelopeFieldEvent {
+        field: '$.envelope';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ListedItemRevokedFieldEvent {
+        field: '$.revoked';
+        value: boolean;
+    }
+    function encode(obj: Partial<ListedItem>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<ListedItem>): ListedItem;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<ListedItem>): Generator<ListedItemCidFieldEvent | ListedItemEnvelopeFieldEvent | ListedItemRevokedFieldEvent>;
 }
 export interface Accepted {
     leaseS: number;

@@ -10,7 +10,27 @@ export var ReplicaMessage;
                     w.fork();
                 }
                 obj = { ...obj };
+                if (obj.listed != null) {
+                    obj.list = undefined;
+                    obj.kept = undefined;
+                    obj.refused = undefined;
+                    obj.accepted = undefined;
+                    obj.drop = undefined;
+                    obj.keep = undefined;
+                    obj.offer = undefined;
+                }
+                if (obj.list != null) {
+                    obj.listed = undefined;
+                    obj.kept = undefined;
+                    obj.refused = undefined;
+                    obj.accepted = undefined;
+                    obj.drop = undefined;
+                    obj.keep = undefined;
+                    obj.offer = undefined;
+                }
                 if (obj.kept != null) {
+                    obj.listed = undefined;
+                    obj.list = undefined;
                     obj.refused = undefined;
                     obj.accepted = undefined;
                     obj.drop = undefined;
@@ -18,6 +38,8 @@ export var ReplicaMessage;
                     obj.offer = undefined;
                 }
                 if (obj.refused != null) {
+                    obj.listed = undefined;
+                    obj.list = undefined;
                     obj.kept = undefined;
                     obj.accepted = undefined;
                     obj.drop = undefined;
@@ -25,6 +47,8 @@ export var ReplicaMessage;
                     obj.offer = undefined;
                 }
                 if (obj.accepted != null) {
+                    obj.listed = undefined;
+                    obj.list = undefined;
                     obj.kept = undefined;
                     obj.refused = undefined;
                     obj.drop = undefined;
@@ -32,6 +56,8 @@ export var ReplicaMessage;
                     obj.offer = undefined;
                 }
                 if (obj.drop != null) {
+                    obj.listed = undefined;
+                    obj.list = undefined;
                     obj.kept = undefined;
                     obj.refused = undefined;
                     obj.accepted = undefined;
@@ -39,6 +65,8 @@ export var ReplicaMessage;
                     obj.offer = undefined;
                 }
                 if (obj.keep != null) {
+                    obj.listed = undefined;
+                    obj.list = undefined;
                     obj.kept = undefined;
                     obj.refused = undefined;
                     obj.accepted = undefined;
@@ -46,6 +74,8 @@ export var ReplicaMessage;
                     obj.offer = undefined;
                 }
                 if (obj.offer != null) {
+                    obj.listed = undefined;
+                    obj.list = undefined;
                     obj.kept = undefined;
                     obj.refused = undefined;
                     obj.accepted = undefined;
@@ -75,6 +105,14 @@ export var ReplicaMessage;
                 if (obj.kept != null) {
                     w.uint32(50);
                     Kept.codec().encode(obj.kept, w);
+                }
+                if (obj.list != null) {
+                    w.uint32(58);
+                    List.codec().encode(obj.list, w);
+                }
+                if (obj.listed != null) {
+                    w.uint32(66);
+                    Listed.codec().encode(obj.listed, w);
                 }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
@@ -121,13 +159,45 @@ export var ReplicaMessage;
                             });
                             break;
                         }
+                        case 7: {
+                            obj.list = List.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.list
+                            });
+                            break;
+                        }
+                        case 8: {
+                            obj.listed = Listed.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.listed
+                            });
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
                         }
                     }
                 }
+                if (obj.listed != null) {
+                    delete obj.list;
+                    delete obj.kept;
+                    delete obj.refused;
+                    delete obj.accepted;
+                    delete obj.drop;
+                    delete obj.keep;
+                    delete obj.offer;
+                }
+                if (obj.list != null) {
+                    delete obj.listed;
+                    delete obj.kept;
+                    delete obj.refused;
+                    delete obj.accepted;
+                    delete obj.drop;
+                    delete obj.keep;
+                    delete obj.offer;
+                }
                 if (obj.kept != null) {
+                    delete obj.listed;
+                    delete obj.list;
                     delete obj.refused;
                     delete obj.accepted;
                     delete obj.drop;
@@ -135,6 +205,8 @@ export var ReplicaMessage;
                     delete obj.offer;
                 }
                 if (obj.refused != null) {
+                    delete obj.listed;
+                    delete obj.list;
                     delete obj.kept;
                     delete obj.accepted;
                     delete obj.drop;
@@ -142,6 +214,8 @@ export var ReplicaMessage;
                     delete obj.offer;
                 }
                 if (obj.accepted != null) {
+                    delete obj.listed;
+                    delete obj.list;
                     delete obj.kept;
                     delete obj.refused;
                     delete obj.drop;
@@ -149,6 +223,8 @@ export var ReplicaMessage;
                     delete obj.offer;
                 }
                 if (obj.drop != null) {
+                    delete obj.listed;
+                    delete obj.list;
                     delete obj.kept;
                     delete obj.refused;
                     delete obj.accepted;
@@ -156,6 +232,8 @@ export var ReplicaMessage;
                     delete obj.offer;
                 }
                 if (obj.keep != null) {
+                    delete obj.listed;
+                    delete obj.list;
                     delete obj.kept;
                     delete obj.refused;
                     delete obj.accepted;
@@ -163,6 +241,8 @@ export var ReplicaMessage;
                     delete obj.offer;
                 }
                 if (obj.offer != null) {
+                    delete obj.listed;
+                    delete obj.list;
                     delete obj.kept;
                     delete obj.refused;
                     delete obj.accepted;
@@ -208,6 +288,18 @@ export var ReplicaMessage;
                         case 6: {
                             yield* Kept.codec().stream(reader, reader.uint32(), `${prefix}.kept`, {
                                 limits: opts.limits?.kept
+                            });
+                            break;
+                        }
+                        case 7: {
+                            yield* List.codec().stream(reader, reader.uint32(), `${prefix}.list`, {
+                                limits: opts.limits?.list
+                            });
+                            break;
+                        }
+                        case 8: {
+                            yield* Listed.codec().stream(reader, reader.uint32(), `${prefix}.listed`, {
+                                limits: opts.limits?.listed
                             });
                             break;
                         }
@@ -267,6 +359,16 @@ export var Order;
                     w.uint32(50);
                     w.bytes(obj.salt);
                 }
+                if (obj.issuedAt != null) {
+                    w.uint32(56);
+                    w.uint64Number(obj.issuedAt);
+                }
+                if (obj.origins != null && obj.origins.length > 0) {
+                    for (const value of obj.origins) {
+                        w.uint32(66);
+                        Origin.codec().encode(value, w);
+                    }
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -277,7 +379,8 @@ export var Order;
                     name: uint8ArrayAlloc(0),
                     size: 0,
                     copies: 0,
-                    salt: uint8ArrayAlloc(0)
+                    salt: uint8ArrayAlloc(0),
+                    origins: []
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -307,6 +410,19 @@ export var Order;
                             obj.salt = reader.bytes();
                             break;
                         }
+                        case 7: {
+                            obj.issuedAt = reader.uint64Number();
+                            break;
+                        }
+                        case 8: {
+                            if (opts.limits?.origins != null && obj.origins.length === opts.limits.origins) {
+                                throw new MaxLengthError('Decode error - repeated field "origins" had too many elements');
+                            }
+                            obj.origins.push(Origin.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.origins$
+                            }));
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -315,6 +431,9 @@ export var Order;
                 }
                 return obj;
             }, function* (reader, length, prefix, opts = {}) {
+                const obj = {
+                    origins: 0
+                };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
                     const tag = reader.uint32();
@@ -361,6 +480,28 @@ export var Order;
                             };
                             break;
                         }
+                        case 7: {
+                            yield {
+                                field: `${prefix}.issuedAt`,
+                                value: reader.uint64Number()
+                            };
+                            break;
+                        }
+                        case 8: {
+                            if (opts.limits?.origins != null && obj.origins === opts.limits.origins) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "origins" had too many elements');
+                            }
+                            for (const evt of Origin.codec().stream(reader, reader.uint32(), `${prefix}.origins[]`, {
+                                limits: opts.limits?.origins$
+                            })) {
+                                yield {
+                                    ...evt,
+                                    index: obj.origins
+                                };
+                            }
+                            obj.origins++;
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -384,6 +525,210 @@ export var Order;
     }
     Order.stream = stream;
 })(Order || (Order = {}));
+export var Origin;
+(function (Origin) {
+    let _codec;
+    Origin.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.pathId != null && obj.pathId.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.pathId);
+                }
+                if ((obj.name != null && obj.name.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.name);
+                }
+                if ((obj.putAt != null && obj.putAt !== 0)) {
+                    w.uint32(24);
+                    w.uint64Number(obj.putAt);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    pathId: uint8ArrayAlloc(0),
+                    name: uint8ArrayAlloc(0),
+                    putAt: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.pathId = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.name = reader.bytes();
+                            break;
+                        }
+                        case 3: {
+                            obj.putAt = reader.uint64Number();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.pathId`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.name`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.putAt`,
+                                value: reader.uint64Number()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Origin.codec());
+    }
+    Origin.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Origin.codec(), opts);
+    }
+    Origin.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Origin.codec(), opts);
+    }
+    Origin.stream = stream;
+})(Origin || (Origin = {}));
+export var Revocation;
+(function (Revocation) {
+    let _codec;
+    Revocation.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.author != null && obj.author.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.author);
+                }
+                if ((obj.cid != null && obj.cid.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.cid);
+                }
+                if ((obj.issuedAt != null && obj.issuedAt !== 0)) {
+                    w.uint32(24);
+                    w.uint64Number(obj.issuedAt);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    author: uint8ArrayAlloc(0),
+                    cid: uint8ArrayAlloc(0),
+                    issuedAt: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.author = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.cid = reader.bytes();
+                            break;
+                        }
+                        case 3: {
+                            obj.issuedAt = reader.uint64Number();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.author`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.cid`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.issuedAt`,
+                                value: reader.uint64Number()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Revocation.codec());
+    }
+    Revocation.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Revocation.codec(), opts);
+    }
+    Revocation.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Revocation.codec(), opts);
+    }
+    Revocation.stream = stream;
+})(Revocation || (Revocation = {}));
 export var Offer;
 (function (Offer) {
     let _codec;
@@ -702,6 +1047,10 @@ export var KeepItem;
                         Holder.codec().encode(value, w);
                     }
                 }
+                if (obj.rehash != null) {
+                    w.uint32(40);
+                    w.bool(obj.rehash);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -735,6 +1084,10 @@ export var KeepItem;
                             obj.holders.push(Holder.codec().decode(reader, reader.uint32(), {
                                 limits: opts.limits?.holders$
                             }));
+                            break;
+                        }
+                        case 5: {
+                            obj.rehash = reader.bool();
                             break;
                         }
                         default: {
@@ -786,6 +1139,13 @@ export var KeepItem;
                                 };
                             }
                             obj.holders++;
+                            break;
+                        }
+                        case 5: {
+                            yield {
+                                field: `${prefix}.rehash`,
+                                value: reader.bool()
+                            };
                             break;
                         }
                         default: {
@@ -916,6 +1276,14 @@ export var KeptItem;
                     w.uint32(16);
                     w.uint64Number(obj.bytes);
                 }
+                if (obj.rehash != null) {
+                    w.uint32(24);
+                    w.uint32(obj.rehash);
+                }
+                if (obj.revocation != null) {
+                    w.uint32(34);
+                    w.bytes(obj.revocation);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -934,6 +1302,14 @@ export var KeptItem;
                         }
                         case 2: {
                             obj.bytes = reader.uint64Number();
+                            break;
+                        }
+                        case 3: {
+                            obj.rehash = reader.uint32();
+                            break;
+                        }
+                        case 4: {
+                            obj.revocation = reader.bytes();
                             break;
                         }
                         default: {
@@ -959,6 +1335,20 @@ export var KeptItem;
                             yield {
                                 field: `${prefix}.bytes`,
                                 value: reader.uint64Number()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.rehash`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.revocation`,
+                                value: reader.bytes()
                             };
                             break;
                         }
@@ -1090,6 +1480,10 @@ export var DropItem;
                     w.uint32(18);
                     w.bytes(obj.author);
                 }
+                if (obj.revocation != null) {
+                    w.uint32(26);
+                    w.bytes(obj.revocation);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -1108,6 +1502,10 @@ export var DropItem;
                         }
                         case 2: {
                             obj.author = reader.bytes();
+                            break;
+                        }
+                        case 3: {
+                            obj.revocation = reader.bytes();
                             break;
                         }
                         default: {
@@ -1136,6 +1534,13 @@ export var DropItem;
                             };
                             break;
                         }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.revocation`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -1159,6 +1564,264 @@ export var DropItem;
     }
     DropItem.stream = stream;
 })(DropItem || (DropItem = {}));
+export var List;
+(function (List) {
+    let _codec;
+    List.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if (obj.after != null) {
+                    w.uint32(10);
+                    w.bytes(obj.after);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {};
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.after = reader.bytes();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.after`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, List.codec());
+    }
+    List.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, List.codec(), opts);
+    }
+    List.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, List.codec(), opts);
+    }
+    List.stream = stream;
+})(List || (List = {}));
+export var Listed;
+(function (Listed) {
+    let _codec;
+    Listed.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if (obj.items != null && obj.items.length > 0) {
+                    for (const value of obj.items) {
+                        w.uint32(10);
+                        ListedItem.codec().encode(value, w);
+                    }
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    items: []
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            if (opts.limits?.items != null && obj.items.length === opts.limits.items) {
+                                throw new MaxLengthError('Decode error - repeated field "items" had too many elements');
+                            }
+                            obj.items.push(ListedItem.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.items$
+                            }));
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const obj = {
+                    items: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            if (opts.limits?.items != null && obj.items === opts.limits.items) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "items" had too many elements');
+                            }
+                            for (const evt of ListedItem.codec().stream(reader, reader.uint32(), `${prefix}.items[]`, {
+                                limits: opts.limits?.items$
+                            })) {
+                                yield {
+                                    ...evt,
+                                    index: obj.items
+                                };
+                            }
+                            obj.items++;
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Listed.codec());
+    }
+    Listed.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Listed.codec(), opts);
+    }
+    Listed.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Listed.codec(), opts);
+    }
+    Listed.stream = stream;
+})(Listed || (Listed = {}));
+export var ListedItem;
+(function (ListedItem) {
+    let _codec;
+    ListedItem.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.cid != null && obj.cid.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.cid);
+                }
+                if ((obj.envelope != null && obj.envelope.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.envelope);
+                }
+                if ((obj.revoked != null && obj.revoked !== false)) {
+                    w.uint32(24);
+                    w.bool(obj.revoked);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    cid: uint8ArrayAlloc(0),
+                    envelope: uint8ArrayAlloc(0),
+                    revoked: false
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.cid = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.envelope = reader.bytes();
+                            break;
+                        }
+                        case 3: {
+                            obj.revoked = reader.bool();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.cid`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.envelope`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.revoked`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, ListedItem.codec());
+    }
+    ListedItem.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, ListedItem.codec(), opts);
+    }
+    ListedItem.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, ListedItem.codec(), opts);
+    }
+    ListedItem.stream = stream;
+})(ListedItem || (ListedItem = {}));
 export var Accepted;
 (function (Accepted) {
     let _codec;

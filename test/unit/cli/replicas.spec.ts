@@ -17,7 +17,7 @@ describe('put, replicas and leave', () => {
     assert.match(whole.err, /a\.txt has 2 copies elsewhere: bob/)
     const short = await cli.command('put a.txt --replicas 5')
     assert.equal(short.code, 9)
-    assert.match(short.err, /2 more are wanted/)
+    assert.match(short.err, /2 more copies are needed.*--pledge/)
     assert.equal((await cli.command('put a.txt --replicas 17')).code, 2)
   })
 
@@ -54,7 +54,7 @@ describe('put, replicas and leave', () => {
     cli.node.replicas.kept = [aReplica({ state: 'short', copies: 0 })]
     const kept = await cli.command('leave')
     assert.equal(kept.code, 9)
-    assert.match(kept.err, /no other node has room for a\.txt.*\n.*leave --now/)
+    assert.match(kept.err, /no other node has confirmed a copy of a\.txt.*--pledge.*\n.*leave --now/)
     assert.ok(!cli.node.asked.some(([method]) => method === 'leave'))
   })
 })

@@ -9,6 +9,7 @@ import {
   encodeReplicaMessage,
   type ReplicaMessage
 } from '../../../src/wire/replica-message.ts'
+import { decodeRevocation, encodeRevocation } from '../../../src/wire/replica-order.ts'
 import { fault } from './faults.ts'
 import { ORDER, REPLICAS } from './replica-samples.ts'
 import { CID_TEXT, PEER } from './samples.ts'
@@ -20,6 +21,8 @@ const GOLDEN: Record<ReplicaMessage['type'], string> = {
   offer: `0a460a02010212400a26${PEER_HEX}12162f6970342f31302e302e302e312f7463702f34383031`,
   keep: `1295010a92010a24${CID_HEX}1226${PEER_HEX}180122400a26${PEER_HEX}12162f6970342f31302e302e302e312f7463702f34383031`,
   drop: `1a500a4e0a24${CID_HEX}1226${PEER_HEX}`,
+  list: `3a260a24${CID_HEX}`,
+  listed: `422e0a2c0a24${CID_HEX}120201021801`,
   accepted: '22040880a305',
   refused: '2a020804',
   kept: '32070a05080210ac02'
@@ -33,6 +36,7 @@ const read = (message: pb.ReplicaMessage) => decodeReplicaMessage(pb.ReplicaMess
 const holders = (count: number, addresses = 0) =>
   Array.from({ length: count }, () => ({ peer, addresses: Array(addresses).fill(utf8('/a')) }))
 const key = { cid, author: peer }
+const origin = { pathId: new Uint8Array(8), name: utf8('a'), putAt: 1 }
 const ordered = (fields: Partial<pb.Order>) =>
   decodeOrder(
     pb.Order.encode({ ...key, name: utf8('a'), size: 1, copies: 1, salt: new Uint8Array(16), ...fields })
@@ -65,6 +69,20 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, deco
   ],
   ['an order for no copies', 'out-of-range', 'copies', () => ordered({ copies: 0 })],
   ['an order for 17 copies', 'out-of-range', 'copies', () => ordered({ copies: 17 })],
+  ['a date that cannot be shown', 'out-of-range', 'issuedAt', () => ordered({ issuedAt: 9e15 })],
+  ['49 origins', 'too-many', 'origins', () => ordered({ origins: Array(49).fill(origin) })],
+  [
+    'an origin that is a path',
+    'malformed',
+    'name',
+    () => ordered({ origins: [{ ...origin, name: utf8('a/b') }] })
+  ],
+  [
+    'a long revocation',
+    'too-long',
+    'revocation',
+    () => read({ drop: { items: [{ ...key, revocation: new Uint8Array(513) }] } })
+  ],
   ['a short salt', 'malformed', 'salt', () => ordered({ salt: new Uint8Array(15) })],
   ['a name that is a path', 'malformed', 'name', () => ordered({ name: utf8('a/b') })],
   ['a name that leads out', 'malformed', 'path', () => ordered({ name: utf8('..') })]
@@ -81,6 +99,21 @@ describe('messages of the replica protocol', () => {
   it('have a stable form: an order', () => {
     assert.equal(Buffer.from(encodeOrder(ORDER)).toString('hex'), GOLDEN_ORDER)
     assert.deepEqual(decodeOrder(Buffer.from(GOLDEN_ORDER, 'hex')), ORDER)
+  })
+
+  it('have a stable form: a dated order, and a revocation', () => {
+    const order = { ...ORDER, issuedAt: 5, origins: [{ pathId: '01'.repeat(8), name: 'a', putAt: 4 }] }
+    assert.equal(
+      Buffer.from(encodeOrder(order)).toString('hex'),
+      `${GOLDEN_ORDER}3805420f0a08${'01'.repeat(8)}1201611804`
+    )
+    assert.deepEqual(decodeOrder(encodeOrder(order)), order)
+    const revocation = { cid: CID_TEXT, author: PEER, issuedAt: 5 }
+    assert.equal(
+      Buffer.from(encodeRevocation(revocation)).toString('hex'),
+      `0a26${PEER_HEX}1224${CID_HEX}1805`
+    )
+    assert.deepEqual(decodeRevocation(encodeRevocation(revocation)), revocation)
   })
 
   for (const [name, code, field, decode] of REFUSED) {

@@ -15,6 +15,8 @@ export const REPLICAS: ReplicaMessage[] = [
   { type: 'offer', order: new Uint8Array([1, 2]), holders: [HOLDER] },
   { type: 'keep', items: [{ ...KEY, renew: true, holders: [HOLDER] }] },
   { type: 'drop', items: [KEY] },
+  { type: 'list', after: CID_TEXT },
+  { type: 'listed', items: [{ cid: CID_TEXT, envelope: new Uint8Array([1, 2]), revoked: true }] },
   { type: 'accepted', leaseS: 86_400 },
   { type: 'refused', reason: 'dropped' },
   { type: 'kept', items: [{ state: 'coming', bytes: 300 }] }

@@ -1,10 +1,12 @@
 /**
- * What a node remembers of the files that others keep for it, and it for them: `replicas.json`.
+ * What a node remembers of the files that others keep for it, and it for them: `replicas.json` and `replica-drops.json`.
  */
 import * as z from 'zod'
-import type { KeptFileStore } from '../../../node/replicas/ports.ts'
-import type { KeptFile } from '../../../replicas/index.ts'
-import { JsonList, type StateFileOptions } from './state-files.ts'
+import type { KeptFileStore, ListStore } from '../../../node/replicas/ports.ts'
+import type { Tombstone } from '../../../node/replicas/tombstones.ts'
+import { type KeptFile, keyOf } from '../../../replicas/index.ts'
+import { JournaledList } from './journaled-list.ts'
+import type { StateFileOptions } from './state-files.ts'
 
 const SAVED = z.object({
   cid: z.string(),
@@ -15,9 +17,16 @@ const SAVED = z.object({
   /** Base64. */
   salt: z.string(),
   envelope: z.string(),
+  issuedAt: z.number().optional(),
+  origins: z
+    .array(z.object({ pathId: z.string(), name: z.string(), putAt: z.number() }))
+    .min(1)
+    .optional(),
+  path: z.string().optional(),
   copy: z
     .object({
       hasAll: z.boolean(),
+      isRepair: z.boolean().optional(),
       since: z.number(),
       leaseUntil: z.number(),
       bytes: z.number(),
@@ -33,37 +42,79 @@ const SAVED = z.object({
       awayMs: z.number(),
       hasAll: z.boolean(),
       bytes: z.number(),
-      group: z.string().optional()
+      group: z.string().optional(),
+      verdict: z.enum(['passed', 'failed']).optional(),
+      badBlock: z.object({ cid: z.string(), block: z.number() }).optional(),
+      auditedAt: z.number().optional(),
+      isSampledOnly: z.boolean().optional()
     })
   ),
   authorAwayMs: z.number(),
   authorHeardAt: z.number()
 })
 
+const TOMBSTONE = z.object({
+  cid: z.string(),
+  author: z.string(),
+  issuedAt: z.number(),
+  /** Base64. */
+  envelope: z.string(),
+  pending: z.array(z.string())
+})
+
 export class JsonReplicaStore implements KeptFileStore {
-  readonly #list: JsonList<z.infer<typeof SAVED>>
+  readonly #list: JournaledList<z.infer<typeof SAVED>>
 
   constructor(path: string, options?: StateFileOptions) {
-    const keyOf = ({ cid, author }: z.infer<typeof SAVED>): string => `${cid} ${author}`
-    this.#list = new JsonList(path, { schema: SAVED, keyOf, durable: true }, options)
+    this.#list = new JournaledList<z.infer<typeof SAVED>>(path, { schema: SAVED, keyOf }, options)
   }
 
   async load(): Promise<KeptFile[]> {
-    return (await this.#list.load()).map(({ cid, author, name, size, copies, salt, envelope, ...rest }) => ({
-      ...rest,
-      order: { cid, author, name, size, copies, salt: new Uint8Array(Buffer.from(salt, 'base64')) },
-      envelope: new Uint8Array(Buffer.from(envelope, 'base64'))
-    }))
-  }
-
-  async save(files: readonly KeptFile[]): Promise<void> {
-    await this.#list.save(
-      files.map(({ order: { salt, ...order }, envelope, ...rest }) => ({
-        ...order,
-        salt: Buffer.from(salt).toString('base64'),
-        envelope: Buffer.from(envelope).toString('base64'),
-        ...rest
-      }))
+    return (await this.#list.load()).map(
+      ({ cid, author, name, size, copies, salt, issuedAt, origins, envelope, ...rest }) => ({
+        ...rest,
+        order: { cid, author, name, size, copies, salt: fromBase64(salt), issuedAt, origins },
+        envelope: fromBase64(envelope)
+      })
     )
   }
+
+  async update(files: readonly KeptFile[], removedKeys: readonly string[]): Promise<void> {
+    // Parsing strips the fields that last for one run only.
+    const saved = files.map(({ order, envelope, ...rest }) =>
+      SAVED.parse({ ...order, ...rest, salt: toBase64(order.salt), envelope: toBase64(envelope) })
+    )
+    await this.#list.update(saved, removedKeys)
+  }
+
+  async compact(): Promise<void> {
+    await this.#list.compact()
+  }
+}
+
+export class JsonTombstoneStore implements ListStore<Tombstone> {
+  readonly #list: JournaledList<z.infer<typeof TOMBSTONE>>
+
+  constructor(path: string, options?: StateFileOptions) {
+    this.#list = new JournaledList<z.infer<typeof TOMBSTONE>>(path, { schema: TOMBSTONE, keyOf }, options)
+  }
+
+  async load(): Promise<Tombstone[]> {
+    return (await this.#list.load()).map(saved => ({ ...saved, envelope: fromBase64(saved.envelope) }))
+  }
+
+  async update(stones: readonly Tombstone[], removedKeys: readonly string[]): Promise<void> {
+    await this.#list.update(
+      stones.map(stone => ({ ...stone, envelope: toBase64(stone.envelope) })),
+      removedKeys
+    )
+  }
+}
+
+function toBase64(bytes: Uint8Array): string {
+  return Buffer.from(bytes).toString('base64')
+}
+
+function fromBase64(text: string): Uint8Array {
+  return new Uint8Array(Buffer.from(text, 'base64'))
 }

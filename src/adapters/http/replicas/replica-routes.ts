@@ -1,13 +1,16 @@
 /**
  * Files that nodes keep for one another, and what a node does before it leaves for good.
  */
+import type { FastifyRequest } from 'fastify'
 import * as z from 'zod'
 import type { NodeApi } from '../../../node/api/api.ts'
 import {
   handOverEventSchema,
   putEventSchema,
   replicaSchema,
-  replicasSchema
+  replicasSchema,
+  restoreBodySchema,
+  restoreEventSchema
 } from '../../../node/api/replica-shapes.ts'
 import {
   dropParamsSchema,
@@ -15,13 +18,19 @@ import {
   putBodySchema,
   replicasQuerySchema
 } from '../../../node/api/requests.ts'
+import type { Role } from '../accounts/rights.ts'
 import { type Answers, asEvents } from '../answers.ts'
 import { gives, streams } from '../route-docs.ts'
 import type { Api } from '../routes.ts'
 
 const droppedList = z.object({ replicas: z.array(replicaSchema) })
 
-export function addReplicaRoutes(app: Api, node: NodeApi, answers: Answers): void {
+export function addReplicaRoutes(
+  app: Api,
+  node: NodeApi,
+  answers: Answers,
+  roleOf: (request: FastifyRequest) => Role
+): void {
   app.get(
     '/replicas',
     {
@@ -30,7 +39,7 @@ export function addReplicaRoutes(app: Api, node: NodeApi, answers: Answers): voi
         ...gives('files that other nodes keep for this one, and it for them', replicasSchema)
       }
     },
-    request => node.replicas.list(request.query.cid)
+    request => node.replicas.list(request.query.cid, { isOwner: roleOf(request) === 'admin' })
   )
   app.post(
     '/replicas',
@@ -43,6 +52,19 @@ export function addReplicaRoutes(app: Api, node: NodeApi, answers: Answers): voi
     (request, reply) => {
       const signal = answers.signal(reply)
       return answers.events(reply, signal, asEvents(node.replicas.put(request.body, { signal })))
+    }
+  )
+  app.post(
+    '/replicas/restore',
+    {
+      schema: {
+        body: restoreBodySchema,
+        ...streams('downloads everything that this node has put from its holders', restoreEventSchema)
+      }
+    },
+    (request, reply) => {
+      const signal = answers.signal(reply)
+      return answers.events(reply, signal, asEvents(node.replicas.restore(request.body, { signal })))
     }
   )
   app.delete(

@@ -22,6 +22,10 @@ export const REPLICA_ORDER: Purpose = {
   domain: 'p2pnode-replica',
   payloadType: new TextEncoder().encode('/p2pnode/replica-order/1')
 }
+export const REPLICA_REVOCATION: Purpose = {
+  domain: 'p2pnode-replica-revocation',
+  payloadType: new TextEncoder().encode('/p2pnode/replica-revocation/1')
+}
 
 export class EnvelopeSeal implements HeadSeal {
   readonly #privateKey: PrivateKey

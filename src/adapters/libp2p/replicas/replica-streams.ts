@@ -1,7 +1,7 @@
 /**
- * `/p2pnode/replicas/1.0.0`: one request and its answer for each stream.
+ * `/p2pnode/replicas`: one request and its answer for each stream.
  */
-import type { Connection, Libp2p, Stream } from '@libp2p/interface'
+import type { Connection, IdentifyResult, Libp2p, Stream } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { Contacts } from '../../../node/peers/ports.ts'
@@ -19,17 +19,30 @@ import { groupOfIp, ipOf, isNear } from '../host/addresses.ts'
 import { FrameStream, isMalformed, StreamError } from '../streams.ts'
 
 export const REPLICA_PROTOCOL = '/p2pnode/replicas/1.0.0'
+/** Adds `list`, which a node that only serves 1.0.0 would count as malformed. */
+const LIST_PROTOCOL = '/p2pnode/replicas/1.1.0'
+const PROTOCOLS = [REPLICA_PROTOCOL, LIST_PROTOCOL]
 
 /** Of one connection. */
 const MAX_STREAMS = 8
 const REQUEST_TIMEOUT_MS = 5_000
 
 export interface ReplicaStreamsOptions {
-  host: Pick<Libp2p, 'handle' | 'unhandle' | 'getPeers' | 'getConnections' | 'peerStore'>
+  host: Pick<
+    Libp2p,
+    | 'handle'
+    | 'unhandle'
+    | 'getPeers'
+    | 'getConnections'
+    | 'peerStore'
+    | 'addEventListener'
+    | 'removeEventListener'
+  >
   dialer: Pick<Libp2p, 'dialProtocol'>
   contacts: Pick<Contacts, 'learn'> & { addressesFor(asker: PeerKey, peer: PeerKey): Promise<string[]> }
   /** A peer sent what breaks the protocol. */
   onStrike(peer: PeerKey, reason: 'malformed'): void
+  onDebug(error: unknown, what: string): void
 }
 
 export class ReplicaStreams implements ReplicaLinks {
@@ -47,11 +60,12 @@ export class ReplicaStreams implements ReplicaLinks {
     this.#server = server
     if (server === undefined) {
       this.#stopping.abort(new Error('the node stops'))
-      if (wasServing) await host.unhandle(REPLICA_PROTOCOL)
+      if (wasServing) await host.unhandle(PROTOCOLS)
       return
     }
+    if (wasServing) return
     this.#stopping = new AbortController()
-    await host.handle(REPLICA_PROTOCOL, (stream, connection) => this.#onStream(stream, connection), {
+    await host.handle(PROTOCOLS, (stream, connection) => this.#onStream(stream, connection), {
       maxInboundStreams: MAX_STREAMS,
       maxOutboundStreams: MAX_STREAMS,
       runOnLimitedConnection: true
@@ -59,7 +73,8 @@ export class ReplicaStreams implements ReplicaLinks {
   }
 
   async request(peer: PeerKey, message: ReplicaMessage, signal: AbortSignal): Promise<ReplicaMessage> {
-    const stream = await this.#options.dialer.dialProtocol(peerIdFromString(peer), REPLICA_PROTOCOL, {
+    const protocol = message.type === 'list' ? LIST_PROTOCOL : REPLICA_PROTOCOL
+    const stream = await this.#options.dialer.dialProtocol(peerIdFromString(peer), protocol, {
       signal,
       runOnLimitedConnection: true
     })
@@ -88,6 +103,22 @@ export class ReplicaStreams implements ReplicaLinks {
       found.push({ peer, group: isNear ? undefined : group })
     }
     return found
+  }
+
+  onCandidate(listener: (peer: PeerKey) => void): Disposable {
+    const { host } = this.#options
+    const reported = new WeakSet<Connection>()
+    const onIdentify = ({ detail: { peerId, protocols, connection } }: CustomEvent<IdentifyResult>): void => {
+      if (!protocols.includes(REPLICA_PROTOCOL) || reported.has(connection)) return
+      reported.add(connection)
+      listener(peerId.toString())
+    }
+    host.addEventListener('peer:identify', onIdentify)
+    return { [Symbol.dispose]: () => host.removeEventListener('peer:identify', onIdentify) }
+  }
+
+  isConnected(peer: PeerKey): boolean {
+    return directConnection(this.#options.host, peer) !== undefined
   }
 
   standing(peer: PeerKey): { isNear: boolean; group: string | undefined } {
@@ -119,6 +150,7 @@ export class ReplicaStreams implements ReplicaLinks {
       await frames.close({ signal })
     } catch (error) {
       frames.abort('the request could not be answered')
+      this.#options.onDebug(error, `answering ${from}`)
       if (isMalformed(error)) this.#options.onStrike(from, 'malformed')
     }
   }

@@ -50,6 +50,7 @@ const LEAST: Record<string, (typeof ROLES)[number] | 'all'> = {
   'GET /api/v1/uploads': 'viewer',
   'GET /api/v1/replicas': 'viewer',
   'POST /api/v1/replicas': 'admin',
+  'POST /api/v1/replicas/restore': 'admin',
   'DELETE /api/v1/replicas/:target': 'admin',
   'POST /api/v1/hand-over': 'admin',
   'GET /api/v1/content/:cid': 'user',

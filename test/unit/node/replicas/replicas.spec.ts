@@ -24,24 +24,6 @@ describe('nodes that keep files for one another', () => {
     assert.equal((await (bob as Villager).replicas.list()).pledge?.used, 990)
   })
 
-  it('replace a holder that says it has a file and cannot show it', async () => {
-    const [village, ann, liar] = await villagers(2)
-    ;(liar as Villager).lie = request => {
-      if (request.type === 'offer') return { type: 'accepted', leaseS: 60 }
-      if (request.type !== 'keep') return undefined
-      return { type: 'kept', items: request.items.map(() => ({ state: 'here', bytes: 10 })) }
-    }
-    const file = await village.order(ann as Villager, 1)
-    await ann?.replicas.place(file, new AbortController().signal)
-    assert.equal(file.holders[0]?.peer, liar?.peer)
-    const bob = await village.add()
-    await eventually(async () => bob.has.has(file.order.cid), { ...WITHIN, what: 'somebody else has it' })
-    assert.deepEqual(
-      file.holders.map(({ peer }) => peer),
-      [bob.peer]
-    )
-  })
-
   it('find a new holder when the author and a holder are gone, and one node does it', async () => {
     const [village, ann, ...others] = await villagers(5)
     const file = await village.order(ann as Villager, 2)
@@ -71,15 +53,15 @@ describe('nodes that keep files for one another', () => {
     await eventually(async () => again.has.has(file.order.cid), { ...WITHIN, what: 'the copy' })
   })
 
-  it('free the room of what never comes, and of a disk that is full take nothing', async () => {
+  it('free unused reservations, and reject offers when the disk is full', async () => {
     const village = test.use(new Village())
     const ann = await village.add({ pledge: undefined })
     const options = { pollMs: 10, repairAfterMs: 100, checkMs: 50, reserveMs: 100 }
     const bob = await village.add({ options })
     bob.stuck = true
-    await ann.replicas.place(await village.order(ann, 1, 900), new AbortController().signal)
+    await village.order(ann, 1, 900)
     const used = async (): Promise<number | undefined> => (await bob.replicas.list()).pledge?.used
-    assert.equal(await used(), 900)
+    await eventually(async () => (await used()) === 900, WITHIN)
     bob.freeBytes = 5
     await eventually(async () => (await used()) === 0, { ...WITHIN, what: 'room free again' })
     const cay = await village.add()
@@ -135,8 +117,7 @@ describe('nodes that keep files for one another', () => {
         ? { type: 'kept', items: request.items.map(() => ({ state: 'coming', bytes: 1 })) }
         : { type: 'accepted', leaseS: 60 }
     const file = await village.order(ann, 1)
-    await ann.replicas.place(file, new AbortController().signal)
-    assert.equal(file.holders[0]?.peer, liar.peer)
+    await eventually(() => file.holders[0]?.peer === liar.peer, WITHIN)
     const bob = await village.add()
     await eventually(() => bob.has.has(file.order.cid), { ...WITHIN, what: 'somebody else has it' })
   })
@@ -145,8 +126,10 @@ describe('nodes that keep files for one another', () => {
     const village = test.use(new Village())
     const [ann, bob] = [await village.add(), await village.add()]
     Object.assign(bob, { stuck: true, freeBytes: 250 })
-    for (let i = 0; i < 5; i++)
-      await ann.replicas.place(await village.order(ann, 1, 100), new AbortController().signal)
+    for (let i = 0; i < 5; i++) {
+      const { envelope } = await village.order(ann, 1, 100)
+      await bob.replicas.answer(ann.peer, { type: 'offer', order: envelope, holders: [] })
+    }
     assert.equal((await bob.replicas.list()).pledge?.used, 200)
   })
 

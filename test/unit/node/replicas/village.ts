@@ -2,9 +2,14 @@
  * Nodes that keep files for one another, without a network or disks: what one asks, the other answers at once.
  */
 import { seededRandom } from '../../../../src/base/random.ts'
-import type { CopyFiles, KeptFileStore, ReplicaServer } from '../../../../src/node/replicas/ports.ts'
+import type {
+  CopyFiles,
+  KeptFileStore,
+  OrderSeal,
+  ReplicaServer
+} from '../../../../src/node/replicas/ports.ts'
 import { Replicas, type ReplicasPorts } from '../../../../src/node/replicas/replicas.ts'
-import type { KeptFile } from '../../../../src/replicas/index.ts'
+import { type KeptFile, keyOf } from '../../../../src/replicas/index.ts'
 import { cidFromBytes, peerFromBytes } from '../../../../src/wire/ids.ts'
 import type { ReplicaMessage } from '../../../../src/wire/replica-message.ts'
 
@@ -42,27 +47,35 @@ export class Village implements AsyncDisposable {
     const has = new Set(saved.filter(({ copy }) => copy?.hasAll).map(({ order }) => order.cid))
     const store: KeptFileStore = {
       load: async () => structuredClone(saved),
-      save: async files => {
-        villager.saved = structuredClone([...files])
-      }
+      update: async (changed, removed) => {
+        const stale = new Set([...removed, ...changed.map(({ order }) => keyOf(order))])
+        villager.saved = [
+          ...villager.saved.filter(({ order }) => !stale.has(keyOf(order))),
+          ...structuredClone(changed)
+        ]
+      },
+      compact: async () => undefined
+    }
+    // Everybody is honest about who signed.
+    const seal: OrderSeal = {
+      seal: async payload => new Uint8Array([...Buffer.from(peer), ...payload]),
+      open: async envelope => ({
+        signer: Buffer.from(envelope.subarray(0, peer.length)).toString(),
+        payload: envelope.subarray(peer.length)
+      })
     }
     const replicas = new Replicas({
       self: peer,
       links: this.#links(peer),
-      // Everybody is honest about who signed.
-      seal: {
-        seal: async payload => new Uint8Array([...Buffer.from(peer), ...payload]),
-        open: async envelope => ({
-          signer: Buffer.from(envelope.subarray(0, peer.length)).toString(),
-          payload: envelope.subarray(peer.length)
-        })
-      },
+      seals: { order: seal, revocation: seal },
+      tombstoneStore: { load: async () => [], update: async () => undefined },
       store,
       disk: this.#disk(peer),
       proofs: {
         ask: async (holder, cid) => {
           const other = this.#villagers.get(holder)
-          return !other?.isOnline || !has.has(cid) ? 'unsure' : other.has.has(cid) ? 'shown' : 'failed'
+          if (other?.isOnline !== true) return { verdict: 'unsure' }
+          return other.has.has(cid) ? { verdict: 'passed' } : { verdict: 'failed', at: { cid, block: 0 } }
         }
       },
       own: { find: async root => (has.has(root) ? ({} as never) : undefined) },
@@ -71,6 +84,9 @@ export class Village implements AsyncDisposable {
       nicknameOf: () => undefined,
       clock: { now: () => Date.now() },
       random: this.#random,
+      pathIdOf: () => '00'.repeat(8),
+      onUpdated: () => undefined,
+      onDebug: () => undefined,
       onError: () => undefined,
       ...given
     })
@@ -99,7 +115,7 @@ export class Village implements AsyncDisposable {
   async order(author: Villager, copies: number, size = 10): Promise<KeptFile> {
     const cid = cidFromBytes(Uint8Array.from([1, 0x55, 0x12, 32, ...this.#random.bytes(32)]))
     author.has.add(cid)
-    return await author.replicas.order({ cid, name: 'a.txt', size, copies })
+    return await author.replicas.orders.issue({ path: '/a.txt', cid, name: 'a.txt', size, copies })
   }
 
   holdersOf({ order }: KeptFile): Villager[] {
@@ -134,6 +150,8 @@ export class Village implements AsyncDisposable {
         [...servers.keys()].flatMap(peer =>
           peer !== self && this.#villagers.get(peer)?.isOnline ? [{ peer, group: groupOf(peer) }] : []
         ),
+      onCandidate: () => new DisposableStack(),
+      isConnected: peer => this.#villagers.get(peer)?.isOnline === true,
       standing: peer => ({ isNear: groupOf(peer) === undefined, group: groupOf(peer) }),
       contactOf: async peer => ({ peer, addresses: [] }),
       learn: async () => undefined

@@ -1,0 +1,68 @@
+/**
+ * replicas --restore: fetches everything that this node has put.
+ */
+import { formatBytes } from '../../base/format-bytes.ts'
+import { CliError } from '../../client/errors.ts'
+import { EXIT } from '../../client/exit-codes.ts'
+import type { RestoreEvent } from '../../node/api/api.ts'
+import type { Context } from '../context.ts'
+import { typedPath } from '../input/paths.ts'
+import { openProgressOf, type Progress, SILENT } from '../render/progress.ts'
+import { safe } from '../render/safe-text.ts'
+import { savedNotes } from '../render/saved-notes.ts'
+import { explainSlowStart } from '../render/slow-start.ts'
+import { count } from '../render/units.ts'
+
+type Of<Type> = Extract<RestoreEvent, { type: Type }>
+
+export async function restore(context: Context, typed: string): Promise<number> {
+  const { client, out, world } = context
+  out.streaming = true
+  const body = { folder: typedPath('--restore', typed, world) }
+  const events = (await client()).events<RestoreEvent>('POST', '/replicas/restore', { body })
+  const progress: Progress<Of<'progress'>> =
+    out.json || out.quiet ? SILENT : await openProgressOf(world.stderr, progressText)
+  try {
+    for await (const event of explainSlowStart(events, () =>
+      out.note('asking the holders for their lists')
+    )) {
+      out.event(event)
+      if (event.type === 'progress') {
+        progress.show(event)
+        continue
+      }
+      progress.stop()
+      if (event.type === 'done') return conclude(context, event)
+      if (!out.json) report(context, event)
+    }
+  } finally {
+    progress.stop()
+  }
+  throw new CliError('not-running', 'the node stopped; run the same command again to continue')
+}
+
+function progressText({ state, bytesDone, size }: Of<'progress'>): string {
+  return `${state}, ${formatBytes(bytesDone)} of ${formatBytes(size)}`
+}
+
+function report({ out, world }: Context, event: Of<'restored' | 'failed'>): void {
+  if (event.type === 'failed') {
+    world.stderr.write(`not restored: ${safe(event.name)} (${event.cid}): ${safe(event.reason)}\n`)
+    return
+  }
+  world.stdout.write(`${safe(event.path)}\n`)
+  for (const note of savedNotes(event)) out.note(note)
+}
+
+function conclude({ out }: Context, { restored, failed, unlisted }: Of<'done'>): number {
+  for (const peer of unlisted)
+    out.note(`${peer} did not send its list: copies that only it knows of are missing`)
+  if (restored + failed === 0) {
+    out.note(
+      'nothing to restore: no connected node lists copies for this key; connect to a holder with: p2pnode connect ADDRESS'
+    )
+    return EXIT.nothingFound
+  }
+  out.note(`restored ${restored} of ${count(restored + failed, 'put')}`)
+  return failed > 0 ? EXIT.partlyDone : EXIT.done
+}

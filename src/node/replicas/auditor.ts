@@ -1,0 +1,130 @@
+/**
+ * Takes the audits of copies at other nodes from the holder's rehash to a verdict. See ../../replicas/audit.ts.
+ *
+ *   request-rehash ──▶ await-rehash ──▶ prove ──▶ passed, or failed
+ *          ▲──holder restarted──┘ ▲──unsure──┘
+ */
+import type { PeerKey } from '../../base/ports.ts'
+import {
+  type Audit,
+  type Holding,
+  isAuditDue,
+  isVerified,
+  type KeptFile,
+  SAMPLES
+} from '../../replicas/index.ts'
+import type { KeptItem } from '../../wire/replica-message.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
+import type { Placer } from './placer.ts'
+import type { ReplicaContext } from './replica-context.ts'
+
+const PROOFS_PER_PEER = 4
+/** The slowest rehash that is waited for, bytes per ms. */
+const SLOWEST_REHASH = 1_000
+/** How long a holder without rehashing may have every byte and not serve it, ms. It never serves a folder in which it renamed a file. */
+const UNSERVED_MS = 15_000
+
+export class Auditor {
+  readonly #ports: ReplicaContext & { placer: Placer }
+  readonly #proofs = new TaskLanes<PeerKey>(PROOFS_PER_PEER)
+  /** Holders that were told to fetch a file again, and have not passed an audit since. */
+  readonly #refetching = new WeakMap<KeptFile, Set<PeerKey>>()
+
+  constructor(ports: ReplicaContext & { placer: Placer }) {
+    this.#ports = ports
+  }
+
+  async idle(): Promise<void> {
+    await this.#proofs.idle()
+  }
+
+  /** Replaces any audit in progress. */
+  begin({ holder }: Holding): void {
+    holder.audit = { begunAt: this.#ports.clock.now(), step: 'request-rehash' }
+  }
+
+  beginIfDue({ file, holder }: Holding, intervalMs: number): void {
+    if (!isAuditDue(holder, this.#ports.clock.now(), intervalMs)) return
+    // The node that placed a new copy has just had it verified. The other holders only sample it.
+    if (file.copy !== undefined && holder.auditedAt === undefined)
+      holder.audit = { begunAt: null, step: 'await-rehash' }
+    else this.begin({ file, holder })
+  }
+
+  /**
+   * Advances the audit that was in progress when the holder was polled.
+   *
+   * @param heldBytes - of all copies at that holder, which rehashes them in turn
+   */
+  onAnswer(holding: Holding, audit: Audit, { state, bytes, rehash }: KeptItem, heldBytes: number): void {
+    const { uptime, options, onError } = this.#ports
+    const { file, holder } = holding
+    holder.isSampledOnly = rehash === undefined
+    if (holder.audit !== audit || audit.step === 'prove' || (state !== 'here' && bytes < file.order.size))
+      return
+    audit.completeAt ??= uptime()
+    const limitMs =
+      state !== 'here' && holder.isSampledOnly && bytes > 0
+        ? UNSERVED_MS + file.order.size / SLOWEST_REHASH
+        : Math.max(UNSERVED_MS, options.reserveMs) + heldBytes / SLOWEST_REHASH
+    if (uptime() - audit.completeAt > limitMs) this.conclude(holding, 'failed')
+    else if (state !== 'here') return
+    else if (rehash === 'running') audit.step = 'await-rehash'
+    else if (rehash === 'none' && audit.begunAt !== null) audit.step = 'request-rehash'
+    else {
+      audit.step = 'prove'
+      this.#proofs.run(holder.peer, () => this.#prove(holding, audit)).catch(onError)
+    }
+  }
+
+  /** A failed copy is replaced, but stays listed: it may be repaired, or be all that is left. */
+  conclude({ file, holder }: Holding, verdict: 'passed' | 'failed'): void {
+    const { files, placer, clock } = this.#ports
+    if (verdict === 'passed') {
+      holder.checkedAt = holder.audit?.begunAt ?? holder.checkedAt
+      holder.badBlock = undefined
+      this.#refetching.get(file)?.delete(holder.peer)
+    }
+    Object.assign(holder, { verdict, audit: undefined, auditedAt: clock.now() })
+    placer.request(file)
+    files.changed(file)
+  }
+
+  async #prove(holding: Holding, audit: Audit): Promise<void> {
+    const { proofs, files, signal } = this.#ports
+    const { file, holder } = holding
+    const isCurrent = (): boolean => holder.audit === audit && file.holders.includes(holder)
+    if (!isCurrent()) return
+    const sample = holder.isSampledOnly === true && audit.begunAt !== null ? SAMPLES.wide : SAMPLES.spot
+    const proof = await proofs.ask(holder.peer, file.order.cid, { sample, first: holder.badBlock, signal })
+    if (!isCurrent()) return
+    if (proof.verdict === 'passed') return this.conclude(holding, 'passed')
+    if (proof.verdict !== 'failed') {
+      audit.step = 'await-rehash'
+      return files.notify(file)
+    }
+    const isFirstFailure = holder.badBlock === undefined
+    holder.badBlock = proof.at
+    if (holder.verdict === 'passed') holder.verdict = undefined
+    files.changed(file)
+    // A rehash makes the holder find the damage and repair it.
+    if (holder.isSampledOnly !== true && isFirstFailure) return this.begin(holding)
+    if (holder.isSampledOnly === true) await this.#refetch(holding)
+    this.conclude(holding, 'failed')
+  }
+
+  /** A holder without rehashing cannot repair its copy. If an intact one exists, the bad one is deleted and placed again. */
+  async #refetch({ file, holder }: Holding): Promise<void> {
+    const { self, client, proofs, signal } = this.#ports
+    const { cid, author } = file.order
+    const tried = this.#refetching.get(file) ?? new Set<PeerKey>()
+    if (author !== self || tried.has(holder.peer)) return
+    for (const source of [self, ...file.holders.filter(isVerified).map(({ peer }) => peer)]) {
+      if ((await proofs.ask(source, cid, { sample: SAMPLES.all, signal })).verdict !== 'passed') continue
+      this.#refetching.set(file, tried.add(holder.peer))
+      const answer = await client.request(holder.peer, { type: 'drop', items: [{ cid, author }] })
+      if (answer?.type === 'kept') file.holders = file.holders.filter(each => each !== holder)
+      return
+    }
+  }
+}

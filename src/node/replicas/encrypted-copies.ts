@@ -1,0 +1,98 @@
+/**
+ * Makes the encrypted copies that `put --encrypt` shares in place of the originals.
+ */
+import { basename } from 'node:path'
+import type { Random } from '../../base/ports.ts'
+import { ctrFrom, KEY_BYTES } from '../../encryption/index.ts'
+import { BLOCK_BYTES } from '../../wire/limits.ts'
+import { badInput, NodeError } from '../api/errors.ts'
+import type { PartFiles } from '../download/download-ports.ts'
+import type { AddedFiles } from '../share/added-files.ts'
+import type { FileFacts, ShareScanner } from '../share/share-ports.ts'
+
+/** Inside the folder of added files. */
+const FOLDER = 'encrypted'
+const NAME = /^[0-9a-f]{16}\.p2pe$/
+
+/** What the link of an encrypted put adds to its cid. */
+export interface PutKey {
+  key: Uint8Array
+  /** Of the original. */
+  name: string
+}
+
+/** Keys by the name of the encrypted copy, which the signed order contains too. */
+export interface PutKeyStore {
+  /** Durable when it resolves. @throws NodeError `disk` */
+  save(copyName: string, key: PutKey): Promise<void>
+  find(copyName: string): Promise<PutKey | undefined>
+}
+
+export interface EncryptedCopiesPorts {
+  added: Pick<AddedFiles, 'add'>
+  files: Pick<PartFiles, 'readBlock'>
+  scanner: Pick<ShareScanner, 'inspect' | 'facts'>
+  keys: PutKeyStore
+  random: Random
+}
+
+export function isEncryptedName(name: string): boolean {
+  return NAME.test(name)
+}
+
+export class EncryptedCopies {
+  readonly #ports: EncryptedCopiesPorts
+
+  constructor(ports: EncryptedCopiesPorts) {
+    this.#ports = ports
+  }
+
+  async keyOf(copyName: string): Promise<PutKey | undefined> {
+    return isEncryptedName(copyName) ? await this.#ports.keys.find(copyName) : undefined
+  }
+
+  /**
+   * Stores a new key, then writes and shares an encrypted copy under a random name.
+   *
+   * @returns the path of the copy
+   * @throws NodeError `conflict` if the file changes meanwhile
+   */
+  async make(path: string, signal: AbortSignal): Promise<string> {
+    const { added, keys, random } = this.#ports
+    const facts = await this.#factsOf(path)
+    const key = random.bytes(KEY_BYTES)
+    const name = `${Buffer.from(random.bytes(8)).toString('hex')}.p2pe`
+    await keys.save(name, { key, name: basename(path).normalize('NFC') })
+    const copy = { path: `${FOLDER}/${name}`, bytes: this.#encrypt(facts, key), size: facts.size }
+    return (await added.add(copy, { signal })).path
+  }
+
+  async #factsOf(path: string): Promise<FileFacts> {
+    const { scanner } = this.#ports
+    const root = await scanner.inspect(path)
+    if (root === 'missing') throw badInput('path', `${path} does not exist`)
+    if (typeof root !== 'string' && root.kind === 'folder')
+      throw badInput('path', `${path} is a folder: encrypt it as one file, such as a zip archive`)
+    const facts = typeof root === 'string' ? undefined : await scanner.facts(root.real)
+    if (facts === undefined) throw badInput('path', `${path} is not a readable file`)
+    return facts
+  }
+
+  async *#encrypt(
+    { absolute, size, mtimeNs, inode }: FileFacts,
+    key: Uint8Array
+  ): AsyncGenerator<Uint8Array> {
+    const { files, scanner } = this.#ports
+    const cipher = ctrFrom(key)
+    for (let block = 0; block * BLOCK_BYTES < size; block++) {
+      const bytes = await files.readBlock(absolute, block)
+      const now = await scanner.facts(absolute)
+      if (now?.size !== size || now.mtimeNs !== mtimeNs || now.inode !== inode)
+        throw new NodeError({
+          code: 'conflict',
+          message: `${absolute} changed while it was encrypted: put it again`
+        })
+      yield cipher(bytes)
+    }
+  }
+}

@@ -1,0 +1,211 @@
+/**
+ * Polls holders with `keep`. Each peer is polled independently, so a dead one delays no other.
+ */
+import type { PeerKey } from '../../base/ports.ts'
+import {
+  auditIntervalMs,
+  type Holder,
+  type Holding,
+  isSource,
+  type KeptFile,
+  onAnswer,
+  onSilence
+} from '../../replicas/index.ts'
+import { MAX_COPIES, MAX_KEEP_ITEMS } from '../../wire/limits.ts'
+import type { HolderContact, KeepItem, KeptItem } from '../../wire/replica-message.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
+import type { Auditor } from './auditor.ts'
+import type { Placer } from './placer.ts'
+import type { ReplicaContext } from './replica-context.ts'
+import type { Tombstones } from './tombstones.ts'
+
+/** A transfer or rehash is polled at a tenth of its age, and at least this often, ms. */
+const PROGRESS_MS = 1_000
+/** Pause for each such copy that is still unfinished, ms. It keeps the cost of polling independent of their number. */
+const PAUSE_PER_COPY_MS = 4
+/** Contacts of other holders in one request: with the longest addresses, they still fit into a frame. */
+const MAX_CONTACTS = 32
+
+export interface HolderPollsPorts extends ReplicaContext {
+  placer: Placer
+  auditor: Auditor
+  tombstones: Tombstones
+  /** Whether holders can fetch a file from this node. */
+  isServed(file: KeptFile): Promise<boolean>
+}
+
+export class HolderPolls {
+  readonly #ports: HolderPollsPorts
+  readonly #rounds = new TaskLanes<PeerKey>(1)
+  /** Uptime until which the progress of a peer is not polled. */
+  readonly #pausedUntil = new Map<PeerKey, number>()
+
+  constructor(ports: HolderPollsPorts) {
+    this.#ports = ports
+  }
+
+  async idle(): Promise<void> {
+    await this.#rounds.idle()
+  }
+
+  /** Starts the polls that are due. @returns whether more will be due shortly */
+  tick(): boolean {
+    const { files, uptime, onError } = this.#ports
+    const all = files.active().flatMap(file => file.holders.map(holder => ({ file, holder })))
+    for (const [peer, until] of this.#pausedUntil) if (until <= uptime()) this.#pausedUntil.delete(peer)
+    for (const [peer, held] of Map.groupBy(all, ({ holder }) => holder.peer))
+      if (!this.#rounds.isBusy(peer)) this.#rounds.run(peer, () => this.#round(peer, held)).catch(onError)
+    return all.some(each => each.holder.polledAt === undefined || isInProgress(each))
+  }
+
+  #due(peer: PeerKey, held: readonly Holding[]): Holding[] {
+    const { links, options, uptime, clock } = this.#ports
+    const now = uptime()
+    const isConnected = links.isConnected(peer)
+    const waited = ({ polledAt = -Infinity }: Holder): number => now - polledAt
+    const isOverdue = ({ holder }: Holding): boolean =>
+      waited(holder) >= options.pollMs ||
+      (isConnected && holder.awayMs > 0 && waited(holder) >= Math.max(PROGRESS_MS, holder.awayMs))
+    const intervalOf = ({ audit, since }: Holder): number =>
+      Math.min(PROGRESS_MS, Math.abs(clock.now() - (audit?.begunAt ?? since)) / 10)
+    const inProgress = (this.#pausedUntil.has(peer) ? [] : held)
+      .filter(
+        each => isInProgress(each) && !isOverdue(each) && waited(each.holder) >= intervalOf(each.holder)
+      )
+      .sort((a, b) => waited(b.holder) - waited(a.holder))
+    return [...held.filter(isOverdue), ...inProgress.slice(0, MAX_KEEP_ITEMS)]
+  }
+
+  async #round(peer: PeerKey, held: readonly Holding[]): Promise<void> {
+    const { auditor, options, uptime } = this.#ports
+    const due = this.#due(peer, held)
+    if (due.length === 0) return
+    const intervalMs = auditIntervalMs(held, options.checkMs)
+    const heldBytes = held.reduce((sum, { file }) => sum + file.order.size, 0)
+    for (const batch of batchesOf(due)) {
+      for (const holding of batch) auditor.beginIfDue(holding, intervalMs)
+      if (await this.#poll(peer, batch, heldBytes)) continue
+      for (const holding of held) this.#onSilence(holding)
+      return
+    }
+    const unfinished = Math.min(MAX_KEEP_ITEMS, due.filter(isInProgress).length)
+    this.#pausedUntil.set(peer, uptime() + unfinished * PAUSE_PER_COPY_MS)
+  }
+
+  /** @returns whether the peer answered */
+  async #poll(peer: PeerKey, batch: readonly Holding[], heldBytes: number): Promise<boolean> {
+    const { client, auditor, tombstones } = this.#ports
+    const audits = batch.map(({ holder }) => holder.audit)
+    for (const holding of batch) if (!(await this.#updateOrder(holding))) return false
+    const contacts = new Map<PeerKey, HolderContact>()
+    const items: KeepItem[] = []
+    for (const holding of batch) items.push(await this.#question(holding, contacts))
+    const answer = await client.request(peer, { type: 'keep', items })
+    if (answer?.type !== 'kept' || answer.items.length !== batch.length) return false
+    for (const [i, holding] of batch.entries()) {
+      const item = answer.items[i] as KeptItem
+      const audit = audits[i]
+      if (item.revocation !== undefined) await tombstones.receive(item.revocation)
+      if (!holding.file.holders.includes(holding.holder)) continue
+      this.#onAnswer(holding, item)
+      if (audit !== undefined && item.state !== 'gone') auditor.onAnswer(holding, audit, item, heldBytes)
+      await this.#checkSource(holding.file)
+    }
+    return true
+  }
+
+  /** Sends the current order to a holder that has an earlier one. @returns false if the peer did not answer */
+  async #updateOrder({ file, holder }: Holding): Promise<boolean> {
+    const { client, files } = this.#ports
+    if (holder.needsOrder !== true || !files.isActive(file)) return true
+    const { envelope } = file
+    const { audit } = holder
+    const answer = await client.request(holder.peer, { type: 'offer', order: envelope, holders: [] })
+    holder.needsOrder = answer === undefined || envelope !== file.envelope
+    if (answer?.type === 'accepted' && audit?.step === 'request-rehash' && holder.hasAll)
+      audit.step = 'await-rehash'
+    return answer !== undefined
+  }
+
+  async #question({ file, holder }: Holding, contacts: Map<PeerKey, HolderContact>): Promise<KeepItem> {
+    const { placer, links } = this.#ports
+    const { cid, author } = file.order
+    const { isMine, needed } = placer.duties(file)
+    const others = file.holders
+      .filter(each => each !== holder)
+      .slice(-MAX_COPIES)
+      .map(({ peer }) => peer)
+    const holders: HolderContact[] = []
+    if (isMine && holder.told !== others.join()) {
+      holder.told = others.join()
+      for (const peer of others) {
+        const contact = contacts.get(peer) ?? (await links.contactOf(peer, holder.peer))
+        contacts.set(peer, contact)
+        holders.push(contact)
+      }
+    }
+    return {
+      cid,
+      author,
+      renew: isMine && needed.has(holder.peer),
+      holders,
+      rehash: holder.audit?.step === 'request-rehash'
+    }
+  }
+
+  #onAnswer({ file, holder }: Holding, item: KeptItem): void {
+    const { files, placer, uptime } = this.#ports
+    const { awayMs, hasAll, bytes, polledAt, verdict, checkedAt } = holder
+    holder.polledAt = uptime()
+    onAnswer(file, holder.peer, item)
+    const isGone = item.state === 'gone'
+    if (isGone && (verdict === 'failed' || (polledAt !== undefined && checkedAt === null)))
+      placer.onGaveUp(file, holder.peer)
+    if (isGone || polledAt === undefined) placer.request(file)
+    if (isGone || awayMs > 0 || hasAll !== holder.hasAll) files.changed(file)
+    else if (bytes !== holder.bytes) files.progressed(file)
+    else if (polledAt === undefined) files.notify(file)
+  }
+
+  #onSilence({ file, holder }: Holding): void {
+    const { files, placer, uptime, options } = this.#ports
+    const now = uptime()
+    const { awayMs, polledAt = now } = holder
+    // Time that this machine lost to load is not the holder's absence.
+    onSilence(file, holder.peer, Math.max(1, Math.min(now - polledAt, 2 * options.pollMs)), options)
+    Object.assign(holder, { polledAt: now, told: undefined, audit: undefined })
+    placer.request(file)
+    const periods = (ms: number): number => Math.ceil(ms / options.repairAfterMs)
+    if (periods(awayMs) !== periods(holder.awayMs) || !file.holders.includes(holder)) files.changed(file)
+    else files.notify(file)
+  }
+
+  async #checkSource(file: KeptFile): Promise<void> {
+    const { files, isServed } = this.#ports
+    const hasNoSource = !file.holders.some(holder => isSource(holder, file.order)) && !(await isServed(file))
+    if (hasNoSource === (file.hasNoSource ?? false)) return
+    file.hasNoSource = hasNoSource
+    files.progressed(file)
+  }
+}
+
+/** Whether the holder is fetching or rehashing the copy. */
+function isInProgress({ holder: { awayMs, verdict, audit } }: Holding): boolean {
+  return awayMs === 0 && (audit === undefined ? verdict === undefined : audit.step !== 'prove')
+}
+
+function* batchesOf(due: readonly Holding[]): Generator<Holding[]> {
+  let batch: Holding[] = []
+  let contacts = 0
+  for (const holding of due) {
+    const others = Math.min(MAX_COPIES, Math.max(0, holding.file.holders.length - 1))
+    if (batch.length === MAX_KEEP_ITEMS || contacts + others > MAX_CONTACTS) {
+      yield batch
+      batch = []
+      contacts = 0
+    }
+    batch.push(holding)
+    contacts += others
+  }
+  yield batch
+}

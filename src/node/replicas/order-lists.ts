@@ -1,0 +1,109 @@
+/**
+ * Both sides of `list`: an author asks holders for its own signed orders and revocations. This rebuilds a lost list from the key
+ * alone, and finds the holders that were added while the author was away.
+ */
+import type { PeerKey } from '../../base/ports.ts'
+import { addHolder, MAX_COPIES_HELD } from '../../replicas/index.ts'
+import { MAX_CONTROL_FRAME_BYTES, MAX_COPIES, MAX_KEEP_ITEMS } from '../../wire/limits.ts'
+import type { ListedItem } from '../../wire/replica-message.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
+import type { ReplicaContext } from './replica-context.ts'
+import type { Tombstones } from './tombstones.ts'
+
+/** Encoded size of an item without its envelope, at most. */
+const ITEM_BYTES = 64
+/** A holder has at most this many copies and tombstones. */
+const MAX_LISTED = 2 * MAX_COPIES_HELD
+/** Holders of one file beyond which further claims are ignored. */
+const MAX_HOLDERS = 2 * MAX_COPIES
+
+export class OrderLists {
+  readonly #ports: ReplicaContext & { tombstones: Tombstones }
+  readonly #reads = new TaskLanes<PeerKey>(1)
+
+  constructor(ports: ReplicaContext & { tombstones: Tombstones }) {
+    this.#ports = ports
+  }
+
+  async idle(): Promise<void> {
+    await this.#reads.idle()
+  }
+
+  /** One page of what this node has of `author`. */
+  page(author: PeerKey, after = ''): ListedItem[] {
+    const { files, tombstones } = this.#ports
+    const orders = files
+      .copies()
+      .filter(({ order, copy }) => order.author === author && (copy.hasAll || copy.isRepair === true))
+      .map(({ order, envelope }) => ({ cid: order.cid, envelope, revoked: false }))
+    const revocations = tombstones
+      .all()
+      .filter(stone => stone.author === author)
+      .map(({ cid, envelope }) => ({ cid, envelope, revoked: true }))
+    const items = [...orders, ...revocations]
+      .filter(({ cid }) => cid > after)
+      .sort((a, b) => (a.cid < b.cid ? -1 : 1))
+    let bytes = 0
+    return items.slice(0, MAX_KEEP_ITEMS).filter(({ envelope }) => {
+      bytes += ITEM_BYTES + envelope.length
+      return bytes <= MAX_CONTROL_FRAME_BYTES
+    })
+  }
+
+  /** Merges a peer's list into that of this node. @returns whether the whole list arrived */
+  async read(peer: PeerKey): Promise<boolean> {
+    return await this.#reads.run(peer, () => this.#read(peer))
+  }
+
+  readInBackground(peer: PeerKey): void {
+    if (!this.#reads.isBusy(peer)) this.read(peer).catch(this.#ports.onError)
+  }
+
+  async #read(peer: PeerKey): Promise<boolean> {
+    for (let after = '', count = 0; count <= MAX_LISTED; ) {
+      const answer = await this.#ports.client.request(peer, { type: 'list', ...(after !== '' && { after }) })
+      if (answer?.type !== 'listed') return false
+      if (answer.items.length === 0) return true
+      for (const item of answer.items) {
+        const isValid =
+          item.cid > after &&
+          (await (item.revoked ? this.#takeRevocation(item) : this.#takeOrder(peer, item)))
+        if (!isValid) return false
+        after = item.cid
+        count++
+      }
+    }
+    return false
+  }
+
+  async #takeRevocation({ cid, envelope }: ListedItem): Promise<boolean> {
+    const { tombstones, files, self } = this.#ports
+    const key = { cid, author: self }
+    if (!isSame(tombstones.get(key), envelope)) await tombstones.receive(envelope)
+    return (tombstones.get(key) ?? files.get(key)) !== undefined
+  }
+
+  async #takeOrder(peer: PeerKey, { cid, envelope }: ListedItem): Promise<boolean> {
+    const { tombstones, files, signers, self, clock } = this.#ports
+    const known = files.get({ cid, author: self })
+    const order = isSame(known, envelope) ? known?.order : await signers.order.open(envelope)
+    if (order?.author !== self || order.cid !== cid) return false
+    if (tombstones.isRevoked(order)) {
+      await tombstones.recall(order, peer)
+      return true
+    }
+    let file = files.get(order)
+    if (file === undefined || (order.issuedAt ?? 0) > (file.order.issuedAt ?? 0))
+      file = files.setOrder({ order, envelope }, clock.now())
+    const count = file.holders.length
+    if (count < MAX_HOLDERS)
+      addHolder(file, peer, clock.now()).needsOrder = (order.issuedAt ?? 0) < (file.order.issuedAt ?? 0)
+    if (file.holders.length > count) files.changed(file)
+    await tombstones.lift(order)
+    return true
+  }
+}
+
+function isSame(known: { envelope: Uint8Array } | undefined, envelope: Uint8Array): boolean {
+  return known !== undefined && Buffer.compare(known.envelope, envelope) === 0
+}

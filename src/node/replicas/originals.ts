@@ -1,0 +1,176 @@
+/**
+ * The local files behind puts: what a path is shared as, and what its cid does not cover.
+ */
+import { join } from 'node:path'
+import type { PeerKey } from '../../base/ports.ts'
+import { cidText, DirectoryVerifier } from '../../content/index.ts'
+import type { BlockSource } from '../../swarm/index.ts'
+import type { Entry } from '../../wire/entry.ts'
+import type { LeftOut } from '../api/api.ts'
+import { badInput, NodeError } from '../api/errors.ts'
+import type { ShareScanner } from '../share/share-ports.ts'
+import { isInside } from '../share/share-refusals.ts'
+import type { Shares } from '../share/shares.ts'
+
+export interface Original extends Pick<Entry, 'cid' | 'name' | 'size'> {
+  /** Without symlinks. */
+  path: string
+}
+
+export interface Coverage {
+  /** Paths of the files that the cid covers. */
+  files: string[]
+  leftOut: LeftOut[]
+}
+
+export interface OriginalsPorts {
+  self: PeerKey
+  own: BlockSource
+  shares: Pick<Shares, 'share' | 'settled' | 'locate' | 'list'>
+  scanner: Pick<ShareScanner, 'inspect' | 'preview'>
+  /** Undefined when it cannot be read. Symlinks do not count as folders. */
+  readFolder(path: string): Promise<Array<{ name: string; isFolder: boolean }> | undefined>
+}
+
+export class Originals {
+  readonly #ports: OriginalsPorts
+
+  constructor(ports: OriginalsPorts) {
+    this.#ports = ports
+  }
+
+  async realPath(path: string): Promise<string> {
+    const root = await this.#ports.scanner.inspect(path)
+    return typeof root === 'string' ? path : root.real
+  }
+
+  /** What a path was last hashed as; undefined if it is not shared or not hashed. */
+  async locate(path: string): Promise<Original | undefined> {
+    const entry = await this.#ports.shares.locate(path).catch(error => {
+      if (!(error instanceof NodeError)) throw error
+    })
+    return entry ? { ...entry, path } : undefined
+  }
+
+  /** Whether a path is now shared with other content. */
+  async hasChanged({ cid, path }: Pick<Original, 'cid' | 'path'>): Promise<boolean> {
+    const { own, self } = this.#ports
+    return (await own.find(cid, self)) === undefined && ((await this.locate(path))?.cid ?? cid) !== cid
+  }
+
+  /** Like `current`, but shares the path if necessary. @throws NodeError as `Shares.share` */
+  async share(path: string, signal: AbortSignal): Promise<Original> {
+    try {
+      return await this.current(path, signal)
+    } catch (error) {
+      if (!isNotFound(error)) throw error
+    }
+    try {
+      await this.#ports.shares.share(path)
+    } catch (error) {
+      // A concurrent put was first, or a share excludes the path, which `current` reports.
+      if (!(error instanceof NodeError && error.message.includes('is already shared'))) throw error
+    }
+    return await this.current(path, signal)
+  }
+
+  /**
+   * Rescans a shared path, and waits until everybody can fetch it.
+   *
+   * @throws NodeError `not-found` if it is not shared, `bad-input` if it is restricted, `conflict` if it cannot be hashed
+   */
+  async current(given: string, signal: AbortSignal): Promise<Original> {
+    const { shares, scanner, own, self } = this.#ports
+    const root = await scanner.inspect(given)
+    if (typeof root === 'string')
+      throw new NodeError({ code: 'not-found', message: `${given} is missing or cannot be read` })
+    const path = root.real
+    const { cid, name, size } = await shares.settled(path, { signal }).catch(error => {
+      if (!(isNotFound(error) && error.message.includes('is not shared'))) this.#refusePaused(path)
+      throw error
+    })
+    if (root.kind === 'folder') this.#refusePaused(path)
+    const served = await own.find(cid, self)
+    if (served === undefined)
+      throw new NodeError({ code: 'conflict', message: `${given} keeps changing or cannot be read` })
+    if (served.restricted === true)
+      throw badInput('path', `${given} is in a restricted share, and its copies would be open to everybody`)
+    return { cid, name, size, path }
+  }
+
+  /** Compares the folder nodes of the cid with the disk, so that no kind of exclusion goes unnamed. */
+  async coverage({ cid, path }: Pick<Original, 'cid' | 'path'>, signal: AbortSignal): Promise<Coverage> {
+    const { scanner, readFolder } = this.#ports
+    const root = await scanner.inspect(path)
+    if (typeof root === 'string' || root.kind === 'file') return { files: [path], leftOut: [] }
+    const reasons = await this.#exclusions(path, signal)
+    const { files, leftOut }: Coverage = { files: [], leftOut: [] }
+    const visit = async (folder: string, folderCid: string | undefined): Promise<void> => {
+      signal.throwIfAborted()
+      const links = await this.#linksOf(folderCid)
+      const cids = new Set(links.values())
+      const entries = await readFolder(folder)
+      if (entries === undefined) leftOut.push({ path: folder, reason: 'cannot be read' })
+      else if (entries.length === 0 && folderCid === undefined)
+        leftOut.push({ path: folder, reason: 'empty folder' })
+      const names = new Set(entries?.map(({ name }) => name))
+      for (const { name, isFolder } of entries ?? []) {
+        const inside = join(folder, name)
+        const normal = name.normalize('NFC')
+        const reason = reasons.get(inside.normalize('NFC'))
+        // Of two names that differ only in their Unicode form, one is shared.
+        if (name !== normal && names.has(normal) && reason !== undefined) {
+          leftOut.push({ path: inside, reason })
+          continue
+        }
+        // A download may have been saved under another name.
+        const child = links.get(normal) ?? (await this.locate(inside))?.cid
+        const isCovered = child !== undefined && cids.has(child)
+        if (isFolder && (isCovered || reason === undefined))
+          await visit(inside, isCovered ? child : undefined)
+        else if (isCovered) files.push(inside)
+        else
+          leftOut.push({
+            path: inside,
+            reason: reason ?? 'not part of the share or download that contains it'
+          })
+      }
+    }
+    await visit(path, cid)
+    return { files, leftOut }
+  }
+
+  /** A paused share has no cid for its latest changes. */
+  #refusePaused(path: string): void {
+    if (!this.#ports.shares.list().some(share => share.state === 'paused' && isInside(share.path, path)))
+      return
+    const message = `${path} cannot be hashed now: its disk is missing, or hashing is paused (p2pnode scan --resume)`
+    throw new NodeError({ code: 'conflict', message })
+  }
+
+  /** Why the scanner skips paths in a folder, by absolute path in NFC. */
+  async #exclusions(folder: string, signal: AbortSignal): Promise<Map<string, string>> {
+    const reasons = new Map<string, string>()
+    for await (const found of this.#ports.scanner.preview(folder, { signal, leaveOutSecrets: true }))
+      if (found.kind === 'ignored' || found.kind === 'error')
+        reasons.set(
+          join(folder, found.path).normalize('NFC'),
+          found.kind === 'error' ? found.message : found.reason
+        )
+    return reasons
+  }
+
+  /** Cids in a folder, by name. */
+  async #linksOf(cid: string | undefined): Promise<Map<string, string>> {
+    const { own, self } = this.#ports
+    const folder = cid === undefined ? undefined : await own.find(cid, self)
+    if (folder?.blocks !== 0) return new Map()
+    const verifier = new DirectoryVerifier(folder.root)
+    for (const node of await folder.innerNodes()) verifier.add(node)
+    return new Map(verifier.entries.map(({ name, codec, digest }) => [name, cidText(codec, digest)]))
+  }
+}
+
+function isNotFound(error: unknown): error is NodeError {
+  return error instanceof NodeError && error.fault.code === 'not-found'
+}

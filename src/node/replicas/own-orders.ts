@@ -1,0 +1,92 @@
+/**
+ * Issues the orders of this node.
+ */
+import type { Random } from '../../base/ports.ts'
+import { type KeptFile, withOrigin } from '../../replicas/index.ts'
+import { MAX_COPIES, SALT_BYTES } from '../../wire/limits.ts'
+import type { Order } from '../../wire/replica-order.ts'
+import { badInput } from '../api/errors.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
+import type { ReplicaContext } from './replica-context.ts'
+import type { Tombstones } from './tombstones.ts'
+
+export interface OrderRequest extends Pick<Order, 'cid' | 'name' | 'size' | 'copies'> {
+  /** Real path of the original. */
+  path: string
+}
+
+export interface OwnOrdersPorts extends ReplicaContext {
+  tombstones: Tombstones
+  random: Random
+  /** A hash of a path that only the key of this node yields. */
+  pathIdOf(path: string): string
+}
+
+export class OwnOrders {
+  readonly #ports: OwnOrdersPorts
+  readonly #issuing = new TaskLanes(1)
+
+  constructor(ports: OwnOrdersPorts) {
+    this.#ports = ports
+  }
+
+  get(cid: string): KeptFile | undefined {
+    return this.#ports.files.get({ cid, author: this.#ports.self })
+  }
+
+  /** Whether an order records that it is the latest version of a path. It has room for a limited number of paths. */
+  isLatest({ order }: KeptFile, path: string): boolean {
+    const { files, pathIdOf } = this.#ports
+    const id = pathIdOf(path)
+    return order.origins?.find(({ pathId }) => pathId === id)?.putAt === files.newestPut(order.author, id)
+  }
+
+  /** Orders copies, or replaces the order for this cid. Durable when it resolves. @throws NodeError `disk` */
+  async issue(request: OrderRequest): Promise<KeptFile> {
+    const { files, signers, tombstones, clock } = this.#ports
+    const file = await this.#issuing.run(request.cid, async () => {
+      const order = this.#next(request)
+      const file = files.setOrder({ order, envelope: await signers.order.sign(order) }, clock.now())
+      for (const holder of file.holders) holder.needsOrder = true
+      return Object.assign(file, { path: request.path })
+    })
+    await Promise.all([tombstones.lift(file.order), files.save()])
+    return file
+  }
+
+  /** Withdraws an order of which no copy was completed. It leaves no tombstone, so copies of earlier orders stay. */
+  async cancel(file: KeptFile): Promise<void> {
+    const { files, client } = this.#ports
+    const { order, holders } = file
+    files.delete(file)
+    await files.save()
+    const items = [{ cid: order.cid, author: order.author }]
+    await Promise.all(holders.map(({ peer }) => client.request(peer, { type: 'drop', items })))
+  }
+
+  #next({ cid, name, size, copies, path }: OrderRequest): Order {
+    const { self: author, files, tombstones, clock, random, pathIdOf } = this.#ports
+    const known = this.get(cid)?.order
+    const pathId = pathIdOf(path)
+    // Later than all that it supersedes, even if the clock was set back.
+    const superseded = Math.max(
+      known?.issuedAt ?? 0,
+      tombstones.get({ cid, author })?.issuedAt ?? 0,
+      files.newestPut(author, pathId)
+    )
+    const issuedAt = Math.max(Math.floor(clock.now()), superseded + 1)
+    // An order without origins keeps its name when the same content is put under another.
+    const earlier =
+      known?.origins ??
+      (known && known.name !== name ? [{ pathId: pathIdOf(cid), name: known.name, putAt: issuedAt }] : [])
+    const origins = withOrigin(earlier, { pathId, name, putAt: issuedAt }) ?? earlier
+    const salt = known?.salt ?? random.bytes(SALT_BYTES)
+    return { author, cid, name: known?.name ?? name, size, copies, salt, issuedAt, origins }
+  }
+}
+
+/** @throws NodeError `bad-input` */
+export function checkCopies(copies: number): void {
+  if (!Number.isInteger(copies) || copies < 1 || copies > MAX_COPIES)
+    throw badInput('replicas', `replicas: must be from 1 to ${MAX_COPIES}, got ${copies}; for example: 3`)
+}

@@ -1,0 +1,59 @@
+/**
+ * Requests to holders, paced to stay within their stream and rate limits.
+ */
+import { setTimeout as wait } from 'node:timers/promises'
+import type { PeerKey } from '../../base/ports.ts'
+import type { ReplicaMessage } from '../../wire/replica-message.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+import type { ReplicaLinks, Reporting } from './ports.ts'
+
+/** Half of a holder's stream limit, because it may still count streams that are closed here. */
+const REQUESTS_PER_PEER = 4
+const ANSWER_TIMEOUT_MS = 10_000
+/** A connected peer that fails once is more likely overloaded than dead. */
+const ATTEMPTS = 2
+const BUSY_ATTEMPTS = 100
+const RETRY_MS = 250
+
+export interface ReplicaClientPorts extends Pick<Reporting, 'onDebug'> {
+  links: ReplicaLinks
+  signal: AbortSignal
+}
+
+export class ReplicaClient {
+  readonly #ports: ReplicaClientPorts
+  readonly #lanes = new TaskLanes<PeerKey>(REQUESTS_PER_PEER)
+
+  constructor(ports: ReplicaClientPorts) {
+    this.#ports = ports
+  }
+
+  /** Undefined when the peer does not answer, or stays busy. Rejects only when the node stops. */
+  async request(peer: PeerKey, message: ReplicaMessage): Promise<ReplicaMessage | undefined> {
+    const { links, signal } = this.#ports
+    return await this.#lanes.run(peer, async () => {
+      for (let attempt = 0, failures = 0; attempt < BUSY_ATTEMPTS; attempt++) {
+        const answer = await this.#send(peer, message)
+        if (answer === undefined) {
+          if (++failures === ATTEMPTS || !links.isConnected(peer)) break
+        } else if (answer.type !== 'refused' || answer.reason !== 'busy') return answer
+        await wait(RETRY_MS, undefined, { signal })
+      }
+      return undefined
+    })
+  }
+
+  async #send(peer: PeerKey, message: ReplicaMessage): Promise<ReplicaMessage | undefined> {
+    const { links, signal, onDebug } = this.#ports
+    signal.throwIfAborted()
+    using limit = timeLimit(ANSWER_TIMEOUT_MS, signal)
+    try {
+      return await links.request(peer, message, limit.signal)
+    } catch (error) {
+      signal.throwIfAborted()
+      onDebug(error, `${message.type} request to ${peer}`)
+      return undefined
+    }
+  }
+}

@@ -1,0 +1,25 @@
+/**
+ * What the parts of the replica service have in common.
+ */
+import type { Clock, PeerKey } from '../../base/ports.ts'
+import type { ReplicaOptions } from '../../replicas/index.ts'
+import type { Order, Revocation } from '../../wire/replica-order.ts'
+import type { KeptFiles } from './kept-files.ts'
+import type { Proofs, ReplicaLinks, Reporting } from './ports.ts'
+import type { ReplicaClient } from './replica-client.ts'
+import type { Signer } from './signer.ts'
+
+export interface ReplicaContext extends Reporting {
+  self: PeerKey
+  files: KeptFiles
+  links: ReplicaLinks
+  client: ReplicaClient
+  proofs: Proofs
+  signers: { order: Signer<Order>; revocation: Signer<Revocation> }
+  options: ReplicaOptions
+  clock: Clock
+  /** Time in which this machine was awake, ms. */
+  uptime(): number
+  /** Aborts when the node stops. */
+  signal: AbortSignal
+}

@@ -1,0 +1,127 @@
+/**
+ * Fetches everything that this node has put into one folder. Nothing there is overwritten.
+ */
+import { basename, dirname, extname, isAbsolute, join } from 'node:path'
+import type { PeerKey } from '../../base/ports.ts'
+import type { KeptFile, Version } from '../../replicas/index.ts'
+import type { RestoreEvent, RestoreRequest } from '../api/api.ts'
+import { badInput, NodeError } from '../api/errors.ts'
+import type { PartFiles } from '../download/download-ports.ts'
+import type { Downloads } from '../download/downloads.ts'
+import { isInside } from '../share/share-refusals.ts'
+import { type EncryptedCopies, isEncryptedName } from './encrypted-copies.ts'
+import type { Replicas } from './replicas.ts'
+
+/** How long to look for other sources of a file that no holder has, ms. */
+const LOST_TIMEOUT_MS = 5_000
+
+export interface RestorePorts {
+  self: PeerKey
+  data: string
+  replicas: Replicas
+  encrypted: EncryptedCopies
+  downloads: Pick<Downloads, 'get'>
+  files: Pick<PartFiles, 'stat' | 'safeName' | 'numberedName'>
+}
+
+interface Item extends Version {
+  file: KeptFile
+  key: Uint8Array | undefined
+}
+
+/** @throws NodeError `bad-input` */
+export async function* restore(
+  ports: RestorePorts,
+  { folder }: RestoreRequest,
+  signal: AbortSignal
+): AsyncGenerator<RestoreEvent> {
+  if (!isAbsolute(folder)) throw badInput('folder', `${folder} is not an absolute path`)
+  if (isInside(ports.data, folder))
+    throw badInput('folder', `${folder} is inside the data folder of this node`)
+  if ((await ports.files.stat(folder))?.isFolder === false)
+    throw badInput('folder', `${folder} is not a folder`)
+  const unlisted = await ports.replicas.recover(signal)
+  const names = new RestoredNames(ports.files)
+  const counts = { restored: 0, failed: 0 }
+  for (const item of await itemsOf(ports))
+    for await (const event of restoreItem(ports, item, join(folder, names.take(item)), signal)) {
+      if (event.type === 'restored' || event.type === 'failed') counts[event.type]++
+      yield event
+    }
+  yield { type: 'done', ...counts, unlisted }
+}
+
+/** In a stable order, so that a second run chooses the same names. */
+async function itemsOf({ replicas, encrypted, self }: RestorePorts): Promise<Item[]> {
+  const items: Item[] = []
+  for (const file of replicas.files.active()) {
+    if (file.order.author !== self) continue
+    const secret = await encrypted.keyOf(file.order.name)
+    for (const version of replicas.files.versionsOf(file))
+      items.push({ ...version, key: undefined, ...secret, file })
+  }
+  return items.sort(
+    (a, b) =>
+      Number(a.isOld) - Number(b.isOld) ||
+      b.putAt - a.putAt ||
+      a.file.order.cid.localeCompare(b.file.order.cid)
+  )
+}
+
+async function* restoreItem(
+  { replicas, downloads, data }: RestorePorts,
+  { file, key, ...version }: Item,
+  output: string,
+  signal: AbortSignal
+): AsyncGenerator<RestoreEvent> {
+  const { cid, size } = file.order
+  const facts = { cid, size, ...version }
+  if (key === undefined && isEncryptedName(version.name))
+    return yield {
+      type: 'failed',
+      ...facts,
+      reason: 'it is encrypted and needs its link: p2pnode get p2pe:…'
+    }
+  if (isInside(output, data))
+    return yield { type: 'failed', ...facts, reason: `${output} contains the data folder of this node` }
+  const request = {
+    target: { cid, name: basename(output) },
+    output: `${dirname(output)}/`,
+    sources: { first: file.holders.map(({ peer }) => peer), patienceMs: 0 },
+    ...(key && { key }),
+    ...((await replicas.view(file)).state === 'lost' && { timeoutMs: LOST_TIMEOUT_MS })
+  }
+  try {
+    for await (const { type, bytesDone, state, path, renamed } of downloads.get(request, { signal }))
+      yield type === 'done'
+        ? { type: 'restored', ...facts, path, renamed }
+        : { type: 'progress', ...facts, bytesDone, state }
+  } catch (error) {
+    if (signal.aborted || !(error instanceof NodeError)) throw error
+    yield { type: 'failed', ...facts, reason: error.message }
+  }
+}
+
+/** Gives each version a name of its own, also on a disk that ignores case. */
+class RestoredNames {
+  readonly #files: RestorePorts['files']
+  /** The last number given to each name, in lower case. */
+  readonly #numbers = new Map<string, number>()
+
+  constructor(files: RestorePorts['files']) {
+    this.#files = files
+  }
+
+  take({ name, putAt, isOld }: Version): string {
+    const extension = extname(name)
+    const date = new Date(putAt).toISOString().slice(0, 10)
+    const wanted = this.#files.safeName(
+      isOld ? `${name.slice(0, name.length - extension.length)} (old, ${date})${extension}` : name
+    )
+    let number = this.#numbers.get(wanted.toLowerCase()) ?? 1
+    let free = wanted
+    while (this.#numbers.has(free.toLowerCase())) free = this.#files.numberedName(wanted, ++number)
+    this.#numbers.set(free.toLowerCase(), 1).set(wanted.toLowerCase(), number)
+    return free
+  }
+}

@@ -1,0 +1,31 @@
+/**
+ * Signs and verifies one kind of statement by an author.
+ */
+import type { OrderKey } from '../../wire/replica-order.ts'
+import type { OrderSeal, Reporting } from './ports.ts'
+
+export interface Signer<Statement> {
+  sign(statement: Statement): Promise<Uint8Array>
+  /** Undefined when it is malformed or not signed by its author. */
+  open(envelope: Uint8Array): Promise<Statement | undefined>
+}
+
+export function signer<Statement extends OrderKey>(
+  seal: OrderSeal,
+  codec: { encode(statement: Statement): Uint8Array; decode(payload: Uint8Array): Statement },
+  onDebug: Reporting['onDebug']
+): Signer<Statement> {
+  return {
+    sign: statement => seal.seal(codec.encode(statement)),
+    async open(envelope) {
+      const opened = await seal.open(envelope)
+      try {
+        const statement = opened && codec.decode(opened.payload)
+        return statement?.author === opened?.signer ? statement : undefined
+      } catch (error) {
+        onDebug(error, `statement signed by ${opened?.signer}`)
+        return undefined
+      }
+    }
+  }
+}

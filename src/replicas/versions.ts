@@ -1,0 +1,39 @@
+/**
+ * Versions of a path. They are derived from the signed orders alone, so holders and an author with a recovered list agree.
+ */
+import { MAX_ORIGINS, MAX_ORIGINS_BYTES } from '../wire/limits.ts'
+import type { Origin } from '../wire/replica-order.ts'
+import type { KeptFile } from './kept-file.ts'
+
+/** Encoded size of an origin without its name, at most. */
+const ORIGIN_BYTES = 25
+
+export interface Version {
+  name: string
+  /** ms since the epoch. */
+  putAt: number
+  /** Other content was put from the same path later. */
+  isOld: boolean
+}
+
+/**
+ * One version for each path from which a file was put.
+ *
+ * @param newest - the latest `putAt` of a path among the orders of the same author
+ */
+export function versionsOf(
+  { order, copy, authorHeardAt }: KeptFile,
+  newest: (pathId: string) => number
+): Version[] {
+  // At the author, `authorHeardAt` stays at the time of the first put.
+  if (order.origins === undefined)
+    return [{ name: order.name, putAt: copy?.since ?? authorHeardAt, isOld: false }]
+  return order.origins.map(({ pathId, name, putAt }) => ({ name, putAt, isOld: putAt < newest(pathId) }))
+}
+
+/** Adds or renews an origin. Undefined when the order has no room for it. */
+export function withOrigin(origins: readonly Origin[], origin: Origin): Origin[] | undefined {
+  const all = [...origins.filter(({ pathId }) => pathId !== origin.pathId), origin]
+  const bytes = all.reduce((sum, { name }) => sum + ORIGIN_BYTES + Buffer.byteLength(name), 0)
+  return all.length <= MAX_ORIGINS && bytes <= MAX_ORIGINS_BYTES ? all : undefined
+}

@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict'
+import { rm } from 'node:fs/promises'
+import { BackupNodes, HOLDER } from '../network/backup-nodes.ts'
+
+describe('replicas as a backup', () => {
+  it('gives 1,000 concurrent puts their copies, and restores them from the key alone', async () => {
+    await using net = await BackupNodes.create()
+    await net.start('ben', HOLDER)
+    const ana = await net.start('ana')
+    const paths = await Promise.all(Array.from({ length: 1_000 }, (_, i) => net.write(`ana/notes/${i}.txt`)))
+    const puts = await Promise.all(paths.map(path => ana.put({ path, replicas: 1 })))
+    assert.deepEqual(
+      puts.filter(({ state }) => state !== 'safe'),
+      []
+    )
+    const notes = await net.read('ana/notes')
+    await net.loseDisk(ana)
+    const { code } = await (await net.start('ana')).cli('replicas', '--restore', net.path('back'))
+    assert.deepEqual([code, await net.read('back')], [0, notes])
+  })
+
+  it('restores the intact files of a damaged last copy, and reports the failure', async () => {
+    await using net = await BackupNodes.create()
+    const ben = await net.start('ben', HOLDER)
+    const ana = await net.start('ana')
+    for (const name of ['box/rotten.txt', 'box/intact.txt']) await net.write(name)
+    await ana.backUp(net.path('box'))
+    await ana.unshare(net.path('box'))
+    await rm(net.path('box'), { recursive: true })
+    net.rot(ben.held('rotten.txt')[0])
+    const { code, err } = await ana.cli('replicas', '--restore', net.path('back'))
+    assert.equal(code, 9)
+    assert.match(err, /not restored: box/)
+    assert.equal((await net.read('back'))['box/intact.txt'], 'box/intact.txt')
+  })
+})

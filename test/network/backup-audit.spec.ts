@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict'
+import { readFile, rm } from 'node:fs/promises'
+import { eventually } from '../../src/testnet/index.ts'
+import { BackupNodes, FAST, HOLDER, nextAudit, WITHIN } from './backup-nodes.ts'
+
+describe('audits of copies', () => {
+  let net: BackupNodes
+
+  beforeEach(async () => {
+    net = await BackupNodes.create()
+  })
+
+  afterEach(async () => await net[Symbol.asyncDispose]())
+
+  it('repair one rotten block and one deleted file in a folder, without the original', async () => {
+    const ben = await net.start('ben', { ...HOLDER, ...FAST })
+    const cem = await net.start('cem', { ...HOLDER, ...FAST })
+    const ana = await net.start('ana', FAST)
+    for (let i = 0; i < 30; i++) await net.write(`album/${i % 3}/${i}.jpg`)
+    const film = Buffer.alloc(2_200_000, 'film ')
+    await net.write('album/1/film.mov', film)
+    const { cid } = await ana.backUp(net.path('album'), { replicas: 2 })
+    await rm(net.path('album'), { recursive: true })
+    net.rot(ben.held('film.mov')[0], 2_100_000)
+    await rm(cem.held('17.jpg')[0] as string)
+    await nextAudit(ana, cid)
+    assert.ok(film.equals(await readFile(ben.held('film.mov')[0] as string)))
+    assert.deepEqual([ben.held().length, cem.held().length], [31, 31])
+  })
+
+  it('keep a damaged last copy, and count it again once it is repaired', async () => {
+    const replicaTimes = { ...FAST.replicaTimes, reserveMs: 100 }
+    let ben = await net.start('ben', HOLDER)
+    const ana = await net.start('ana', FAST)
+    const [rotten] = [await net.write('box/rotten.txt'), await net.write('box/intact.txt')]
+    const { cid } = await ana.backUp(net.path('box'))
+    await ana.unshare(net.path('box'))
+    await ben.kill()
+    net.rot(ben.held('rotten.txt')[0])
+    ben = await net.start('ben', { ...HOLDER, replicaTimes })
+    await eventually(async () => (await ana.replica(cid))?.holders[0]?.isDamaged === true, WITHIN)
+    assert.equal((await ana.replica(cid))?.state, 'lost')
+    const { code, err } = await ana.cli('leave')
+    assert.equal(code, 9)
+    assert.match(err, /box: this node no longer has it/)
+    assert.equal(ben.held('.txt').length, 2)
+    await ben.kill()
+    await ana.share(net.path('box'))
+    await ana.cli('scan')
+    await net.start('ben', HOLDER)
+    await nextAudit(ana, cid)
+    assert.deepEqual(await readFile(ben.held('rotten.txt')[0] as string), await readFile(rotten))
+  })
+
+  it('count no dead holder after a restart, and recover from a damaged list at the holder', async () => {
+    const ben = await net.start('ben', HOLDER)
+    let ana = await net.start('ana')
+    const path = await net.write('thesis.txt')
+    const { cid } = await ana.backUp(path)
+    await Promise.all([ana.kill(), ben.kill()])
+    await rm(path)
+    ana = await net.start('ana')
+    assert.equal((await ana.replica(cid))?.copies, 0)
+    await eventually(async () => (await ana.replica(cid))?.state === 'lost', WITHIN)
+    await net.write('ben/data/replicas.json', 'garbage')
+    await net.start('ben', HOLDER)
+    await eventually(async () => (await ana.replica(cid))?.state === 'safe', WITHIN)
+    assert.equal(ben.held('thesis.txt').length, 1)
+  })
+})

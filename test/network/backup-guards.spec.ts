@@ -1,0 +1,188 @@
+/**
+ * Real nodes against peers that lie, and against strangers.
+ */
+import assert from 'node:assert/strict'
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { generateKeyPair } from '@libp2p/crypto/keys'
+import { identify } from '@libp2p/identify'
+import { tcp } from '@libp2p/tcp'
+import { tls } from '@libp2p/tls'
+import { yamux } from '@libp2p/yamux'
+import { multiaddr } from '@multiformats/multiaddr'
+import { createLibp2p } from 'libp2p'
+import {
+  EnvelopeSeal,
+  REPLICA_ORDER,
+  REPLICA_REVOCATION
+} from '../../src/adapters/libp2p/announce/envelope.ts'
+import { ReplicaStreams } from '../../src/adapters/libp2p/replicas/replica-streams.ts'
+import { FileServer } from '../../src/adapters/libp2p/transfer/file-server.ts'
+import { Uploads } from '../../src/node/upload/uploads.ts'
+import type { ServedFile } from '../../src/swarm/index.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import type { ReplicaMessage } from '../../src/wire/replica-message.ts'
+import { encodeOrder, encodeRevocation } from '../../src/wire/replica-order.ts'
+import { perTest } from '../support/per-test.ts'
+import { type BackupNode, BackupNodes, FAST, HOLDER, nextAudit, WITHIN } from './backup-nodes.ts'
+import { HomeNodes, ifRouters, skipWithoutRouters } from './home-nodes.ts'
+import { content, served } from './transfer-hosts.ts'
+
+const { signal } = new AbortController()
+
+interface ScriptedPeer extends AsyncDisposable {
+  peerId: string
+  seals: Record<'order' | 'revocation', EnvelopeSeal>
+  request(message: ReplicaMessage): Promise<ReplicaMessage>
+}
+
+/** A peer of `node` that serves `file`. With `onRequest` it also claims to hold whatever it is offered, and never rehashes. */
+async function scriptedPeer(
+  node: BackupNode,
+  file?: ServedFile,
+  onRequest?: (request: ReplicaMessage) => void
+): Promise<ScriptedPeer> {
+  const privateKey = await generateKeyPair('Ed25519')
+  const host = await createLibp2p({
+    privateKey,
+    transports: [tcp()],
+    connectionEncrypters: [tls()],
+    streamMuxers: [yamux()],
+    services: { identify: identify() }
+  })
+  await new FileServer({
+    host,
+    sources: [{ find: async () => file }],
+    uploads: new Uploads({ clock: Date })
+  }).start(signal)
+  const links = new ReplicaStreams({
+    host,
+    dialer: host,
+    contacts: undefined as never,
+    onStrike: () => undefined,
+    onDebug: () => undefined
+  })
+  const noticed = Promise.withResolvers<void>()
+  const answer = async (_: string, request: ReplicaMessage): Promise<ReplicaMessage> => {
+    noticed.resolve()
+    onRequest?.(request)
+    if (!('items' in request)) return { type: 'accepted', leaseS: 60 }
+    return { type: 'kept', items: request.items.map(() => ({ state: 'here', bytes: file?.size ?? 0 })) }
+  }
+  if (onRequest !== undefined) await links.serve({ answer })
+  await host.dial(multiaddr(node.address))
+  if (onRequest !== undefined) await noticed.promise
+  return {
+    peerId: host.peerId.toString(),
+    seals: {
+      order: new EnvelopeSeal(privateKey, REPLICA_ORDER),
+      revocation: new EnvelopeSeal(privateKey, REPLICA_REVOCATION)
+    },
+    request: message => links.request(node.peerId, message, signal),
+    [Symbol.asyncDispose]: async () => await host.stop()
+  }
+}
+
+describe('replica guards', () => {
+  const test = perTest()
+  let net: BackupNodes
+
+  beforeEach(async () => {
+    net = await BackupNodes.create()
+  })
+
+  afterEach(async () => await net[Symbol.asyncDispose]())
+
+  it('do not count a holder that serves wrong bytes, and replace it', async () => {
+    const ana = await net.start('ana')
+    const file = content(1_000)
+    test.use(
+      await scriptedPeer(ana, served(file, { read: async () => new Uint8Array(1_000) }), () => undefined)
+    )
+    const { cid, state, holders } = await ana.put({ path: await net.write('a.bin', file.bytes), replicas: 1 })
+    assert.deepEqual([state, holders[0]?.isDamaged, holders[0]?.checkedAt], ['short', true, null])
+    const ben = await net.start('ben', HOLDER)
+    await eventually(async () => (await ana.replica(cid))?.state === 'safe', WITHIN)
+    assert.equal(ben.held().length, 1)
+  })
+
+  it('have a holder that cannot rehash fetch again, but only while an intact copy exists', async () => {
+    const ana = await net.start('ana', FAST)
+    const file = content(1_100_000)
+    const copy = { ...file, bytes: file.bytes.slice() }
+    let drops = 0
+    const onRequest = ({ type }: ReplicaMessage): void => {
+      if (type !== 'drop') return
+      drops++
+      copy.bytes.set(file.bytes)
+    }
+    test.use(await scriptedPeer(ana, served(copy), onRequest))
+    const path = await net.write('a.bin', file.bytes)
+    const { cid } = await ana.backUp(path)
+    copy.bytes.fill(0, -10)
+    await nextAudit(ana, cid)
+    assert.equal(drops, 1)
+    net.rot(path)
+    copy.bytes.fill(0, -10)
+    await eventually(async () => (await ana.replica(cid))?.holders[0]?.isDamaged === true, WITHIN)
+    assert.equal(drops, 1)
+  })
+
+  it('give up a copy that is larger than its order says', async () => {
+    const ben = await net.start('ben', HOLDER)
+    for (const file of [content(5_000), content(1_100_000)]) {
+      const author = test.use(await scriptedPeer(ben, served(file)))
+      const order = {
+        author: author.peerId,
+        cid: file.manifest.root,
+        name: 'a.bin',
+        size: 10,
+        copies: 1,
+        salt: new Uint8Array(16)
+      }
+      const answer = await author.request({
+        type: 'offer',
+        order: await author.seals.order.seal(encodeOrder(order)),
+        holders: []
+      })
+      assert.equal(answer.type, 'accepted')
+      await eventually(async () => (await ben.replica(order.cid))?.state !== 'copying', WITHIN)
+      assert.deepEqual(ben.held(), [])
+    }
+  })
+
+  it('let nobody but the author drop or list a copy', async () => {
+    const ben = await net.start('ben', HOLDER)
+    const ana = await net.start('ana')
+    const { cid, author } = await ana.backUp(await net.write('a.txt'))
+    const other = test.use(await scriptedPeer(ben))
+    const revocation = await other.seals.revocation.seal(
+      encodeRevocation({ cid, author, issuedAt: Date.now() })
+    )
+    await other.request({
+      type: 'drop',
+      items: [
+        { cid, author },
+        { cid, author, revocation }
+      ]
+    })
+    assert.equal(ben.held().length, 1)
+    assert.deepEqual(await other.request({ type: 'list' }), { type: 'listed', items: [] })
+  })
+})
+
+describe(`a pledge for the LAN${ifRouters}`, () => {
+  const test = perTest()
+  skipWithoutRouters()
+
+  it('is closed to a directly connected peer from another network', async () => {
+    const homes = test.use(await HomeNodes.create({ homes: ['plain'], servers: 1 }))
+    const holder = await homes.start({ server: 0 }, 'holder', undefined, HOLDER)
+    const stranger = await homes.start({ home: 0 }, 'stranger', holder)
+    await eventually(async () => (await stranger.peers()).some(({ neighbour }) => neighbour), WITHIN)
+    const path = join(stranger.folder, 'a.txt')
+    await writeFile(path, 'a')
+    assert.equal((await stranger.put({ path, replicas: 1 })).state, 'short')
+    assert.deepEqual((await holder.replicas()).replicas, [])
+  })
+})

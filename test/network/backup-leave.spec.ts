@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict'
+import { readFile, rename } from 'node:fs/promises'
+import { basename } from 'node:path'
+import type { LeftOut } from '../../src/node/api/api.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { BackupNodes, HOLDER, WITHIN } from './backup-nodes.ts'
+
+describe('leave', () => {
+  let net: BackupNodes
+
+  beforeEach(async () => {
+    net = await BackupNodes.create()
+  })
+
+  afterEach(async () => await net[Symbol.asyncDispose]())
+
+  const namesIn = (out: string): string[] =>
+    (JSON.parse(out) as { leftOut: LeftOut[] }).leftOut.map(({ path }) => basename(path)).sort()
+
+  it('counts neither a dead holder nor a rotten copy, and hands over what it keeps for others', async () => {
+    const ben = await net.start('ben', HOLDER)
+    const ana = await net.start('ana')
+    await ana.backUp(await net.write('thesis.txt'))
+    await ben.kill()
+    const refused = await ana.cli('leave')
+    assert.equal(refused.code, 9)
+    assert.match(refused.err, /thesis\.txt: a holder does not answer.*--pledge/)
+    const cem = await net.start('cem', HOLDER)
+    assert.deepEqual((await ana.handOver({})).missing, [])
+    net.rot(cem.held()[0])
+    assert.equal((await ana.cli('leave')).code, 0)
+    await ana.kill()
+    const dan = await net.start('dan', HOLDER)
+    assert.deepEqual((await cem.handOver({})).missing, [])
+    assert.equal(await readFile(dan.held()[0] as string, 'utf8'), 'thesis.txt')
+  })
+
+  it('keeps folder links alive, and names what it cannot or will not hand over', async () => {
+    const ben = await net.start('ben', HOLDER)
+    const ana = await net.start('ana')
+    for (const name of ['album/cd1/track.mp3', 'album/cd2/track.mp3', 'album/.hidden', 'private/a', 'usb/b'])
+      await net.write(name)
+    await ana.share(net.path('album'))
+    await ana.share(net.path('usb'))
+    await ana.share(net.path('private'), { to: 'lan' })
+    await ana.cli('scan')
+    const links = [await ana.link(net.path('album')), await ana.link(net.path('album/cd2'))]
+    await rename(net.path('usb'), net.path('unplugged'))
+    await ana.cli('scan', '--pause')
+    await ana.share(await net.write('unhashed.txt'))
+    const refused = await ana.cli('leave', '--all-shares', '--json')
+    assert.equal(refused.code, 9)
+    assert.deepEqual(namesIn(refused.out), ['.hidden', 'private', 'unhashed.txt', 'usb'])
+    await rename(net.path('unplugged'), net.path('usb'))
+    await ana.cli('scan', '--resume')
+    const left = await ana.cli('leave', '--all-shares', '--json')
+    assert.deepEqual([left.code, namesIn(left.out)], [0, ['.hidden', 'private']])
+    for (const { link } of links) await ben.get({ target: link })
+    assert.deepEqual(Object.keys(await net.read('ben/downloads')).sort(), [
+      'album/cd1/track.mp3',
+      'album/cd2/track.mp3',
+      'cd2/track.mp3'
+    ])
+  })
+
+  it('trusts another provider only with a proof, and saves single files of a folder that fits nowhere', async () => {
+    const ben = await net.start('ben', { pledge: { ...HOLDER.pledge, size: 100 } })
+    const ana = await net.start('ana')
+    const song = 'la'.repeat(100)
+    await ben.share(await net.write('ben/song.mp3', song))
+    await ana.share(await net.write('ana/song.mp3', song))
+    await eventually(async () => (await ana.status()).catalogue.entries === 2, WITHIN)
+    assert.deepEqual((await ana.handOver({ allShares: true })).missing, [])
+    net.rot(net.path('ben/song.mp3'))
+    await net.write('box/small.txt')
+    await net.write('box/large.bin', Buffer.alloc(500))
+    await ana.share(net.path('box'))
+    assert.deepEqual((await ana.handOver({ allShares: true })).missing.sort(), [
+      'box',
+      'large.bin',
+      'song.mp3'
+    ])
+    assert.equal(ben.held('small.txt').length, 1)
+  })
+
+  it('ends when its node stops', async () => {
+    await net.start('ben', HOLDER)
+    const ana = await net.start('ana', { rates: { upload: 10_000 } })
+    await ana.share(await net.write('film.mov', Buffer.alloc(3_000_000, 'film ')))
+    await ana.api.scan(undefined, { signal: new AbortController().signal })
+    await assert.rejects(
+      ana.handOver({ allShares: true }, () => void ana.kill()),
+      /the node stops/
+    )
+  })
+})

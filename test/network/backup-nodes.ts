@@ -1,0 +1,183 @@
+/**
+ * Real nodes in this process, on loopback, driven through the command line.
+ */
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { closeSync, openSync, readdirSync, writeSync } from 'node:fs'
+import { mkdir, mkdtemp, readdir, readFile, realpath, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { dirname, join, relative } from 'node:path'
+import { newToken, startApi, writeApiFile } from '../../src/adapters/http/index.ts'
+import { run } from '../../src/cli/main.ts'
+import { createNode, type NodeOptions } from '../../src/daemon.ts'
+import type { NodeApi, PutEvent, PutRequest, Replica } from '../../src/node/api/api.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { lastOf, localApi, type TestApi } from '../../src/testnet/test-node.ts'
+import { aWorld } from '../support/cli-world.ts'
+
+export const WITHIN = { within: 20_000 }
+export const HOLDER = { pledge: { size: 100_000_000, forAll: false, peers: [] } }
+export const FAST = { replicaTimes: { pollMs: 100, checkMs: 200 } }
+
+export type PutDone = Extract<PutEvent, { type: 'done' }>
+
+export interface BackupNode extends TestApi {
+  api: NodeApi
+  peerId: string
+  address: string
+  data: string
+  cli(...words: string[]): Promise<{ code: number; out: string; err: string }>
+  /** Puts one copy, unless `request` says otherwise, and asserts that it is safe. */
+  backUp(path: string, request?: Partial<PutRequest>): Promise<PutDone>
+  replica(cid: string): Promise<Replica | undefined>
+  /** Paths of the files in its copies whose names end with `suffix`. */
+  held(suffix?: string): string[]
+  kill(): Promise<void>
+}
+
+export class BackupNodes implements AsyncDisposable {
+  readonly #folder: string
+  readonly #running = new Set<BackupNode>()
+
+  private constructor(folder: string) {
+    this.#folder = folder
+  }
+
+  static async create(): Promise<BackupNodes> {
+    return new BackupNodes(await realpath(await mkdtemp(join(tmpdir(), 'p2pnode-backup-'))))
+  }
+
+  path(name: string): string {
+    return join(this.#folder, name)
+  }
+
+  async write(name: string, content: string | Uint8Array = name): Promise<string> {
+    await mkdir(dirname(this.path(name)), { recursive: true })
+    await writeFile(this.path(name), content)
+    return this.path(name)
+  }
+
+  /** The text of each file in a folder, by its path inside. */
+  async read(name: string): Promise<Record<string, string>> {
+    const texts: Record<string, string> = {}
+    for (const entry of await readdir(this.path(name), { recursive: true, withFileTypes: true })) {
+      const path = join(entry.parentPath, entry.name)
+      if (entry.isFile()) texts[relative(this.path(name), path)] = await readFile(path, 'utf8')
+    }
+    return texts
+  }
+
+  /** Starts a node, or restarts the one of that name, and connects it to `peers`. */
+  async start(
+    name: string,
+    options: Partial<NodeOptions> = {},
+    peers: BackupNode[] = [...this.#running]
+  ): Promise<BackupNode> {
+    const data = this.path(`${name}/data`)
+    const alone = { listen: ['/ip4/127.0.0.1/tcp/0'], lan: false, dht: false, dial: false }
+    const running = await createNode({
+      name,
+      data,
+      downloads: this.path(`${name}/downloads`),
+      ...alone,
+      ...options
+    })
+    const { node: api, peerId } = running
+    let server: ReturnType<typeof serve> | undefined
+    const closed = running.closed.then(async () => {
+      this.#running.delete(node)
+      await (await server)?.close()
+    })
+    const node: BackupNode = {
+      ...localApi(api),
+      api,
+      peerId,
+      data,
+      address: api.status().addresses[0] as string,
+      async cli(...words) {
+        server ??= serve(api, data)
+        await server
+        const world = aWorld()
+        return { code: await run(['--data', data, ...words], world), ...world.printed }
+      },
+      async backUp(path, request) {
+        const done = await lastOf(
+          api.replicas.put({ path, replicas: 1, ...request }, { signal: AbortSignal.timeout(50_000) })
+        )
+        assert.ok(done.type === 'done' && done.state === 'safe', JSON.stringify(done))
+        return done
+      },
+      replica: async cid => (await api.replicas.list(cid)).replicas[0],
+      held: (suffix = '') =>
+        readdirSync(data, { recursive: true, withFileTypes: true })
+          .filter(
+            entry =>
+              entry.isFile() &&
+              entry.name.endsWith(suffix) &&
+              entry.parentPath.startsWith(join(data, 'replicas', 'files'))
+          )
+          .map(entry => join(entry.parentPath, entry.name)),
+      async kill() {
+        await running.stop()
+        await closed
+      }
+    }
+    this.#running.add(node)
+    for (const peer of peers) {
+      await node.connect(peer.address)
+      await eventually(
+        async () => (await peer.peers()).some(each => each.peerId === peerId && each.neighbour),
+        WITHIN
+      )
+    }
+    return node
+  }
+
+  /** Kills a node, and deletes everything but its key. */
+  async loseDisk(node: BackupNode): Promise<void> {
+    await node.kill()
+    const key = await readFile(join(node.data, 'key'))
+    await rm(dirname(node.data), { recursive: true })
+    await mkdir(node.data, { recursive: true })
+    await writeFile(join(node.data, 'key'), key, { mode: 0o600 })
+  }
+
+  /** Overwrites bytes of a file and keeps its size and time, as a failing disk does. */
+  rot(path: string | undefined, position = 0): void {
+    assert.ok(path)
+    execFileSync('touch', ['-r', path, this.path('time')])
+    const file = openSync(path, 'r+')
+    writeSync(file, '###', position)
+    closeSync(file)
+    execFileSync('touch', ['-r', this.path('time'), path])
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all([...this.#running].map(node => node.kill()))
+    await rm(this.#folder, { recursive: true, force: true, maxRetries: 5 })
+  }
+}
+
+/** Waits until a put is safe by audits that began after this call. */
+export async function nextAudit(author: BackupNode, cid: string): Promise<void> {
+  const now = Date.now()
+  await eventually(async () => {
+    const replica = await author.replica(cid)
+    assert.ok(
+      replica?.state === 'safe' && replica.holders.every(({ checkedAt }) => (checkedAt ?? 0) > now),
+      JSON.stringify(replica)
+    )
+  }, WITHIN)
+}
+
+async function serve(node: NodeApi, data: string): Promise<{ close(): Promise<void> }> {
+  const token = newToken()
+  const server = await startApi({ node, token, host: '127.0.0.1', port: 0, explicit: true })
+  await writeApiFile(data, { url: server.url, token, pid: process.pid })
+  return {
+    async close() {
+      await server.close()
+      await rm(join(data, 'api.json'))
+    }
+  }
+}

@@ -1,0 +1,94 @@
+import assert from 'node:assert/strict'
+import { rm } from 'node:fs/promises'
+import { eventually } from '../../src/testnet/index.ts'
+import { BackupNodes, FAST, HOLDER, nextAudit, WITHIN } from './backup-nodes.ts'
+
+describe('restoring and dropping copies', () => {
+  let net: BackupNodes
+
+  beforeEach(async () => {
+    net = await BackupNodes.create()
+  })
+
+  afterEach(async () => await net[Symbol.asyncDispose]())
+
+  it('restores every name and version from the key alone, and says which need their links', async () => {
+    await net.start('ben', HOLDER)
+    let ana = await net.start('ana')
+    assert.equal((await ana.cli('replicas', '--restore', net.path('none'))).code, 3)
+    const { putAt = 0 } = await ana.backUp(await net.write('ana/a/notes.txt', 'first'))
+    await ana.backUp(await net.write('ana/a/notes.txt', 'second'))
+    await ana.backUp(await net.write('ana/b/notes.txt', 'other'))
+    await ana.backUp(await net.write('ana/twin.txt', 'other'))
+    await net.write('ana/album/cd/track.mp3', 'la')
+    await ana.backUp(net.path('ana/album'))
+    await ana.backUp(await net.write('ana/diary.txt', 'secret'), { encrypt: true })
+    const expected = {
+      'notes.txt': 'other',
+      'notes (2).txt': 'second',
+      [`notes (old, ${new Date(putAt).toISOString().slice(0, 10)}).txt`]: 'first',
+      'twin.txt': 'other',
+      'album/cd/track.mp3': 'la'
+    }
+    for (const run of ['first', 'second']) {
+      assert.equal((await ana.cli('replicas', '--restore', net.path('all'))).code, 0, run)
+      assert.deepEqual(await net.read('all'), { ...expected, 'diary.txt': 'secret' })
+    }
+    await rm(net.path('all'), { recursive: true })
+    await net.loseDisk(ana)
+    ana = await net.start('ana')
+    await net.write('back/twin.txt', 'mine')
+    for (const run of ['first', 'second']) {
+      const { code, err } = await ana.cli('replicas', '--restore', net.path('back'))
+      assert.equal(code, 9, run)
+      assert.match(err, /encrypted and needs its link/)
+      assert.deepEqual(await net.read('back'), { ...expected, 'twin.txt': 'mine', 'twin (2).txt': 'other' })
+    }
+  })
+
+  it('finds a holder that is not connected through the catalog', async () => {
+    const ben = await net.start('ben', HOLDER)
+    let ana = await net.start('ana')
+    const { cid } = await ana.backUp(await net.write('ana/thesis.txt'))
+    await net.loseDisk(ana)
+    const hub = await net.start('hub', {}, [ben])
+    ana = await net.start('ana', { dial: true, maxNeighbours: 1 }, [hub])
+    await eventually(async () => (await ana.replica(cid))?.state === 'safe', WITHIN)
+  })
+
+  it('tells an offline holder of a drop after both have restarted', async () => {
+    const ben = await net.start('ben', HOLDER)
+    let ana = await net.start('ana')
+    const { cid } = await ana.backUp(await net.write('mistake.txt'))
+    await ben.kill()
+    const { err } = await ana.cli('replicas', '--drop', cid)
+    await ana.kill()
+    ana = await net.start('ana')
+    await net.start('ben', HOLDER)
+    await eventually(() => ben.held().length === 0, WITHIN)
+    assert.equal(await ana.replica(cid), undefined)
+    assert.match(err, /is away; it deletes its copy when it is back/)
+  })
+
+  it('keeps a file dropped among holders and in a recovered list, until it is put again', async () => {
+    const holder = { ...HOLDER, replicaTimes: { ...FAST.replicaTimes, repairAfterMs: 5_000 } }
+    let ben = await net.start('ben', holder)
+    const cem = await net.start('cem', holder)
+    const dan = await net.start('dan', holder)
+    let ana = await net.start('ana', FAST)
+    const path = await net.write('mistake.txt')
+    const { cid } = await ana.backUp(path, { replicas: 3 })
+    await Promise.all([cem.kill(), dan.kill()])
+    await ana.api.replicas.drop(cid)
+    await Promise.all([net.loseDisk(ana), ben.kill()])
+    ben = await net.start('ben', holder)
+    await net.start('cem', holder)
+    await eventually(() => cem.held().length === 0, WITHIN)
+    ana = await net.start('ana', FAST)
+    await net.start('dan', holder, [ana])
+    await eventually(async () => dan.held().length === 0 && (await ana.replica(cid)) === undefined, WITHIN)
+    assert.deepEqual(ben.held(), [])
+    await ana.backUp(path)
+    await nextAudit(ana, cid)
+  })
+})
