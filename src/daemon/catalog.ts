@@ -1,6 +1,7 @@
 /**
  * The catalog: where entries are kept, and how it is kept in step with the neighbours.
  */
+
 import { isOnNetworkDisk, SeqFile } from '../adapters/files/index.ts'
 import { GossipAnnounceTopic } from '../adapters/libp2p/announce/announce-topic.ts'
 import { CatalogExchange } from '../adapters/libp2p/announce/catalog-exchange.ts'
@@ -10,31 +11,33 @@ import type { PeerKey } from '../base/ports.ts'
 import { AllEntries } from '../catalog/index.ts'
 import { CatalogSync } from '../node/announce/catalog-sync.ts'
 import type { Entry } from '../wire/entry.ts'
+import type { Feature } from './feature.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
 
-export interface CatalogParts {
+export interface CatalogParts extends Feature<'catalog'> {
   store: AllEntries
-  exchange: CatalogExchange
+  hooks: CatalogHooks
   sync: CatalogSync
 }
 
+/** Later features add to these. */
 export interface CatalogHooks {
   /** What the shares offer, when the own catalog was lost. */
-  announced(): Entry[]
+  announced: Array<() => Entry[]>
   /** Entries of others were learned. */
-  onEntries(provider: PeerKey, entries: readonly Entry[]): void
+  onEntries: Array<(provider: PeerKey, entries: readonly Entry[]) => void>
 }
 
 /** @param closing - closes the databases when it is disposed of */
 export async function openCatalog(
   context: NodeContext,
   network: Network,
-  hooks: CatalogHooks,
   closing: AsyncDisposableStack
 ): Promise<CatalogParts> {
   const { self, nickname, privateKey, inData, events, clock, log } = context
   const { host, links } = network
+  const hooks: CatalogHooks = { announced: [], onEntries: [] }
   const onTrouble = (err: unknown): void => {
     const message = `the catalog cannot be saved, and is kept in memory: ${(err as Error).message}`
     log.warn({ err }, message)
@@ -58,7 +61,7 @@ export async function openCatalog(
   const onNetwork = isOnNetworkDisk(inData('.'))
   const own = new SqliteEntryStore(inData('catalogue.db'), {
     onNetwork,
-    onCorrupt: onLost(() => catalog.rebuild(hooks.announced())),
+    onCorrupt: onLost(() => catalog.rebuild(hooks.announced.flatMap(entries => entries()))),
     onTrouble
   })
   closing.defer(async () => await own.close())
@@ -92,10 +95,20 @@ export async function openCatalog(
     onSeq: seq =>
       void seqFile.save(seq).catch(err => log.warn({ err }, 'the number of the head was not saved')),
     onChange: (provider, entries) => events.emit({ type: 'catalogue:changed', provider, entries }),
-    onEntries: hooks.onEntries,
+    onEntries: (provider, entries) => {
+      for (const listener of hooks.onEntries) listener(provider, entries)
+    },
     onError: err => log.debug({ err }, 'catalog')
   })
   links.onJoin(peer => catalog.onNeighbourJoined(peer))
   links.onLeave(peer => catalog.onNeighbourLeft(peer))
-  return { store, exchange, sync: catalog }
+  return {
+    store,
+    hooks,
+    sync: catalog,
+    api: { catalog },
+    services: { protocols: [exchange], work: [catalog] },
+    stats: () => ({ exchange: exchange.counts.toJSON(), catalogue: catalog.stats() }),
+    warnings: () => catalog.warnings()
+  }
 }

@@ -1,6 +1,7 @@
 /**
  * The network as the other parts see it: the host, its contacts and neighbours, and who is dialled.
  */
+
 import type { Datastore } from 'interface-datastore'
 import { CATALOG_PROTOCOL } from '../adapters/libp2p/announce/catalog-exchange.ts'
 import { parseAddress } from '../adapters/libp2p/host/addresses.ts'
@@ -18,32 +19,29 @@ import { Reach } from '../adapters/libp2p/reach/reach.ts'
 import { SEARCH_PROTOCOL, SearchLinks } from '../adapters/libp2p/search/search-links.ts'
 import { SEND_PROTOCOL } from '../adapters/libp2p/send/send-streams.ts'
 import { FILE_PROTOCOL } from '../adapters/libp2p/transfer/file-server.ts'
+import { DhtView } from '../adapters/libp2p/word-index/dht-view.ts'
 import { packageVersion } from '../adapters/system/version.ts'
 import { directTls } from '../adapters/tls/index.ts'
 import type { PeerKey } from '../base/ports.ts'
 import { Supervisor } from '../node/peers/supervisor.ts'
 import type { StrikeReason } from '../search/index.ts'
-import { defaultListen } from './listening.ts'
+import type { Feature } from './feature.ts'
+import { defaultListen, startHost } from './listening.ts'
 import type { HostContext } from './node-context.ts'
 import { DEFAULT_RELAY_BYTES } from './options.ts'
 
-export interface Network {
+export interface Network extends Feature<'host' | 'reach' | 'dht' | 'links' | 'supervisor' | 'peerOf'> {
   host: Host
-  reach: Reach
   /** Connects by the best way there is. */
   dialer: PeerDialer
   policy: DialPolicy
   /** What the host and its services keep. */
   datastore: Datastore
-  traffic: Traffic
   links: SearchLinks
   contacts: HostContacts
   guard: ConnectionGuard
   view: Libp2pHostView
-  ownAddresses: OwnAddresses
-  movedPeers: MovedPeers
   supervisor: Supervisor
-  discovery: LanDiscovery
   /** A peer broke the protocol; three times cost it ten minutes. */
   strike(peer: PeerKey, reason: StrikeReason): void
 }
@@ -52,6 +50,7 @@ export interface Network {
 export async function createNetwork(context: HostContext, datastore: Datastore): Promise<Network> {
   const { options, privateKey, nickname, events, clock, random, log } = context
   const { dht = true, dial = true, maxNeighbours } = options
+  const discovers = dial && options.lan !== false
   const traffic = new Traffic()
   const policy = new DialPolicy({
     dial,
@@ -127,7 +126,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     self,
     bootstrap: options.bootstrap ?? [],
     dial,
-    discovers: dial && options.lan !== false,
+    discovers,
     maxChosen: maxNeighbours,
     contacts,
     links: {
@@ -161,20 +160,34 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   const strike: Network['strike'] = (peer, reason) => links.strike(peer, reason)
   return {
     host,
-    reach,
     dialer,
     policy,
     datastore,
-    traffic,
     links,
     contacts,
     guard,
     view,
-    ownAddresses,
-    movedPeers,
     supervisor,
-    discovery,
-    strike
+    strike,
+    api: { host: view, reach, dht: new DhtView(host), links, supervisor, peerOf },
+    services: {
+      protocols: [
+        contacts,
+        guard,
+        movedPeers,
+        reach,
+        { start: () => links.start(host), stop: () => links.stop() }
+      ],
+      host: [{ start: () => startHost(host, options.listen), stop: () => host.stop() }, ownAddresses],
+      peers: [view, discovers ? discovery : undefined, supervisor]
+    },
+    stats: () => ({
+      ...view.stats(),
+      traffic: traffic.toJSON(),
+      connections: guard.drops.toJSON(),
+      links: links.drops.toJSON()
+    }),
+    warnings: () => view.warnings()
   }
 }
 

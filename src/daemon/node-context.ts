@@ -19,6 +19,7 @@ export interface HostContext {
 
 export interface NodeContext extends HostContext {
   self: PeerKey
+  dataFolder: string
   /** Path of a file in the data folder. */
   inData(name: string): string
   /** Told to people in `status`, once. */

@@ -1,6 +1,7 @@
 /**
  * Wires the replica service.
  */
+
 import { createHmac } from 'node:crypto'
 import { readdir } from 'node:fs/promises'
 import {
@@ -15,12 +16,15 @@ import { EnvelopeSeal, REPLICA_ORDER, REPLICA_REVOCATION } from '../adapters/lib
 import { ReplicaStreams } from '../adapters/libp2p/replicas/replica-streams.ts'
 import { BlockProofs } from '../node/replicas/block-proofs.ts'
 import { HeldCopies } from '../node/replicas/copy-files.ts'
+import { EncryptedCopies } from '../node/replicas/encrypted-copies.ts'
 import { Originals } from '../node/replicas/originals.ts'
 import { ReplicaEntries } from '../node/replicas/replica-entries.ts'
-import type { PutParts } from '../node/replicas/replica-requests.ts'
+import { ReplicaRequests } from '../node/replicas/replica-requests.ts'
 import { Replicas } from '../node/replicas/replicas.ts'
 import { REPLICA_DEFAULTS } from '../replicas/index.ts'
 import { PATH_ID_BYTES } from '../wire/limits.ts'
+import type { CatalogParts } from './catalog.ts'
+import type { Feature } from './feature.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
 import type { Search } from './search.ts'
@@ -29,12 +33,13 @@ import type { Transfer } from './transfer.ts'
 export function createReplicas(
   context: NodeContext,
   network: Network,
+  catalog: CatalogParts,
   search: Search,
   transfer: Transfer
-): { replicas: Replicas; putParts: PutParts; entries: ReplicaEntries } {
+): Feature<'replicas'> {
   const { self, privateKey, events, options, inData, clock, random, log, onCorrupt } = context
   const { host, dialer, contacts, links, strike } = network
-  const { own, shares } = transfer
+  const { holdings: own, shares, downloads, added, targets } = transfer.api
   const onError = (err: unknown): void => log.warn({ err }, 'replicas')
   const onDebug = (err: unknown, what: string): void => log.debug({ err }, `replicas: ${what}`)
   const scanner = new Scanner()
@@ -43,8 +48,8 @@ export function createReplicas(
   const copies = new HeldCopies({
     disk: new DiskCopyFolders(inData('replicas'), self),
     reserveMs: options.replicaTimes?.reserveMs ?? REPLICA_DEFAULTS.reserveMs,
-    downloads: transfer.downloads,
-    holdings: transfer.holdings,
+    downloads,
+    holdings: own,
     folders: transfer.folders,
     hasher: transfer.hashPool,
     cache: transfer.hashCache,
@@ -90,5 +95,25 @@ export function createReplicas(
       )
   })
   const keys = new PutKeyFiles(inData('put-keys'), { onCorrupt })
-  return { replicas, entries, putParts: { originals, proofs, scanner, keys } }
+  const files = transfer.partFiles
+  const requests = new ReplicaRequests({
+    self,
+    data: context.dataFolder,
+    replicas,
+    originals,
+    proofs,
+    shares,
+    downloads,
+    files,
+    store: catalog.store,
+    encrypted: new EncryptedCopies({ added, files, scanner, keys, random }),
+    linkTo: async cid => (await targets.link(cid)).plainLink
+  })
+  catalog.hooks.announced.push(() => entries.all())
+  catalog.hooks.onEntries.push((provider, found) => replicas.onEntries(provider, found))
+  return {
+    api: { replicas: requests },
+    services: { protocols: [{ start: () => replicas.serve() }], work: [replicas] },
+    warnings: () => replicas.warnings()
+  }
 }

@@ -2,49 +2,50 @@
  * Searching: the stages, the word index, and the provider records of the DHT.
  */
 
+import { JsonRowStore } from '../adapters/files/index.ts'
 import { FileClient } from '../adapters/libp2p/transfer/file-client.ts'
 import { DhtRecords, locateInDht } from '../adapters/libp2p/word-index/dht-records.ts'
 import { IndexExchange } from '../adapters/libp2p/word-index/index-exchange.ts'
 import { ProviderFinder } from '../node/download/sources/provider-finder.ts'
 import { ProviderProbe } from '../node/download/sources/provider-probe.ts'
 import { AnswerCpuBudget } from '../node/peers/answer-cpu-budget.ts'
+import { ListedRows } from '../node/search/listed-rows.ts'
 import { Searches } from '../node/search/searches.ts'
 import { ProviderRecords } from '../node/word-index/provider-records.ts'
 import { WordIndex } from '../node/word-index/word-index.ts'
 import type { WireHit } from '../wire/search-message.ts'
 import type { CatalogParts } from './catalog.ts'
+import type { Feature } from './feature.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
 
-export interface Search {
+export interface Search extends Feature<'searches' | 'index' | 'finder' | 'rows'> {
+  hooks: SearchHooks
   /** Asks peers for blocks. */
   client: FileClient
-  /** Asks the providers of hits whether they have any. */
-  probeClient: FileClient
-  indexExchange: IndexExchange
   index: WordIndex
-  searches: Searches
   finder: ProviderFinder
   /** Undefined without a DHT. */
   records: ProviderRecords | undefined
 }
 
+/** Later features add to these. */
 export interface SearchHooks {
   /** Cids of the shares that all may see, and others by which this node is to be found. */
-  shared(): string[]
+  shared: Array<() => string[]>
   /** The answer to a query for something that is sent with a code. */
-  sent(text: string): WireHit | undefined
+  sent?: (text: string) => WireHit | undefined
 }
 
 export function createSearch(
   context: NodeContext,
   network: Network,
-  { store, sync: catalog }: CatalogParts,
-  hooks: SearchHooks
+  { store, sync: catalog }: CatalogParts
 ): Search {
   const { self, nickname, options, events, clock, random, log } = context
   const { host, dialer, policy, links, guard, strike } = network
   const { dial = true } = options
+  const hooks: SearchHooks = { shared: [] }
   const client = new FileClient({ host: dialer, dial, onStrike: strike })
   const probeClient = new FileClient({ host: { dialProtocol: dialer.dialBriefly }, dial, onStrike: strike })
   const indexExchange = new IndexExchange({
@@ -96,7 +97,7 @@ export function createSearch(
       clock
     }),
     answerBudget,
-    sent: hooks.sent,
+    sent: text => hooks.sent?.(text),
     clock,
     random,
     emit: event => events.emit(event),
@@ -107,12 +108,30 @@ export function createSearch(
     dht &&
     new ProviderRecords({
       routing: dht,
-      shared: hooks.shared,
+      shared: () => hooks.shared.flatMap(cids => cids()),
       // Without dialling, too, what an earlier run has left is given up.
       isNeeded: () => dial && index.isNeeded,
       clock,
       onError: err => log.warn({ err }, 'provider record')
     })
   const finder = new ProviderFinder({ self, store, searches, routing: dial ? dht : undefined })
-  return { client, probeClient, indexExchange, index, searches, finder, records }
+  const rowStore = new JsonRowStore(context.inData('last-search.json'), context)
+  const rows = new ListedRows(rowStore, err => log.warn({ err }, 'rows of the last search'))
+  return {
+    hooks,
+    client,
+    index,
+    finder,
+    records,
+    api: { searches, index, finder, rows },
+    services: {
+      work: [{ stop: () => rows.flush() }, indexExchange, index, records, searches, client, probeClient]
+    },
+    stats: () => ({
+      'provider-records': records?.counts.toJSON() ?? {},
+      'index-streams': indexExchange.counts.toJSON(),
+      search: searches.stats(),
+      index: index.stats()
+    })
+  }
 }

@@ -10,25 +10,19 @@ import { SendStreams } from '../adapters/libp2p/send/send-streams.ts'
 import { Receiving } from '../node/send/receiving.ts'
 import { Sends } from '../node/send/sends.ts'
 import { ChangeSignal } from '../node/timing/change-signal.ts'
+import type { Feature } from './feature.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
 import type { Search } from './search.ts'
 import type { Transfer } from './transfer.ts'
 
-export interface SendServices {
-  streams: SendStreams
-  sends: Sends
-  receiving: Receiving
-}
-
 export function createSend(
   context: NodeContext,
   { host, dialer, contacts, links, strike }: Network,
-  { finder }: Search,
-  { hashCache, hashPool, downloads, holdings }: Transfer,
-  dataFolder: string
-): SendServices {
-  const { self, nickname, clock, random, log, options, inData } = context
+  { finder, hooks }: Search,
+  { hashCache, hashPool, api: { downloads, holdings } }: Transfer
+): Feature<'sends' | 'receiving'> {
+  const { self, dataFolder, nickname, clock, random, log, options, inData } = context
   const onError = (err: unknown): void => log.debug({ err }, 'send')
   const joins = new ChangeSignal()
   links.onJoin(() => joins.notify())
@@ -65,7 +59,9 @@ export function createSend(
     clock,
     random
   })
-  return { streams, sends, receiving }
+  hooks.shared.push(() => sends.addresses)
+  hooks.sent = text => sends.answer(text)
+  return { api: { sends, receiving }, services: { protocols: [streams], work: [sends, receiving] } }
 }
 
 /** Where the LAN reaches this machine, by the addresses on which the node listens. */

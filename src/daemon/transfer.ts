@@ -3,6 +3,7 @@
  */
 
 import {
+  addedFileWriter,
   DiskReader,
   DownloadStore,
   diskPartFiles,
@@ -17,41 +18,46 @@ import {
 } from '../adapters/files/index.ts'
 import { FileServer } from '../adapters/libp2p/transfer/file-server.ts'
 import { SqliteHashCache } from '../adapters/sqlite/index.ts'
+import { machineCheck } from '../adapters/system/machine-check.ts'
 import { OwnEntries } from '../node/announce/own-entries.ts'
 import type { TransferRates } from '../node/api/api.ts'
 import { Downloads } from '../node/download/downloads.ts'
 import { DownloadLimit } from '../node/download/sources/download-limit.ts'
 import { Holdings } from '../node/holdings/holdings.ts'
 import { withoutReplicas } from '../node/replicas/replica-entries.ts'
+import { AddedFiles } from '../node/share/added-files.ts'
 import type { EntrySink } from '../node/share/share-ports.ts'
+import { sumsOf, troublesOf } from '../node/share/share-summary.ts'
 import { Shares } from '../node/share/shares.ts'
+import { Targets } from '../node/targets.ts'
 import { knownSources } from '../node/upload/known-sources.ts'
 import { Uploads } from '../node/upload/uploads.ts'
-import type { BlockSource } from '../swarm/index.ts'
 import type { CatalogParts } from './catalog.ts'
-import type { Network } from './network.ts'
+import type { Feature } from './feature.ts'
+import { type Network, peerOf } from './network.ts'
 import type { NodeContext } from './node-context.ts'
 import type { Search } from './search.ts'
 
 const NO_LIMITS: TransferRates = { upload: null, peerUpload: null, download: null }
 
-export interface Transfer {
-  shares: Shares
-  holdings: Holdings
-  reader: DiskReader
+type TransferApi =
+  | 'shares'
+  | 'holdings'
+  | 'downloads'
+  | 'uploads'
+  | 'added'
+  | 'targets'
+  | 'rates'
+  | 'machine'
+  | 'mimeOf'
+  | 'onUserWaits'
+
+export interface Transfer extends Feature<TransferApi> {
   folders: JsonFolderStore
-  disks: MountedDisks
-  downloadStore: DownloadStore
   hashCache: SqliteHashCache
   hashPool: HashPool
-  /** Files and folders that this node shares. */
-  own: BlockSource
-  rates: TransferRates
-  setRates(rates: Partial<TransferRates>): void
-  uploads: Uploads
   partFiles: ReturnType<typeof diskPartFiles>
-  downloads: Downloads
-  server: FileServer
+  setRates(rates: Partial<TransferRates>): void
   /** Tells others what this node has for them. */
   entries: EntrySink
 }
@@ -60,10 +66,9 @@ export function createTransfer(
   context: NodeContext,
   network: Network,
   catalog: CatalogParts,
-  search: Search,
-  dataFolder: string
+  search: Search
 ): Transfer {
-  const { self, options, inData, events, clock, random, log, onCorrupt } = context
+  const { self, dataFolder, options, inData, events, clock, random, log, onCorrupt } = context
   const { host, contacts, strike } = network
   const { client, index, finder, records } = search
   const { reshare = true } = options
@@ -147,26 +152,58 @@ export function createTransfer(
       knownSources(root, asker, { self, store: catalog.store, uploads, downloads, own: holdings, contacts }),
     onStrike: strike
   })
+  const { view, links } = network
+  const targets = new Targets(
+    {
+      self,
+      store: catalog.store,
+      host: view,
+      contacts,
+      links,
+      catalog: catalog.sync,
+      shares,
+      finder,
+      downloads,
+      own: holdings,
+      peerOf
+    },
+    search.api.rows
+  )
+  catalog.hooks.announced.push(() => shares.announced())
+  search.hooks.shared.push(() => shares.openRoots())
+  const migration = { start: () => downloadStore.adoptReplicas(inData('replicas/downloads')) }
   return {
-    shares,
-    holdings,
-    reader,
     folders,
-    disks,
-    downloadStore,
     hashCache,
     hashPool,
-    own: holdings,
-    rates,
+    partFiles,
+    entries,
     setRates: next => {
       Object.assign(rates, NO_LIMITS, next)
       uploads.setRates(rates.upload ?? undefined, rates.peerUpload ?? undefined)
       limit.setRate(rates.download)
     },
-    uploads,
-    partFiles,
-    downloads,
-    server,
-    entries
+    api: {
+      shares,
+      holdings,
+      downloads,
+      uploads,
+      targets,
+      rates,
+      added: new AddedFiles(options.downloads, shares, addedFileWriter(self, disks)),
+      machine: machineCheck({ data: dataFolder, downloads: options.downloads }, path => disks.check(path)),
+      mimeOf: mimeType,
+      onUserWaits: () => hashPool.giveWay()
+    },
+    services: {
+      protocols: [server],
+      work: [{ stop: () => hashCache.close() }, hashPool, reader, shares, partFiles, migration, downloads]
+    },
+    stats: () => ({
+      shares: sumsOf(shares.list()),
+      hashing: { bytes: hashPool.bytesHashed },
+      files: server.drops.toJSON()
+    }),
+    warnings: () => [...downloads.warnings(), ...troublesOf(shares.list())]
   }
 }

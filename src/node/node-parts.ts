@@ -1,19 +1,17 @@
 /**
  * The services of which a node is made.
  */
+
 import type { Clock } from '../base/ports.ts'
-import type { EntryStore } from '../catalog/index.ts'
 import type { CatalogSync } from './announce/catalog-sync.ts'
-import type { DhtApi, Stats, TransferRates } from './api/api.ts'
+import type { DhtApi, ReplicasApi, Stats, TransferRates } from './api/api.ts'
 import type { EventLog } from './api/event-log.ts'
 import type { Downloads } from './download/downloads.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
+import type { Holdings } from './holdings/holdings.ts'
 import type { HostView, MachineCheck, NeighbourLinks } from './node-ports.ts'
-import type { Contacts } from './peers/ports.ts'
 import type { Supervisor } from './peers/supervisor.ts'
 import type { ReachFacts } from './reach/reach-view.ts'
-import type { ReplicaRequestsPorts } from './replicas/replica-requests.ts'
-import type { Replicas } from './replicas/replicas.ts'
 import type { ListedRows } from './search/listed-rows.ts'
 import type { Searches } from './search/searches.ts'
 import type { Wants } from './search/wants.ts'
@@ -21,41 +19,46 @@ import type { Receiving } from './send/receiving.ts'
 import type { Sends } from './send/sends.ts'
 import type { AddedFiles } from './share/added-files.ts'
 import type { Shares } from './share/shares.ts'
-import type { TargetPorts } from './targets.ts'
+import type { TargetPorts, Targets } from './targets.ts'
 import type { Uploads } from './upload/uploads.ts'
 import type { Aggregates } from './values/aggregates.ts'
 import type { Values } from './values/values.ts'
 import type { WordIndex } from './word-index/word-index.ts'
 
-export interface NodeParts extends TargetPorts, Pick<ReplicaRequestsPorts, 'files' | 'random' | 'putParts'> {
+/** A feature's part of `stats` and `status`. */
+export interface Reporter {
+  stats?(): Stats
+  warnings?(): string[]
+}
+
+export interface NodeParts extends Pick<TargetPorts, 'self' | 'peerOf'> {
   nickname: string
   version: string
   /** On this machine. */
   data: string
   downloadsFolder: string
   clock: Clock
-  store: Pick<EntryStore, 'search' | 'byCid' | 'count'>
   events: EventLog
   host: HostView
   reach: { facts(): ReachFacts }
   dht: DhtApi
-  contacts: Pick<Contacts, 'remember'>
   links: NeighbourLinks
-  /** What went over the streams of each protocol, and why some were reset. */
-  streams(): Stats
+  reporters: readonly Reporter[]
   supervisor: Supervisor
+  targets: Targets
+  holdings: Holdings
   shares: Shares
   /** The user waits for a search or a stream: hashing gives way for a moment. */
   onUserWaits?(): void
   added: Pick<AddedFiles, 'add'>
   catalog: CatalogSync
   searches: Searches
-  index: Pick<WordIndex, 'stats' | 'leave'>
+  index: Pick<WordIndex, 'leave'>
   finder: ProviderFinder
   downloads: Downloads
   sends: Pick<Sends, 'send'>
   receiving: Pick<Receiving, 'get' | 'open'>
-  replicas: Replicas
+  replicas: ReplicasApi
   mimeOf(name: string): string
   uploads: Uploads
   rates: TransferRates

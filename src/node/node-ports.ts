@@ -28,7 +28,6 @@ export interface HostView {
 export interface NeighbourLinks {
   neighbours(): Array<{ peer: PeerKey; rttMs: number | null }>
   nickname(peer: PeerKey): string | undefined
-  stats(): Record<string, number>
 }
 
 /** A row of a search, as far as `get N` needs it. */

@@ -2,7 +2,7 @@ import type { PeerKey } from '../base/ports.ts'
 import type { Stats, Status } from './api/api.ts'
 import type { NodeParts } from './node-parts.ts'
 import { reachView } from './reach/reach-view.ts'
-import { sumsOf, troublesOf } from './share/share-summary.ts'
+import { sumsOf } from './share/share-summary.ts'
 import { brieflyCached } from './timing/briefly-cached.ts'
 
 /** Asking the system for this machine's addresses takes twenty times as long as the rest of a status. */
@@ -26,8 +26,7 @@ export class NodeSummary {
 
   status(): Status {
     const { self, nickname, version, data, downloadsFolder, host, links, catalog } = this.#parts
-    const shares = this.#parts.shares.list()
-    const { count, files, bytes, pending } = sumsOf(shares)
+    const { count, files, bytes, pending } = sumsOf(this.#parts.shares.list())
     const { addresses, reachability, reach } = this.#place()
     return {
       peerId: self,
@@ -45,27 +44,11 @@ export class NodeSummary {
       reachability,
       reach,
       rates: this.#parts.rates,
-      warnings: [
-        ...host.warnings(),
-        ...catalog.warnings(),
-        ...this.#parts.downloads.warnings(),
-        ...troublesOf(shares),
-        ...this.#parts.replicas.warnings()
-      ]
+      warnings: this.#parts.reporters.flatMap(each => each.warnings?.() ?? [])
     }
   }
 
   stats(): Stats {
-    const { host, catalog, searches, index, links, streams, aggregates } = this.#parts
-    return {
-      shares: sumsOf(this.#parts.shares.list()),
-      ...host.stats(),
-      ...streams(),
-      catalogue: catalog.stats(),
-      search: searches.stats(),
-      index: index.stats(),
-      aggregate: aggregates.stats(),
-      links: links.stats()
-    }
+    return Object.assign({}, ...this.#parts.reporters.map(each => each.stats?.()))
   }
 }

@@ -41,10 +41,9 @@ import { NodeSummary } from './node-summary.ts'
 import { networkChecks } from './reach/network-checks.ts'
 import { EncryptedFiles } from './replicas/encrypted-files.ts'
 import { authorOf } from './replicas/replica-name.ts'
-import { ReplicaRequests } from './replicas/replica-requests.ts'
 import { withoutLink } from './search/search-request.ts'
 import { isInside } from './share/share-refusals.ts'
-import { Targets } from './targets.ts'
+import type { Targets } from './targets.ts'
 
 const ADDRESS_EXAMPLE = '/ip4/192.168.1.5/tcp/4801/p2p/12D3KooW…'
 
@@ -59,13 +58,12 @@ export class P2pNode implements NodeApi {
   constructor(parts: NodeParts) {
     this.dht = parts.dht
     this.#parts = parts
-    this.#targets = new Targets(parts, parts.rows)
+    this.#targets = parts.targets
     this.#summary = new NodeSummary(parts, peer => this.#targets.nickname(peer) ?? peer)
     const remember = async (link: string): Promise<void> =>
       void (await this.#targets.resolve(link, undefined))
     this.#encrypted = new EncryptedFiles({ ...parts, remember })
-    const linkTo = async (cid: string): Promise<string> => (await this.link(cid)).plainLink
-    this.replicas = new ReplicaRequests({ ...parts, linkTo, encrypted: this.#encrypted })
+    this.replicas = parts.replicas
   }
 
   status(): Status {
@@ -176,7 +174,7 @@ export class P2pNode implements NodeApi {
   }
 
   async openContent(request: ReadRequest, { signal, terminal }: AskOptions): Promise<Content> {
-    const { own, self, mimeOf, downloads } = this.#parts
+    const { holdings: own, self, mimeOf, downloads } = this.#parts
     if (isEncryptedLink(request.target))
       return await this.#encrypted.open(request, inner => this.openContent(inner, { signal }))
     if (isCode(request.target)) return await this.#parts.receiving.open(request, signal)

@@ -2,6 +2,7 @@
  * Nodes that look for one another on one machine, and what that costs: `lan-crowd.ts NODES SECONDS`, to be run in a network
  * namespace of its own. Prints a line of JSON.
  */
+
 import { createSocket } from 'node:dgram'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { networkInterfaces, tmpdir } from 'node:os'
@@ -11,6 +12,7 @@ import { generateKeyPair } from '@libp2p/crypto/keys'
 import makeMdns from 'multicast-dns'
 import pino from 'pino'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
+import { startFeatures } from '../../src/daemon/feature.ts'
 import { createNetwork, type Network } from '../../src/daemon/network.ts'
 import { EventLog } from '../../src/node/api/event-log.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -73,22 +75,8 @@ async function startNode(i: number, folder: string, closing: AsyncDisposableStac
     log: pino({ level: 'silent' })
   }
   const network = await createNetwork(context, datastore)
-  const { host, contacts, links, ownAddresses, view, supervisor, discovery } = network
-  await contacts.start()
-  closing.defer(() => contacts.stop())
-  await links.start(host)
-  closing.defer(async () => await links.stop())
-  await host.start()
-  closing.defer(async () => await host.stop())
-  await ownAddresses.start()
-  closing.defer(() => ownAddresses.stop())
-  await view.start()
-  closing.defer(() => view.stop())
-  discovery.start()
-  closing.defer(async () => await discovery.stop())
   const running = new AbortController()
-  await supervisor.start(running.signal)
-  closing.defer(async () => await supervisor.stop())
+  await startFeatures([network], closing, running.signal)
   closing.defer(() => running.abort())
   return network
 }

@@ -15,31 +15,19 @@ import type {
   RestoreEvent,
   RestoreRequest
 } from '../api/api.ts'
-import { EncryptedCopies, type EncryptedCopiesPorts, isEncryptedName } from './encrypted-copies.ts'
+import { isEncryptedName } from './encrypted-copies.ts'
 import { handOver } from './hand-over.ts'
 import type { HandOverPorts } from './hand-over-plan.ts'
 import { type PutPorts, put } from './puts.ts'
 import { type RestorePorts, restore } from './restore.ts'
 
-/** What only these requests need. */
-export type PutParts = Pick<HandOverPorts, 'originals' | 'proofs'> &
-  Pick<EncryptedCopiesPorts, 'scanner' | 'keys'>
-
-export type ReplicaRequestsPorts = Omit<
-  HandOverPorts & RestorePorts & EncryptedCopiesPorts,
-  keyof PutParts | 'encrypted'
-> & {
-  putParts: PutParts
-  encrypted?: unknown
-  linkTo(cid: string): Promise<string>
-}
+export type ReplicaRequestsPorts = HandOverPorts & RestorePorts & { linkTo(cid: string): Promise<string> }
 
 export class ReplicaRequests implements ReplicasApi {
-  readonly #ports: ReplicaRequestsPorts & HandOverPorts & RestorePorts & PutPorts
+  readonly #ports: ReplicaRequestsPorts & PutPorts
 
-  constructor(given: ReplicaRequestsPorts) {
-    const ports = { ...given, ...given.putParts }
-    this.#ports = { ...ports, encrypted: new EncryptedCopies(ports), linkOf: file => this.#linkOf(file) }
+  constructor(ports: ReplicaRequestsPorts) {
+    this.#ports = { ...ports, linkOf: file => this.#linkOf(file) }
   }
 
   put(request: PutRequest, { signal }: { signal: AbortSignal }): AsyncIterable<PutEvent> {

@@ -1,12 +1,20 @@
 import assert from 'node:assert/strict'
 import { Readable } from 'node:stream'
 import { P2pNode } from '../../../src/node/node.ts'
+import type { NodeParts } from '../../../src/node/node-parts.ts'
 import { ListedRows } from '../../../src/node/search/listed-rows.ts'
 import type { ShareWatcher } from '../../../src/node/share/share-ports.ts'
+import { troublesOf } from '../../../src/node/share/share-summary.ts'
+import { type TargetPorts, Targets } from '../../../src/node/targets.ts'
 import { ShareFixture } from '../../disk/share-fixture.ts'
 import { entry } from '../catalog/fixtures.ts'
 
 const signal = new AbortController().signal
+
+function nodeOf(given: object): P2pNode {
+  const parts = given as NodeParts & TargetPorts
+  return new P2pNode({ ...parts, targets: new Targets(parts, parts.rows) })
+}
 
 /** A node of which only the shares are more than a stand-in. */
 function nodeWith({ shares }: ShareFixture): P2pNode {
@@ -25,12 +33,11 @@ function nodeWith({ shares }: ShareFixture): P2pNode {
     links: { neighbours: () => [] },
     catalog: { status: () => ({}), warnings: () => [] },
     machine: { run: async () => [] },
-    downloads: { warnings: () => [] },
-    replicas: { warnings: () => [] },
+    reporters: [{ warnings: () => troublesOf(shares.list()) }],
     reach: { facts: () => ({ hasAddress: false, relays: [], isOnline: false }) },
     shares
   }
-  return new P2pNode(parts as unknown as ConstructorParameters<typeof P2pNode>[0])
+  return nodeOf(parts)
 }
 
 describe('P2pNode', () => {
@@ -118,7 +125,7 @@ describe('P2pNode', () => {
         }
       }
     }
-    const node = new P2pNode(parts as unknown as ConstructorParameters<typeof P2pNode>[0])
+    const node = nodeOf(parts)
     const search = (text: string, terminal: string) =>
       Array.fromAsync(node.search({ text }, { signal, terminal }))
     const get = (target: string, terminal?: string) =>
