@@ -1,0 +1,12 @@
+import assert from 'node:assert/strict'
+import fc from 'fast-check'
+import { runSequence } from './model/sequences.ts'
+
+describe('a random sequence of user actions and faults', function () {
+  this.timeout(300_000)
+
+  it('never reports false success and loses nothing', async () => {
+    const counts = await runSequence(fc.readConfigureGlobal().seed!, 20)
+    assert.ok(counts.size >= 4, `only these steps ran: ${[...counts.keys()]}`)
+  })
+})
