@@ -90,7 +90,7 @@ interface Shown {
 function shownOf({ name, size, wanted, copies, holders, state, reason }: Replica): Shown {
   const bytesDone = holders.reduce((sum, { bytes }) => sum + bytes, 0)
   const text = `${copies} of ${wanted} copies, ${formatBytes(bytesDone)} of ${formatBytes(size * wanted)}${reason === undefined ? '' : `, ${safe(reason)}`}`
-  return { name, size: size * wanted, bytesDone, state, text }
+  return { name, size: size * wanted, bytesDone, state: reason ?? state, text }
 }
 
 function placesText({ name, wanted, copies, holders, reason = NO_ROOM }: Replica): string {

@@ -162,8 +162,8 @@ export class HolderPolls {
     if (isGone && (verdict === 'failed' || (polledAt !== undefined && checkedAt === null)))
       placer.onGaveUp(file, holder.peer)
     if (isGone || polledAt === undefined) placer.request(file)
-    if (isGone || awayMs > 0 || hasAll !== holder.hasAll) files.changed(file)
-    else if (bytes !== holder.bytes) files.progressed(file)
+    if (isGone || awayMs > 0 || verdict !== holder.verdict) files.changed(file)
+    else if (bytes !== holder.bytes || hasAll !== holder.hasAll) files.progressed(file)
     else if (polledAt === undefined) files.notify(file)
   }
 

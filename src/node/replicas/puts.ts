@@ -1,8 +1,9 @@
 /**
  * put: shares a file or folder in place, and has other nodes keep verified copies.
  */
+import { isDeepStrictEqual } from 'node:util'
 import type { KeptFile } from '../../replicas/index.ts'
-import type { PutEvent, PutRequest } from '../api/api.ts'
+import type { PutEvent, PutRequest, Replica } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
 import type { EncryptedCopies } from './encrypted-copies.ts'
 import type { Originals } from './originals.ts'
@@ -41,10 +42,12 @@ export async function* put(
       reason: `only its name: the same content was put from too many paths, such as ${file.order.name}`
     })
   const outcome = { link: await linkOf(file), leftOut }
-  let first: typeof outcome | undefined = outcome
+  let last: Replica | undefined
   for await (const _ of caretaker.secure([file], 'put', signal)) {
-    yield { type: 'progress', ...(await replicas.view(file)), ...first }
-    first = undefined
+    const view = await replicas.view(file)
+    if (!isDeepStrictEqual(view, last))
+      yield { type: 'progress', ...view, ...(last === undefined && outcome) }
+    last = view
   }
   if (!files.isActive(file)) throw conflict(`${original.name} was dropped while it was being put`)
   const replica = await replicas.view(file)
