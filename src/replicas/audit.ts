@@ -8,6 +8,9 @@ import type { Holder, KeptFile } from './kept-file.ts'
 /** What the audits of one holder may cost per `checkMs`. Guesses, small for a home server's disk and line. */
 const BUDGET = { rehashedBytes: 4 * 1024 ** 3, sentBytes: 32 * BLOCK_BYTES, copies: 1_000 }
 
+/** A holder rehashes a copy on its own after this many audit intervals without a request. */
+const MISSED_AUDITS = 4
+
 /** An audit in progress. */
 export interface Audit {
   /** Becomes `checkedAt`. Null for an audit without a rehash, which vouches for no point in time. */
@@ -66,4 +69,18 @@ export function isAuditDue(
   intervalMs: number
 ): boolean {
   return audit === undefined && (verdict === undefined || (hasAll && Math.abs(now - auditedAt) >= intervalMs))
+}
+
+/** The copies that a holder rehashes on its own, because their authors are away or never ask. */
+export function unaudited<File extends KeptFile>(
+  copies: readonly File[],
+  now: number,
+  checkMs: number
+): File[] {
+  const bytes = copies.reduce((sum, { order }) => sum + order.size, 0)
+  const intervalMs =
+    MISSED_AUDITS * checkMs * Math.max(1, bytes / BUDGET.rehashedBytes, copies.length / BUDGET.copies)
+  return copies.filter(
+    ({ copy }) => copy?.hasAll === true && Math.abs(now - (copy.rehashedAt ?? copy.since)) >= intervalMs
+  )
 }

@@ -5,7 +5,8 @@ export {
   type Holding,
   isAuditDue,
   SAMPLES,
-  type Sample
+  type Sample,
+  unaudited
 } from './audit.ts'
 export {
   addHolder,

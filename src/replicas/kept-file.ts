@@ -52,6 +52,8 @@ export interface OwnCopy {
   hasAll: boolean
   /** It may have been complete, so what remains may be the last copy: a failed fetch must not delete it. */
   isRepair?: boolean | undefined
+  /** When it last passed a rehash. */
+  rehashedAt?: number | undefined
   since: number
   /** Until then somebody counts on it. */
   leaseUntil: number

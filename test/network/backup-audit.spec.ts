@@ -28,6 +28,15 @@ describe('audits of copies', () => {
     assert.deepEqual([ben.held().length, cem.held().length], [31, 31])
   })
 
+  it('are run by the holder itself when nobody asks for them', async () => {
+    const ben = await net.start('ben', { ...HOLDER, ...FAST })
+    const ana = await net.start('ana')
+    await ana.backUp(await net.write('thesis.txt'))
+    const [copy = ''] = ben.held()
+    net.rot(copy)
+    await eventually(async () => (await readFile(copy, 'utf8')) === 'thesis.txt', WITHIN)
+  })
+
   it('keep a damaged last copy, and count it again once it is repaired', async () => {
     const replicaTimes = { ...FAST.replicaTimes, reserveMs: 100 }
     let ben = await net.start('ben', HOLDER)

@@ -13,7 +13,8 @@ import {
   type OwnCopy,
   type Pledge,
   SAMPLES,
-  sizeOf
+  sizeOf,
+  unaudited
 } from '../../replicas/index.ts'
 import type {
   DropItem,
@@ -78,9 +79,13 @@ export class Copies {
     await this.#removals.idle()
   }
 
-  /** Resumes unfinished fetches and failed repairs. */
-  resume(): void {
-    for (const file of this.#ports.files.copies()) if (!file.copy.hasAll) this.#jobs.fetch(file)
+  /** Resumes unfinished fetches and failed repairs, and rehashes the copies that nobody audits. */
+  review(): void {
+    const { files, clock, options } = this.#ports
+    const copies = files.copies()
+    for (const file of copies) if (!file.copy.hasAll) this.#jobs.fetch(file)
+    for (const file of unaudited(copies, clock.now(), options.checkMs))
+      if (this.#jobs.rehashState(file) !== 'running') this.#jobs.rehash(file)
   }
 
   async onOffer(

@@ -112,7 +112,10 @@ export class CopyJobs {
     try {
       if (signal.aborted || !file.copy.hasAll) return
       jobs.hasPassed = await this.#ports.disk.verify(file.order, signal)
-      if (!jobs.hasPassed) this.#repair(file)
+      signal.throwIfAborted()
+      if (!jobs.hasPassed) return this.#repair(file)
+      file.copy.rehashedAt = this.#ports.clock.now()
+      this.#ports.files.changed(file)
     } catch (error) {
       if (signal.aborted) return
       this.#ports.onError(error)

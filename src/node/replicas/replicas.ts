@@ -304,7 +304,7 @@ export class Replicas implements ReplicaServer {
   }
 
   async #review(): Promise<void> {
-    this.#copies.resume()
+    this.#copies.review()
     this.#tombstones.deliver()
     this.caretaker.review()
     const lost: KeptFile[] = []

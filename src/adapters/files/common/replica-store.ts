@@ -27,6 +27,7 @@ const SAVED = z.object({
     .object({
       hasAll: z.boolean(),
       isRepair: z.boolean().optional(),
+      rehashedAt: z.number().optional(),
       since: z.number(),
       leaseUntil: z.number(),
       bytes: z.number(),
