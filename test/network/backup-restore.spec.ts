@@ -46,14 +46,19 @@ describe('restoring and dropping copies', () => {
     }
   })
 
-  it('finds a holder that is not connected through the catalog', async () => {
+  it('reports the copies of a holder that only the catalog knows, and restores them once it is reachable', async () => {
     const ben = await net.start('ben', HOLDER)
     let ana = await net.start('ana')
     const { cid } = await ana.backUp(await net.write('ana/thesis.txt'))
     await net.loseDisk(ana)
     const hub = await net.start('hub', {}, [ben])
-    ana = await net.start('ana', { dial: true, maxNeighbours: 1 }, [hub])
-    await eventually(async () => (await ana.replica(cid))?.state === 'safe', WITHIN)
+    ana = await net.start('ana', {}, [hub])
+    await eventually(async () => (await ana.status()).catalogue.entries === 1, WITHIN)
+    const { code, err } = await ana.cli('replicas', '--restore', net.path('back'))
+    assert.equal(code, 9)
+    assert.match(err, new RegExp(`thesis.txt.*p2pnode get ${cid}`))
+    await ana.connect(ben.address)
+    assert.equal((await ana.cli('replicas', '--restore', net.path('back'))).code, 0)
   })
 
   it('tells an offline holder of a drop after both have restarted', async () => {

@@ -125,7 +125,7 @@ export const restoreEventSchema = z.discriminatedUnion('type', [
     renamed: downloadSchema.shape.renamed
   }),
   versionSchema.extend({ type: z.literal('failed'), reason: z.string() }),
-  /** `unlisted`: connected holders that did not send their list. */
+  /** `unlisted`: holders that did not send their list. */
   z.object({ type: z.literal('done'), restored: z.number(), failed: z.number(), unlisted: z.array(peerId) })
 ])
 export type RestoreEvent = z.infer<typeof restoreEventSchema>

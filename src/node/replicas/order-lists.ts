@@ -3,11 +3,14 @@
  * alone, and finds the holders that were added while the author was away.
  */
 import type { PeerKey } from '../../base/ports.ts'
+import { setMostRecent } from '../../base/set-most-recent.ts'
 import { addHolder, MAX_COPIES_HELD } from '../../replicas/index.ts'
+import type { Entry } from '../../wire/entry.ts'
 import { MAX_CONTROL_FRAME_BYTES, MAX_COPIES, MAX_KEEP_ITEMS } from '../../wire/limits.ts'
 import type { ListedItem } from '../../wire/replica-message.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import type { ReplicaContext } from './replica-context.ts'
+import { authorOf } from './replica-name.ts'
 import type { Tombstones } from './tombstones.ts'
 
 /** Encoded size of an item without its envelope, at most. */
@@ -17,9 +20,17 @@ const MAX_LISTED = 2 * MAX_COPIES_HELD
 /** Holders of one file beyond which further claims are ignored. */
 const MAX_HOLDERS = 2 * MAX_COPIES
 
+/** A catalog entry that claims to be a copy of a put of this node. Unlike an order, anybody can make one. */
+export interface AnnouncedCopy {
+  provider: PeerKey
+  entry: Entry
+}
+
 export class OrderLists {
   readonly #ports: ReplicaContext & { tombstones: Tombstones }
   readonly #reads = new TaskLanes<PeerKey>(1)
+  /** By cid. */
+  readonly #announced = new Map<string, AnnouncedCopy>()
 
   constructor(ports: ReplicaContext & { tombstones: Tombstones }) {
     this.#ports = ports
@@ -48,6 +59,37 @@ export class OrderLists {
       bytes += ITEM_BYTES + envelope.length
       return bytes <= MAX_CONTROL_FRAME_BYTES
     })
+  }
+
+  /** @returns whether `provider` announces copies for this node that it is not known to hold */
+  noteAnnounced(provider: PeerKey, entries: readonly Entry[]): boolean {
+    const { files, self } = this.#ports
+    const unknown = entries.filter(
+      ({ cid, path }) =>
+        provider !== self &&
+        authorOf({ path }) === self &&
+        path.split('/').length === 2 &&
+        files.get({ cid, author: self })?.holders.some(({ peer }) => peer === provider) !== true
+    )
+    for (const entry of unknown)
+      setMostRecent(this.#announced, entry.cid, { provider, entry }, MAX_COPIES_HELD)
+    return unknown.length > 0
+  }
+
+  /** Announced copies for which this node has neither an order nor a revocation. */
+  unrecovered(): AnnouncedCopy[] {
+    const { files, tombstones, self: author } = this.#ports
+    return [...this.#announced].flatMap(([cid, copy]) =>
+      (files.get({ cid, author }) ?? tombstones.get({ cid, author })) ? [] : copy
+    )
+  }
+
+  /** Reads the lists of all connected or announced holders. @returns the peers whose list did not arrive */
+  async readAll(): Promise<PeerKey[]> {
+    const connected = (await this.#ports.links.candidates()).map(({ peer }) => peer)
+    const peers = [...new Set([...connected, ...this.unrecovered().map(({ provider }) => provider)])]
+    const arrived = await Promise.all(peers.map(peer => this.read(peer)))
+    return peers.filter((_, i) => !arrived[i])
   }
 
   /** Merges a peer's list into that of this node. @returns whether the whole list arrived */

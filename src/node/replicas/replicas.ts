@@ -13,7 +13,7 @@ import {
   type ReplicaOptions
 } from '../../replicas/index.ts'
 import type { BlockSource } from '../../swarm/index.ts'
-import type { EntryKey } from '../../wire/entry.ts'
+import type { Entry } from '../../wire/entry.ts'
 import type { KeptItem, ReplicaMessage } from '../../wire/replica-message.ts'
 import { decodeOrder, decodeRevocation, encodeOrder, encodeRevocation } from '../../wire/replica-order.ts'
 import type { Replica, Replicas as ReplicaList } from '../api/api.ts'
@@ -36,7 +36,6 @@ import type {
 } from './ports.ts'
 import { ReplicaClient } from './replica-client.ts'
 import type { ReplicaContext } from './replica-context.ts'
-import { authorOf } from './replica-name.ts'
 import { isLost, LOST_REASON, type ViewPorts, viewOf } from './replica-view.ts'
 import { signer } from './signer.ts'
 import { type Tombstone, Tombstones } from './tombstones.ts'
@@ -75,13 +74,13 @@ export interface ReplicasPorts extends Reporting {
 export class Replicas implements ReplicaServer {
   readonly files: KeptFiles
   readonly orders: OwnOrders
+  readonly lists: OrderLists
   readonly caretaker: Caretaker
   readonly #ports: ReplicasPorts
   readonly #context: ReplicaContext
   readonly #viewPorts: ViewPorts
   readonly #tombstones: Tombstones
   readonly #copies: Copies
-  readonly #lists: OrderLists
   readonly #rates = new PeerBuckets(REQUEST_RATE, MAX_LIMITED_PEERS)
   readonly #stopping = new AbortController()
   readonly #ready = Promise.withResolvers<void>()
@@ -114,7 +113,7 @@ export class Replicas implements ReplicaServer {
       pledge: pledge ?? { size: 0, forAll: false },
       named: new Set(pledge?.peers)
     })
-    this.#lists = new OrderLists({ ...context, tombstones })
+    this.lists = new OrderLists({ ...context, tombstones })
     this.files = context.files
     this.orders = new OwnOrders({ ...context, tombstones, random, pathIdOf })
     this.caretaker = new Caretaker({ ...context, tombstones, isServed })
@@ -142,7 +141,7 @@ export class Replicas implements ReplicaServer {
     this.#stopping.abort(nodeStops())
     await this.#running
     await this.#ports.links.serve(undefined)
-    for (const part of [this.caretaker, this.#lists, this.#tombstones, this.#copies]) await part.idle()
+    for (const part of [this.caretaker, this.lists, this.#tombstones, this.#copies]) await part.idle()
     await this.#ports.disk.stop()
     await this.files.close()
   }
@@ -180,27 +179,15 @@ export class Replicas implements ReplicaServer {
         await this.#copies.onDrop(from, request.items)
         return { type: 'kept', items: request.items.map(() => ({ state: 'gone', bytes: 0 })) }
       case 'list':
-        return { type: 'listed', items: this.#lists.page(from, request.after) }
+        return { type: 'listed', items: this.lists.page(from, request.after) }
       default:
         return undefined
     }
   }
 
   /** The catalog reveals holders that this node neither knows nor is connected to. */
-  onEntries(provider: PeerKey, entries: readonly EntryKey[]): void {
-    const { self } = this.#ports
-    const isUnknownCopy = (entry: EntryKey): boolean =>
-      authorOf(entry) === self &&
-      entry.path.split('/').length === 2 &&
-      this.orders.get(entry.cid)?.holders.some(({ peer }) => peer === provider) !== true
-    if (provider !== self && entries.some(isUnknownCopy)) this.#newcomers.add(provider)
-  }
-
-  /** Merges the lists of all connected holders into that of this node. @returns the peers whose list did not arrive */
-  async recover(signal: AbortSignal): Promise<PeerKey[]> {
-    const peers = (await this.#ports.links.candidates()).map(({ peer }) => peer)
-    const arrived = await abortable(Promise.all(peers.map(peer => this.#lists.read(peer))), signal)
-    return peers.filter((_, i) => !arrived[i])
+  onEntries(provider: PeerKey, entries: readonly Entry[]): void {
+    if (this.lists.noteAnnounced(provider, entries)) this.#newcomers.add(provider)
   }
 
   warnings(): string[] {
@@ -271,7 +258,7 @@ export class Replicas implements ReplicaServer {
       every(idleMs, uptime, elapsedMs => this.#copies.tick(Math.min(elapsedMs, options.pollMs))),
       every(options.pollMs, uptime, () => this.#review()),
       every(options.checkMs, uptime, async () => {
-        for (const { peer } of await links.candidates()) this.#lists.readInBackground(peer)
+        for (const { peer } of await links.candidates()) this.lists.readInBackground(peer)
       })
     ]
     while (!signal.aborted) {
@@ -299,7 +286,7 @@ export class Replicas implements ReplicaServer {
     if (this.#newcomers.size === 0) return
     this.#tombstones.deliver(this.#newcomers)
     this.caretaker.onConnected(this.#newcomers)
-    for (const peer of this.#newcomers) this.#lists.readInBackground(peer)
+    for (const peer of this.#newcomers) this.lists.readInBackground(peer)
     this.#newcomers.clear()
   }
 

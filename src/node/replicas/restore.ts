@@ -2,6 +2,7 @@
  * Fetches everything that this node has put into one folder. Nothing there is overwritten.
  */
 import { basename, dirname, extname, isAbsolute, join } from 'node:path'
+import { abortable } from '../../base/abort.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { KeptFile, Version } from '../../replicas/index.ts'
 import type { RestoreEvent, RestoreRequest } from '../api/api.ts'
@@ -40,7 +41,7 @@ export async function* restore(
     throw badInput('folder', `${folder} is inside the data folder of this node`)
   if ((await ports.files.stat(folder))?.isFolder === false)
     throw badInput('folder', `${folder} is not a folder`)
-  const unlisted = await ports.replicas.recover(signal)
+  const unlisted = await abortable(ports.replicas.lists.readAll(), signal)
   const names = new RestoredNames(ports.files)
   const counts = { restored: 0, failed: 0 }
   for (const item of await itemsOf(ports))
@@ -48,6 +49,15 @@ export async function* restore(
       if (event.type === 'restored' || event.type === 'failed') counts[event.type]++
       yield event
     }
+  for (const {
+    provider,
+    entry: { cid, name, size, modified }
+  } of ports.replicas.lists.unrecovered()) {
+    if (!unlisted.includes(provider)) continue
+    counts.failed++
+    const reason = `${provider} announces it as yours, but sent no signed order; if you trust that node: p2pnode get ${cid}`
+    yield { type: 'failed', cid, name, size, putAt: modified, isOld: false, reason }
+  }
   yield { type: 'done', ...counts, unlisted }
 }
 
