@@ -83,6 +83,17 @@ describe('leave', () => {
     assert.equal(ben.held('small.txt').length, 1)
   })
 
+  it('neither reports an encrypted put as left out nor copies it twice', async () => {
+    const ben = await net.start('ben', HOLDER)
+    const ana = await net.start('ana')
+    await ana.backUp(await net.write('diary.txt'), { encrypt: true })
+    for (const allShares of [false, true]) {
+      const last = await ana.handOver({ allShares })
+      assert.deepEqual(last.type === 'done' && last.leftOut, [])
+    }
+    assert.equal(ben.held().length, 1)
+  })
+
   it('ends when its node stops', async () => {
     await net.start('ben', HOLDER)
     const ana = await net.start('ana', { rates: { upload: 10_000 } })

@@ -1,6 +1,7 @@
 /**
  * Decides what a leaving node hands over, and records what it cannot or will not.
  */
+import { basename } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import type { EntryStore } from '../../catalog/index.ts'
 import { type KeptFile, MAX_COPIES_HELD, SAMPLES } from '../../replicas/index.ts'
@@ -41,9 +42,13 @@ export class HandOverPlan {
   readonly #contents = new Map<string, string[]>()
   /** The shares as they were ordered, or found at a provider. */
   readonly #covered: Array<{ original: Original; provider: PeerKey | undefined }> = []
+  /** Names of their copies. */
+  readonly #encryptedPuts: ReadonlySet<string>
 
   constructor(ports: HandOverPorts) {
     this.#ports = ports
+    const own = this.files().filter(({ copy }) => copy === undefined)
+    this.#encryptedPuts = new Set(own.map(({ order }) => order.name).filter(isEncryptedName))
   }
 
   /** Own puts, and copies for others that are or were complete. */
@@ -70,13 +75,16 @@ export class HandOverPlan {
   /** Names what the existing puts do not cover. */
   async skipShares(signal: AbortSignal): Promise<void> {
     const { replicas, originals, shares } = this.#ports
-    for (const { path, cid, to } of shares.list())
-      if (cid === null || replicas.orders.get(cid) === undefined)
-        this.excluded.set(
-          path,
-          to === 'all' ? 'shared, but not put as it is now; --all-shares hands it over' : 'a restricted share'
-        )
-      else await this.#cover({ cid, path }, signal)
+    for (const { path, cid, to, files } of shares.list()) {
+      const isPut = cid !== null && replicas.orders.get(cid) !== undefined
+      if (cid !== null && (isPut || (to === 'all' && files <= this.#encryptedPuts.size)))
+        await this.#cover({ cid, path }, signal)
+      if (isPut || (cid !== null && this.#hasOnlyEncryptedPuts(cid))) continue
+      this.excluded.set(
+        path,
+        to === 'all' ? 'shared, but not put as it is now; --all-shares hands it over' : 'a restricted share'
+      )
+    }
     for (const { path, order } of this.files()) {
       if (path === undefined || isEncryptedName(order.name) || this.#contents.has(order.cid)) continue
       const now = await originals.locate(path)
@@ -121,6 +129,7 @@ export class HandOverPlan {
     await this.#cover(original, signal)
     if (this.#contents.get(original.cid)?.length === 0)
       return void this.excluded.set(path, 'it contains no shared files')
+    if (this.#hasOnlyEncryptedPuts(original.cid)) return
     const known = replicas.orders.get(original.cid)
     const provider = known === undefined ? await this.#provenProvider(original.cid, signal) : undefined
     if (provider === undefined && (known === undefined || !replicas.orders.isLatest(known, path)))
@@ -132,6 +141,11 @@ export class HandOverPlan {
     const { files, leftOut } = await this.#ports.originals.coverage(original, signal)
     this.#contents.set(original.cid, files)
     for (const { path, reason } of leftOut) this.excluded.set(path, reason)
+  }
+
+  /** The folder of encrypted copies needs no copy of its own: each file in it was put. */
+  #hasOnlyEncryptedPuts(cid: string): boolean {
+    return this.#contents.get(cid)?.every(path => this.#encryptedPuts.has(basename(path))) === true
   }
 
   /** The catalog only suggests providers. One counts when it has served every block. */
