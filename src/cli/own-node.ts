@@ -32,9 +32,16 @@ export interface CommandNode extends AsyncDisposable {
 export function addOwnNodeOptions(command: Command): Command {
   return command
     .option('--bootstrap <addr>', 'a node that both sides can reach: HOST:PORT (repeatable)', collect)
-    .option('--listen <addr>', 'when no node runs: where to listen, as a multiaddr (repeatable)', collect)
-    .option('--no-lan', 'when no node runs: do not look for nodes on the LAN')
-    .option('--relay <size|off>', 'when no node runs: how much to pass on for others behind routers')
+    .option(
+      '--listen <addr>',
+      'for a code without a running node: where to listen, as a multiaddr (repeatable)',
+      collect
+    )
+    .option('--no-lan', 'for a code without a running node: do not look for nodes on the LAN')
+    .option(
+      '--relay <size|off>',
+      'for a code without a running node: how much to pass on for others behind routers'
+    )
 }
 
 /**
@@ -97,8 +104,9 @@ async function applyFlags(
   if (flags.lan === false || flags.listen !== undefined || flags.relay !== undefined)
     out.note(t`a node is running already: --listen, --no-lan and --relay change nothing`)
   if (flags.bootstrap === undefined) return
+  const { peerId } = await client.ask<Status>('GET', '/status')
   for (const address of daemonOptions(flags, dataFolder, world).bootstrap)
-    await client.ask('POST', '/peers', { body: { address } })
+    if (!address.endsWith(peerId)) await client.ask('POST', '/peers', { body: { address } })
 }
 
 /** @param cleanUp - runs after the node has stopped, or has failed to start */

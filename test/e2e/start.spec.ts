@@ -369,7 +369,10 @@ describe('p2pnode start', function () {
       const entries = async (): Promise<number> => (await api.status()).catalogue.entries
       await eventually(async () => (await entries()) === 1, { within: 20_000, what: 'the poem is known' })
       const { code, objects } = await ann.cli('leave')
-      assert.deepEqual([code, objects], [0, [{ left: true }]])
+      assert.partialDeepStrictEqual(
+        { code, objects },
+        { code: 0, objects: [{ left: true, leftOut: [{ path }] }] }
+      )
       assert.deepEqual(await ann.run.ended, { code: 0, signal: null })
       await eventually(async () => (await entries()) === 0, { within: 2_000, what: 'the poem is forgotten' })
       assert.equal((await bob.cli('search', 'poem', '--timeout', '2s')).code, 3)

@@ -1,8 +1,10 @@
 /**
  * What downloads leave on disk, what they report, and what the node serves afterwards.
  */
+
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
+import { rmSync } from 'node:fs'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import { ctrFrom, formatEncryptedLink } from '../../src/encryption/index.ts'
@@ -76,6 +78,28 @@ describe('a download', () => {
     })
     assert.deepEqual(renames(await getter.get({ target, onExists: 'overwrite' })), [])
     assert.equal((await readTree(path))['figures.csv'], 'new')
+  })
+
+  it('charges small files to the rate limit by their size', async () => {
+    const net = test.use(await Testnet.start({ nodes: 2, node: { rates: { download: 1 } } }))
+    const tree = { a: '1', b: '2', c: '3', d: '4' }
+    const { link } = await shared(net.node(0), 'small', tree)
+    for (const name of ['a', 'b', 'c'])
+      await net
+        .node(1)
+        .get({ target: (await net.node(0).link(join(net.node(0).folder, 'small', name))).link })
+    assert.deepEqual(await readTree((await net.node(1).get({ target: link })).path), tree)
+  })
+
+  it('names a saved file that was deleted before the folder was complete', async () => {
+    const net = test.use(await Testnet.start({ nodes: 2, node: { rates: { download: 2 * MIB } } }))
+    const { link: target } = await shared(net.node(0), 'mixed', { small: 'x', large: randomBytes(3 * MIB) })
+    const onProgress = ({ path }: Download) => rmSync(join(path, 'small'), { force: true })
+    await assert.rejects(
+      net.node(1).get({ target }, { onProgress }),
+      /small changed or disappeared on this disk/
+    )
+    assert.equal((await readTree((await net.node(1).get({ target })).path)).small, 'x')
   })
 
   it('keeps apart long names that differ only at the end', async () => {

@@ -95,7 +95,7 @@ describe('a folder that is fetched, on the disk', () => {
     const folder = folderOf(files)
     await using seed = await startSeed(
       [servedFolder(folder), ...Object.values(files).map(file => served(file))],
-      { bytesPerSecond: 6_000_000 }
+      { bytesPerSecond: 1_500_000 }
     )
     await using getter = await startGetter([seed])
     const getting = fetched(getter, folder.cid)

@@ -60,6 +60,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
   })
   const { keep = false, web = false, withSecrets = false } = flags
   using slowScan = setTimeout(() => out.note(t`listing the files`), SLOW_SCAN_MS)
+  let hasSentAll = false
   try {
     for await (const event of node.client.events<SendEvent>('POST', '/sends', {
       body: { paths, keep, ...(web && { web }), ...(withSecrets && { secrets: true }) }
@@ -76,12 +77,13 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
         continue
       }
       news.tell(event)
+      hasSentAll = event.receivers.some(({ hasAll }) => hasAll)
       if (event.type === 'done') return EXIT.done
-      progress.show(shownOf(event, keep))
+      progress.show(shownOf(event, flags))
     }
   } catch (error) {
-    // This is how one that is kept ends.
-    if (!keep || !signal.aborted) throw error
+    // Ctrl-C is the normal end of --keep, and of the wait for a browser's second request.
+    if (!(keep || hasSentAll) || !signal.aborted) throw error
     out.event({ type: 'done' })
     return EXIT.done
   } finally {
@@ -107,7 +109,7 @@ async function showAddress({ out, world }: Context, url: string): Promise<void> 
   world.stdout.write(`${safe(url)}\n`)
   const code = world.stdout.isTTY === true && !out.quiet ? await qrCode([url], world.stdout) : undefined
   if (code !== undefined) world.stdout.write(code)
-  out.note(t`scan or type this with a phone in the same network, which needs no program`)
+  out.note(t`open this address on a phone on the same network; no app is needed`)
   out.note(t`it is not encrypted: anyone on this network can intercept it`)
 }
 
@@ -120,7 +122,10 @@ interface Shown {
 }
 
 /** The one to whom it goes now, or what is waited for. */
-function shownOf({ name, size, state, hashing, isPaused, receivers }: SendProgress, keep: boolean): Shown {
+function shownOf(
+  { name, size, state, hashing, isPaused, receivers }: SendProgress,
+  { keep, web }: SendFlags
+): Shown {
   const receiver = receivers.find(({ hasAll, isThere }) => isThere && !hasAll)
   const shown = { name, size, bytesDone: receiver?.bytes ?? 0, state }
   if (receiver !== undefined && size !== null) {
@@ -129,7 +134,8 @@ function shownOf({ name, size, state, hashing, isPaused, receivers }: SendProgre
   }
   if (!keep && receivers.some(({ hasAll }) => hasAll))
     return { ...shown, state: 'sent', text: t`waiting 30 s in case the browser requests it again` }
-  if (state !== 'hashing') return { ...shown, text: t`waiting for somebody with the code` }
+  if (state !== 'hashing')
+    return { ...shown, text: web ? t`waiting for a browser` : t`waiting for somebody with the code` }
   if (isPaused) return { ...shown, state: 'paused', text: t`waiting, because hashing is paused on this node` }
   const isMoving = hashing !== null && hashing.bytesDone > 0
   return { ...shown, text: isMoving ? t`reading: ${hashProgressText(hashing)}` : t`reading` }
@@ -151,7 +157,7 @@ class News {
   tell({ name, errors, receivers, wrongCodes }: SendProgress): void {
     if (wrongCodes > 0)
       this.#once(t`wrong codes tried: ${wrongCodes}; the code expires after 5 wrong attempts`)
-    const except = errors.length > 0 ? t` (without what is listed above as not sent)` : ''
+    const except = errors.length > 0 ? t` (except the items listed above)` : ''
     for (const receiver of receivers) {
       const { hasAll, isBrowser, isThere, problem, warning } = receiver
       const who = safe(nameOf(receiver))
@@ -171,16 +177,21 @@ class News {
 }
 
 /** What comes out of a pipe, as a file that goes with the command. @throws CliError when there is none */
-async function pipedFile({ world, signal }: Context): Promise<{ path: string } & AsyncDisposable> {
+async function pipedFile({ out, world, signal }: Context): Promise<{ path: string } & AsyncDisposable> {
   const { stdin } = world
   if (stdin.isTTY === true) throw new CliError('usage', 'name a file or folder to send', { field: 'path' })
   const folder = await mkdtemp(join(tmpdir(), 'p2pnode-send-'))
   const dispose = async () => await rm(folder, { recursive: true, force: true })
   try {
     const path = join(folder, 'piped')
+    using _slow = setTimeout(
+      () => out.note(t`reading standard input; the code follows when it ends`),
+      SLOW_SCAN_MS
+    )
     await pipeline(stdin, createWriteStream(path, { mode: 0o600 }), { signal })
     const { size } = await stat(path)
-    if (size === 0) throw new CliError('usage', 'name a file or folder to send', { field: 'path' })
+    if (size === 0)
+      throw new CliError('usage', 'standard input is empty; name a file or folder to send', { field: 'path' })
     const isText = size <= MAX_TEXT_BYTES && isUtf8(await readFile(path))
     const named = isText ? join(folder, 'text.txt') : path
     if (isText) await rename(path, named)

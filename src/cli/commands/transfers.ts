@@ -41,7 +41,7 @@ export function addTransferCommands(program: Command, run: Runner): void {
   const getting = program
     .command('get <cid-link-or-row...>')
     .description('download from everyone who has it; with a code, from the one who sends it')
-    .option('-o, --output <path>', 'where to save it; a folder keeps the name of the file')
+    .option('-o, --output <path>', 'destination path, or a folder to save into')
     .option('--on-exists <how>', 'rename, skip, overwrite or fail (rename)')
     .option('--only <pattern>', 'only matching files of a folder: *.jpg, docs/** (repeatable)', collect)
     .option('--sequential', 'download from beginning to end')
@@ -155,7 +155,7 @@ async function download(
     if (error instanceof CliError && error.code === 'incomplete') throw error
     if (owner !== 'user') {
       if (running !== undefined && (owner === 'this-command' || signal.aborted))
-        out.note(t`what has come is kept; to go on, type the same again`)
+        out.note(t`partial download kept; run the same command to resume`)
     } else if (running !== undefined && (signal.aborted || (await goesOn(node, running.id)))) {
       out.note(t`the download continues in the background; see: p2pnode downloads`)
       out.note(t`cancel it with: p2pnode cancel ${running.id}`)

@@ -107,7 +107,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{} has arrived: {}': '{} ha llegado: {}',
   '{} was sent to {}': '{} se envió a {}',
   '{} is sent as {}': '{} se envía como {}',
-  ' (without what is listed above as not sent)': ' (salvo lo indicado arriba como sin enviar)',
+  ' (except the items listed above)': ' (salvo lo indicado arriba como sin enviar)',
   'waiting for the sender': 'esperando a quien lo envía',
   'no answer yet: the sender may be offline, or still reading its files':
     'aún sin respuesta: quien envía puede estar desconectado, o leyendo sus archivos',
@@ -116,14 +116,14 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'listing the files': 'listando los archivos',
   'waiting 30 s in case the browser requests it again': 'esperando 30 s por si el navegador lo pide de nuevo',
   'a browser at {}': 'un navegador en {}',
-  'scan or type this with a phone in the same network, which needs no program':
+  'open this address on a phone on the same network; no app is needed':
     'escanéalo o escríbelo en un móvil de la misma red: no necesita ningún programa',
   'it is not encrypted: anyone on this network can intercept it':
     'no va cifrado: otros en esta red podrían leerlo',
   'not sent: {}: {}': 'sin enviar: {}: {}',
   'wrong codes tried: {}; the code expires after 5 wrong attempts':
     'códigos erróneos probados: {}; con el quinto este deja de valer',
-  'what has come is kept; to go on, type the same again':
+  'partial download kept; run the same command to resume':
     'lo recibido se conserva; para seguir, escribe lo mismo otra vez',
 
   // Searches
@@ -154,9 +154,12 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'no downloads': 'no hay descargas',
   '{} already exists with different content; saved the new one as {}':
     '{} ya existe con otro contenido; el nuevo se guardó como {}',
-  '{} is not a safe name on every system; saved as {}':
-    '{} no es un nombre seguro en todos los sistemas; se guardó como {}',
+  '{} would be invalid or clash with another name on some systems; saved as {}':
+    '{} no es un nombre válido o único en algunos sistemas; se guardó como {}',
   'skipped {}: it already exists': 'se omitió {}: ya existe',
+  'waiting for a browser': 'esperando a un navegador',
+  'reading standard input; the code follows when it ends':
+    'leyendo la entrada estándar; el código aparecerá cuando termine',
   'paused: {}; it continues as soon as that is solved': 'en pausa: {}; continúa en cuanto eso se resuelva',
   'the download continues in the background; see: p2pnode downloads':
     'la descarga continúa en segundo plano; mírala con: descargas',

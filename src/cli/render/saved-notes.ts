@@ -11,7 +11,7 @@ export function savedNotes({ renamed = [], skipped = [] }: Pick<Download, 'renam
     ...renamed.map(({ name, path, reason }) =>
       reason === 'exists'
         ? t`${safe(name)} already exists with different content; saved the new one as ${safe(path)}`
-        : t`${safe(name)} is not a safe name on every system; saved as ${safe(path)}`
+        : t`${safe(name)} would be invalid or clash with another name on some systems; saved as ${safe(path)}`
     ),
     ...skipped.map(path => t`skipped ${safe(path)}: it already exists`)
   ]

@@ -81,3 +81,11 @@ export function onlyFiles(cid: string): NodeError {
   const message = `${cid} is a folder, and only files can be read`
   return new NodeError({ code: 'bad-input', field: 'target', message })
 }
+
+/** Paths spelled out in one message; the rest are counted. */
+const MAX_LISTED = 50
+
+export function listed(paths: readonly string[], total = paths.length): string {
+  const shown = paths.slice(0, MAX_LISTED)
+  return shown.join(', ') + (total > shown.length ? ` and ${total - shown.length} more` : '')
+}

@@ -55,6 +55,7 @@ export class Supervisor {
   /** Peers that the user disconnected: neither dialled nor let in until the user connects them. */
   readonly #shunned = new Set<PeerKey>()
   #signal: AbortSignal | undefined
+  #wasRefused = false
   #startedAt = 0
   #timer: NodeJS.Timeout | undefined
   readonly #work = new Set<Promise<void>>()
@@ -84,13 +85,15 @@ export class Supervisor {
     await Promise.allSettled(this.#work)
   }
 
-  /** How much longer a first neighbour can be expected, ms. A connection attempt extends it, so ask again afterwards. */
+  /** How long to wait for a first neighbour before asking again, ms. Not positive once none is expected. */
   joiningMs(): number {
+    // The word index can still answer a node that gets no neighbour.
+    if (this.#wasRefused || this.#maxChosen === 0) return 0
     const { bootstrap, discovers } = this.#options
     const windowMs = bootstrap.length > 0 ? BOOTSTRAP_JOIN_MS : discovers === true ? LAN_JOIN_MS : 0
     const isConnecting =
       this.#linking.size > 0 || (this.#dialling.size > 0 && performance.now() - this.#startedAt < LAN_JOIN_MS)
-    return Math.max(this.#startedAt + windowMs - performance.now(), isConnecting ? TICK_MS : 0)
+    return isConnecting ? TICK_MS : Math.min(TICK_MS, this.#startedAt + windowMs - performance.now())
   }
 
   /** Somebody was heard on the LAN, or named by the peer `from`. */
@@ -245,6 +248,7 @@ export class Supervisor {
   }
 
   async #onRefused(peer: PeerKey, reason: string, addresses: string[]): Promise<void> {
+    this.#wasRefused = true
     this.#options.log(`${peer} refused to be a neighbour: ${reason}`)
     for (const address of addresses) {
       const other = this.#options.peerOf(address)

@@ -1,10 +1,7 @@
 /**
  * Ways in which a send ends without having delivered everything.
  */
-import { NodeError } from '../api/errors.ts'
-
-/** Paths spelled out in one message; the rest are counted. */
-const MAX_LISTED = 50
+import { listed, NodeError } from '../api/errors.ts'
 
 /** Files were modified, deleted or became unreadable after they were selected. */
 export class FilesChanged extends NodeError {
@@ -13,14 +10,9 @@ export class FilesChanged extends NodeError {
   readonly total: number
 
   constructor(paths: readonly string[], total = paths.length) {
-    const message = `${listed(paths, total)} changed or disappeared during the transfer; send it again`
+    const message = `${listed(paths, total)} changed or disappeared during the transfer; it must be sent again`
     super({ code: 'incomplete', message })
     this.paths = paths
     this.total = total
   }
-}
-
-export function listed(paths: readonly string[], total = paths.length): string {
-  const shown = paths.slice(0, MAX_LISTED)
-  return shown.join(', ') + (total > shown.length ? ` and ${total - shown.length} more` : '')
 }

@@ -1,6 +1,7 @@
 /**
  * One send: who has proved its code, what each receiver has saved, and when it ends.
  */
+
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import {
   type CodeGuard,
@@ -13,9 +14,8 @@ import {
 import { RateMeter } from '../../swarm/index.ts'
 import type { Receipt, SentItem } from '../../wire/send-message.ts'
 import type { SendProgress } from '../api/api.ts'
-import { NodeError } from '../api/errors.ts'
+import { listed, NodeError } from '../api/errors.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
-import { listed } from './errors.ts'
 import { emptyFolders } from './selection.ts'
 import type { SentFiles } from './sent-files.ts'
 

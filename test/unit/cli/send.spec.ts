@@ -56,7 +56,7 @@ describe('send', () => {
       'not sent: app/link: a broken link\n'
     )
     const { err } = await cli.command('send app --with-secrets --web')
-    assert.match(err, /was sent to a browser at .*without what is listed above/)
+    assert.match(err, /was sent to a browser at .*except the items listed above/)
     assert.doesNotMatch(err, /arrived/)
   })
 

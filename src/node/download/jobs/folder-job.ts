@@ -11,7 +11,7 @@ import { Bitset } from '../../../base/bitset.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { blockCount } from '../../../content/index.ts'
 import type { SourceView } from '../../../swarm/index.ts'
-import { isDiskPause, NodeError, noSource } from '../../api/errors.ts'
+import { isDiskPause, listed, NodeError, noSource } from '../../api/errors.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { FileResult, FolderResult, JobPorts } from '../download-ports.ts'
@@ -30,6 +30,7 @@ const CONCURRENT_GROUPS = 3
 const CONCURRENT_FILES = 8
 /** Folders whose names are synced at once. */
 const CONCURRENT_SYNCS = 4
+const CONCURRENT_STATS = 32
 /** A file that nobody gives for so long makes room for others, and is tried again when these are there, ms. */
 const FILE_PATIENCE_MS = 30_000
 /** Pause before files that nobody gave are tried again, ms. */
@@ -151,7 +152,9 @@ export class FolderJob {
 
   /** When anything last came, or it began; ms since the epoch. */
   get fedAt(): number {
-    return this.#hashing > 0 ? this.#ports.clock.now() : Math.max(this.#fedAt, this.#pool.fedAt)
+    return this.#hashing > 0
+      ? this.#ports.clock.now()
+      : Math.max(this.#fedAt, this.#pool.fedAt, this.#leaves.throttledAt)
   }
 
   /** There is no way to those who have it, so that nobody need wait for it now. */
@@ -207,6 +210,7 @@ export class FolderJob {
       const tree = await this.#list()
       const { path, isNew } = tree
       await this.#fetchAll(tree.files)
+      await this.#checkPlaced()
       const emptyFolders = await this.#makeEmptyFolders(tree)
       // A run that was killed may have left some of files that are there now.
       if (!isNew) await files.removeIn({ id: this.#record.id, folder: path })
@@ -221,6 +225,29 @@ export class FolderJob {
       await this.#pool.close()
       await this.#saving
     }
+  }
+
+  /** A long download gives other programs time to touch its first files. @throws NodeError `incomplete` */
+  async #checkPlaced(): Promise<void> {
+    const { files, clock } = this.#ports
+    const changed: string[] = []
+    await forEachLimit(
+      [...this.#placed.values()],
+      CONCURRENT_STATS,
+      async ({ placed, manifest, placedAt }) => {
+        this.#signal.throwIfAborted()
+        this.#fedAt = clock.now()
+        const there = await files.stat(placed)
+        if (there?.size === manifest.size && there.mtimeMs < placedAt + 1) return
+        // A later date alone proves nothing: the disk may have its own clock.
+        this.#hashing++
+        const now = await files.manifestOf(placed, manifest.size, this.#signal).finally(() => this.#hashing--)
+        if (now?.root !== manifest.root) changed.push(placed)
+      }
+    )
+    if (changed.length === 0) return
+    const message = `${listed(changed.sort())} changed or disappeared on this disk during the download; get it again`
+    throw new NodeError({ code: 'incomplete', message })
   }
 
   /** @returns where each one is */

@@ -2,6 +2,7 @@
  * Small files of a folder on a short way: one request to a peer that has the folder brings many whole files. Whatever does not come
  * this way is left to a download of its own, which knows what to do about it.
  */
+import { setTimeout as wait } from 'node:timers/promises'
 import { buildManifest, type Manifest, sha256 } from '../../../content/index.ts'
 import { RateMeter, SourceError } from '../../../swarm/index.ts'
 import { BLOCK_BYTES, MAX_BLOCKS_PER_REQUEST } from '../../../wire/limits.ts'
@@ -9,6 +10,8 @@ import { NodeError } from '../../api/errors.ts'
 import type { BlockAnswer, FileResult, JobPorts, SmallFile } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
+
+const LIMIT_POLL_MS = 100
 
 export interface LeafFile {
   cid: string
@@ -31,6 +34,8 @@ export class LeafFetcher {
   readonly #pool: SourcePool
   readonly #ports: LeafPorts
   readonly #meter: RateMeter
+  /** When it last waited for the rate limit; ms since the epoch. */
+  throttledAt = 0
 
   constructor(folder: Pick<DownloadRecord, 'id' | 'onExists'>, pool: SourcePool, ports: LeafPorts) {
     this.#folder = folder
@@ -76,14 +81,26 @@ export class LeafFetcher {
     })
   }
 
+  async #withinLimit(bytes: number, signal: AbortSignal): Promise<void> {
+    const { limit, clock } = this.#ports
+    while (limit?.mayAsk() === 0) {
+      this.throttledAt = clock.now()
+      await wait(LIMIT_POLL_MS, undefined, { signal })
+    }
+    limit?.onAsked(bytes)
+  }
+
   /** By cid. */
   async #ask(files: readonly LeafFile[], signal: AbortSignal): Promise<Map<string, Leaf>> {
     const leaves = new Map<string, Leaf>()
-    // A rate is kept by the swarm, and what is here already is copied by a download.
-    if (this.#ports.limit?.isOn === true) return leaves
+    // Local content is copied by a download of its own.
     const own = await Promise.all(files.map(({ cid }) => this.#ports.own(cid)))
     let left = files.filter((_, i) => own[i] === undefined)
     if (left.length === 0) return leaves
+    await this.#withinLimit(
+      left.reduce((sum, { size }) => sum + Math.min(size, BLOCK_BYTES), 0),
+      signal
+    )
     await this.#pool.askInTurn(async (session, onGiven) => {
       const roots = left.map(({ cid }) => cid)
       const answers = await session.leaves(roots, bytesOf(left), { signal })

@@ -160,6 +160,10 @@ export class BlockFetcher {
         signal: cancelled.signal,
         onBytes: bytes => swarm.onBytes(peer, bytes, this.#now())
       })
+      // A file of one block was charged as a full block.
+      this.#ports.limit?.onAsked(
+        (answer.kind === 'block' ? answer.bytes.length : 0) - (length ?? BLOCK_BYTES)
+      )
       if (answer.kind === 'refused') {
         swarm.onRefused(peer, [block], answer.reason, answer.position, this.#now())
         this.#ports.onChange()

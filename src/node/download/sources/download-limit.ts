@@ -8,7 +8,7 @@ import { BLOCK_BYTES } from '../../../wire/limits.ts'
 /** What may be asked for at once after a rest, in seconds of the rate. */
 const BURST_S = 0.5
 
-export type RequestBudget = Pick<DownloadLimit, 'isOn' | 'mayAsk' | 'onAsked'>
+export type RequestBudget = Pick<DownloadLimit, 'mayAsk' | 'onAsked'>
 
 export class DownloadLimit {
   readonly #clock: Clock
@@ -18,10 +18,6 @@ export class DownloadLimit {
   constructor(bytesPerSecond: number | null, clock: Clock) {
     this.#clock = clock
     this.setRate(bytesPerSecond)
-  }
-
-  get isOn(): boolean {
-    return this.#bucket !== undefined
   }
 
   /** @param perSecond - bytes; null for no limit */
@@ -39,17 +35,15 @@ export class DownloadLimit {
 
   /** The same limit for background work, which gets only the bandwidth that other downloads leave unused. */
   background(): RequestBudget {
-    const limit = this
     return {
-      get isOn() {
-        return limit.isOn
-      },
       mayAsk: () => this.mayAsk(this.#burst / 2),
       onAsked: bytes => this.onAsked(bytes)
     }
   }
 
+  /** @param bytes - negative to correct an estimate */
   onAsked(bytes: number): void {
-    this.#bucket?.charge(bytes, this.#clock.now())
+    if (bytes < 0) this.#bucket?.giveBack(-bytes, this.#clock.now())
+    else this.#bucket?.charge(bytes, this.#clock.now())
   }
 }
