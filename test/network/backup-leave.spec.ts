@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { readFile, rename } from 'node:fs/promises'
+import { mkdir, readFile, rename, rm } from 'node:fs/promises'
 import { basename } from 'node:path'
 import type { LeftOut } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -92,6 +92,19 @@ describe('leave', () => {
       assert.deepEqual(last.type === 'done' && last.leftOut, [])
     }
     assert.equal(ben.held().length, 1)
+  })
+
+  it('is not blocked by an empty share, or by a put whose original was deleted', async () => {
+    await net.start('ben', HOLDER)
+    const ana = await net.start('ana')
+    await mkdir(net.path('empty'))
+    await assert.rejects(ana.backUp(net.path('empty')), /contains no files that can be shared/)
+    await net.write('album/track.mp3')
+    for (const path of [net.path('album'), await net.write('thesis.txt')]) {
+      await ana.backUp(path)
+      await rm(path, { recursive: true })
+    }
+    assert.deepEqual((await ana.handOver({ allShares: true })).missing, [])
   })
 
   it('ends when its node stops', async () => {

@@ -123,12 +123,16 @@ export class HandOverPlan {
     )
   }
 
-  async #addShare({ path }: Share, signal: AbortSignal): Promise<void> {
+  async #addShare({ path, cid }: Share, signal: AbortSignal): Promise<void> {
     const { replicas, originals } = this.#ports
-    const original = await originals.current(path, signal)
+    const wasPut = (file: KeptFile): boolean => (cid === null ? file.path === path : file.order.cid === cid)
+    if ((await originals.isMissing(path)) && this.files().some(wasPut))
+      return void this.excluded.set(path, 'the original is missing; only the version that was put has copies')
+    const original = await originals.current(path, signal).catch(error => {
+      if (!originals.isEmptyShare(path)) throw error
+    })
+    if (original === undefined) return void this.excluded.set(path, 'it contains no shared files')
     await this.#cover(original, signal)
-    if (this.#contents.get(original.cid)?.length === 0)
-      return void this.excluded.set(path, 'it contains no shared files')
     if (this.#hasOnlyEncryptedPuts(original.cid)) return
     const known = replicas.orders.get(original.cid)
     const provider = known === undefined ? await this.#provenProvider(original.cid, signal) : undefined

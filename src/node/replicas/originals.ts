@@ -44,6 +44,17 @@ export class Originals {
     return typeof root === 'string' ? path : root.real
   }
 
+  async isMissing(path: string): Promise<boolean> {
+    return (await this.#ports.scanner.inspect(path)) === 'missing'
+  }
+
+  /** Whether a path is a scanned share without files, which is not served. */
+  isEmptyShare(path: string): boolean {
+    return this.#ports.shares
+      .list()
+      .some(share => share.path === path && share.state === 'ready' && share.files === 0)
+  }
+
   /** What a path was last hashed as; undefined if it is not shared or not hashed. */
   async locate(path: string): Promise<Original | undefined> {
     const entry = await this.#ports.shares.locate(path).catch(error => {
@@ -86,11 +97,17 @@ export class Originals {
       throw new NodeError({ code: 'not-found', message: `${given} is missing or cannot be read` })
     const path = root.real
     const { cid, name, size } = await shares.settled(path, { signal }).catch(error => {
-      if (!(isNotFound(error) && error.message.includes('is not shared'))) this.#refusePaused(path)
+      if (isNotFound(error) && error.message.includes('is not shared')) throw error
+      this.#refusePaused(path)
       throw error
     })
     if (root.kind === 'folder') this.#refusePaused(path)
     const served = await own.find(cid, self)
+    if (served === undefined && this.isEmptyShare(path))
+      throw badInput(
+        'path',
+        `${given} contains no files that can be shared; see: p2pnode share --dry-run PATH`
+      )
     if (served === undefined)
       throw new NodeError({ code: 'conflict', message: `${given} keeps changing or cannot be read` })
     if (served.restricted === true)
