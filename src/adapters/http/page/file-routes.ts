@@ -110,7 +110,8 @@ async function ordered(
   request: PutRequest,
   signal: AbortSignal
 ): Promise<Replica | undefined> {
-  for await (const { type: _, ...replica } of node.replicas.put(request, { signal })) return replica
+  for await (const { type: _, leftOut: _none, ...replica } of node.replicas.put(request, { signal }))
+    return replica
   return undefined
 }
 
