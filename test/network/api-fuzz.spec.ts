@@ -67,6 +67,7 @@ describe('the HTTP API, asked at random', function () {
     const operations = operationsOf(api.swagger() as unknown as OpenApi, {
       path,
       output: path,
+      folder: path,
       paths: fc.array(path, { maxLength: 2 }),
       address: fc.constantFrom(
         '/ip4/127.0.0.1/tcp/1',
@@ -87,7 +88,8 @@ describe('the HTTP API, asked at random', function () {
           const fault = await faultOf(name, options)
           assert.equal(fault, undefined, `${name}: ${fault}`)
         }),
-        { numRuns: RUNS }
+        // A restore waits for holders to connect.
+        { numRuns: name.endsWith('/restore') ? 1 : RUNS }
       )
   })
 

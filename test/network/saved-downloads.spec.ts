@@ -102,6 +102,17 @@ describe('a download', () => {
     assert.equal((await readTree((await net.node(1).get({ target })).path)).small, 'x')
   })
 
+  it('retries a source at once when it is requested again', async () => {
+    const net = await start()
+    const { cid: target } = await shared(net.node(0), 'pub', { a: 'a' })
+    await net.caughtUp(2)
+    const getter = net.node(1)
+    await getter.disconnect(net.node(0).peerId)
+    await assert.rejects(getter.get({ target, timeoutMs: 200 }))
+    await getter.connect(net.node(0).address)
+    assert.deepEqual(await readTree((await getter.get({ target, timeoutMs: 5_000 })).path), { a: 'a' })
+  })
+
   it('keeps apart long names that differ only at the end', async () => {
     const net = await start()
     const tree = { [`${'x'.repeat(249)}1.txt`]: 'one', [`${'x'.repeat(249)}2.txt`]: 'two' }

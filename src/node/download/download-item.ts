@@ -92,7 +92,10 @@ export class DownloadItem {
     record.code = code
     record.onExists = onExists ?? record.onExists
     if (target.restricted) this.restrict()
-    if ((sources ?? record.sourcePolicy) !== undefined) {
+    // A new run retries its sources at once, instead of after their backoff.
+    const tried = this.job?.sources ?? []
+    const hasLostAll = tried.length > 0 && tried.every(({ state }) => state.startsWith('left'))
+    if (hasLostAll || (sources ?? record.sourcePolicy) !== undefined) {
       record.sourcePolicy = sources
       await this.halt('its sources have changed')
       await this.work
