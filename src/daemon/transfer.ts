@@ -127,6 +127,7 @@ export function createTransfer(
     store: downloadStore,
     finder,
     holdings,
+    withhold: (...download) => shares.withhold(...download),
     overlapsShare: path => shares.overlaps(path),
     reshare,
     onError,

@@ -113,6 +113,21 @@ describe('a download', () => {
     assert.deepEqual(await readTree((await getter.get({ target, timeoutMs: 5_000 })).path), { a: 'a' })
   })
 
+  it('stays private inside a public share, also after an edit and a restart', async () => {
+    const net = await start()
+    await shared(net.node(1), 'downloads', { 'pay/may.txt': 'mine', 'pay/same.txt': 'same' })
+    const path = await writeTree(join(net.folder, 'pay'), { 'may.txt': 'private', 'same.txt': 'same' })
+    await net.node(0).share(path, { to: [net.node(1).peerId] })
+    const { link } = await eventually(() => net.node(0).link(path), SOON)
+    const got = await net.node(1).get({ target: link })
+    await net.node(1).stop()
+    await writeTree(got.path, { 'may (2).txt': 'private, edited', 'later.txt': 'mine, too' })
+    const getter = await net.restart(1)
+    await eventually(async () => (await getter.shares())[0]?.state === 'ready', SOON)
+    const [share] = await getter.shares()
+    assert.deepEqual([share?.files, share?.errors.map(({ path }) => path)], [3, ['pay/may (2).txt']])
+  })
+
   it('keeps apart long names that differ only at the end', async () => {
     const net = await start()
     const tree = { [`${'x'.repeat(249)}1.txt`]: 'one', [`${'x'.repeat(249)}2.txt`]: 'two' }

@@ -10,6 +10,7 @@ import type { Download, OnExists, RenamedFile } from '../api/api.ts'
 import type { NodeError } from '../api/errors.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import type { FolderNodes } from '../holdings/ports.ts'
+import type { PlacedFile } from '../share/finished-downloads.ts'
 import type { FolderFile } from '../share/share-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
 import type { DownloadLimit, RequestBudget } from './sources/download-limit.ts'
@@ -295,6 +296,8 @@ export interface DownloadsOptions extends TransferPorts {
   holdings: Pick<Holdings, 'find' | 'findPublic'>
   /** Whether files written at or below a path could become part of a share. */
   overlapsShare(path: string): Promise<boolean>
+  /** Keeps a private download out of such a share. Called before it writes, and with its files when it is done. */
+  withhold?(id: string, target: string, written?: readonly PlacedFile[]): Promise<void>
   /** Serve the user's downloads while they run. Default: true. */
   reshare?: boolean
   limit?: DownloadLimit | undefined

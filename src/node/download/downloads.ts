@@ -27,7 +27,7 @@ import {
   newRecord,
   type Target
 } from './download-record.ts'
-import { deviationsOf, isUnchanged, rememberFolder } from './finished-result.ts'
+import { deviationsOf, filesOf, isUnchanged, rememberFolder } from './finished-result.ts'
 import { IdleReaderTimeout } from './idle-reader-timeout.ts'
 import { FolderJob } from './jobs/folder-job.ts'
 import { localContentFor, publicOnly } from './sources/usable-content.ts'
@@ -397,6 +397,7 @@ export class Downloads implements BlockSource {
     await files.checkMounted(item.record.target)
     const local = await localContentFor(item.record, this.#options)
     if (local.isPrivate) this.#onRestricted(item)
+    await this.#withhold(item)
     return {
       ...this.#options,
       ...(!item.isListed && { client: publicOnly(client), limit: limit?.background() }),
@@ -412,12 +413,20 @@ export class Downloads implements BlockSource {
 
   /** Remembered at once: another run may need no source any more. */
   #onRestricted(item: DownloadItem): void {
-    if (item.restrict()) this.#track(this.#changed(item))
+    if (!item.restrict()) return
+    this.#track(this.#changed(item))
+    this.#track(this.#withhold(item).catch(error => this.#options.onError?.(error)))
+  }
+
+  async #withhold({ record }: DownloadItem, result?: DownloadResult): Promise<void> {
+    if (record.finish !== 'hold')
+      await this.#options.withhold?.(record.id, record.target, result && filesOf(result))
   }
 
   async #finish(item: DownloadItem, result: DownloadResult): Promise<void> {
     const { files, clock } = this.#options
     const { record } = item
+    await this.#withhold(item, result)
     const facts = await files.stat(result.path)
     if (!item.isListed) item.result = result
     else if ('files' in result && this.#items.has(record.id))

@@ -1,8 +1,10 @@
 /**
  * What a finished download left on disk, and whether it is still there.
  */
+
 import { basename } from 'node:path'
 import type { RenamedFile } from '../api/api.ts'
+import type { PlacedFile } from '../share/finished-downloads.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { DownloadResult, DownloadsOptions, FolderResult } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
@@ -12,7 +14,7 @@ const MAX_FILES = 100_000
 const CONCURRENT_STATS = 16
 
 /** Path inside the folder (with a final slash for an empty folder), bytes, and when it was placed: ms since the epoch. */
-type PlacedFile = [path: string, size: number, placedAt: number]
+type RememberedFile = [path: string, size: number, placedAt: number]
 
 type Ports = Pick<DownloadsOptions, 'files' | 'store' | 'onError'>
 
@@ -36,6 +38,11 @@ export function deviationsOf(
   }
 }
 
+export function filesOf(result: DownloadResult): PlacedFile[] {
+  if ('files' in result) return result.files
+  return result.outcome === 'skipped' ? [] : [{ placed: result.path, manifest: result.manifest }]
+}
+
 /** Remembers the files of a folder, so that requesting it again needs no source while they are unchanged. Never rejects. */
 export async function rememberFolder(
   id: string,
@@ -45,13 +52,13 @@ export async function rememberFolder(
   if (result.files.length > MAX_FILES) return
   const list = [
     ...result.files.map(
-      ({ placed, manifest, placedAt }): PlacedFile => [
+      ({ placed, manifest, placedAt }): RememberedFile => [
         placed.slice(result.path.length + 1),
         manifest.size,
         placedAt
       ]
     ),
-    ...result.emptyFolders.map((inside): PlacedFile => [`${inside}/`, 0, 0])
+    ...result.emptyFolders.map((inside): RememberedFile => [`${inside}/`, 0, 0])
   ]
   await store.saveData(id, 'files', Buffer.from(JSON.stringify(list))).catch(error => onError?.(error))
 }
@@ -76,7 +83,7 @@ async function isFolderUnchanged(
   const saved = await store.loadData(id, 'files')
   if (saved === undefined) return false
   // The list is not durable, so it may be damaged.
-  const list: PlacedFile[] = JSON.parse(Buffer.from(saved).toString())
+  const list: RememberedFile[] = JSON.parse(Buffer.from(saved).toString())
   let isSame = list.reduce((sum, [, bytes]) => sum + bytes, 0) === size
   await forEachLimit(list, CONCURRENT_STATS, async ([inside, bytes, placedAt]) => {
     const facts = isSame ? await files.stat(`${path}/${inside}`) : undefined

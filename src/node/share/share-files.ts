@@ -1,10 +1,12 @@
 /**
  * The files of one share: which are known, which are hashed, and what was wrong with others.
  */
+
 import type { RefusedEntry } from '../../catalog/index.ts'
 import { checkEntry, type Entry } from '../../wire/entry.ts'
 import type { Share, ShareError } from '../api/api.ts'
 import { FinishedFiles } from './finished-files.ts'
+import { PrivateDownloads } from './private-downloads.ts'
 import { announcedName } from './share-name.ts'
 import type { FileFacts, FoundError, SavedShare } from './share-ports.ts'
 
@@ -52,6 +54,7 @@ export class ShareFiles {
   readonly #mimeOf: (name: string) => string
   /** Of a download: what it may offer. */
   readonly finished: FinishedFiles | undefined
+  readonly private: PrivateDownloads
   readonly #known = new Map<string, KnownFile>()
   /** Of those that lie elsewhere in the share: path, and where that is. */
   readonly #links = new Map<string, string>()
@@ -65,6 +68,7 @@ export class ShareFiles {
   constructor(saved: SavedShare, mimeOf: (name: string) => string) {
     this.#saved = saved
     this.#mimeOf = mimeOf
+    this.private = new PrivateDownloads(saved)
     this.finished = saved.kind === 'download' ? new FinishedFiles(saved) : undefined
   }
 

@@ -161,6 +161,9 @@ export interface SavedShare {
   only?: string[] | undefined
   /** Of a download: what was fetched, for each of `only` or for the file. See finished-files.ts. */
   cids?: Array<string | null> | undefined
+  /** Private downloads in it, finished and unfinished. See private-downloads.ts. */
+  withheld?: string[] | undefined
+  incoming?: Array<{ id: string; path: string; shared: string[] }> | undefined
   /** Downloaded folders in it, by path inside. See entries/fetched-folders.ts. */
   folders?: Array<{ path: string; cid: string }> | undefined
   /** What looks like a secret is not shared. Shares of earlier versions have all that is in them. */

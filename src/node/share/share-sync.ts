@@ -53,6 +53,19 @@ export class ShareSync {
     return this.#files.finished
   }
 
+  /** A private download is about to write at a path inside, or has written the files in `written`. */
+  withhold(id: string, inside: string, written?: ReadonlyArray<{ path: string; cid: string }>): void {
+    if (written === undefined) this.#files.private.begin(id, inside, this.#files.values())
+    else {
+      // A file that was shared before the download found it there stays shared.
+      this.#files.private.finish(
+        id,
+        written.flatMap(({ path, cid }) => (this.entries.has(path, cid) ? [] : path))
+      )
+      this.changed()
+    }
+  }
+
   view(): Share {
     const view = { ...this.#files.view(this.#state()), ...this.#scan.notes }
     view.cid ??= this.entries.root?.cid ?? this.entries.folder.cid ?? null

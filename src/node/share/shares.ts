@@ -182,12 +182,33 @@ export class Shares {
 
   /** Whether a path, which need not exist yet, is inside or around something that the user shares. */
   async overlaps(path: string): Promise<boolean> {
-    const real = await futureRealPath(path, this.#ports.scanner)
-    return this.#syncs
-      .values()
-      .some(
-        share => share.saved.kind === 'share' && (isInside(share.real, real) || isInside(real, share.real))
-      )
+    return this.#overlapping(await futureRealPath(path, this.#ports.scanner)).length > 0
+  }
+
+  /**
+   * Keeps a private download out of the shares at its `target`. Call it before anything is written, and again with the files
+   * that were written. @throws NodeError `disk`
+   */
+  async withhold(id: string, target: string, written?: readonly PlacedFile[]): Promise<void> {
+    const { scanner } = this.#ports
+    const real = await futureRealPath(target, scanner)
+    for (const share of this.#overlapping(real)) {
+      const inside = (path: string): string[] =>
+        isInside(share.real, path) ? [pathInside(share.real, path).normalize('NFC')] : []
+      const paths: Array<{ path: string; cid: string }> = []
+      for (const { placed, manifest } of written ?? [])
+        for (const path of inside(await futureRealPath(placed, scanner)))
+          paths.push({ path, cid: manifest.root })
+      share.withhold(id, inside(real)[0] ?? '', written && paths)
+      await this.#list.save([share.saved])
+    }
+  }
+
+  #overlapping(real: string): ShareSync[] {
+    return [...this.#syncs.values()].filter(
+      share =>
+        share.saved.kind === 'share' && (containsReal(share.real, real) || containsReal(real, share.real))
+    )
   }
 
   /** Nothing is hashed until `resumeHashing`. Shares that wait for it are `paused`. */

@@ -16,6 +16,8 @@ const SHARE = z.object({
   only: z.array(z.string()).optional(),
   cids: z.array(z.string().nullable()).optional(),
   folders: z.array(z.object({ path: z.string(), cid: z.string().regex(/^\w+$/) })).optional(),
+  withheld: z.array(z.string()).optional(),
+  incoming: z.array(z.object({ id: z.string(), path: z.string(), shared: z.array(z.string()) })).optional(),
   secrets: z.literal('left-out').optional(),
   given: z.string().min(1).optional(),
   missingSince: z.number().optional(),

@@ -73,6 +73,14 @@ export class ShareEntries {
   /** A file was hashed, in state `file`. */
   add(known: KnownFile, file: FileFacts, cid: string): void {
     const { files, onChange } = this.#share
+    if (files.private.has(known.path, cid)) {
+      files.delete(known)
+      files.addError({
+        path: known.path,
+        message: 'it was received privately; to share it, copy it to another name'
+      })
+      return
+    }
     const news = files.finished?.onHashed(known.path, cid) ?? 'same'
     if (news !== 'same') this.#ports.onSaved()
     if (news === 'changed') {
