@@ -88,8 +88,7 @@ describe('the HTTP API, asked at random', function () {
           const fault = await faultOf(name, options)
           assert.equal(fault, undefined, `${name}: ${fault}`)
         }),
-        // A restore waits for holders to connect.
-        { numRuns: name.endsWith('/restore') ? 1 : RUNS }
+        { numRuns: RUNS }
       )
   })
 

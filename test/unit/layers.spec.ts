@@ -34,7 +34,18 @@ const MAY_IMPORT: Record<string, string[]> = {
     'replicas',
     'encryption'
   ],
-  adapters: ['base', 'wire', 'content', 'catalog', 'search', 'swarm', 'replicas', 'encryption', 'node'],
+  adapters: [
+    'base',
+    'wire',
+    'content',
+    'catalog',
+    'search',
+    'swarm',
+    'send',
+    'replicas',
+    'encryption',
+    'node'
+  ],
   daemon: ['base', 'wire', 'content', 'catalog', 'search', 'swarm', 'replicas', 'node', 'adapters'],
   client: ['base', 'wire', 'node', 'adapters'],
   testnet: ['base', 'wire', 'node', 'daemon', 'client'],

@@ -57,6 +57,7 @@ import {
   wantSchema
 } from '../../node/api/shapes.ts'
 import { isSentContent } from '../../node/send/receiving.ts'
+import { isCode } from '../../send/index.ts'
 import type { Answers } from './answers.ts'
 import {
   asEntryEvents,
@@ -323,17 +324,18 @@ export function addRoutes(
     {
       schema: {
         params: contentParamsSchema,
+        querystring: contentQuerySchema.pick({ timeoutMs: true }),
         ...gives('tells the sender of a code that the file was read and saved', receiptSchema)
       }
     },
     async (request, reply) => {
+      if (!isCode(request.params.cid)) throw badInput('cid', 'only the code of a send takes a receipt')
       const content = await node.openContent(
-        { target: request.params.cid },
+        { target: request.params.cid, timeoutMs: request.query.timeoutMs },
         { signal: answers.signal(reply) }
       )
       try {
-        if (!isSentContent(content)) throw badInput('cid', 'only the code of a send takes a receipt')
-        await content.confirm()
+        if (isSentContent(content)) await content.confirm()
         return { confirmed: true as const }
       } finally {
         content.close()
