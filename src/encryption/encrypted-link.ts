@@ -1,13 +1,15 @@
 /**
- * Links to encrypted files: `p2pe:<cid>+key=…+p=…+size=…+name=…`. Programs that cannot decrypt do not know the beginning, and
+ * Links to encrypted files: `p2pe:<cid>+key=…+check=…+p=…+size=…+name=…`. Programs that cannot decrypt do not know the beginning, and
  * refuse it instead of saving what nobody can read.
  */
-import { ContentError, formatPlainLink, type Link, readPasted } from '../content/index.ts'
+import { ContentError, formatPlainLink, type Link, readPasted, sha256 } from '../content/index.ts'
 import { KEY_BYTES } from './aes-ctr.ts'
 
 const SCHEME = 'p2pe:'
 /** In base64url, without padding. */
 const KEY = /[+?&]key=([\w-]{43})(?=[+&]|$)/
+/** Optional, because older links lack it. */
+const CHECK = /[+?&]check=([^+&]*)/
 
 export interface EncryptedLink extends Link {
   key: Uint8Array
@@ -19,7 +21,12 @@ export function isEncryptedLink(text: string): boolean {
 
 export function formatEncryptedLink({ key, ...link }: EncryptedLink): string {
   const [cid = '', ...parts] = formatPlainLink(link).slice('p2p:'.length).split('+')
-  return [`${SCHEME}${cid}`, `key=${Buffer.from(key).toString('base64url')}`, ...parts].join('+')
+  return [
+    `${SCHEME}${cid}`,
+    `key=${Buffer.from(key).toString('base64url')}`,
+    `check=${checkOf(key)}`,
+    ...parts
+  ].join('+')
 }
 
 /** @throws ContentError `bad-link` or `bad-cid` */
@@ -28,5 +35,13 @@ export function parseEncryptedLink(text: string): EncryptedLink {
   const key = Buffer.from(KEY.exec(plain)?.[1] ?? '', 'base64url')
   if (key.length !== KEY_BYTES)
     throw new ContentError({ code: 'bad-link', reason: 'its key is missing or was cut' })
+  const check = CHECK.exec(plain)?.[1]
+  if (check !== undefined && check !== checkOf(key))
+    throw new ContentError({ code: 'bad-link', reason: 'its key is mistyped' })
   return { ...readPasted(plain), key: new Uint8Array(key) }
+}
+
+/** Detects typing errors, which would otherwise decrypt to garbage. */
+function checkOf(key: Uint8Array): string {
+  return Buffer.from(sha256(key)).toString('hex', 0, 4)
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
-import { rm } from 'node:fs/promises'
+import { rm, stat } from 'node:fs/promises'
+import { formatLink } from '../../src/content/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { BackupNodes, FAST, HOLDER, nextAudit, WITHIN } from './backup-nodes.ts'
 
@@ -44,6 +45,80 @@ describe('restoring and dropping copies', () => {
       assert.match(err, /encrypted and needs its link/)
       assert.deepEqual(await net.read('back'), { ...expected, 'twin.txt': 'mine', 'twin (2).txt': 'other' })
     }
+  })
+
+  it('restores the intact files of a folder, and names those that no holder has', async () => {
+    const ben = await net.start('ben', HOLDER)
+    let ana = await net.start('ana')
+    await net.write('ana/album/large.bin', Buffer.alloc(3_000_000, 1))
+    await net.write('ana/album/small.txt')
+    await net.write('ana/album/cd/intact.txt', 'la')
+    await ana.backUp(await net.write('ana/other.txt', 'other'))
+    const { cid } = await ana.backUp(net.path('ana/album'))
+    await net.loseDisk(ana)
+    for (const name of ['large.bin', 'small.txt']) await rm(ben.held(name)[0] as string)
+    ana = await net.start('ana', FAST)
+    await eventually(async () => (await ana.replica(cid))?.state === 'lost', WITHIN)
+    const { code, err } = await ana.cli('replicas', '--restore', net.path('back'))
+    assert.equal(code, 9)
+    assert.match(err, /no reachable holder has an intact copy of large.bin, small.txt/)
+    const restored = Object.entries(await net.read('back')).filter(([path]) => !path.endsWith('.part'))
+    assert.deepEqual(Object.fromEntries(restored), { 'album/cd/intact.txt': 'la', 'other.txt': 'other' })
+    assert.equal((await ana.replica(cid))?.state, 'lost')
+  })
+
+  it('completes a folder when a source for its missing file appears', async () => {
+    const ben = await net.start('ben', HOLDER)
+    const cem = await net.start('cem', HOLDER)
+    let ana = await net.start('ana')
+    await net.write('ana/album/large.bin', Buffer.alloc(3_000_000, 65))
+    await net.write('ana/album/intact.txt')
+    const expected = await net.read('ana/album')
+    const { cid } = await ana.backUp(net.path('ana/album'), { replicas: 2 })
+    await Promise.all([net.loseDisk(ana), cem.kill(), ben.kill()])
+    await rm(ben.held('large.bin')[0] as string)
+    const { address } = await net.start('ben', HOLDER)
+    ana = await net.start('ana')
+    const getting = ana.cli('get', formatLink({ cid, addresses: [address] }), '-o', net.path('back'))
+    await eventually(async () => 'intact.txt' in (await net.read('back')), WITHIN)
+    await net.start('cem', HOLDER)
+    assert.equal((await getting).code, 0)
+    assert.deepEqual(await net.read('back'), expected)
+  })
+
+  it('joins simultaneous requests for a file that was downloaded and deleted', async () => {
+    await net.start('ben', HOLDER)
+    const ana = await net.start('ana')
+    const { cid } = await ana.backUp(await net.write('ana/a.txt', 'a'))
+    const request = { target: cid, output: `${net.path('back')}/` }
+    const get = () => Array.fromAsync(ana.api.get(request, { signal: AbortSignal.timeout(20_000) }))
+    await get()
+    await rm(net.path('back/a.txt'))
+    await Promise.all([get(), get(), get()])
+    assert.deepEqual(await net.read('back'), { 'a.txt': 'a' })
+    assert.equal((await ana.downloads()).length, 2)
+  })
+
+  it('warns that the original of an encrypted or dropped put is still shared', async () => {
+    await net.start('ben', HOLDER)
+    const ana = await net.start('ana')
+    const path = await net.write('ana/diary.txt')
+    const encrypt = async () => (await ana.cli('put', path, '--encrypt', '--replicas', '1')).err
+    assert.doesNotMatch(await encrypt(), /unshare/)
+    const { cid } = await ana.backUp(path)
+    assert.match((await ana.cli('replicas', '--drop', cid)).err, /p2pnode unshare/)
+    assert.match(await encrypt(), /diary.txt has 1 copy.*unencrypted file is still shared/s)
+  })
+
+  it('marks an encrypted put as outdated, and restores it for its owner only', async () => {
+    await net.start('ben', HOLDER)
+    const ana = await net.start('ana')
+    const { cid } = await ana.backUp(await net.write('ana/diary.txt', 'one'), { encrypt: true })
+    assert.equal((await ana.replica(cid))?.hasChanged, undefined)
+    await ana.cli('replicas', '--restore', net.path('back'))
+    assert.equal((await stat(net.path('back/diary.txt'))).mode & 0o777, 0o600)
+    await net.write('ana/diary.txt', 'two')
+    assert.equal((await ana.replica(cid))?.hasChanged, true)
   })
 
   it('reports the copies of a holder that only the catalog knows, and restores them once it is reachable', async () => {

@@ -1,6 +1,7 @@
 /**
  * put: shares something, and has other nodes keep copies, so that it stays when this node goes.
  */
+import { basename } from 'node:path'
 import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { CliError } from '../../client/errors.ts'
@@ -49,7 +50,9 @@ async function put(
     out.json || out.quiet ? SILENT : await openProgressOf<Shown>(world.stderr, ({ text }) => text)
   const events = node.events<PutEvent>('POST', '/replicas', { body })
   const preparing = `${flags.encrypt === true ? 'encrypting' : 'hashing'} ${safe(path)}; see: p2pnode shares`
+  const plainName = flags.encrypt === true ? { name: basename(path) } : {}
   let hasPrintedLink = out.json
+  let isOrdered = false
   try {
     for await (const event of explainSlowStart(events, () => out.note(preparing))) {
       out.event(event)
@@ -60,10 +63,15 @@ async function put(
         hasPrintedLink = true
       }
       if (event.type === 'progress') {
-        progress.show(shownOf(event))
+        isOrdered = true
+        progress.show(shownOf({ ...event, ...plainName }))
         continue
       }
-      out.note(placesText(event))
+      out.note(placesText({ ...event, ...plainName }))
+      if (!out.json && event.isOriginalPublic === true)
+        world.stderr.write(
+          'warning: the unencrypted file is still shared with everyone; move it out of its share, or use: p2pnode unshare\n'
+        )
       if (!out.json) world.stderr.write(leftOutLines('left out of the copies:', event.leftOut))
       out.note(
         flags.encrypt === true
@@ -75,6 +83,7 @@ async function put(
     }
   } finally {
     progress.stop()
+    if (isOrdered && world.signal.aborted) out.note('the node keeps copying; see: p2pnode replicas')
   }
   throw new CliError('not-running', 'the node stopped; it resumes copying when it starts again')
 }

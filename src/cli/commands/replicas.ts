@@ -53,6 +53,8 @@ async function replicas(
     const away = dropped.replicas.flatMap(({ isOwn, holders }) =>
       holders.filter(({ state }) => isOwn && state === 'away')
     )
+    if (dropped.replicas.some(({ isOwn }) => isOwn))
+      out.note('this does not unshare the original; for that, use: p2pnode unshare PATH')
     for (const holder of away)
       out.note(`${safe(peerName(holder))} is away; it deletes its copy when it is back`)
     return EXIT.done

@@ -4,7 +4,8 @@
 export type NodeFault =
   | { code: 'bad-input'; field: string; message: string }
   | { code: 'not-found'; message: string }
-  | { code: 'no-source'; message: string }
+  /** `missing`: the paths in a folder that have not arrived. */
+  | { code: 'no-source'; message: string; missing?: string[] }
   | { code: 'bad-content'; message: string }
   /** `isLasting`: waiting for the disk does not help, as with a name that is too long for it. `isAway`: it is not mounted. */
   | { code: 'disk'; message: string; isLasting?: true; isAway?: true }

@@ -76,7 +76,13 @@ export const putEventSchema = z.discriminatedUnion('type', [
   /** The first one has `link` and `leftOut`. */
   replicaSchema.extend({ type: z.literal('progress'), leftOut }),
   /** Fewer copies than were ordered: no other node has room now, and this one goes on looking for some. */
-  replicaSchema.extend({ type: z.literal('done'), link: z.string(), leftOut })
+  replicaSchema.extend({
+    type: z.literal('done'),
+    link: z.string(),
+    leftOut,
+    /** The copies are encrypted, but the original is in a public share. */
+    isOriginalPublic: z.boolean().optional()
+  })
 ])
 export type PutEvent = z.infer<typeof putEventSchema>
 

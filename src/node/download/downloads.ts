@@ -13,6 +13,7 @@ import type { PeerKey } from '../../base/ports.ts'
 import type { BlockSource, ServedFile } from '../../swarm/index.ts'
 import type { Download, GetEvent } from '../api/api.ts'
 import { isDiskPause, NodeError, nodeStops, onlyFiles } from '../api/errors.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
 import { destinationOf, fileToSkip } from './destination.ts'
 import { DISK_CHECK_MS, DiskPause } from './disk-pause.ts'
 import { DownloadItem, PROGRESS_MS, waitFor } from './download-item.ts'
@@ -45,6 +46,8 @@ export class Downloads implements BlockSource {
   readonly #options: DownloadsOptions
   readonly #items = new Map<string, DownloadItem>()
   readonly #idleReaders: IdleReaderTimeout
+  /** Identical requests take turns, so that they share one download. */
+  readonly #requests = new TaskLanes(1)
   readonly #working = new Set<Promise<void>>()
   /** Why the downloads folder cannot be used, while its disk is not mounted. */
   #folderAway: string | undefined
@@ -235,6 +238,12 @@ export class Downloads implements BlockSource {
   /** The download that a request starts, joins or finds finished. */
   async #itemFor(request: DownloadRequest): Promise<DownloadItem> {
     const destination = await destinationOf(request, this.#options)
+    return await this.#requests.run(`${request.target.cid} ${destination.target}`, () =>
+      this.#joinOrCreate(request, destination)
+    )
+  }
+
+  async #joinOrCreate(request: DownloadRequest, destination: Destination): Promise<DownloadItem> {
     const same = this.#items
       .values()
       .filter(({ record }) => record.cid === request.target.cid && record.target === destination.target)

@@ -82,7 +82,7 @@ export class HandOverPlan {
       if (isPut || (cid !== null && this.#hasOnlyEncryptedPuts(cid))) continue
       this.excluded.set(
         path,
-        to === 'all' ? 'shared, but not put as it is now; --all-shares hands it over' : 'a restricted share'
+        to === 'all' ? 'the current version has no copies; use --all-shares' : 'a restricted share'
       )
     }
     for (const { path, order } of this.files()) {

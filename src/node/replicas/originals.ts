@@ -27,7 +27,7 @@ export interface OriginalsPorts {
   self: PeerKey
   own: BlockSource
   shares: Pick<Shares, 'share' | 'settled' | 'locate' | 'list'>
-  scanner: Pick<ShareScanner, 'inspect' | 'preview'>
+  scanner: Pick<ShareScanner, 'inspect' | 'preview' | 'facts'>
   /** Undefined when it cannot be read. Symlinks do not count as folders. */
   readFolder(path: string): Promise<Array<{ name: string; isFolder: boolean }> | undefined>
 }
@@ -67,6 +67,19 @@ export class Originals {
   async hasChanged({ cid, path }: Pick<Original, 'cid' | 'path'>): Promise<boolean> {
     const { own, self } = this.#ports
     return (await own.find(cid, self)) === undefined && ((await this.locate(path))?.cid ?? cid) !== cid
+  }
+
+  /** For a file that is not hashed, such as the original of an encrypted put. */
+  async isModifiedSince(path: string, time: number): Promise<boolean> {
+    const facts = await this.#ports.scanner.facts(path)
+    return facts !== undefined && Number(facts.mtimeNs) / 1e6 > time + 1
+  }
+
+  async isPublic(path: string): Promise<boolean> {
+    const { own, self } = this.#ports
+    const original = await this.locate(path)
+    const served = original && (await own.find(original.cid, self))
+    return served !== undefined && served.restricted !== true
   }
 
   /** Like `current`, but shares the path if necessary. @throws NodeError as `Shares.share` */

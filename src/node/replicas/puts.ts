@@ -58,7 +58,8 @@ export async function* put(
     if (isNew && !wasCopied) await orders.cancel(file)
     throw conflict(`${original.name} has changed or was deleted before it was copied: put it again`)
   }
-  yield { type: 'done', ...replica, ...outcome }
+  const isOriginalPublic = encrypt && (await originals.isPublic(path))
+  yield { type: 'done', ...replica, ...outcome, ...(isOriginalPublic && { isOriginalPublic }) }
 }
 
 function conflict(message: string): NodeError {

@@ -35,7 +35,7 @@ export class ReplicaRequests implements ReplicasApi {
   }
 
   async list(cid?: string, { isOwner = true }: { isOwner?: boolean } = {}): Promise<ReplicaList> {
-    const { replicas, originals, encrypted } = this.#ports
+    const { replicas, encrypted } = this.#ports
     const list = await replicas.list(cid)
     for (const replica of list.replicas) {
       const file = replica.isOwn ? replicas.orders.get(replica.cid) : undefined
@@ -43,8 +43,7 @@ export class ReplicaRequests implements ReplicasApi {
       const { path, order } = file
       const isEncrypted = isEncryptedName(order.name)
       if (isEncrypted) replica.isEncrypted = true
-      else if (path !== undefined && (await originals.hasChanged({ path, cid: order.cid })))
-        replica.hasChanged = true
+      if (await this.#hasChanged(file, replica)) replica.hasChanged = true
       if (!isOwner) continue
       if (path !== undefined) replica.path = path
       if (cid !== undefined && (!isEncrypted || (await encrypted.keyOf(order.name))))
@@ -63,6 +62,14 @@ export class ReplicaRequests implements ReplicasApi {
 
   restore(request: RestoreRequest, { signal }: { signal: AbortSignal }): AsyncIterable<RestoreEvent> {
     return restore(this.#ports, request, this.#untilStop(signal))
+  }
+
+  async #hasChanged({ path, order }: KeptFile, { putAt = Infinity }: Replica): Promise<boolean> {
+    const { originals } = this.#ports
+    if (path === undefined) return false
+    return isEncryptedName(order.name)
+      ? await originals.isModifiedSince(path, putAt)
+      : await originals.hasChanged({ path, cid: order.cid })
   }
 
   #untilStop(signal: AbortSignal): AbortSignal {

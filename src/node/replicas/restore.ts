@@ -6,7 +6,7 @@ import { abortable } from '../../base/abort.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { KeptFile, Version } from '../../replicas/index.ts'
 import type { RestoreEvent, RestoreRequest } from '../api/api.ts'
-import { badInput, NodeError } from '../api/errors.ts'
+import { badInput, listed, NodeError } from '../api/errors.ts'
 import type { PartFiles } from '../download/download-ports.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { isInside } from '../share/share-refusals.ts'
@@ -108,8 +108,14 @@ async function* restoreItem(
         : { type: 'progress', ...facts, bytesDone, state }
   } catch (error) {
     if (signal.aborted || !(error instanceof NodeError)) throw error
-    yield { type: 'failed', ...facts, reason: error.message }
+    yield { type: 'failed', ...facts, reason: reasonOf(error) }
   }
+}
+
+function reasonOf({ fault }: NodeError): string {
+  if (fault.code !== 'no-source') return fault.message
+  const what = fault.missing?.length ? listed(fault.missing) : 'it'
+  return `no reachable holder has an intact copy of ${what}; the node keeps trying (see: p2pnode downloads)`
 }
 
 /** Gives each version a name of its own, also on a disk that ignores case. */

@@ -25,6 +25,12 @@ describe('links to encrypted files', () => {
     assert.throws(() => parseEncryptedLink(`p2pe:${CID_TEXT}`), /key/)
   })
 
+  it('are refused when the key is mistyped, and accepted without a checksum', () => {
+    const text = formatEncryptedLink(LINK)
+    assert.throws(() => parseEncryptedLink(text.replace(/key=./, 'key=_')), /mistyped/)
+    assert.deepEqual(parseEncryptedLink(text.replace(/\+check=\w+/, '')), LINK)
+  })
+
   it('are no links for whoever cannot decrypt', () => {
     assert.throws(() => readPasted(formatEncryptedLink(LINK)), ContentError)
   })

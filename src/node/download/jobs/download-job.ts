@@ -118,6 +118,11 @@ export class DownloadJob {
     return this.#pool.views()
   }
 
+  /** It has a source, or needs none right now. */
+  get isFed(): boolean {
+    return this.#phase.step === 'verifying' || this.#pool.count > 0
+  }
+
   /** When it last had a source, or began; ms since the epoch. */
   get fedAt(): number {
     return this.#fedAt
@@ -225,7 +230,7 @@ export class DownloadJob {
     // A rate that falls is news, too.
     if (this.state === 'downloading') this.#ports.onChange()
     this.#fetch?.blocks.tick(now)
-    if (this.#phase.step === 'verifying' || this.#pool.count > 0) this.#fedAt = now
+    if (this.isFed) this.#fedAt = now
     else if (now - this.#fedAt >= (this.#options.folder?.patienceMs ?? Infinity))
       this.#complete.reject(this.trouble)
   }
@@ -326,9 +331,10 @@ export class DownloadJob {
   async #keep(
     { manifest, part, blocks }: Fetch,
     block: number,
-    { bytes, traits }: Extract<BlockAnswer, { kind: 'block' }>
+    { bytes, traits: stated }: Extract<BlockAnswer, { kind: 'block' }>
   ): Promise<boolean> {
     const { length } = bytes
+    const traits = this.#task.key === undefined ? stated : { ...stated, private: true }
     if (traits?.private && !this.#traits.private) await part.makePrivate()
     if (!(await part.write(block, bytes, manifest.digest(block)))) return false
     if (blocks.flags.has(block)) return true

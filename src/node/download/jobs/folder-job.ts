@@ -152,7 +152,7 @@ export class FolderJob {
 
   /** When anything last came, or it began; ms since the epoch. */
   get fedAt(): number {
-    return this.#hashing > 0
+    return this.#hashing > 0 || this.#running.values().some(job => job.isFed)
       ? this.#ports.clock.now()
       : Math.max(this.#fedAt, this.#pool.fedAt, this.#leaves.throttledAt)
   }
@@ -165,9 +165,16 @@ export class FolderJob {
   /** Why nothing comes. */
   get trouble(): NodeError {
     const left = (this.#tree?.files ?? []).filter(file => !this.#placed.has(file))
+    const unread = this.#tree?.unread ?? []
+    const missing = [...unread, ...left.map(({ shown }) => shown)]
+    const { fault } = noSource(
+      unread[0] ?? left[0]?.name ?? this.#record.name,
+      this.#pool.trouble,
+      this.#pool.owner
+    )
     return this.#ofMany(
-      noSource(left[0]?.name ?? this.#record.name, this.#pool.trouble, this.#pool.owner),
-      left.length
+      new NodeError(fault.code === 'no-source' ? { ...fault, missing } : fault),
+      missing.length
     )
   }
 
@@ -207,9 +214,14 @@ export class FolderJob {
     const searching = this.#pool.run(this.#signal)
     files.expectSmall()
     try {
-      const tree = await this.#list()
-      const { path, isNew } = tree
+      let tree = await this.#list({ skipMissing: true })
       await this.#fetchAll(tree.files)
+      if (tree.unread.length > 0) {
+        // Everything available is saved. Wait for the rest, then continue as a resumed download does.
+        tree = await this.#list({ skipMissing: false })
+        await this.#fetchAll(tree.files)
+      }
+      const { path, isNew } = tree
       await this.#checkPlaced()
       const emptyFolders = await this.#makeEmptyFolders(tree)
       // A run that was killed may have left some of files that are there now.
@@ -284,9 +296,13 @@ export class FolderJob {
       .catch(error => onError?.(error))
   }
 
-  async #list(): Promise<Tree> {
+  async #list({ skipMissing }: { skipMissing: boolean }): Promise<Tree> {
     const { files, store, own, onChange } = this.#ports
-    const read = (cid: string) => readFolder(cid, this.#pool, own, this.#signal)
+    const read = (cid: string) =>
+      readFolder(cid, this.#pool, own, {
+        signal: this.#signal,
+        isOptional: skipMissing && cid !== this.#record.cid
+      })
     const listing = await listFolder(this.#record, read, files)
     const wanted = listing.files
     const fetched = await store.loadData(this.#record.id, 'fetched')
@@ -311,6 +327,8 @@ export class FolderJob {
       files: wanted.map(file => ({ ...file, target: `${folder.path}/${file.path}` }))
     }
     this.#tree = tree
+    for (const earlier of [this.#wanted, this.#placed, this.#skipped]) earlier.clear()
+    this.#finishedBytes = 0
     for (const file of tree.files) if (!this.#wanted.has(file.cid)) this.#wanted.set(file.cid, file)
     this.#record.path = folder.path
     this.#saveSometimes()
@@ -406,7 +424,8 @@ export class FolderJob {
     }
     const mayHaveSome = wanted.isLarge && this.#tree?.isNew === false
     const onChange = (): void => {
-      if (job.state !== 'finding') this.#fedAt = this.#ports.clock.now()
+      // A source of a single block counts before it has said whether it has that block.
+      if (wanted.isLarge && job.isFed) this.#fedAt = this.#ports.clock.now()
       this.#ports.onChange()
     }
     const options: JobOptions = {
@@ -478,7 +497,7 @@ export class FolderJob {
 
   /** @param first - what is wrong with one of `count` files */
   #ofMany(first: NodeError, count: number): NodeError {
-    const all = this.#tree?.files.length ?? 0
+    const all = this.#tree === undefined ? 0 : this.#tree.files.length + this.#tree.unread.length
     if (all < 2) return first
     const message = `${count} of ${all} files could not be fetched: ${first.message}`
     return new NodeError({ ...first.fault, message }, { cause: first })

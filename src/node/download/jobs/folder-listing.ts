@@ -37,17 +37,20 @@ export interface Listing {
   privateFolders: string[]
   /** `only` excludes a file or an empty folder. */
   isFiltered: boolean
+  /** Source paths of the subfolders and large files that `read` did not find. */
+  unread: string[]
 }
 
 /** @throws NodeError `bad-content`, or `bad-input` when nothing fits `only`; or what `read` throws */
 export async function listFolder(
   { cid: root, only }: Pick<DownloadRecord, 'cid' | 'only'>,
-  read: (cid: string) => Promise<FolderOrFile>,
+  read: (cid: string) => Promise<FolderOrFile | undefined>,
   files: Pick<PartFiles, 'safeName' | 'numberedName'>
 ): Promise<Listing> {
   const folders: Listing['folders'] = []
   const nodes: Listing['nodes'] = new Map()
   const privateFolders: string[] = []
+  const unread: string[] = []
   let entries = 0
   let isFiltered = false
   const wanted: ListedFile[] = []
@@ -59,6 +62,7 @@ export async function listFolder(
     const below: typeof level = []
     await forEachLimit(level, CONCURRENT_FOLDERS, async ({ cid, path, shown }) => {
       const found = await read(cid)
+      if (found === undefined) return void unread.push(shown)
       if (found.kind === 'file') {
         if (isWanted(path, shown))
           wanted.push({ path, shown, name: lastPart(path), cid, size: fileSizeOf(found.root), isLarge: true })
@@ -93,7 +97,7 @@ export async function listFolder(
     })
     level = below
   }
-  if (wanted.length + folders.length === 0 && only !== undefined) {
+  if (wanted.length + folders.length + unread.length === 0 && only !== undefined) {
     const message = `nothing in the folder matches ${only.join(' or ')}`
     throw new NodeError({ code: 'bad-input', field: 'only', message })
   }
@@ -103,7 +107,8 @@ export async function listFolder(
     folders,
     nodes,
     privateFolders: privateFolders.filter(path => needed.has(path)),
-    isFiltered
+    isFiltered,
+    unread
   }
 }
 

@@ -19,23 +19,31 @@ export type FolderOrFile =
 
 /**
  * @param own - finds a folder of ours with this cid
+ * @param options.isOptional - return undefined when the connected sources do not have it, instead of waiting for another one
  * @throws the reason of `signal`
  */
 export async function readFolder(
   cid: string,
   pool: SourcePool,
   own: (root: string) => Promise<ServedFile | undefined>,
-  signal: AbortSignal
-): Promise<FolderOrFile> {
+  { signal, isOptional }: { signal: AbortSignal; isOptional: boolean }
+): Promise<FolderOrFile | undefined> {
   const ours = await own(cid)
   let found = ours && (await ask(cid, localSession(ours), signal).catch(() => undefined))
-  while (found === undefined) {
+  let isMissing = false
+  while (found === undefined && !isMissing) {
     const isFound = await pool.askInTurn(async (session, onGiven) => {
-      found = await ask(cid, session, signal)
+      try {
+        found = await ask(cid, session, signal)
+      } catch (error) {
+        if (!isOptional || !(error instanceof SourceRefused) || error.reason === 'busy') throw error
+        isMissing = true
+        return false
+      }
       onGiven(0)
       return true
     }, signal)
-    if (!isFound) await pool.more(signal)
+    if (!isFound && !isMissing) await pool.more(signal)
   }
   return found
 }

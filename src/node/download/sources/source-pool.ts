@@ -81,7 +81,9 @@ export class SourcePool {
   #honest = 0
   #liars: number
   #turn = 0
-  #fedAt = 0
+  #heardAt = 0
+  /** Requests of `askInTurn` that await their answer. */
+  #asking = 0
   #closed = false
 
   /** @param download - `sources`: who was banned in earlier runs, and for what */
@@ -148,9 +150,9 @@ export class SourcePool {
     return this.#closed
   }
 
-  /** When any of them was heard last; ms since the epoch. */
+  /** When content last arrived, or a part of a pending answer; ms since the epoch. Refusals do not count. */
   get fedAt(): number {
-    return this.#fedAt
+    return Math.max(this.#givenAt, this.#asking > 0 ? this.#heardAt : 0)
   }
 
   /** Why there is none. */
@@ -188,8 +190,8 @@ export class SourcePool {
     const { client, self, onRestricted } = this.#ports
     if (peer === self) return false
     const onAlive = (): void => {
-      this.#fedAt = this.#now()
-      this.#ports.swarm?.()?.onBytes(peer, 0, this.#fedAt)
+      this.#heardAt = this.#now()
+      this.#ports.swarm?.()?.onBytes(peer, 0, this.#heardAt)
     }
     return this.#join(peer, signal => client.open(peer, { signal, onAlive, onRestricted }))
   }
@@ -223,12 +225,15 @@ export class SourcePool {
     const first = this.#turn++
     for (const i of ready.keys()) {
       const source = ready[(first + i) % ready.length] as Source
+      this.#asking++
       try {
         if (await ask(source.session as BlockSession, bytes => this.onGiven(source, bytes))) return true
       } catch (error) {
         signal.throwIfAborted()
         this.leave(source, error)
         signal.throwIfAborted()
+      } finally {
+        this.#asking--
       }
     }
     return false
@@ -249,7 +254,6 @@ export class SourcePool {
     giver.bytes += bytes
     this.#honest++
     this.#givenAt = this.#now()
-    this.#fedAt = this.#now()
     this.#retries.onBlock(source.peer)
     this.onHeard(source)
   }
