@@ -2,7 +2,7 @@
  * Small things that are drawn in several places.
  */
 import type { ComponentChildren } from 'preact'
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { Kind } from './kinds.ts'
 import { coastPoints, islandPath, pathOf, stripPaths } from './shapes.ts'
 
@@ -135,7 +135,7 @@ export function Dialog({
   children: ComponentChildren
 }) {
   const dialog = useRef<HTMLDialogElement>(null)
-  useEffect(() => {
+  useLayoutEffect(() => {
     const { current } = dialog
     const { activeElement: before } = document
     current?.showModal()
