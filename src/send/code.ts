@@ -40,6 +40,16 @@ export function isCode(text: string): boolean {
   return /^\d+(?:[^a-z\d]+[a-z]|[a-z]+[^a-z\d]+[a-z])/.test(plain(text))
 }
 
+/**
+ * Whether a code appears anywhere in a text. Unlike `isCode` it rejects `2024 summer holiday photos`: the words must be code
+ * words, apart from typos.
+ */
+export function containsCode(text: string): boolean {
+  return plain(text)
+    .matchAll(/(?<!\d)\d{4}[^a-z\d]*([a-z]+)[^a-z\d]+([a-z]+)[^a-z\d]+([a-z]+)/g)
+    .some(([, ...words]) => words.every(word => nearestWord(word) !== undefined))
+}
+
 /** Capitals, other signs for dashes, digits of other keyboards and one typo in a word are forgiven. @throws CodeError */
 export function readCode(text: string): SendCode {
   const [number = '', ...typed] = plain(text).match(/\d+|[a-z]+/g) ?? []
@@ -62,12 +72,16 @@ function plain(text: string): string {
 }
 
 function wordMeant(typed: string): string {
+  const meant = nearestWord(typed)
+  if (meant !== undefined) return meant
+  throw new CodeError(`"${typed}" is not a word that codes use: check the spelling`)
+}
+
+function nearestWord(typed: string): string | undefined {
   if (WORDS.includes(typed)) return typed
   const near = WORDS.filter(word => isOneTypo(word, typed))
   // On a German keyboard that is set to English, or the other way round, these two are always swapped.
-  const meant = near.length === 1 ? near[0] : WORDS.find(word => withoutZ(word) === withoutZ(typed))
-  if (meant === undefined) throw new CodeError(`"${typed}" is not a word that codes use: check the spelling`)
-  return meant
+  return near.length === 1 ? near[0] : WORDS.find(word => withoutZ(word) === withoutZ(typed))
 }
 
 function withoutZ(word: string): string {

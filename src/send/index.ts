@@ -5,6 +5,7 @@
 export {
   addressCid,
   CodeError,
+  containsCode,
   EXAMPLE_CODE,
   formatCode,
   isCode,

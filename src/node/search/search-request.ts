@@ -9,6 +9,7 @@ import { MAX_QUERY_REACH } from '../../wire/limits.ts'
 import type { SearchRequest } from '../api/api.ts'
 import { badInput } from '../api/errors.ts'
 import { MAX_SEARCH_LIMIT, MAX_SEARCH_MS } from '../api/limits.ts'
+import { refuseSecrets } from '../secrets.ts'
 
 const STRATEGIES = ['auto', 'flood', 'index'] as const
 
@@ -57,8 +58,10 @@ function checkText(text: string, now: number): ParsedQuery {
     throw badInput('text', 'text must be words to search for, such as: holiday ext:jpg')
   if (!text.isWellFormed())
     throw badInput('text', 'text must be valid Unicode, and it contains half a surrogate pair')
+  const words = withoutLink(text)
+  refuseSecrets('text', words)
   try {
-    return parseQuery(withoutLink(text), now)
+    return parseQuery(words, now)
   } catch (err) {
     if (!(err instanceof QueryError)) throw err
     throw badInput('text', err.message, err)

@@ -15,6 +15,7 @@ import {
 import type { Entry } from '../../wire/entry.ts'
 import type { NodeEvent, Want, WantMatch } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
+import { refuseSecrets, withoutSecrets } from '../secrets.ts'
 import { FOLDER_MIME } from '../share/entries/share-entries.ts'
 import type { SavedWant, WantStore } from './ports.ts'
 import { WantFetches } from './want-fetches.ts'
@@ -92,6 +93,7 @@ export class Wants {
 
   /** @throws NodeError `bad-input` for a query that makes no sense, `conflict` for one too many, `disk` */
   async add(text: string, options: { get?: boolean | undefined } = {}): Promise<Want> {
+    refuseSecrets('text', text)
     const query = this.#parse(text)
     const same = [...this.#items.values()].find(({ saved }) => saved.text === text)
     if (same !== undefined) throw conflict(`this search is saved already, as ${same.saved.id}: ${text}`)
@@ -225,7 +227,8 @@ export class Wants {
 }
 
 function view({ fetched: _, ...want }: SavedWant): Want {
-  return { ...want, matches: [...want.matches], count: want.matches.length }
+  // Earlier releases saved codes and keys as searches.
+  return { ...want, text: withoutSecrets(want.text), matches: [...want.matches], count: want.matches.length }
 }
 
 /**

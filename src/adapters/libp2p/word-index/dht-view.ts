@@ -8,6 +8,7 @@ import { peerIdFromString } from '@libp2p/peer-id'
 import { CID } from 'multiformats/cid'
 import type { DhtApi, DhtPeer, DhtTable, Ring } from '../../../node/api/api.ts'
 import { badInput, NodeError } from '../../../node/api/errors.ts'
+import { refuseSecrets } from '../../../node/secrets.ts'
 import type { Host } from '../host/host.ts'
 
 /** Of one answer: others may name as many as they like. */
@@ -33,6 +34,7 @@ export class DhtView implements DhtApi {
   }
 
   async closest(key: string, { signal }: { signal: AbortSignal }): Promise<DhtPeer[]> {
+    refuseSecrets('key', key)
     const peers = new Map<string, DhtPeer>()
     for await (const event of this.#dht().getClosestPeers(keyBytes(key), { signal }))
       if (event.name === 'FINAL_PEER' && peers.size < MAX_PEERS)
