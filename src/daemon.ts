@@ -19,9 +19,11 @@ import {
 import { loadIdentity } from './adapters/libp2p/host/identity.ts'
 import { type DataFolder, openDataFolder } from './adapters/system/data-folder.ts'
 import { whyNotWritable } from './adapters/system/machine-check.ts'
+import { removeAbandonedScratch } from './adapters/system/scratch-folder.ts'
 import { packageVersion } from './adapters/system/version.ts'
 import type { Clock, Random } from './base/ports.ts'
 import { openCatalog } from './daemon/catalog.ts'
+import { ConfiguredShares } from './daemon/configured-shares.ts'
 import { type Feature, startFeatures } from './daemon/feature.ts'
 import { checkAddresses } from './daemon/listening.ts'
 import { createNetwork } from './daemon/network.ts'
@@ -44,6 +46,7 @@ import { nodeStops } from './node/api/errors.ts'
 import { EventLog } from './node/api/event-log.ts'
 import { P2pNode } from './node/node.ts'
 import { fetchWanted } from './node/search/want-fetches.ts'
+import { withoutSecrets } from './node/secrets.ts'
 
 export type { DaemonOptions, Log, NodeOptions, RunningDaemon, RunningNode } from './daemon/options.ts'
 
@@ -55,10 +58,14 @@ const systemRandom: Random = {
 
 /** Starts a node with its local API. @throws NodeError */
 export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> {
-  const log = pino({ level: options.logLevel }, options.logTo ?? pino.destination({ dest: 2, sync: true }))
+  const log = pino(
+    { level: options.logLevel, hooks: { streamWrite: withoutSecrets } },
+    options.logTo ?? pino.destination({ dest: 2, sync: true })
+  )
   await using starting = new AsyncDisposableStack()
+  await removeAbandonedScratch().catch(err => log.debug({ err }, 'temporary files'))
   const tls = options.api.tls && (await readCertificate(options.api.tls))
-  const { running, context, transfer } = await startNode({ ...options, log })
+  const { running, context, transfer, configured } = await startNode({ ...options, log })
   starting.use(running)
   const token = newToken()
   const api = await startApi({
@@ -95,6 +102,7 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
       log.level = logLevel
       transfer.setRates(rates)
     },
+    setShares: paths => configured.set(paths),
     stop: async () => {
       if (stopped === undefined) await running.node.leave()
       await stop()
@@ -119,7 +127,6 @@ async function startNode(options: NodeOptions): Promise<Parts & { running: Runni
   const parts = await makeParts(options, folder, starting, { signal: stopping.signal, stop: () => stop() })
   await startFeatures(parts.features, starting, stopping.signal)
   starting.defer(() => stopping.abort(nodeStops()))
-  await sharePaths(parts, options.shares ?? [])
   const reason = await whyNotWritable(options.downloads)
   if (reason !== undefined) tellWarning(parts.context, `nothing can be downloaded: ${reason}`)
 
@@ -137,6 +144,7 @@ async function startNode(options: NodeOptions): Promise<Parts & { running: Runni
 interface Parts {
   context: NodeContext
   transfer: Transfer
+  configured: ConfiguredShares
   features: Feature[]
   node: P2pNode
 }
@@ -173,7 +181,9 @@ async function makeParts(
   const send = createSend(context, network, search, transfer)
   const values = createValues(context, network, transfer)
   const wants = createWants(context, catalog, cid => fetchWanted(node, cid, running.signal))
-  const features = [network, search, values, catalog, transfer, replicas, send, wants]
+  const configured = new ConfiguredShares(context, transfer.api.shares)
+  const settings: Feature = { api: {}, services: { work: [configured] } }
+  const features = [network, search, values, catalog, transfer, settings, replicas, send, wants]
   const node: P2pNode = new P2pNode({
     ...network.api,
     ...catalog.api,
@@ -193,18 +203,7 @@ async function makeParts(
     reporters: features,
     stopSoon: () => void running.stop().catch(err => log.error({ err }, 'stopping'))
   })
-  return { context, transfer, features, node }
-}
-
-/** Whatever cannot be shared is told, and the others are. */
-async function sharePaths({ context, transfer }: Parts, paths: readonly string[]): Promise<void> {
-  for (const path of paths) {
-    await transfer.api.shares.share(path).catch(err => {
-      const { message } = err as Error
-      if (/already shared/.test(message)) return
-      tellWarning(context, message)
-    })
-  }
+  return { context, transfer, configured, features, node }
 }
 
 /** In the log, and wherever the state of the node is seen. */

@@ -20,6 +20,8 @@ interface Line {
 
 /** A relative one begins at the folder of the file: a service is started who knows where. */
 const PATHS = new Set(['data', 'downloads', 'share', 'api-cert', 'api-key'])
+/** Without quotes these mean "no value" (YAML 1.2, section 10.3.2), so `~` is not the home folder. */
+const YAML_NULL = /^(?:~|null|Null|NULL|)$/
 
 /** Names in a file: the flags of `start`, those with `no-` without it, and `data`. */
 export function settingNames(): string[] {
@@ -54,7 +56,9 @@ export async function readConfig(file: string, world: World): Promise<Map<string
     const whole = (one: string): string => (PATHS.has(name) ? typedPath(field, one, home) : one)
     const before = settings.get(variableOf(name))?.value ?? []
     const all = [before, value].flat().map(whole)
-    settings.set(variableOf(name), { field, value: all.length === 1 ? (all[0] as string) : all })
+    // A single text is split at its commas later, which must not happen to a path in a list.
+    const isList = all.length > 1 || (name === 'share' && Array.isArray(value))
+    if (all.length > 0) settings.set(variableOf(name), { field, value: isList ? all : (all[0] as string) })
   }
   return settings
 }
@@ -72,7 +76,10 @@ function yamlLines(text: string, place: (line: number) => string): Line[] {
   const textOf = (node: Node | null | undefined): string | string[] => {
     const found = isAlias(node) ? node.resolve(document) : node
     if (found == null) return []
-    if (isScalar(found)) return String(found.value ?? '')
+    if (isScalar(found)) {
+      const text = String(found.value ?? '')
+      return found.type === 'PLAIN' && YAML_NULL.test(text) ? [] : text
+    }
     if (isSeq<Node>(found)) return found.items.flatMap(textOf)
     throw wrong(`${place(lineOf(found))}: expected a text, or a list of them`)
   }

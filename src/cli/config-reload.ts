@@ -9,6 +9,7 @@ import { readConfig, settingNames, variableOf } from './config-file.ts'
 import type { Context } from './context.ts'
 import { typedPath } from './input/paths.ts'
 import { daemonOptions, type StartFlags } from './input/start-options.ts'
+import { remarkOnSecrets } from './secret-remark.ts'
 
 const LOOK_MS = 1_000
 const LIVE = new Set(['share', 'bootstrap', 'log-level', 'upload-rate', 'peer-upload-rate', 'download-rate'])
@@ -50,16 +51,17 @@ export function followConfig(
 async function apply(
   options: DaemonOptions,
   before: DaemonOptions,
-  { node, adjust }: RunningDaemon,
-  { out, signal }: Context
+  { node, adjust, setShares }: RunningDaemon,
+  context: Context
 ): Promise<void> {
+  const { out, signal } = context
   adjust(options)
-  const added = (key: 'shares' | 'bootstrap'): string[] =>
-    options[key].filter(each => !before[key].includes(each))
-  const work = [
-    ...added('shares').map(path => node.share(path)),
-    ...added('bootstrap').map(address => node.connect(address, { signal }))
-  ]
+  await remarkOnSecrets(
+    context,
+    options.shares.filter(path => !before.shares.includes(path))
+  )
+  const added = options.bootstrap.filter(address => !before.bootstrap.includes(address))
+  const work = [setShares(options.shares), ...added.map(address => node.connect(address, { signal }))]
   await Promise.all(work.map(each => each.catch(error => log(out, 'warn', (error as Error).message))))
 }
 

@@ -2,12 +2,11 @@
  * Asks before a whole home folder is shared, or a folder that it lies in: most people who type that mean less.
  */
 
-import { realpath } from 'node:fs/promises'
+import { firstHoldingHome, holdsHome, homeNotShared } from '../adapters/system/home-folder.ts'
 import { formatBytes } from '../base/format-bytes.ts'
 import type { ApiClient } from '../client/client.ts'
 import { CliError } from '../client/errors.ts'
-import type { SharePreview } from '../node/api/api.ts'
-import { isInside } from '../node/share/share-refusals.ts'
+import type { Share, SharePreview } from '../node/api/api.ts'
 import type { Context } from './context.ts'
 import { nextLine } from './input/next-line.ts'
 import { t } from './language/language.ts'
@@ -17,18 +16,14 @@ import { count } from './render/units.ts'
 /** How long the files are counted at most, ms: nobody waits for all of a large disk to be asked. */
 const COUNT_MS = 10_000
 
-/** @param path - absolute */
-export async function holdsHome(path: string, home: string): Promise<boolean> {
-  const [folder, inside] = await Promise.all([path, home].map(each => realpath(each).catch(() => each)))
-  return isInside(folder as string, inside as string)
-}
+export { holdsHome }
 
 /**
  * @param body - what the node is asked to share
  * @throws CliError `bad-input` when nobody is there to ask, `interrupted` when the answer is no
  */
 export async function askAboutHome(
-  { world, out }: Context,
+  context: Context,
   node: ApiClient,
   body: { path: string; secrets?: boolean }
 ): Promise<void> {
@@ -36,11 +31,46 @@ export async function askAboutHome(
   const size = await sizeOf(node, body)
   const what = t`${path} holds your whole home folder: ${size}`
   const list = `p2pnode share --dry-run ${path}`
-  if (world.stdin.isTTY !== true || out.json) {
-    const message = t`${what}; to share all of it add --yes, to see what it is: ${list}`
-    throw new CliError('bad-input', message, { field: 'path' })
-  }
-  world.stderr.write(`${what}\nto see what it is: ${list}\nshare all of it? [y/N] `)
+  const refusal = t`${what}; to share all of it add --yes, to see what it is: ${list}`
+  await confirm(context, `${what}\nto see what it is: ${list}\nshare all of it?`, refusal)
+}
+
+/**
+ * The same question for commands that select their files by other rules than `share`.
+ *
+ * @returns whether a path holds the home folder and the user has agreed
+ * @throws as `askAboutHome`
+ */
+export async function confirmHome(
+  context: Context,
+  verb: 'send' | 'put',
+  paths: readonly string[]
+): Promise<boolean> {
+  const path = await firstHoldingHome(paths, context.world.home)
+  if (path === undefined) return false
+  const what = `${safe(path)} holds your whole home folder`
+  await confirm(context, `${what}\n${verb} all of it?`, `${what}; to ${verb} all of it add --yes`)
+  return true
+}
+
+/** Repeats the warning of a node that logs elsewhere. */
+export async function noteSkippedHome(
+  { out, world }: Context,
+  paths: readonly string[],
+  shares: readonly Share[]
+): Promise<void> {
+  const path = await firstHoldingHome(paths, world.home)
+  if (path === undefined) return
+  const shared = await firstHoldingHome(
+    shares.map(share => share.path),
+    world.home
+  )
+  if (shared === undefined) out.note(`warning: ${homeNotShared(safe(path))}`)
+}
+
+async function confirm({ world, out }: Context, question: string, refusal: string): Promise<void> {
+  if (world.stdin.isTTY !== true || out.json) throw new CliError('bad-input', refusal, { field: 'path' })
+  world.stderr.write(`${question} [y/N] `)
   if (!/^y(es)?$/i.test((await nextLine(world)).trim()))
     throw new CliError('interrupted', 'nothing was shared')
 }

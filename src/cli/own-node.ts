@@ -1,12 +1,11 @@
 /**
  * The node for a command that does not need one to run: that of the data folder, or one for as long as the command takes.
  */
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Command } from 'commander'
 import { readApiFile } from '../adapters/http/api-file.ts'
+import { scratchFolder } from '../adapters/system/scratch-folder.ts'
 import { type ApiClient, openClient } from '../client/client.ts'
 import { CliError, errorReport } from '../client/errors.ts'
 import type { DaemonOptions } from '../daemon.ts'
@@ -20,6 +19,14 @@ import { t } from './language/language.ts'
 /** How long another process may hold the data folder without answering, while its node starts or stops, ms. */
 const HANDOVER_MS = 10_000
 const RETRY_MS = 100
+/** Overrides every setting that would publish something. */
+const TEMPORARY: Partial<DaemonOptions> = {
+  temporary: true,
+  shares: [],
+  pledge: undefined,
+  reshare: false,
+  aggregate: false
+}
 
 export type OwnNodeFlags = Pick<StartFlags, 'bootstrap' | 'lan' | 'listen' | 'relay'>
 
@@ -109,18 +116,18 @@ async function applyFlags(
     if (!address.endsWith(peerId)) await client.ask('POST', '/peers', { body: { address } })
 }
 
-/** @param cleanUp - runs after the node has stopped, or has failed to start */
+/** @param scratch - is deleted after the node has stopped, or has failed to start */
 async function start(
   { out, signal }: Context,
   options: DaemonOptions,
-  cleanUp?: () => Promise<void>
+  scratch?: AsyncDisposable
 ): Promise<CommandNode> {
   await using starting = new AsyncDisposableStack()
-  if (cleanUp !== undefined) starting.defer(cleanUp)
+  starting.use(scratch)
   const { runDaemon } = await import('../daemon.ts')
   const logTo = { write: (line: string) => out.log(line) }
   const logLevel = out.verbose ? options.logLevel : 'error'
-  const daemon = await interruptible(runDaemon({ ...options, logLevel, logTo, temporary: true }), signal)
+  const daemon = await interruptible(runDaemon({ ...options, ...TEMPORARY, logLevel, logTo }), signal)
   if (daemon === undefined) throw new CliError('interrupted', 'interrupted')
   starting.use(survivingBugs(out))
   starting.defer(async () => void (await stopInTime(daemon)))
@@ -136,19 +143,17 @@ async function startBeside(context: Context, flags: OwnNodeFlags, first: ApiClie
   const { own, dialed } = await addressesOf(first)
   const freePort = (port: string): string =>
     own.some(address => address.includes(`${port}/`)) ? '/tcp/0' : port
-  const data = await mkdtemp(join(tmpdir(), 'p2pnode-node-'))
+  const folder = await scratchFolder()
   const beside: DaemonOptions = {
     ...options,
-    data,
+    data: folder.path,
     mainData: dataFolder,
     bootstrap: [...new Set([...options.bootstrap, ...own.slice(0, 1), ...dialed])],
     listen: options.listen?.map(address => address.replace(/\/tcp\/\d+/, freePort)),
     announce: [],
-    shares: [],
-    pledge: undefined,
     api: { host: '127.0.0.1', port: 0, explicit: true }
   }
-  return await start(context, beside, () => rm(data, { recursive: true, force: true }))
+  return await start(context, beside, folder)
 }
 
 /** Where a node listens, and the peers that it has dialed. None when it has just stopped. */

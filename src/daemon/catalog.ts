@@ -59,7 +59,10 @@ export async function openCatalog(
       })
     }
   const onNetwork = isOnNetworkDisk(inData('.'))
-  const own = new SqliteEntryStore(inData('catalogue.db'), {
+  // A temporary node must not announce the entries of earlier runs.
+  const { temporary = false } = context.options
+  const own = new SqliteEntryStore(inData(temporary ? 'temporary.db' : 'catalogue.db'), {
+    durable: !temporary,
     onNetwork,
     onCorrupt: onLost(() => catalog.rebuild(hooks.announced.flatMap(entries => entries()))),
     onTrouble
@@ -91,7 +94,7 @@ export async function openCatalog(
     links: exchange,
     topic: new GossipAnnounceTopic(host.services.pubsub),
     clock,
-    lastSeq: await seqFile.load(),
+    lastSeq: temporary ? 0 : await seqFile.load(),
     onSeq: seq =>
       void seqFile.save(seq).catch(err => log.warn({ err }, 'the number of the head was not saved')),
     onChange: (provider, entries) => events.emit({ type: 'catalogue:changed', provider, entries }),

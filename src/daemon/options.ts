@@ -27,6 +27,12 @@ export interface NodeOptions {
   bootstrap?: string[]
   /** Absolute paths to share from the start, besides those shared in earlier runs. */
   shares?: string[]
+  /** `shares` comes from a config file: a share that such a file listed earlier, and no longer lists, is withdrawn. */
+  sharesFromFile?: boolean
+  /** The user's home folder. A path in `shares` that contains it is skipped with a warning. Empty: no such check. */
+  protectedHome?: string | undefined
+  /** The node ends with the command that started it, and serves nothing but sends. */
+  temporary?: boolean
   /** Multiaddrs; undefined: TCP 4801, or a free port if that is taken, on IPv4 and IPv6. */
   listen?: string[] | undefined
   /** Multiaddrs at which others reach this node besides: of a forwarded port, or outside of a container. */
@@ -71,23 +77,24 @@ export interface RunningNode extends AsyncDisposable {
 
 export interface DaemonOptions
   extends Required<
-    Omit<
-      NodeOptions,
-      | 'mainData'
-      | 'clock'
-      | 'random'
-      | 'log'
-      | 'listen'
-      | 'name'
-      | 'maxNeighbours'
-      | 'smallNetwork'
-      | 'pledge'
-      | 'replicaTimes'
-    >
-  > {
-  mainData?: NodeOptions['mainData']
-  /** The node ends with the command that started it. */
-  temporary?: boolean
+      Omit<
+        NodeOptions,
+        | 'mainData'
+        | 'sharesFromFile'
+        | 'protectedHome'
+        | 'temporary'
+        | 'clock'
+        | 'random'
+        | 'log'
+        | 'listen'
+        | 'name'
+        | 'maxNeighbours'
+        | 'smallNetwork'
+        | 'pledge'
+        | 'replicaTimes'
+      >
+    >,
+    Pick<NodeOptions, 'mainData' | 'sharesFromFile' | 'protectedHome' | 'temporary'> {
   pledge?: NodeOptions['pledge']
   replicaTimes?: NodeOptions['replicaTimes']
   listen: string[] | undefined
@@ -112,6 +119,8 @@ export interface RunningDaemon {
   closed: Promise<void>
   /** Changes what can change while it runs. */
   adjust(options: Pick<DaemonOptions, 'rates' | 'logLevel'>): void
+  /** Applies a changed `shares` option. Problems are logged as warnings. */
+  setShares(paths: readonly string[]): Promise<void>
   /** Says goodbye, then stops. Safe to call twice. */
   stop(): Promise<void>
 }

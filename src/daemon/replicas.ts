@@ -21,6 +21,7 @@ import { Originals } from '../node/replicas/originals.ts'
 import { ReplicaEntries } from '../node/replicas/replica-entries.ts'
 import { ReplicaRequests } from '../node/replicas/replica-requests.ts'
 import { Replicas } from '../node/replicas/replicas.ts'
+import { OFFLINE_REPLICAS, TEMPORARY_NOTICE } from '../node/temporary-node.ts'
 import { REPLICA_DEFAULTS } from '../replicas/index.ts'
 import { PATH_ID_BYTES } from '../wire/limits.ts'
 import type { CatalogParts } from './catalog.ts'
@@ -37,6 +38,8 @@ export function createReplicas(
   search: Search,
   transfer: Transfer
 ): Feature<'replicas'> {
+  if (context.options.temporary)
+    return { api: { replicas: OFFLINE_REPLICAS }, services: {}, warnings: () => [TEMPORARY_NOTICE] }
   const { self, privateKey, events, options, inData, clock, random, log, onCorrupt } = context
   const { host, dialer, contacts, links, strike } = network
   const { holdings: own, shares, downloads, added, targets } = transfer.api

@@ -114,6 +114,8 @@ export function createSearch(
       clock,
       onError: err => log.warn({ err }, 'provider record')
     })
+  // Otherwise the DHT would renew the records of the shares that stay offline.
+  if (options.temporary) records?.reconciled()
   const finder = new ProviderFinder({ self, store, searches, routing: dial ? dht : undefined })
   const rowStore = new JsonRowStore(context.inData('last-search.json'), context)
   const rows = new ListedRows(rowStore, err => log.warn({ err }, 'rows of the last search'))

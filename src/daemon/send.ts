@@ -7,6 +7,7 @@ import { mimeType, Scanner } from '../adapters/files/index.ts'
 import { webDoor } from '../adapters/http/index.ts'
 import { interfaces, ipOf, isLan } from '../adapters/libp2p/host/addresses.ts'
 import { SendStreams } from '../adapters/libp2p/send/send-streams.ts'
+import { scratchFolder } from '../adapters/system/scratch-folder.ts'
 import { Receiving } from '../node/send/receiving.ts'
 import { Sends } from '../node/send/sends.ts'
 import { ChangeSignal } from '../node/timing/change-signal.ts'
@@ -52,6 +53,7 @@ export function createSend(
     neighbours: () => links.neighbours().length,
     joins,
     spool: inData('spool'),
+    scratchFolder,
     remove: path => rm(path, { recursive: true, force: true }),
     mimeOf: mimeType,
     onError,

@@ -14,6 +14,8 @@ export function startArguments(options: Partial<DaemonOptions>): string[] {
     ...flag('data', options.data),
     ...(options.bootstrap ?? []).flatMap(address => flag('bootstrap', address)),
     ...(options.shares ?? []).flatMap(path => flag('share', path)),
+    ...(options.sharesFromFile ? ['--shares-from-file'] : []),
+    ...(options.protectedHome === '' ? ['--yes'] : []),
     ...(options.listen ?? []).flatMap(address => flag('listen', address)),
     ...(options.announce ?? []).flatMap(address => flag('announce', address)),
     ...flag('relay', relayText(options.relay)),

@@ -3,6 +3,7 @@
  */
 import { JsonWantStore } from '../adapters/files/index.ts'
 import { Wants } from '../node/search/wants.ts'
+import { temporaryNode } from '../node/temporary-node.ts'
 import type { CatalogParts } from './catalog.ts'
 import type { Feature } from './feature.ts'
 import type { NodeContext } from './node-context.ts'
@@ -20,7 +21,7 @@ export function createWants(
     clock,
     random,
     emit: event => events.emit(event),
-    fetch,
+    fetch: context.options.temporary ? () => Promise.reject(temporaryNode()) : fetch,
     onError: err => log.warn({ err }, 'wants')
   })
   catalog.hooks.onEntries.push((provider, entries) => wants.onEntries(provider, entries))

@@ -23,6 +23,12 @@ export interface Entry {
   modified: number
 }
 
+/** An entry that its provider has listed to this node. */
+export interface ListedEntry extends Entry {
+  /** It belongs to a share for some peers only. Not a field on the wire. */
+  restricted?: true | undefined
+}
+
 /** What tells two entries of one provider apart. */
 export type EntryKey = Pick<Entry, 'cid' | 'path'>
 

@@ -13,6 +13,7 @@ import { startArguments } from '../../daemon/start-arguments.ts'
 import type { DaemonOptions } from '../../daemon.ts'
 import type { Share, Status } from '../../node/api/api.ts'
 import type { Context } from '../context.ts'
+import { noteSkippedHome } from '../home-question.ts'
 import { PROGRAM } from '../invocation.ts'
 import { type ReadyNode, readyText } from '../render/ready-text.ts'
 
@@ -48,6 +49,7 @@ export async function startInBackground(context: Context, options: DaemonOptions
   out.result({ type: 'ready', ...ready, log: path }, () =>
     readyText({ ready, shares, log: path }, options, world)
   )
+  await noteSkippedHome(context, options.shares, shares)
   out.event({ type: 'done' })
   return EXIT.done
 }

@@ -9,6 +9,7 @@ import { EXIT } from '../../client/exit-codes.ts'
 import type { PutEvent, Replica } from '../../node/api/api.ts'
 import { MAX_COPIES } from '../../wire/limits.ts'
 import type { Context, Runner } from '../context.ts'
+import { confirmHome } from '../home-question.ts'
 import { typedPath } from '../input/paths.ts'
 import { parseWhole } from '../input/values.ts'
 import { leftOutLines } from '../render/left-out.ts'
@@ -17,6 +18,7 @@ import { openProgressOf, type Progress, SILENT } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
 import { explainSlowStart } from '../render/slow-start.ts'
 import { count } from '../render/units.ts'
+import { remarkOnSecret } from '../secret-remark.ts'
 
 /** For nodes that report no reason. */
 const NO_ROOM = 'no other connected node has room (see: p2pnode start --pledge)'
@@ -27,6 +29,7 @@ export function addPutCommand(program: Command, run: Runner): void {
     .description('share a file or folder, and have other nodes keep copies')
     .option('--replicas <n>', 'copies at other nodes', '3')
     .option('--encrypt', 'encrypt the copies; the link holds the key, so keep it')
+    .option('--yes', 'put even your whole home folder without asking')
     .addHelpText(
       'after',
       `
@@ -38,14 +41,17 @@ Copies expire after this node is away for 90 days.`
 }
 
 async function put(
-  { client, out, world }: Context,
+  context: Context,
   typed: string,
-  flags: { replicas: string; encrypt?: boolean }
+  flags: { replicas: string; encrypt?: boolean; yes?: boolean }
 ) {
+  const { client, out, world } = context
   const path = typedPath('path', typed, world)
   const replicas = parseWhole('--replicas', flags.replicas, { min: 1, max: MAX_COPIES })
-  const body = { path, replicas, ...(flags.encrypt === true ? { encrypt: true } : {}) }
   const node = await client()
+  const yes = flags.yes ?? (await confirmHome(context, 'put', [path]))
+  const body = { path, replicas, ...(flags.encrypt && { encrypt: true }), ...(yes && { yes }) }
+  if (flags.encrypt !== true) await remarkOnSecret(context, path)
   const progress: Progress<Shown> =
     out.json || out.quiet ? SILENT : await openProgressOf<Shown>(world.stderr, ({ text }) => text)
   const events = node.events<PutEvent>('POST', '/replicas', { body })

@@ -3,16 +3,17 @@
  */
 import { isUtf8 } from 'node:buffer'
 import { createWriteStream } from 'node:fs'
-import { mkdtemp, readFile, rename, rm, stat } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { readFile, rename, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import type { Command } from 'commander'
+import { removeAbandonedScratch, scratchFolder } from '../../adapters/system/scratch-folder.ts'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import type { SendEvent, SendProgress } from '../../node/api/api.ts'
 import type { Context, Runner } from '../context.ts'
+import { confirmHome } from '../home-question.ts'
 import { typedPath } from '../input/paths.ts'
 import { t } from '../language/language.ts'
 import { addOwnNodeOptions, nodeForSend, type OwnNodeFlags } from '../own-node.ts'
@@ -30,6 +31,7 @@ const SLOW_SCAN_MS = 3_000
 interface SendFlags extends OwnNodeFlags {
   keep?: boolean
   web?: boolean
+  yes?: boolean
   withSecrets?: boolean
 }
 
@@ -40,6 +42,7 @@ export function addSendCommand(program: Command, run: Runner): void {
     .option('--keep', 'let several people get it, until Ctrl-C')
     .option('--web', 'for a phone in this network that has no p2pnode; not encrypted')
     .option('--with-secrets', 'also send private keys, .env, .ssh and the like from inside folders')
+    .option('--yes', 'send even your whole home folder without asking')
   addOwnNodeOptions(command)
     .addHelpText('after', '\nThe other person types what it prints: p2pnode get 4821-apricot-fox-violin')
     .action(run(send, { stream: true }))
@@ -51,6 +54,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
     throw new CliError('usage', 'standard input cannot be sent together with paths', { field: 'path' })
   await using piped = typed.length === 0 || typed[0] === '-' ? await pipedFile(context) : undefined
   const paths = piped === undefined ? typed.map(path => typedPath('path', path, world)) : [piped.path]
+  if (flags.yes !== true) await confirmHome(context, 'send', paths)
   await using node = await nodeForSend(context, flags)
   const progress: Progress<Shown> =
     out.json || out.quiet ? SILENT : await openProgressOf<Shown>(world.stderr, ({ text }) => text)
@@ -180,8 +184,8 @@ class News {
 async function pipedFile({ out, world, signal }: Context): Promise<{ path: string } & AsyncDisposable> {
   const { stdin } = world
   if (stdin.isTTY === true) throw new CliError('usage', 'name a file or folder to send', { field: 'path' })
-  const folder = await mkdtemp(join(tmpdir(), 'p2pnode-send-'))
-  const dispose = async () => await rm(folder, { recursive: true, force: true })
+  await removeAbandonedScratch().catch((error: Error) => out.note(error.message))
+  const { path: folder, [Symbol.asyncDispose]: dispose } = await scratchFolder()
   try {
     const path = join(folder, 'piped')
     using _slow = setTimeout(

@@ -13,6 +13,7 @@ import { daemonOptions, type StartFlags } from '../input/start-options.ts'
 import { collect } from '../input/values.ts'
 import { eventLine } from '../render/event-line.ts'
 import { readyText } from '../render/ready-text.ts'
+import { remarkOnSecrets } from '../secret-remark.ts'
 import { startInBackground } from './background.ts'
 
 /** How long goodbye may take before the process ends anyway, ms: 5 s less the end of the process itself. */
@@ -37,8 +38,10 @@ export function addStartCommand(program: Command, run: Runner): void {
     .command('start')
     .description('run a node until Ctrl-C (the default command)')
     .option('--background', 'keep running after the terminal is closed, until: p2pnode stop')
+    .option('--yes', 'let --share name even your whole home folder')
     // What --background gives to the node that it starts.
     .addOption(new Option('--log-file <file>').hideHelp())
+    .addOption(new Option('--shares-from-file').hideHelp())
   addStartOptions(command).action(run(start, { stream: true }))
 }
 
@@ -92,6 +95,7 @@ export function addStartOptions(command: Command): Command {
 async function start(context: Context, flags: RunFlags) {
   const { world, dataFolder } = context
   const options = daemonOptions(flags, dataFolder, world)
+  await remarkOnSecrets(context, options.shares)
   if (flags.background === true) return await startInBackground(context, options)
   if (flags.logFile !== undefined) world.stdout = world.stderr = boundedLog(flags.logFile)
   // Loaded only here: the commands that ask a running node need none of it.
@@ -109,7 +113,7 @@ export async function runNode(
   const { out, signal, world, configFile } = context
   world.outlivesOutput = true
   const logTo = { write: (line: string) => out.log(line) }
-  const daemon = await interruptible(runDaemon({ ...options, logTo }), signal)
+  const daemon = await interruptible(runDaemon({ protectedHome: world.home, ...options, logTo }), signal)
   if (daemon === undefined) return EXIT.done
   using _config =
     configFile === undefined

@@ -28,6 +28,7 @@ import { cat, SENDER_SILENCE_MS } from './cat.ts'
 
 /** Uploads that are over, of which people see the last ones. */
 const SHOWN_OVER = 20
+const RESTRICTED_LINK = /[+?&]restricted=1/
 
 export interface GetFlags extends OwnNodeFlags {
   output?: string
@@ -105,8 +106,9 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
     return await cat(context, { target, isSent }, flags)
   }
   const body = getRequest(target, flags, context.world)
-  // A code is typed by people who have never started a node.
-  if (isSent) return await withNode(context, flags, node => download(context, node, body, isSent))
+  // Both are handed to one person, who may not be running a node.
+  if (isSent || RESTRICTED_LINK.test(target))
+    return await withNode(context, flags, node => download(context, node, body, isSent))
   return await download(context, { client: await context.client(), owner: 'user' }, body, isSent)
 }
 

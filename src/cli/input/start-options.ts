@@ -3,6 +3,7 @@
  * --config, and that over defaults.
  */
 
+import { existsSync } from 'node:fs'
 import { badValue, CliError } from '../../client/errors.ts'
 import { DEFAULT_RELAY_BYTES } from '../../daemon/options.ts'
 import type { DaemonOptions } from '../../daemon.ts'
@@ -25,6 +26,8 @@ import {
 export interface StartFlags {
   bootstrap?: string[]
   share?: string[]
+  sharesFromFile?: boolean
+  yes?: boolean
   listen?: string[]
   announce?: string[]
   relay?: string
@@ -66,14 +69,13 @@ export function daemonOptions(flags: StartFlags, dataFolder: string, world: Worl
   }
   const level = given('--log-level', 'P2PNODE_LOG_LEVEL', flags.logLevel, world)
   const bootstrap = list('--bootstrap', 'P2PNODE_BOOTSTRAP', flags.bootstrap, world)
-  const shares = list('--share', 'P2PNODE_SHARE', flags.share, world)
   const listen = list('--listen', 'P2PNODE_LISTEN', flags.listen, world)
   const announce = list('--announce', 'P2PNODE_ANNOUNCE', flags.announce, world)
   const relay = given('--relay', 'P2PNODE_RELAY', flags.relay, world)
   const downloads = given('--downloads', 'P2PNODE_DOWNLOADS', flags.downloads, world)
   return {
     bootstrap: bootstrap.values.map(address => checkMultiaddr(bootstrap.field, address, EXAMPLE_PEER)),
-    shares: shares.values.map(path => typedPath(shares.field, path, world)),
+    ...shareOptions(flags, world),
     listen:
       listen.values.length === 0
         ? undefined
@@ -103,6 +105,22 @@ export function daemonOptions(flags: StartFlags, dataFolder: string, world: Worl
       download: rate('download', flags.downloadRate)
     },
     logLevel: level === undefined ? 'info' : parseChoice(level.field, level.value, LOG_LEVELS)
+  }
+}
+
+function shareOptions(
+  flags: StartFlags,
+  world: World
+): Pick<DaemonOptions, 'shares' | 'sharesFromFile' | 'protectedHome'> {
+  const { field, values } = list('--share', 'P2PNODE_SHARE', flags.share, world)
+  const text = flags.share ?? settingOf('P2PNODE_SHARE', world)?.value
+  // Splitting the name "Photos, public" would share the folder "Photos".
+  const isOnePath = typeof text === 'string' && values.length > 1 && existsSync(typedPath(field, text, world))
+  const isFromFile = world.config !== undefined && flags.share === undefined && !world.env.P2PNODE_SHARE
+  return {
+    shares: (isOnePath ? [text] : values).map(path => typedPath(field, path, world)),
+    ...((isFromFile || flags.sharesFromFile) && { sharesFromFile: true }),
+    ...(flags.yes && { protectedHome: '' })
   }
 }
 

@@ -231,7 +231,10 @@ export class CatalogSync {
   }
 
   /** Everything that one peer offers, from itself. It must be connected. Throws NodeError. */
-  browse(peer: PeerKey, { signal }: { signal: AbortSignal }): AsyncIterable<Entry> {
+  browse(
+    peer: PeerKey,
+    { signal }: { signal: AbortSignal; publicOnly?: boolean | undefined }
+  ): AsyncIterable<Entry> {
     const { links, clock } = this.#init
     return browse(peer, { links, opener: this.#opener, clock }, signal)
   }

@@ -41,6 +41,8 @@ export class DownloadItem {
   diskFaults = 0
   /** It goes on for readers only, and was on the list before they came. */
   isKept = false
+  /** It does not resume by itself in this run. */
+  isDormant = false
   /** The disk is not mounted, as opposed to full or broken. */
   isDiskAway = false
   /** Of a finished replica, until its owner takes it. */
@@ -88,6 +90,7 @@ export class DownloadItem {
   /** An unfinished download was requested again. The new request decides its owner and sources. */
   async askedAgain({ target, owner = 'user', sources, onExists, code }: DownloadRequest): Promise<void> {
     const { record } = this
+    this.isDormant = false
     record.owner = owner
     record.code = code
     record.onExists = onExists ?? record.onExists
@@ -113,7 +116,9 @@ export class DownloadItem {
 
   /** It waits for its turn, since others run. */
   get isQueued(): boolean {
-    return !this.isRunning && this.record.state === 'unfinished' && this.diskPause === undefined
+    return (
+      !this.isRunning && !this.isDormant && this.record.state === 'unfinished' && this.diskPause === undefined
+    )
   }
 
   /** Something is to be expected: blocks that a source was asked for, our turn at a busy one, or what is being verified. */
@@ -175,6 +180,7 @@ export class DownloadItem {
 
   /** It is to run once more. */
   reopen(): void {
+    this.isDormant = false
     this.diskPause = undefined
     this.failure = undefined
     this.record.error = null

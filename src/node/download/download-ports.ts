@@ -292,6 +292,8 @@ export interface JobPorts extends TransferPorts {
 }
 
 export interface DownloadsOptions extends TransferPorts {
+  /** Downloads of earlier runs wait until they are requested again, unless they have a code. */
+  temporary?: boolean | undefined
   /** Local content is copied instead of fetched. */
   holdings: Pick<Holdings, 'find' | 'findPublic'>
   /** Whether files written at or below a path could become part of a share. */

@@ -71,7 +71,9 @@ export class Downloads implements BlockSource {
     for (const { record, have } of stored.sort((a, b) => a.record.createdAt - b.record.createdAt)) {
       // Readers and replicas request their downloads again.
       if (record.owner !== 'user' && record.state === 'unfinished') record.state = 'paused'
-      this.#items.set(record.id, new DownloadItem(record, have))
+      const item = new DownloadItem(record, have)
+      item.isDormant = this.#options.temporary === true && record.code === undefined
+      this.#items.set(record.id, item)
     }
     this.#folderAway = await this.#whyAway(this.#options.folder)
     this.#track(this.#removeStrays(stopped.signal))
@@ -272,6 +274,7 @@ export class Downloads implements BlockSource {
     const item = items.find(({ job }) => job !== undefined) ?? items.find(it => it.record.state !== 'done')
     if (item === undefined) return await this.#create(request, destination)
     if (item.record.isFolder) throw onlyFiles(of.cid)
+    item.isDormant = false
     if (item.record.state !== 'unfinished') {
       // It is resumed for them only, and stays on the list when they have gone.
       item.isKept = item.record.owner === 'user'

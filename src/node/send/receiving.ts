@@ -27,6 +27,8 @@ export interface ReceivingPorts extends SenderSearchPorts {
   downloads: Pick<Downloads, 'get' | 'add' | 'watch' | 'read' | 'cancel' | 'unfinished' | 'list'>
   /** Private folder that buffers files for readers. */
   spool: string
+  /** Creates a folder in `parent` that is deleted even if this process is killed. */
+  scratchFolder(parent: string): Promise<{ path: string } & AsyncDisposable>
   /** Deletes a file or folder that may not exist. */
   remove(path: string): Promise<void>
   mimeOf(name: string): string
@@ -45,7 +47,6 @@ export class Receiving {
   readonly #ports: ReceivingPorts
   readonly #links: SenderLinks
   readonly #receipts: Receipts
-  #spooled = 0
 
   constructor(ports: ReceivingPorts) {
     this.#ports = ports
@@ -99,8 +100,12 @@ export class Receiving {
     const lease = opening.renew()
     const closed = new AbortController()
     const reading = AbortSignal.any([signal, closed.signal, link.failed])
-    const output = join(this.#ports.spool, `${++this.#spooled}`)
-    const spool = (): Promise<Content> => this.#spool(item, lease, { output, timeoutMs }, reading)
+    const cleanUp = new AsyncDisposableStack()
+    const spool = async (): Promise<Content> => {
+      const { path } = cleanUp.use(await this.#ports.scratchFolder(this.#ports.spool))
+      cleanUp.defer(() => this.#discard(path))
+      return await this.#spool(item, lease, { output: join(path, 'content'), timeoutMs }, reading)
+    }
     const confirm = async (): Promise<void> => {
       link.report({ bytes: size, all: true, outcome: 'saved' })
       await acknowledged(link, timeoutMs, signal)
@@ -122,7 +127,10 @@ export class Receiving {
       close: () => {
         closed.abort()
         lease[Symbol.dispose]()
-        void spooled?.then(content => content.close(), this.#ports.onError).then(() => this.#discard(output))
+        void spooled
+          ?.then(content => content.close(), this.#ports.onError)
+          .then(() => cleanUp.disposeAsync())
+          .catch(this.#ports.onError)
       }
     }
   }

@@ -65,6 +65,23 @@ describe('a config file', () => {
     assert.deepEqual(plain.row('log-level'), ['debug', '.config, line 7: log-level'])
   })
 
+  it('treats YAML null as unset', async () => {
+    for (const none of ['~', 'null', 'NULL', '', '[~]', '\n  -']) {
+      const { row } = await show('node.yaml', `share: ${none}\ndownloads: ${none}\ndata: ${none}\n`)
+      assert.deepEqual(row('share'), [[], 'default'], none)
+      assert.deepEqual([row('downloads')?.[1], row('data')?.[1]], ['default', 'default'], none)
+    }
+    assert.deepEqual((await show('node.yaml', 'share: "null"')).row('share')?.[0], [join(folder, 'null')])
+  })
+
+  it('does not split a shared path at its comma', async () => {
+    const path = join(folder, 'photos, public')
+    assert.deepEqual((await show('node.yaml', 'share: ["photos, public"]')).row('share')?.[0], [path])
+    await writeFile(path, '')
+    assert.deepEqual((await show('node.yaml', 'share: photos, public')).row('share')?.[0], [path])
+    assert.deepEqual((await show('node.yaml', '', [], { P2PNODE_SHARE: path })).row('share')?.[0], [path])
+  })
+
   const wrong: [file: string, text: string, message: RegExp][] = [
     [
       'node.yaml',

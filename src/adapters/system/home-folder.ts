@@ -1,0 +1,24 @@
+import { realpath } from 'node:fs/promises'
+import { isInside } from '../../node/share/share-refusals.ts'
+
+/** Whether an absolute path is the home folder or contains it. `home` is empty for a user who has none. */
+export async function holdsHome(path: string, home: string): Promise<boolean> {
+  return (await firstHoldingHome([path], home)) !== undefined
+}
+
+export async function firstHoldingHome(paths: readonly string[], home: string): Promise<string | undefined> {
+  if (home === '') return undefined
+  const realHome = await realOrGiven(home)
+  const real = await Promise.all(paths.map(realOrGiven))
+  return paths[real.findIndex(path => isInside(path, realHome))]
+}
+
+/** Resolves symbolic links. A path that does not exist is returned as it is. */
+export function realOrGiven(path: string): Promise<string> {
+  return realpath(path).catch(() => path)
+}
+
+/** The warning for such a path in the settings of a node. */
+export function homeNotShared(path: string): string {
+  return `${path} holds your whole home folder and was not shared; to share all of it, start with --yes`
+}

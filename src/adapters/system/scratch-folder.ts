@@ -1,0 +1,59 @@
+/**
+ * Folders for private data that must not outlive this process, however it ends.
+ */
+import { spawn } from 'node:child_process'
+import { hash } from 'node:crypto'
+import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises'
+import { hostname, tmpdir } from 'node:os'
+import { join } from 'node:path'
+
+/** Both wait for the end of standard input, then delete their argument. */
+const SHELL_CLEANER = `trap '' HUP INT TERM; read _; command -p rm -rf -- "$0"`
+const NODE_CLEANER = `process.stdin.resume().on('close', () => fs.rmSync(process.argv[1], { recursive: true, force: true }))`
+
+export interface ScratchFolder extends AsyncDisposable {
+  path: string
+}
+
+/** Creates a folder with mode 0700. A helper process deletes it if this process dies before disposing of it. */
+export async function scratchFolder(parent: string = tmpdir()): Promise<ScratchFolder> {
+  await mkdir(parent, { recursive: true })
+  const path = await mkdtemp(join(parent, `${prefix()}${process.pid}-`))
+  const [command, ...args]: [string, ...string[]] =
+    process.platform === 'win32' ? [process.execPath, '-e', NODE_CLEANER] : ['/bin/sh', '-c', SHELL_CLEANER]
+  const cleaner = spawn(command, [...args, path], {
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+    windowsHide: true
+  })
+  // A system without a shell relies on `removeAbandonedScratch`.
+  cleaner.on('error', () => undefined).unref()
+  return {
+    path,
+    [Symbol.asyncDispose]: () =>
+      rm(path, { recursive: true, force: true }).finally(() => cleaner.stdin.destroy())
+  }
+}
+
+/** Deletes this user's scratch folders whose process died together with its helper, as in a power cut. */
+export async function removeAbandonedScratch(parent: string = tmpdir()): Promise<void> {
+  const ours = new RegExp(`^${prefix()}(\\d+)-\\w{6}$`)
+  for (const name of await readdir(parent)) {
+    const pid = ours.exec(name)?.[1]
+    if (pid !== undefined && !isRunning(Number(pid)))
+      await rm(join(parent, name), { recursive: true, force: true })
+  }
+}
+
+/** Differs between users, and between containers that share a temporary folder but not their process ids. */
+function prefix(): string {
+  return `p2pnode-${hash('sha256', `${hostname()} ${process.getuid?.()}`).slice(0, 8)}-`
+}
+
+function isRunning(pid: number): boolean {
+  try {
+    return process.kill(pid, 0)
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code !== 'ESRCH'
+  }
+}

@@ -1,0 +1,82 @@
+/**
+ * Keeps the shares in step with the `shares` option, which comes from flags, a variable or a config file.
+ */
+import {
+  type ConfiguredShare,
+  JsonConfiguredShareStore
+} from '../adapters/files/share/configured-share-store.ts'
+import { holdsHome, homeNotShared, realOrGiven } from '../adapters/system/home-folder.ts'
+import type { Shares } from '../node/share/shares.ts'
+import type { NodeContext } from './node-context.ts'
+
+export class ConfiguredShares {
+  readonly #context: NodeContext
+  readonly #shares: Shares
+  readonly #store: JsonConfiguredShareStore
+  #paths: readonly string[] = []
+
+  constructor(context: NodeContext, shares: Shares) {
+    this.#context = context
+    this.#shares = shares
+    this.#store = new JsonConfiguredShareStore(context.inData('configured-shares.json'), context)
+  }
+
+  async start(): Promise<void> {
+    const { temporary, shares = [] } = this.#context.options
+    if (!temporary) await this.set(shares)
+  }
+
+  /** A path that cannot be shared is reported, and the others are shared. @throws NodeError `disk` */
+  async set(paths: readonly string[]): Promise<void> {
+    const { sharesFromFile: fromFile = false } = this.#context.options
+    const before = await this.#store.load()
+    const byRealPath = new Map<string, string>()
+    for (const path of paths) byRealPath.set(await realOrGiven(path), path)
+
+    // Removals come first: a new path may be inside a removed one.
+    const tracked = new Map<string, ConfiguredShare>()
+    const current = new Map(this.#shares.list().map(share => [share.id, share]))
+    for (const saved of before) {
+      const share = current.get(saved.id)
+      if (share?.to !== 'all') continue
+      const isListed = byRealPath.has(share.path) || paths.includes(saved.path)
+      if (!isListed) await this.#onUnlisted(saved, fromFile)
+      if (isListed || saved.fromFile) tracked.set(saved.id, saved)
+    }
+    for (const [real, path] of byRealPath) if (!this.#paths.includes(path)) await this.#add(path, real)
+    this.#paths = paths
+
+    const after = this.#shares.list().flatMap(({ id, path: real }) => {
+      const path = byRealPath.get(real)
+      return path === undefined ? (tracked.get(id) ?? []) : { id, path, fromFile }
+    })
+    if (JSON.stringify(after) !== JSON.stringify(before))
+      await this.#store.save(after).catch((error: Error) => this.#warn(error.message))
+  }
+
+  /** Only a config file describes a state. Flags and variables add shares, which outlast a restart. */
+  async #onUnlisted({ id, path, fromFile }: ConfiguredShare, isFileInUse: boolean): Promise<void> {
+    const { log } = this.#context
+    if (fromFile && isFileInUse) {
+      await this.#shares.unshare(id)
+      log.info(`${path} was removed from the config file and is no longer shared`)
+    } else
+      log.warn(`${path} is still shared from an earlier start; to stop sharing it: p2pnode unshare ${id}`)
+  }
+
+  async #add(path: string, real: string): Promise<void> {
+    const { protectedHome = '' } = this.#context.options
+    if (await holdsHome(path, protectedHome)) {
+      if (!this.#shares.list().some(share => share.path === real)) this.#warn(homeNotShared(path))
+      return
+    }
+    await this.#shares.share(path).catch(({ message }: Error) => {
+      if (!message.includes('already shared')) this.#warn(message)
+    })
+  }
+
+  #warn(message: string): void {
+    this.#context.log.warn(message)
+    this.#context.warn(message)
+  }
+}
