@@ -2,14 +2,17 @@
  * Files: what is shared, what is fetched, and what is sent to whom.
  */
 
+import { join } from 'node:path'
 import {
   addedFileWriter,
+  addedFolders,
   DiskReader,
   DownloadStore,
   diskPartFiles,
   HashPool,
   isOnNetworkDisk,
   JsonFolderStore,
+  JsonGuestItemStore,
   JsonShareStore,
   MountedDisks,
   mimeType,
@@ -21,11 +24,15 @@ import { SqliteHashCache } from '../adapters/sqlite/index.ts'
 import { machineCheck } from '../adapters/system/machine-check.ts'
 import { OwnEntries } from '../node/announce/own-entries.ts'
 import type { TransferRates } from '../node/api/api.ts'
+import type { DownloadsOptions } from '../node/download/download-ports.ts'
 import { Downloads } from '../node/download/downloads.ts'
 import { DownloadLimit } from '../node/download/sources/download-limit.ts'
+import { GuestItems } from '../node/guests/guest-items.ts'
 import { Holdings } from '../node/holdings/holdings.ts'
+import { Previews } from '../node/previews.ts'
 import { withoutReplicas } from '../node/replicas/replica-entries.ts'
 import { AddedFiles } from '../node/share/added-files.ts'
+import { Drops } from '../node/share/drops.ts'
 import type { EntrySink } from '../node/share/share-ports.ts'
 import { sumsOf, troublesOf } from '../node/share/share-summary.ts'
 import { Shares } from '../node/share/shares.ts'
@@ -46,6 +53,10 @@ type TransferApi =
   | 'downloads'
   | 'uploads'
   | 'added'
+  | 'drops'
+  | 'previews'
+  | 'files'
+  | 'guestItems'
   | 'targets'
   | 'rates'
   | 'machine'
@@ -71,7 +82,7 @@ export function createTransfer(
   const { self, dataFolder, options, inData, events, clock, random, log, onCorrupt } = context
   const { host, contacts, strike } = network
   const { client, index, finder, records } = search
-  const { reshare = true } = options
+  const { reshare = true, temporary } = options
 
   const hashCache = new SqliteHashCache(inData('hashes.db'), {
     onNetwork: isOnNetworkDisk(inData('.')),
@@ -94,9 +105,10 @@ export function createTransfer(
       cache: hashCache,
       watcher: new Watcher(),
       store: new JsonShareStore(inData('shares.json'), { onCorrupt }),
-      holdings,
+      // The shares of a temporary node only keep track of private downloads. Nothing serves or announces them.
+      holdings: temporary ? new Holdings(self, reader) : holdings,
       folders,
-      sink: withoutReplicas(entries),
+      sink: temporary ? { changed: () => [] } : withoutReplicas(entries),
       clock,
       random,
       mimeOf: mimeType,
@@ -105,7 +117,7 @@ export function createTransfer(
       onCacheError: err => log.warn({ err }, 'the cache of hashes'),
       onError: err => log.error({ err }, 'shares')
     },
-    { dataFolder, reshare }
+    { dataFolder, reshare, offline: temporary }
   )
 
   const rates = { ...NO_LIMITS, ...options.rates }
@@ -121,7 +133,7 @@ export function createTransfer(
   const disks = new MountedDisks(inData('disks.json'), { onCorrupt, onError })
   const downloadStore = new DownloadStore(inData('downloads'), onCorrupt)
   const partFiles = diskPartFiles(disks)
-  const downloads = new Downloads({
+  const downloadOptions: DownloadsOptions = {
     client,
     files: partFiles,
     store: downloadStore,
@@ -130,6 +142,7 @@ export function createTransfer(
     withhold: (...download) => shares.withhold(...download),
     overlapsShare: path => shares.overlaps(path),
     reshare,
+    temporary,
     onError,
     self,
     clock,
@@ -144,7 +157,31 @@ export function createTransfer(
         : shares.addFinished(result.path, result.manifest, target),
     onUpdated: download => events.emit({ type: 'download:updated', download }),
     onSource: (cid, peer, state) => log.debug({ cid, peer, state }, 'source of a download')
+  }
+  const downloads = new Downloads(downloadOptions)
+  const adding = {
+    downloads: options.downloads,
+    shares,
+    writer: addedFileWriter(self, disks),
+    folders: addedFolders(disks)
+  }
+  const staging = join(options.downloads, `.p2pnode-drops-${self.slice(-8)}`)
+  const drops = new Drops({ ...adding, staging, scanner: new Scanner(), random, onError })
+  const previews = new Previews({
+    downloads,
+    buffers: new Downloads({
+      ...downloadOptions,
+      store: new DownloadStore(inData('previews/records'), onCorrupt),
+      folder: inData('previews/files'),
+      hold: async () => undefined,
+      onUpdated: () => undefined
+    }),
+    folder: inData('previews'),
+    files: partFiles,
+    remove: adding.folders.remove,
+    onError
   })
+  const guestItems = new GuestItems(new JsonGuestItemStore(inData('account-items.json'), { onCorrupt }))
   const server = new FileServer({
     host,
     sources: [holdings, downloads],
@@ -170,8 +207,10 @@ export function createTransfer(
     },
     search.api.rows
   )
-  catalog.hooks.announced.push(() => shares.announced())
-  search.hooks.shared.push(() => shares.openRoots())
+  if (!temporary) {
+    catalog.hooks.announced.push(() => shares.announced())
+    search.hooks.shared.push(() => shares.openRoots())
+  }
   const migration = { start: () => downloadStore.adoptReplicas(inData('replicas/downloads')) }
   return {
     folders,
@@ -191,14 +230,29 @@ export function createTransfer(
       uploads,
       targets,
       rates,
-      added: new AddedFiles(options.downloads, shares, addedFileWriter(self, disks)),
+      added: new AddedFiles(adding),
+      drops,
+      previews,
+      guestItems,
+      files: partFiles,
       machine: machineCheck({ data: dataFolder, downloads: options.downloads }, path => disks.check(path)),
       mimeOf: mimeType,
       onUserWaits: () => hashPool.giveWay()
     },
     services: {
       protocols: [server],
-      work: [{ stop: () => hashCache.close() }, hashPool, reader, shares, partFiles, migration, downloads]
+      work: [
+        { stop: () => hashCache.close() },
+        hashPool,
+        reader,
+        shares,
+        partFiles,
+        migration,
+        downloads,
+        previews,
+        drops,
+        guestItems
+      ]
     },
     stats: () => ({
       shares: sumsOf(shares.list()),

@@ -4,13 +4,16 @@
 
 import type { Clock } from '../base/ports.ts'
 import type { CatalogSync } from './announce/catalog-sync.ts'
-import type { DhtApi, ReplicasApi, Stats, TransferRates } from './api/api.ts'
+import type { DhtApi, DropsApi, ReplicasApi, Stats, TransferRates } from './api/api.ts'
 import type { EventLog } from './api/event-log.ts'
+import type { PartFiles } from './download/download-ports.ts'
 import type { Downloads } from './download/downloads.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
+import type { GuestItems } from './guests/guest-items.ts'
 import type { Holdings } from './holdings/holdings.ts'
 import type { HostView, MachineCheck, NeighbourLinks } from './node-ports.ts'
 import type { Supervisor } from './peers/supervisor.ts'
+import type { Previews } from './previews.ts'
 import type { ReachFacts } from './reach/reach-view.ts'
 import type { ListedRows } from './search/listed-rows.ts'
 import type { Searches } from './search/searches.ts'
@@ -56,6 +59,10 @@ export interface NodeParts extends Pick<TargetPorts, 'self' | 'peerOf'> {
   index: Pick<WordIndex, 'leave'>
   finder: ProviderFinder
   downloads: Downloads
+  previews: Previews
+  drops: DropsApi
+  files: Pick<PartFiles, 'safeName' | 'stat'>
+  guestItems: GuestItems
   sends: Pick<Sends, 'send'>
   receiving: Pick<Receiving, 'get' | 'open'>
   replicas: ReplicasApi

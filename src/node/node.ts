@@ -1,6 +1,7 @@
+import { basename } from 'node:path'
 import { isEncryptedLink } from '../encryption/index.ts'
 import { isCode } from '../send/index.ts'
-import type { Entry } from '../wire/entry.ts'
+import type { Entry, ListedEntry } from '../wire/entry.ts'
 import { byPath } from './announce/browse.ts'
 import type {
   AddedFile,
@@ -13,9 +14,11 @@ import type {
   DhtApi,
   DoctorCheck,
   Download,
+  DropsApi,
   FileToAdd,
   GetEvent,
   GetRequest,
+  GuestApi,
   LinkView,
   NamedValue,
   NodeApi,
@@ -26,6 +29,7 @@ import type {
   SearchRequest,
   SendEvent,
   SendRequest,
+  Served,
   Share,
   SharePreview,
   Stats,
@@ -36,11 +40,14 @@ import type {
 import { NodeError } from './api/errors.ts'
 import type { ReadRequest } from './api/requests.ts'
 import { openContent } from './download/content-reader.ts'
+import { GuestNode } from './guests/guest-node.ts'
 import type { NodeParts } from './node-parts.ts'
 import { NodeSummary } from './node-summary.ts'
+import { OpenSends } from './open-sends.ts'
 import { networkChecks } from './reach/network-checks.ts'
 import { EncryptedFiles } from './replicas/encrypted-files.ts'
 import { authorOf } from './replicas/replica-name.ts'
+import type { ListedRows } from './search/listed-rows.ts'
 import { withoutLink } from './search/search-request.ts'
 import { isInside } from './share/share-refusals.ts'
 import type { Targets } from './targets.ts'
@@ -50,6 +57,9 @@ const ADDRESS_EXAMPLE = '/ip4/192.168.1.5/tcp/4801/p2p/12D3KooW…'
 export class P2pNode implements NodeApi {
   readonly dht: DhtApi
   readonly replicas: ReplicasApi
+  readonly drops: DropsApi
+  readonly #guests = new Map<string, GuestApi>()
+  readonly #openSends = new OpenSends(() => this.#parts.events.emit({ type: 'sends:changed' }))
   readonly #encrypted: EncryptedFiles
   readonly #parts: NodeParts
   readonly #summary: NodeSummary
@@ -64,6 +74,13 @@ export class P2pNode implements NodeApi {
       void (await this.#targets.resolve(link, undefined))
     this.#encrypted = new EncryptedFiles({ ...parts, remember })
     this.replicas = parts.replicas
+    this.drops = parts.drops
+  }
+
+  asGuest(account: string): GuestApi {
+    const guest = this.#guests.get(account) ?? new GuestNode(account, this, this.#parts)
+    this.#guests.set(account, guest)
+    return guest
   }
 
   status(): Status {
@@ -88,6 +105,22 @@ export class P2pNode implements NodeApi {
 
   unshare(target: string): Promise<Share> {
     return this.#parts.shares.unshare(target)
+  }
+
+  setAudience(target: string, to: Audience): Promise<Share> {
+    return this.#parts.shares.setAudience(target, to)
+  }
+
+  async served(): Promise<Served> {
+    const replicas = this.#parts.shares.isOffline ? [] : (await this.replicas.list()).replicas
+    const downloads = this.#parts.shares.reshares ? this.downloads() : []
+    return {
+      sends: this.#openSends.list(),
+      copies: replicas.flatMap(({ isOwn, cid, name, size, author }) =>
+        isOwn ? [] : { cid, name, size, author }
+      ),
+      downloads: downloads.filter(isPartlyServed).map(({ id, cid, name, size }) => ({ id, cid, name, size }))
+    }
   }
 
   scan(id: string | undefined, options: { signal: AbortSignal }): Promise<Share[]> {
@@ -119,11 +152,16 @@ export class P2pNode implements NodeApi {
   }
 
   send(request: SendRequest, options: { signal: AbortSignal }): AsyncIterable<SendEvent> {
-    return this.#parts.sends.send(request, options)
+    const events = this.#parts.sends.send(request, options)
+    return this.#openSends.follow(events, basename(request.paths[0] ?? ''), options.signal)
   }
 
-  async *search(request: SearchRequest, options: AskOptions): AsyncGenerator<SearchEvent> {
-    const rows = this.#parts.rows.begin(options.terminal)
+  async *search(
+    request: SearchRequest,
+    options: AskOptions,
+    listed: ListedRows = this.#parts.rows
+  ): AsyncGenerator<SearchEvent> {
+    const rows = listed.begin(options.terminal)
     this.#parts.onUserWaits?.()
     try {
       for await (const event of this.#parts.searches.search(request, options)) {
@@ -141,8 +179,8 @@ export class P2pNode implements NodeApi {
     }
   }
 
-  browse(peer: string, { signal, terminal }: AskOptions): AsyncIterable<Entry> {
-    const entries = byPath(this.#parts.catalog.browse(this.#targets.peer(peer), { signal }))
+  browse(peer: string, { terminal, ...options }: AskOptions): AsyncIterable<ListedEntry> {
+    const entries = byPath(this.#parts.catalog.browse(this.#targets.peer(peer), options))
     return terminal === undefined ? entries : this.#listed(entries, terminal)
   }
 
@@ -174,7 +212,7 @@ export class P2pNode implements NodeApi {
   }
 
   async openContent(request: ReadRequest, { signal, terminal }: AskOptions): Promise<Content> {
-    const { holdings: own, self, mimeOf, downloads } = this.#parts
+    const { holdings: own, self, mimeOf, downloads, previews } = this.#parts
     if (isEncryptedLink(request.target))
       return await this.#encrypted.open(request, inner => this.openContent(inner, { signal }))
     if (isCode(request.target)) return await this.#parts.receiving.open(request, signal)
@@ -184,7 +222,7 @@ export class P2pNode implements NodeApi {
       self,
       mimeOf,
       onRead: () => this.#parts.onUserWaits?.(),
-      download: downloads.read.bind(downloads)
+      download: request.preview ? previews.read.bind(previews) : downloads.read.bind(downloads)
     }
     return await openContent({ ...request, target }, ports, signal)
   }
@@ -293,4 +331,8 @@ export class P2pNode implements NodeApi {
       throw new NodeError({ code: 'bad-input', field: 'address', message }, { cause })
     }
   }
+}
+
+function isPartlyServed({ state, bytesDone, restricted, decrypted }: Download): boolean {
+  return ['finding', 'downloading', 'verifying'].includes(state) && bytesDone > 0 && !restricted && !decrypted
 }

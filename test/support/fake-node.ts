@@ -4,10 +4,12 @@
 import { basename } from 'node:path'
 import type {
   AggregateRequest,
+  Audience,
   Content,
   ContentRequest,
   DhtApi,
   Download,
+  DropsApi,
   FileToAdd,
   GetEvent,
   GetRequest,
@@ -43,6 +45,13 @@ export class FakeNode implements NodeApi {
     ring: () => ({ id: '80', predecessor: aDhtPeer, successor: aDhtPeer, peers: [aDhtPeer] })
   }
   readonly replicas = new FakeReplicas()
+  readonly drops: DropsApi = {
+    async *open() {
+      yield { type: 'opened', id: 'd1' }
+    },
+    add: async (_id, file) => ({ ...(await this.addFile(file)), item: file.path }),
+    share: async () => ({ paths: [], files: 0, leftOut: [] })
+  }
   hits: Hit[] = [aHit()]
   /** What the end of a search says besides. */
   said: Partial<Extract<SearchEvent, { type: 'done' }>> = {}
@@ -70,6 +79,10 @@ export class FakeNode implements NodeApi {
   readableBytes = Number.POSITIVE_INFINITY
   /** Contents that were closed. */
   closed = 0
+
+  asGuest() {
+    return this
+  }
 
   status() {
     return {
@@ -134,6 +147,16 @@ export class FakeNode implements NodeApi {
     if (share == null) throw new NodeError({ code: 'not-found', message: `no share ${target}` })
     this.offered = this.offered.filter(other => other !== share)
     return share
+  }
+
+  async setAudience(target: string, to: Audience) {
+    const share = { ...(await this.unshare(target)), to }
+    this.offered.push(share)
+    return share
+  }
+
+  async served() {
+    return { sends: [], copies: [], downloads: [] }
   }
 
   async scan(id: string | undefined) {

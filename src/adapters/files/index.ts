@@ -3,6 +3,7 @@
  */
 
 export { JsonFolderStore } from './common/folder-store.ts'
+export { JsonGuestItemStore } from './common/guest-item-store.ts'
 export { PutKeyFiles } from './common/put-key-files.ts'
 export { JsonReplicaStore, JsonTombstoneStore } from './common/replica-store.ts'
 export {
@@ -13,6 +14,7 @@ export {
   SeqFile
 } from './common/state-files.ts'
 export { addedFileWriter } from './download/added-file.ts'
+export { addedFolders } from './download/added-folders.ts'
 export { DiskCopyFolders } from './download/copy-folders.ts'
 export { DownloadStore } from './download/download-store.ts'
 export { MountedDisks } from './download/mounted-disks.ts'

@@ -6,6 +6,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Download, GetEvent, Hit, NumberedEvent, SearchEvent } from '../../node/api/api.ts'
 import { confirmedFirst } from '../../node/search/hit-order.ts'
 import type { Entry } from '../../wire/entry.ts'
+import { HttpError } from './errors.ts'
 import { begun, eventStream, listStream, type SentEvent } from './sse.ts'
 
 export type SearchDone = Extract<SearchEvent, { type: 'done' }>
@@ -20,6 +21,7 @@ export class Answers {
   /** Aborts when the server closes. */
   readonly closing: AbortSignal
   readonly #heartbeatMs: number
+  readonly #waiting = new WeakMap<FastifyReply, AbortController>()
 
   constructor(closing: AbortSignal, heartbeatMs: number) {
     this.closing = closing
@@ -28,9 +30,16 @@ export class Answers {
 
   /** Aborts when nobody waits for this answer any more. */
   signal(reply: FastifyReply): AbortSignal {
-    const gone = new AbortController()
+    const gone = this.#waiting.get(reply) ?? new AbortController()
+    this.#waiting.set(reply, gone)
     reply.raw.once('close', () => gone.abort())
     return AbortSignal.any([gone.signal, this.closing])
+  }
+
+  /** Stops an answer now. An event stream ends normally; any other answer breaks off, so that it cannot pass for complete. */
+  cut(reply: FastifyReply): void {
+    this.#waiting.get(reply)?.abort(new HttpError('not-authorised', 'this session has ended'))
+    if (!String(reply.getHeader('content-type')).startsWith('text/event-stream')) reply.raw.destroy()
   }
 
   /** @throws what `events` throws at once; later errors become the last event */

@@ -9,7 +9,7 @@ import {
   validatorCompiler,
   type ZodTypeProvider
 } from 'fastify-type-provider-zod'
-import type { NodeApi } from '../../node/api/api.ts'
+import type { GuestApi, NodeApi } from '../../node/api/api.ts'
 import { MAX_BODY_BYTES, MAX_PARAM_LENGTH } from '../../node/api/limits.ts'
 import { type Account, Accounts } from './accounts/accounts.ts'
 import { checkDownload, checkRole, leastRole, type Role } from './accounts/rights.ts'
@@ -19,15 +19,16 @@ import { limitBodies } from './body-timeout.ts'
 import { HEARTBEAT_MS } from './constants.ts'
 import { answerError, answerNoRequest } from './error-answers.ts'
 import { HttpError } from './errors.ts'
-import { checkSite, contentTicket, hasContentTicket, pageAddress, type Site, sessionOf } from './guard.ts'
+import { checkSite, contentTicket, pageAddress, type Site, sessionOf, ticketKey } from './guard.ts'
 import { addAliases } from './lessons/aliases.ts'
 import { addDhtRoutes } from './lessons/dht-routes.ts'
 import { isLoopback } from './loopback.ts'
 import { METRICS_TYPE, metricsText } from './monitoring/metrics.ts'
 import { addFileRoutes, FILES_ROUTE } from './page/file-routes.ts'
+import { OpenRequests } from './page/open-requests.ts'
 import { addPage, PAGE_PATHS } from './page/page-files.ts'
 import { addSessionRoutes, type Callers, LOGIN_ROUTE } from './page/session-routes.ts'
-import { Sessions } from './page/sessions.ts'
+import { type SavedSession, Sessions } from './page/sessions.ts'
 import { addReplicaRoutes } from './replicas/replica-routes.ts'
 import { withOptionalBodies } from './route-docs.ts'
 import { RouteMethods } from './route-methods.ts'
@@ -58,8 +59,12 @@ const METRICS_PATH = '/metrics'
 const DESCRIPTION =
   'Local control of a node. When a stream of events fails, its last two events are `failed` and `error`, with the same data: ' +
   'the EventSource of browsers has an event `error` of its own. Ids of the events of `/events` grow by one; where they jump, some ' +
-  'were missed, or the node was started again.'
+  'were missed or are hidden from the account, or the node was started again.'
 const OPEN_PATHS = new Set(['/healthz', '/readyz', LOGIN_ROUTE, `${API_PATH}${LOGIN_ROUTE}`, ...PAGE_PATHS])
+/** Routes that may end the caller's own session, and still have to answer. */
+const ENDS_SESSIONS = /\/logout$|\/users\/:name/
+/** Running requests are checked for expired sessions at this interval, ms. */
+const EXPIRY_CHECK_MS = 60_000
 
 /** Builds the API. `close()` ends its streams. */
 export function buildApi(options: ApiOptions): Api {
@@ -81,9 +86,20 @@ export function buildApi(options: ApiOptions): Api {
     trustProxy: 'loopback',
     ...(tls === undefined ? {} : { https: { cert: tls.cert, key: tls.key } })
   }).withTypeProvider<ZodTypeProvider>()
-  const roleOf = (request: FastifyRequest): Role => {
-    const session = sessionOf(request, token, sessions)
-    return session === undefined ? 'admin' : sessions.roleOf(session)
+  const answers = new Answers(closing.signal, heartbeatMs)
+  const running = new OpenRequests(sessions, answers)
+  /** Undefined for the token of the node. A ticket has the rights of whoever requested it. */
+  const callerOf = (request: FastifyRequest): SavedSession | undefined => {
+    const takesTicket = request.routeOptions.url === `${API_PATH}${CONTENT_ROUTE}`
+    const key = takesTicket ? ticketKey(request, [token, ...sessions.hashes]) : undefined
+    const hash = key === token ? undefined : (key ?? sessionOf(request, token, sessions))
+    return hash === undefined ? undefined : sessions.get(hash)
+  }
+  const roleOf = (request: FastifyRequest): Role => callerOf(request)?.role ?? 'admin'
+  const nodeFor = (request: FastifyRequest): GuestApi => {
+    const { role = 'admin', user = '' } = callerOf(request) ?? {}
+    // A new account with the name of a removed one inherits nothing.
+    return role === 'admin' ? node : node.asGuest(`${user} ${accounts.find(user)?.createdAt}`)
   }
   /** Prometheus can keep a name and a password, and cannot log in. */
   const monitorRole = async (request: FastifyRequest): Promise<Role> => {
@@ -98,13 +114,11 @@ export function buildApi(options: ApiOptions): Api {
   // What the node says is typed already; parsing a list of 100,000 entries once more would hold up everything else.
   app.setSerializerCompiler(() => data => JSON.stringify(data))
 
-  app.addHook('onRequest', (request, _reply, done) => {
+  app.addHook('onRequest', (request, reply, done) => {
     if (closing.signal.aborted) throw new HttpError('stopping', 'the node is stopping')
     checkSite(request, site)
     const path = request.routeOptions.url ?? ''
     if (OPEN_PATHS.has(path)) return done()
-    if (path === `${API_PATH}${CONTENT_ROUTE}` && hasContentTicket(request, [token, ...sessions.hashes]))
-      return done()
     const check = (role: Role): void => {
       if (path !== '') checkRole(role, leastRole(request.method, path, API_PATH))
     }
@@ -112,15 +126,18 @@ export function buildApi(options: ApiOptions): Api {
       return void monitorRole(request)
         .then(check)
         .then(() => done(), done)
-    check(roleOf(request))
+    const session = callerOf(request)
+    check(session?.role ?? 'admin')
+    if (session !== undefined) running.add(reply, session.hash)
     done()
   })
-  app.addHook('preHandler', (request, _reply, done) => {
+  app.addHook('preHandler', (request, reply, done) => {
+    if (ENDS_SESSIONS.test(request.routeOptions.url ?? '')) running.release(reply)
     if (request.method === 'POST' && request.routeOptions.url === `${API_PATH}/downloads`)
       checkDownload(roleOf(request), request.body as object)
     done()
   })
-  limitBodies(app, ({ routeOptions }) => routeOptions.url === `${API_PATH}${FILES_ROUTE}`)
+  limitBodies(app, ({ routeOptions }) => routeOptions.url?.endsWith(FILES_ROUTE) === true)
   app.addHook('onSend', (_request, reply, _payload, done) => {
     reply.header('x-content-type-options', 'nosniff')
     // A connection kept alive would keep a closing server waiting.
@@ -128,7 +145,7 @@ export function buildApi(options: ApiOptions): Api {
     done()
   })
   app.setNotFoundHandler((request, reply) => {
-    const message = `there is no ${request.method} ${request.url}`
+    const message = `there is no ${request.method} ${request.url.split('?', 1)[0]}`
     const allowed = methods.of(request.url)
     if (allowed.length === 0) throw new HttpError('not-found', message)
     reply.header('allow', allowed.join(', '))
@@ -136,6 +153,12 @@ export function buildApi(options: ApiOptions): Api {
   })
   app.setErrorHandler((error, request, reply) => answerError(error, request, reply, onError))
 
+  app.addHook('onReady', async () => {
+    await sessions.endStale(accounts).catch(error => onError?.(error))
+    sessions.onChange(() => running.endOrphans())
+    const expiry = setInterval(() => running.endOrphans(), EXPIRY_CHECK_MS).unref()
+    closing.signal.addEventListener('abort', () => clearInterval(expiry))
+  })
   app.addHook('preClose', async () => closing.abort())
 
   app.get('/healthz', () => ({ ok: true }))
@@ -166,22 +189,27 @@ export function buildApi(options: ApiOptions): Api {
     const ticket = contentTicket(sessionOf(request, token, sessions) ?? token, target)
     return `${API_PATH}/content/${encodeURIComponent(target)}?ticket=${ticket}`
   }
-  const answers = new Answers(closing.signal, heartbeatMs)
   const callers: Callers = {
     sessions,
+    roleOf,
+    nodeFor,
     contentPath,
     sessionOf: request => sessionOf(request, token, sessions),
     pageAddress: ({ socket }) => pageAddress(site, tls, socket.localPort as number),
     loginWithPassword: async (request, { user, password }) => {
       const account = await accounts.login(user, password, request.ip)
-      return await sessions.begin({ user, role: grantedRole(account, request) })
+      return await sessions.begin({
+        user,
+        role: grantedRole(account, request),
+        stamp: accounts.find(user)?.stamp
+      })
     }
   }
   app.register(async scope => addAliases(scope as Api, node, answers, callers))
   app.register(
     async scope => {
-      addRoutes(scope as Api, node, answers, contentPath)
-      addFileRoutes(scope as Api, node, answers)
+      addRoutes(scope as Api, node, answers, callers)
+      addFileRoutes(scope as Api, node, answers, callers)
       addReplicaRoutes(scope as Api, node, answers, roleOf)
       addDhtRoutes(scope as Api, node, answers)
       addSessionRoutes(scope as Api, callers)

@@ -5,6 +5,7 @@ import type { FastifyError, FastifyRequest } from 'fastify'
 import { hasZodFastifySchemaValidationErrors } from 'fastify-type-provider-zod'
 import * as z from 'zod'
 import { NodeError, type NodeFault } from '../../node/api/errors.ts'
+import { withoutSecrets } from '../../node/secrets.ts'
 import { MAX_SHOWN_VALUE } from './constants.ts'
 
 type HttpFault =
@@ -73,7 +74,8 @@ export function errorBody(error: unknown, request?: FastifyRequest): ErrorBody {
     const field = 'field' in fault ? { field: fault.field } : {}
     return { type: 'error', code: fault.code, message: fault.message, ...field }
   }
-  if (error instanceof HttpError) return { type: 'error', code: error.code, message: error.message }
+  if (error instanceof HttpError)
+    return { type: 'error', code: error.code, message: withoutSecrets(error.message) }
   if (request != null && hasZodFastifySchemaValidationErrors(error)) return invalidInput(error, request)
   return { type: 'error', code: fastifyCode(error), message: messageOf(error) }
 }
@@ -83,8 +85,10 @@ function fastifyCode(error: unknown): ErrorCode {
   return CODE_BY_STATUS[status] ?? (status >= 400 && status < 500 ? 'bad-input' : 'unexpected')
 }
 
+/** Fastify quotes the URL in some of its errors. */
 function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
+  const message = error instanceof Error ? error.message : String(error)
+  return withoutSecrets(message).replace(/(?<=ticket=)[\w-]+/g, '[hidden]')
 }
 
 interface Invalid {
@@ -119,6 +123,6 @@ function exampleOf(schema: unknown, field: string): unknown {
 
 function shown(value: unknown): string {
   if (value === undefined) return 'nothing'
-  const text = JSON.stringify(value)
+  const text = withoutSecrets(JSON.stringify(value))
   return text.length > MAX_SHOWN_VALUE ? `${text.slice(0, MAX_SHOWN_VALUE)}…` : text
 }

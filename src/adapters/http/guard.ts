@@ -73,12 +73,12 @@ export function contentTicket(key: string, target: string): string {
   return createHmac('sha256', key).update(`content ${target}`).digest('base64url')
 }
 
-/** Whether the request is for the one content that its ticket opens. */
-export function hasContentTicket({ params, query }: FastifyRequest, keys: readonly string[]): boolean {
+/** The key whose ticket opens the requested content, if any. */
+export function ticketKey({ params, query }: FastifyRequest, keys: readonly string[]): string | undefined {
   const { cid } = params as { cid?: unknown }
   const { ticket } = query as { ticket?: unknown }
-  if (typeof cid !== 'string' || typeof ticket !== 'string') return false
-  return keys.some(key => sameToken(ticket, contentTicket(key, cid)))
+  if (typeof cid !== 'string' || typeof ticket !== 'string') return undefined
+  return keys.find(key => sameToken(ticket, contentTicket(key, cid)))
 }
 
 /**

@@ -18,12 +18,14 @@ import { MAX_SEND_BODY_BYTES, MAX_VALUES_BYTES } from '../../node/api/limits.ts'
 import {
   addValuesBodySchema,
   aggregateQuerySchema,
+  audienceBodySchema,
   connectBodySchema,
   contentParamsSchema,
   contentPathSchema,
   contentQuerySchema,
   eventsQuerySchema,
   getBodySchema,
+  homeConfirmation,
   idParamsSchema,
   linkQuerySchema,
   peerParamsSchema,
@@ -49,6 +51,7 @@ import {
   peerSchema,
   previewSchema,
   sendEventSchema,
+  servedSchema,
   shareSchema,
   statsSchema,
   statusSchema,
@@ -70,6 +73,8 @@ import {
   wantsEvents
 } from './answers.ts'
 import { sendContent } from './content.ts'
+import type { Callers } from './page/session-routes.ts'
+import { checkHome } from './publishing.ts'
 import { changes, either, gives, says, streams } from './route-docs.ts'
 import { entrySchema, errorSchema, searchEventSchema, searchResultSchema } from './search-schemas.ts'
 import { terminalOf } from './terminal.ts'
@@ -118,21 +123,22 @@ const contentAnswers = {
   }
 }
 
-/** @param contentPath - path of a content, with its ticket */
 export function addRoutes(
   app: Api,
   node: NodeApi,
   answers: Answers,
-  contentPath: (request: FastifyRequest, target: string) => string
+  { contentPath, nodeFor, roleOf }: Callers
 ): void {
   // The node
   const status = sharedAnswer(() => node.status())
-  app.get('/status', { schema: gives('a summary of the node', statusSchema) }, status)
+  app.get('/status', { schema: gives('a summary of the node', statusSchema) }, (request, reply) =>
+    roleOf(request) === 'admin' ? status(request, reply) : nodeFor(request).status()
+  )
   app.get('/stats', { schema: gives('counters of what was sent and dropped', statsSchema) }, () =>
     node.stats()
   )
-  app.get('/doctor', { schema: gives('checks for problems', checkList) }, async (_, reply) => ({
-    checks: await node.doctor({ signal: answers.signal(reply) })
+  app.get('/doctor', { schema: gives('checks for problems', checkList) }, async (request, reply) => ({
+    checks: await nodeFor(request).doctor({ signal: answers.signal(reply) })
   }))
   app.get(
     '/events',
@@ -143,7 +149,7 @@ export function addRoutes(
       const signal = answers.signal(reply)
       // An EventSource that comes back asks for the same address, which says where it once began.
       const sinceId = lastEventId(request) ?? request.query.since
-      return answers.events(reply, signal, asNumbered(node.events({ signal, sinceId })))
+      return answers.events(reply, signal, asNumbered(nodeFor(request).events({ signal, sinceId })))
     }
   )
   app.post(
@@ -153,14 +159,36 @@ export function addRoutes(
   )
 
   // Shares
-  app.get('/shares', { schema: gives('shares of this node', shareList) }, () => ({ shares: node.shares() }))
+  app.get('/shares', { schema: gives('shares of this node', shareList) }, request => ({
+    shares: nodeFor(request).shares()
+  }))
   app.post(
     '/shares',
-    { schema: { body: shareBodySchema, ...says(201, 'shares a folder or file', shareSchema) } },
+    {
+      schema: {
+        body: shareBodySchema.extend(homeConfirmation),
+        ...says(201, 'shares a folder or file', shareSchema)
+      }
+    },
     async (request, reply) => {
-      const { path, ...options } = request.body
+      const { path, yes, ...options } = request.body
+      await checkHome({ path, yes })
       return reply.code(201).send(await node.share(path, options))
     }
+  )
+  app.get('/served', { schema: gives('what this node serves besides its shares', servedSchema) }, () =>
+    node.served()
+  )
+  app.patch(
+    '/shares/:id',
+    {
+      schema: {
+        params: idParamsSchema,
+        body: audienceBodySchema,
+        ...gives('changes the audience of a share', shareSchema)
+      }
+    },
+    request => node.setAudience(request.params.id, request.body.to)
   )
   app.delete(
     '/shares/:id',
@@ -206,7 +234,7 @@ export function addRoutes(
     {
       schema: { querystring: linkQuerySchema, ...gives('a link to something shared, for others', linkSchema) }
     },
-    request => node.link(request.query.target)
+    request => nodeFor(request).link(request.query.target)
   )
   app.get(
     '/entries',
@@ -226,7 +254,7 @@ export function addRoutes(
     },
     async (request, reply) => {
       const signal = answers.signal(reply)
-      const events = node.search(request.query, { signal, terminal: terminalOf(request) })
+      const events = nodeFor(request).search(request.query, { signal, terminal: terminalOf(request) })
       return wantsEvents(request)
         ? answers.events(reply, signal, asEvents(events))
         : await collectSearch(events)
@@ -239,52 +267,52 @@ export function addRoutes(
     },
     (request, reply) => {
       const signal = answers.signal(reply)
-      const entries = node.browse(request.params.peer, { signal, terminal: terminalOf(request) })
+      const entries = nodeFor(request).browse(request.params.peer, { signal, terminal: terminalOf(request) })
       if (wantsEvents(request)) return answers.events(reply, signal, asEntryEvents(entries))
       return answers.list(reply, 'entries', entries)
     }
   )
 
-  app.get('/wants', { schema: gives('saved searches and their latest matches', wantList) }, () => ({
-    wants: node.wants()
+  app.get('/wants', { schema: gives('saved searches and their latest matches', wantList) }, request => ({
+    wants: nodeFor(request).wants()
   }))
   app.post(
     '/wants',
     { schema: { body: wantBodySchema, ...says(201, 'saves a search', wantSchema) } },
     async (request, reply) => {
       const { text, get } = request.body
-      return reply.code(201).send(await node.addWant(text, { get }))
+      return reply.code(201).send(await nodeFor(request).addWant(text, { get }))
     }
   )
   app.delete(
     '/wants/:id',
     { schema: { params: idParamsSchema, ...gives('deletes a saved search', wantSchema) } },
-    request => node.removeWant(request.params.id)
+    request => nodeFor(request).removeWant(request.params.id)
   )
 
   // Transfers
-  app.get('/downloads', { schema: gives('downloads, finished ones too', downloadList) }, () => ({
-    downloads: node.downloads()
+  app.get('/downloads', { schema: gives('downloads, finished ones too', downloadList) }, request => ({
+    downloads: nodeFor(request).downloads()
   }))
   app.post('/downloads', { schema: { body: getBodySchema, ...downloadAnswers } }, async (request, reply) => {
     const terminal = terminalOf(request)
     if (!wantsEvents(request)) {
-      const events = node.get(request.body, { signal: answers.closing, terminal })
+      const events = nodeFor(request).get(request.body, { signal: answers.closing, terminal })
       return reply.code(202).send(await startDownload(events))
     }
     const signal = answers.signal(reply)
-    return answers.events(reply, signal, asEvents(node.get(request.body, { signal, terminal })))
+    return answers.events(reply, signal, asEvents(nodeFor(request).get(request.body, { signal, terminal })))
   })
   app.post('/downloads/:id/pause', { schema: changes('pauses a download') }, request =>
-    node.pause(request.params.id)
+    nodeFor(request).pause(request.params.id)
   )
   app.post('/downloads/:id/resume', { schema: changes('resumes a download') }, request =>
-    node.resume(request.params.id)
+    nodeFor(request).resume(request.params.id)
   )
   app.delete(
     '/downloads/:id',
     { schema: changes('cancels a download, or removes a finished one from the list') },
-    request => node.cancel(request.params.id)
+    request => nodeFor(request).cancel(request.params.id)
   )
   app.post(
     '/sends',
@@ -300,9 +328,13 @@ export function addRoutes(
       return answers.events(reply, signal, asEvents(node.send(request.body, { signal })))
     }
   )
-  app.get('/uploads', { schema: gives('what others are downloading from this node', uploadList) }, () => ({
-    uploads: node.uploads()
-  }))
+  app.get(
+    '/uploads',
+    { schema: gives('what others are downloading from this node', uploadList) },
+    request => ({
+      uploads: nodeFor(request).uploads()
+    })
+  )
 
   app.route({
     method: ['GET', 'HEAD'],
@@ -310,9 +342,9 @@ export function addRoutes(
     schema: { params: contentParamsSchema, querystring: contentQuerySchema, ...contentAnswers },
     handler: async (request, reply) => {
       const signal = answers.signal(reply)
-      const { timeoutMs, confirm } = request.query
-      const wanted = { target: request.params.cid, timeoutMs, ...(confirm !== undefined && { confirm }) }
-      const content = await node.openContent(wanted, { signal, terminal: terminalOf(request) })
+      const { ticket: _, ...options } = request.query
+      const wanted = { target: request.params.cid, ...options }
+      const content = await nodeFor(request).openContent(wanted, { signal, terminal: terminalOf(request) })
       // It aborts with the end of every answer, also of one that is never sent.
       signal.addEventListener('abort', () => content.close(), { once: true })
       if (signal.aborted) content.close()
@@ -330,7 +362,7 @@ export function addRoutes(
     },
     async (request, reply) => {
       if (!isCode(request.params.cid)) throw badInput('cid', 'only the code of a send takes a receipt')
-      const content = await node.openContent(
+      const content = await nodeFor(request).openContent(
         { target: request.params.cid, timeoutMs: request.query.timeoutMs },
         { signal: answers.signal(reply) }
       )

@@ -4,7 +4,7 @@
  */
 import * as z from 'zod'
 import type { Hit, Provider, SearchEvent, StageReport } from '../../node/api/api.ts'
-import type { Entry } from '../../wire/entry.ts'
+import type { ListedEntry } from '../../wire/entry.ts'
 
 /** What RFC 9457 adds to an answer; an error in a stream has none of it. */
 export const problemSchema = z.object({ title: z.string(), status: z.number(), detail: z.string() })
@@ -26,9 +26,10 @@ export const entrySchema = z
     path: z.string(),
     size: z.number(),
     mime: z.string(),
-    modified: z.number()
+    modified: z.number(),
+    restricted: z.literal(true).optional()
   })
-  .meta({ id: 'Entry' }) satisfies z.ZodType<Entry>
+  .meta({ id: 'Entry' }) satisfies z.ZodType<ListedEntry>
 
 const stageSchema = z.enum(['catalogue', 'neighbours', 'index', 'flood'])
 
@@ -51,6 +52,7 @@ export const hitSchema = z
     size: z.number(),
     mime: z.string(),
     providers: z.array(providerSchema),
+    restricted: z.literal(true).optional(),
     stage: stageSchema,
     elapsedMs: z.number()
   })

@@ -2,16 +2,14 @@
  * What this node offers: share, unshare, shares, scan.
  */
 
-import { stat } from 'node:fs/promises'
-import { basename, sep } from 'node:path'
+import { sep } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Command } from 'commander'
-import { secretIn } from '../../adapters/files/share/secrets.ts'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { type ApiClient, nicknames } from '../../client/client.ts'
 import { badValue, CliError, errorReport } from '../../client/errors.ts'
 import { EXIT, exitCodeOf } from '../../client/exit-codes.ts'
-import type { Audience, Share, SharePreview } from '../../node/api/api.ts'
+import type { Audience, Served, Share, SharePreview } from '../../node/api/api.ts'
 import type { Context, Runner } from '../context.ts'
 import { askAboutHome, holdsHome } from '../home-question.ts'
 import { typedPath } from '../input/paths.ts'
@@ -21,6 +19,7 @@ import { hashProgressText } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
 import { count } from '../render/units.ts'
+import { remarkOnSecret } from '../secret-remark.ts'
 import type { Screen, World } from '../world.ts'
 
 /** Pause between two looks at a running scan, ms. */
@@ -101,9 +100,9 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
   const shared: Share[] = []
   const code = await forEachOf(context, paths, async typed => {
     const path = typedPath('path', typed, context.world)
-    const body = { path, ...secrets, ...(to === undefined ? {} : { to }) }
-    if (flags.yes !== true && (await holdsHome(path, context.world.home)))
-      await askAboutHome(context, node, { path, ...secrets })
+    const isHome = await holdsHome(path, context.world.home)
+    if (isHome && flags.yes !== true) await askAboutHome(context, node, { path, ...secrets })
+    const body = { path, ...secrets, ...(to && { to }), ...((isHome || flags.yes) && { yes: true }) }
     const share = await node.ask<Share>('POST', '/shares', { body })
     shared.push(flags.wait === true ? await hashed(context, node, share) : share)
     if (flags.withSecrets !== true) await remarkOnSecret(context, path)
@@ -111,9 +110,8 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
   if (shared.length > 0) out.result({ shares: shared }, () => shareTable(shared, context.world.stdout))
   if (shared.some(({ state }) => state === 'scanning'))
     out.note(t`the files are being listed and hashed; see: p2pnode shares`)
-  // Only what all may see is announced, and only what is announced can be found.
   if (shared.length > 0 && to !== undefined && to !== 'all')
-    out.note(t`not searchable; send people the link that this prints: p2pnode link PATH`)
+    out.note(t`only its audience can find it, while connected; for a link: p2pnode link PATH`)
   context.signal.throwIfAborted()
   return code
 }
@@ -128,15 +126,6 @@ async function hashed({ signal }: Context, node: ApiClient, share: Share): Promi
     if (signal.aborted) return share
     throw error
   }
-}
-
-/** A file that is named by itself is shared whatever it is, though its owner may have meant another. */
-async function remarkOnSecret({ out }: Context, path: string): Promise<void> {
-  const stats = await stat(path).catch(() => undefined)
-  if (stats?.isFile() !== true) return
-  const secret = await secretIn(path, [basename(path)], true).catch(() => undefined)
-  if (secret !== undefined)
-    out.note(t`${safe(path)} looks like ${secret}; to stop sharing it: p2pnode unshare ${safe(path)}`)
 }
 
 /** What sharing would do, a line for each thing as it is found. */
@@ -219,10 +208,42 @@ export async function pathOf(node: ApiClient, target: string, world: World): Pro
 }
 
 async function shares({ client, out, world }: Context) {
-  const list = await (await client()).ask<{ shares: Share[] }>('GET', '/shares')
-  out.result(list, () => shareTable(list.shares, world.stdout))
-  if (list.shares.length === 0) out.note('nothing is shared; share a folder with: p2pnode share PATH')
+  const node = await client()
+  const list = await node.ask<{ shares: Share[] }>('GET', '/shares')
+  const served = await alsoServed(node)
+  const tables = (): string[] => [shareTable(list.shares, world.stdout), servedTable(served, world.stdout)]
+  out.result({ ...list, ...served }, () => tables().filter(Boolean).join('\n'))
+  if (list.shares.length + Object.keys(served).length === 0)
+    out.note('nothing is shared; share a folder with: p2pnode share PATH')
   return EXIT.done
+}
+
+/** The lists that are not empty. None from a node of an earlier version, or for an account that may not see them. */
+async function alsoServed(node: ApiClient): Promise<Partial<Served>> {
+  try {
+    const served = await node.ask<Served>('GET', '/served')
+    return Object.fromEntries(Object.entries(served).filter(([, list]) => list.length > 0))
+  } catch (error) {
+    if (['not-found', 'forbidden'].includes(errorReport(error).code)) return {}
+    throw error
+  }
+}
+
+function servedTable({ sends = [], copies = [], downloads = [] }: Partial<Served>, screen: Screen): string {
+  return table(
+    [
+      ...sends.map(send => ({ ...send, kind: 'send', to: 'whoever has the code' })),
+      ...copies.map(copy => ({ ...copy, kind: 'copy for a peer', to: 'all' })),
+      ...downloads.map(download => ({ ...download, kind: 'running download', to: 'all' }))
+    ],
+    [
+      { title: 'ALSO SERVED', of: ({ kind }) => t(kind) },
+      { title: 'NAME', of: ({ name }) => name, cut: 'end' },
+      { title: 'SIZE', of: ({ size }) => (size === null ? '' : formatBytes(size)), right: true },
+      { title: 'FOR', of: ({ to }) => t(to) }
+    ],
+    screen
+  )
 }
 
 async function scan(context: Context, target: string | undefined, flags: ScanFlags) {
@@ -272,6 +293,11 @@ async function tellScan({ out }: Context, node: ApiClient, over: AbortSignal): P
   }
 }
 
+function audienceText({ to, reshared }: Share): string {
+  const who = typeof to === 'string' ? t(to) : count(to.length, 'peer')
+  return reshared ? `${who} (${t('download')})` : who
+}
+
 function shareTable(shares: readonly Share[], screen: Screen): string {
   const lines = table(
     shares,
@@ -284,7 +310,7 @@ function shareTable(shares: readonly Share[], screen: Screen): string {
         title: 'STATE',
         of: share => (share.pending > 0 ? t`${t(share.state)}, ${share.pending} to hash` : t(share.state))
       },
-      { title: 'FOR', of: ({ to }) => (typeof to === 'string' ? t(to) : count(to.length, 'peer')) },
+      { title: 'FOR', of: audienceText },
       { title: 'PATH', of: share => share.path, cut: 'middle' }
     ],
     screen

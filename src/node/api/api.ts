@@ -2,7 +2,7 @@
  * What a node can be asked, by the library, the HTTP API and the CLI alike. The shapes here are the JSON of all three.
  */
 import type { SessionEvent as SearchEvent } from '../../search/index.ts'
-import type { Entry } from '../../wire/entry.ts'
+import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import type {
   HandOverEvent,
   PutEvent,
@@ -27,6 +27,7 @@ import type {
   DhtTable,
   DoctorCheck,
   Download,
+  DropEvent,
   GetEvent,
   LinkView,
   NamedValue,
@@ -34,7 +35,9 @@ import type {
   Peer,
   Ring,
   SendEvent,
+  Served,
   Share,
+  SharedDrop,
   SharePreview,
   Stats,
   Status,
@@ -79,12 +82,14 @@ export type {
   Download,
   DownloadSource,
   DownloadState,
+  DropEvent,
   FailedLinkView,
   GetEvent,
   HashProgress,
   LinkView,
   NamedValue,
   NodeEvent,
+  OpenSend,
   Peer,
   PeerPath,
   ReachView,
@@ -92,7 +97,9 @@ export type {
   Ring,
   SendEvent,
   SendProgress,
+  Served,
   Share,
+  SharedDrop,
   ShareError,
   SharePreview,
   Stats,
@@ -109,6 +116,8 @@ export interface ContentRequest {
   target: string
   /** How long to wait for a source, ms: at first, and whenever there is none. */
   timeoutMs?: number | undefined
+  /** Neither keeps nor shares a file that has to be fetched. */
+  preview?: boolean | undefined
 }
 
 /** A file that can be read by position, also while it is still being fetched. */
@@ -153,6 +162,8 @@ export interface AskOptions {
    * it means the last list of all, and so it does without this field. `browse` numbers its rows only for who gives it.
    */
   terminal?: string | undefined
+  /** `search` and `browse` leave out restricted shares. */
+  publicOnly?: boolean | undefined
 }
 
 /** The DHT as this node sees it. */
@@ -179,9 +190,45 @@ export interface ReplicasApi {
   restore(request: RestoreRequest, options: { signal: AbortSignal }): AsyncIterable<RestoreEvent>
 }
 
+/** Uploaded files that stay private until they are shared or sent. */
+export interface DropsApi {
+  /** Yields the id of a new drop. When `signal` aborts, whatever was not shared is deleted. */
+  open(options: { signal: AbortSignal }): AsyncIterable<DropEvent>
+  /** `item`: path of the top-level file or folder, for `send`. */
+  add(id: string, file: FileToAdd, options: { signal: AbortSignal }): Promise<AddedFile & { item: string }>
+  /** Makes a share of each top-level file or folder. */
+  share(id: string, options: { to: Audience; signal: AbortSignal }): Promise<SharedDrop>
+}
+
+/** The calls whose result depends on the account that makes them. */
+export type GuestApi = Pick<
+  NodeApi,
+  | 'status'
+  | 'doctor'
+  | 'events'
+  | 'shares'
+  | 'link'
+  | 'addFile'
+  | 'search'
+  | 'browse'
+  | 'get'
+  | 'openContent'
+  | 'downloads'
+  | 'pause'
+  | 'resume'
+  | 'cancel'
+  | 'uploads'
+  | 'wants'
+  | 'addWant'
+  | 'removeWant'
+>
+
 export interface NodeApi {
   readonly dht: DhtApi
   readonly replicas: ReplicasApi
+  readonly drops: DropsApi
+  /** The node as an account without administrator rights sees it: public content, and what that account brought. */
+  asGuest(account: string): GuestApi
   status(): Status
   stats(): Stats
   doctor(options: { signal: AbortSignal }): Promise<DoctorCheck[]>
@@ -194,6 +241,10 @@ export interface NodeApi {
   share(path: string, options?: { to?: Audience; secrets?: boolean }): Promise<Share>
   /** `target`: id or path of a share. */
   unshare(target: string): Promise<Share>
+  /** Changes the audience of a share in one step, and nothing else about it. */
+  setAudience(target: string, to: Audience): Promise<Share>
+  /** What this node serves besides its shares. */
+  served(): Promise<Served>
   /** Looks for changes in one share or in all. Resolves when they are hashed. */
   scan(id: string | undefined, options: { signal: AbortSignal }): Promise<Share[]>
   /** What sharing a folder would offer, and what not and why; offers nothing. */
@@ -215,7 +266,7 @@ export interface NodeApi {
 
   search(request: SearchRequest, options: AskOptions): AsyncIterable<SearchEvent>
   /** What a peer offers, sorted by path. */
-  browse(peer: string, options: AskOptions): AsyncIterable<Entry>
+  browse(peer: string, options: AskOptions): AsyncIterable<ListedEntry>
 
   /** Starts a download or joins an unfinished one, and tells its progress until it is done. Throws NodeError when it fails. */
   get(request: GetRequest, options: AskOptions): AsyncIterable<GetEvent>

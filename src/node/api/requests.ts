@@ -132,6 +132,10 @@ export const contentQuerySchema = z.object({
       description: 'with a code: false leaves the confirmation to POST /content/{cid}/receipt',
       examples: ['false']
     }),
+  preview: z
+    .stringbool()
+    .optional()
+    .meta({ description: 'neither keeps nor shares the file', examples: ['true'] }),
   ticket: z.string().optional().meta({ description: 'of this content, instead of the token' })
 })
 export type ReadRequest = Pick<GetRequest, 'target'> & Omit<z.infer<typeof contentQuerySchema>, 'ticket'>
@@ -154,6 +158,16 @@ export const shareBodySchema = z.object({
     .optional()
     .meta({ description: 'also what looks like a secret, such as a private key', examples: [false] })
 })
+
+export const audienceBodySchema = shareBodySchema.pick({ to: true }).required()
+
+/** Extends the body of a call that publishes a path. */
+export const homeConfirmation = {
+  yes: z
+    .union([z.boolean(), z.stringbool()])
+    .optional()
+    .meta({ description: 'confirms a path that holds the whole home folder', examples: [false] })
+}
 
 export const sendBodySchema = z.object({
   paths: z

@@ -107,7 +107,7 @@ export const shareSchema = z
     /** Path on this machine. Never told to a peer. */
     path: z.string(),
     name: z.string(),
-    /** Who may see and fetch it. What is not for all is in no search: others need its link. */
+    /** Who may see and fetch it. Only a share for all is announced. */
     to: z.union([z.enum(['all', 'lan']), z.array(peerId)]),
     /** Of the file or of the whole folder; null until all is hashed. */
     cid: z.string().nullable(),
@@ -125,7 +125,9 @@ export const shareSchema = z
     /** `paused`: its folder is missing, or hashing was paused. */
     state: z.enum(['scanning', 'ready', 'paused']),
     /** Null when nothing is to be hashed. */
-    progress: hashProgressSchema.nullable()
+    progress: hashProgressSchema.nullable(),
+    /** It is a finished download. */
+    reshared: z.literal(true).optional()
   })
   .meta({ id: 'Share' })
 export type Share = z.infer<typeof shareSchema>
@@ -279,6 +281,34 @@ export const sendEventSchema = z.discriminatedUnion('type', [
 ])
 export type SendEvent = z.infer<typeof sendEventSchema>
 
+const openSendSchema = sendProgressSchema.pick({ name: true, size: true, state: true })
+export type OpenSend = z.infer<typeof openSendSchema>
+
+/** What a node serves besides its shares. Contains no codes or keys. */
+export const servedSchema = z
+  .object({
+    sends: z.array(openSendSchema),
+    /** Kept for other nodes. */
+    copies: z.array(z.object({ cid: z.string(), name: z.string(), size: z.number(), author: peerId })),
+    /** Running downloads whose verified blocks anyone can fetch. */
+    downloads: z.array(downloadSchema.pick({ id: true, cid: true, name: true, size: true }))
+  })
+  .meta({ id: 'Served' })
+export type Served = z.infer<typeof servedSchema>
+
+export const dropEventSchema = z.object({ type: z.literal('opened'), id: z.string() })
+export type DropEvent = z.infer<typeof dropEventSchema>
+
+export const sharedDropSchema = z
+  .object({
+    /** Where its top-level files and folders are now. */
+    paths: z.array(z.string()),
+    files: z.number(),
+    leftOut: z.array(shareErrorSchema)
+  })
+  .meta({ id: 'SharedDrop' })
+export type SharedDrop = z.infer<typeof sharedDropSchema>
+
 export const uploadSchema = z
   .object({
     peerId,
@@ -303,7 +333,8 @@ const wantMatchSchema = z
     size: z.number(),
     mime: z.string(),
     peerId,
-    at: time
+    at: time,
+    restricted: z.literal(true).optional()
   })
   .meta({ id: 'WantMatch' })
 export type WantMatch = z.infer<typeof wantMatchSchema>
@@ -401,6 +432,7 @@ export const nodeEventSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('share:added'), share: shareSchema }),
   z.object({ type: z.literal('share:updated'), share: shareSchema }),
   z.object({ type: z.literal('share:removed'), id: z.string(), path: z.string() }),
+  z.object({ type: z.literal('sends:changed') }),
   z.object({ type: z.literal('replica:updated'), cid: z.string() }),
   /** At this path lies something else than was fetched to it: from there nothing is offered any more. */
   z.object({ type: z.literal('share:withheld'), id: z.string(), path: z.string() }),

@@ -3,8 +3,9 @@
  */
 import { join } from 'node:path'
 import type { AddedFile, FileToAdd } from '../api/api.ts'
-import { badInput } from '../api/errors.ts'
-import { isInside } from './share-refusals.ts'
+import { badInput, NodeError } from '../api/errors.ts'
+import { temporaryNode } from '../temporary-node.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
 import type { Shares } from './shares.ts'
 
 /** Others see this name. */
@@ -26,32 +27,66 @@ export interface FileWriter {
   }): Promise<{ path: string; size: number }>
 }
 
-export class AddedFiles {
-  readonly #folder: string
-  readonly #shares: Pick<Shares, 'list' | 'share' | 'lookAt'>
-  readonly #writer: FileWriter
-  #sharing: Promise<unknown> = Promise.resolve()
+/** All but `remove` throw NodeError `disk`. */
+export interface AddedFolders {
+  /** False when something other than an empty folder is there. */
+  createEmpty(path: string): Promise<boolean>
+  /** Creates a folder that other users cannot read and no share includes. @returns its real path */
+  createPrivate(path: string): Promise<string>
+  /** Moves a file or folder into `folder`, numbering its name if that exists or is reserved. @returns its real path */
+  move(from: string, folder: string, reserved: ReadonlySet<string>): Promise<string>
+  /** Deletes a file or folder that may not exist. */
+  remove(path: string): Promise<void>
+}
 
-  constructor(downloads: string, shares: Pick<Shares, 'list' | 'share' | 'lookAt'>, writer: FileWriter) {
-    this.#folder = join(downloads, FOLDER)
-    this.#shares = shares
-    this.#writer = writer
+export interface AddedFilesPorts {
+  downloads: string
+  shares: Pick<Shares, 'isOffline' | 'around' | 'share' | 'lookAt'>
+  writer: FileWriter
+  folders: Pick<AddedFolders, 'createEmpty'>
+}
+
+export class AddedFiles {
+  readonly #ports: AddedFilesPorts
+  /** Two first files must not both share the folder. */
+  readonly #turns = new TaskLanes(1)
+
+  constructor(ports: AddedFilesPorts) {
+    this.#ports = ports
   }
 
-  /** @throws NodeError `bad-input` for no name; as `FileWriter.write` */
+  /** @throws NodeError `bad-input` for no name; `conflict` when the folder is withdrawn meanwhile; as `FileWriter.write` */
   async add({ path, bytes, size }: FileToAdd, { signal }: { signal: AbortSignal }): Promise<AddedFile> {
-    const names = path.split('/').filter(name => name !== '')
-    if (names.length === 0) throw badInput('path', 'the file needs a name, such as summer.jpg')
-    const added = await this.#writer.write({ folder: this.#folder, names, bytes, size, signal })
-    // One after the other: two first files must not both share the folder.
-    const sharing = this.#sharing.then(() => this.#share(added.path))
-    this.#sharing = sharing.catch(() => undefined)
-    await sharing
+    const { writer, shares } = this.#ports
+    if (shares.isOffline) throw temporaryNode()
+    const names = namesOf(path)
+    const folder = await this.#turns.run(FOLDER, () => this.#sharedFolder())
+    const added = await writer.write({ folder, names, bytes, size, signal })
+    if ((await shares.around(folder)) === undefined)
+      throw new NodeError({
+        code: 'conflict',
+        message: `${added.path} was saved, but its folder is no longer shared`
+      })
+    shares.lookAt(added.path)
     return added
   }
 
-  async #share(path: string): Promise<void> {
-    if (this.#shares.list().some(share => isInside(share.path, this.#folder))) this.#shares.lookAt(path)
-    else await this.#shares.share(this.#folder)
+  /** Only an empty folder is newly shared: one with files may have been withdrawn, or belong to someone else. */
+  async #sharedFolder(): Promise<string> {
+    const { downloads, shares, folders } = this.#ports
+    for (let number = 1; ; number++) {
+      const folder = join(downloads, number === 1 ? FOLDER : `${FOLDER} (${number})`)
+      if ((await shares.around(folder)) !== undefined) return folder
+      if (!(await folders.createEmpty(folder))) continue
+      await shares.share(folder, { to: 'all' })
+      return folder
+    }
   }
+}
+
+/** The folders of an uploaded file, then its name. @throws NodeError `bad-input` when there is none */
+export function namesOf(path: string): string[] {
+  const names = path.split('/').filter(name => name !== '')
+  if (names.length === 0) throw badInput('path', 'the file needs a name, such as summer.jpg')
+  return names
 }

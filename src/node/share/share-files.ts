@@ -231,7 +231,8 @@ export class ShareFiles {
       warning: null,
       remarks: [],
       state,
-      progress: null
+      progress: null,
+      ...(this.#saved.kind === 'download' && { reshared: true })
     }
   }
 }

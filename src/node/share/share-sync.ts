@@ -104,9 +104,14 @@ export class ShareSync {
 
   /** Ends the work and takes everything back. */
   async remove(): Promise<void> {
+    await this.withdraw()
+    this.entries.fetched.forgetAll()
+  }
+
+  /** Like `remove`, but keeps what is stored, for a successor. */
+  async withdraw(): Promise<void> {
     await this.close()
     this.entries.removeAll()
-    this.entries.fetched.forgetAll()
     this.#ports.batches.drop(this.saved.id)
   }
 

@@ -9,6 +9,8 @@ import type { Entry } from '../../wire/entry.ts'
 import type { Audience, Share, SharePreview } from '../api/api.ts'
 import type { HoldTerms } from '../holdings/holdings.ts'
 import type { FolderNodes } from '../holdings/ports.ts'
+import { temporaryNode } from '../temporary-node.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
 import { EntryBatches } from './entries/entry-batches.ts'
 import { FOLDER_MIME } from './entries/share-entries.ts'
 import { FinishedDownloads, type PlacedFile } from './finished-downloads.ts'
@@ -32,6 +34,8 @@ export interface SharesOptions {
   dataFolder: string
   /** Share what was downloaded. */
   reshare: boolean
+  /** Of a temporary node: shares are tracked, but not served or added. */
+  offline?: boolean | undefined
   rescanMs?: number
   checkMs?: number
 }
@@ -48,6 +52,7 @@ export class Shares {
   /** Shares of which entries of an earlier run may be announced that are no more. */
   #unsure = new Set<ShareSync>()
   readonly #list: ShareList
+  readonly #audienceChanges = new TaskLanes(1)
   readonly #finished: FinishedDownloads
   #timer: NodeJS.Timeout | undefined
   #signal: AbortSignal | undefined
@@ -112,6 +117,27 @@ export class Shares {
 
   list(): Share[] {
     return [...this.#syncs.values()].map(sync => sync.view())
+  }
+
+  /** Whether downloads are served to others. */
+  get reshares(): boolean {
+    return this.#options.reshare
+  }
+
+  get isOffline(): boolean {
+    return this.#options.offline === true
+  }
+
+  isPublic(id: string): boolean {
+    return this.#syncs.get(id)?.saved.to === 'all'
+  }
+
+  /** The share that would include a new file at a path. A reshared download includes none. */
+  async around(path: string): Promise<Share | undefined> {
+    const real = await futureRealPath(path, this.#ports.scanner)
+    return this.#overlapping(real)
+      .find(share => containsReal(share.real, real))
+      ?.view()
   }
 
   /** What is offered to everybody. */
@@ -254,6 +280,7 @@ export class Shares {
     path: string,
     options: { to?: Audience | undefined; secrets?: boolean | undefined } = {}
   ): Promise<Share> {
+    if (this.isOffline) throw temporaryNode()
     const { scanner } = this.#ports
     const isAway = (await scanner.inspect(path)) === 'missing'
     const known = isAway ? await shareAt(path, [...this.#syncs.values()], scanner) : undefined
@@ -294,6 +321,42 @@ export class Shares {
     // A withdrawal must survive a damaged journal, and a release that reads none.
     await this.#compact()
     return share
+  }
+
+  /**
+   * Withdraws a share and offers it to another audience. It keeps its id, and everything that it excludes.
+   *
+   * @throws NodeError `not-found`; `disk`, and the audience is unchanged
+   */
+  async setAudience(target: string, to: Audience): Promise<Share> {
+    const { saved } = await this.#find(target)
+    return await this.#audienceChanges.run(saved.id, async () => {
+      const before = saved.to
+      const old = await this.#find(saved.id)
+      await old.withdraw()
+      this.#byName.delete(old)
+      this.#batches.flushAll()
+      if (this.#unsure.delete(old)) this.#reconcile()
+      try {
+        saved.to = to
+        await this.#list.save([saved])
+        // As with a withdrawal, a damaged journal must not bring the old audience back.
+        await this.#compact()
+      } catch (error) {
+        saved.to = before
+        throw error
+      } finally {
+        if (this.#syncs.has(saved.id) && this.#timer !== undefined) await this.#restart(saved)
+      }
+      return (await this.#find(saved.id)).view()
+    })
+  }
+
+  async #restart(saved: SavedShare): Promise<void> {
+    const sync = this.#track(saved)
+    this.#ports.emit({ type: 'share:updated', share: sync.view() })
+    await sync.entries.fetched.load()
+    sync.changed()
   }
 
   /**

@@ -1,7 +1,7 @@
 /**
  * People who may use this node from elsewhere, each with a password and a role.
  */
-import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
+import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 import { isIPv6 } from 'node:net'
 import { PeerBuckets } from '../../../base/peer-buckets.ts'
 import { NodeError } from '../../../node/api/errors.ts'
@@ -62,6 +62,19 @@ export class Accounts {
 
   list(): Account[] {
     return this.#accounts.map(shown)
+  }
+
+  /** `stamp` changes with the password and the role, and reveals neither. */
+  find(name: string): (Account & { stamp: string }) | undefined {
+    const saved = this.#accounts.find(account => account.name === name)
+    return (
+      saved && {
+        ...shown(saved),
+        stamp: createHash('sha256')
+          .update(saved.password + saved.role)
+          .digest('base64url')
+      }
+    )
   }
 
   /** @throws NodeError `conflict` when the name is taken */

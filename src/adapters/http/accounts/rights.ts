@@ -46,7 +46,10 @@ const USED = new Set([
   'DELETE /downloads/:id',
   'POST /values',
   'DELETE /values',
-  'PUT /files'
+  'PUT /files',
+  'POST /drops',
+  'PUT /drops/:id/files',
+  'POST /drops/:id/share'
 ])
 
 /** Outside of the API, where each address takes all methods alike. */

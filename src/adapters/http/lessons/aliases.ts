@@ -5,12 +5,13 @@
 import { basename } from 'node:path'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import * as z from 'zod'
-import type { NodeApi } from '../../../node/api/api.ts'
+import type { GuestApi, NodeApi } from '../../../node/api/api.ts'
 import { NodeError } from '../../../node/api/errors.ts'
 import { MAX_BODY_BYTES } from '../../../node/api/limits.ts'
 import {
   connectBodySchema,
   getBodySchema,
+  homeConfirmation,
   searchQuerySchema,
   shareBodySchema
 } from '../../../node/api/requests.ts'
@@ -19,6 +20,7 @@ import { credentialsSchema } from '../accounts/user-routes.ts'
 import { type Answers, collectSearch, startDownload } from '../answers.ts'
 import { HttpError } from '../errors.ts'
 import { type Callers, logout } from '../page/session-routes.ts'
+import { checkHome, refuseAudience } from '../publishing.ts'
 import { gives, says } from '../route-docs.ts'
 import { type Api, leave } from '../routes.ts'
 
@@ -42,9 +44,11 @@ const named = z.object({
     .max(MAX_BODY_BYTES)
     .meta({ examples: ['cold and clear'] })
 })
-const path = shareBodySchema.pick({ path: true })
+const path = shareBodySchema.pick({ path: true }).extend(homeConfirmation)
 
 export function addAliases(app: Api, node: NodeApi, answers: Answers, callers: Callers): void {
+  const { nodeFor } = callers
+  app.addHook('preValidation', refuseAudience)
   // What curl sends with -d.
   app.addContentTypeParser(
     'application/x-www-form-urlencoded',
@@ -71,8 +75,8 @@ export function addAliases(app: Api, node: NodeApi, answers: Answers, callers: C
     )
   }
   const files = (): object => ({ files: node.entries() })
-  const search = ({ query: text }: { query: string }, signal: AbortSignal) =>
-    collectSearch(node.search({ text }, { signal, terminal: '' }))
+  const search = ({ query: text }: { query: string }, signal: AbortSignal, request: FastifyRequest) =>
+    collectSearch(nodeFor(request).search({ text }, { signal, terminal: '' }))
 
   // A password in an address would stay in logs and histories.
   app.post(
@@ -100,12 +104,19 @@ export function addAliases(app: Api, node: NodeApi, answers: Answers, callers: C
   alias('update_neighbors', 'neighbours as they are now', nothing, () => ({
     neighbors: node.peers().filter(({ neighbour }) => neighbour)
   }))
-  alias('put', 'keeps a text as a file, and shares it', named, (given, signal) => put(node, given, signal))
-  alias('get', 'the text of a file', file, (given, signal) => read(node, given.file, signal))
-  alias('upload_file', 'shares a file or folder of this machine', path, given => node.share(given.path))
-  alias('download_file', 'downloads a file in the background', file, async (given, signal) => {
-    const target = await cidOf(node, given.file, signal)
-    return await startDownload(node.get({ target }, { signal: answers.closing, terminal: '' }))
+  alias('put', 'keeps a text as a file, and shares it', named, (given, signal, request) =>
+    put(node, nodeFor(request), given, signal)
+  )
+  alias('get', 'the text of a file', file, (given, signal, request) =>
+    read(nodeFor(request), given.file, signal)
+  )
+  alias('upload_file', 'shares a file or folder of this machine', path, async given => {
+    await checkHome(given)
+    return await node.share(given.path)
+  })
+  alias('download_file', 'downloads a file in the background', file, async (given, signal, request) => {
+    const target = await cidOf(nodeFor(request), given.file, signal)
+    return await startDownload(nodeFor(request).get({ target }, { signal: answers.closing, terminal: '' }))
   })
   alias('finger_table', 'the routing table of the DHT', nothing, () => node.dht.table())
   alias('get_predecessor', 'the known peer before this node, by id', nothing, () => ({
@@ -119,11 +130,12 @@ export function addAliases(app: Api, node: NodeApi, answers: Answers, callers: C
 /** Answers when others can find it. */
 async function put(
   node: NodeApi,
+  caller: GuestApi,
   { name, content }: z.infer<typeof named>,
   signal: AbortSignal
 ): Promise<object> {
   const bytes = Buffer.from(content)
-  const added = await node.addFile({ path: name, bytes: each(bytes), size: bytes.length }, { signal })
+  const added = await caller.addFile({ path: name, bytes: each(bytes), size: bytes.length }, { signal })
   const share = node.shares().find(({ path }) => isInside(path, added.path))
   if (share !== undefined) await node.scan(share.id, { signal })
   const { cid } = await node.link(added.path)
@@ -134,7 +146,7 @@ async function* each(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   yield bytes
 }
 
-async function read(node: NodeApi, wanted: string, signal: AbortSignal): Promise<object> {
+async function read(node: GuestApi, wanted: string, signal: AbortSignal): Promise<object> {
   const target = await cidOf(node, wanted, signal)
   const content = await node.openContent({ target, timeoutMs: SEARCH_MS }, { signal, terminal: '' })
   try {
@@ -152,7 +164,7 @@ async function read(node: NodeApi, wanted: string, signal: AbortSignal): Promise
 }
 
 /** A cid or a link as it is; of a name, the first file that is called so. */
-async function cidOf(node: NodeApi, wanted: string, signal: AbortSignal): Promise<string> {
+async function cidOf(node: GuestApi, wanted: string, signal: AbortSignal): Promise<string> {
   if (/^(baf|Qm|p2p)/.test(wanted)) return wanted
   const text = `"${wanted.replaceAll('"', ' ')}"`
   const { hits } = await collectSearch(node.search({ text, timeoutMs: SEARCH_MS }, { signal, terminal: '' }))

@@ -5,16 +5,22 @@ import { readdir, stat } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import { Readable } from 'node:stream'
+import type { FastifyRequest } from 'fastify'
 import * as z from 'zod'
-import type { NodeApi, PutRequest, Replica } from '../../../node/api/api.ts'
+import type { FileToAdd, NodeApi, PutRequest, Replica } from '../../../node/api/api.ts'
 import { badInput } from '../../../node/api/errors.ts'
 import { MAX_PARAM_LENGTH } from '../../../node/api/limits.ts'
 import { replicaSchema } from '../../../node/api/replica-shapes.ts'
+import { audienceBodySchema, idParamsSchema } from '../../../node/api/requests.ts'
+import { dropEventSchema, sharedDropSchema } from '../../../node/api/shapes.ts'
 import { MAX_COPIES } from '../../../wire/limits.ts'
-import type { Answers } from '../answers.ts'
+import { checkRole } from '../accounts/rights.ts'
+import { type Answers, asEvents } from '../answers.ts'
 import { HttpError } from '../errors.ts'
-import { gives, says } from '../route-docs.ts'
+import { containsHome, refuseAudience } from '../publishing.ts'
+import { gives, says, streams } from '../route-docs.ts'
 import type { Api } from '../routes.ts'
+import type { Callers } from './session-routes.ts'
 
 export const FILES_ROUTE = '/files'
 
@@ -31,6 +37,7 @@ const addedSchema = z
     replica: replicaSchema.optional()
   })
   .meta({ id: 'AddedFile' })
+const droppedSchema = z.object({ path: z.string(), size: z.number(), item: z.string() })
 const addQuerySchema = z.object({
   path: z
     .string()
@@ -58,6 +65,8 @@ const listingSchema = z
     path: z.string(),
     name: z.string(),
     parent: z.string().nullable(),
+    /** Sharing it needs a confirmation. */
+    holdsHome: z.boolean(),
     entries: z.array(
       z.object({ name: z.string(), path: z.string(), isFolder: z.boolean(), size: z.number() })
     ),
@@ -66,7 +75,7 @@ const listingSchema = z
   })
   .meta({ id: 'Folder' })
 
-export function addFileRoutes(app: Api, node: NodeApi, answers: Answers): void {
+export function addFileRoutes(app: Api, node: NodeApi, answers: Answers, { nodeFor, roleOf }: Callers): void {
   app.get(
     '/folders',
     {
@@ -77,12 +86,55 @@ export function addFileRoutes(app: Api, node: NodeApi, answers: Answers): void {
     },
     request => listing(request.query.path ?? homedir())
   )
+  app.post(
+    '/drops',
+    {
+      schema: streams('opens a private place for uploads, for as long as the client listens', dropEventSchema)
+    },
+    (_, reply) => {
+      const signal = answers.signal(reply)
+      return answers.events(reply, signal, asEvents(node.drops.open({ signal })))
+    }
+  )
+  app.post(
+    '/drops/:id/share',
+    {
+      schema: {
+        params: idParamsSchema,
+        body: audienceBodySchema,
+        ...gives('shares each file or folder of a drop', sharedDropSchema)
+      }
+    },
+    (request, reply) => {
+      const { to } = request.body
+      if (to !== 'all') checkRole(roleOf(request), 'admin')
+      return node.drops.share(request.params.id, { to, signal: answers.signal(reply) })
+    }
+  )
   app.register(async inner => {
     const scope = inner as Api
     scope.addContentTypeParser('application/octet-stream', async (_: unknown, body: Readable) => body)
     scope.put(
+      `/drops/:id${FILES_ROUTE}`,
+      {
+        schema: {
+          params: idParamsSchema,
+          querystring: addQuerySchema.pick({ path: true }),
+          consumes: ['application/octet-stream'],
+          ...says(201, 'adds the body to a drop as a file, and shares nothing', droppedSchema)
+        }
+      },
+      async (request, reply) => {
+        const file = { path: request.query.path, ...bodyOf(request) }
+        return reply
+          .code(201)
+          .send(await node.drops.add(request.params.id, file, { signal: answers.signal(reply) }))
+      }
+    )
+    scope.put(
       FILES_ROUTE,
       {
+        preValidation: refuseAudience,
         schema: {
           querystring: addQuerySchema,
           consumes: ['application/octet-stream'],
@@ -90,18 +142,21 @@ export function addFileRoutes(app: Api, node: NodeApi, answers: Answers): void {
         }
       },
       async (request, reply) => {
-        const length = request.headers['content-length']
-        const size = length === undefined ? undefined : Number(length)
-        const bytes = whileMoving((request.body as Readable | undefined) ?? Readable.from([]))
         const signal = answers.signal(reply)
         const { path, replicas } = request.query
-        const added = await node.addFile({ path, bytes, size }, { signal })
+        const added = await nodeFor(request).addFile({ path, ...bodyOf(request) }, { signal })
         if (replicas === undefined) return reply.code(201).send(added)
         const replica = await ordered(node, { path: added.path, replicas }, signal)
         return reply.code(201).send({ ...added, replica })
       }
     )
   })
+}
+
+function bodyOf({ headers, body }: FastifyRequest): Omit<FileToAdd, 'path'> {
+  const length = headers['content-length']
+  const bytes = whileMoving((body as Readable | undefined) ?? Readable.from([]))
+  return { bytes, size: length === undefined ? undefined : Number(length) }
 }
 
 /** The node goes on with the copies by itself. */
@@ -150,6 +205,7 @@ async function listing(given: string): Promise<z.infer<typeof listingSchema>> {
     path,
     name: basename(path) || path,
     parent: parent === path ? null : parent,
+    holdsHome: await containsHome(path),
     entries: entries
       .flat()
       .sort((a, b) => Number(b.isFolder) - Number(a.isFolder) || a.name.localeCompare(b.name)),

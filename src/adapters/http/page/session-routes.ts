@@ -3,8 +3,9 @@
  */
 import type { FastifyRequest } from 'fastify'
 import * as z from 'zod'
+import type { GuestApi } from '../../../node/api/api.ts'
 import { contentPathSchema, ticketParamsSchema } from '../../../node/api/requests.ts'
-import { ROLES } from '../accounts/rights.ts'
+import { ROLES, type Role } from '../accounts/rights.ts'
 import { credentialsSchema } from '../accounts/user-routes.ts'
 import { HttpError } from '../errors.ts'
 import { gives, says } from '../route-docs.ts'
@@ -29,6 +30,9 @@ const ticketBodySchema = z.object({ target: ticketParamsSchema.shape.cid })
 
 export interface Callers {
   sessions: Sessions
+  roleOf(request: FastifyRequest): Role
+  /** The node as the caller may see it. Every route below the role `admin` must use it for the calls that it has. */
+  nodeFor(request: FastifyRequest): GuestApi
   /** The hash of the session that asks; undefined for the token of the node. */
   sessionOf(request: FastifyRequest): string | undefined
   /** Where a browser finds the page. */

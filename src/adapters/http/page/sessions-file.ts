@@ -13,6 +13,7 @@ const sessionsSchema = z
       hash: z.string(),
       endsAt: z.number(),
       user: z.string().optional(),
+      stamp: z.string().optional(),
       role: z.enum(ROLES).optional()
     })
   )

@@ -4,7 +4,7 @@
  * No cookie: a browser sends it to every port of the host. Of a token only the hash is kept.
  */
 import { createHash, randomBytes } from 'node:crypto'
-import { MAX_ACCOUNTS } from '../accounts/accounts.ts'
+import { type Accounts, MAX_ACCOUNTS } from '../accounts/accounts.ts'
 import type { Role } from '../accounts/rights.ts'
 import { TOKEN_BYTES } from '../constants.ts'
 import { HttpError } from '../errors.ts'
@@ -31,6 +31,8 @@ export interface SavedSession {
   /** Whose account it is, and what it may do; neither for the owner's. */
   user?: string | undefined
   role?: Role | undefined
+  /** Of the account at login. Sessions of earlier versions have none. */
+  stamp?: string | undefined
 }
 
 export interface NewSession {
@@ -50,6 +52,7 @@ export class Sessions {
   /** When each code ends, by its hash: nothing that opens the node is compared letter by letter. */
   readonly #codes = new Map<string, number>()
   #sessions: SavedSession[]
+  #onChange: (() => void) | undefined
 
   constructor(store: SessionStore, saved: readonly SavedSession[] = [], now: () => number = Date.now) {
     this.#store = store
@@ -88,15 +91,14 @@ export class Sessions {
   }
 
   /** @param account - whose password was right; none for the owner */
-  async begin(account?: { user: string; role: Role }): Promise<NewSession> {
+  async begin(account?: { user: string; role: Role; stamp?: string | undefined }): Promise<NewSession> {
     const token = randomBytes(TOKEN_BYTES).toString('base64url')
     const endsAt = this.#now() + SESSION_MS
     const most = account === undefined ? MAX_SESSIONS : MAX_USER_SESSIONS
     const live = this.#live()
     const others = live.filter(({ user }) => user !== account?.user)
     const own = live.filter(({ user }) => user === account?.user)
-    this.#sessions = [...others, ...[...own, { hash: hashOf(token), endsAt, ...account }].slice(-most)]
-    await this.#store.save(this.#sessions)
+    await this.#keep([...others, ...[...own, { hash: hashOf(token), endsAt, ...account }].slice(-most)])
     return { token, endsAt, role: account?.role ?? 'admin' }
   }
 
@@ -106,19 +108,41 @@ export class Sessions {
     return this.#live().find(session => session.hash === hash)?.hash
   }
 
-  /** What the session may do. */
-  roleOf(hash: string): Role {
-    return this.#sessions.find(session => session.hash === hash)?.role ?? 'admin'
+  /** @throws HttpError `not-authorised` when it has ended */
+  get(hash: string): SavedSession {
+    const session = this.#live().find(each => each.hash === hash)
+    if (session === undefined) throw new HttpError('not-authorised', 'this session has ended: log in again')
+    return session
+  }
+
+  /** `listener` is called as soon as sessions may have been ended. Expiry is not reported. */
+  onChange(listener: () => void): void {
+    this.#onChange = listener
   }
 
   async end(hash: string): Promise<void> {
-    this.#sessions = this.#live().filter(session => session.hash !== hash)
-    await this.#store.save(this.#sessions)
+    await this.#keep(this.#live().filter(session => session.hash !== hash))
   }
 
   async endAllOf(account: string): Promise<void> {
-    this.#sessions = this.#live().filter(({ user }) => user !== account)
-    await this.#store.save(this.#sessions)
+    await this.#keep(this.#live().filter(({ user }) => user !== account))
+  }
+
+  /** Ends the sessions of accounts that were lost or changed while the node was not running. */
+  async endStale(accounts: Pick<Accounts, 'find'>): Promise<void> {
+    const valid = this.#sessions.filter(({ user, stamp }) => {
+      if (user === undefined) return true
+      const account = accounts.find(user)
+      return account !== undefined && (stamp === undefined || stamp === account.stamp)
+    })
+    if (valid.length < this.#sessions.length) await this.#keep(valid)
+  }
+
+  /** Takes effect even if it cannot be saved. */
+  async #keep(sessions: SavedSession[]): Promise<void> {
+    this.#sessions = sessions
+    this.#onChange?.()
+    await this.#store.save(sessions)
   }
 
   #live(): SavedSession[] {

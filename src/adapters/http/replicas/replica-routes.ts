@@ -15,11 +15,13 @@ import {
 import {
   dropParamsSchema,
   handOverBodySchema,
+  homeConfirmation,
   putBodySchema,
   replicasQuerySchema
 } from '../../../node/api/requests.ts'
 import type { Role } from '../accounts/rights.ts'
 import { type Answers, asEvents } from '../answers.ts'
+import { checkHome, refuseAudience } from '../publishing.ts'
 import { gives, streams } from '../route-docs.ts'
 import type { Api } from '../routes.ts'
 
@@ -44,14 +46,17 @@ export function addReplicaRoutes(
   app.post(
     '/replicas',
     {
+      preValidation: refuseAudience,
       schema: {
-        body: putBodySchema,
+        body: putBodySchema.extend(homeConfirmation),
         ...streams('shares something, and has other nodes keep copies', putEventSchema)
       }
     },
-    (request, reply) => {
+    async (request, reply) => {
       const signal = answers.signal(reply)
-      return answers.events(reply, signal, asEvents(node.replicas.put(request.body, { signal })))
+      const { yes, ...put } = request.body
+      await checkHome({ path: put.path, yes })
+      return await answers.events(reply, signal, asEvents(node.replicas.put(put, { signal })))
     }
   )
   app.post(

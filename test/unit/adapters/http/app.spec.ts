@@ -282,7 +282,7 @@ describe('the HTTP API', () => {
   it('says which methods an address takes', async () => {
     const cases: [InjectOptions['method'], string, string][] = [
       ['PUT', '/api/v1/shares?x=1', 'GET, POST'],
-      ['GET', '/api/v1/shares/scan', 'DELETE, POST'],
+      ['GET', '/api/v1/shares/scan', 'PATCH, DELETE, POST'],
       ['POST', `/api/v1/content/${CID}`, 'GET, HEAD'],
       ['DELETE', '/api/v1/openapi.json', 'GET']
     ]

@@ -1,0 +1,14 @@
+/**
+ * `account-items.json`: which account started which download or saved search.
+ */
+import * as z from 'zod'
+import { type GuestItem, keyOf } from '../../../node/guests/guest-items.ts'
+import { JsonList, type StateFileOptions } from './state-files.ts'
+
+const ITEM = z.object({ id: z.string(), account: z.string(), hasSecret: z.boolean().optional() })
+
+export class JsonGuestItemStore extends JsonList<GuestItem> {
+  constructor(path: string, options?: StateFileOptions) {
+    super(path, { schema: ITEM, keyOf, durable: false }, options)
+  }
+}

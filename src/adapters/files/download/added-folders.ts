@@ -1,0 +1,62 @@
+/**
+ * The folders that hold uploaded files.
+ */
+
+import { lstatSync, renameSync } from 'node:fs'
+import { lstat, mkdir, readdir, realpath, rm, writeFile } from 'node:fs/promises'
+import { basename, dirname, join } from 'node:path'
+import type { AddedFolders } from '../../../node/share/added-files.ts'
+import { diskError, errorCode } from '../common/disk-error.ts'
+import type { MountedDisks } from './mounted-disks.ts'
+import { numberedName } from './safe-name.ts'
+
+export function addedFolders(disks: MountedDisks): AddedFolders {
+  const writingIn = async <T>(folder: string, work: () => Promise<T>): Promise<T> => {
+    try {
+      await disks.check(folder)
+      await mkdir(folder, { recursive: true })
+      return await work()
+    } catch (error) {
+      throw diskError(error, 'write', folder)
+    }
+  }
+  return {
+    createEmpty: path =>
+      writingIn(dirname(path), async () => {
+        if (await createNew(path)) return true
+        return (await lstat(path)).isDirectory() && (await readdir(path)).length === 0
+      }),
+    createPrivate: path =>
+      writingIn(dirname(path), async () => {
+        await mkdir(path, { recursive: true, mode: 0o700 })
+        // A share around it may have a rule that includes hidden folders.
+        await writeFile(join(path, '.p2pignore'), '*\n')
+        return await realpath(path)
+      }),
+    move: (from, folder, reserved) =>
+      writingIn(folder, async () => await move(from, await realpath(folder), reserved)),
+    remove: path => rm(path, { recursive: true, force: true })
+  }
+}
+
+async function move(from: string, folder: string, reserved: ReadonlySet<string>): Promise<string> {
+  const name = basename(from)
+  for (let number = 1; ; number++) {
+    const path = join(folder, number === 1 ? name : numberedName(name, number))
+    if (reserved.has(path) || lstatSync(path, { throwIfNoEntry: false }) !== undefined) continue
+    // Synchronous, so that two drops cannot take one name.
+    renameSync(from, path)
+    return path
+  }
+}
+
+/** False when the name is taken. */
+async function createNew(path: string): Promise<boolean> {
+  try {
+    await mkdir(path)
+    return true
+  } catch (error) {
+    if (errorCode(error) === 'EEXIST') return false
+    throw error
+  }
+}

@@ -1,0 +1,33 @@
+/**
+ * Ends the running requests of a session when the session ends: event streams, downloads and uploads.
+ */
+import type { FastifyReply } from 'fastify'
+import type { Answers } from '../answers.ts'
+import type { Sessions } from './sessions.ts'
+
+export class OpenRequests {
+  readonly #sessions: Sessions
+  readonly #answers: Answers
+  /** The hash of the session of each. */
+  readonly #open = new Map<FastifyReply, string>()
+
+  constructor(sessions: Sessions, answers: Answers) {
+    this.#sessions = sessions
+    this.#answers = answers
+  }
+
+  add(reply: FastifyReply, session: string): void {
+    this.#open.set(reply, session)
+    reply.raw.once('close', () => this.release(reply))
+  }
+
+  /** Lets a request finish, whatever happens to its session. */
+  release(reply: FastifyReply): void {
+    this.#open.delete(reply)
+  }
+
+  endOrphans(): void {
+    const live = new Set(this.#sessions.hashes)
+    for (const [reply, session] of this.#open) if (!live.has(session)) this.#answers.cut(reply)
+  }
+}

@@ -1,0 +1,31 @@
+/**
+ * Safeguards of the routes and aliases that publish files.
+ */
+import { realpath } from 'node:fs/promises'
+import { homedir } from 'node:os'
+import type { FastifyRequest } from 'fastify'
+import { badInput } from '../../node/api/errors.ts'
+import { isInside } from '../../node/share/share-refusals.ts'
+
+export async function containsHome(path: string): Promise<boolean> {
+  // A path that cannot be resolved is reported by the call that uses it.
+  const real = (each: string): Promise<string> => realpath(each).catch(() => each)
+  return isInside(await real(path), await real(homedir()))
+}
+
+/** @throws NodeError `bad-input` for the whole home folder, unless the caller has confirmed it */
+export async function checkHome({ path, yes }: { path: string; yes?: boolean | undefined }): Promise<void> {
+  if (yes !== true && (await containsHome(path)))
+    throw badInput(
+      'path',
+      `${path} holds your whole home folder; to share all of it, set the field yes to true`
+    )
+}
+
+/** A `preValidation` hook for calls without an audience. Validation would drop the field, and the call would publish to everyone. */
+export async function refuseAudience({ query, body }: Pick<FastifyRequest, 'query' | 'body'>): Promise<void> {
+  for (const fields of [query, body]) {
+    const { to = 'all' } = (fields ?? {}) as { to?: unknown }
+    if (to !== 'all') throw badInput('to', 'this call cannot restrict its audience; use POST /api/v1/shares')
+  }
+}

@@ -1,0 +1,217 @@
+/**
+ * The node as one account without administrator rights sees it. Whatever its policy hides is reported as missing.
+ */
+import { isAbsolute, join, sep } from 'node:path'
+import { formatLink } from '../../content/index.ts'
+import { isEncryptedLink } from '../../encryption/index.ts'
+import { isCode } from '../../send/index.ts'
+import type { Entry } from '../../wire/entry.ts'
+import type {
+  AddedFile,
+  AskOptions,
+  Content,
+  DoctorCheck,
+  Download,
+  FileToAdd,
+  GetEvent,
+  GetRequest,
+  GuestApi,
+  LinkView,
+  NumberedEvent,
+  SearchEvent,
+  SearchRequest,
+  Share,
+  Status,
+  Upload,
+  Want
+} from '../api/api.ts'
+import { badInput, NodeError } from '../api/errors.ts'
+import type { ReadRequest } from '../api/requests.ts'
+import type { NodeParts } from '../node-parts.ts'
+import { ListedRows } from '../search/listed-rows.ts'
+import { isInside } from '../share/share-refusals.ts'
+import { sumsOf } from '../share/share-summary.ts'
+import { GuestPolicy, withoutPrivateNames } from './guest-policy.ts'
+
+/** Matches every name that is an ignore file once it is made portable, also on disks that ignore case. */
+const IGNORE_FILE = /(?:^|\/)\s*\.p2pignore/i
+/** Among the downloads: for those that would otherwise be merged into a share. */
+const SEPARATE_FOLDER = 'from accounts'
+
+/** A node that can number its results in a list other than the owner's. */
+export interface HostNode extends GuestApi {
+  search(request: SearchRequest, options: AskOptions, rows?: ListedRows): AsyncIterable<SearchEvent>
+}
+
+export class GuestNode implements GuestApi {
+  readonly #account: string
+  readonly #node: HostNode
+  readonly #parts: NodeParts
+  readonly #policy: GuestPolicy
+  /** In memory only. */
+  readonly #rows = new ListedRows({ load: async () => [], save: async () => undefined }, () => undefined)
+
+  constructor(account: string, node: HostNode, parts: NodeParts) {
+    this.#account = account
+    this.#node = node
+    this.#parts = parts
+    this.#policy = new GuestPolicy(account, parts)
+  }
+
+  /** Without warnings, which may name private files. */
+  status(): Status {
+    const { count, files, bytes, pending } = sumsOf(this.shares())
+    return { ...this.#node.status(), shares: { count, files, bytes, pending }, warnings: [] }
+  }
+
+  async doctor(options: { signal: AbortSignal }): Promise<DoctorCheck[]> {
+    const detail = 'an administrator can see the details'
+    return (await this.#node.doctor(options)).map(check =>
+      check.name === 'warning' ? { ...check, detail } : check
+    )
+  }
+
+  shares(): Share[] {
+    return this.#node.shares().flatMap(share => (share.to === 'all' ? withoutPrivateNames(share) : []))
+  }
+
+  async link(target: string): Promise<LinkView> {
+    if (isAbsolute(target) && !this.shares().some(({ path }) => isInside(path, target))) throw unavailable()
+    const link = await this.#node.link(target)
+    if (await this.#policy.isHidden(link.cid)) throw unavailable()
+    return link
+  }
+
+  async addFile(file: FileToAdd, options: { signal: AbortSignal }): Promise<AddedFile> {
+    if (IGNORE_FILE.test(file.path)) throw badInput('path', 'only an administrator can add a .p2pignore')
+    return await this.#node.addFile(file, options)
+  }
+
+  search(request: SearchRequest, options: AskOptions): AsyncIterable<SearchEvent> {
+    return this.#node.search(request, { ...options, publicOnly: true }, this.#rows)
+  }
+
+  async *browse(peer: string, { signal, terminal }: AskOptions): AsyncGenerator<Entry> {
+    const rows = terminal === undefined ? undefined : this.#rows.begin(terminal)
+    let row = 0
+    for await (const entry of this.#node.browse(peer, { signal, publicOnly: true })) {
+      rows?.set(++row, entry)
+      yield entry
+    }
+  }
+
+  async *get(request: GetRequest, options: AskOptions): AsyncGenerator<GetEvent> {
+    const { target, name } = await this.#resolve(request.target, options)
+    const output = await this.#outputFor(name)
+    const earlier = new Set(this.#node.downloads().map(({ id }) => id))
+    for await (const event of this.#node.get({ ...request, target, output }, options)) {
+      const hasSecret = isSecret(target) && !earlier.has(event.id)
+      await this.#parts.guestItems.add({ id: event.id, account: this.#account, hasSecret })
+      if (!this.#policy.maySee(event)) throw unavailable()
+      yield event
+    }
+  }
+
+  async openContent(request: ReadRequest, options: AskOptions): Promise<Content> {
+    const { target } = await this.#resolve(request.target, options)
+    const content = await this.#node.openContent({ ...request, target }, options)
+    if (isCode(target)) return content
+    if (await this.#policy.mayRead(content.cid))
+      return { ...content, read: range => this.#whileAllowed(content, range) }
+    content.close()
+    throw unavailable()
+  }
+
+  downloads(): Download[] {
+    return this.#node.downloads().filter(download => this.#policy.maySee(download))
+  }
+
+  async pause(id: string): Promise<Download> {
+    return await this.#node.pause(this.#visible(id))
+  }
+
+  async resume(id: string): Promise<Download> {
+    return await this.#node.resume(this.#visible(id))
+  }
+
+  async cancel(id: string): Promise<Download> {
+    return await this.#node.cancel(this.#visible(id))
+  }
+
+  uploads(): Upload[] {
+    return this.#node.uploads().filter(({ cid }) => this.#parts.holdings.isPublic(cid))
+  }
+
+  wants(): Want[] {
+    return this.#node
+      .wants()
+      .filter(({ id }) => this.#policy.owns(id))
+      .map(withPublicMatches)
+  }
+
+  async addWant(text: string, options?: { get?: boolean | undefined }): Promise<Want> {
+    const want = await this.#node.addWant(text, options)
+    await this.#parts.guestItems.add({ id: want.id, account: this.#account })
+    return withPublicMatches(want)
+  }
+
+  async removeWant(id: string): Promise<Want> {
+    if (this.#policy.owns(id)) return withPublicMatches(await this.#node.removeWant(id))
+    throw new NodeError({ code: 'not-found', message: `there is no saved search ${id}` })
+  }
+
+  async *events(options: { signal: AbortSignal; sinceId?: number }): AsyncGenerator<NumberedEvent> {
+    const shown = new Set(this.shares().map(({ id }) => id))
+    for await (const numbered of this.#node.events(options)) {
+      const event = this.#policy.eventFor(numbered.event, shown)
+      if (event !== undefined) yield { ...numbered, event }
+    }
+  }
+
+  /** Row numbers refer to this account's own lists. `name` is unknown for a code or an encrypted link. */
+  async #resolve(given: string, { terminal }: AskOptions): Promise<{ target: string; name?: string }> {
+    if (isSecret(given)) return { target: given }
+    const row = /^\d{1,6}$/.test(given) ? await this.#rows.get(Number(given), terminal) : undefined
+    const target = row === undefined ? given : formatLink({ ...row, addresses: [] })
+    const { cid, name = cid, restricted } = await this.#parts.targets.resolve(target, undefined)
+    if (await this.#policy.isHidden(cid)) throw unavailable()
+    // The node itself may be in the audience of a peer's restricted share. Its accounts are not.
+    if (restricted && !(await this.#policy.mayRead(cid))) throw unavailable()
+    return { target, name }
+  }
+
+  /** A download may be or contain a `.p2pignore`, so it must not land among the owner's shared files. */
+  async #outputFor(name: string | undefined): Promise<string | undefined> {
+    const { downloadsFolder, files, shares } = this.#parts
+    const path = name === undefined ? downloadsFolder : join(downloadsFolder, files.safeName(name))
+    const mayAddRules = IGNORE_FILE.test(name ?? '') || (await files.stat(path))?.isFolder === true
+    return mayAddRules && (await shares.overlaps(path))
+      ? join(downloadsFolder, SEPARATE_FOLDER, sep)
+      : undefined
+  }
+
+  async *#whileAllowed(content: Content, range: Parameters<Content['read']>[0]): AsyncGenerator<Uint8Array> {
+    for await (const bytes of content.read(range)) {
+      if (await this.#policy.isHidden(content.cid)) throw unavailable()
+      yield bytes
+    }
+  }
+
+  #visible(id: string): string {
+    if (this.downloads().some(download => download.id === id)) return id
+    throw new NodeError({ code: 'not-found', message: `there is no download ${id}` })
+  }
+}
+
+function isSecret(target: string): boolean {
+  return isCode(target) || isEncryptedLink(target)
+}
+
+function withPublicMatches(want: Want): Want {
+  const matches = want.matches.filter(({ restricted }) => !restricted)
+  return { ...want, matches, count: matches.length }
+}
+
+function unavailable(): NodeError {
+  return new NodeError({ code: 'not-found', message: 'this content is not available to your account' })
+}

@@ -1,0 +1,95 @@
+/**
+ * Decides what an account without administrator rights may see: what is public, and what it brought itself.
+ */
+import type { Download, NodeEvent, Share } from '../api/api.ts'
+import type { NodeParts } from '../node-parts.ts'
+
+export class GuestPolicy {
+  readonly #account: string
+  readonly #parts: NodeParts
+
+  constructor(account: string, parts: NodeParts) {
+    this.#account = account
+    this.#parts = parts
+  }
+
+  owns(id: string): boolean {
+    return this.#parts.guestItems.find(this.#account, id) !== undefined
+  }
+
+  maySee({ id, restricted, decrypted, bytesDone, state }: Download): boolean {
+    const own = this.#parts.guestItems.find(this.#account, id)
+    if (restricted || decrypted) return own?.hasSecret === true
+    // Until a source has answered, a download may still turn out to be restricted.
+    return own !== undefined || bytesDone > 0 || state === 'done'
+  }
+
+  /** Whether this node already knows that the content is not for this account. */
+  async isHidden(cid: string): Promise<boolean> {
+    const { holdings, self } = this.#parts
+    if (holdings.isPublic(cid)) return false
+    const restricted = this.#downloadsOf(cid).filter(download => download.restricted)
+    if (restricted.some(download => download.state === 'done' && this.maySee(download))) return false
+    return restricted.length > 0 || (await holdings.find(cid, self)) !== undefined
+  }
+
+  /** For content that is open. Refuses content of unknown origin, such as a file of a private folder download. */
+  async mayRead(cid: string): Promise<boolean> {
+    const { holdings, downloads, self } = this.#parts
+    if (await this.isHidden(cid)) return false
+    return (
+      holdings.isPublic(cid) ||
+      this.#downloadsOf(cid).some(({ size }) => size !== null) ||
+      (await downloads.find(cid, self)) !== undefined
+    )
+  }
+
+  /**
+   * The event as this account gets it. Types that are not listed here are withheld.
+   *
+   * @param shown - ids of the shares that the listener knows; kept up to date
+   */
+  eventFor(event: NodeEvent, shown: Set<string>): NodeEvent | undefined {
+    switch (event.type) {
+      case 'peer:connected':
+      case 'peer:disconnected':
+      case 'neighbour:joined':
+      case 'neighbour:left':
+      case 'catalogue:changed':
+      case 'replica:updated':
+      case 'node:leaving':
+        return event
+      case 'share:added':
+      case 'share:updated': {
+        const { id, path } = event.share
+        // A replayed event may describe a share that is no longer public.
+        if (event.share.to !== 'all' || !this.#parts.shares.isPublic(id))
+          return shown.delete(id) ? { type: 'share:removed', id, path } : undefined
+        shown.add(id)
+        return { ...event, share: withoutPrivateNames(event.share) }
+      }
+      case 'share:removed':
+        return shown.delete(event.id) ? event : undefined
+      case 'share:withheld':
+        return shown.has(event.id) ? event : undefined
+      case 'download:updated':
+        return this.maySee(event.download) ? event : undefined
+      case 'upload:began':
+        return this.#parts.holdings.isPublic(event.cid) ? event : undefined
+      case 'want:matched':
+        return this.owns(event.id) && !event.match.restricted ? event : undefined
+      default:
+        return undefined
+    }
+  }
+
+  #downloadsOf(cid: string): Download[] {
+    const { downloads, previews } = this.#parts
+    return [...downloads.list(), ...previews.list()].filter(each => each.cid === cid && !each.decrypted)
+  }
+}
+
+/** Errors and remarks name the files that were left out of a share. */
+export function withoutPrivateNames(share: Share): Share {
+  return { ...share, errors: [], moreErrors: share.errors.length + share.moreErrors, remarks: [] }
+}

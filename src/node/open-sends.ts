@@ -1,0 +1,46 @@
+/**
+ * The sends that are open, as they are listed: without their codes.
+ */
+import type { OpenSend, SendEvent } from './api/api.ts'
+
+export class OpenSends {
+  readonly #open = new Map<object, OpenSend>()
+  readonly #onChange: () => void
+
+  constructor(onChange: () => void) {
+    this.#onChange = onChange
+  }
+
+  list(): OpenSend[] {
+    return [...this.#open.values()]
+  }
+
+  /** Passes the events of a send through, and lists it until they end or `signal` aborts. */
+  async *follow(
+    events: AsyncIterable<SendEvent>,
+    name: string,
+    signal: AbortSignal
+  ): AsyncGenerator<SendEvent> {
+    const end = (): void => {
+      if (this.#open.delete(events)) this.#onChange()
+    }
+    signal.addEventListener('abort', end)
+    try {
+      for await (const event of events) {
+        if (event.type === 'code') this.#update(events, { name, size: null, state: 'hashing' })
+        else if (event.type === 'progress') this.#update(events, event)
+        else if (event.type === 'done') end()
+        yield event
+      }
+    } finally {
+      signal.removeEventListener('abort', end)
+      end()
+    }
+  }
+
+  #update(key: object, { name, size, state }: OpenSend): void {
+    const before = this.#open.get(key)
+    this.#open.set(key, { name, size, state })
+    if (before?.state !== state) this.#onChange()
+  }
+}

@@ -1,0 +1,103 @@
+/**
+ * Fetches files only to show them. They are buffered in a private folder, never listed or served, and deleted after their last reader.
+ */
+import type { Download } from './api/api.ts'
+import type { BlockReader } from './download/content-reader.ts'
+import type { PartFiles } from './download/download-ports.ts'
+import type { Target } from './download/download-record.ts'
+import type { Downloads } from './download/downloads.ts'
+
+/** How long a buffer outlives its last reader, ms: a player that seeks or pauses reconnects. */
+const LINGER_MS = 60_000
+
+export interface PreviewPorts {
+  /** The user's downloads. */
+  downloads: Pick<Downloads, 'list' | 'read'>
+  /** Downloads into `folder`, and is no source of the file server. */
+  buffers: Downloads
+  folder: string
+  files: Pick<PartFiles, 'stat'>
+  /** Deletes a file or folder that may not exist. */
+  remove(path: string): Promise<void>
+  onError(error: unknown): void
+}
+
+export class Previews {
+  readonly #ports: PreviewPorts
+  /** By cid. */
+  readonly #uses = new Map<string, { readers: number; expiry?: NodeJS.Timeout }>()
+
+  constructor(ports: PreviewPorts) {
+    this.#ports = ports
+  }
+
+  async start(signal: AbortSignal): Promise<void> {
+    const { buffers, remove, folder, onError } = this.#ports
+    await remove(folder).catch(onError)
+    await buffers.start(signal)
+  }
+
+  async stop(): Promise<void> {
+    const { buffers, remove, folder, onError } = this.#ports
+    for (const { expiry } of this.#uses.values()) clearTimeout(expiry)
+    this.#uses.clear()
+    await buffers.stop()
+    await remove(folder).catch(onError)
+  }
+
+  list(): Download[] {
+    return this.#ports.buffers.list()
+  }
+
+  /** Reads from the user's own download of the file, if there is one. @throws as `Downloads.read` */
+  async read(
+    target: Target,
+    options: { timeoutMs: number | undefined; signal: AbortSignal }
+  ): Promise<BlockReader> {
+    const { downloads, buffers } = this.#ports
+    const id = await this.#readableDownload(target.cid)
+    if (id !== undefined) return await downloads.read(target, { ...options, id })
+    using opening = new DisposableStack()
+    opening.use(this.#use(target.cid))
+    const reader = opening.adopt(await buffers.read(target, options), each => each.close())
+    const open = opening.move()
+    const { name, manifest } = reader
+    return {
+      name,
+      manifest,
+      read: (block, signal) => reader.read(block, signal),
+      close: () => open.dispose()
+    }
+  }
+
+  async #readableDownload(wanted: string): Promise<string | undefined> {
+    const { downloads, files } = this.#ports
+    for (const { id, cid, decrypted, state, path, size } of downloads.list()) {
+      if (cid !== wanted || decrypted || state === 'paused' || state === 'failed') continue
+      if (state !== 'done' || (await files.stat(path))?.size === size) return id
+    }
+    return undefined
+  }
+
+  #use(cid: string): Disposable {
+    const use = this.#uses.get(cid) ?? { readers: 0 }
+    this.#uses.set(cid, use)
+    clearTimeout(use.expiry)
+    use.readers++
+    return {
+      [Symbol.dispose]: () => {
+        if (--use.readers > 0 || !this.#uses.has(cid)) return
+        use.expiry = setTimeout(() => void this.#discard(cid).catch(this.#ports.onError), LINGER_MS).unref()
+      }
+    }
+  }
+
+  async #discard(cid: string): Promise<void> {
+    const { buffers, remove } = this.#ports
+    this.#uses.delete(cid)
+    for (const { id } of buffers.list().filter(each => each.cid === cid)) {
+      const { state, path } = await buffers.cancel(id)
+      if (state === 'done') await remove(path)
+    }
+  }
+}

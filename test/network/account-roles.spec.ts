@@ -1,0 +1,167 @@
+/**
+ * What accounts without administrator rights can reach on a real node.
+ */
+import assert from 'node:assert/strict'
+import { createHash } from 'node:crypto'
+import { dirname, join } from 'node:path'
+import { contentTicket } from '../../src/adapters/http/guard.ts'
+import { Sessions, SessionsFile } from '../../src/adapters/http/index.ts'
+import type { RunningNode } from '../../src/daemon.ts'
+import { formatEncryptedLink } from '../../src/encryption/index.ts'
+import type { Audience } from '../../src/node/api/api.ts'
+import { Caller, serve, until } from './api-nodes.ts'
+import { getSent, SendNodes, send } from './send-nodes.ts'
+
+describe('accounts', () => {
+  const resources = new AsyncDisposableStack()
+  const { signal } = new AbortController()
+  let nodes: SendNodes
+  let ana: RunningNode
+  let ben: RunningNode
+  let owner: Caller
+  let user: Caller
+  let viewer: Caller
+  let publicCid: string
+  /** Their names and contents contain `private`. */
+  const privateCids: string[] = []
+
+  const share = async ({ node }: RunningNode, name: string, to: Audience): Promise<string> => {
+    const { id, path } = await node.share(await nodes.write(name, `text of ${name}`), { to })
+    await node.scan(id, { signal })
+    return (await node.link(path)).cid
+  }
+  const codeFor = async (from: RunningNode, name: string): Promise<string> =>
+    (await send(from, [await nodes.write(name, `text of ${name}`)], true)).code
+
+  before(async () => {
+    nodes = resources.use(await SendNodes.create())
+    ana = await nodes.start('ana')
+    ben = await nodes.start('ben', [ana])
+    owner = await serve(ana.node, resources)
+    user = await owner.account('cem', 'user')
+    viewer = await owner.account('dan', 'viewer')
+    publicCid = await share(ana, 'public.txt', 'all')
+    privateCids.push(
+      await share(ana, 'private-share.txt', [ben.peerId]),
+      (await getSent(ben, await codeFor(ana, 'private-send.txt'))).cid,
+      (await getSent(ana, await codeFor(ben, 'private-download.txt'))).cid
+    )
+    await owner.call('GET', 'search?text=private+search&timeoutMs=50')
+    await ana.node.addWant('private want')
+  })
+
+  after(() => resources.disposeAsync())
+
+  it('see no restricted share, send, private download or search of the owner in any list or event', async () => {
+    const streams = await Promise.all([user, viewer].map(guest => guest.listen('GET', 'events?since=0')))
+    await share(ana, 'marker.txt', 'all')
+    await until(() => streams.every(({ text }) => text.includes('marker.txt')))
+    const seen = streams.map(({ text }) => text)
+    for (const guest of [user, viewer])
+      for (const path of [
+        'status',
+        'shares',
+        'served',
+        'entries',
+        'downloads',
+        'uploads',
+        'wants',
+        'replicas',
+        '/index'
+      ])
+        seen.push((await guest.call('GET', path)).text)
+    for (const text of seen) assert.doesNotMatch(text, new RegExp(['private[- ]', ...privateCids].join('|')))
+    assert.match((await viewer.call('GET', 'shares')).text, /public\.txt/)
+  })
+
+  it('read public content, and no private content by cid, ticket, alias, link or download', async () => {
+    assert.equal((await user.call('GET', `content/${publicCid}`)).text, 'text of public.txt')
+    for (const cid of privateCids) {
+      const ticket = (await user.call('POST', 'tickets', { target: cid })).json.path
+      const encrypted = encodeURIComponent(
+        formatEncryptedLink({ cid, addresses: [], key: new Uint8Array(32) })
+      )
+      for (const path of [
+        `content/${cid}`,
+        `content/${cid}?preview=true`,
+        `content/${encrypted}`,
+        ticket,
+        `/get?file=${cid}`,
+        `/download_file?file=${cid}`,
+        `link?target=${cid}`
+      ])
+        assert.equal((await user.call('GET', path)).status, 404, path)
+      assert.equal((await user.call('POST', 'downloads', { target: cid })).status, 404)
+      assert.match((await owner.call('GET', `content/${cid}`)).text, /^text of private/)
+    }
+  })
+
+  it('neither find nor read what a peer shares with this node only', async () => {
+    const cid = await share(ben, 'confidential.txt', [ana.peerId])
+    for (const path of [`browse/${ben.peerId}`, 'search?text=confidential&timeoutMs=500'])
+      assert.doesNotMatch((await user.call('GET', path)).text, /confidential\.txt/)
+    const link = encodeURIComponent(`p2p:${cid}?p=${ben.node.status().addresses[0]}`)
+    for (const query of ['?preview=true', ''])
+      assert.equal((await user.call('GET', `content/${link}${query}`)).status, 404)
+  })
+
+  it('get no more rights from a ticket than from their role', async () => {
+    const ticket = contentTicket(createHash('sha256').update(viewer.token).digest('base64url'), publicCid)
+    assert.equal((await viewer.call('GET', `content/${publicCid}?ticket=${ticket}`)).status, 403)
+  })
+
+  it("cannot use the owner's rows, saved searches or private downloads", async () => {
+    const guest = await owner.account('eva', 'user')
+    await owner.call('GET', 'search?text=public&timeoutMs=50')
+    assert.equal((await guest.call('GET', 'content/1')).status, 400)
+    assert.equal((await guest.call('DELETE', `wants/${ana.node.wants()[0]?.id}`)).status, 404)
+    assert.equal((await guest.call('DELETE', `downloads/${ana.node.downloads()[0]?.id}`)).status, 404)
+    await guest.call('GET', 'search?text=public&timeoutMs=50')
+    assert.equal((await guest.call('GET', 'content/1')).text, 'text of public.txt')
+  })
+
+  it('keep what they receive with a code, and their saved searches, from other accounts', async () => {
+    const { json } = await user.call('POST', 'downloads', { target: await codeFor(ben, 'for-cem.txt') })
+    await user.call('POST', 'wants', { text: 'for-cem' })
+    await until(async () => (await user.call('GET', `content/${json.cid}`)).text === 'text of for-cem.txt')
+    for (const list of ['downloads', 'wants']) {
+      assert.match((await user.call('GET', list)).text, /for-cem/)
+      assert.doesNotMatch((await viewer.call('GET', list)).text, /for-cem/)
+    }
+  })
+
+  it('cannot put a .p2pignore into a share, by upload or by download', async () => {
+    const { json: minutes } = await owner.call('PUT', 'files?path=minutes.txt', 'minutes')
+    for (const name of ['.p2pignore', 'a/.p2pignore.txt', ' .P2PIGNORE. ', '.p2pignore/a']) {
+      assert.equal((await user.call('PUT', `files?path=${encodeURIComponent(name)}`, '*')).status, 400)
+      assert.equal((await user.call('POST', '/put', { name, content: '*' })).status, 400)
+    }
+    const { code } = await send(ben, [dirname(await nodes.write('shared/.p2pignore', '*.txt\n'))])
+    const { json } = await user.call('POST', 'downloads', { target: code })
+    assert.equal(json.path, join(minutes.path, '../../from accounts/shared'))
+  })
+
+  it('lose their open streams on removal, on a new password and on logout', async () => {
+    const endings: Record<string, (guest: Caller) => ReturnType<Caller['call']>> = {
+      removed: () => owner.call('DELETE', 'users/removed'),
+      changed: guest => guest.call('PUT', 'users/changed/password', { password: 'another one' }),
+      left: guest => guest.call('POST', 'logout')
+    }
+    for (const [name, end] of Object.entries(endings)) {
+      const guest = await owner.account(name, 'admin')
+      const stream = await guest.listen('GET', 'events')
+      assert.equal((await end(guest)).status, 200)
+      await until(() => stream.isOver)
+      assert.equal((await guest.call('GET', 'status')).status, 401)
+    }
+  })
+
+  it('lose their sessions for good when the accounts are lost', async () => {
+    const start = async (): Promise<Caller> =>
+      serve(ana.node, resources, await Sessions.open(new SessionsFile(nodes.folder)))
+    const { token } = await (await start()).account('fay', 'admin')
+    const restarted = await start()
+    await restarted.account('fay', 'viewer')
+    assert.equal((await new Caller(restarted.url, token).call('GET', 'status')).status, 401)
+  })
+})

@@ -1,0 +1,154 @@
+/**
+ * The HTTP API publishes only what a call names, and only to the audience that it names.
+ */
+import assert from 'node:assert/strict'
+import { rm } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import type { RunningNode } from '../../src/daemon.ts'
+import type { Audience } from '../../src/node/api/api.ts'
+import { writeTree } from '../support/file-tree.ts'
+import { type Caller, serve, until } from './api-nodes.ts'
+import { getSent, SendNodes, send } from './send-nodes.ts'
+
+describe('publishing through the API', () => {
+  const resources = new AsyncDisposableStack()
+  const { signal } = new AbortController()
+  let nodes: SendNodes
+  let ana: RunningNode
+  let ben: RunningNode
+  let api: Caller
+
+  before(async () => {
+    nodes = resources.use(await SendNodes.create())
+    ben = await nodes.start('ben')
+    ana = await nodes.start('ana', [ben], { pledge: { size: 1e6, forAll: true, peers: [] } })
+    api = await serve(ana.node, resources)
+  })
+
+  const withdrawAll = async (): Promise<void> => {
+    for (const { id } of ana.node.shares()) await ana.node.unshare(id)
+  }
+  afterEach(withdrawAll)
+  after(() => resources.disposeAsync())
+
+  const announced = async (): Promise<string[]> => {
+    await ana.node.scan(undefined, { signal })
+    return ana.node
+      .entries()
+      .flatMap(({ name, mime }) => (mime === 'inode/directory' ? [] : name))
+      .sort()
+  }
+  const drop = async (paths: string[], to: Audience, caller = api): ReturnType<Caller['call']> => {
+    const stream = await caller.listen('POST', 'drops')
+    await until(() => stream.text.includes('opened'))
+    const id = /"id":"(\w+)"/.exec(stream.text)?.[1]
+    for (const path of paths) await caller.call('PUT', `drops/${id}/files?path=${path}`, path)
+    return await caller.call('POST', `drops/${id}/share`, { to })
+  }
+
+  it('never republishes withdrawn files with an upload, an alias or an encrypted put', async () => {
+    const path = await nodes.write('diary.txt', 'diary')
+    for (const add of [
+      () => api.call('PUT', 'files?path=passport.txt', 'passport'),
+      () => api.call('PUT', 'files?path=fish.txt', 'fish'),
+      () => api.call('POST', '/put', { name: 'poem.txt', content: 'poem' }),
+      () => api.call('POST', 'replicas', { path, encrypt: true })
+    ]) {
+      await add()
+      assert.equal((await announced()).length, 1)
+      await withdrawAll()
+    }
+  })
+
+  it('shares each dropped item by itself, without secrets or earlier drops of the same name', async () => {
+    await drop(['trip/old.txt'], 'all')
+    await withdrawAll()
+    const { json } = await drop(['trip/new.txt', 'note.txt', 'id_rsa'], 'all')
+    assert.deepEqual([json.files, json.leftOut[0].path], [2, 'id_rsa'])
+    assert.deepEqual(await announced(), ['new.txt', 'note.txt'])
+    assert.deepEqual(
+      ana.node
+        .shares()
+        .map(({ name }) => name)
+        .sort(),
+      ['note.txt', 'trip (2)']
+    )
+  })
+
+  it('keeps a restricted drop out of public shares', async () => {
+    await rm((await drop(['scan.txt'], 'all')).json.paths[0])
+    assert.equal((await drop(['scan.txt'], [ben.peerId])).status, 200)
+    assert.deepEqual(await announced(), [])
+    await withdrawAll()
+    await ana.node.share(ana.node.status().downloads)
+    assert.equal((await drop(['tax.txt'], [ben.peerId])).json.field, 'to')
+    assert.equal((await drop(['tax.txt'], 'lan', await api.account('cem', 'user'))).status, 403)
+    assert.ok(!(await announced()).includes('tax.txt'))
+  })
+
+  it('changes an audience in one step, and keeps excluded files excluded', async () => {
+    const album = await ben.node.share(dirname(await nodes.write('album/song.txt', 'song')))
+    await ben.node.scan(album.id, { signal })
+    const { path } = await getSent(ana, (await ben.node.link(album.path)).link)
+    await writeTree(path, { 'my-notes.txt': 'mine' })
+    await until(async () => (await announced()).length === 1)
+    const route = `shares/${ana.node.shares()[0]?.id}`
+    await api.call('PATCH', route, { to: [ben.peerId] })
+    assert.deepEqual(await announced(), [])
+    const events = await api.listen('GET', 'events')
+    await api.call('PATCH', route, { to: 'lan' })
+    await until(() => events.text.includes('"to":"lan"'))
+    assert.doesNotMatch(events.text, /"to":"all"/)
+    assert.equal((await api.call('PATCH', route, { to: 'all' })).json.reshared, true)
+    assert.deepEqual(await announced(), ['song.txt'])
+  })
+
+  it('needs a confirmation for the home folder on every route', async () => {
+    const path = dirname(await nodes.write('home/letter.txt', 'letter'))
+    using restore = new DisposableStack()
+    restore.adopt(process.env.HOME, HOME => void Object.assign(process.env, { HOME }))
+    process.env.HOME = path
+    for (const route of ['shares', 'replicas', '/upload_file'])
+      assert.match((await api.call('POST', route, { path })).text, /whole home folder/)
+    assert.deepEqual(ana.node.shares(), [])
+    assert.equal((await api.call('POST', 'shares', { path, yes: true })).status, 201)
+  })
+
+  it('refuses an audience on calls that would ignore it', async () => {
+    const body = { path: await nodes.write('lan.txt', 'lan'), name: 'lan.txt', content: 'lan', to: 'lan' }
+    for (const route of ['replicas', '/upload_file', '/put'])
+      assert.equal((await api.call('POST', route, body)).json.field, 'to')
+    assert.equal((await api.call('PUT', 'files?path=lan.txt&to=lan', 'lan')).json.field, 'to')
+    assert.deepEqual(ana.node.shares(), [])
+  })
+
+  it('lists sends and copies, without codes', async () => {
+    const sent = await send(ana, [await nodes.write('offer.txt', 'offer')])
+    await Array.fromAsync(
+      ben.node.replicas.put({ path: await nodes.write('thesis.txt', 'thesis'), replicas: 1 }, { signal })
+    )
+    const { json, text } = await api.call('GET', 'served')
+    assert.deepEqual([json.sends[0].name, json.copies[0].name], ['offer.txt', 'thesis.txt'])
+    assert.ok(!text.includes(sent.code))
+    sent.stop()
+    assert.deepEqual((await ana.node.served()).sends, [])
+  })
+
+  it('repeats no code, key or ticket in an error', async () => {
+    const code = '4821-tadpole-arachnid-shyness'
+    const link = `p2pe:bafk+key=${'K'.repeat(43)}`
+    for (const [method, path, body] of [
+      ['POST', `content/${code}`],
+      ['GET', `contents/${encodeURIComponent(link)}`],
+      ['GET', `content/${code}%zz?ticket=TICKET`],
+      ['GET', 'nowhere?ticket=TICKET'],
+      ['GET', `dht/closest?key=${code}`],
+      ['POST', 'downloads', { target: [link] }],
+      ['POST', 'shares', { path: code }]
+    ] as const) {
+      const { status, text } = await api.call(method, path, body)
+      assert.ok(status >= 400, path)
+      assert.doesNotMatch(text, /arachnid|KKKK|TICKET/)
+    }
+  })
+})
