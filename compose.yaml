@@ -11,17 +11,17 @@ x-node: &node
 services:
   one:
     <<: *node
-    command: start --name one --share /share --api 0.0.0.0:4800
+    command: start --name one --trust-lan any --share /share --api 0.0.0.0:4800
     # For nodes elsewhere: --bootstrap ADDRESS-OF-THIS-MACHINE:4801
     ports: ['127.0.0.1:4800:4800', '4801:4801', '4801:4801/udp']
     volumes: ['one:/data', './docs:/share:ro']
   two:
     <<: *node
-    command: start --name two --bootstrap one:4801
+    command: start --name two --trust-lan any --bootstrap one:4801
     volumes: ['two:/data']
   three:
     <<: *node
-    command: start --name three --bootstrap one:4801
+    command: start --name three --trust-lan any --bootstrap one:4801
     volumes: ['three:/data']
 
 volumes:

@@ -2,6 +2,7 @@
  * One side of a transfer that is nothing else, in a process of its own: `seed` or `get`, by our protocol or over a bare
  * stream. Talks with the process that started it over its channel.
  */
+
 import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { open } from 'node:fs/promises'
@@ -14,6 +15,7 @@ import { yamux } from '@libp2p/yamux'
 import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
 import { diskPartFiles } from '../../src/adapters/files/index.ts'
+import { Protocols } from '../../src/adapters/libp2p/protocols.ts'
 import { FileClient } from '../../src/adapters/libp2p/transfer/file-client.ts'
 import { FileServer } from '../../src/adapters/libp2p/transfer/file-server.ts'
 import { directTls } from '../../src/adapters/tls/index.ts'
@@ -82,9 +84,11 @@ async function seedOurs(node: Libp2p, path: string): Promise<string> {
     read
   }
   const source = { find: async (root: string) => (root === served.root ? served : undefined) }
-  await new FileServer({ host: node, sources: [source], uploads: new Uploads({ clock }) }).start(
-    new AbortController().signal
-  )
+  await new FileServer({
+    protocols: new Protocols({ host: node, admits: () => true }),
+    sources: [source],
+    uploads: new Uploads({ clock })
+  }).start(new AbortController().signal)
   return manifest.root
 }
 

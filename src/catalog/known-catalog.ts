@@ -82,6 +82,10 @@ export class KnownCatalog {
     return this.#heads.get(provider)?.signed
   }
 
+  providers(): PeerKey[] {
+    return Array.from(this.#heads, ([provider]) => provider)
+  }
+
   /** Links to a provider. */
   hops(provider: PeerKey): number | undefined {
     return this.#heads.get(provider)?.hops

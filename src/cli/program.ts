@@ -1,13 +1,16 @@
 /**
  * The command line as a whole: the common flags, and the commands of each group.
  */
+
 import { Command, type CommanderError } from 'commander'
 import { packageVersion } from '../adapters/system/version.ts'
 import { CliError } from '../client/errors.ts'
+import { addBlockCommands } from './commands/blocks.ts'
 import { addCompletionCommand } from './commands/completion.ts'
 import { addConfigCommand } from './commands/config.ts'
 import { addDemoCommand } from './commands/demo.ts'
 import { addDhtCommands } from './commands/dht.ts'
+import { addLanCommands } from './commands/lan.ts'
 import { addLeaveCommand } from './commands/leave.ts'
 import { addLinkCommand } from './commands/link.ts'
 import { addNodeCommands } from './commands/node.ts'
@@ -70,7 +73,7 @@ export function buildProgram(world: World, run: Runner): Command {
     ],
     ['Share files:', addSendCommand, addShareCommands, addLinkCommand, addPutCommand, addReplicasCommand],
     ['Find and download files:', addSearchCommands, addTransferCommands, addWantCommands],
-    ['Other nodes:', addPeerCommands],
+    ['Other nodes:', addPeerCommands, addBlockCommands, addLanCommands],
     ['Other people at this node:', addUserCommands],
     ['Numbers of the whole network:', addValueCommands],
     ['Learn how it works:', addDemoCommand, addDhtCommands, addSimulateCommand, addCompletionCommand]
@@ -133,7 +136,7 @@ function complaint({ code, message }: CommanderError, command: Command): string 
   if (code !== 'commander.excessArguments') return message.replace(/^error: /, '')
   const rest = args.slice(registeredArguments.length).join(' ')
   // `value 12` is read as `value ls 12`, since `value` alone lists them.
-  if (command.name() === 'ls')
+  if (command.name() === 'ls' && parent?.commands.some(each => each.name() === 'add'))
     return `unknown command '${rest}'\n(Did you mean ${parent?.name()} add ${rest}?)`
   return `unexpected argument '${rest}'`
 }

@@ -6,16 +6,18 @@ import { isOnNetworkDisk, SeqFile } from '../adapters/files/index.ts'
 import { GossipAnnounceTopic } from '../adapters/libp2p/announce/announce-topic.ts'
 import { CatalogExchange } from '../adapters/libp2p/announce/catalog-exchange.ts'
 import { EnvelopeSeal } from '../adapters/libp2p/announce/envelope.ts'
+import { ipOf } from '../adapters/libp2p/host/addresses.ts'
 import { SqliteEntryStore } from '../adapters/sqlite/index.ts'
 import type { PeerKey } from '../base/ports.ts'
 import { AllEntries } from '../catalog/index.ts'
 import { CatalogSync } from '../node/announce/catalog-sync.ts'
+import { AccessRequests } from '../node/peers/access-requests.ts'
 import type { Entry } from '../wire/entry.ts'
 import type { Feature } from './feature.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
 
-export interface CatalogParts extends Feature<'catalog'> {
+export interface CatalogParts extends Feature<'catalog' | 'access'> {
   store: AllEntries
   hooks: CatalogHooks
   sync: CatalogSync
@@ -36,7 +38,8 @@ export async function openCatalog(
   closing: AsyncDisposableStack
 ): Promise<CatalogParts> {
   const { self, nickname, privateKey, inData, events, clock, log } = context
-  const { host, links } = network
+  const { host, links, access, protocols } = network
+  const isBlocked = (id: string): boolean => access.isBlocked(id)
   const hooks: CatalogHooks = { announced: [], onEntries: [] }
   const onTrouble = (err: unknown): void => {
     const message = `the catalog cannot be saved, and is kept in memory: ${(err as Error).message}`
@@ -76,13 +79,13 @@ export async function openCatalog(
   })
   closing.defer(async () => await others.close())
   isOpen = true
-  const store = new AllEntries({ self, own, others })
+  const store = new AllEntries({ self, own, others, isBlocked })
 
   const seqFile = new SeqFile(inData('seq.json'), { onCorrupt: context.onCorrupt })
   const exchange = new CatalogExchange({
     host,
     neighbours: () => links.neighbours().map(({ peer }) => peer),
-    onStrike: network.strike
+    protocols
   })
   const catalog = new CatalogSync({
     self,
@@ -91,6 +94,7 @@ export async function openCatalog(
     others,
     store,
     seal: new EnvelopeSeal(privateKey),
+    isBlocked,
     links: exchange,
     topic: new GossipAnnounceTopic(host.services.pubsub),
     clock,
@@ -99,17 +103,30 @@ export async function openCatalog(
       void seqFile.save(seq).catch(err => log.warn({ err }, 'the number of the head was not saved')),
     onChange: (provider, entries) => events.emit({ type: 'catalogue:changed', provider, entries }),
     onEntries: (provider, entries) => {
-      for (const listener of hooks.onEntries) listener(provider, entries)
+      const shown = entries.filter(({ cid }) => !access.isHidden({ provider, cid }))
+      for (const listener of hooks.onEntries) listener(provider, shown)
     },
     onError: err => log.debug({ err }, 'catalog')
   })
   links.onJoin(peer => catalog.onNeighbourJoined(peer))
   links.onLeave(peer => catalog.onNeighbourLeft(peer))
+  access.blocks.onChange(() => catalog.dropBlocked())
+  const requests = new AccessRequests({
+    self,
+    access,
+    clock,
+    connections: () =>
+      host
+        .getConnections()
+        .map(({ remotePeer, remoteAddr }) => ({ peer: String(remotePeer), ip: ipOf(remoteAddr) })),
+    providers: () => catalog.providers(),
+    nicknameOf: peer => links.nickname(peer) ?? catalog.nickname(peer)
+  })
   return {
     store,
     hooks,
     sync: catalog,
-    api: { catalog },
+    api: { catalog, access: requests },
     services: { protocols: [exchange], work: [catalog] },
     stats: () => ({ exchange: exchange.counts.toJSON(), catalogue: catalog.stats() }),
     warnings: () => catalog.warnings()

@@ -14,6 +14,7 @@ import { LAN_SERVICE, LanDiscovery } from '../adapters/libp2p/host/lan-discovery
 import { MovedPeers } from '../adapters/libp2p/host/moved-peers.ts'
 import { OwnAddresses } from '../adapters/libp2p/host/own-addresses.ts'
 import { Traffic } from '../adapters/libp2p/host/traffic.ts'
+import { Protocols } from '../adapters/libp2p/protocols.ts'
 import type { PeerDialer } from '../adapters/libp2p/reach/peer-dialer.ts'
 import { Reach } from '../adapters/libp2p/reach/reach.ts'
 import { SEARCH_PROTOCOL, SearchLinks } from '../adapters/libp2p/search/search-links.ts'
@@ -23,8 +24,10 @@ import { DhtView } from '../adapters/libp2p/word-index/dht-view.ts'
 import { packageVersion } from '../adapters/system/version.ts'
 import { directTls } from '../adapters/tls/index.ts'
 import type { PeerKey } from '../base/ports.ts'
+import type { Access } from '../node/peers/access.ts'
 import { Supervisor } from '../node/peers/supervisor.ts'
 import type { StrikeReason } from '../search/index.ts'
+import { createAccess } from './access.ts'
 import type { Feature } from './feature.ts'
 import { defaultListen, startHost } from './listening.ts'
 import type { HostContext } from './node-context.ts'
@@ -35,6 +38,8 @@ export interface Network extends Feature<'host' | 'reach' | 'dht' | 'links' | 's
   /** Connects by the best way there is. */
   dialer: PeerDialer
   policy: DialPolicy
+  access: Access
+  protocols: Protocols
   /** What the host and its services keep. */
   datastore: Datastore
   links: SearchLinks
@@ -52,23 +57,28 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   const { dht = true, dial = true, maxNeighbours } = options
   const discovers = dial && options.lan !== false
   const traffic = new Traffic()
-  const policy = new DialPolicy({
-    dial,
-    isOut: peer => links.isStruckOut(peer),
-    isShunned: peer => supervisor.isShunned(peer)
+  // A clock that is given stands for all time there is.
+  const now = (): number => options.clock?.now() ?? performance.now()
+  const accessParts = createAccess(context, {
+    host: () => host,
+    runsP2pnode: peer => contacts.list().some(contact => contact.peer === peer && contact.speaks),
+    now,
+    warn: message => view.warn(message)
   })
+  const access: Access = accessParts.access
+  const policy = new DialPolicy({ dial, access })
   const reach = new Reach({
     clock,
     dial,
     bulk: FILE_PROTOCOL,
     mapPorts: options.lan !== false && dial,
     relayBytes: options.relay ?? DEFAULT_RELAY_BYTES,
-    isOurs: peer => contacts.list().some(contact => contact.peer === peer && contact.speaks),
+    isOurs: peer => access.mayRelay(peer),
     isNeighbour: peer => links.isNeighbour(peer),
-    onStrike: (peer, reason) => links.strike(peer, reason),
+    onDebug: (err, what) => log.debug({ err }, what),
     onError: err => log.warn({ err }, 'reachability')
   })
-  const host = await createHost({
+  const host: Host = await createHost({
     reach: reach.parts(),
     privateKey,
     traffic,
@@ -83,14 +93,21 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     policy,
     userAgent: `p2pnode/${packageVersion()}`
   })
-  const dialer = reach.attach(host, policy)
+  const strike: Network['strike'] = (peer, reason) => links.strike(peer, reason)
+  const protocols = new Protocols({
+    host,
+    admits: accessParts.admits,
+    onStrike: strike,
+    onFailure: failure => log.debug(failure, 'stream failed')
+  })
+  const dialer = reach.attach(host, policy, protocols)
   const links = new SearchLinks({
     nickname,
     referrals: asker => contacts.referrals(3, asker),
     ...(maxNeighbours === undefined ? {} : { maxNeighbours }),
     onStruckOut: peer => contacts.cut(peer, 'it broke the rules three times'),
-    // A clock that is given stands for all time there is.
-    ...(options.clock === undefined ? {} : { now: () => clock.now() }),
+    strikes: access.strikes,
+    now,
     log: message => log.debug(message)
   })
   const contacts = new HostContacts({
@@ -128,6 +145,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     dial,
     discovers,
     maxChosen: maxNeighbours,
+    access,
     contacts,
     links: {
       neighbours: () => links.neighbours().map(({ peer }) => peer),
@@ -157,11 +175,13 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     events.emit({ type: 'neighbour:left', peerId, nickname })
     if (links.neighbours().length === 0) discovery.startOver()
   })
-  const strike: Network['strike'] = (peer, reason) => links.strike(peer, reason)
+  access.blocks.onChange(() => supervisor.retry())
   return {
     host,
     dialer,
     policy,
+    access,
+    protocols,
     datastore,
     links,
     contacts,
@@ -172,14 +192,20 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     api: { host: view, reach, dht: new DhtView(host), links, supervisor, peerOf },
     services: {
       protocols: [
+        accessParts,
         contacts,
         guard,
         movedPeers,
         reach,
-        { start: () => links.start(host), stop: () => links.stop() }
+        { start: () => links.start(host, protocols), stop: () => links.stop() }
       ],
       host: [{ start: () => startHost(host, options.listen), stop: () => host.stop() }, ownAddresses],
-      peers: [view, discovers ? discovery : undefined, supervisor]
+      peers: [
+        options.temporary ? undefined : { start: () => access.lan.endUpgrade() },
+        view,
+        discovers ? discovery : undefined,
+        supervisor
+      ]
     },
     stats: () => ({
       ...view.stats(),
@@ -187,7 +213,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
       connections: guard.drops.toJSON(),
       links: links.drops.toJSON()
     }),
-    warnings: () => view.warnings()
+    warnings: () => [...view.warnings(), ...access.lan.warnings()]
   }
 }
 

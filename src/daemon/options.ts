@@ -58,6 +58,8 @@ export interface NodeOptions {
   rates?: Partial<TransferRates>
   /** Room for files of others: of peers on the LAN, of `peers`, and with `forAll` of everybody. None when undefined. */
   pledge?: (Pledge & { peers: string[] }) | undefined
+  /** Local networks that are trusted in this run, whatever their gateway: subnets, or `any`. */
+  trustLan?: string[] | undefined
   /** When copies are asked for, checked and replaced; as usual when undefined. */
   replicaTimes?: Partial<ReplicaOptions> | undefined
   clock?: Clock
@@ -91,11 +93,13 @@ export interface DaemonOptions
         | 'maxNeighbours'
         | 'smallNetwork'
         | 'pledge'
+        | 'trustLan'
         | 'replicaTimes'
       >
     >,
     Pick<NodeOptions, 'mainData' | 'sharesFromFile' | 'protectedHome' | 'temporary'> {
   pledge?: NodeOptions['pledge']
+  trustLan?: NodeOptions['trustLan']
   replicaTimes?: NodeOptions['replicaTimes']
   listen: string[] | undefined
   name: string | undefined

@@ -41,7 +41,7 @@ export function createReplicas(
   if (context.options.temporary)
     return { api: { replicas: OFFLINE_REPLICAS }, services: {}, warnings: () => [TEMPORARY_NOTICE] }
   const { self, privateKey, events, options, inData, clock, random, log, onCorrupt } = context
-  const { host, dialer, contacts, links, strike } = network
+  const { host, dialer, contacts, links, protocols, access } = network
   const { holdings: own, shares, downloads, added, targets } = transfer.api
   const onError = (err: unknown): void => log.warn({ err }, 'replicas')
   const onDebug = (err: unknown, what: string): void => log.debug({ err }, `replicas: ${what}`)
@@ -62,7 +62,8 @@ export function createReplicas(
   })
   const replicas = new Replicas({
     self,
-    links: new ReplicaStreams({ host, dialer, contacts, onStrike: strike, onDebug }),
+    links: new ReplicaStreams({ host, dialer, contacts, protocols, access }),
+    isBlocked: id => access.isBlocked(id),
     seals: {
       order: new EnvelopeSeal(privateKey, REPLICA_ORDER),
       revocation: new EnvelopeSeal(privateKey, REPLICA_REVOCATION)
@@ -101,6 +102,7 @@ export function createReplicas(
   const files = transfer.partFiles
   const requests = new ReplicaRequests({
     self,
+    access,
     data: context.dataFolder,
     replicas,
     originals,
@@ -114,9 +116,15 @@ export function createReplicas(
   })
   catalog.hooks.announced.push(() => entries.all())
   catalog.hooks.onEntries.push((provider, found) => replicas.onEntries(provider, found))
+  for (const peer of options.pledge?.peers ?? []) access.named.add(peer)
+  access.onChange(() => replicas.onAccessChanged())
+  const serve = async (): Promise<void> => {
+    await replicas.serve()
+    if (options.pledge !== undefined || replicas.files.active().length > 0) await access.lan.use()
+  }
   return {
     api: { replicas: requests },
-    services: { protocols: [{ start: () => replicas.serve() }], work: [replicas] },
+    services: { protocols: [{ start: serve }], work: [replicas] },
     warnings: () => replicas.warnings()
   }
 }

@@ -52,7 +52,7 @@ export function createSearch(
     host,
     dial,
     isInUse: connection => guard.isInUse(connection),
-    onStrike: strike
+    protocols: network.protocols
   })
   // Strangers ask the index, neighbours ask for searches: together they take no more of a core than either may alone.
   const answerBudget = new AnswerCpuBudget(clock.now())
@@ -63,7 +63,7 @@ export function createSearch(
     store,
     neighbours: links,
     catalog: () => catalog.status(),
-    isBlocked: peer => links.isStruckOut(peer),
+    isBlocked: peer => !network.access.mayConnect(peer),
     onFlood: peer => strike(peer, 'flooding'),
     smallNetwork: options.smallNetwork,
     answerBudget,
@@ -96,6 +96,7 @@ export function createSearch(
       locate: dial ? locate : undefined,
       clock
     }),
+    isBlocked: id => network.access.isBlocked(id),
     answerBudget,
     sent: text => hooks.sent?.(text),
     clock,
@@ -108,7 +109,7 @@ export function createSearch(
     dht &&
     new ProviderRecords({
       routing: dht,
-      shared: () => hooks.shared.flatMap(cids => cids()),
+      shared: () => hooks.shared.flatMap(cids => cids()).filter(cid => !network.access.isBlocked(cid)),
       // Without dialling, too, what an earlier run has left is given up.
       isNeeded: () => dial && index.isNeeded,
       clock,

@@ -19,7 +19,7 @@ import type { Transfer } from './transfer.ts'
 
 export function createSend(
   context: NodeContext,
-  { host, dialer, contacts, links, strike }: Network,
+  { host, dialer, contacts, links, protocols }: Network,
   { finder, hooks }: Search,
   { hashCache, hashPool, api: { downloads, holdings } }: Transfer
 ): Feature<'sends' | 'receiving'> {
@@ -27,7 +27,7 @@ export function createSend(
   const onError = (err: unknown): void => log.debug({ err }, 'send')
   const joins = new ChangeSignal()
   links.onJoin(() => joins.notify())
-  const streams = new SendStreams({ host, dialer, onStrike: strike, onError })
+  const streams = new SendStreams({ protocols, dialer })
   const nicknameOf = (peer: string): string | undefined => links.nickname(peer)
   const sends = new Sends({
     self,

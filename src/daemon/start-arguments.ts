@@ -22,6 +22,7 @@ export function startArguments(options: Partial<DaemonOptions>): string[] {
     ...flag('pledge', options.pledge?.size),
     ...(options.pledge?.forAll ? flag('pledge-for', 'all') : []),
     ...(options.pledge?.peers ?? []).flatMap(peer => flag('pledge-for', peer)),
+    ...(options.trustLan ?? []).flatMap(subnet => flag('trust-lan', subnet)),
     ...flag('replica-times', timesText(options.replicaTimes)),
     ...flag('downloads', options.downloads),
     ...not('reshare', options.reshare),

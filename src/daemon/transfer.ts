@@ -80,7 +80,8 @@ export function createTransfer(
   search: Search
 ): Transfer {
   const { self, dataFolder, options, inData, events, clock, random, log, onCorrupt } = context
-  const { host, contacts, strike } = network
+  const { contacts, protocols, access } = network
+  const isBlocked = (cid: string): boolean => access.isBlocked(cid)
   const { client, index, finder, records } = search
   const { reshare = true, temporary } = options
 
@@ -93,10 +94,11 @@ export function createTransfer(
     catalog: catalog.sync,
     index,
     records,
+    isBlocked,
     onError: err => log.error({ err }, 'catalog')
   })
   const reader = new DiskReader(file => hashCache.digests(file))
-  const holdings = new Holdings(self, reader)
+  const holdings = new Holdings(self, reader, () => server.recheck())
   const folders = new JsonFolderStore(inData('folders'))
   const shares = new Shares(
     {
@@ -112,7 +114,8 @@ export function createTransfer(
       clock,
       random,
       mimeOf: mimeType,
-      isLan: peer => contacts.list().some(contact => contact.peer === peer && contact.path === 'lan'),
+      allows: (audience, peer) => access.allows(audience, peer),
+      useLan: async () => (temporary ? undefined : await access.lan.use()),
       emit: event => events.emit(event),
       onCacheError: err => log.warn({ err }, 'the cache of hashes'),
       onError: err => log.error({ err }, 'shares')
@@ -140,6 +143,7 @@ export function createTransfer(
     finder,
     holdings,
     withhold: (...download) => shares.withhold(...download),
+    isBlocked,
     overlapsShare: path => shares.overlaps(path),
     reshare,
     temporary,
@@ -182,13 +186,21 @@ export function createTransfer(
     onError
   })
   const guestItems = new GuestItems(new JsonGuestItemStore(inData('account-items.json'), { onCorrupt }))
-  const server = new FileServer({
-    host,
+  const server: FileServer = new FileServer({
+    protocols,
     sources: [holdings, downloads],
     uploads,
     knownSources: (root, asker) =>
       knownSources(root, asker, { self, store: catalog.store, uploads, downloads, own: holdings, contacts }),
-    onStrike: strike
+    isBlocked
+  })
+  access.onChange(() => server.recheck())
+  access.blocks.onChange(({ kind, target }) => {
+    if (kind !== 'cid') return
+    const own = catalog.hooks.announced.flatMap(all => all()).filter(({ cid }) => cid === target)
+    if (!isBlocked(target)) return void entries.changed(own, [])
+    entries.changed([], own)
+    downloads.onBlocked(target)
   })
   const { view, links } = network
   const targets = new Targets(

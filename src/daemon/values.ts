@@ -22,11 +22,11 @@ export function createValues(
     store: new JsonValueStore(inData('values.json'), { onCorrupt }),
     onChanged: () => aggregates.forget()
   })
-  const { host, links: neighbours } = network
+  const { host, protocols, links: neighbours } = network
   const links =
     options.aggregate === false
       ? undefined
-      : new AggregateLinks({ host, neighbours, log: message => log.debug(message) })
+      : new AggregateLinks({ host, protocols, neighbours, log: message => log.debug(message) })
   const aggregates = new Aggregates({
     self,
     neighbours,

@@ -4,7 +4,7 @@
 
 import type { Clock } from '../base/ports.ts'
 import type { CatalogSync } from './announce/catalog-sync.ts'
-import type { DhtApi, DropsApi, ReplicasApi, Stats, TransferRates } from './api/api.ts'
+import type { AccessApi, DhtApi, DropsApi, ReplicasApi, Stats, TransferRates } from './api/api.ts'
 import type { EventLog } from './api/event-log.ts'
 import type { PartFiles } from './download/download-ports.ts'
 import type { Downloads } from './download/downloads.ts'
@@ -44,6 +44,7 @@ export interface NodeParts extends Pick<TargetPorts, 'self' | 'peerOf'> {
   events: EventLog
   host: HostView
   reach: { facts(): ReachFacts }
+  access: AccessApi
   dht: DhtApi
   links: NeighbourLinks
   reporters: readonly Reporter[]

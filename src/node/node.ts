@@ -4,6 +4,7 @@ import { isCode } from '../send/index.ts'
 import type { Entry, ListedEntry } from '../wire/entry.ts'
 import { byPath } from './announce/browse.ts'
 import type {
+  AccessApi,
   AddedFile,
   AggregateAnswer,
   AggregateRequest,
@@ -55,6 +56,7 @@ import type { Targets } from './targets.ts'
 const ADDRESS_EXAMPLE = '/ip4/192.168.1.5/tcp/4801/p2p/12D3KooW…'
 
 export class P2pNode implements NodeApi {
+  readonly access: AccessApi
   readonly dht: DhtApi
   readonly replicas: ReplicasApi
   readonly drops: DropsApi
@@ -66,6 +68,7 @@ export class P2pNode implements NodeApi {
   readonly #targets: Targets
 
   constructor(parts: NodeParts) {
+    this.access = parts.access
     this.dht = parts.dht
     this.#parts = parts
     this.#targets = parts.targets

@@ -17,6 +17,7 @@ import { seededRandom } from '../../src/base/random.ts'
 import { cidText, sha256 } from '../../src/content/index.ts'
 import type { NodeEvent, Share } from '../../src/node/api/api.ts'
 import { Holdings } from '../../src/node/holdings/holdings.ts'
+import { allows } from '../../src/node/peers/access.ts'
 import type { SharePorts } from '../../src/node/share/share-ports.ts'
 import { Shares } from '../../src/node/share/shares.ts'
 import type { Entry } from '../../src/wire/entry.ts'
@@ -68,7 +69,9 @@ export class ShareFixture implements AsyncDisposable {
       uptime: () => performance.now() + this.aheadMs,
       random: seededRandom(Math.floor(performance.now() * 1000)),
       mimeOf: mimeType,
-      isLan: peer => peer === 'lan-peer',
+      allows: (to, peer) =>
+        allows(to, { peer, isBlocked: false, lan: peer === 'lan-peer' ? 'trusted' : undefined }),
+      useLan: async () => {},
       emit: event => this.#onEvent(event),
       ...options.ports
     }

@@ -1,11 +1,13 @@
 /**
  * Streams between neighbours for questions and answers.
  */
+
 import assert from 'node:assert/strict'
 import { IDLE_MS, MAX_QUEUED_MESSAGES } from '../../src/adapters/libp2p/values/aggregate-link.ts'
 import { AGGREGATE_PROTOCOL, AggregateLinks } from '../../src/adapters/libp2p/values/aggregate-links.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { type AggregateMessage, questionId } from '../../src/wire/aggregate-message.ts'
+import { openProtocols } from '../support/open-protocols.ts'
 import { connect, link, type SearchNode, startSearchNode } from './search-hosts.ts'
 
 const nonce = new Uint8Array(16)
@@ -31,7 +33,14 @@ class Pair implements AsyncDisposable {
   private constructor(nodes: SearchNode[]) {
     this.#nodes = nodes
     this.links = nodes.map(
-      ({ host, links }) => new AggregateLinks({ host, neighbours: links, now: () => this.now, tickMs: 20 })
+      ({ host, links }) =>
+        new AggregateLinks({
+          host,
+          protocols: openProtocols(host),
+          neighbours: links,
+          now: () => this.now,
+          tickMs: 20
+        })
     )
   }
 

@@ -1,6 +1,7 @@
 /**
  * Real nodes against peers that lie, and against strangers.
  */
+
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -23,6 +24,7 @@ import type { ServedFile } from '../../src/swarm/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import type { ReplicaMessage } from '../../src/wire/replica-message.ts'
 import { encodeOrder, encodeRevocation } from '../../src/wire/replica-order.ts'
+import { openProtocols } from '../support/open-protocols.ts'
 import { perTest } from '../support/per-test.ts'
 import { type BackupNode, BackupNodes, FAST, HOLDER, nextAudit, WITHIN } from './backup-nodes.ts'
 import { HomeNodes, ifRouters, skipWithoutRouters } from './home-nodes.ts'
@@ -51,7 +53,7 @@ async function scriptedPeer(
     services: { identify: identify() }
   })
   await new FileServer({
-    host,
+    protocols: openProtocols(host),
     sources: [{ find: async () => file }],
     uploads: new Uploads({ clock: Date })
   }).start(signal)
@@ -59,8 +61,8 @@ async function scriptedPeer(
     host,
     dialer: host,
     contacts: undefined as never,
-    onStrike: () => undefined,
-    onDebug: () => undefined
+    access: undefined as never,
+    protocols: openProtocols(host)
   })
   const noticed = Promise.withResolvers<void>()
   const answer = async (_: string, request: ReplicaMessage): Promise<ReplicaMessage> => {

@@ -1,6 +1,7 @@
 /**
  * Calls that are refused. Those that are made are tried in homes.spec.ts, where public addresses lead nowhere else.
  */
+
 import assert from 'node:assert/strict'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -12,6 +13,7 @@ import { loadIdentity } from '../../src/adapters/libp2p/host/identity.ts'
 import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
 import { CALL_PROTOCOL, Calls } from '../../src/adapters/libp2p/reach/calls.ts'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
+import { openProtocols } from '../support/open-protocols.ts'
 
 const REFUSED = {
   'a machine of our LAN': ['/ip4/192.168.1.1/tcp/4801'],
@@ -42,23 +44,25 @@ async function startHost(resources: AsyncDisposableStack): Promise<Host> {
   return host
 }
 
-it('nobody sends a node to a place where he has no business', async () => {
+it('refuses to dial back private addresses', async () => {
   await using resources = new AsyncDisposableStack()
   const [ann, bob] = [await startHost(resources), await startHost(resources)]
   const strikes: string[] = []
-  const rest = { clock: { now: () => 0 }, dial: true, onStrike: (peer: string) => strikes.push(peer) }
+  const rest = { clock: { now: () => 0 }, dial: true }
   const dialled: unknown[] = []
   const watched = {
-    handle: bob.handle.bind(bob),
-    unhandle: bob.unhandle.bind(bob),
     getConnections: bob.getConnections.bind(bob),
     dial: (target: unknown) => {
       dialled.push(target)
       return Promise.reject(new Error('not here'))
     }
   }
-  await new Calls({ host: watched, ...rest }).start()
-  const calls = new Calls({ host: ann, ...rest })
+  await new Calls({
+    host: watched,
+    protocols: openProtocols(bob, peer => strikes.push(peer)),
+    ...rest
+  }).start()
+  const calls = new Calls({ host: ann, protocols: openProtocols(ann), ...rest })
   const connection = await ann.dial(bob.getMultiaddrs())
   const { signal } = new AbortController()
   for (const [who, addresses] of Object.entries(REFUSED)) {

@@ -1,6 +1,7 @@
 /**
  * Hosts that keep catalogues in step and do nothing else. Whoever is connected is a neighbour.
  */
+
 import { type GossipSub, gossipsub } from '@chainsafe/libp2p-gossipsub'
 import { generateKeyPair } from '@libp2p/crypto/keys'
 import { identify } from '@libp2p/identify'
@@ -19,6 +20,7 @@ import { EnvelopeSeal } from '../../src/adapters/libp2p/announce/envelope.ts'
 import { parseQuery } from '../../src/catalog/index.ts'
 import { CatalogSync } from '../../src/node/announce/catalog-sync.ts'
 import { MemoryEntryStore } from '../support/memory-entry-store.ts'
+import { openProtocols } from '../support/open-protocols.ts'
 
 export interface CatalogNode extends AsyncDisposable {
   host: Libp2p<{ pubsub: GossipSub }>
@@ -61,7 +63,7 @@ export async function startCatalogNode(nickname: string): Promise<CatalogNode> {
   const exchange = new CatalogExchange({
     host,
     neighbours: () => host.getPeers().map(String),
-    onStrike: (_peer, reason) => strikes.push(reason)
+    protocols: openProtocols(host, (_peer, reason) => strikes.push(reason))
   })
   const sync = new CatalogSync({
     self: id,

@@ -1,6 +1,7 @@
 /**
  * The libp2p host as every node configures it.
  */
+
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -28,6 +29,7 @@ import { locateInDht } from '../../src/adapters/libp2p/word-index/dht-records.ts
 import { IndexExchange } from '../../src/adapters/libp2p/word-index/index-exchange.ts'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { openProtocols } from '../support/open-protocols.ts'
 
 const TCP = '/ip4/127.0.0.1/tcp/0'
 
@@ -240,7 +242,12 @@ describe('the libp2p host', () => {
     await ann.dial(bob.getMultiaddrs())
     await cid.dial(bob.getMultiaddrs())
     const peer = ann.peerId.toString()
-    const exchange = new IndexExchange({ host: cid, dial: true, isInUse: () => false })
+    const exchange = new IndexExchange({
+      host: cid,
+      protocols: openProtocols(cid),
+      dial: true,
+      isInUse: () => false
+    })
     const signal = AbortSignal.timeout(10_000)
     const found = await eventually(
       async () => {
@@ -263,7 +270,12 @@ describe('the libp2p host', () => {
     await using resources = new AsyncDisposableStack()
     const [ann, bob] = [await startHost(resources), await startHost(resources)]
     const peer = ann.peerId.toString()
-    const exchange = new IndexExchange({ host: bob, dial: true, isInUse: () => false })
+    const exchange = new IndexExchange({
+      host: bob,
+      protocols: openProtocols(bob),
+      dial: true,
+      isInUse: () => false
+    })
     assert.equal(await exchange.recall(peer), false)
     await bob.peerStore.merge(ann.peerId, { multiaddrs: ann.getMultiaddrs() })
     assert.equal(exchange.canReach(peer), false)

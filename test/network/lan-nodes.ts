@@ -1,6 +1,7 @@
 /**
  * Two nodes that were told of nobody, on a LAN of their own: network namespaces joined by a bridge.
  */
+
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
@@ -8,6 +9,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import type { NodeOptions } from '../../src/daemon.ts'
 import {
   eventually,
   Lan,
@@ -63,14 +65,19 @@ export class LanNodes {
   }
 
   /** Starts a node on host `index` with nothing but its folders, and one file of its own. */
-  async start(index: number): Promise<ProcessNode> {
+  async start(index: number, options: Partial<NodeOptions> = {}): Promise<ProcessNode> {
     const { namespace } = this.lan.hosts[index] as { namespace: string }
     const own = join(this.#folder, `node${index}`)
     const shared = join(own, 'shared')
     await mkdir(shared, { recursive: true })
     await writeFile(join(shared, `letter ${index}.txt`), `A letter of node ${index}.\n`)
     const prefix = ['ip', 'netns', 'exec', namespace]
-    const node = await startProcessNode({ index, folder: own, prefix, node: { shares: [shared] } })
+    const node = await startProcessNode({
+      index,
+      folder: own,
+      prefix,
+      node: { shares: [shared], ...options }
+    })
     this.#nodes.push(node)
     return node
   }

@@ -1,6 +1,7 @@
 /**
  * Hosts that search and do nothing else.
  */
+
 import { generateKeyPair } from '@libp2p/crypto/keys'
 import { identify } from '@libp2p/identify'
 import type { Libp2p } from '@libp2p/interface'
@@ -14,6 +15,7 @@ import type { SearchEvent, SearchRequest } from '../../src/node/api/api.ts'
 import { Searches } from '../../src/node/search/searches.ts'
 import type { SearchMessage } from '../../src/wire/search-message.ts'
 import { MemoryEntryStore } from '../support/memory-entry-store.ts'
+import { openProtocols } from '../support/open-protocols.ts'
 import { type Edge, hitOf } from '../unit/search/flood/virtual-network.ts'
 
 export interface SearchNode extends AsyncDisposable {
@@ -72,7 +74,10 @@ export async function startSearchNode(
     random: seededRandom(7)
   })
   await searches.start()
-  await links.start(host)
+  await links.start(
+    host,
+    openProtocols(host, (peer, reason) => links.strike(peer, reason))
+  )
   return {
     host,
     id,

@@ -2,6 +2,7 @@
  * Hosts on the memory transport that search in virtual time: real links carry real bytes, one message at a time, and each is
  * sent when the latency of its link is over. So no machine is too slow, and no copy overtakes another by chance.
  */
+
 import { setImmediate as others } from 'node:timers/promises'
 import { generateKeyPair } from '@libp2p/crypto/keys'
 import { identify } from '@libp2p/identify'
@@ -19,6 +20,7 @@ import { EventHeap } from '../../src/sim/event-heap.ts'
 import { nicknameOf } from '../../src/sim/world.ts'
 import type { SearchMessage } from '../../src/wire/search-message.ts'
 import { MemoryEntryStore } from '../support/memory-entry-store.ts'
+import { openProtocols } from '../support/open-protocols.ts'
 import type { Edge } from '../unit/search/flood/virtual-network.ts'
 
 /** From one query to the next, ms: all is forgotten that an earlier one left, as rates and verdicts about peers. */
@@ -184,7 +186,10 @@ export class TimedNet implements AsyncDisposable {
       every: (ms, task) => this.#every(ms, task)
     })
     await searches.start()
-    await links.start(host)
+    await links.start(
+      host,
+      openProtocols(host, (peer, reason) => links.strike(peer, reason))
+    )
     const node: TimedNode = { host, id, links, searches, store, onArrival: () => {}, onJoin: () => {} }
     links.onJoin(() => node.onJoin())
     links.onMessage(() => node.onArrival())

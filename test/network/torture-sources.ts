@@ -1,6 +1,7 @@
 /**
  * Sources for the torture of a transfer: each goes wrong in its own way.
  */
+
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, truncate, utimes, writeFile } from 'node:fs/promises'
@@ -11,6 +12,7 @@ import { FileServer } from '../../src/adapters/libp2p/transfer/file-server.ts'
 import { ContentError } from '../../src/content/index.ts'
 import { Uploads } from '../../src/node/upload/uploads.ts'
 import type { BlockSource } from '../../src/swarm/index.ts'
+import { openProtocols } from '../support/open-protocols.ts'
 import type { SourceKind } from './torture-plan.ts'
 import { type Content, content, type Seed, served, startHost, startSeed } from './transfer-hosts.ts'
 
@@ -126,7 +128,7 @@ async function fromDisk(how: 'changed' | 'truncated', file: Content, folder: str
 async function serving(source: BlockSource): Promise<Seed> {
   const host = await startHost()
   const uploads = new Uploads({ clock: { now: () => Date.now() }, bytesPerSecond: BYTES_PER_SECOND })
-  const server = new FileServer({ host, sources: [source], uploads })
+  const server = new FileServer({ protocols: openProtocols(host), sources: [source], uploads })
   await server.start(new AbortController().signal)
   const peer = host.peerId.toString()
   return { host, server, uploads, peer, [Symbol.asyncDispose]: async () => await host.stop() }

@@ -1,6 +1,7 @@
 /**
  * Hosts that do nothing but transfer: a server of files in memory, and a client with downloads on a temporary disk.
  */
+
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -25,6 +26,7 @@ import { Downloads } from '../../src/node/download/downloads.ts'
 import { Uploads } from '../../src/node/upload/uploads.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
 import { BLOCK_BYTES, MAX_CONTROL_FRAME_BYTES } from '../../src/wire/limits.ts'
+import { openProtocols } from '../support/open-protocols.ts'
 
 const clock = { now: () => Date.now() }
 
@@ -97,7 +99,7 @@ export async function startSeed(
   const source = { find: async (root: string) => files.find(file => file.root === root) }
   const { knownSources } = options
   const server = new FileServer({
-    host,
+    protocols: openProtocols(host),
     sources: [source],
     uploads,
     ...(knownSources === undefined ? {} : { knownSources })

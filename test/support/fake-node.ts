@@ -1,6 +1,7 @@
 /**
  * A small node in memory, for tests of what talks to a node. It finds, gets and connects without a network.
  */
+
 import { basename } from 'node:path'
 import type {
   AggregateRequest,
@@ -32,6 +33,7 @@ import type {
 import { NodeError } from '../../src/node/api/errors.ts'
 import type { Entry } from '../../src/wire/entry.ts'
 import { aDownload, aHit, anAnswer, anEntry, aPeer, CID, PEER } from './api-samples.ts'
+import { fakeAccess } from './fake-access.ts'
 import { FakeReplicas } from './fake-replicas.ts'
 
 const aDhtPeer = { peerId: PEER, id: '90', sharedBits: 3 }
@@ -44,6 +46,7 @@ export class FakeNode implements NodeApi {
     providers: async () => [aDhtPeer],
     ring: () => ({ id: '80', predecessor: aDhtPeer, successor: aDhtPeer, peers: [aDhtPeer] })
   }
+  readonly access = fakeAccess
   readonly replicas = new FakeReplicas()
   readonly drops: DropsApi = {
     async *open() {

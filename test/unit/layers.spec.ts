@@ -214,6 +214,11 @@ describe('the layers', () => {
     }
   })
 
+  it('register every protocol through the registry, which checks access', () => {
+    const direct = all.filter(({ code }) => /(?<!protocols)\.handle\(/.test(code)).map(({ path }) => path)
+    assert.deepEqual(direct, [join('adapters', 'libp2p', 'protocols.ts')])
+  })
+
   it('keep adapters apart from one another', () => {
     for (const module of all.filter(({ folder }) => folder === 'adapters')) {
       for (const specifier of module.imports) {

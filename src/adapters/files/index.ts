@@ -2,6 +2,7 @@
  * Files on disk: what is shared, how it is hashed and watched, and where downloads are written.
  */
 
+export { BlockFile, TrustFile } from './common/access-files.ts'
 export { JsonFolderStore } from './common/folder-store.ts'
 export { JsonGuestItemStore } from './common/guest-item-store.ts'
 export { PutKeyFiles } from './common/put-key-files.ts'

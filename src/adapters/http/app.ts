@@ -1,6 +1,7 @@
 /**
  * The HTTP API as an application that is not listening yet; tests call it as it is.
  */
+
 import swagger from '@fastify/swagger'
 import fastify, { type FastifyRequest } from 'fastify'
 import {
@@ -11,6 +12,7 @@ import {
 } from 'fastify-type-provider-zod'
 import type { GuestApi, NodeApi } from '../../node/api/api.ts'
 import { MAX_BODY_BYTES, MAX_PARAM_LENGTH } from '../../node/api/limits.ts'
+import { addAccessRoutes } from './access/access-routes.ts'
 import { type Account, Accounts } from './accounts/accounts.ts'
 import { checkDownload, checkRole, leastRole, type Role } from './accounts/rights.ts'
 import { addUserRoutes } from './accounts/user-routes.ts'
@@ -210,6 +212,7 @@ export function buildApi(options: ApiOptions): Api {
     async scope => {
       addRoutes(scope as Api, node, answers, callers)
       addFileRoutes(scope as Api, node, answers, callers)
+      addAccessRoutes(scope as Api, node.access)
       addReplicaRoutes(scope as Api, node, answers, roleOf)
       addDhtRoutes(scope as Api, node, answers)
       addSessionRoutes(scope as Api, callers)

@@ -1,10 +1,12 @@
 /**
  * Peers that are connected: requests to them wait for no dial.
  */
+
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { PeerKey } from '../../base/ports.ts'
 import { timeLimit } from '../../node/timing/time-limit.ts'
+import type { Protocol } from './protocols.ts'
 import { FrameStream, StreamError } from './streams.ts'
 
 const OPEN_TIMEOUT_MS = 10_000
@@ -21,13 +23,13 @@ export function directConnection(host: Connected, peer: PeerKey): Connection | u
 export async function openStream(
   host: Connected,
   peer: PeerKey,
-  { protocol, maxStreams, maxFrameBytes }: { protocol: string; maxStreams: number; maxFrameBytes: number },
+  { id, maxStreams, maxFrameBytes }: Protocol,
   signal: AbortSignal
 ): Promise<FrameStream> {
   const connection = directConnection(host, peer)
   if (connection === undefined) throw new StreamError({ code: 'closed', message: `not connected to ${peer}` })
   using limit = timeLimit(OPEN_TIMEOUT_MS, signal)
-  const stream = await connection.newStream(protocol, {
+  const stream = await connection.newStream(id, {
     signal: limit.signal,
     maxOutboundStreams: maxStreams,
     runOnLimitedConnection: true

@@ -23,6 +23,7 @@ const VALUES: Readonly<Record<string, (options: DaemonOptions) => Shown>> = {
   relay: ({ relay }) => relay,
   pledge: ({ pledge }) => pledge?.size,
   'pledge-for': ({ pledge }) => pledge && (pledge.forAll ? 'all' : ['lan', ...pledge.peers]),
+  'trust-lan': ({ trustLan }) => trustLan,
   'replica-times': ({ replicaTimes = {} }) => Object.entries(replicaTimes).map(pair => pair.join('=')),
   downloads: ({ downloads }) => downloads,
   reshare: ({ reshare }) => reshare,

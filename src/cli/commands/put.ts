@@ -1,6 +1,7 @@
 /**
  * put: shares something, and has other nodes keep copies, so that it stays when this node goes.
  */
+
 import { basename } from 'node:path'
 import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
@@ -19,6 +20,7 @@ import { safe } from '../render/safe-text.ts'
 import { explainSlowStart } from '../render/slow-start.ts'
 import { count } from '../render/units.ts'
 import { remarkOnSecret } from '../secret-remark.ts'
+import { explainLan } from './lan.ts'
 
 /** For nodes that report no reason. */
 const NO_ROOM = 'no other connected node has room (see: p2pnode start --pledge)'
@@ -46,6 +48,7 @@ async function put(
   flags: { replicas: string; encrypt?: boolean; yes?: boolean }
 ) {
   const { client, out, world } = context
+  const startedAt = Date.now()
   const path = typedPath('path', typed, world)
   const replicas = parseWhole('--replicas', flags.replicas, { min: 1, max: MAX_COPIES })
   const node = await client()
@@ -85,6 +88,7 @@ async function put(
           : 'anyone in the network can find and read these files; --encrypt prevents that'
       )
       out.note('copies expire after this node is away for 90 days')
+      await explainLan(context, startedAt)
       return event.copies < event.wanted ? EXIT.partlyDone : EXIT.done
     }
   } finally {

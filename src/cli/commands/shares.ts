@@ -21,6 +21,7 @@ import { table } from '../render/table.ts'
 import { count } from '../render/units.ts'
 import { remarkOnSecret } from '../secret-remark.ts'
 import type { Screen, World } from '../world.ts'
+import { explainLan } from './lan.ts'
 
 /** Pause between two looks at a running scan, ms. */
 const LOOK_EVERY_MS = 500
@@ -98,6 +99,7 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
   const secrets = flags.withSecrets === true ? { secrets: true } : {}
   if (flags.dryRun === true) return await preview(context, node, paths, secrets)
   const shared: Share[] = []
+  const startedAt = Date.now()
   const code = await forEachOf(context, paths, async typed => {
     const path = typedPath('path', typed, context.world)
     const isHome = await holdsHome(path, context.world.home)
@@ -113,6 +115,7 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
   if (shared.length > 0 && to !== undefined && to !== 'all')
     out.note(t`only its audience can find it, while connected; for a link: p2pnode link PATH`)
   context.signal.throwIfAborted()
+  if (to === 'lan') await explainLan(context, startedAt)
   return code
 }
 

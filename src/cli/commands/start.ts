@@ -68,6 +68,11 @@ export function addStartOptions(command: Command): Command {
       .option('--relay <size|off>', 'how much to pass on each day for others behind routers (1GiB)')
       .option('--pledge <size>', 'room on this disk for files that others want to keep: 10GB (none)')
       .option('--pledge-for <who>', 'for whom: lan, all, or the PeerId of a node (repeatable; lan)', collect)
+      .option(
+        '--trust-lan <subnet|any>',
+        'always trust this local network; for servers and containers (repeatable)',
+        collect
+      )
       // Pairs such as pollMs=500, for tests and lessons: nobody waits a day to see a copy move.
       .addOption(new Option('--replica-times <times>').hideHelp())
       .option('--downloads <dir>', 'where downloads go (p2pnode in your downloads folder)')

@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs'
 import { badValue, CliError } from '../../client/errors.ts'
 import { DEFAULT_RELAY_BYTES } from '../../daemon/options.ts'
 import type { DaemonOptions } from '../../daemon.ts'
+import { parseSubnet } from '../../node/peers/subnet.ts'
 import { REPLICA_DEFAULTS, type ReplicaOptions } from '../../replicas/options.ts'
 import { MAX_NICKNAME_BYTES } from '../../wire/limits.ts'
 import type { Setting, World } from '../world.ts'
@@ -33,6 +34,7 @@ export interface StartFlags {
   relay?: string
   pledge?: string
   pledgeFor?: string[]
+  trustLan?: string[]
   replicaTimes?: string
   downloads?: string
   reshare?: boolean
@@ -83,6 +85,7 @@ export function daemonOptions(flags: StartFlags, dataFolder: string, world: Worl
     announce: announce.values.map(address => checkMultiaddr(announce.field, address, EXAMPLE_ANNOUNCE)),
     relay: relay === undefined ? DEFAULT_RELAY_BYTES : parseRelay(relay.field, relay.value),
     ...pledgeOptions(flags, world),
+    ...trustOptions(flags, world),
     data: dataFolder,
     downloads:
       downloads === undefined
@@ -139,6 +142,13 @@ function pledgeOptions(flags: StartFlags, world: World): Pick<DaemonOptions, 'pl
     ...(bytes ? { pledge: { size: bytes, forAll: whom.values.includes('all'), peers } } : {}),
     ...(times && { replicaTimes: parseTimes(times.field, times.value) })
   }
+}
+
+function trustOptions(flags: StartFlags, world: World): Pick<DaemonOptions, 'trustLan'> {
+  const { field, values } = list('--trust-lan', 'P2PNODE_TRUST_LAN', flags.trustLan, world)
+  const wrong = values.find(value => value !== 'any' && parseSubnet(value) === undefined)
+  if (wrong !== undefined) throw badValue(field, wrong, 'a subnet or any', '192.168.1.0/24')
+  return values.length > 0 ? { trustLan: values } : {}
 }
 
 function parseTimes(field: string, text: string): Partial<ReplicaOptions> {

@@ -36,6 +36,7 @@ export interface AnnouncementReceiverInit {
   known: KnownCatalog
   opener: HeadOpener
   clock: Clock
+  isBlocked?: ((provider: PeerKey) => boolean) | undefined
   /** What the catalog made of a head that it did not refuse. `forwarded`: the topic takes it on, complete. */
   onVerdict(verdict: Exclude<HeadVerdict, { kind: 'refused' }>, forwarded: boolean): void
 }
@@ -71,6 +72,7 @@ export class AnnouncementReceiver {
         this.counts.add(`head-${opened.reason}`)
         return
       }
+      if (this.#init.isBlocked?.(opened.signed.head.provider)) continue
       const verdict = known.onHead(opened.signed, hops, from, clock.now())
       if (verdict.kind !== 'refused') onVerdict(verdict, false)
     }
@@ -87,6 +89,8 @@ export class AnnouncementReceiver {
     if (announcement == null) return this.#count('announcement-malformed', 'reject')
     const opened = await opener.open(announcement.head)
     if (opened.kind === 'bad') return this.#count(`announcement-${opened.reason}`, 'reject')
+    if (this.#init.isBlocked?.(opened.signed.head.provider))
+      return this.#count('announcement-blocked', 'ignore')
 
     const now = clock.now()
     const verdict = known.onAnnouncement(opened.signed, announcement, from, now, entries =>

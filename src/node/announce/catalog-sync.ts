@@ -66,6 +66,8 @@ export interface CatalogSyncInit {
   seal: HeadSeal
   links: CatalogLinks
   topic: AnnounceTopic
+  /** @param id - a PeerId or a cid */
+  isBlocked?: (id: string) => boolean
   clock: Clock
   /** `seq` of the last head published with this key, 0 for none. */
   lastSeq: number
@@ -130,6 +132,7 @@ export class CatalogSync {
     this.#pulls = new CatalogPulls({ ...parts, onChange: provider => this.#onPulled(provider) })
     this.#receiver = new AnnouncementReceiver({
       ...parts,
+      isBlocked: init.isBlocked,
       onVerdict: (...about) => this.#onVerdict(...about)
     })
     this.#publishing = new DelayedTask(() => this.#publish(), onError)
@@ -231,12 +234,23 @@ export class CatalogSync {
   }
 
   /** Everything that one peer offers, from itself. It must be connected. Throws NodeError. */
-  browse(
+  async *browse(
     peer: PeerKey,
     { signal }: { signal: AbortSignal; publicOnly?: boolean | undefined }
   ): AsyncIterable<Entry> {
-    const { links, clock } = this.#init
-    return browse(peer, { links, opener: this.#opener, clock }, signal)
+    const { links, clock, isBlocked } = this.#init
+    for await (const entry of browse(peer, { links, opener: this.#opener, clock }, signal))
+      if (!isBlocked?.(entry.cid)) yield entry
+  }
+
+  providers(): PeerKey[] {
+    return this.#known.providers()
+  }
+
+  dropBlocked(): void {
+    const { isBlocked, clock } = this.#init
+    for (const provider of this.providers())
+      if (isBlocked?.(provider) && this.#known.drop(provider, clock.now()) > 0) this.#tellChange(provider)
   }
 
   /** Own entries. */

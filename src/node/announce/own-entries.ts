@@ -13,6 +13,7 @@ export interface OwnEntriesPorts {
   index: Pick<WordIndex, 'change'>
   /** Undefined without a DHT. */
   records: Pick<ProviderRecords, 'reconciled'> | undefined
+  isBlocked(cid: string): boolean
   onError(error: unknown): void
 }
 
@@ -23,7 +24,8 @@ export class OwnEntries implements EntrySink {
     this.#ports = ports
   }
 
-  changed(added: readonly Entry[], removed: readonly EntryKey[]): RefusedEntry[] {
+  changed(offered: readonly Entry[], removed: readonly EntryKey[]): RefusedEntry[] {
+    const added = offered.filter(({ cid }) => !this.#ports.isBlocked(cid))
     const refused = this.#ports.catalog.change(added, removed)
     this.#ports.index.change(added, removed)
     return refused
@@ -32,7 +34,7 @@ export class OwnEntries implements EntrySink {
   reconcile(isGone: (entry: Entry) => boolean): void {
     const { catalog, index, records, onError } = this.#ports
     const withdrawn = (entry: Entry): boolean => {
-      const gone = isGone(entry)
+      const gone = isGone(entry) || this.#ports.isBlocked(entry.cid)
       if (gone) index.change([], [entry])
       return gone
     }

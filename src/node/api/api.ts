@@ -1,8 +1,10 @@
 /**
  * What a node can be asked, by the library, the HTTP API and the CLI alike. The shapes here are the JSON of all three.
  */
+
 import type { SessionEvent as SearchEvent } from '../../search/index.ts'
 import type { Entry, ListedEntry } from '../../wire/entry.ts'
+import type { AccessApi } from './access-shapes.ts'
 import type {
   HandOverEvent,
   PutEvent,
@@ -52,6 +54,7 @@ export type {
   StageReport
 } from '../../search/index.ts'
 export type { Visit } from '../../wire/search-message.ts'
+export type { AccessApi, Block, Lan } from './access-shapes.ts'
 export type {
   HandOverEvent,
   LeftOut,
@@ -229,6 +232,7 @@ export interface NodeApi {
   readonly drops: DropsApi
   /** The node as an account without administrator rights sees it: public content, and what that account brought. */
   asGuest(account: string): GuestApi
+  readonly access: AccessApi
   status(): Status
   stats(): Stats
   doctor(options: { signal: AbortSignal }): Promise<DoctorCheck[]>

@@ -77,6 +77,10 @@ export function noSource(name: string, trouble: SourceTrouble, who = 'somebody')
   return new NodeError({ code: 'no-source', message: messages[trouble] })
 }
 
+export function blockedContent(name: string): NodeError {
+  return badInput('target', `${name} is blocked on this node; see: p2pnode blocks`)
+}
+
 /** Where a file is to be read, and the cid is that of a folder. */
 export function onlyFiles(cid: string): NodeError {
   const message = `${cid} is a folder, and only files can be read`

@@ -257,6 +257,7 @@ export interface DownloadStore {
 
 /** What each download needs. */
 export interface TransferPorts {
+  isBlocked?: ((cid: string) => boolean) | undefined
   client: BlockClient
   files: PartFiles
   store: DownloadStore

@@ -12,7 +12,7 @@ import { dirname } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import type { BlockSource, ServedFile } from '../../swarm/index.ts'
 import type { Download, GetEvent } from '../api/api.ts'
-import { isDiskPause, NodeError, nodeStops, onlyFiles } from '../api/errors.ts'
+import { blockedContent, isDiskPause, NodeError, nodeStops, onlyFiles } from '../api/errors.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { destinationOf, fileToSkip } from './destination.ts'
 import { DISK_CHECK_MS, DiskPause } from './disk-pause.ts'
@@ -137,6 +137,7 @@ export class Downloads implements BlockSource {
     options: { id?: string; timeoutMs?: number | undefined; signal: AbortSignal }
   ): Promise<DownloadReading> {
     const { files, store, clock } = this.#options
+    this.#refuseBlocked(of)
     const folder = this.#items
       .values()
       .find(({ job, isListed }) => isListed && job instanceof FolderJob && job.file(of.cid))
@@ -151,6 +152,12 @@ export class Downloads implements BlockSource {
     )
     this.#startWaiting()
     return await opening
+  }
+
+  /** Restarts the downloads that contain a cid, so that they fail on it. */
+  onBlocked(cid: string): void {
+    for (const item of this.#items.values())
+      if (item.isRunning && (item.record.cid === cid || item.file(cid))) this.#track(item.halt('blocked'))
   }
 
   warnings(): string[] {
@@ -216,6 +223,10 @@ export class Downloads implements BlockSource {
     return [...this.#items.values()]
       .flatMap(({ record, job }) => (record.cid === root ? (job?.sources ?? []) : []))
       .flatMap(({ peer, bytes }) => (bytes > 0 ? [peer] : []))
+  }
+
+  #refuseBlocked({ cid, name = cid }: Pick<Target, 'cid' | 'name'>): void {
+    if (this.#options.isBlocked?.(cid)) throw blockedContent(name)
   }
 
   #untilStopped(signal: AbortSignal): AbortSignal {
@@ -285,6 +296,7 @@ export class Downloads implements BlockSource {
   }
 
   async #create(request: DownloadRequest, destination: Destination): Promise<DownloadItem> {
+    this.#refuseBlocked(request.target)
     const { target } = destination
     const skipped = await fileToSkip(target, request.onExists, this.#options.files)
     const { clock, random, self } = this.#options
@@ -406,6 +418,7 @@ export class Downloads implements BlockSource {
 
   async #portsFor(item: DownloadItem): Promise<JobPorts> {
     const { files, client, limit, clock } = this.#options
+    this.#refuseBlocked(item.record)
     await files.checkMounted(item.record.target)
     const local = await localContentFor(item.record, this.#options)
     if (local.isPrivate) this.#onRestricted(item)

@@ -29,12 +29,15 @@ type Index = Map<string, Holding[]>
 export class Holdings implements BlockSource {
   readonly #self: PeerKey
   readonly #reader: FileReader
+  readonly #onWithdrawn: (() => void) | undefined
   readonly #public: Index = new Map()
   readonly #private: Index = new Map()
   /** Number of holdings at each path. */
   readonly #paths = new Map<string, number>()
 
-  constructor(self: PeerKey, reader: FileReader) {
+  /** @param onWithdrawn - called after a holding has ended */
+  constructor(self: PeerKey, reader: FileReader, onWithdrawn?: () => void) {
+    this.#onWithdrawn = onWithdrawn
     this.#self = self
     this.#reader = reader
   }
@@ -46,6 +49,7 @@ export class Holdings implements BlockSource {
     return {
       [Symbol.dispose]: () => {
         for (const holding of held.splice(0).reverse()) this.#remove(holding)
+        this.#onWithdrawn?.()
       }
     }
   }

@@ -1,8 +1,10 @@
 /**
  * Keeps this node connected: dials whom discovery finds, keeps 6 to 12 neighbours, comes back after every loss.
  */
+
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import type { Access } from './access.ts'
 import { type Candidate, DialBook } from './dial-book.ts'
 import type { Contact, Contacts, Links } from './ports.ts'
 
@@ -35,6 +37,8 @@ export interface SupervisorOptions {
   discovers?: boolean
   /** Neighbours by our own choice. Default: MAX_CHOSEN_NEIGHBOURS. */
   maxChosen?: number | undefined
+  /** Where the owner's choice of peers is recorded. */
+  access?: Pick<Access, 'named' | 'shunned'>
   contacts: Contacts
   links: Links
   clock: Clock
@@ -53,7 +57,7 @@ export class Supervisor {
   readonly #linking = new Map<PeerKey, Promise<void>>()
   readonly #linkAt = new Map<PeerKey, number>()
   /** Peers that the user disconnected: neither dialled nor let in until the user connects them. */
-  readonly #shunned = new Set<PeerKey>()
+  readonly #shunned: Set<PeerKey>
   #signal: AbortSignal | undefined
   #wasRefused = false
   #startedAt = 0
@@ -62,6 +66,7 @@ export class Supervisor {
 
   constructor(options: SupervisorOptions) {
     this.#options = options
+    this.#shunned = options.access?.shunned ?? new Set()
     this.#book = new DialBook(options.random)
   }
 
@@ -111,18 +116,14 @@ export class Supervisor {
     if (known !== undefined) this.#shunned.delete(known)
     const peer = await this.#options.contacts.dial({ address }, signal)
     this.#shunned.delete(peer)
+    this.#options.access?.named.add(peer)
     await this.#link(peer, signal)
     // Whoever does not want us says so by hanging up, once it knows who we are.
     if (!this.#options.contacts.list().some(contact => contact.peer === peer)) {
-      throw new Error('it closed the connection at once; has its user disconnected this node?')
+      throw new Error('it closed the connection at once; has its user disconnected this node, or blocked it?')
     }
     this.#book.add({ peer, source: 'user' }, this.#options.clock.now())
     return peer
-  }
-
-  /** Whether the user disconnected it, and has not connected it since. */
-  isShunned(peer: PeerKey): boolean {
-    return this.#shunned.has(peer)
   }
 
   async disconnect(peer: PeerKey): Promise<void> {
@@ -161,7 +162,9 @@ export class Supervisor {
   }
 
   #addAddress(address: string, now: number): void {
-    this.#book.add({ peer: this.#options.peerOf(address), address, source: 'user' }, now)
+    const peer = this.#options.peerOf(address)
+    if (peer !== undefined) this.#options.access?.named.add(peer)
+    this.#book.add({ peer, address, source: 'user' }, now)
   }
 
   #dialDue(contacts: ReadonlyMap<PeerKey, Contact>): void {
@@ -185,6 +188,7 @@ export class Supervisor {
     try {
       using limit = timeLimit(DIAL_TIMEOUT_MS, this.#signal as AbortSignal)
       const peer = await this.#options.contacts.dial(candidate, limit.signal)
+      if (candidate.source === 'user') this.#options.access?.named.add(peer)
       this.#book.onConnected(key, peer, this.#options.clock.now())
       // An address without a PeerId has led to one whom the user disconnected.
       if (this.#shunned.has(peer)) await this.#options.contacts.hangUp(peer)

@@ -43,6 +43,7 @@ export interface CopiesPorts extends ReplicaContext {
   pledge: Pledge
   /** Authors that the owner named, whoever offers their files. */
   named: ReadonlySet<PeerKey>
+  isBlocked(id: string): boolean
 }
 
 export class Copies {
@@ -93,10 +94,10 @@ export class Copies {
     envelope: Uint8Array,
     holders: readonly HolderContact[]
   ): Promise<ReplicaMessage> {
-    const { signers, self, options } = this.#ports
+    const { signers, self, options, isBlocked } = this.#ports
     const order = await signers.order.open(envelope)
     const reason =
-      order === undefined || order.author === self
+      order === undefined || order.author === self || isBlocked(order.author)
         ? 'unwilling'
         : await this.#take(from, { order, envelope }, holders)
     if (reason !== undefined) return { type: 'refused', reason }
@@ -182,7 +183,7 @@ export class Copies {
     // No await from here until it is counted, or concurrent offers would each find the same room.
     const known = files.get(order)
     if (known !== undefined && this.#removals.isBusy(known)) return 'busy'
-    if (tombstones.isRevoked(order)) return 'dropped'
+    if (tombstones.isRevoked(order) || this.#ports.isBlocked(order.cid)) return 'dropped'
     if (known !== undefined)
       return known.copy === undefined ? 'dropped' : await this.#retake(known as KeptCopy, from, signed)
     const standing = links.standing(from)

@@ -1,10 +1,12 @@
 /**
  * put: shares a file or folder in place, and has other nodes keep verified copies.
  */
+
 import { isDeepStrictEqual } from 'node:util'
 import type { KeptFile } from '../../replicas/index.ts'
 import type { PutEvent, PutRequest, Replica } from '../api/api.ts'
-import { NodeError } from '../api/errors.ts'
+import { blockedContent, NodeError } from '../api/errors.ts'
+import type { Access } from '../peers/access.ts'
 import type { EncryptedCopies } from './encrypted-copies.ts'
 import type { Originals } from './originals.ts'
 import { checkCopies } from './own-orders.ts'
@@ -14,6 +16,7 @@ export const DEFAULT_REPLICAS = 3
 
 export interface PutPorts {
   replicas: Replicas
+  access: Pick<Access, 'isBlocked' | 'lan'>
   originals: Originals
   encrypted: EncryptedCopies
   linkOf(file: KeptFile): Promise<string>
@@ -25,13 +28,15 @@ export interface PutPorts {
  * @throws NodeError as `share`; `conflict` when the original changes before it is copied
  */
 export async function* put(
-  { replicas, originals, encrypted, linkOf }: PutPorts,
+  { replicas, originals, encrypted, linkOf, access }: PutPorts,
   { path: given, replicas: copies = DEFAULT_REPLICAS, encrypt = false }: PutRequest,
   signal: AbortSignal
 ): AsyncGenerator<PutEvent> {
   const { orders, caretaker, files } = replicas
   checkCopies(copies)
   const original = await originals.share(encrypt ? await encrypted.make(given, signal) : given, signal)
+  if (access.isBlocked(original.cid)) throw blockedContent(original.name)
+  await access.lan.use()
   const { leftOut } = await originals.coverage(original, signal)
   const path = encrypt ? await originals.realPath(given) : original.path
   const isNew = orders.get(original.cid) === undefined

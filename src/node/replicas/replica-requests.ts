@@ -21,7 +21,9 @@ import type { HandOverPorts } from './hand-over-plan.ts'
 import { type PutPorts, put } from './puts.ts'
 import { type RestorePorts, restore } from './restore.ts'
 
-export type ReplicaRequestsPorts = HandOverPorts & RestorePorts & { linkTo(cid: string): Promise<string> }
+export type ReplicaRequestsPorts = HandOverPorts &
+  RestorePorts &
+  Pick<PutPorts, 'access'> & { linkTo(cid: string): Promise<string> }
 
 export class ReplicaRequests implements ReplicasApi {
   readonly #ports: ReplicaRequestsPorts & PutPorts
@@ -56,8 +58,12 @@ export class ReplicaRequests implements ReplicasApi {
     return this.#ports.replicas.drop(target)
   }
 
-  handOver(request: HandOverRequest, { signal }: { signal: AbortSignal }): AsyncIterable<HandOverEvent> {
-    return handOver(this.#ports, request, this.#untilStop(signal))
+  async *handOver(
+    request: HandOverRequest,
+    { signal }: { signal: AbortSignal }
+  ): AsyncIterable<HandOverEvent> {
+    if (request.allShares === true) await this.#ports.access.lan.use()
+    yield* handOver(this.#ports, request, this.#untilStop(signal))
   }
 
   restore(request: RestoreRequest, { signal }: { signal: AbortSignal }): AsyncIterable<RestoreEvent> {

@@ -63,6 +63,8 @@ export interface ReplicasPorts extends Reporting {
   pledge: (Pledge & { peers: readonly PeerKey[] }) | undefined
   options?: Partial<ReplicaOptions> | undefined
   nicknameOf(peer: PeerKey): string | undefined
+  /** @param id - a PeerId or a cid */
+  isBlocked(id: string): boolean
   pathIdOf(path: string): string
   onUpdated(cid: string): void
   clock: Clock
@@ -111,6 +113,7 @@ export class Replicas implements ReplicaServer {
       tombstones,
       disk,
       pledge: pledge ?? { size: 0, forAll: false },
+      isBlocked: ports.isBlocked,
       named: new Set(pledge?.peers)
     })
     this.lists = new OrderLists({ ...context, tombstones })
@@ -188,6 +191,11 @@ export class Replicas implements ReplicaServer {
   /** The catalog reveals holders that this node neither knows nor is connected to. */
   onEntries(provider: PeerKey, entries: readonly Entry[]): void {
     if (this.lists.noteAnnounced(provider, entries)) this.#newcomers.add(provider)
+  }
+
+  /** More peers may be eligible as holders. */
+  onAccessChanged(): void {
+    this.caretaker.onConnected(new Set())
   }
 
   warnings(): string[] {

@@ -44,6 +44,8 @@ export interface SearchesOptions {
   nicknameOf(peer: PeerKey): string | undefined
   store: Pick<EntryStore, 'search' | 'count'>
   links: SearchLinks
+  /** @param id - a PeerId or a cid */
+  isBlocked?: ((id: string) => boolean) | undefined
   /** How much longer the node's first neighbour is worth waiting for, ms. Default: 0. */
   joiningMs?: (() => number) | undefined
   /** The word index; undefined: there is none to ask. */
@@ -158,6 +160,7 @@ export class Searches {
       session: { self, reputation: this.#reputation, ...options, timeoutMs },
       store: this.#store,
       nicknameOf,
+      isBlocked: this.#options.isBlocked,
       counts: this.#counts,
       ports: { ...this.#ports, onEvent: event => void emitter.emit('event', event) }
     })

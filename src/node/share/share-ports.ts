@@ -207,7 +207,9 @@ export interface SharePorts {
   /** Ms since some moment, whoever sets the clock. That of this process without it. */
   uptime?: () => number
   mimeOf(name: string): string
-  isLan(peer: PeerKey): boolean
+  allows(audience: Audience, peer: PeerKey): boolean
+  /** Call before a share for the LAN is served. */
+  useLan(): Promise<void>
   emit(event: NodeEvent): void
   /** Hashes that could not be remembered; the files are shared all the same. */
   onCacheError?: (error: unknown) => void

@@ -4,6 +4,7 @@
 
 import { resolve } from 'node:path'
 import { abortable } from '../../base/abort.ts'
+import type { PeerKey } from '../../base/ports.ts'
 import type { Manifest } from '../../content/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Audience, Share, SharePreview } from '../api/api.ts'
@@ -89,6 +90,7 @@ export class Shares {
   /** Resolves when the list is known; scanning and hashing go on. @throws NodeError `disk` */
   async start(signal: AbortSignal): Promise<void> {
     const saved = await this.#ports.store.load()
+    if (saved.some(({ to }) => to === 'lan')) await this.#ports.useLan()
     signal.throwIfAborted()
     this.#signal = signal
     signal.addEventListener('abort', this.#onAbort, { once: true })
@@ -256,6 +258,12 @@ export class Shares {
     return open.flatMap(sync => sync.entries.all())
   }
 
+  /** Entries of the restricted shares that a peer may fetch. */
+  *restrictedFor(peer: PeerKey): Iterable<Entry> {
+    for (const { saved, entries } of this.#syncs.values())
+      if (saved.to !== 'all' && this.#ports.allows(saved.to, peer)) yield* entries.all()
+  }
+
   /** Cids of whole shares that all may see. Of what was fetched only folders: there may be thousands of files. */
   openRoots(): string[] {
     return [...this.#syncs.values()].flatMap(({ saved, entries: { root } }) => {
@@ -286,6 +294,7 @@ export class Shares {
     const known = isAway ? await shareAt(path, [...this.#syncs.values()], scanner) : undefined
     if (known !== undefined) refuseOverlap(path, known.real, [known])
     const root = await shareable(path, scanner, this.#options.dataFolder)
+    if (options.to === 'lan') await this.#ports.useLan()
     refuseOverlap(path, root.real, this.#syncs.values())
     const inside = [...this.#syncs.values()].filter(({ real }) => containsReal(root.real, real))
     // No waiting from the check to here: two calls for one path must not both pass it.
@@ -331,6 +340,7 @@ export class Shares {
   async setAudience(target: string, to: Audience): Promise<Share> {
     const { saved } = await this.#find(target)
     return await this.#audienceChanges.run(saved.id, async () => {
+      if (to === 'lan') await this.#ports.useLan()
       const before = saved.to
       const old = await this.#find(saved.id)
       await old.withdraw()
@@ -496,6 +506,6 @@ export class Shares {
 
   #audience(to: Audience): HoldTerms['audience'] {
     if (to === 'all') return to
-    return asker => (to === 'lan' ? this.#ports.isLan(asker) : to.includes(asker))
+    return asker => this.#ports.allows(to, asker)
   }
 }

@@ -89,6 +89,8 @@ export interface SearchRunOptions extends Pick<HitContext, 'nicknameOf'> {
   store: Pick<StoreSearch, 'find'>
   /** Counts answers that were dropped, by reason, and those to decoys and confirmations. */
   counts: Counters
+  /** Takes a PeerId or a cid, which is then left out of the hits. */
+  isBlocked?: ((id: string) => boolean) | undefined
   ports: SearchPorts
 }
 
@@ -273,7 +275,11 @@ export class SearchRun {
     if (misfits > 0) counts.add(way === 'index' ? 'index-hit-not-matching' : 'hit-not-matching', misfits)
     this.#session.onHitsDropped(way, 'not-matching', misfits)
     this.#session.onHitsDropped(way, 'own', own)
+    const { isBlocked } = this.#options
+    if (isBlocked === undefined) return hits
     return hits
+      .map(hit => ({ ...hit, providers: hit.providers.filter(({ peerId }) => !isBlocked(peerId)) }))
+      .filter(({ entry, providers }) => providers.length > 0 && !isBlocked(entry.cid))
   }
 
   #isLiar(peer: PeerKey): boolean {

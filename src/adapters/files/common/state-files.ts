@@ -20,7 +20,7 @@ export interface StateFileOptions {
 }
 
 /** One value in a file. What is damaged is set aside, and the value is `empty` again. */
-class JsonFile<Value> {
+export class JsonFile<Value> {
   readonly #path: string
   readonly #schema: z.ZodType<Value>
   readonly #empty: Value

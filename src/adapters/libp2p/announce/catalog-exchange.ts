@@ -1,7 +1,8 @@
 /**
  * The catalog exchange over libp2p: `/p2pnode/catalog/1.0.0`, one message or request for each stream.
  */
-import type { Connection, Libp2p, Stream } from '@libp2p/interface'
+
+import type { Libp2p } from '@libp2p/interface'
 import { Counters } from '../../../base/counters.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { CatalogLinks, CatalogServer } from '../../../catalog/index.ts'
@@ -13,7 +14,8 @@ import {
 import { WireError } from '../../../wire/errors.ts'
 import { MAX_CATALOG_FRAME_BYTES } from '../../../wire/limits.ts'
 import { openStream } from '../connected.ts'
-import { FrameStream, isMalformed, StreamError } from '../streams.ts'
+import type { Inbound, Protocol, Protocols } from '../protocols.ts'
+import { type FrameStream, isMalformed, StreamError } from '../streams.ts'
 
 export const CATALOG_PROTOCOL = '/p2pnode/catalog/1.0.0'
 
@@ -24,18 +26,22 @@ const REQUEST_TIMEOUT_MS = 10_000
 /** Silence between answers, ms. Who answers may hold pages back: four pulls of long pages share 64 KiB/s. */
 const ANSWER_TIMEOUT_MS = 60_000
 
+const CATALOG: Protocol = {
+  id: CATALOG_PROTOCOL,
+  maxStreams: MAX_STREAMS,
+  maxFrameBytes: MAX_CATALOG_FRAME_BYTES
+}
+
 export interface CatalogExchangeInit {
   host: Libp2p
   /** Peers that heads go to. */
   neighbours(): PeerKey[]
-  /** A peer sent what breaks the protocol. */
-  onStrike?(peer: PeerKey, reason: 'malformed'): void
+  protocols: Protocols
 }
 
 export class CatalogExchange implements CatalogLinks {
   readonly #init: CatalogExchangeInit
   #server: CatalogServer | undefined
-  #stopping = new AbortController()
   readonly counts = new Counters<
     'bytes-in' | 'bytes-out' | 'frames-in' | 'frames-out' | 'malformed' | 'broken'
   >()
@@ -45,21 +51,11 @@ export class CatalogExchange implements CatalogLinks {
   }
 
   async start(): Promise<void> {
-    this.#stopping = new AbortController()
-    await this.#init.host.handle(
-      CATALOG_PROTOCOL,
-      (stream, connection) => this.#onStream(stream, connection),
-      {
-        maxInboundStreams: MAX_STREAMS,
-        maxOutboundStreams: MAX_STREAMS,
-        runOnLimitedConnection: true
-      }
-    )
+    await this.#init.protocols.handle(CATALOG, (frames, inbound) => this.#onStream(frames, inbound))
   }
 
   async stop(): Promise<void> {
-    this.#stopping.abort()
-    await this.#init.host.unhandle(CATALOG_PROTOCOL)
+    await this.#init.protocols.unhandle(CATALOG)
   }
 
   neighbours(): PeerKey[] {
@@ -71,7 +67,7 @@ export class CatalogExchange implements CatalogLinks {
   }
 
   async push(peer: PeerKey, message: CatalogMessage, signal: AbortSignal): Promise<void> {
-    const frames = await this.#open(peer, signal)
+    const frames = await openStream(this.#init.host, peer, CATALOG, signal)
     try {
       await this.#send(frames, message, signal)
       await frames.close({ signal })
@@ -80,7 +76,7 @@ export class CatalogExchange implements CatalogLinks {
       if (answer != null) throw new WireError({ code: 'unknown-message', field: 'frame' })
     } catch (error) {
       frames.abort('the push failed')
-      if (isMalformed(error)) this.#strike(peer)
+      this.#onFailure(peer, error)
       throw error
     }
   }
@@ -90,7 +86,7 @@ export class CatalogExchange implements CatalogLinks {
     message: CatalogMessage,
     signal: AbortSignal
   ): AsyncGenerator<CatalogMessage> {
-    const frames = await this.#open(peer, signal)
+    const frames = await openStream(this.#init.host, peer, CATALOG, signal)
     let ended = false
     try {
       await this.#send(frames, message, signal)
@@ -104,37 +100,25 @@ export class CatalogExchange implements CatalogLinks {
         yield answer
       }
     } catch (error) {
-      if (isMalformed(error)) this.#strike(peer)
+      this.#onFailure(peer, error)
       throw error
     } finally {
       if (!ended) frames.abort('the rest of the answer is not wanted')
     }
   }
 
-  async #open(peer: PeerKey, signal: AbortSignal): Promise<FrameStream> {
-    const streams = {
-      protocol: CATALOG_PROTOCOL,
-      maxStreams: MAX_STREAMS,
-      maxFrameBytes: MAX_CATALOG_FRAME_BYTES
-    }
-    return await openStream(this.#init.host, peer, streams, signal)
-  }
-
-  async #onStream(stream: Stream, connection: Connection): Promise<void> {
-    const frames = new FrameStream(stream, { maxFrameBytes: MAX_CATALOG_FRAME_BYTES })
-    const from = connection.remotePeer.toString()
+  async #onStream(frames: FrameStream, { peer: from, signal: stopping }: Inbound): Promise<void> {
     // Whoever serves must not go on for an asker that is gone.
     const gone = new AbortController()
-    stream.addEventListener('close', () => gone.abort(), { once: true })
-    const signal = AbortSignal.any([gone.signal, this.#stopping.signal])
+    frames.stream.addEventListener('close', () => gone.abort(), { once: true })
+    const signal = AbortSignal.any([gone.signal, stopping])
     try {
       const bytes = await frames.read({ signal, timeoutMs: REQUEST_TIMEOUT_MS })
       if (bytes != null) await this.#handle(from, this.#receive(bytes), frames, signal)
       await frames.close({ signal })
     } catch (error) {
-      frames.abort('the request could not be answered')
-      if (isMalformed(error)) this.#strike(from)
-      else this.counts.add('broken')
+      this.counts.add(isMalformed(error) ? 'malformed' : 'broken')
+      throw error
     }
   }
 
@@ -167,8 +151,8 @@ export class CatalogExchange implements CatalogLinks {
     return decodeCatalogMessage(bytes)
   }
 
-  #strike(peer: PeerKey): void {
-    this.counts.add('malformed')
-    this.#init.onStrike?.(peer, 'malformed')
+  #onFailure(peer: PeerKey, error: unknown): void {
+    if (isMalformed(error)) this.counts.add('malformed')
+    this.#init.protocols.report(CATALOG, peer, error)
   }
 }

@@ -81,6 +81,7 @@ export class HostContacts implements Contacts {
   ): Promise<PeerKey> {
     const address = target.address === undefined ? undefined : multiaddr(target.address)
     const isPlace = address !== undefined && address.getComponents()[0]?.name !== 'p2p'
+    if (address && this.#policy.isBlocked(address)) throw new Error('it is blocked; see: p2pnode blocks')
     if (isPlace) this.#policy.name(address)
     const peer = target.peer ?? (address && peerAtEnd(address))
     try {

@@ -8,7 +8,10 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   [/E(HOST|NET)UNREACH/, 'there is no route to it from this network'],
   [/ENOTFOUND|EAI_AGAIN/, 'no machine with this name exists'],
   [/ETIMEDOUT|timeout|aborted/i, 'nothing answers there'],
-  [/closed connection/i, 'it closed the connection at once; has its user disconnected this node?'],
+  [
+    /closed connection/i,
+    'it closed the connection at once; has its user disconnected this node, or blocked it?'
+  ],
   [/dial self/i, 'this is the address of the node itself'],
   [/Unexpected Peer/i, 'a node with another PeerId answers there'],
   [/newline|Protocol selection|Unexpected EOF/, 'it does not run p2pnode, or it refused the connection'],

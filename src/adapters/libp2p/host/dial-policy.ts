@@ -1,35 +1,29 @@
 /**
  * Which addresses the host may dial, and which peers are kept out.
  */
+
 import type { ConnectionGater, MultiaddrResolver, PeerId } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import { dnsaddrResolver } from 'libp2p'
 import type { PeerKey } from '../../../base/ports.ts'
-import { isCircuit, isDialable } from './addresses.ts'
+import type { Access } from '../../../node/peers/access.ts'
+import { dialledIp, ipOf, isCircuit, isDialable } from './addresses.ts'
 
 /** Addresses named by the user; more than anybody types. */
 const MAX_NAMED = 1_000
 
 export class DialPolicy {
   readonly #dial: boolean
-  readonly #isOut: (peer: PeerKey) => boolean
-  readonly #isShunned: (peer: PeerKey) => boolean
+  readonly #access: Access | undefined
   readonly #named = new Set<string>()
   readonly #relayed = new Set<{ peer: PeerKey }>()
 
   /**
    * @param options.dial - false allows only named addresses, whatever module of the library wants to dial
-   * @param options.isOut - peers with whom there is to be no connection at present
-   * @param options.isShunned - peers that only the user may connect to
    */
-  constructor(options: {
-    dial: boolean
-    isOut?: (peer: PeerKey) => boolean
-    isShunned?: (peer: PeerKey) => boolean
-  }) {
+  constructor(options: { dial: boolean; access?: Access }) {
     this.#dial = options.dial
-    this.#isOut = options.isOut ?? (() => false)
-    this.#isShunned = options.isShunned ?? (() => false)
+    this.#access = options.access
   }
 
   /** The user typed this address: it is dialled whatever its range. */
@@ -61,12 +55,14 @@ export class DialPolicy {
 
   /** What libp2p asks before it dials, and when it knows who is at the other end. */
   gater(): ConnectionGater {
-    const isUnwanted = (id: PeerId): boolean => {
-      const peer = id.toString()
-      return this.#isOut(peer) || this.#isShunned(peer)
-    }
+    const access = this.#access
+    const isOut = (id: PeerId, connection?: { remoteAddr: Multiaddr }): boolean =>
+      access?.mayConnect(id.toString(), connection && ipOf(connection.remoteAddr)) === false
+    const isUnwanted: typeof isOut = (id, connection) =>
+      isOut(id, connection) || access?.shunned.has(id.toString()) === true
     return {
       denyDialMultiaddr: address => {
+        if (this.isBlocked(address)) return true
         if (this.#isNamed(address)) return false
         if (isCircuit(address) && !this.#relayed.values().some(({ peer }) => peer === peerAtEnd(address)))
           return true
@@ -75,8 +71,18 @@ export class DialPolicy {
       denyDialPeer: isUnwanted,
       denyInboundEncryptedConnection: isUnwanted,
       // Who is at an address without a PeerId shows only now, and nobody but the user names such.
-      denyOutboundEncryptedConnection: peer => this.#isOut(peer.toString())
+      denyOutboundEncryptedConnection: isOut,
+      // WebRTC skips the encrypters.
+      denyInboundUpgradedConnection: isOut,
+      denyOutboundUpgradedConnection: isOut
     }
+  }
+
+  isBlocked(address: Multiaddr): boolean {
+    const blocks = this.#access?.blocks
+    return (
+      blocks !== undefined && (blocks.hasIp(dialledIp(address) ?? '') || blocks.has(peerAtEnd(address) ?? ''))
+    )
   }
 
   #isNamed(address: Multiaddr): boolean {

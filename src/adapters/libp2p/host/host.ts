@@ -1,6 +1,7 @@
 /**
  * The libp2p host: transports, encryption, muxer and the services that every node runs.
  */
+
 import { type GossipSub, gossipsub } from '@chainsafe/libp2p-gossipsub'
 import type { CircuitRelayServerComponents, circuitRelayTransport } from '@libp2p/circuit-relay-v2'
 import { type Identify, type IdentifyPush, identify, identifyPush } from '@libp2p/identify'
@@ -29,6 +30,7 @@ import { ANNOUNCE_GOSSIP } from '../announce/announce-topic.ts'
 import { hasZone } from './addresses.ts'
 import type { DialPolicy } from './dial-policy.ts'
 import { skipIdleWrites } from './fewer-writes.ts'
+import { composeGaters } from './gaters.ts'
 import { heedfulDht } from './heedful-dht.ts'
 import { lanTcp } from './lan-tcp.ts'
 
@@ -166,7 +168,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
     // Where a hundred nodes share one event loop, pings come late and would cut connections that are well.
     connectionMonitor: { enabled: !inMemory, pingInterval: PING_INTERVAL_MS },
     peerStore: { maxAddressAge: PEER_AGE_MS, maxPeerAge: PEER_AGE_MS },
-    connectionGater: { ...options.policy.gater(), ...options.reach?.gater() },
+    connectionGater: composeGaters(options.policy.gater(), options.reach?.gater() ?? {}),
     services: {
       addressManager: (components: { addressManager: AddressManager }) => components.addressManager,
       ...(options.reach === undefined ? {} : { relay: options.reach.service }),

@@ -2,33 +2,47 @@
  * `/p2pnode/call/1.0.0`: who cannot call us asks to be called. Nobody passes such a request on for others, so it is the one
  * whose PeerId the connection has proven that is called.
  */
+
 import { isIPv4 } from 'node:net'
-import type { Connection, Libp2p, Stream } from '@libp2p/interface'
+import type { Connection, Libp2p } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { CallLimits } from '../../../node/reach/call-limits.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
-import { type CallRefusal, decodeCallMessage, encodeCallMessage } from '../../../wire/call-message.ts'
+import {
+  type CallMessage,
+  type CallRefusal,
+  decodeCallMessage,
+  encodeCallMessage
+} from '../../../wire/call-message.ts'
 import { MAX_CALL_ADDRESSES, MAX_CALL_FRAME_BYTES } from '../../../wire/limits.ts'
 import { ipOf, reachOf } from '../host/addresses.ts'
 import { parsed } from '../host/told-addresses.ts'
-import { FrameStream, isMalformed } from '../streams.ts'
+import type { Protocols, RequestProtocol } from '../protocols.ts'
 import { directTo } from './circuits.ts'
 
 export const CALL_PROTOCOL = '/p2pnode/call/1.0.0'
 
-const MAX_STREAMS = 2
 /** For all addresses of the one who is called. */
 const DIAL_MS = 5_000
 /** For the question, the call and the answer. */
 const ANSWER_MS = 8_000
 
+const CALL: RequestProtocol<CallMessage> = {
+  id: CALL_PROTOCOL,
+  maxStreams: 2,
+  maxFrameBytes: MAX_CALL_FRAME_BYTES,
+  timeoutMs: ANSWER_MS,
+  encode: encodeCallMessage,
+  decode: decodeCallMessage
+}
+
 export interface CallsOptions {
-  host: Pick<Libp2p, 'handle' | 'unhandle' | 'dial' | 'getConnections'>
+  host: Pick<Libp2p, 'dial' | 'getConnections'>
   clock: Clock
   /** False: this node calls nobody who was not named by its user. */
   dial: boolean
-  onStrike(peer: PeerKey, reason: 'malformed'): void
+  protocols: Protocols
 }
 
 export class Calls {
@@ -40,16 +54,14 @@ export class Calls {
   }
 
   async start(): Promise<void> {
-    const serve = (stream: Stream, connection: Connection) => this.#serve(stream, connection)
-    await this.#options.host.handle(CALL_PROTOCOL, serve, {
-      maxInboundStreams: MAX_STREAMS,
-      maxOutboundStreams: MAX_STREAMS,
-      runOnLimitedConnection: true
+    await this.#options.protocols.serve(CALL, async (message, { peer }): Promise<CallMessage> => {
+      const verdict = message.type === 'call' ? await this.#call(peer, message.addresses) : 'unwilling'
+      return verdict === 'called' ? { type: 'called' } : { type: 'declined', reason: verdict }
     })
   }
 
   async stop(): Promise<void> {
-    await this.#options.host.unhandle(CALL_PROTOCOL)
+    await this.#options.protocols.unhandle(CALL)
   }
 
   /**
@@ -64,37 +76,14 @@ export class Calls {
     signal: AbortSignal
   ): Promise<'called' | CallRefusal> {
     using limit = timeLimit(ANSWER_MS, signal)
-    const stream = await connection.newStream(CALL_PROTOCOL, {
-      signal: limit.signal,
-      runOnLimitedConnection: true
-    })
-    const frames = new FrameStream(stream, { maxFrameBytes: MAX_CALL_FRAME_BYTES })
-    try {
-      const addresses = own.slice(0, MAX_CALL_ADDRESSES).map(String)
-      await frames.write(encodeCallMessage({ type: 'call', addresses }), limit)
-      const answer = decodeCallMessage((await frames.read(limit)) ?? new Uint8Array())
-      return answer.type === 'declined' ? answer.reason : 'called'
-    } finally {
-      frames.abort('answered')
-    }
-  }
-
-  async #serve(stream: Stream, { remotePeer }: Connection): Promise<void> {
-    const peer = remotePeer.toString()
-    const frames = new FrameStream(stream, { maxFrameBytes: MAX_CALL_FRAME_BYTES })
-    try {
-      const message = decodeCallMessage((await frames.read({ timeoutMs: ANSWER_MS })) ?? new Uint8Array())
-      const verdict = message.type === 'call' ? await this.#call(peer, message.addresses) : 'unwilling'
-      const answer =
-        verdict === 'called'
-          ? encodeCallMessage({ type: 'called' })
-          : encodeCallMessage({ type: 'declined', reason: verdict })
-      await frames.write(answer, { timeoutMs: ANSWER_MS })
-      await frames.close()
-    } catch (error) {
-      frames.abort('no call')
-      if (isMalformed(error)) this.#options.onStrike(peer, 'malformed')
-    }
+    const addresses = own.slice(0, MAX_CALL_ADDRESSES).map(String)
+    const answer = await this.#options.protocols.request(
+      connection,
+      CALL,
+      { type: 'call', addresses },
+      limit.signal
+    )
+    return answer.type === 'declined' ? answer.reason : 'called'
   }
 
   async #call(peer: PeerKey, told: readonly string[]): Promise<'called' | CallRefusal> {
@@ -112,7 +101,8 @@ export class Calls {
       // It only wanted to know whether it can be called.
       if (hadDirect) await connection.close({ signal: limit.signal })
       return 'called'
-    } catch {
+    } catch (error) {
+      this.#options.protocols.report(CALL, peer, error)
       return 'unreachable'
     }
   }

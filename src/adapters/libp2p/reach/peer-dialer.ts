@@ -40,6 +40,7 @@ export interface PeerDialerOptions {
   relays(): readonly Multiaddr[]
   /** The protocol that needs more than a relay gives to those without quota. */
   bulk: string
+  onDebug(error: unknown, what: string): void
 }
 
 export class PeerDialer {
@@ -120,9 +121,12 @@ export class PeerDialer {
     const direct =
       (await this.#called(peer, relayed, limit.signal)) ??
       // Random ports, or a firewall, are in the way of some.
-      (await this.#options.paths.open(relayed, limit.signal).catch(() => undefined))
+      (await this.#options.paths
+        .open(relayed, limit.signal)
+        .catch(error => void this.#options.onDebug(error, `direct path to ${peer}`)))
     // What runs over it begins anew on the better one.
-    if (direct !== undefined) void relayed.close().catch(() => undefined)
+    if (direct !== undefined)
+      void relayed.close().catch(error => this.#options.onDebug(error, 'closing a circuit'))
     return direct
   }
 
@@ -141,6 +145,7 @@ export class PeerDialer {
       try {
         return await this.#dial(peer, signal)
       } catch (error) {
+        this.#options.onDebug(error, `dialing ${peer}`)
         const mayReserve = error instanceof NoWayError && this.#options.relays().length > 0
         if (waitedMs >= (isBusy(error) ? CONNECT_MS : mayReserve ? RESERVE_MS : 0)) throw error
       }
@@ -163,6 +168,7 @@ export class PeerDialer {
         return await host.dial(places, { signal: limit.signal })
       } catch (error) {
         if (isBusy(error)) throw error
+        this.#options.onDebug(error, `dialing ${peer} through a relay`)
       }
     }
     try {

@@ -30,6 +30,11 @@ export class PortMapping {
   #asking: Promise<void> | undefined
   #mapped: Mapped | undefined
   #addresses: AddressManager | undefined
+  readonly #onDebug: (error: unknown, what: string) => void
+
+  constructor(onDebug: (error: unknown, what: string) => void) {
+    this.#onDebug = onDebug
+  }
 
   /** Asks when it is time, or when our addresses have changed; to be called now and then. */
   follow(host: Host, now: number): void {
@@ -48,7 +53,7 @@ export class PortMapping {
     await this.#asking
     using limit = timeLimit(RELEASE_MS)
     // It ends by itself, too.
-    await this.#mapped?.release(limit.signal).catch(() => undefined)
+    await this.#mapped?.release(limit.signal).catch(error => this.#onDebug(error, 'releasing a port mapping'))
     this.#mapped = undefined
   }
 
@@ -60,9 +65,12 @@ export class PortMapping {
     const mapping =
       home &&
       (await mapByNatPmp(home, LEASE_S, limit.signal)
-        .catch(() => mapByUpnp(home, LEASE_S, limit.signal))
+        .catch(error => {
+          this.#onDebug(error, 'NAT-PMP')
+          return mapByUpnp(home, LEASE_S, limit.signal)
+        })
         // Most routers do not, and nobody can do anything about it here.
-        .catch(() => undefined))
+        .catch(error => void this.#onDebug(error, 'UPnP')))
     // Behind a second router, or that of a provider, nobody can call the address of the first.
     const isOpen = mapping !== undefined && isIPv4(mapping.ip) && reachOfIp(mapping.ip) === 'public'
     this.#tell(isOpen ? { ...mapping, home: home as Home } : undefined)

@@ -2,6 +2,7 @@
  * How others reach this node: whether it can be called, by the word of a peer that has tried; else over relays. A node that
  * can be called is a relay for others.
  */
+
 import type { Connection, PeerId } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
@@ -9,7 +10,9 @@ import type { ReachFacts } from '../../../node/reach/reach-view.ts'
 import { RelayQuota } from '../../../node/reach/relay-quota.ts'
 import { isPublicPlace } from '../host/addresses.ts'
 import type { DialPolicy } from '../host/dial-policy.ts'
+import { composeGaters } from '../host/gaters.ts'
 import { type Host, listenAddresses, type ReachComponents, type RelayParts } from '../host/host.ts'
+import type { Protocols } from '../protocols.ts'
 import { CALL_PROTOCOL, Calls, callable } from './calls.ts'
 import { isOnline } from './circuits.ts'
 import { canFindPaths, DirectPaths } from './direct/direct-paths.ts'
@@ -45,14 +48,15 @@ export interface ReachOptions {
   relayBytes: number
   isOurs(peer: PeerKey): boolean
   isNeighbour(peer: PeerKey): boolean
-  onStrike(peer: PeerKey, reason: 'malformed'): void
+  /** An expected failure, such as a path that the routers do not allow. */
+  onDebug(error: unknown, what: string): void
   onError(error: unknown): void
 }
 
 export class Reach {
   readonly #reservations: RelayReservations
   readonly #server: RelayServer
-  readonly #mapping = new PortMapping()
+  readonly #mapping: PortMapping
   readonly #stun: StunServer
   readonly #options: ReachOptions
   #host: Host | undefined
@@ -66,13 +70,14 @@ export class Reach {
   #looking = false
 
   constructor(options: ReachOptions) {
-    const { clock, relayBytes, isOurs, isNeighbour, onError } = options
+    const { clock, relayBytes, isOurs, isNeighbour, onError, onDebug } = options
     this.#options = options
     const isKnown = (peer: PeerKey): boolean => isNeighbour(peer) || isOurs(peer)
     const onPlace = (): void => void this.#dialer?.renewPaths()
-    this.#reservations = new RelayReservations({ clock, isKnown, onPlace, onError })
+    this.#reservations = new RelayReservations({ clock, isKnown, onPlace, onError, onDebug })
     const quota = relayBytes > 0 ? new RelayQuota(relayBytes, clock.now()) : undefined
-    this.#server = new RelayServer({ quota, clock, isOurs })
+    this.#server = new RelayServer({ quota, clock, isOurs, onDebug })
+    this.#mapping = new PortMapping(onDebug)
     this.#stun = new StunServer(clock)
   }
 
@@ -85,20 +90,20 @@ export class Reach {
         this.#components = components
         return server.service(components)
       },
-      gater: () => ({ ...reservations.gater(), ...server.gater() }),
+      gater: () => composeGaters(reservations.gater(), server.gater()),
       addresses: () => reservations.addresses()
     }
   }
 
   /** What dials for those who move files. */
-  attach(host: Host, policy: DialPolicy): PeerDialer {
-    const { clock, dial, bulk, onStrike } = this.#options
+  attach(host: Host, policy: DialPolicy, protocols: Protocols): PeerDialer {
+    const { clock, dial, bulk, onDebug } = this.#options
     this.#host = host
-    this.#calls = new Calls({ host, clock, dial, onStrike })
+    this.#calls = new Calls({ host, clock, dial, protocols })
     const components = this.#components as ReachComponents
-    this.#paths = new DirectPaths({ host, components, clock, dial, onStrike })
+    this.#paths = new DirectPaths({ host, components, clock, dial, protocols })
     const [calls, paths, relays] = [this.#calls, this.#paths, () => this.#reservations.relays()]
-    this.#dialer = new PeerDialer({ host, policy, calls, paths, relays, bulk })
+    this.#dialer = new PeerDialer({ host, policy, calls, paths, relays, bulk, onDebug })
     return this.#dialer
   }
 
@@ -180,7 +185,7 @@ export class Reach {
     const [, tcp] = listenAddresses(this.#host as Host)[0]?.getComponents() ?? []
     if (!isWanted || tcp?.name !== 'tcp') this.#stun.stop()
     // Where another program has the port, they go on over us.
-    else await this.#stun.start(Number(tcp.value)).catch(() => undefined)
+    else await this.#stun.start(Number(tcp.value)).catch(error => this.#options.onDebug(error, 'STUN server'))
   }
 
   /** Lets somebody on the Internet try whether we can be called. */

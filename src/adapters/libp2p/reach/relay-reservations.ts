@@ -49,6 +49,7 @@ export class RelayReservations {
   readonly #clock: Clock
   readonly #isKnown: (peer: PeerKey) => boolean
   readonly #onPlace: () => void
+  readonly #onDebug: (error: unknown, what: string) => void
   readonly #onError: (error: unknown) => void
   readonly #callers: TokenBucket
   /** Connected peers that offer places, and when they may be asked. */
@@ -65,11 +66,13 @@ export class RelayReservations {
     clock: Clock
     isKnown(peer: PeerKey): boolean
     onPlace(): void
+    onDebug(error: unknown, what: string): void
     onError(error: unknown): void
   }) {
     this.#clock = options.clock
     this.#isKnown = options.isKnown
     this.#onPlace = options.onPlace
+    this.#onDebug = options.onDebug
     this.#onError = options.onError
     this.#callers = new TokenBucket(CALLERS, options.clock.now())
   }
@@ -158,7 +161,8 @@ export class RelayReservations {
         this.#places.set(peer, place)
         socketOf(connection as Connection)?.setKeepAlive(true, KEEP_ALIVE_MS)
         this.#onPlace()
-      } catch {
+      } catch (error) {
+        this.#onDebug(error, `reservation at ${peer}`)
         if (!this.#offers.has(peer)) continue
         this.#offers.set(peer, this.#clock.now() + (at === 0 ? FIRST_REFUSED_MS : REFUSED_MS))
         if (at === 0) setTimeout(this.#onNews, 2 * FIRST_REFUSED_MS).unref()

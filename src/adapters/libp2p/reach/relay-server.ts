@@ -46,6 +46,7 @@ export interface RelayServerOptions {
   clock: Clock
   /** It told us that it speaks our protocols. */
   isOurs(peer: PeerKey): boolean
+  onDebug?(error: unknown, what: string): void
 }
 
 export class RelayServer {
@@ -146,7 +147,9 @@ export class RelayServer {
       }
       const circuit: OpenCircuit = { ends, usedAt: Number.MAX_SAFE_INTEGER }
       this.#circuits.add(circuit)
-      const stream = await stopHop(options, ...rest).catch(() => undefined)
+      const stream = await stopHop(options, ...rest).catch(
+        error => void this.#options.onDebug?.(error, `circuit to ${ends[1]}`)
+      )
       if (stream === undefined) this.#circuits.delete(circuit)
       else this.#count(stream, circuit)
       return stream

@@ -1,7 +1,8 @@
 /**
  * Links to neighbours over `/p2pnode/search/1.0.0`: who becomes one, which of two streams stays, who is kept out.
  */
-import type { Connection, Libp2p, Stream } from '@libp2p/interface'
+
+import type { Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { Counters } from '../../../base/counters.ts'
 import type { PeerKey } from '../../../base/ports.ts'
@@ -12,7 +13,8 @@ import type { NeighbourView } from '../../../search/index.ts'
 import { MAX_CONTROL_FRAME_BYTES, MAX_REFERRALS } from '../../../wire/limits.ts'
 import { decodeSearchMessage, encodeSearchMessage, type SearchMessage } from '../../../wire/search-message.ts'
 import { directConnection } from '../connected.ts'
-import { FrameStream, isMalformed } from '../streams.ts'
+import type { Protocol, Protocols } from '../protocols.ts'
+import { FrameStream } from '../streams.ts'
 import { type LinkEnd, SearchLink } from './search-link.ts'
 
 export const SEARCH_PROTOCOL = '/p2pnode/search/1.0.0'
@@ -25,6 +27,13 @@ const PING_MS = 30_000
 const SILENCE_MS = 90_000
 const TICK_MS = 5_000
 
+const SEARCH: Protocol = {
+  id: SEARCH_PROTOCOL,
+  maxStreams: MAX_STREAMS_PER_CONNECTION,
+  maxOutboundStreams: 64,
+  maxFrameBytes: MAX_CONTROL_FRAME_BYTES
+}
+
 export type LinkRefusal = Extract<SearchMessage, { type: 'refused' }>['reason']
 export type LinkAnswer = 'neighbour' | { refused: LinkRefusal; addresses: string[] }
 
@@ -35,6 +44,8 @@ export interface SearchLinksOptions {
   referrals?: (asker: PeerKey) => string[]
   /** A peer got its last strike: whatever connects us to it is to be cut. */
   onStruckOut?: (peer: PeerKey) => void
+  /** Those of the access policy. */
+  strikes?: StrikeList
   maxNeighbours?: number
   pingMs?: number
   silenceMs?: number
@@ -56,7 +67,6 @@ export class SearchLinks implements SearchLinksPort {
   readonly #options: Required<SearchLinksOptions>
   readonly #links = new Map<PeerKey, SearchLink>()
   readonly #opening = new Map<PeerKey, Opening>()
-  readonly #strikes = new StrikeList()
   /** Those who wait until a peer is a neighbour. */
   readonly #awaiting = new Map<PeerKey, Set<() => void>>()
   /** Streams that have not said Hello. */
@@ -66,10 +76,12 @@ export class SearchLinks implements SearchLinksPort {
   readonly #onJoin = new Set<(peer: PeerKey) => void>()
   readonly #onLeave = new Set<(peer: PeerKey, nickname: string) => void>()
   #host: Libp2p | undefined
+  #protocols: Protocols | undefined
   #timer: NodeJS.Timeout | undefined
 
   constructor(options: SearchLinksOptions) {
     this.#options = {
+      strikes: new StrikeList(),
       referrals: () => [],
       onStruckOut: () => {},
       maxNeighbours: MAX_NEIGHBOURS,
@@ -82,21 +94,18 @@ export class SearchLinks implements SearchLinksPort {
     }
   }
 
-  async start(host: Libp2p): Promise<void> {
+  async start(host: Libp2p, protocols: Protocols): Promise<void> {
     this.#host = host
-    await host.handle(SEARCH_PROTOCOL, (stream, connection) => this.#onStream(stream, connection), {
-      maxInboundStreams: MAX_STREAMS_PER_CONNECTION,
-      runOnLimitedConnection: true
-    })
+    this.#protocols = protocols
+    await protocols.handle(SEARCH, (frames, { peer }) => this.#track(this.#accept(frames, peer)))
     this.#timer = setInterval(() => this.#tick(), this.#options.tickMs)
     this.#timer.unref()
   }
 
   async stop(): Promise<void> {
     clearInterval(this.#timer)
-    const host = this.#host
     this.#host = undefined
-    await host?.unhandle(SEARCH_PROTOCOL)
+    await this.#protocols?.unhandle(SEARCH)
     for (const { frames } of this.#opening.values()) frames?.abort('stopping')
     for (const frames of this.#strangers) frames.abort('stopping')
     for (const link of [...this.#links.values()]) link.end('stopped')
@@ -168,14 +177,14 @@ export class SearchLinks implements SearchLinksPort {
   strike(peer: PeerKey, reason: string): void {
     this.drops.add(`strike-${reason}`)
     this.#options.log(`${peer} broke a rule: ${reason}`)
-    if (!this.#strikes.add(peer, this.#options.now())) return
+    if (!this.#options.strikes.add(peer, this.#options.now())) return
     this.#links.get(peer)?.end('struck')
     this.#options.onStruckOut(peer)
   }
 
   /** Whether nothing is taken from a peer at present, because of its strikes. */
   isStruckOut(peer: PeerKey): boolean {
-    return this.#strikes.isOut(peer, this.#options.now())
+    return this.#options.strikes.isOut(peer, this.#options.now())
   }
 
   onMessage(handler: (peer: PeerKey, message: SearchMessage) => void): void {
@@ -209,7 +218,7 @@ export class SearchLinks implements SearchLinksPort {
       return await this.#sayHello(peer, frames, signal)
     } catch (err) {
       frames.abort('no welcome')
-      if (isMalformed(err)) this.strike(peer, 'malformed')
+      this.#protocols?.report(SEARCH, peer, err)
       // Two streams crossed and the other one stayed.
       if (this.#links.has(peer)) return 'neighbour'
       throw err
@@ -238,11 +247,6 @@ export class SearchLinks implements SearchLinksPort {
     return 'neighbour'
   }
 
-  #onStream(stream: Stream, connection: Connection): void {
-    const frames = new FrameStream(stream, { maxFrameBytes: MAX_CONTROL_FRAME_BYTES })
-    this.#track(this.#accept(frames, connection.remotePeer.toString()))
-  }
-
   async #accept(frames: FrameStream, peer: PeerKey): Promise<void> {
     this.#strangers.add(frames)
     try {
@@ -256,7 +260,7 @@ export class SearchLinks implements SearchLinksPort {
       await this.#onHello(frames, peer, hello.nickname)
     } catch (err) {
       frames.abort('no hello')
-      if (isMalformed(err)) this.strike(peer, 'malformed')
+      this.#protocols?.report(SEARCH, peer, err)
     } finally {
       this.#strangers.delete(frames)
     }
@@ -338,6 +342,7 @@ export class SearchLinks implements SearchLinksPort {
     if (this.#links.get(peer) !== link) return
     this.#links.delete(peer)
     this.drops.add(`link-${reason}`)
+    this.#options.log(`the link to ${peer} ended: ${reason}`)
     for (const handler of this.#onLeave) handler(peer, link.nickname)
     if (reason === 'malformed') this.strike(peer, reason)
   }

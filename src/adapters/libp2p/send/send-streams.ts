@@ -1,14 +1,16 @@
 /**
  * Streams of `/p2pnode/send/1.0.0`.
  */
-import type { Connection, Libp2p, Stream } from '@libp2p/interface'
+
+import type { Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { SendLinks, SendStream } from '../../../node/send/send-ports.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { MAX_SEND_FRAME_BYTES } from '../../../wire/limits.ts'
 import { decodeSendMessage, encodeSendMessage, type SendMessage } from '../../../wire/send-message.ts'
-import { FrameStream, isMalformed } from '../streams.ts'
+import type { Protocol, Protocols } from '../protocols.ts'
+import { FrameStream } from '../streams.ts'
 
 export const SEND_PROTOCOL = '/p2pnode/send/1.0.0'
 
@@ -18,12 +20,11 @@ const OPEN_TIMEOUT_MS = 5_000
 const WRITE_TIMEOUT_MS = 5_000
 const CLOSE_TIMEOUT_MS = 1_000
 
+const SEND: Protocol = { id: SEND_PROTOCOL, maxStreams: MAX_STREAMS, maxFrameBytes: MAX_SEND_FRAME_BYTES }
+
 export interface SendStreamsOptions {
-  host: Pick<Libp2p, 'handle' | 'unhandle'>
+  protocols: Protocols
   dialer: Pick<Libp2p, 'dialProtocol'>
-  /** A peer sent what breaks the protocol. */
-  onStrike(peer: PeerKey, reason: 'malformed'): void
-  onError(error: unknown): void
 }
 
 export class SendStreams implements SendLinks {
@@ -39,17 +40,13 @@ export class SendStreams implements SendLinks {
   }
 
   async start(): Promise<void> {
-    const serve = (stream: Stream, connection: Connection) => this.#serve(stream, connection)
-    // The messages are small: they may come over a relay.
-    await this.#options.host.handle(SEND_PROTOCOL, serve, {
-      maxInboundStreams: MAX_STREAMS,
-      maxOutboundStreams: MAX_STREAMS,
-      runOnLimitedConnection: true
-    })
+    await this.#options.protocols.handle(SEND, (frames, { peer }) =>
+      this.#serve(new MessageStream(frames), peer)
+    )
   }
 
   async stop(): Promise<void> {
-    await this.#options.host.unhandle(SEND_PROTOCOL)
+    await this.#options.protocols.unhandle(SEND)
   }
 
   async open(peer: PeerKey, signal: AbortSignal): Promise<SendStream> {
@@ -58,17 +55,14 @@ export class SendStreams implements SendLinks {
       signal: limit.signal,
       runOnLimitedConnection: true
     })
-    return new MessageStream(stream)
+    return new MessageStream(new FrameStream(stream, SEND))
   }
 
-  async #serve(stream: Stream, connection: Connection): Promise<void> {
-    const peer = connection.remotePeer.toString()
-    const messages = new MessageStream(stream)
+  async #serve(messages: MessageStream, peer: PeerKey): Promise<void> {
     try {
       await this.#handler(peer, messages)
     } catch (error) {
-      this.#options.onError(error)
-      if (isMalformed(error)) this.#options.onStrike(peer, 'malformed')
+      this.#options.protocols.report(SEND, peer, error)
     } finally {
       await messages.close()
     }
@@ -78,8 +72,8 @@ export class SendStreams implements SendLinks {
 class MessageStream implements SendStream {
   readonly #frames: FrameStream
 
-  constructor(stream: Stream) {
-    this.#frames = new FrameStream(stream, { maxFrameBytes: MAX_SEND_FRAME_BYTES })
+  constructor(frames: FrameStream) {
+    this.#frames = frames
   }
 
   async read(options: { signal: AbortSignal; timeoutMs?: number }): Promise<SendMessage | undefined> {

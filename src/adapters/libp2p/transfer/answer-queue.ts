@@ -17,6 +17,8 @@ const MAX_TOGETHER_BYTES = 64 * 1024
 
 export interface Request {
   readonly id: number
+  /** Cids whose content its answers carry. */
+  readonly roots: string[]
   /** Answers not sent yet. */
   left: number
   /** Bytes of blocks not sent yet. */
@@ -67,6 +69,10 @@ export class AnswerQueue {
     return this.#askedBytes
   }
 
+  roots(): Set<string> {
+    return new Set(this.#requests.values().flatMap(({ roots }) => roots))
+  }
+
   has(id: number): boolean {
     return this.#requests.has(id)
   }
@@ -78,7 +84,7 @@ export class AnswerQueue {
 
   /** A request has come; its answers are added, and the last one that is sent ends it. */
   open(id: number): Request {
-    const request = { id, left: 0, cost: 0 }
+    const request = { id, roots: [], left: 0, cost: 0 }
     this.#requests.set(id, request)
     return request
   }

@@ -21,7 +21,7 @@ import {
   type KnownSource
 } from '../../../wire/file-message.ts'
 import { HAVE_WINDOW_BLOCKS, MAX_REQUESTS_PER_STREAM, MAX_STREAM_BYTES } from '../../../wire/limits.ts'
-import { type FrameStream, frame, isMalformed, StreamError } from '../streams.ts'
+import { type FrameStream, frame, StreamError } from '../streams.ts'
 import { AnswerQueue, type Request } from './answer-queue.ts'
 import { type AskedBlock, SentMemory } from './sent-memory.ts'
 
@@ -37,8 +37,7 @@ export interface SessionPorts {
   knownSources(root: string): Promise<KnownSource[]>
   /** Why streams were reset. */
   drops: Counters
-  /** The peer sent what is no request at all. */
-  onStrike(): void
+  onFailure(error: unknown): void
 }
 
 /** The peer broke the protocol; `reason` is counted. */
@@ -82,7 +81,7 @@ export class FileServerSession {
       } catch (error) {
         if (!failed.signal.aborted && !signal.aborted) {
           this.#ports.drops.add(reasonOf(error))
-          if (isMalformed(error)) this.#ports.onStrike()
+          this.#ports.onFailure(error)
         }
         failed.abort(error)
         this.#frames.abort(reasonOf(error))
@@ -99,6 +98,17 @@ export class FileServerSession {
     await Promise.all([guard(this.#readRequests()), guard(this.#queue.run(this.#signal))])
     clearInterval(idle)
     this.#done.resolve()
+  }
+
+  /** Resets the stream if a queued answer is of content that the peer may no longer read. Never rejects. */
+  async recheck(): Promise<void> {
+    try {
+      for (const root of this.#queue.roots())
+        if ((await this.#ports.find(root)) === undefined) throw new Error('the content was withdrawn')
+    } catch (error) {
+      this.#ports.onFailure(error)
+      this.#frames.abort('withdrawn')
+    }
   }
 
   async #readRequests(): Promise<void> {
@@ -159,6 +169,7 @@ export class FileServerSession {
   /** The nodes are looked up when their turn comes: a stream whose peer never reads holds those of one file at most. */
   #acceptManifest(request: Request, file: ServedFile): void {
     const { id } = request
+    request.roots.push(file.root)
     const prepare = async (): Promise<Uint8Array[]> => {
       try {
         const [first, ...others] = await this.#ports.innerNodes(file)
@@ -227,6 +238,7 @@ export class FileServerSession {
 
   #addBlock(request: Request, file: ServedFile, block: number, place: number, asked: AskedBlock): void {
     const { id } = request
+    request.roots.push(file.root)
     let sentBytes = 0
     const prepare = async (): Promise<Uint8Array[]> => {
       if (!file.has(block)) return [header({ type: 'refused', id, reason: 'not-found', block: place })]

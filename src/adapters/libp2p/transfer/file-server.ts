@@ -1,14 +1,15 @@
 /**
  * Serves `/p2pnode/file/1.0.0`: accepts its streams and gives each a session of its own.
  */
-import type { Connection, Libp2p, Stream } from '@libp2p/interface'
+
 import { Counters } from '../../../base/counters.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { Uploads } from '../../../node/upload/uploads.ts'
 import type { BlockSource, ServedFile } from '../../../swarm/index.ts'
 import type { KnownSource } from '../../../wire/file-message.ts'
 import { MAX_CONTROL_FRAME_BYTES, MAX_SOURCES } from '../../../wire/limits.ts'
-import { FrameStream } from '../streams.ts'
+import type { Protocol, Protocols } from '../protocols.ts'
+import type { FrameStream } from '../streams.ts'
 import { FileServerSession } from './file-server-session.ts'
 import { NodeCache } from './node-cache.ts'
 
@@ -16,21 +17,28 @@ export const FILE_PROTOCOL = '/p2pnode/file/1.0.0'
 /** Streams of one connection: two of a session, and two more while old ones are still ending. */
 const MAX_STREAMS_PER_CONNECTION = 4
 
+const FILE: Protocol = {
+  id: FILE_PROTOCOL,
+  maxStreams: MAX_STREAMS_PER_CONNECTION,
+  maxOutboundStreams: 64,
+  maxFrameBytes: MAX_CONTROL_FRAME_BYTES
+}
+
 export interface FileServerOptions {
-  host: Pick<Libp2p, 'handle' | 'unhandle'>
+  protocols: Protocols
   /** Asked in this order: shares, then running downloads. */
   sources: readonly BlockSource[]
   uploads: Uploads
   /** Peers that hold or fetch a cid, as far as this node may tell `asker`. */
   knownSources?: (root: string, asker: PeerKey) => Promise<KnownSource[]>
-  /** A peer sent what breaks the protocol. */
-  onStrike?: (peer: PeerKey, reason: 'malformed') => void
+  isBlocked?: (cid: string) => boolean
 }
 
 export class FileServer {
   readonly #options: FileServerOptions
   readonly #sessions = new Set<FileServerSession>()
   readonly #nodes = new NodeCache()
+  #recheck: NodeJS.Immediate | undefined
   #ended = new AbortController()
   /** Why streams were reset. */
   readonly drops = new Counters()
@@ -42,29 +50,32 @@ export class FileServer {
   async start(signal: AbortSignal): Promise<void> {
     this.#ended = new AbortController()
     signal.addEventListener('abort', () => this.#ended.abort(signal.reason), { signal: this.#ended.signal })
-    await this.#options.host.handle(FILE_PROTOCOL, (stream, connection) => this.#serve(stream, connection), {
-      maxInboundStreams: MAX_STREAMS_PER_CONNECTION,
-      runOnLimitedConnection: true
-    })
+    await this.#options.protocols.handle(FILE, (frames, { peer }) => this.#serve(frames, peer))
   }
 
   async stop(): Promise<void> {
-    await this.#options.host.unhandle(FILE_PROTOCOL)
+    await this.#options.protocols.unhandle(FILE)
     this.#ended.abort()
     await Promise.all([...this.#sessions].map(session => session.ended))
   }
 
-  #serve(stream: Stream, connection: Connection): void {
-    const peer = connection.remotePeer.toString()
-    const frames = new FrameStream(stream, { maxFrameBytes: MAX_CONTROL_FRAME_BYTES })
-    const { uploads, knownSources, onStrike } = this.#options
+  /** Ends the transfers of content that their peer may no longer read. */
+  recheck(): void {
+    this.#recheck ??= setImmediate(() => {
+      this.#recheck = undefined
+      for (const session of this.#sessions) void session.recheck()
+    })
+  }
+
+  #serve(frames: FrameStream, peer: PeerKey): void {
+    const { uploads, knownSources, protocols } = this.#options
     const session = new FileServerSession(frames, peer, {
       uploads,
       find: root => this.#find(root, peer),
       innerNodes: file => this.#nodes.of(file),
       knownSources: async root => (await knownSources?.(root, peer))?.slice(0, MAX_SOURCES) ?? [],
       drops: this.drops,
-      onStrike: () => onStrike?.(peer, 'malformed')
+      onFailure: error => protocols.report(FILE, peer, error)
     })
     this.#sessions.add(session)
     uploads.opened(peer)
@@ -76,6 +87,7 @@ export class FileServer {
 
   /** A complete file is better than a download of the same that still runs. */
   async #find(root: string, asker: PeerKey): Promise<ServedFile | undefined> {
+    if (this.#options.isBlocked?.(root)) return undefined
     for (const source of this.#options.sources) {
       const file = await source.find(root, asker)
       if (file !== undefined) return file

@@ -2,15 +2,17 @@
  * Questions to neighbours, and their answers, over `/p2pnode/aggregate/1.0.0`. Who is a neighbour is said by the search
  * links; nobody else is asked or heard.
  */
-import type { Connection, Libp2p, Stream } from '@libp2p/interface'
+
+import type { Libp2p } from '@libp2p/interface'
 import { Counters } from '../../../base/counters.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { AggregateLinks as AggregateLinksPort } from '../../../node/values/ports.ts'
 import type { AggregateMessage } from '../../../wire/aggregate-message.ts'
 import { MAX_CONTROL_FRAME_BYTES } from '../../../wire/limits.ts'
 import { openStream } from '../connected.ts'
+import type { Protocol, Protocols } from '../protocols.ts'
 import type { SearchLinks } from '../search/search-links.ts'
-import { FrameStream } from '../streams.ts'
+import type { FrameStream } from '../streams.ts'
 import { AggregateLink } from './aggregate-link.ts'
 
 export const AGGREGATE_PROTOCOL = '/p2pnode/aggregate/1.0.0'
@@ -21,7 +23,14 @@ const MAX_STREAMS = 4
 const NEIGHBOUR_WITHIN_MS = 2_000
 const TICK_MS = 10_000
 
+const AGGREGATE: Protocol = {
+  id: AGGREGATE_PROTOCOL,
+  maxStreams: MAX_STREAMS,
+  maxFrameBytes: MAX_CONTROL_FRAME_BYTES
+}
+
 export interface AggregateLinksInit {
+  protocols: Protocols
   host: Libp2p
   neighbours: SearchLinks
   /** ms, monotonic. */
@@ -46,24 +55,20 @@ export class AggregateLinks implements AggregateLinksPort {
   }
 
   async start(): Promise<void> {
-    const { host, neighbours } = this.#init
+    const { protocols, neighbours } = this.#init
     this.#stopping = new AbortController()
     neighbours.onLeave(peer => {
       this.#links.get(peer)?.end()
       this.#links.delete(peer)
     })
-    await host.handle(AGGREGATE_PROTOCOL, (stream, connection) => this.#onStream(stream, connection), {
-      maxInboundStreams: MAX_STREAMS,
-      maxOutboundStreams: MAX_STREAMS,
-      runOnLimitedConnection: true
-    })
+    await protocols.handle(AGGREGATE, (frames, { peer }) => this.#onStream(frames, peer))
     this.#timer = setInterval(() => this.#tick(), this.#init.tickMs ?? TICK_MS).unref()
   }
 
   async stop(): Promise<void> {
     clearInterval(this.#timer)
     this.#stopping.abort(new Error('the node stops'))
-    await this.#init.host.unhandle(AGGREGATE_PROTOCOL)
+    await this.#init.protocols.unhandle(AGGREGATE)
     for (const link of this.#links.values()) link.end()
     this.#links.clear()
   }
@@ -99,19 +104,12 @@ export class AggregateLinks implements AggregateLinksPort {
   }
 
   async #open(peer: PeerKey): Promise<FrameStream> {
-    const streams = {
-      protocol: AGGREGATE_PROTOCOL,
-      maxStreams: MAX_STREAMS,
-      maxFrameBytes: MAX_CONTROL_FRAME_BYTES
-    }
-    const frames = await openStream(this.#init.host, peer, streams, this.#stopping.signal)
+    const frames = await openStream(this.#init.host, peer, AGGREGATE, this.#stopping.signal)
     this.counts.add('streams-opened')
     return frames
   }
 
-  async #onStream(stream: Stream, connection: Connection): Promise<void> {
-    const frames = new FrameStream(stream, { maxFrameBytes: MAX_CONTROL_FRAME_BYTES })
-    const peer = connection.remotePeer.toString()
+  async #onStream(frames: FrameStream, peer: PeerKey): Promise<void> {
     await this.#init.neighbours.becomesNeighbour(peer, NEIGHBOUR_WITHIN_MS)
     if (this.#isNeighbour(peer)) await this.#link(peer).accept(frames)
     else {

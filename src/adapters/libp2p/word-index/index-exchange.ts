@@ -1,7 +1,8 @@
 /**
  * The word index over libp2p: `/p2pnode/index/1.0.0`, one request and its answer for each stream.
  */
-import type { Connection, IdentifyResult, Libp2p, Peer, PeerUpdate, Stream } from '@libp2p/interface'
+
+import type { Connection, IdentifyResult, Libp2p, Peer, PeerUpdate } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { Counters } from '../../../base/counters.ts'
 import type { PeerKey } from '../../../base/ports.ts'
@@ -15,6 +16,7 @@ import {
 import { MAX_CONTROL_FRAME_BYTES } from '../../../wire/limits.ts'
 import { directConnection } from '../connected.ts'
 import { keepTold } from '../host/told-addresses.ts'
+import type { Protocol, Protocols } from '../protocols.ts'
 import { FrameStream, frame, isMalformed, StreamError } from '../streams.ts'
 import { IndexContacts } from './index-contacts.ts'
 
@@ -29,14 +31,19 @@ const IDLE_MS = 30_000
 const TICK_MS = 5_000
 const CLOSE_TIMEOUT_MS = 1_000
 
+const INDEX: Protocol = {
+  id: INDEX_PROTOCOL,
+  maxStreams: MAX_STREAMS,
+  maxFrameBytes: MAX_CONTROL_FRAME_BYTES
+}
+
 export interface IndexExchangeInit {
   host: Libp2p
   /** Peers that are not connected may be dialled. */
   dial: boolean
   /** The connection to a peer is wanted for something else, too. */
   isInUse(connection: Connection): boolean
-  /** A peer sent what breaks the protocol. */
-  onStrike?(peer: PeerKey, reason: 'malformed'): void
+  protocols: Protocols
 }
 
 export class IndexExchange implements IndexLinks {
@@ -73,16 +80,12 @@ export class IndexExchange implements IndexLinks {
   }
 
   async serve(server: IndexServer | undefined): Promise<void> {
-    const { host } = this.#init
+    const { protocols } = this.#init
     const isServing = this.#server !== undefined
     this.#server = server
-    if (server === undefined && isServing) await host.unhandle(INDEX_PROTOCOL)
+    if (server === undefined && isServing) await protocols.unhandle(INDEX)
     if (server === undefined || isServing) return
-    await host.handle(INDEX_PROTOCOL, (stream, connection) => this.#onStream(stream, connection), {
-      maxInboundStreams: MAX_STREAMS,
-      maxOutboundStreams: MAX_STREAMS,
-      runOnLimitedConnection: true
-    })
+    await protocols.handle(INDEX, (frames, { peer }) => this.#onStream(frames, peer))
   }
 
   async request(
@@ -107,7 +110,8 @@ export class IndexExchange implements IndexLinks {
       return { message: this.#receive(bytes), bytes: frame(bytes).length }
     } catch (error) {
       frames.abort('the request failed')
-      if (isMalformed(error)) this.#strike(peer)
+      if (isMalformed(error)) this.counts.add('malformed')
+      this.#init.protocols.report(INDEX, peer, error)
       throw error
     } finally {
       if (this.#dialled.has(connection)) this.#dialled.set(connection, performance.now())
@@ -193,9 +197,7 @@ export class IndexExchange implements IndexLinks {
     return connection
   }
 
-  async #onStream(stream: Stream, connection: Connection): Promise<void> {
-    const frames = new FrameStream(stream, { maxFrameBytes: MAX_CONTROL_FRAME_BYTES })
-    const from = connection.remotePeer.toString()
+  async #onStream(frames: FrameStream, from: PeerKey): Promise<void> {
     const { signal } = this.#stopping
     try {
       const bytes = await frames.read({ signal, timeoutMs: REQUEST_TIMEOUT_MS })
@@ -206,9 +208,8 @@ export class IndexExchange implements IndexLinks {
       }
       await frames.close({ signal })
     } catch (error) {
-      frames.abort('the request could not be answered')
-      if (isMalformed(error)) this.#strike(from)
-      else this.counts.add('broken')
+      this.counts.add(isMalformed(error) ? 'malformed' : 'broken')
+      throw error
     }
   }
 
@@ -225,11 +226,6 @@ export class IndexExchange implements IndexLinks {
   #receive(bytes: Uint8Array): IndexMessage {
     this.counts.add('bytes-in', frame(bytes).length)
     return decodeIndexMessage(bytes)
-  }
-
-  #strike(peer: PeerKey): void {
-    this.counts.add('malformed')
-    this.#init.onStrike?.(peer, 'malformed')
   }
 
   readonly #onUpdate = ({ detail: { peer } }: CustomEvent<PeerUpdate>): void => {

@@ -11,7 +11,7 @@ import { Bitset } from '../../../base/bitset.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { blockCount } from '../../../content/index.ts'
 import type { SourceView } from '../../../swarm/index.ts'
-import { isDiskPause, listed, NodeError, noSource } from '../../api/errors.ts'
+import { blockedContent, isDiskPause, listed, NodeError, noSource } from '../../api/errors.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { FileResult, FolderResult, JobPorts } from '../download-ports.ts'
@@ -338,7 +338,9 @@ export class FolderJob {
 
   /** What nobody gives is tried again when all others are there, for ever. */
   async #fetchAll(wanted: readonly WantedFile[]): Promise<void> {
-    const small = wanted.filter(({ isLarge }) => !isLarge)
+    for (const file of wanted)
+      if (this.#ports.isBlocked?.(file.cid)) this.#failed.set(file, blockedContent(file.shown))
+    const small = wanted.filter(file => !file.isLarge && !this.#failed.has(file))
     await forEachLimit(groupsOf(small), CONCURRENT_GROUPS, group =>
       this.#once(group, left => this.#fetchSmall(left))
     )

@@ -69,6 +69,12 @@ const LEAST: Record<string, (typeof ROLES)[number] | 'all'> = {
   'POST /api/v1/values': 'user',
   'DELETE /api/v1/values': 'user',
   'GET /api/v1/aggregate': 'user',
+  'GET /api/v1/blocks': 'admin',
+  'POST /api/v1/blocks': 'admin',
+  'DELETE /api/v1/blocks/:target': 'admin',
+  'GET /api/v1/lan': 'admin',
+  'POST /api/v1/lan/trust': 'admin',
+  'POST /api/v1/lan/forget': 'admin',
   'GET /api/v1/peers': 'viewer',
   'POST /api/v1/peers': 'admin',
   'DELETE /api/v1/peers/:peer': 'admin'

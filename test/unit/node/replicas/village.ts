@@ -79,6 +79,7 @@ export class Village implements AsyncDisposable {
         }
       },
       own: { find: async root => (has.has(root) ? ({} as never) : undefined) },
+      isBlocked: () => false,
       pledge: { size: 1_000, forAll: false, peers: [] },
       options: TIMES,
       nicknameOf: () => undefined,

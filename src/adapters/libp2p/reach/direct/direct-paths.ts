@@ -4,14 +4,16 @@
  * It is one of WebRTC, since TCP and QUIC cannot be dialled from the port on which Node listens. The relayed connection has
  * proved who the other one is, and carries the fingerprint of the certificate that the new one must show.
  */
-import type { ComponentLogger, Connection, Libp2p, Stream, Upgrader } from '@libp2p/interface'
+
+import type { ComponentLogger, Connection, Libp2p, Upgrader } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
 import type { IceServer } from 'node-datachannel'
-import type { Clock, PeerKey } from '../../../../base/ports.ts'
+import type { Clock } from '../../../../base/ports.ts'
 import { CallLimits, type Place } from '../../../../node/reach/call-limits.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
 import {
+  type DirectMessage,
   type DirectRefusal,
   decodeDirectMessage,
   encodeDirectMessage,
@@ -19,24 +21,33 @@ import {
 } from '../../../../wire/direct-message.ts'
 import { MAX_DIRECT_FRAME_BYTES } from '../../../../wire/limits.ts'
 import { isCircuit, isPublicPlace } from '../../host/addresses.ts'
-import { FrameStream, isMalformed } from '../../streams.ts'
+import type { Protocols, RequestProtocol } from '../../protocols.ts'
+import type { FrameStream } from '../../streams.ts'
 import { ChannelConnection } from './channel-connection.ts'
 import { NearEnd } from './near-end.ts'
 import { placesOf } from './session-description.ts'
 
 export const DIRECT_PROTOCOL = '/p2pnode/direct/1.0.0'
 
-const MAX_STREAMS = 2
 /** From the offer to the path. Routers that let it through do so within a second. */
 const OPEN_MS = 6_000
 
+const DIRECT: RequestProtocol<DirectMessage> = {
+  id: DIRECT_PROTOCOL,
+  maxStreams: 2,
+  maxFrameBytes: MAX_DIRECT_FRAME_BYTES,
+  timeoutMs: OPEN_MS,
+  encode: encodeDirectMessage,
+  decode: decodeDirectMessage
+}
+
 export interface DirectPathsOptions {
-  host: Pick<Libp2p, 'handle' | 'unhandle' | 'peerStore'>
+  host: Pick<Libp2p, 'peerStore'>
   components: { upgrader: Upgrader; logger: ComponentLogger }
   clock: Clock
   /** False: this node calls nobody who was not named by its user. */
   dial: boolean
-  onStrike(peer: PeerKey, reason: 'malformed'): void
+  protocols: Protocols
 }
 
 /** Whether the optional package is there that finds paths. Its binary is loaded when one is wanted. */
@@ -58,16 +69,11 @@ export class DirectPaths {
   }
 
   async start(): Promise<void> {
-    const serve = (stream: Stream, connection: Connection) => this.#serve(stream, connection)
-    await this.#options.host.handle(DIRECT_PROTOCOL, serve, {
-      maxInboundStreams: MAX_STREAMS,
-      maxOutboundStreams: MAX_STREAMS,
-      runOnLimitedConnection: true
-    })
+    await this.#options.protocols.handle(DIRECT, (frames, { connection }) => this.#serve(frames, connection))
   }
 
   async stop(): Promise<void> {
-    await this.#options.host.unhandle(DIRECT_PROTOCOL)
+    await this.#options.protocols.unhandle(DIRECT)
     for (const end of this.#ends) end.end()
   }
 
@@ -90,21 +96,12 @@ export class DirectPaths {
   }
 
   async #ask(relayed: Connection, end: PathEnd, signal: AbortSignal): Promise<PathEnd> {
-    const stream = await relayed.newStream(DIRECT_PROTOCOL, { signal, runOnLimitedConnection: true })
-    const frames = new FrameStream(stream, { maxFrameBytes: MAX_DIRECT_FRAME_BYTES })
-    try {
-      const limit = { timeoutMs: OPEN_MS, signal }
-      await frames.write(encodeDirectMessage({ type: 'offer', end }), limit)
-      const answer = decodeDirectMessage((await frames.read(limit)) ?? new Uint8Array())
-      if (answer.type === 'answer') return answer.end
-      throw new Error(`no path: ${answer.type === 'declined' ? answer.reason : answer.type}`)
-    } finally {
-      frames.abort('answered')
-    }
+    const answer = await this.#options.protocols.request(relayed, DIRECT, { type: 'offer', end }, signal)
+    if (answer.type === 'answer') return answer.end
+    throw new Error(`no path: ${answer.type === 'declined' ? answer.reason : answer.type}`)
   }
 
-  async #serve(stream: Stream, relayed: Connection): Promise<void> {
-    const frames = new FrameStream(stream, { maxFrameBytes: MAX_DIRECT_FRAME_BYTES })
+  async #serve(frames: FrameStream, relayed: Connection): Promise<void> {
     using limit = timeLimit(OPEN_MS)
     let near: NearEnd | undefined
     try {
@@ -126,8 +123,7 @@ export class DirectPaths {
       })
     } catch (error) {
       near?.end()
-      frames.abort('no path')
-      if (isMalformed(error)) this.#options.onStrike(relayed.remotePeer.toString(), 'malformed')
+      throw error
     }
   }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mock } from 'node:test'
 import { setImmediate as turn } from 'node:timers/promises'
 import type { Stream } from '@libp2p/interface'
-import { frame } from '../../../../../src/adapters/libp2p/streams.ts'
+import { frame, isMalformed } from '../../../../../src/adapters/libp2p/streams.ts'
 import { FileServerSession } from '../../../../../src/adapters/libp2p/transfer/file-server-session.ts'
 import { Counters } from '../../../../../src/base/counters.ts'
 import { Uploads } from '../../../../../src/node/upload/uploads.ts'
@@ -38,7 +38,7 @@ async function session() {
     innerNodes: async () => [],
     knownSources: async () => [],
     drops,
-    onStrike: () => assert.fail('a strike')
+    onFailure: error => assert.ok(!isMalformed(error))
   })
   void running.run(new AbortController().signal)
   const settle = async (): Promise<void> => {

@@ -1,0 +1,62 @@
+/**
+ * The stored access policy. Damage never widens access.
+ */
+import * as z from 'zod'
+import { type Block, blockSchema } from '../../../node/api/access-shapes.ts'
+import { NodeError } from '../../../node/api/errors.ts'
+import type { SavedTrust } from '../../../node/peers/lan-trust.ts'
+import { parseSubnet } from '../../../node/peers/subnet.ts'
+import { JsonFile, type StateFileOptions } from './state-files.ts'
+
+const BLOCKS = z.array(
+  blockSchema.loose().refine(({ kind, target }) => kind !== 'subnet' || parseSubnet(target) === target)
+)
+
+/** A damaged list stops the start. */
+export class BlockFile extends JsonFile<Block[]> {
+  readonly #path: string
+
+  constructor(path: string) {
+    super(path, { schema: BLOCKS, empty: [], durable: true })
+    this.#path = path
+  }
+
+  override setAside(cause: unknown): never {
+    const message = `${this.#path} is damaged; repair it, or delete it to start without any blocks`
+    throw new NodeError({ code: 'disk', message }, { cause })
+  }
+}
+
+const TRUST = z.object({
+  isDecided: z.boolean(),
+  networks: z.array(
+    z.looseObject({
+      subnet: z.string(),
+      gateway: z.string().nullable(),
+      since: z.number(),
+      isInherited: z.boolean().optional()
+    })
+  )
+})
+
+/** After damage no network is trusted, and none becomes trusted implicitly. */
+export class TrustFile extends JsonFile<SavedTrust | undefined> {
+  #wasDamaged = false
+
+  constructor(path: string, options: StateFileOptions) {
+    super(path, { schema: TRUST, empty: undefined, durable: true }, options)
+  }
+
+  override async load(): Promise<SavedTrust | undefined> {
+    const saved = await super.load()
+    if (!this.#wasDamaged) return saved
+    const nothing = { isDecided: true, networks: [] }
+    await this.save(nothing)
+    return nothing
+  }
+
+  override setAside(error: unknown): void {
+    this.#wasDamaged = true
+    super.setAside(error)
+  }
+}

@@ -1,0 +1,55 @@
+/**
+ * The system's table of hardware addresses.
+ */
+import { execFile } from 'node:child_process'
+import { createSocket } from 'node:dgram'
+import { readFile } from 'node:fs/promises'
+import { setTimeout as wait } from 'node:timers/promises'
+import { promisify } from 'node:util'
+
+const COMMAND_TIMEOUT_MS = 3_000
+const REPLY_MS = 100
+/** RFC 863. */
+const DISCARD_PORT = 9
+const ROW = /(\d+(?:\.\d+){3}).*?\s((?:[\da-f]{1,2}[:-]){5}[\da-f]{1,2})\b/gi
+
+/** Hardware addresses by IPv4 address. */
+export type ArpTable = Map<string, string>
+
+export async function readArpTable(): Promise<ArpTable> {
+  if (process.platform === 'linux') return parseArpTable(await readFile('/proc/net/arp', 'utf8'))
+  const flags = process.platform === 'win32' ? ['-a'] : ['-an']
+  const { stdout } = await promisify(execFile)('arp', flags, {
+    timeout: COMMAND_TIMEOUT_MS,
+    windowsHide: true
+  })
+  return parseArpTable(stdout)
+}
+
+/** Reads the formats of Linux, macOS and Windows. Unresolved entries are left out. */
+export function parseArpTable(text: string): ArpTable {
+  const table: ArpTable = new Map()
+  for (const [row, ip = '', mac = ''] of text.matchAll(ROW)) {
+    // Linux keeps the last address of an entry that has failed, with no flags.
+    if (/\s0x0\s/.test(row)) continue
+    table.set(
+      ip,
+      mac
+        .toLowerCase()
+        .split(/[:-]/)
+        .map(byte => byte.padStart(2, '0'))
+        .join(':')
+    )
+  }
+  return table
+}
+
+/** Makes the system resolve an address by sending it an empty datagram. */
+export async function solicitArp(ip: string): Promise<ArpTable> {
+  await using socket = createSocket('udp4')
+  await new Promise<void>((resolve, reject) => {
+    socket.on('error', reject).send('', DISCARD_PORT, ip, error => (error ? reject(error) : resolve()))
+  })
+  await wait(REPLY_MS)
+  return await readArpTable()
+}

@@ -1,0 +1,121 @@
+/**
+ * The registry of our stream protocols. Every inbound stream passes the access check here, and every failure is logged.
+ */
+import type { Connection, Libp2p, Stream } from '@libp2p/interface'
+import type { PeerKey } from '../../base/ports.ts'
+import { FrameStream, isMalformed, StreamError } from './streams.ts'
+
+export interface Protocol {
+  id: string
+  /** Per connection. */
+  maxStreams: number
+  /** Default: `maxStreams`. */
+  maxOutboundStreams?: number
+  maxFrameBytes: number
+}
+
+/** One request and at most one response per stream. */
+export interface RequestProtocol<Message> extends Protocol {
+  encode(message: Message): Uint8Array
+  /** @throws WireError */
+  decode(bytes: Uint8Array): Message
+  /** Longest silence while a request is read or a message is written. */
+  timeoutMs: number
+}
+
+export interface Inbound {
+  peer: PeerKey
+  connection: Connection
+  /** Aborts when the protocol is unregistered. */
+  signal: AbortSignal
+}
+
+export interface ProtocolsOptions {
+  host: Pick<Libp2p, 'handle' | 'unhandle'>
+  admits(connection: Connection): boolean
+  onStrike?(peer: PeerKey, reason: 'malformed'): void
+  onFailure?(failure: { protocol: string; peer: PeerKey; err: unknown }): void
+}
+
+export class Protocols {
+  readonly #options: ProtocolsOptions
+  readonly #registered = new Map<string, AbortController>()
+
+  constructor(options: ProtocolsOptions) {
+    this.#options = options
+  }
+
+  /** The stream is reset if `handler` rejects, and otherwise left to it. */
+  async handle(
+    protocol: Protocol,
+    handler: (frames: FrameStream, inbound: Inbound) => Promise<void> | void
+  ): Promise<void> {
+    const { id, maxStreams, maxOutboundStreams = maxStreams } = protocol
+    const registered = new AbortController()
+    this.#registered.set(id, registered)
+    const onStream = async (stream: Stream, connection: Connection): Promise<void> => {
+      const frames = new FrameStream(stream, protocol)
+      const peer = connection.remotePeer.toString()
+      try {
+        if (!this.#options.admits(connection)) throw new Error('the peer is blocked')
+        await handler(frames, { peer, connection, signal: registered.signal })
+      } catch (error) {
+        frames.abort('the request failed')
+        this.report(protocol, peer, error)
+      }
+    }
+    await this.#options.host.handle(id, onStream, {
+      maxInboundStreams: maxStreams,
+      maxOutboundStreams,
+      runOnLimitedConnection: true
+    })
+  }
+
+  async serve<Message>(
+    protocol: RequestProtocol<Message>,
+    answer: (request: Message, inbound: Inbound) => Promise<Message | undefined>
+  ): Promise<void> {
+    await this.handle(protocol, async (frames, inbound) => {
+      const limit = { signal: inbound.signal, timeoutMs: protocol.timeoutMs }
+      const bytes = await frames.read(limit)
+      const response = bytes && (await answer(protocol.decode(bytes), inbound))
+      if (response !== undefined) await frames.write(protocol.encode(response), limit)
+      await frames.close(limit)
+    })
+  }
+
+  async unhandle({ id }: Protocol): Promise<void> {
+    this.#registered.get(id)?.abort(new Error(`${id} is no longer served`))
+    if (this.#registered.delete(id)) await this.#options.host.unhandle(id)
+  }
+
+  /** @param signal - also limits the wait for the response */
+  async request<Message>(
+    connection: Pick<Connection, 'remotePeer' | 'newStream'>,
+    protocol: RequestProtocol<Message>,
+    message: Message,
+    signal: AbortSignal
+  ): Promise<Message> {
+    const request = protocol.encode(message)
+    let frames: FrameStream | undefined
+    try {
+      const stream = await connection.newStream(protocol.id, { signal, runOnLimitedConnection: true })
+      frames = new FrameStream(stream, protocol)
+      await frames.write(request, { signal, timeoutMs: protocol.timeoutMs })
+      await frames.close({ signal })
+      const bytes = await frames.read({ signal })
+      if (bytes === undefined) throw new StreamError({ code: 'truncated', message: 'there was no answer' })
+      return protocol.decode(bytes)
+    } catch (error) {
+      frames?.abort('the request failed')
+      this.report(protocol, connection.remotePeer.toString(), error)
+      throw error
+    }
+  }
+
+  /** Logs a failed exchange. A malformed message counts as a strike against the peer. */
+  report({ id }: Protocol, peer: PeerKey, err: unknown): void {
+    this.#options.onFailure?.({ protocol: id, peer, err })
+    if (isMalformed(err)) this.#options.onStrike?.(peer, 'malformed')
+  }
+}

@@ -1,0 +1,56 @@
+/**
+ * block, unblock, blocks.
+ */
+import type { Command } from 'commander'
+import { EXIT } from '../../client/exit-codes.ts'
+import type { Block } from '../../node/api/api.ts'
+import type { Context, Runner } from '../context.ts'
+import { safe } from '../render/safe-text.ts'
+import { table } from '../render/table.ts'
+
+export function addBlockCommands(program: Command, run: Runner): void {
+  program
+    .command('block <target>')
+    .description('block a peer (PeerId or name), a subnet, or a file (cid or link)')
+    .action(run(block))
+  program.command('unblock <target>').description('remove a block').action(run(unblock))
+  program.command('blocks').description('list blocked peers, subnets and files').action(run(list))
+}
+
+async function block({ client, out }: Context, target: string): Promise<number> {
+  const added = await (await client()).ask<Block>('POST', '/blocks', { body: { target } })
+  out.result(added, () => `blocked ${describe(added)}\n`)
+  out.note(
+    added.kind === 'cid'
+      ? 'nothing is deleted; the files inside a folder have their own cids, which are not blocked'
+      : 'blocked peers can still get public files from other nodes'
+  )
+  return EXIT.done
+}
+
+async function unblock({ client, out }: Context, target: string): Promise<number> {
+  const removed = await (await client()).ask<Block>('DELETE', `/blocks/${encodeURIComponent(target)}`)
+  out.result(removed, () => `unblocked ${describe(removed)}\n`)
+  return EXIT.done
+}
+
+async function list({ client, out, world }: Context): Promise<number> {
+  const all = await (await client()).ask<{ blocks: Block[] }>('GET', '/blocks')
+  out.result(all, () =>
+    table(
+      all.blocks,
+      [
+        { title: 'KIND', of: ({ kind }) => kind },
+        { title: 'TARGET', of: ({ target }) => target },
+        { title: 'NAME', of: ({ name = '' }) => name, spare: true }
+      ],
+      world.stdout
+    )
+  )
+  if (all.blocks.length === 0) out.note('nothing is blocked')
+  return EXIT.done
+}
+
+function describe({ kind, target, name }: Block): string {
+  return `${kind} ${target}${name ? ` (${safe(name)})` : ''}`
+}

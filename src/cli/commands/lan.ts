@@ -1,0 +1,72 @@
+/**
+ * Trusted networks: lan ls, lan trust, lan forget.
+ */
+import type { Command } from 'commander'
+import { errorReport } from '../../client/errors.ts'
+import { EXIT } from '../../client/exit-codes.ts'
+import type { Lan } from '../../node/api/api.ts'
+import type { Context, Runner } from '../context.ts'
+import { table } from '../render/table.ts'
+
+export function addLanCommands(program: Command, run: Runner): void {
+  const lan = program
+    .command('lan')
+    .description('choose the networks that get LAN shares, pledged space and copies')
+  lan
+    .command('ls', { isDefault: true })
+    .alias('list')
+    .description('list present and trusted networks')
+    .action(
+      run(async (context: Context) => print(context, await (await context.client()).ask<Lan>('GET', '/lan')))
+    )
+  lan
+    .command('trust [subnet]')
+    .description('trust a network (default: the private networks that this machine is on)')
+    .action(run((context: Context, subnet?: string) => change(context, 'trust', subnet)))
+  lan
+    .command('forget [subnet]')
+    .description('stop trusting a network (default: the networks that this machine is on)')
+    .action(run((context: Context, subnet?: string) => change(context, 'forget', subnet)))
+}
+
+/** For commands that depend on the LAN: names the networks trusted since `startedAt`, and what is withheld. */
+export async function explainLan({ client, out }: Context, startedAt: number): Promise<void> {
+  try {
+    const { networks, warnings } = await (await client()).ask<Lan>('GET', '/lan')
+    for (const { subnet, since = 0 } of networks)
+      if (since >= startedAt)
+        out.note(`the network ${subnet} is now trusted; to undo this: p2pnode lan forget ${subnet}`)
+    for (const warning of warnings) out.note(`warning: ${warning}`)
+  } catch (error) {
+    // A node of an earlier release has no such route.
+    if (errorReport(error).code !== 'not-found') throw error
+  }
+}
+
+async function change(
+  context: Context,
+  action: 'trust' | 'forget',
+  subnet: string | undefined
+): Promise<number> {
+  return print(
+    context,
+    await (await context.client()).ask<Lan>('POST', `/lan/${action}`, { body: { subnet } })
+  )
+}
+
+function print({ out, world }: Context, lan: Lan): number {
+  out.result(lan, () =>
+    table(
+      lan.networks,
+      [
+        { title: 'SUBNET', of: ({ subnet }) => subnet },
+        { title: 'GATEWAY', of: ({ gateway }) => gateway ?? '' },
+        { title: 'PRESENT', of: ({ isPresent }) => (isPresent ? 'yes' : 'no') },
+        { title: 'TRUSTED', of: ({ isTrusted }) => (isTrusted ? 'yes' : 'no') }
+      ],
+      world.stdout
+    )
+  )
+  if (lan.networks.length === 0) out.note('this machine is not on a local network')
+  return EXIT.done
+}

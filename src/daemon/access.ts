@@ -1,0 +1,85 @@
+/**
+ * Wires the access policy.
+ */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Connection } from '@libp2p/interface'
+import { peerIdFromString } from '@libp2p/peer-id'
+import { BlockFile, TrustFile } from '../adapters/files/index.ts'
+import { LocalNetworks } from '../adapters/libp2p/access/local-networks.ts'
+import { ipOf } from '../adapters/libp2p/host/addresses.ts'
+import type { Host } from '../adapters/libp2p/host/host.ts'
+import { Access, type AccessPorts } from '../node/peers/access.ts'
+import { Blocks } from '../node/peers/blocks.ts'
+import { LanTrust } from '../node/peers/lan-trust.ts'
+import type { Service } from './feature.ts'
+import type { HostContext } from './node-context.ts'
+
+/** How often the gateway is looked up, ms. */
+const REFRESH_MS = 5_000
+
+export interface AccessParts extends Service {
+  access: Access
+  admits(connection: Connection): boolean
+}
+
+/** @param network - the host is built afterwards, because it needs the policy */
+export function createAccess(
+  { options, clock, log }: HostContext,
+  network: Pick<AccessPorts, 'runsP2pnode' | 'now'> & { host(): Host; warn(message: string): void }
+): AccessParts {
+  const { host, runsP2pnode, now } = network
+  const networks = new LocalNetworks({
+    connections: () => host().getConnections(),
+    mayProbe: options.lan !== false,
+    onError: err => log.debug({ err }, 'gateway lookup')
+  })
+  const blocks = new Blocks(new BlockFile(join(options.mainData ?? options.data, 'blocks.json')))
+  const lan = new LanTrust({
+    store: new TrustFile(join(options.data, 'networks.json'), {
+      onCorrupt: (path, err) => {
+        log.error({ err }, 'trusted networks')
+        network.warn(`a damaged file was set aside as ${path}`)
+      }
+    }),
+    networks,
+    configured: options.trustLan ?? [],
+    hasRun: existsSync(join(options.data, 'catalogue.db')),
+    clock,
+    onGranted: subnet => log.info(`the network ${subnet} is now trusted; see: p2pnode lan`),
+    onError: err => log.warn({ err }, 'trusted networks')
+  })
+  const access = new Access({
+    blocks,
+    lan,
+    runsP2pnode,
+    now,
+    originsOf: peer =>
+      host()
+        .getConnections(peerIdFromString(peer))
+        .flatMap(connection => (connection.status === 'open' ? networks.originOf(connection) : []))
+  })
+  const admits = ({ remotePeer, remoteAddr }: Connection): boolean =>
+    access.mayConnect(remotePeer.toString(), ipOf(remoteAddr))
+  blocks.onChange(() => {
+    for (const connection of host().getConnections())
+      if (!admits(connection)) connection.abort(new Error('the peer is blocked'))
+  })
+  const refresh = (): void => void lan.refresh()
+  let timer: NodeJS.Timeout | undefined
+  return {
+    access,
+    admits,
+    async start() {
+      await blocks.start()
+      await lan.start()
+      timer = setInterval(refresh, REFRESH_MS).unref()
+      host().addEventListener('connection:open', refresh)
+    },
+    async stop() {
+      clearInterval(timer)
+      host().removeEventListener('connection:open', refresh)
+      await lan.stop()
+    }
+  }
+}

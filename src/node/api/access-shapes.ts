@@ -1,0 +1,49 @@
+/**
+ * Blocks and trusted networks in the API.
+ */
+import * as z from 'zod'
+
+export const blockSchema = z
+  .object({
+    kind: z.enum(['peer', 'subnet', 'cid']),
+    target: z.string(),
+    /** The nickname of a peer when it was blocked. */
+    name: z.string().optional(),
+    /** Of a subnet: the peers that were connected from it. They are blocked at any address. */
+    peers: z.array(z.string()).optional(),
+    since: z.number()
+  })
+  .meta({ id: 'Block' })
+export type Block = z.infer<typeof blockSchema>
+
+export const lanSchema = z
+  .object({
+    networks: z.array(
+      z.object({
+        subnet: z.string(),
+        /** The hardware address of its router. */
+        gateway: z.string().nullable(),
+        isPresent: z.boolean(),
+        isTrusted: z.boolean(),
+        /** When it was trusted; absent for trust from `--trust-lan`. */
+        since: z.number().optional()
+      })
+    ),
+    /** What is withheld, and how to allow it. */
+    warnings: z.array(z.string())
+  })
+  .meta({ id: 'Lan' })
+export type Lan = z.infer<typeof lanSchema>
+
+/** Changes are durable when they resolve. All may throw NodeError. */
+export interface AccessApi {
+  blocks(): Block[]
+  /** @param target - a PeerId, the name of a known peer, an IP address, a subnet, a cid or a link */
+  block(target: string): Promise<Block>
+  unblock(target: string): Promise<Block>
+  lan(): Promise<Lan>
+  /** @param subnet - default: the private networks that this machine is on */
+  trustLan(subnet?: string): Promise<Lan>
+  /** @param subnet - default: the networks that this machine is on */
+  forgetLan(subnet?: string): Promise<Lan>
+}

@@ -1,0 +1,109 @@
+/**
+ * The part of the node's API that changes the access policy.
+ */
+import type { Clock, PeerKey } from '../../base/ports.ts'
+import { ContentError, readPasted } from '../../content/index.ts'
+import { WireError } from '../../wire/errors.ts'
+import { peerToBytes } from '../../wire/ids.ts'
+import type { AccessApi, Block, Lan } from '../api/access-shapes.ts'
+import { badInput, NodeError } from '../api/errors.ts'
+import type { Access } from './access.ts'
+import { inSubnets, parseSubnet } from './subnet.ts'
+
+export interface AccessRequestsPorts {
+  self: PeerKey
+  access: Access
+  connections(): Array<{ peer: PeerKey; ip: string | undefined }>
+  /** Peers whose entries are in the catalog. */
+  providers(): PeerKey[]
+  nicknameOf(peer: PeerKey): string | undefined
+  clock: Clock
+}
+
+type Named = Pick<Block, 'kind' | 'target' | 'name'>
+
+export class AccessRequests implements AccessApi {
+  readonly #ports: AccessRequestsPorts
+
+  constructor(ports: AccessRequestsPorts) {
+    this.#ports = ports
+  }
+
+  blocks(): Block[] {
+    return this.#ports.access.blocks.list()
+  }
+
+  async block(text: string): Promise<Block> {
+    const { self, access, connections, providers, nicknameOf, clock } = this.#ports
+    const known = [...connections().map(({ peer }) => peer), ...providers()].map(
+      (target): Named => ({ kind: 'peer', target, name: nicknameOf(target) })
+    )
+    const named = resolve(text, [...this.blocks(), ...known])
+    if (named === undefined)
+      throw badInput(
+        'target',
+        'expected a PeerId, a name from `p2pnode peers`, a subnet such as 192.168.1.0/24, or a cid'
+      )
+    if (named.target === self) throw badInput('target', 'a node cannot block itself')
+    const block = { ...named, since: clock.now() }
+    if (named.kind !== 'subnet') return await access.blocks.add(block)
+    const isInside = inSubnets([named.target])
+    const peers = new Set(
+      connections().flatMap(({ peer, ip }) => (ip !== undefined && isInside(ip) ? peer : []))
+    )
+    return await access.blocks.add({ ...block, peers: [...peers] })
+  }
+
+  async unblock(text: string): Promise<Block> {
+    const blocks = this.blocks()
+    const target = resolve(text, blocks)?.target
+    const block = blocks.find(each => each.target === target)
+    if (block !== undefined) return await this.#ports.access.blocks.remove(block)
+    throw new NodeError({
+      code: 'not-found',
+      message: `there is no block for ${target ?? 'that name'}; see: p2pnode blocks`
+    })
+  }
+
+  lan(): Promise<Lan> {
+    return this.#ports.access.lan.view()
+  }
+
+  async trustLan(subnet?: string): Promise<Lan> {
+    await this.#ports.access.lan.trust(subnet)
+    return await this.lan()
+  }
+
+  async forgetLan(subnet?: string): Promise<Lan> {
+    await this.#ports.access.lan.forget(subnet)
+    return await this.lan()
+  }
+}
+
+/** Nicknames come last, because peers choose them. @throws NodeError `conflict` for an ambiguous name */
+function resolve(typed: string, known: readonly Named[]): Named | undefined {
+  const text = typed.trim()
+  const subnet = parseSubnet(text)
+  if (subnet !== undefined) return { kind: 'subnet', target: subnet }
+  const id = text.replace(/^\/(.*\/)?p2p\//, '')
+  if (parsed(() => peerToBytes(id)))
+    return known.find(({ target }) => target === id) ?? { kind: 'peer', target: id }
+  const cid = parsed(() => readPasted(text.replace(/^p2pe:/i, 'p2p:')).cid)
+  if (cid !== undefined) return { kind: 'cid', target: cid }
+  const [, nickname = text, tail = ''] = /^(.*)~(\w+)$/.exec(text) ?? []
+  const matches = known.filter(
+    ({ kind, target, name = '' }) => kind === 'peer' && name === nickname && target.endsWith(tail)
+  )
+  if (new Set(matches.map(({ target }) => target)).size > 1)
+    throw new NodeError({ code: 'conflict', message: `several peers are called ${text}: use the PeerId` })
+  return text === '' ? undefined : matches[0]
+}
+
+function parsed<T>(parse: () => T): T | undefined {
+  try {
+    return parse()
+  } catch (error) {
+    if (error instanceof WireError || error instanceof ContentError) return undefined
+    throw error
+  }
+}

@@ -1,0 +1,105 @@
+/**
+ * The access policy: which peers may connect, fetch, store and relay. Quotas and the roles of accounts are decided elsewhere.
+ */
+import type { PeerKey } from '../../base/ports.ts'
+import type { Audience } from '../api/api.ts'
+import type { Blocks } from './blocks.ts'
+import type { LanTrust, LocalNetwork } from './lan-trust.ts'
+import { StrikeList } from './strike-list.ts'
+
+/** Where one connection comes from. */
+export interface Origin {
+  /** Undefined over a relay. */
+  ip: string | undefined
+  /** Empty if it is not local. Several if the address is ambiguous. */
+  networks: 'this-machine' | LocalNetwork[]
+}
+
+export interface Standing {
+  peer: PeerKey
+  isBlocked: boolean
+  /** Undefined for a peer that is not on a local network. */
+  lan: 'trusted' | 'untrusted' | undefined
+}
+
+export function allows(audience: Audience, { peer, isBlocked, lan }: Standing): boolean {
+  if (isBlocked) return false
+  return audience === 'all' || (audience === 'lan' ? lan === 'trusted' : audience.includes(peer))
+}
+
+export interface AccessPorts {
+  blocks: Blocks
+  lan: LanTrust
+  /** Of its open connections. */
+  originsOf(peer: PeerKey): Origin[]
+  runsP2pnode(peer: PeerKey): boolean
+  /** The clock of the strikes, ms. */
+  now(): number
+}
+
+export class Access {
+  readonly blocks: Blocks
+  readonly lan: LanTrust
+  readonly strikes = new StrikeList()
+  /** Peers that the owner named with `--bootstrap`, `--pledge-for` or `connect`. */
+  readonly named = new Set<PeerKey>()
+  /** Peers that the owner has disconnected, and not connected since. */
+  readonly shunned = new Set<PeerKey>()
+  readonly #ports: AccessPorts
+
+  constructor(ports: AccessPorts) {
+    this.#ports = ports
+    this.blocks = ports.blocks
+    this.lan = ports.lan
+  }
+
+  standing(peer: PeerKey): Standing {
+    const local = this.#ports
+      .originsOf(peer)
+      .filter(({ networks }) => networks === 'this-machine' || networks.length > 0)
+    const isTrusted = local.some(
+      ({ ip, networks }) =>
+        networks === 'this-machine' || networks.every(network => this.lan.isTrusted(network, ip))
+    )
+    return {
+      peer,
+      isBlocked: this.isBlocked(peer),
+      lan: isTrusted ? 'trusted' : local.length > 0 ? 'untrusted' : undefined
+    }
+  }
+
+  allows(audience: Audience, peer: PeerKey): boolean {
+    return allows(audience, this.standing(peer))
+  }
+
+  /** @param id - a PeerId or a cid */
+  isBlocked(id: string): boolean {
+    return this.blocks.has(id)
+  }
+
+  /** Whether an offer is left out of searches and lists, whoever reported it. */
+  isHidden({ provider, cid }: { provider: PeerKey; cid: string }): boolean {
+    return this.isBlocked(provider) || this.isBlocked(cid)
+  }
+
+  mayConnect(peer: PeerKey, ip?: string): boolean {
+    if (ip !== undefined && this.blocks.hasIp(ip)) return false
+    return !this.isBlocked(peer) && !this.strikes.isOut(peer, this.#ports.now())
+  }
+
+  /** Whether a peer may be chosen to keep copies. */
+  mayHold(peer: PeerKey): boolean {
+    const { isBlocked, lan } = this.standing(peer)
+    return !isBlocked && (lan !== 'untrusted' || this.named.has(peer))
+  }
+
+  mayRelay(peer: PeerKey): boolean {
+    return this.mayConnect(peer) && this.#ports.runsP2pnode(peer)
+  }
+
+  /** Called when blocks or trust have changed, so that running work can be checked again. */
+  onChange(listener: () => void): void {
+    this.blocks.onChange(listener)
+    this.lan.onChange(listener)
+  }
+}

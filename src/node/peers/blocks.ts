@@ -1,0 +1,84 @@
+/**
+ * The peers, subnets and cids that the owner has blocked.
+ */
+import type { Block } from '../api/access-shapes.ts'
+import { badInput } from '../api/errors.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
+import { inSubnets } from './subnet.ts'
+
+/** The list is rewritten on every change. */
+const MAX_BLOCKS = 2_000
+
+export interface BlockStore {
+  load(): Promise<Block[]>
+  /** Durable when it resolves. @throws NodeError `disk` */
+  save(blocks: Block[]): Promise<void>
+}
+
+export class Blocks {
+  readonly #store: BlockStore
+  readonly #changes = new TaskLanes<'list'>(1)
+  readonly #listeners: Array<(block: Block) => void> = []
+  #list: Block[] = []
+  #ids = new Set<string>()
+  #hasIp = inSubnets([])
+
+  constructor(store: BlockStore) {
+    this.#store = store
+  }
+
+  async start(): Promise<void> {
+    this.#use(await this.#store.load())
+  }
+
+  list(): Block[] {
+    return [...this.#list]
+  }
+
+  /** @param id - a PeerId or a cid */
+  has(id: string): boolean {
+    return this.#ids.has(id)
+  }
+
+  hasIp(ip: string): boolean {
+    return this.#hasIp(ip)
+  }
+
+  /** Called after a block was added or removed. */
+  onChange(listener: (block: Block) => void): void {
+    this.#listeners.push(listener)
+  }
+
+  /** @returns the earlier block of the same target, if there is one */
+  add(block: Block): Promise<Block> {
+    return this.#changes.run('list', async () => {
+      const earlier = this.#list.find(({ target }) => target === block.target)
+      if (earlier !== undefined) return earlier
+      if (this.#list.length >= MAX_BLOCKS)
+        throw badInput('target', `the limit of ${MAX_BLOCKS} blocks is reached; unblock something first`)
+      return await this.#commit([...this.#list, block], block)
+    })
+  }
+
+  remove(block: Block): Promise<Block> {
+    return this.#changes.run('list', () =>
+      this.#commit(
+        this.#list.filter(each => each !== block),
+        block
+      )
+    )
+  }
+
+  async #commit(list: Block[], changed: Block): Promise<Block> {
+    await this.#store.save(list)
+    this.#use(list)
+    for (const listener of this.#listeners) listener(changed)
+    return changed
+  }
+
+  #use(list: Block[]): void {
+    this.#list = list
+    this.#ids = new Set(list.flatMap(({ target, peers = [] }) => [target, ...peers]))
+    this.#hasIp = inSubnets(list.flatMap(({ kind, target }) => (kind === 'subnet' ? target : [])))
+  }
+}

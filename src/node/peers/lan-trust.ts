@@ -1,0 +1,254 @@
+/**
+ * The local networks that the owner trusts. This prevents accidents; it is not authentication.
+ */
+import type { Clock } from '../../base/ports.ts'
+import type { Lan } from '../api/access-shapes.ts'
+import { badInput, NodeError } from '../api/errors.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
+import { containsSubnet, parseSubnet } from './subnet.ts'
+
+/** A network that this machine is on. */
+export interface LocalNetwork {
+  subnet: string
+  /** `public` applies to IPv4 only: homes have public IPv6 addresses. */
+  scope: 'private' | 'public' | 'link-local'
+  /** The hardware address of the default gateway, if it is on this network and known. */
+  gateway: string | null
+  /** All hardware addresses known on it. A router is still recognised here when a VPN takes the default route. */
+  neighbours: readonly string[]
+}
+
+export interface SavedTrust {
+  /** The one implicit grant has been made, or the owner has chosen. */
+  isDecided: boolean
+  networks: Array<{
+    subnet: string
+    gateway: string | null
+    since: number
+    isInherited?: boolean | undefined
+  }>
+}
+
+export interface LanTrustPorts {
+  /** `load` returns undefined if nothing was ever saved. */
+  store: { load(): Promise<SavedTrust | undefined>; save(trust: SavedTrust): Promise<void> }
+  networks: {
+    list(): LocalNetwork[]
+    /** Looks the hardware addresses up again. Never rejects. */
+    refresh(): Promise<void>
+    hasPeers(network: LocalNetwork): boolean
+  }
+  /** `--trust-lan`: subnets, or `any`. They are not saved. */
+  configured: readonly string[]
+  /** A node has run in this data folder before. */
+  hasRun: boolean
+  clock: Clock
+  onGranted(subnet: string): void
+  onError(error: unknown): void
+}
+
+export class LanTrust {
+  readonly #ports: LanTrustPorts
+  readonly #configured: string[]
+  readonly #changes = new TaskLanes<'trust'>(1)
+  readonly #listeners: Array<() => void> = []
+  #saved: SavedTrust = { isDecided: false, networks: [] }
+  /** During the first start of a data folder from a release that trusted every LAN. */
+  #isUpgrading = false
+  #isUsed = false
+  #lastTrusted = ''
+
+  /** @throws NodeError `bad-input` */
+  constructor(ports: LanTrustPorts) {
+    this.#ports = ports
+    this.#configured = ports.configured.flatMap(text =>
+      text === 'any' ? ['0.0.0.0/0', '::/0'] : checked(text)
+    )
+  }
+
+  async start(): Promise<void> {
+    const { store, hasRun, onError } = this.#ports
+    const saved = await store.load()
+    this.#saved = saved ?? this.#saved
+    this.#isUpgrading = saved === undefined && hasRun
+    if (saved === undefined && !hasRun) await store.save(this.#saved).catch(onError)
+  }
+
+  /** Call when all features have loaded their state. */
+  async endUpgrade(): Promise<void> {
+    if (this.#isUpgrading) await this.#ports.store.save(this.#saved).catch(this.#ports.onError)
+    this.#isUpgrading = false
+  }
+
+  async stop(): Promise<void> {
+    await this.#changes.idle()
+  }
+
+  /** @param ip - of a peer on the network; `--trust-lan` may name only a part of it */
+  isTrusted(network: LocalNetwork, ip?: string): boolean {
+    const inner = (ip && parseSubnet(ip)) ?? network.subnet
+    return (
+      this.#configured.some(
+        subnet => containsSubnet(subnet, network.subnet) || containsSubnet(subnet, inner)
+      ) || this.#saved.networks.some(saved => isSame(saved, network))
+    )
+  }
+
+  onChange(listener: () => void): void {
+    this.#listeners.push(listener)
+  }
+
+  /** A feature depends on the LAN. The first time in a data folder, the present private networks become trusted. Never rejects. */
+  async use(): Promise<void> {
+    if (this.#isUsed && this.#saved.isDecided) return
+    this.#isUsed = true
+    await this.#change(present => {
+      if (this.#saved.isDecided) return undefined
+      if (this.#configured.length > 0) return []
+      const granted = withoutStrayLinks(present).filter(
+        ({ scope }) => scope !== 'public' || this.#isUpgrading
+      )
+      for (const { subnet } of granted) this.#ports.onGranted(subnet)
+      return granted.map(network => ({ ...this.#record(network), isInherited: network.scope === 'public' }))
+    }).catch(this.#ports.onError)
+  }
+
+  /** Notices a move to another network, and binds trusted networks to gateways that were unknown. Never rejects. */
+  async refresh(): Promise<void> {
+    if (this.#saved.networks.length === 0 || this.#changes.isBusy('trust')) return
+    await this.#change(present => {
+      const bound = this.#saved.networks.map(saved => {
+        const gateway = present.find(network => isSame(saved, network))?.gateway
+        return saved.gateway === null && gateway ? { ...saved, gateway } : saved
+      })
+      return bound.every(each => this.#saved.networks.includes(each)) ? undefined : bound
+    }).catch(this.#ports.onError)
+  }
+
+  async trust(text?: string): Promise<void> {
+    await this.#change(present => {
+      const chosen =
+        text === undefined
+          ? withoutStrayLinks(present).filter(({ scope }) => scope !== 'public')
+          : present.filter(({ subnet }) => containsSubnet(checked(text), subnet))
+      if (chosen.length === 0) {
+        const which = text === undefined ? 'a private network' : checked(text)
+        throw badInput('subnet', `this machine is not on ${which}; name a subnet from: p2pnode lan ls`)
+      }
+      const others = this.#saved.networks.filter(saved => !chosen.some(network => isSame(saved, network)))
+      return [...others, ...chosen.map(network => this.#record(network))]
+    })
+  }
+
+  async forget(text?: string): Promise<void> {
+    await this.#change(present => {
+      const subnets = text === undefined ? present.map(({ subnet }) => subnet) : [checked(text)]
+      const fixed = subnets.find(subnet =>
+        this.#configured.some(each => containsSubnet(each, subnet) || containsSubnet(subnet, each))
+      )
+      if (fixed !== undefined)
+        throw new NodeError({
+          code: 'conflict',
+          message: `${fixed} is trusted by --trust-lan; restart the node without it`
+        })
+      const kept = this.#saved.networks.filter(saved =>
+        text === undefined
+          ? !present.some(network => isSame(saved, network))
+          : !containsSubnet(checked(text), saved.subnet)
+      )
+      if (text !== undefined && kept.length === this.#saved.networks.length)
+        throw new NodeError({
+          code: 'not-found',
+          message: `${text} is not a trusted network; see: p2pnode lan ls`
+        })
+      return kept
+    })
+  }
+
+  async view(): Promise<Lan> {
+    await this.#ports.networks.refresh()
+    const present = this.#ports.networks.list()
+    const absent = this.#saved.networks.filter(saved => !present.some(network => isSame(saved, network)))
+    return {
+      networks: [
+        ...present.map(network => ({
+          subnet: network.subnet,
+          gateway: network.gateway,
+          since: this.#saved.networks.find(saved => isSame(saved, network))?.since,
+          isPresent: true,
+          isTrusted: this.isTrusted(network)
+        })),
+        ...absent.map(({ subnet, gateway, since }) => ({
+          subnet,
+          gateway,
+          since,
+          isPresent: false,
+          isTrusted: true
+        }))
+      ],
+      warnings: this.warnings()
+    }
+  }
+
+  warnings(): string[] {
+    if (!this.#isUsed) return []
+    const { networks } = this.#ports
+    const present = networks.list()
+    const untrusted = present.filter(network => !this.isTrusted(network))
+    // Bridges of containers come and go, and deserve no warning while they are idle.
+    const withheld = untrusted.filter(
+      network => untrusted.length === present.length || network.gateway !== null || networks.hasPeers(network)
+    )
+    return [
+      ...withheld.map(
+        ({ subnet }) =>
+          `the network ${subnet} is not trusted: its peers get no LAN shares, no space pledged to the LAN, and no copies; to allow this: p2pnode lan trust ${subnet}`
+      ),
+      ...this.#saved.networks.flatMap(({ subnet, isInherited }) =>
+        isInherited
+          ? `the public network ${subnet} is trusted as a LAN and may contain strangers; choose: p2pnode lan forget ${subnet}, or p2pnode lan trust ${subnet}`
+          : []
+      )
+    ]
+  }
+
+  #record({ subnet, gateway }: LocalNetwork): SavedTrust['networks'][number] {
+    return { subnet, gateway, since: this.#ports.clock.now() }
+  }
+
+  /** @param decide - returns the new list, or undefined to keep it */
+  #change(decide: (present: LocalNetwork[]) => SavedTrust['networks'] | undefined): Promise<void> {
+    return this.#changes.run('trust', async () => {
+      await this.#ports.networks.refresh()
+      const present = this.#ports.networks.list()
+      const networks = decide(present)
+      if (networks !== undefined) {
+        await this.#ports.store.save({ isDecided: true, networks })
+        this.#saved = { isDecided: true, networks }
+      }
+      const trusted = present.flatMap(network => (this.isTrusted(network) ? network.subnet : [])).join()
+      if (trusted !== this.#lastTrusted || networks !== undefined)
+        for (const listener of this.#listeners) listener()
+      this.#lastTrusted = trusted
+    })
+  }
+}
+
+function isSame(
+  { subnet, gateway }: Pick<LocalNetwork, 'subnet' | 'gateway'>,
+  network: LocalNetwork
+): boolean {
+  return subnet === network.subnet && (gateway === null || network.neighbours.includes(gateway))
+}
+
+/** Link-local networks all look alike, so they count only where there is nothing else. */
+function withoutStrayLinks(networks: LocalNetwork[]): LocalNetwork[] {
+  const routed = networks.filter(({ scope }) => scope !== 'link-local')
+  return routed.length > 0 ? routed : networks
+}
+
+function checked(text: string): string {
+  const subnet = parseSubnet(text)
+  if (subnet === undefined) throw badInput('subnet', `${text} is not a subnet, such as 192.168.1.0/24`)
+  return subnet
+}

@@ -1,0 +1,158 @@
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { multiaddr } from '@multiformats/multiaddr'
+import { Protocols } from '../../src/adapters/libp2p/protocols.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { HostileHost } from '../support/hostile-host.ts'
+import { type BackupNode, BackupNodes, FAST, HOLDER, WITHIN } from './backup-nodes.ts'
+
+const SLOW = { rates: { upload: 20_000 } }
+
+describe('blocking and withdrawing', () => {
+  let net: BackupNodes
+
+  beforeEach(async () => {
+    net = await BackupNodes.create()
+  })
+
+  afterEach(async () => await net[Symbol.asyncDispose]())
+
+  async function share(node: BackupNode, name: string, content?: Uint8Array) {
+    const path = name.endsWith('/') ? net.path(name) : await net.write(name, content)
+    assert.equal((await node.cli('share', path, '--wait')).code, 0)
+    return await node.link(path)
+  }
+
+  async function found(node: BackupNode, text: string) {
+    const searches = await Promise.all([node.search(text), node.search({ text, strategy: 'flood' })])
+    return [...new Set(searches.flatMap(({ hits }) => hits.map(({ name }) => name)))].sort()
+  }
+
+  it('disconnects a blocked peer and hides what others forward of it, also after a restart', async () => {
+    const [hub, eve] = [await net.start('hub'), await net.start('eve')]
+    let ana = await net.start('ana')
+    await share(eve, 'spam one.txt')
+    await eventually(async () => (await ana.status()).catalogue.entries === 1, WITHIN)
+    for (const _ of [1, 2]) assert.match((await ana.cli('block', 'eve')).out, /blocked peer 12D3\w+ \(eve\)/)
+    assert.deepEqual(
+      (await ana.peers()).map(({ peerId }) => peerId),
+      [hub.peerId]
+    )
+    assert.deepEqual(await found(ana, 'spam'), [])
+    await ana.kill()
+    ana = await net.start('ana', {}, [hub])
+    await ana.addWant('spam')
+    await assert.rejects(eve.connect(ana.address))
+    await assert.rejects(ana.connect(eve.address), /it is blocked/)
+    await share(eve, 'spam two.txt')
+    await eventually(async () => (await hub.status()).catalogue.entries === 2, WITHIN)
+    assert.deepEqual(await found(ana, 'spam'), [])
+    assert.equal((await ana.wants())[0]?.count, 0)
+    assert.equal(JSON.parse((await ana.cli('blocks', '--json')).out).blocks.length, 1)
+    assert.equal((await ana.cli('unblock', 'eve')).code, 0)
+    assert.deepEqual(await found(ana, 'spam'), ['spam one.txt', 'spam two.txt'])
+    await eve.connect(ana.address)
+  })
+
+  it('serves no protocol to a blocked subnet, and does not dial it', async () => {
+    const ana = await net.start('ana', { ...HOLDER, dht: true })
+    await using before = await HostileHost.start()
+    const { remotePeer } = await before.connect(ana.address)
+    const protocols = await eventually(async () => {
+      const known = await before.host.peerStore.get(remotePeer)
+      assert.ok(known.protocols.length > 10)
+      return known.protocols
+    }, WITHIN)
+    assert.match((await ana.cli('block', '127.1.2.3/8')).out, /127.0.0.0\/8/)
+    await eventually(() => !before.isConnected(), WITHIN)
+    await using newcomer = await HostileHost.start()
+    for (const protocol of protocols)
+      await assert.rejects(newcomer.host.dialProtocol(multiaddr(ana.address), protocol), protocol)
+    await assert.rejects(ana.connect(newcomer.address), /it is blocked/)
+    assert.equal((await ana.cli('unblock', '127.0.0.0/8')).code, 0)
+    await before.connect(ana.address)
+  })
+
+  it('resets and logs a stream on a connection that is no longer admitted', async () => {
+    await using server = await HostileHost.start()
+    await using client = await HostileHost.start()
+    const failures: string[] = []
+    const protocols = new Protocols({
+      host: server.host,
+      admits: () => false,
+      onFailure: ({ protocol }) => failures.push(protocol)
+    })
+    await protocols.handle({ id: '/test', maxStreams: 1, maxFrameBytes: 9 }, frames => frames.close())
+    await client.connect(server.address)
+    assert.equal(
+      await client.open('/test').then(
+        ({ ended }) => ended,
+        () => 'reset'
+      ),
+      'reset'
+    )
+    assert.deepEqual(failures, ['/test'])
+  })
+
+  it('neither shows, fetches, serves nor stores a blocked cid', async () => {
+    const [ana, ben] = [await net.start('ana', HOLDER), await net.start('ben')]
+    await net.write('album/good.txt')
+    const bad = await net.write('album/bad.txt')
+    const album = await share(ben, 'album/')
+    const own = await share(ana, 'mistake.txt')
+    for (const { link } of [await ben.link(bad), own]) assert.equal((await ana.cli('block', link)).code, 0)
+    assert.deepEqual(await found(ana, 'txt'), ['good.txt'])
+    assert.doesNotMatch((await ana.cli('browse', 'ben')).out, /bad.txt/)
+    await assert.rejects(ana.get({ target: (await ben.link(bad)).link }), /bad.txt is blocked/)
+    await assert.rejects(ana.get({ target: album.link }), /1 of 2 files.*bad.txt is blocked/)
+    assert.equal((await ben.put({ path: bad, replicas: 1 })).state, 'short')
+    await assert.rejects(ben.get({ target: own.link, timeoutMs: 500 }), /not shared with you/)
+    await eventually(async () => (await found(ben, 'mistake')).length === 0, WITHIN)
+    assert.equal((await ana.cli('unblock', own.link)).code, 0)
+    assert.deepEqual(await found(ben, 'mistake'), ['mistake.txt'])
+    await ben.get({ target: own.link })
+  })
+
+  it('refuses copies of a blocked author that another holder offers', async () => {
+    const ben = await net.start('ben', { ...HOLDER, ...FAST })
+    const eve = await net.start('eve')
+    await eve.backUp(await net.write('spam.txt'))
+    await eve.kill()
+    const ana = await net.start('ana', HOLDER)
+    await ana.api.access.block(eve.peerId)
+    assert.deepEqual((await ben.handOver({})).missing, ['spam.txt'])
+    assert.deepEqual(ana.held(), [])
+  })
+
+  for (const action of ['unshare', 'block the peer', 'block the cid'])
+    it(`ends a running upload in the middle of a block: ${action}`, async () => {
+      const [ana, ben] = [await net.start('ana', SLOW), await net.start('ben')]
+      const { link } = await share(ana, 'film.bin', randomBytes(3_000_000))
+      const getting = assert.rejects(ben.get({ target: link, timeoutMs: 1_000 }))
+      await eventually(async () => (await ben.downloads())[0]?.sources[0]?.state === 'active', WITHIN)
+      await (action === 'unshare'
+        ? ana.cli(action, net.path('film.bin'))
+        : ana.cli('block', action.endsWith('peer') ? 'ben' : link))
+      await getting
+      assert.equal((await ben.downloads())[0]?.bytesDone, 0)
+    })
+
+  it('ends a running download of a blocked cid', async () => {
+    const [ana, ben] = [await net.start('ana', SLOW), await net.start('ben')]
+    const { link } = await share(ana, 'film.bin', randomBytes(3_000_000))
+    const getting = assert.rejects(ben.get({ target: link }), /is blocked/)
+    await eventually(async () => (await ben.downloads())[0]?.sources[0]?.state === 'active', WITHIN)
+    await ben.cli('block', link)
+    await getting
+  })
+
+  it('refuses unknown targets, and does not start with a damaged list', async () => {
+    const ana = await net.start('ana')
+    for (const target of ['nobody', '10.0.0.0/33', ' ', ana.peerId])
+      assert.equal((await ana.cli('block', target)).code, 2, target)
+    assert.match((await ana.cli('unblock', '10.0.0.1')).err, /no block for 10.0.0.1/)
+    await ana.kill()
+    await net.write('ana/data/blocks.json', '[{"ki')
+    for (const _ of [1, 2]) await assert.rejects(net.start('ana'), /blocks.json is damaged/)
+  })
+})

@@ -1,0 +1,79 @@
+import assert from 'node:assert/strict'
+import { rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
+import { perTest } from '../support/per-test.ts'
+import { HOLDER, WITHIN } from './backup-nodes.ts'
+import { findOneAnother, ifLan, LanNodes, skipWithoutLan } from './lan-nodes.ts'
+
+describe(`trusted networks${ifLan}`, function () {
+  this.timeout(120_000)
+  const test = perTest()
+  let files = 0
+  skipWithoutLan()
+
+  async function newFile({ folder }: ProcessNode) {
+    const path = join(folder, `plan${++files}.txt`)
+    await writeFile(path, path)
+    return path
+  }
+
+  /** Whether the guest can read a LAN share, use the pledge, and become a holder. */
+  async function rights(owner: ProcessNode, guest: ProcessNode) {
+    const path = await newFile(owner)
+    await owner.share(path, { to: 'lan' })
+    const { link } = await eventually(() => owner.link(path), WITHIN)
+    const isKept = async (author: ProcessNode) =>
+      (await author.put({ path: await newFile(author), replicas: 1 })).state === 'safe'
+    const reads = await guest.get({ target: link, timeoutMs: 2_000 }).then(
+      () => true,
+      () => false
+    )
+    return [reads, await isKept(guest), await isKept(owner)]
+  }
+
+  const warnings = async (node: ProcessNode) => (await node.status()).warnings.join('\n')
+
+  it('trusts the first private network, and withholds everything behind another router with the same subnet', async () => {
+    const net = test.use(await LanNodes.create())
+    await net.lan.ip(0, 'route', 'add', 'default', 'via', '10.77.0.2')
+    const [owner, guest] = await Promise.all([net.start(0, HOLDER), net.start(1, HOLDER)])
+    await findOneAnother(owner, guest)
+    assert.match(owner.run.stderr, /10.77.0.0\/24 is now trusted/)
+    assert.deepEqual(await rights(owner, guest), [true, true, true])
+    await net.lan.ip(1, 'link', 'set', 'eth0', 'address', '02:00:00:00:ca:fe')
+    await net.lan.ip(0, 'neighbour', 'flush', 'all')
+    assert.match(JSON.stringify((await owner.cli('lan')).objects), /"isPresent":true,"isTrusted":false/)
+    assert.match(await warnings(owner), /p2pnode lan trust 10.77.0.0\/24/)
+    assert.deepEqual(await rights(owner, guest), [false, false, false])
+    assert.equal((await owner.cli('lan', 'trust')).code, 0)
+    assert.deepEqual(await rights(owner, guest), [true, true, true])
+    assert.equal((await owner.cli('lan', 'forget')).code, 0)
+    await owner.connect(guest.address)
+    assert.deepEqual(await rights(owner, guest), [false, false, true], 'a named peer may hold copies')
+  })
+
+  it('trusts a public subnet only on request or after an upgrade, and nothing after damage', async () => {
+    const net = test.use(await LanNodes.create({ addresses: host => [`11.77.0.${host + 1}/24`] }))
+    let [owner, guest] = await Promise.all([
+      net.start(0, HOLDER),
+      net.start(1, { ...HOLDER, trustLan: ['any'] })
+    ])
+    await findOneAnother(owner, guest)
+    assert.deepEqual(await rights(owner, guest), [false, false, false])
+    const saved = join(owner.folder, 'data/networks.json')
+    await owner.stop()
+    // Earlier releases have no such file.
+    await rm(saved)
+    owner = await net.start(0, HOLDER)
+    await findOneAnother(owner, guest)
+    assert.match(await warnings(owner), /public network 11.77.0.0\/24 is trusted/)
+    assert.deepEqual(await rights(owner, guest), [true, true, true])
+    await writeFile(saved, '{"isDe')
+    for (const _ of [1, 2]) {
+      await owner.kill()
+      owner = await net.start(0, HOLDER)
+      assert.match(await warnings(owner), /11.77.0.0\/24 is not trusted/)
+    }
+  })
+})
