@@ -2,10 +2,10 @@
  * The page in Chromium, as somebody uses it, on real nodes.
  */
 import assert from 'node:assert/strict'
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { homedir, tmpdir } from 'node:os'
 import { join, sep } from 'node:path'
-import type { Browser, Page } from 'playwright-core'
+import type { Browser, Locator, Page } from 'playwright-core'
 import { eventually, line, type ProcessNode, ProgramRun, runCli, Testnet } from '../../src/testnet/index.ts'
 import { findChromium, launchChromium } from '../support/chromium.ts'
 import { freePort } from '../support/free-port.ts'
@@ -59,9 +59,9 @@ describe('the page', () => {
   }
 
   /** Whatever a script of others does ends the test. */
-  const open = async (node: ProcessNode): Promise<{ page: Page; faults: string[] }> => {
+  const open = async (node: ProcessNode, locale = 'en-GB'): Promise<{ page: Page; faults: string[] }> => {
     const faults: string[] = []
-    const page = test.use(await browser.newPage({ locale: 'en-GB' }))
+    const page = test.use(await browser.newPage({ locale }))
     page.on('dialog', dialog => void dialog.dismiss().finally(() => faults.push(dialog.message())))
     page.on('pageerror', error => faults.push(error.message))
     page.on('console', message => message.type() === 'error' && faults.push(message.text()))
@@ -70,7 +70,40 @@ describe('the page', () => {
     return { page, faults }
   }
 
-  it('opens by its code alone, finds a file, shows it and fetches it', async () => {
+  /** Moves the open folder picker from the home folder to `path`. */
+  const navigate = async (page: Page, verb: string, path: string): Promise<void> => {
+    const picker = page.getByRole('dialog')
+    for (const folder of homedir().split(sep).filter(Boolean).reverse()) {
+      await picker.getByRole('button', { name: `${verb} ${folder}` }).waitFor()
+      await picker.getByRole('button', { name: '↑ Up' }).click()
+    }
+    for (const name of path.split(sep).filter(Boolean))
+      await picker
+        .locator('.files')
+        .getByRole('button')
+        .filter({ has: page.getByText(name, { exact: true }) })
+        .click()
+  }
+
+  /** Each file contains its name. */
+  const drop = async (target: Locator, ...names: string[]): Promise<void> => {
+    const dataTransfer = await target.page().evaluateHandle(`(() => {
+      const dropped = new DataTransfer()
+      for (const name of ${JSON.stringify(names)}) dropped.items.add(new File([name], name))
+      return dropped
+    })()`)
+    await target.dispatchEvent('drop', { dataTransfer })
+  }
+
+  const shareWith = async (page: Page, audience: string): Promise<void> => {
+    await page.getByRole('radio', { name: audience }).check()
+    await page.getByRole('button', { name: 'Share', exact: true }).click()
+  }
+
+  const audienceOf = async (name: string): Promise<unknown> =>
+    (await sharer.shares()).find(each => each.name === name)?.to
+
+  it('opens by its code alone, previews a file without keeping or sharing it, and fetches another', async () => {
     await share(sharer, 'Lakes', { 'lake.txt': 'cold and <b>clear</b>', 'shore.txt': 'warm' })
     const { page, faults } = await open(getter)
     await page.getByText(/^node0 shares \d files? with you\.$/).waitFor()
@@ -86,6 +119,8 @@ describe('the page', () => {
     await page.getByRole('button', { name: 'Get shore.txt' }).click()
     await page.getByText('You have it').first().waitFor()
     assert.equal(await readFile(join(getter.folder, 'downloads/shore.txt'), 'utf8'), 'warm')
+    assert.deepEqual(await readdir(join(getter.folder, 'downloads')), ['shore.txt'])
+    assert.doesNotMatch(JSON.stringify([await getter.shares(), await getter.downloads()]), /lake\.txt/)
     assert.deepEqual(faults, [])
 
     const plain = test.use(await browser.newPage())
@@ -136,16 +171,7 @@ describe('the page', () => {
     await sending.mouse.click(5, 5)
     await picker.waitFor({ state: 'detached' })
     await choose.click()
-    for (const folder of homedir().split(sep).filter(Boolean).reverse()) {
-      await picker.getByRole('button', { name: `Hand over ${folder}` }).waitFor()
-      await picker.getByRole('button', { name: 'Up' }).click()
-    }
-    for (const name of path.split(sep).filter(Boolean))
-      await picker
-        .locator('.files')
-        .getByRole('button')
-        .filter({ has: sending.getByText(name, { exact: true }) })
-        .click()
+    await navigate(sending, 'Hand over', path)
     await picker.getByRole('button', { name: 'Hand over mail' }).click()
     await sending.getByText('mail/.env').waitFor()
     const code = (await sending.locator('.spoken').textContent()) ?? ''
@@ -159,18 +185,53 @@ describe('the page', () => {
     assert.equal(await readFile(join(getter.folder, 'downloads/mail/letter.txt'), 'utf8'), 'dear friend')
   }).timeout(120_000)
 
-  it('shares what is dropped on it', async () => {
+  it('asks before it shares a drop, lists each item, and keeps a withdrawn one withdrawn', async () => {
     const { page } = await open(sharer)
-    await page.getByText('Find a file that others share').waitFor()
-    const dataTransfer = await page.evaluateHandle(`(() => {
-      const dropped = new DataTransfer()
-      dropped.items.add(new File(['from a browser'], 'postcard.txt'))
-      return dropped
-    })()`)
-    await page.dispatchEvent('body', 'drop', { dataTransfer })
-    await page.getByText('1 file copied and shared.').waitFor()
-    const isFound = async (): Promise<boolean> => (await getter.search('postcard')).hits.length === 1
-    await eventually(isFound, { within: WITHIN_MS, what: 'others find it' })
+    page.removeAllListeners('dialog').on('dialog', dialog => void dialog.accept())
+    await page.getByRole('link', { name: 'My shares' }).click()
+    await drop(page.locator('.mine-here'), 'postcard.txt', 'payslip.txt')
+    await page.getByText('Who may see postcard.txt and 1 more?').waitFor()
+    assert.ok(await page.getByRole('button', { name: 'Share', exact: true }).isDisabled())
+    assert.equal(await audienceOf('postcard.txt'), undefined)
+    await shareWith(page, 'Seen by everyone')
+    await page.getByText('2 files copied and shared.').waitFor()
+    await page.getByLabel('Who sees it: postcard.txt').selectOption('lan')
+    await page.getByRole('button', { name: 'Stop sharing: payslip.txt' }).click()
+    await page.getByText('payslip.txt').waitFor({ state: 'detached' })
+
+    await drop(page.locator('.mine-here'), 'fish.txt')
+    await shareWith(page, 'Seen by everyone')
+    await eventually(async () => (await getter.search('fish')).hits.length === 1, { within: WITHIN_MS })
+    assert.deepEqual([await audienceOf('postcard.txt'), await audienceOf('payslip.txt')], ['lan', undefined])
+  }).timeout(120_000)
+
+  it('sends what is dropped on the send area, shares none of it, and deletes its copy', async () => {
+    const { page } = await open(sharer, 'es-ES')
+    await page.getByRole('button', { name: /^node0/ }).waitFor()
+    await drop(page.getByRole('button', { name: 'Elegir un archivo' }), 'passport.txt')
+    const target = (await page.locator('.spoken').textContent()) ?? ''
+    await page.getByText('Solo para quien tenga su código.').waitFor()
+    const [listed] = (await sharer.cli('shares')).objects
+    assert.partialDeepStrictEqual(listed, { sends: [{ name: 'passport.txt' }] })
+    assert.deepEqual((await getter.search('passport')).hits, [])
+    assert.equal(await readFile((await getter.get({ target })).path, 'utf8'), 'passport.txt')
+    const isDeleted = async (): Promise<boolean> =>
+      (await readdir(join(sharer.folder, 'downloads'))).every(name => name === 'dropped')
+    await eventually(isDeleted, { within: WITHIN_MS })
+  }).timeout(120_000)
+
+  it('asks for the audience of a folder before it shares it', async () => {
+    const path = join(sharer.folder, 'Taxes')
+    await mkdir(path)
+    const { page } = await open(sharer)
+    await page.getByRole('button', { name: 'Choose a folder' }).click()
+    await navigate(page, 'Share', path)
+    await page.getByRole('button', { name: 'Share Taxes' }).click()
+    await page.getByText('Who may see Taxes?').waitFor()
+    assert.equal(await audienceOf('Taxes'), undefined)
+    await shareWith(page, 'Seen by node1 only')
+    await page.getByLabel('Who sees it: Taxes').waitFor()
+    assert.deepEqual(await audienceOf('Taxes'), [getter.peerId])
   }).timeout(120_000)
 
   it('says when the node is gone, and goes on by itself when it is back', async () => {

@@ -2,7 +2,7 @@
  * The whole job in Chromium, on three real nodes in a line.
  */
 import assert from 'node:assert/strict'
-import { mkdir, readFile, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { eventually, line, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
@@ -118,6 +118,8 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
         y: 300,
         data: { items: [], files: [folder], dragOperationsMask: 1 }
       })
+    await other.getByRole('radio', { name: 'Seen by everyone' }).check()
+    await other.getByRole('button', { name: 'Share', exact: true }).click()
     await other.getByText('3 files copied and shared.').waitFor()
 
     await find('diary')
@@ -134,8 +136,11 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
     await eventually(() => page.evaluate("document.querySelector('video')?.currentTime > 0.5"), {
       within: WITHIN_MS
     })
-    const film = (await asker.downloads()).find(({ name }) => name === 'geyser.webm')
-    assert.equal(film?.state, 'downloading')
+    assert.deepEqual(await readdir(join(asker.folder, 'downloads')), ['budget.txt'])
+    assert.deepEqual(
+      (await asker.shares()).map(({ name }) => name),
+      ['budget.txt']
+    )
   })
 
   it('order copies, show who holds them, and let the holder delete one', async () => {

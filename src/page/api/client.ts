@@ -113,9 +113,10 @@ export function authorization(): string {
   return `Bearer ${localStorage.getItem(TOKEN_KEY)}`
 }
 
-/** An address that a picture or a player can load. */
+/** An address that a picture or a player can load. Loading it neither keeps nor shares the file. */
 export async function ticket(target: string): Promise<string> {
-  return (await ask<{ path: string }>('POST', '/tickets', { body: { target } })).path
+  const { path } = await ask<{ path: string }>('POST', '/tickets', { body: { target } })
+  return `${path}&preview=true`
 }
 
 export async function logout(): Promise<void> {

@@ -23,6 +23,8 @@ export const downloads = signal<readonly Download[]>([])
 export const uploads = signal<readonly Upload[]>([])
 /** Counts the occasions on which the list of copies may have changed. */
 export const replicaChanges = signal(0)
+/** The same for the list of sends. */
+export const sendChanges = signal(0)
 /** What a saved search has found while this page was open. */
 export const found = signal<readonly Extract<NodeEvent, { type: 'want:matched' }>[]>([])
 
@@ -88,6 +90,7 @@ async function refresh(): Promise<void> {
     downloads.value = newDownloads.downloads
     uploads.value = newUploads.uploads
     replicaChanges.value++
+    sendChanges.value++
   })
   watchUploads()
 }
@@ -109,6 +112,7 @@ function draw(): void {
       else if (event.type === 'share:removed') shares.value = shares.value.filter(({ id }) => id !== event.id)
       else if (event.type === 'want:matched') found.value = [...found.value, event].slice(-20)
       else if (event.type === 'replica:updated') replicaChanges.value++
+      else if (event.type === 'sends:changed') sendChanges.value++
       else if (event.type === 'upload:began') watchUploads(true)
       else if (/^(peer|neighbour|catalogue):/.test(event.type)) isNetNews = true
     }

@@ -67,7 +67,7 @@ export function FirstPage({ field }: { field: ComponentChildren }) {
           </div>
         )}
         {isAdmin.value && (
-          <div>
+          <div data-sends>
             <h2>{w.handTitle}</h2>
             <p>{w.handHelp}</p>
             <button type="button" onClick={pickToSend}>

@@ -1,65 +1,100 @@
 /**
- * Files that were dropped on the page, copied to the node one after the other.
+ * Files that were dropped on the page, uploaded once it is known who is to get them.
  */
 import { signal } from '@preact/signals'
+import type { Audience, DropEvent, SharedDrop } from '../../node/api/api.ts'
+import { ask, stream } from '../api/client.ts'
 import { upload } from '../api/upload.ts'
+import { go } from '../ui/places.ts'
+import { send } from './sending.ts'
 
-export interface Copying {
-  /** The one that is on its way. */
-  name: string
-  part: number
-  done: number
-  failed: { name: string; reason: string }[]
-  isOver: boolean
-}
+export type Copying =
+  | { state: 'uploading'; name: string; part: number }
+  | ({ state: 'shared' } & SharedDrop)
+  | { state: 'failed'; reason: string }
 
-interface Dropped {
+export interface Dropped {
   file: File
   path: string
 }
 
+/** Uploaded files that stay private on the node until `close`. */
+interface Drop {
+  id: string
+  /** The node's paths of the top-level items. */
+  items: string[]
+  close(): void
+}
+
 export const copying = signal<Copying | undefined>(undefined)
 
-let waiting: Dropped[] = []
-let running: AbortController | undefined
+let queue: Promise<void> = Promise.resolve()
+let uploads = new AbortController()
 
 /** Must be called while the drop is handled: later the browser gives nothing of it. */
-export async function take(items: DataTransferItemList): Promise<void> {
+export async function filesOf(items: DataTransferItemList): Promise<Dropped[]> {
   // Only what comes from a disk has an entry, which may be a folder.
-  const dropped = [...items].map(item => item.webkitGetAsEntry() ?? item.getAsFile())
-  for (const one of dropped) {
-    if (one instanceof File) waiting.push({ file: one, path: one.name })
-    else if (one !== null) waiting.push(...(await filesIn(one)))
-  }
-  if (running === undefined) await copy()
+  const dropped = [...items].flatMap(item => item.webkitGetAsEntry() ?? item.getAsFile() ?? [])
+  const found = await Promise.all(
+    dropped.map(one => (one instanceof File ? [{ file: one, path: one.name }] : filesIn(one)))
+  )
+  return found.flat()
+}
+
+export function shareDropped(files: readonly Dropped[], to: Audience): void {
+  enqueue(files, async ({ id, close }) => {
+    const shared = await ask<SharedDrop>('POST', `/drops/${id}/share`, { body: { to } }).finally(close)
+    copying.value = { state: 'shared', ...shared }
+  })
+}
+
+export function sendDropped(files: readonly Dropped[]): void {
+  enqueue(files, async ({ items, close }) => {
+    copying.value = undefined
+    go('myShares')
+    void send(items).finally(close)
+  })
 }
 
 export function stopCopying(): void {
-  waiting = []
-  running?.abort()
+  uploads.abort()
+  uploads = new AbortController()
+  copying.value = undefined
 }
 
-async function copy(): Promise<void> {
-  running = new AbortController()
-  const { signal } = running
-  let state: Copying = { name: '', part: 0, done: 0, failed: [], isOver: false }
-  const tell = (news: Partial<Copying>): void => {
-    state = { ...state, ...news }
-    copying.value = state
-  }
-  for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-    const { file, path } = next
-    tell({ name: file.name, part: 0 })
-    try {
-      await upload(file, path, { onProgress: part => tell({ part }), signal })
-      tell({ done: state.done + 1 })
-    } catch (error) {
-      if (!signal.aborted)
-        tell({ failed: [...state.failed, { name: path, reason: (error as Error).message }] })
+export function showFailure(error: unknown): void {
+  copying.value = { state: 'failed', reason: (error as Error).message }
+}
+
+function enqueue(files: readonly Dropped[], use: (drop: Drop) => Promise<void>): void {
+  const { signal } = uploads
+  queue = queue
+    .then(async () => await use(await uploadAll(files, signal)))
+    .catch(error => (signal.aborted ? undefined : showFailure(error)))
+}
+
+/** All or nothing: a missing file could be the `.p2pignore` of the others. */
+async function uploadAll(files: readonly Dropped[], signal: AbortSignal): Promise<Drop> {
+  const open = new AbortController()
+  const events = stream<DropEvent>('POST', '/drops', { signal: open.signal })
+  try {
+    const { id }: DropEvent = (await events.next()).value.data
+    // Reading keeps the drop open. If it breaks, the next request reports that.
+    events.next().catch(() => undefined)
+    const items = new Set<string>()
+    for (const { file, path } of files) {
+      signal.throwIfAborted()
+      const onProgress = (part: number): void => {
+        copying.value = { state: 'uploading', name: file.name, part }
+      }
+      onProgress(0)
+      items.add(await upload(id, file, path, { onProgress, signal }))
     }
+    return { id, items: [...items], close: () => open.abort() }
+  } catch (error) {
+    open.abort()
+    throw error
   }
-  running = undefined
-  tell({ isOver: true })
 }
 
 async function filesIn(entry: FileSystemEntry): Promise<Dropped[]> {

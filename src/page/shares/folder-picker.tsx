@@ -2,10 +2,12 @@
  * Folders and files of the machine on which the node runs, to choose one without typing its path.
  */
 import { useEffect, useRef, useState } from 'preact/hooks'
+import type { Audience } from '../../node/api/api.ts'
 import { ask } from '../api/client.ts'
 import { Badge, Dialog } from '../ui/parts.tsx'
 import { go } from '../ui/places.ts'
 import { words } from '../words/words.ts'
+import { AudienceDialog } from './audience.tsx'
 import { picking } from './picking.ts'
 import { send } from './sending.ts'
 
@@ -14,6 +16,7 @@ interface Listing {
   name: string
   /** None at the top. */
   parent: string | null
+  holdsHome: boolean
   entries: { name: string; path: string; isFolder: boolean; size: number }[]
   more: number
 }
@@ -23,6 +26,7 @@ export function FolderPicker() {
   const isSend = picking.value === 'send'
   const [path, setPath] = useState<string>()
   const [listing, setListing] = useState<Listing>()
+  const [chosen, setChosen] = useState<Listing>()
   const [trouble, setTrouble] = useState('')
   const list = useRef<HTMLUListElement>(null)
   useEffect(() => {
@@ -40,15 +44,20 @@ export function FolderPicker() {
   const close = (): void => {
     picking.value = undefined
   }
-  const take = async (chosen: string): Promise<void> => {
-    try {
-      if (isSend) void send(chosen)
-      else await ask('POST', '/shares', { body: { path: chosen } })
-      close()
-      go('myShares')
-    } catch (error) {
-      setTrouble((error as Error).message)
+  const finish = (): void => {
+    close()
+    go('myShares')
+  }
+  const sendPath = (sent: string): void => {
+    void send([sent])
+    finish()
+  }
+  if (chosen !== undefined) {
+    const share = async (to: Audience): Promise<void> => {
+      await ask('POST', '/shares', { body: { path: chosen.path, to, yes: chosen.holdsHome } })
+      finish()
     }
+    return <AudienceDialog name={chosen.name} holdsHome={chosen.holdsHome} onShare={share} onClose={close} />
   }
   const entries = listing?.entries.filter(({ isFolder }) => isSend || isFolder) ?? []
   const title = isSend ? w.pickSend : w.pickFolder
@@ -75,7 +84,7 @@ export function FolderPicker() {
           <li key={entry.path}>
             <button
               type="button"
-              onClick={() => (entry.isFolder ? setPath(entry.path) : void take(entry.path))}
+              onClick={() => (entry.isFolder ? setPath(entry.path) : sendPath(entry.path))}
             >
               {entry.isFolder ? <Badge kind="folder" label="" /> : <span class="badge" />}
               <bdi>{entry.name}</bdi>
@@ -88,7 +97,11 @@ export function FolderPicker() {
       </ul>
       <p class="acts">
         {listing !== undefined && (
-          <button type="button" class="main" onClick={() => void take(listing.path)}>
+          <button
+            type="button"
+            class="main"
+            onClick={() => (isSend ? sendPath(listing.path) : setChosen(listing))}
+          >
             <bdi>{isSend ? w.sendHere(listing.name) : w.pickHere(listing.name)}</bdi>
           </button>
         )}

@@ -15,7 +15,7 @@ export function SendPanel() {
   const { value } = sent
   if (value === undefined)
     return (
-      <section class="send">
+      <section class="send" data-sends>
         <h2>{w.handTitle}</h2>
         <p>{w.handHelp}</p>
         <button type="button" onClick={pickToSend}>
@@ -26,7 +26,7 @@ export function SendPanel() {
   const { name, code, command, url, leftOut, progress, isOver, failure } = value
   const size = progress?.size ?? null
   return (
-    <section class="send">
+    <section class="send" data-sends>
       <p>
         {w.sending}{' '}
         <b>

@@ -4,6 +4,7 @@
 import { signal } from '@preact/signals'
 import type { SendEvent, SendProgress, ShareError } from '../../node/api/api.ts'
 import { stream } from '../api/client.ts'
+import { words } from '../words/words.ts'
 
 export interface Sent {
   name: string
@@ -21,15 +22,15 @@ export const sent = signal<Sent | undefined>(undefined)
 
 let running: AbortController | undefined
 
-export async function send(path: string): Promise<void> {
+export async function send(paths: readonly string[]): Promise<void> {
   running?.abort()
   running = new AbortController()
   const { signal } = running
   const add = (news: Partial<Sent>): void => {
     if (!signal.aborted && sent.value !== undefined) sent.value = { ...sent.value, ...news }
   }
-  sent.value = { name: path.replace(/^.*[\\/](?=.)/, '') }
-  const body = { paths: [path], web: true }
+  sent.value = { name: words.value.items(paths.map(path => path.replace(/^.*[\\/](?=.)/, ''))) }
+  const body = { paths, web: true }
   try {
     for await (const { data } of stream<SendEvent>('POST', '/sends', { body, signal })) {
       if (data.type === 'code') add({ code: data.code, command: data.command, leftOut: data.errors })

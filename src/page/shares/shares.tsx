@@ -4,7 +4,7 @@
 import { useState } from 'preact/hooks'
 import type { LinkView, Share } from '../../node/api/api.ts'
 import { ask, isAdmin, isViewer } from '../api/client.ts'
-import { nameOf, peers, shares } from '../api/live.ts'
+import { shares } from '../api/live.ts'
 import { copyText } from '../ui/copy.tsx'
 import { labelOf } from '../ui/kinds.ts'
 import { Pages, partOf } from '../ui/pages.tsx'
@@ -12,6 +12,8 @@ import { Badge, Coast, Strip } from '../ui/parts.tsx'
 import { inOrder } from '../ui/shapes.ts'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
+import { AlsoServed } from './also-served.tsx'
+import { audienceChoices, audienceOf } from './audience.tsx'
 import { Copies } from './copies.tsx'
 import { pickToShare } from './picking.ts'
 import { orderCopies, replicas } from './replicas.ts'
@@ -19,8 +21,6 @@ import { SendPanel } from './send-panel.tsx'
 
 /** Files that are named of those that could not be shared. */
 const ERRORS = 20
-/** Who can be chosen to see a share alone. */
-const PEOPLE = 50
 
 export function MyShares() {
   const w = words.value
@@ -74,6 +74,7 @@ export function MyShares() {
             </ul>
           </div>
         )}
+        {isAdmin.value && <AlsoServed />}
         <Copies />
       </section>
       {isWide.value ? (
@@ -114,7 +115,9 @@ function ShareRow({ share }: { share: Share }) {
         </b>
         {progress !== null && <Strip pieces={inOrder(progress.bytesDone / (bytes || 1), true)} />}
         <p>{stateOf(share, w)}</p>
-        {[warning, ...remarks, said].map(text => text && <p key={text}>{text}</p>)}
+        {[share.reshared && w.served.reshared, warning, ...remarks, said].map(
+          text => text && <p key={text}>{text}</p>
+        )}
         <p class="acts">
           {cid !== null && !isViewer.value && (
             <button
@@ -169,42 +172,30 @@ function stateOf({ state, files, bytes, hashed, pending, progress }: Share, w: t
   return `${w.files(files)}, ${w.f.bytes(bytes)}.`
 }
 
-/** Another audience is another share of the same path; what was read stays known. */
-function Audience({
-  share: { id, name, path, to },
-  onError
-}: {
-  share: Share
-  onError(message: string): void
-}) {
+function Audience({ share: { id, name, to }, onError }: { share: Share; onError(message: string): void }) {
   const w = words.value
-  const change = async (value: string): Promise<void> => {
-    await ask('DELETE', `/shares/${id}`)
-    try {
-      await ask('POST', '/shares', {
-        body: { path, to: value === 'all' || value === 'lan' ? value : [value] }
-      })
-    } catch (error) {
-      await ask('POST', '/shares', { body: { path, to } })
-      throw error
-    }
-  }
   const one = typeof to !== 'string' && to.length === 1 ? to[0] : undefined
-  const people = new Set([...peers.value.map(({ peerId }) => peerId), ...(one === undefined ? [] : [one])])
+  const current = typeof to === 'string' ? to : (one ?? 'some')
+  const change = async (select: HTMLSelectElement): Promise<void> => {
+    const body = { to: audienceOf(select.value) }
+    // Arrow keys select every option that they pass, so a change that may add readers is confirmed.
+    const isWanted = to === 'all' || confirm(w.sure(`${name}: ${select.selectedOptions[0]?.text}`))
+    // The node's event shows the new audience once it applies.
+    select.value = current
+    if (isWanted) await ask('PATCH', `/shares/${id}`, { body })
+  }
   return (
     <select
       aria-label={`${w.seenBy}: ${name}`}
-      value={typeof to === 'string' ? to : (one ?? 'some')}
-      onChange={({ currentTarget: { value } }) =>
-        void change(value).catch(error => onError((error as Error).message))
+      value={current}
+      onChange={({ currentTarget }) =>
+        void change(currentTarget).catch(error => onError((error as Error).message))
       }
     >
-      <option value="all">{w.audience.all}</option>
-      <option value="lan">{w.audience.lan}</option>
-      {typeof to !== 'string' && one === undefined && <option value="some">{w.audience.some}</option>}
-      {[...people].slice(0, PEOPLE).map(peer => (
-        <option key={peer} value={peer}>
-          {w.onlyFor(nameOf(peer))}
+      {current === 'some' && <option value="some">{w.audience.some}</option>}
+      {audienceChoices(one).map(({ value, label }) => (
+        <option key={value} value={value}>
+          {label}
         </option>
       ))}
     </select>

@@ -85,10 +85,11 @@ export const en = {
   join: 'Connect',
   joined: 'Connected.',
   dropTitle: 'Share yours: drop files anywhere here',
-  dropHelp: 'p2pnode keeps a copy of what you drop. A folder that you choose is shared where it lies.',
+  dropHelp:
+    'You choose who may see them first. Dropped files are copied; a folder that you choose is shared in place.',
   chooseFolder: 'Choose a folder',
   handTitle: 'Hand a file to one person',
-  handHelp: 'You get a short code. Your friend types it on their page, and the file arrives.',
+  handHelp: 'Drop it here to get a short code. Your friend types it on their page, and the file arrives.',
   chooseFile: 'Choose a file',
 
   soFar: (n: number) => `${files(n)} so far.`,
@@ -220,10 +221,28 @@ export const en = {
   notShared: (n: number) =>
     n === 1 ? '1 file could not be shared' : `${f.number(n)} files could not be shared`,
   tryNow: 'Try now',
-  dropHere: 'Drop the files to share them',
+  dropHere: { share: 'Drop, then choose who may see it', send: 'Drop to get a code for one person' },
+  items: ([first = '', ...rest]: string[]) =>
+    rest.length === 0 ? first : `${first} and ${f.number(rest.length)} more`,
+  ask: {
+    title: (name: string) => `Who may see ${name}?`,
+    help: 'Nothing is shared until you choose. You can stop sharing later, but others keep what they have downloaded.',
+    all: 'Anyone can find it, download it and share it with others.',
+    lan: 'Only computers on a local network that you trust.',
+    home: 'This contains my whole home folder, and I want to share all of it.',
+    share: 'Share',
+    send: 'Send with a code instead'
+  },
+  served: {
+    title: 'Also available from this computer',
+    send: 'Only for whoever has its code.',
+    download: 'Downloading. Anyone can fetch the parts that have arrived.',
+    reshared: 'Shared because you downloaded it.'
+  },
+  dropFailed: 'The dropped files could not be added.',
   adding: (name: string, percent: number) => `Copying ${name}: ${percent} %`,
   added: (n: number) => `${files(n)} copied and shared.`,
-  notAdded: (name: string) => `${name} was not copied.`,
+  notAdded: (name: string) => `${name} was not shared:`,
 
   copies: {
     order: 'Keep copies elsewhere',

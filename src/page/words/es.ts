@@ -85,10 +85,12 @@ export const es: Words = {
   join: 'Conectar',
   joined: 'Conectado.',
   dropTitle: 'Comparte lo tuyo: suelta archivos aquí',
-  dropHelp: 'p2pnode guarda una copia de lo que sueltas. Una carpeta elegida se comparte donde está.',
+  dropHelp:
+    'Primero eliges quién puede verlos. Lo que sueltas se copia; una carpeta elegida se comparte donde está.',
   chooseFolder: 'Elegir una carpeta',
   handTitle: 'Pasa un archivo a una persona',
-  handHelp: 'Recibes un código corto. La otra persona lo escribe en su página y el archivo llega.',
+  handHelp:
+    'Suéltalo aquí para obtener un código corto. La otra persona lo escribe en su página y el archivo llega.',
   chooseFile: 'Elegir un archivo',
 
   soFar: n => `${files(n)} hasta ahora.`,
@@ -224,10 +226,30 @@ export const es: Words = {
   notShared: n =>
     n === 1 ? '1 archivo no se pudo compartir' : `${f.number(n)} archivos no se pudieron compartir`,
   tryNow: 'Intentar ahora',
-  dropHere: 'Suelta los archivos para compartirlos',
+  dropHere: {
+    share: 'Suelta y elige quién puede verlo',
+    send: 'Suelta para obtener un código para una persona'
+  },
+  items: ([first = '', ...rest]) => (rest.length === 0 ? first : `${first} y ${f.number(rest.length)} más`),
+  ask: {
+    title: name => `¿Quién puede ver ${name}?`,
+    help: 'No se comparte nada hasta que elijas. Puedes dejar de compartirlo, pero los demás conservan lo que hayan descargado.',
+    all: 'Cualquiera puede encontrarlo, descargarlo y compartirlo con otros.',
+    lan: 'Solo los equipos de una red local de confianza.',
+    home: 'Contiene toda mi carpeta personal y quiero compartirla entera.',
+    share: 'Compartir',
+    send: 'Enviar con un código'
+  },
+  served: {
+    title: 'También disponible desde este equipo',
+    send: 'Solo para quien tenga su código.',
+    download: 'Descargando. Cualquiera puede obtener las partes que ya han llegado.',
+    reshared: 'Se comparte porque lo descargaste.'
+  },
+  dropFailed: 'No se pudieron añadir los archivos.',
   adding: (name, percent) => `Copiando ${name}: ${percent} %`,
   added: n => (n === 1 ? '1 archivo copiado y compartido.' : `${files(n)} copiados y compartidos.`),
-  notAdded: name => `${name} no se copió.`,
+  notAdded: name => `${name} no se compartió:`,
 
   copies: {
     order: 'Guardar copias fuera',

@@ -1,0 +1,52 @@
+/**
+ * Sends and running downloads: what the node serves besides shares and copies.
+ */
+import { useEffect, useState } from 'preact/hooks'
+import type { Served } from '../../node/api/api.ts'
+import { ask } from '../api/client.ts'
+import { downloads, isMoving, sendChanges } from '../api/live.ts'
+import { labelOf } from '../ui/kinds.ts'
+import { Badge } from '../ui/parts.tsx'
+import { words } from '../words/words.ts'
+
+export function AlsoServed() {
+  const { f, served: w } = words.value
+  const [served, setServed] = useState<Served>({ sends: [], copies: [], downloads: [] })
+  const running = downloads.value
+    .flatMap(each => (isMoving(each) && each.bytesDone > 0 ? each.id : []))
+    .join()
+  useEffect(() => {
+    const over = new AbortController()
+    // A lost connection is shown elsewhere, and reconnecting counts as a change.
+    ask<Served>('GET', '/served', { signal: over.signal }).then(setServed, () => undefined)
+    return () => over.abort()
+  }, [sendChanges.value, running])
+  const rows = [
+    ...served.sends.map(send => ({ ...send, help: w.send })),
+    ...served.downloads.map(download => ({ ...download, help: w.download }))
+  ]
+  if (rows.length === 0) return null
+  return (
+    <section class="copies" aria-label={w.title}>
+      <header>
+        <h2>{w.title}</h2>
+      </header>
+      <ul class="rows">
+        {rows.map(({ name, size, help }, i) => (
+          <li class="row" key={i}>
+            <Badge kind={labelOf(name) === '' ? 'folder' : 'other'} label={labelOf(name)} />
+            <div class="what">
+              <b>
+                <bdi>{name}</bdi>
+              </b>
+              <p>
+                {size !== null && `${f.bytes(size)}. `}
+                {help}
+              </p>
+            </div>
+          </li>
+        ))}
+      </ul>
+    </section>
+  )
+}

@@ -1,0 +1,106 @@
+/**
+ * Choosing who may see a share.
+ */
+import { useState } from 'preact/hooks'
+import type { Audience } from '../../node/api/api.ts'
+import { isAdmin } from '../api/client.ts'
+import { nameOf, peers } from '../api/live.ts'
+import { useAttempt } from '../ui/attempt.ts'
+import { Dialog } from '../ui/parts.tsx'
+import { words } from '../words/words.ts'
+
+/** Peers that are offered as an audience. */
+const MAX_PEERS = 50
+
+/** @param current - a peer to include even if it is not connected */
+export function audienceChoices(current?: string): Array<{ value: string; label: string }> {
+  const w = words.value
+  const all = { value: 'all', label: w.audience.all }
+  if (!isAdmin.value) return [all]
+  const ids = new Set([
+    ...(current === undefined ? [] : [current]),
+    ...peers.value.map(({ peerId }) => peerId)
+  ])
+  const names = [...ids].map(nameOf)
+  const people = [...ids].slice(0, MAX_PEERS).map(value => {
+    const name = nameOf(value)
+    const isUnique = names.indexOf(name) === names.lastIndexOf(name)
+    return { value, label: w.onlyFor(isUnique ? name : `${name}~${value.slice(-4)}`) }
+  })
+  return [all, { value: 'lan', label: w.audience.lan }, ...people]
+}
+
+export function audienceOf(value: string): Audience {
+  return value === 'all' || value === 'lan' ? value : [value]
+}
+
+interface AudienceDialogProps {
+  /** What is about to be shared. */
+  name: string
+  holdsHome?: boolean
+  onShare(to: Audience): Promise<void>
+  /** Offers a code instead. */
+  onSend?: (() => void) | undefined
+  onClose(): void
+}
+
+/** No audience is preselected, so that a hasty click or Enter publishes nothing. */
+export function AudienceDialog({ name, holdsHome = false, onShare, onSend, onClose }: AudienceDialogProps) {
+  const w = words.value
+  const [chosen, setChosen] = useState<string>()
+  const [isConfirmed, setConfirmed] = useState(!holdsHome)
+  const [trouble, attempt] = useAttempt()
+  return (
+    <Dialog title={w.ask.title(name)} onClose={onClose}>
+      <h2>
+        <bdi>{w.ask.title(name)}</bdi>
+      </h2>
+      <p>{w.ask.help}</p>
+      <div class="choices" role="radiogroup" aria-label={w.seenBy}>
+        {audienceChoices().map(({ value, label }) => (
+          <label key={value} class="choice">
+            <input
+              type="radio"
+              name="audience"
+              checked={chosen === value}
+              onChange={() => setChosen(value)}
+            />
+            <span>
+              <bdi>{label}</bdi>
+              {(value === 'all' || value === 'lan') && <small>{w.ask[value]}</small>}
+            </span>
+          </label>
+        ))}
+      </div>
+      {holdsHome && (
+        <label class="choice trouble">
+          <input type="checkbox" checked={isConfirmed} onChange={() => setConfirmed(!isConfirmed)} />
+          {w.ask.home}
+        </label>
+      )}
+      {trouble !== '' && (
+        <p class="trouble" role="alert">
+          {trouble}
+        </p>
+      )}
+      <p class="acts">
+        <button
+          type="button"
+          class="main"
+          disabled={chosen === undefined || !isConfirmed}
+          onClick={() => chosen !== undefined && attempt(onShare(audienceOf(chosen)))}
+        >
+          {w.ask.share}
+        </button>
+        {onSend !== undefined && (
+          <button type="button" onClick={onSend}>
+            {w.ask.send}
+          </button>
+        )}
+        <button type="button" onClick={onClose}>
+          {w.cancel}
+        </button>
+      </p>
+    </Dialog>
+  )
+}
