@@ -24,7 +24,6 @@ import { SqliteHashCache } from '../adapters/sqlite/index.ts'
 import { machineCheck } from '../adapters/system/machine-check.ts'
 import { OwnEntries } from '../node/announce/own-entries.ts'
 import type { TransferRates } from '../node/api/api.ts'
-import type { DownloadsOptions } from '../node/download/download-ports.ts'
 import { Downloads } from '../node/download/downloads.ts'
 import { DownloadLimit } from '../node/download/sources/download-limit.ts'
 import { GuestItems } from '../node/guests/guest-items.ts'
@@ -136,7 +135,7 @@ export function createTransfer(
   const disks = new MountedDisks(inData('disks.json'), { onCorrupt, onError })
   const downloadStore = new DownloadStore(inData('downloads'), onCorrupt)
   const partFiles = diskPartFiles(disks)
-  const downloadOptions: DownloadsOptions = {
+  const downloads = new Downloads({
     client,
     files: partFiles,
     store: downloadStore,
@@ -161,8 +160,7 @@ export function createTransfer(
         : shares.addFinished(result.path, result.manifest, target),
     onUpdated: download => events.emit({ type: 'download:updated', download }),
     onSource: (cid, peer, state) => log.debug({ cid, peer, state }, 'source of a download')
-  }
-  const downloads = new Downloads(downloadOptions)
+  })
   const adding = {
     downloads: options.downloads,
     shares,
@@ -173,13 +171,6 @@ export function createTransfer(
   const drops = new Drops({ ...adding, staging, scanner: new Scanner(), random, onError })
   const previews = new Previews({
     downloads,
-    buffers: new Downloads({
-      ...downloadOptions,
-      store: new DownloadStore(inData('previews/records'), onCorrupt),
-      folder: inData('previews/files'),
-      hold: async () => undefined,
-      onUpdated: () => undefined
-    }),
     folder: inData('previews'),
     files: partFiles,
     remove: adding.folders.remove,
@@ -260,8 +251,8 @@ export function createTransfer(
         shares,
         partFiles,
         migration,
-        downloads,
         previews,
+        downloads,
         drops,
         guestItems
       ]

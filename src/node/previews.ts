@@ -1,20 +1,17 @@
 /**
  * Fetches files only to show them. They are buffered in a private folder, never listed or served, and deleted after their last reader.
  */
-import type { Download } from './api/api.ts'
+import { sep } from 'node:path'
 import type { BlockReader } from './download/content-reader.ts'
 import type { PartFiles } from './download/download-ports.ts'
 import type { Target } from './download/download-record.ts'
 import type { Downloads } from './download/downloads.ts'
 
-/** How long a buffer outlives its last reader, ms: a player that seeks or pauses reconnects. */
-const LINGER_MS = 60_000
+/** How long a buffer outlives its last reader, ms: a player that seeks reconnects. */
+const LINGER_MS = 10_000
 
 export interface PreviewPorts {
-  /** The user's downloads. */
-  downloads: Pick<Downloads, 'list' | 'read'>
-  /** Downloads into `folder`, and is no source of the file server. */
-  buffers: Downloads
+  downloads: Pick<Downloads, 'list' | 'previews' | 'add' | 'read' | 'cancel'>
   folder: string
   files: Pick<PartFiles, 'stat'>
   /** Deletes a file or folder that may not exist. */
@@ -31,22 +28,16 @@ export class Previews {
     this.#ports = ports
   }
 
-  async start(signal: AbortSignal): Promise<void> {
-    const { buffers, remove, folder, onError } = this.#ports
-    await remove(folder).catch(onError)
-    await buffers.start(signal)
+  /** Deletes what a crash has left. */
+  async start(): Promise<void> {
+    await this.#clear()
   }
 
+  /** Call it after the downloads have stopped. */
   async stop(): Promise<void> {
-    const { buffers, remove, folder, onError } = this.#ports
     for (const { expiry } of this.#uses.values()) clearTimeout(expiry)
     this.#uses.clear()
-    await buffers.stop()
-    await remove(folder).catch(onError)
-  }
-
-  list(): Download[] {
-    return this.#ports.buffers.list()
+    await this.#clear()
   }
 
   /** Reads from the user's own download of the file, if there is one. @throws as `Downloads.read` */
@@ -54,12 +45,13 @@ export class Previews {
     target: Target,
     options: { timeoutMs: number | undefined; signal: AbortSignal }
   ): Promise<BlockReader> {
-    const { downloads, buffers } = this.#ports
-    const id = await this.#readableDownload(target.cid)
-    if (id !== undefined) return await downloads.read(target, { ...options, id })
+    const { downloads, folder } = this.#ports
     using opening = new DisposableStack()
     opening.use(this.#use(target.cid))
-    const reader = opening.adopt(await buffers.read(target, options), each => each.close())
+    const id =
+      (await this.#readableDownload(target.cid)) ??
+      (await downloads.add({ target, owner: 'preview', output: folder + sep }))
+    const reader = opening.adopt(await downloads.read(target, { ...options, id }), each => each.close())
     const open = opening.move()
     const { name, manifest } = reader
     return {
@@ -92,11 +84,15 @@ export class Previews {
     }
   }
 
+  async #clear(): Promise<void> {
+    await this.#ports.remove(this.#ports.folder).catch(this.#ports.onError)
+  }
+
   async #discard(cid: string): Promise<void> {
-    const { buffers, remove } = this.#ports
+    const { downloads, remove } = this.#ports
     this.#uses.delete(cid)
-    for (const { id } of buffers.list().filter(each => each.cid === cid)) {
-      const { state, path } = await buffers.cancel(id)
+    for (const { id } of downloads.previews().filter(each => each.cid === cid)) {
+      const { state, path } = await downloads.cancel(id)
       if (state === 'done') await remove(path)
     }
   }

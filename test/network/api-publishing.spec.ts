@@ -2,8 +2,8 @@
  * The HTTP API publishes only what a call names, and only to the audience that it names.
  */
 import assert from 'node:assert/strict'
-import { rm } from 'node:fs/promises'
-import { dirname } from 'node:path'
+import { readdir, rm } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { Audience } from '../../src/node/api/api.ts'
 import { writeTree } from '../support/file-tree.ts'
@@ -63,6 +63,7 @@ describe('publishing through the API', () => {
   it('shares each dropped item by itself, without secrets or earlier drops of the same name', async () => {
     await drop(['trip/old.txt'], 'all')
     await withdrawAll()
+    assert.equal((await drop(['.p2pignore', 'trip/draft.txt'], 'all')).status, 400)
     const { json } = await drop(['trip/new.txt', 'note.txt', 'id_rsa'], 'all')
     assert.deepEqual([json.files, json.leftOut[0].path], [2, 'id_rsa'])
     assert.deepEqual(await announced(), ['new.txt', 'note.txt'])
@@ -101,6 +102,25 @@ describe('publishing through the API', () => {
     assert.doesNotMatch(events.text, /"to":"all"/)
     assert.equal((await api.call('PATCH', route, { to: 'all' })).json.reshared, true)
     assert.deepEqual(await announced(), ['song.txt'])
+  })
+
+  it('neither lists, shares nor keeps a preview, and still shares the file once it is downloaded', async () => {
+    const { id, path } = await ben.node.share(await nodes.write('film.txt', 'film'.repeat(600_000)))
+    await ben.node.scan(id, { signal })
+    const { link: target } = await ben.node.link(path)
+    const cem = await nodes.start('cem', [ben])
+    const { data, downloads } = cem.node.status()
+    for (const _ of ['fetched', 'buffered']) {
+      const content = await cem.node.openContent({ target, preview: true }, { signal })
+      assert.equal(Buffer.concat(await Array.fromAsync(content.read())).length, 2_400_000)
+      content.close()
+    }
+    assert.deepEqual([cem.node.downloads(), cem.node.shares()], [[], []])
+    assert.equal((await getSent(cem, target)).path, join(downloads, 'film.txt'))
+    await until(() => cem.node.entries().length === 1)
+    await cem.stop()
+    assert.ok(!(await readdir(data)).includes('previews'))
+    assert.equal((await nodes.start('cem')).node.downloads().length, 1)
   })
 
   it('needs a confirmation for the home folder on every route', async () => {

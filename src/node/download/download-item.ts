@@ -107,7 +107,11 @@ export class DownloadItem {
   }
 
   get isListed(): boolean {
-    return this.record.owner !== 'replica'
+    return this.record.owner === 'user' || this.record.owner === 'reader'
+  }
+
+  get isReplica(): boolean {
+    return this.record.owner === 'replica'
   }
 
   get isRead(): boolean {
@@ -198,7 +202,8 @@ export class DownloadItem {
       return await this.#runOnce(ports)
     } catch (error) {
       if (this.record.isFolder || !isFolderFault((error as Error).cause)) throw error
-      if (this.record.owner === 'reader' || this.record.finish === 'decrypt') {
+      const { owner, finish } = this.record
+      if (owner === 'reader' || owner === 'preview' || finish === 'decrypt') {
         throw onlyFiles(this.record.cid)
       }
       this.#halt.signal.throwIfAborted()

@@ -14,15 +14,15 @@ const GIVE_WAY_MS = 3_000
 export function beginning(items: readonly DownloadItem[], now: number): DownloadItem[] {
   const isActive = (item: DownloadItem): boolean =>
     item.isRunning && now - (item.job?.fedAt ?? now) < GIVE_WAY_MS
-  const listed = items.filter(item => item.isListed)
-  let running = listed.filter(isActive).length
-  const first = listed.filter(item => {
+  const foreground = items.filter(item => !item.isReplica)
+  let running = foreground.filter(isActive).length
+  const first = foreground.filter(item => {
     const begins = item.isQueued && running < (item.isRead ? MAX_RUNNING_READ : MAX_RUNNING)
     if (begins) running++
     return begins
   })
   // Replicas never take a slot from the user, and keep one of their own.
-  const replicas = items.filter(item => !item.isListed)
+  const replicas = items.filter(item => item.isReplica)
   const slots = Math.max(1, MAX_RUNNING - running) - replicas.filter(isActive).length
   return [...first, ...replicas.filter(item => item.isQueued).slice(0, Math.max(0, slots))]
 }

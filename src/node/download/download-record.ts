@@ -16,9 +16,10 @@ export interface Target {
 /**
  * - `user`: listed, and runs until it is done
  * - `reader`: listed, and pauses when its last reader leaves
+ * - `preview`: not listed, served or saved between runs
  * - `replica`: not listed, and yields to the others
  */
-export type DownloadOwner = 'user' | 'reader' | 'replica'
+export type DownloadOwner = 'user' | 'reader' | 'preview' | 'replica'
 
 /** `first`: other peers are tried only when these have delivered nothing for `patienceMs`. */
 export type SourcePolicy = { only: PeerKey } | { first: PeerKey[]; patienceMs: number }
@@ -107,7 +108,7 @@ export function newRecord(
     code: request.code,
     path: null,
     onExists,
-    sequential: sequential ?? owner === 'reader',
+    sequential: sequential ?? (owner === 'reader' || owner === 'preview'),
     only,
     size: null,
     state: 'unfinished',

@@ -122,8 +122,8 @@ export class Downloads implements BlockSource {
 
   /** Cancels or forgets the replica downloads of a cid into a folder. */
   async cancelReplicas(cid: string, folder: string): Promise<void> {
-    for (const { isListed, record } of this.#items.values())
-      if (!isListed && record.cid === cid && dirname(record.target) === folder) await this.cancel(record.id)
+    for (const { isReplica, record } of this.#items.values())
+      if (isReplica && record.cid === cid && dirname(record.target) === folder) await this.cancel(record.id)
   }
 
   /**
@@ -172,6 +172,10 @@ export class Downloads implements BlockSource {
     return [...this.#items.values()].flatMap(item => (item.isListed ? item.view() : []))
   }
 
+  previews(): Download[] {
+    return [...this.#items.values()].flatMap(item => (item.record.owner === 'preview' ? item.view() : []))
+  }
+
   /** @throws NodeError `not-found`, or `conflict` when it has ended */
   async pause(id: string): Promise<Download> {
     const item = this.#unfinished(id)
@@ -211,7 +215,8 @@ export class Downloads implements BlockSource {
   /** What running downloads have of a file, as far as it is for all. */
   async find(root: string, _asker: PeerKey): Promise<ServedFile | undefined> {
     for (const item of this.#items.values()) {
-      if (item.record.finish !== 'hold' || (item.isListed && this.#options.reshare === false)) continue
+      const isOffered = item.isListed ? this.#options.reshare !== false : item.isReplica
+      if (item.record.finish !== 'hold' || !isOffered) continue
       const served = item.job && item.file(root)?.served()
       if (served !== undefined) return served
     }
@@ -268,7 +273,7 @@ export class Downloads implements BlockSource {
         await this.#keep(item)
         return item
       }
-      if (item.isListed && (await isUnchanged(item.record, this.#options))) return item
+      if (!item.isReplica && (await isUnchanged(item.record, this.#options))) return item
     }
     return await this.#create(request, destination)
   }
@@ -425,7 +430,7 @@ export class Downloads implements BlockSource {
     await this.#withhold(item)
     return {
       ...this.#options,
-      ...(!item.isListed && { client: publicOnly(client), limit: limit?.background() }),
+      ...(item.isReplica && { client: publicOnly(client), limit: limit?.background() }),
       own: local.find,
       onRestricted: () => this.#onRestricted(item),
       secret: item.secret,
@@ -453,7 +458,7 @@ export class Downloads implements BlockSource {
     const { record } = item
     await this.#withhold(item, result)
     const facts = await files.stat(result.path)
-    if (!item.isListed) item.result = result
+    if (item.isReplica) item.result = result
     else if ('files' in result && this.#items.has(record.id))
       await rememberFolder(record.id, result, this.#options)
     Object.assign(record, deviationsOf(record, result), {

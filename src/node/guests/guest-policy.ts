@@ -84,8 +84,8 @@ export class GuestPolicy {
   }
 
   #downloadsOf(cid: string): Download[] {
-    const { downloads, previews } = this.#parts
-    return [...downloads.list(), ...previews.list()].filter(each => each.cid === cid && !each.decrypted)
+    const { downloads } = this.#parts
+    return [...downloads.list(), ...downloads.previews()].filter(each => each.cid === cid && !each.decrypted)
   }
 }
 

@@ -116,6 +116,11 @@ export class Drops implements DropsApi {
     const leftOut: SharedDrop['leftOut'] = []
     let files = 0
     for await (const found of this.#ports.scanner.preview(folder, { signal, leaveOutSecrets: true })) {
+      if (found.kind !== 'remark' && /^\.p2pignore/i.test(found.path))
+        throw badInput(
+          'id',
+          'a .p2pignore would not apply to items that are shared one by one: drop its folder instead'
+        )
       if (found.kind === 'error') leftOut.push({ path: found.path, message: found.message })
       else if (found.kind === 'ignored')
         leftOut.push({ path: found.path, message: `ignored (${found.reason})` })

@@ -52,8 +52,9 @@ export class DownloadStore implements DownloadStorePort {
     return downloads
   }
 
-  /** Durable when it resolves. @throws NodeError `disk` */
+  /** Durable when it resolves. Previews end with the node, and are not saved. @throws NodeError `disk` */
   async save(record: DownloadRecord): Promise<void> {
+    if (record.owner === 'preview') return
     const text = encodeRecord(record)
     await this.#inTurn(record.id, () => this.#write(record.id + recordSuffix(record), text, true))
   }
