@@ -17,7 +17,18 @@ const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)))
 const wire = path.join(root, 'src', 'wire')
 
 /** entry.proto has none of its own: protons copies what a file imports into it. */
-const PROTOCOLS = ['catalog', 'search', 'file', 'aggregate', 'index', 'send', 'call', 'replicas', 'direct']
+const PROTOCOLS = [
+  'catalog',
+  'search',
+  'file',
+  'aggregate',
+  'index',
+  'send',
+  'call',
+  'replicas',
+  'direct',
+  'restricted'
+]
 
 const TSCONFIG = {
   compilerOptions: {

@@ -37,6 +37,7 @@ import {
   type RunningNode
 } from './daemon/options.ts'
 import { createReplicas } from './daemon/replicas.ts'
+import { createRestricted, serveRestricted } from './daemon/restricted.ts'
 import { createSearch } from './daemon/search.ts'
 import { createSend } from './daemon/send.ts'
 import { createTransfer, type Transfer } from './daemon/transfer.ts'
@@ -175,15 +176,29 @@ async function makeParts(
   const context = { ...hostContext, self, dataFolder: folder.path, inData, warn, onCorrupt }
 
   const catalog = await openCatalog(context, network, closing)
-  const search = createSearch(context, network, catalog)
+  const restricted = createRestricted(context, network, catalog)
+  const search = createSearch(context, network, catalog, restricted)
   const transfer = createTransfer(context, network, catalog, search)
   const replicas = createReplicas(context, network, catalog, search, transfer)
   const send = createSend(context, network, search, transfer)
   const values = createValues(context, network, transfer)
-  const wants = createWants(context, catalog, cid => fetchWanted(node, cid, running.signal))
+  const wants = createWants(context, catalog, restricted, cid => fetchWanted(node, cid, running.signal))
+  const audiences = serveRestricted(context, network, restricted, transfer.api.shares)
   const configured = new ConfiguredShares(context, transfer.api.shares)
   const settings: Feature = { api: {}, services: { work: [configured] } }
-  const features = [network, search, values, catalog, transfer, settings, replicas, send, wants]
+  const features = [
+    network,
+    restricted,
+    search,
+    values,
+    catalog,
+    transfer,
+    settings,
+    audiences,
+    replicas,
+    send,
+    wants
+  ]
   const node: P2pNode = new P2pNode({
     ...network.api,
     ...catalog.api,

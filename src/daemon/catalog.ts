@@ -10,7 +10,7 @@ import { ipOf } from '../adapters/libp2p/host/addresses.ts'
 import { SqliteEntryStore } from '../adapters/sqlite/index.ts'
 import type { PeerKey } from '../base/ports.ts'
 import { AllEntries } from '../catalog/index.ts'
-import { CatalogSync } from '../node/announce/catalog-sync.ts'
+import { CatalogSync, type CatalogSyncInit } from '../node/announce/catalog-sync.ts'
 import { AccessRequests } from '../node/peers/access-requests.ts'
 import type { Entry } from '../wire/entry.ts'
 import type { Feature } from './feature.ts'
@@ -29,6 +29,7 @@ export interface CatalogHooks {
   announced: Array<() => Entry[]>
   /** Entries of others were learned. */
   onEntries: Array<(provider: PeerKey, entries: readonly Entry[]) => void>
+  browseRestricted?: CatalogSyncInit['browseRestricted']
 }
 
 /** @param closing - closes the databases when it is disposed of */
@@ -106,6 +107,7 @@ export async function openCatalog(
       const shown = entries.filter(({ cid }) => !access.isHidden({ provider, cid }))
       for (const listener of hooks.onEntries) listener(provider, shown)
     },
+    browseRestricted: (peer, signal) => hooks.browseRestricted?.(peer, signal),
     onError: err => log.debug({ err }, 'catalog')
   })
   links.onJoin(peer => catalog.onNeighbourJoined(peer))

@@ -18,6 +18,7 @@ import type { CatalogParts } from './catalog.ts'
 import type { Feature } from './feature.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
+import type { Restricted } from './restricted.ts'
 
 export interface Search extends Feature<'searches' | 'index' | 'finder' | 'rows'> {
   hooks: SearchHooks
@@ -40,7 +41,8 @@ export interface SearchHooks {
 export function createSearch(
   context: NodeContext,
   network: Network,
-  { store, sync: catalog }: CatalogParts
+  { store, sync: catalog }: CatalogParts,
+  { listings: restricted }: Restricted
 ): Search {
   const { self, nickname, options, events, clock, random, log } = context
   const { host, dialer, policy, links, guard, strike } = network
@@ -98,6 +100,7 @@ export function createSearch(
     }),
     isBlocked: id => network.access.isBlocked(id),
     answerBudget,
+    restricted,
     sent: text => hooks.sent?.(text),
     clock,
     random,
@@ -117,7 +120,7 @@ export function createSearch(
     })
   // Otherwise the DHT would renew the records of the shares that stay offline.
   if (options.temporary) records?.reconciled()
-  const finder = new ProviderFinder({ self, store, searches, routing: dial ? dht : undefined })
+  const finder = new ProviderFinder({ self, store, searches, restricted, routing: dial ? dht : undefined })
   const rowStore = new JsonRowStore(context.inData('last-search.json'), context)
   const rows = new ListedRows(rowStore, err => log.warn({ err }, 'rows of the last search'))
   return {

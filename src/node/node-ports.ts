@@ -35,6 +35,7 @@ export interface SavedRow {
   cid: string
   name: string
   size: number
+  restricted?: true | undefined
   /** In which it was listed; none for a script. */
   terminal?: string | undefined
 }

@@ -5,7 +5,7 @@
 import { isAbsolute } from 'node:path'
 import type { PeerKey } from '../base/ports.ts'
 import type { EntryStore } from '../catalog/index.ts'
-import { ContentError, formatLink, formatPlainLink, readPasted } from '../content/index.ts'
+import { ContentError, formatLink, formatPlainLink, type Link, readPasted } from '../content/index.ts'
 import type { BlockSource } from '../swarm/index.ts'
 import type { Download, LinkView } from './api/api.ts'
 import { NodeError } from './api/errors.ts'
@@ -29,7 +29,7 @@ export interface TargetPorts {
   links: Nicknames
   catalog: Nicknames
   shares: Pick<Shares, 'list' | 'locate' | 'has'>
-  finder: Pick<ProviderFinder, 'name'>
+  finder: Pick<ProviderFinder, 'name' | 'known' | 'restricted'>
   downloads: { list(): Download[] }
   /** Files and folders that this node shares. */
   own: BlockSource
@@ -66,7 +66,7 @@ export class Targets {
 
   /** Offered by this node to some only, or fetched from somebody who does so. */
   async #isRestricted(cid: string, target: string): Promise<boolean> {
-    const { own, self, shares, downloads } = this.#ports
+    const { own, self, shares, downloads, finder } = this.#ports
     const file = await own.find(cid, self)
     if (file !== undefined) return file.restricted === true
     // What was hashed just now is not served yet.
@@ -74,6 +74,7 @@ export class Targets {
       .list()
       .filter(share => share.cid === cid || (isAbsolute(target) && isInside(share.path, target)))
     if (around.length > 0) return around.every(({ to }) => to !== 'all')
+    if (finder.restricted?.cids.get(cid) !== undefined) return true
     return downloads.list().some(download => download.cid === cid && download.restricted === true)
   }
 
@@ -84,22 +85,41 @@ export class Targets {
   /** A row's number, a cid or a link, with all that is known of it. */
   async resolve(target: string, terminal: string | undefined): Promise<Target> {
     if (/^\d{1,6}$/.test(target)) {
-      const { cid, name } = await this.#rows.get(Number(target), terminal)
-      return { cid, name }
+      const { cid, name, restricted } = await this.#rows.get(Number(target), terminal)
+      return { cid, name, restricted }
     }
     try {
-      const { cid, name, restricted, addresses } = readPasted(target)
-      await this.#remember(cid, addresses)
-      return {
-        cid,
-        restricted,
-        name: name ?? (restricted ? undefined : this.#ports.store.byCid(cid)[0]?.entry.name)
-      }
+      const link = readPasted(target)
+      await this.#remember(link)
+      return await this.#targetOf(link)
     } catch (cause) {
       if (!(cause instanceof ContentError)) throw cause
       const message = `${cause.message}; a link or a row of the last search works, too`
       throw new NodeError({ code: 'bad-input', field: 'target', message }, { cause })
     }
+  }
+
+  async #targetOf({ cid, name, restricted }: Link): Promise<Target> {
+    const { finder, store } = this.#ports
+    const listed = finder.restricted?.cids.get(cid)
+    if (restricted || listed) return { cid, name: name ?? listed?.name, restricted: true }
+    await this.#locateRestricted(cid)
+    return { cid, name: name ?? store.byCid(cid)[0]?.entry.name }
+  }
+
+  /**
+   * Asks the providers of restricted shares for a cid that would otherwise be flooded. They only become its first sources: if a
+   * mere claim made it restricted, any peer could cut a public download off from the network. Their name for it is not used,
+   * because a later query would contain it.
+   */
+  async #locateRestricted(cid: string): Promise<void> {
+    const { finder, own, self } = this.#ports
+    if ((await finder.known(cid)).length > 0 || (await own.find(cid, self)) !== undefined) return
+    const offers = (await finder.restricted?.locate(cid)) ?? []
+    finder.name(
+      cid,
+      offers.map(({ provider }) => provider)
+    )
   }
 
   /** What is known of a cid by the catalog. */
@@ -114,7 +134,7 @@ export class Targets {
     }
   }
 
-  async #remember(cid: string, addresses: readonly string[]): Promise<void> {
+  async #remember({ cid, name, restricted, addresses }: Link): Promise<void> {
     const peers: PeerKey[] = []
     for (const address of addresses) {
       const peer = this.#peerAt(address)
@@ -123,6 +143,7 @@ export class Targets {
       peers.push(peer)
     }
     this.#ports.finder.name(cid, peers)
+    if (restricted && peers.length > 0) await this.#ports.finder.restricted?.cids.add(peers, [{ cid, name }])
   }
 
   /** The last address of a link may have been cut: then it names nobody. */

@@ -27,7 +27,7 @@ export const MAX_PAGES = 8_000
 /** Length of a sha2-256 digest, bytes. */
 export const HASH_BYTES = 32
 
-/** Query text that somebody types here, bytes of UTF-8: the longest name, some filters, and room. Not on the wire. */
+/** Query text that somebody types here, bytes of UTF-8: the longest name, some filters, and room. Never flooded. */
 export const MAX_TYPED_QUERY_BYTES = 1_024
 /** Query text, bytes of UTF-8. */
 export const MAX_QUERY_TEXT_BYTES = 128
@@ -178,3 +178,10 @@ export const MAX_END_ADDRESSES = 2
 export const MAX_DIRECT_FRAME_BYTES = 2_048
 /** RFC 8839, 5.4: what ICE lets them have. */
 export const MAX_ICE_CHARS = 256
+
+// Restricted shares
+/** Entries of one frame, which holds this many of the longest. */
+export const MAX_RESTRICTED_PAGE_ENTRIES = 100
+export const MAX_RESTRICTED_FRAME_BYTES = 512 * 1024
+/** Entries of one listing: as many as a public catalog holds. */
+export const MAX_RESTRICTED_ENTRIES = MAX_PAGES * MAX_PAGE_ENTRIES

@@ -85,8 +85,13 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'note: {}: {}': 'nota: {}: {}',
   'the files are being listed and hashed; see: p2pnode shares':
     'los archivos se están leyendo; míralo con: shares',
-  'not searchable; send people the link that this prints: p2pnode link PATH':
-    'no aparece en las búsquedas; envía el enlace que muestra: link RUTA',
+  'only its audience can find it, while connected; for a link: p2pnode link PATH':
+    'solo sus destinatarios pueden encontrarlo, mientras estén conectados; para un enlace: p2pnode link RUTA',
+  'ALSO SERVED': 'TAMBIÉN SE OFRECE',
+  send: 'envío',
+  'whoever has the code': 'quien tenga el código',
+  'copy for a peer': 'copia para otro nodo',
+  'running download': 'descarga en curso',
   '{} looks like {}; to stop sharing it: p2pnode unshare {}':
     '{} parece un secreto ({}); para dejar de compartirlo: unshare {}',
   '{} holds your whole home folder: {}': '{} contiene toda tu carpeta personal: {}',

@@ -55,8 +55,11 @@ export async function* browse(peer: PeerKey, init: BrowseInit, signal: AbortSign
 }
 
 /** The same entries in the order of their paths. */
-export async function* byPath(entries: AsyncIterable<Entry>, atOnce = SORTED_AT_ONCE): AsyncGenerator<Entry> {
-  let part: Entry[] = []
+export async function* byPath<E extends Entry>(
+  entries: AsyncIterable<E>,
+  atOnce = SORTED_AT_ONCE
+): AsyncGenerator<E> {
+  let part: E[] = []
   for await (const entry of entries) {
     part.push(entry)
     if (part.length < atOnce) continue

@@ -18,7 +18,7 @@ import {
   type Published,
   type RefusedEntry
 } from '../../catalog/index.ts'
-import type { Entry, EntryKey } from '../../wire/entry.ts'
+import type { Entry, EntryKey, ListedEntry } from '../../wire/entry.ts'
 import { MAX_CLOCK_AHEAD_MS } from '../../wire/limits.ts'
 import type { Status } from '../api/api.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
@@ -77,6 +77,8 @@ export interface CatalogSyncInit {
   onChange?(provider: PeerKey, entries: number): void
   /** Entries of others were learned; most of them may have been known before. */
   onEntries?: (provider: PeerKey, entries: readonly Entry[]) => void
+  /** A peer's restricted entries for this node. They are only browsed, never stored. */
+  browseRestricted?(peer: PeerKey, signal: AbortSignal): AsyncIterable<ListedEntry> | undefined
   /** What went wrong on the way and was survived. */
   onError?(error: unknown): void
 }
@@ -236,11 +238,12 @@ export class CatalogSync {
   /** Everything that one peer offers, from itself. It must be connected. Throws NodeError. */
   async *browse(
     peer: PeerKey,
-    { signal }: { signal: AbortSignal; publicOnly?: boolean | undefined }
-  ): AsyncIterable<Entry> {
+    { signal, publicOnly }: { signal: AbortSignal; publicOnly?: boolean | undefined }
+  ): AsyncIterable<ListedEntry> {
     const { links, clock, isBlocked } = this.#init
     for await (const entry of browse(peer, { links, opener: this.#opener, clock }, signal))
       if (!isBlocked?.(entry.cid)) yield entry
+    if (!publicOnly) yield* this.#init.browseRestricted?.(peer, signal) ?? []
   }
 
   providers(): PeerKey[] {

@@ -32,10 +32,16 @@ export class ListedRows {
    */
   begin(terminal = ''): { set(row: number, item: SavedRow): void; saveSoon(): void } {
     const rows: SavedRow[] = []
-    const set = (row: number, { cid, name, size }: SavedRow): void => {
+    const set = (row: number, { cid, name, size, restricted }: SavedRow): void => {
       if (row > MAX_LISTED_ROWS) return
       if (rows.length === 0) this.#show(rows, terminal)
-      rows[row - 1] = { cid, name, size, ...(terminal === '' ? {} : { terminal }) }
+      rows[row - 1] = {
+        cid,
+        name,
+        size,
+        ...(restricted && { restricted }),
+        ...(terminal === '' ? {} : { terminal })
+      }
     }
     return { set, saveSoon: () => this.#saveSoon(rows) }
   }

@@ -15,6 +15,8 @@ const STRATEGIES = ['auto', 'flood', 'index'] as const
 
 export interface CheckedSearch {
   query: ParsedQuery
+  /** The text was a link to a restricted share. */
+  isRestrictedLink: boolean
   options: Omit<SessionOptions, 'self' | 'reputation'>
 }
 
@@ -27,6 +29,7 @@ export function checkSearch(request: SearchRequest, now: number, frequency: Word
   const query = checkText(request.text, now)
   return {
     query,
+    isRestrictedLink: /[+?&]restricted=1/.test(request.text),
     options: {
       isByCid: query.cids.length > 0,
       text: askedText(query, frequency),

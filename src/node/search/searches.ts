@@ -22,11 +22,13 @@ import { encodeSearchMessage, type SearchMessage, type WireHit } from '../../wir
 import type { NodeEvent, SearchEvent, SearchRequest } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
 import { AnswerCpuBudget } from '../peers/answer-cpu-budget.ts'
+import type { RestrictedListings } from '../restricted/restricted-listings.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { StallAwareClock } from '../timing/stall-aware-clock.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { type IndexSearch, wordFrequency } from '../word-index/index-search.ts'
 import type { ProviderCheck, SearchLinks } from './ports.ts'
+import { withRestrictedHits } from './restricted-hits.ts'
 import { type CheckedSearch, checkSearch } from './search-request.ts'
 
 /** Searches at the same time. */
@@ -35,6 +37,8 @@ export const MAX_RUNNING_SEARCHES = 64
 const TICK_MS = 10
 /** Known entries whose names decoys are made of. */
 const DECOY_NAMES = 256
+/** Confines a search with the strategy `auto` to the local catalog. */
+const NOBODY_TO_ASK: Partial<SearchPorts> = { neighbours: () => [], index: undefined }
 
 export interface SearchesOptions {
   self: PeerKey
@@ -54,6 +58,8 @@ export interface SearchesOptions {
   providers?: ProviderCheck | undefined
   /** The answer to a query for something that is sent with a code: it stands in no catalog. */
   sent?: ((text: string) => WireHit | undefined) | undefined
+  /** Undefined: only public shares are searched. */
+  restricted?: RestrictedListings | undefined
   /** For all answers of this node; its own when there is none. */
   answerBudget?: AnswerCpuBudget | undefined
   clock: Clock
@@ -138,16 +144,29 @@ export class Searches {
    * Hits while they come, then `done`. Begins when it is first asked for an event; ends early when `signal` aborts
    * (rejects with its reason) or nobody asks any more.
    *
+   * @param options.publicOnly - leaves out the restricted shares of other nodes
    * @throws NodeError at once: `bad-input`, or `conflict` when too many searches run
    */
-  search(request: SearchRequest, options: { signal: AbortSignal }): AsyncIterable<SearchEvent> {
-    const { store, clock } = this.#options
+  search(
+    request: SearchRequest,
+    options: { signal: AbortSignal; publicOnly?: boolean | undefined }
+  ): AsyncIterable<SearchEvent> {
+    const { store, clock, restricted, nicknameOf } = this.#options
     const checked = checkSearch(request, clock.now(), wordFrequency(store, clock))
     this.#checkRoom()
-    return this.#run(checked, AbortSignal.any([options.signal, this.#ended.signal]))
+    const signal = AbortSignal.any([options.signal, this.#ended.signal])
+    const isPrivate = checked.isRestrictedLink || checked.query.cids.some(cid => restricted?.cids.get(cid))
+    if (isPrivate) checked.options.strategy = 'auto'
+    const events = this.#run(checked, isPrivate ? NOBODY_TO_ASK : {}, signal)
+    if (restricted === undefined || options.publicOnly || checked.options.strategy !== 'auto') return events
+    return withRestrictedHits(events, checked, { restricted, nicknameOf }, signal)
   }
 
-  async *#run({ query, options }: CheckedSearch, signal: AbortSignal): AsyncGenerator<SearchEvent> {
+  async *#run(
+    { query, options }: CheckedSearch,
+    overrides: Partial<SearchPorts>,
+    signal: AbortSignal
+  ): AsyncGenerator<SearchEvent> {
     const isAlone = this.#options.links.neighbours().length === 0
     const timeoutMs = isAlone ? await this.#waitToJoin(options.timeoutMs, signal) : options.timeoutMs
     signal.throwIfAborted()
@@ -162,7 +181,7 @@ export class Searches {
       nicknameOf,
       isBlocked: this.#options.isBlocked,
       counts: this.#counts,
-      ports: { ...this.#ports, onEvent: event => void emitter.emit('event', event) }
+      ports: { ...this.#ports, ...overrides, onEvent: event => void emitter.emit('event', event) }
     })
     this.#running.add(search)
     emit?.({ type: 'search:started', text: query.text })

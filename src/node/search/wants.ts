@@ -1,6 +1,6 @@
 /**
- * The want list: saved queries, matched against everything that the catalog learns of others, as it is learned. No
- * message is sent for it.
+ * The want list: saved queries, matched against everything that the catalog learns of others, as it is learned, and
+ * against listings of restricted shares. The queries never leave this node.
  */
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import {
@@ -12,7 +12,7 @@ import {
   QueryError,
   wordsOf
 } from '../../catalog/index.ts'
-import type { Entry } from '../../wire/entry.ts'
+import type { ListedEntry } from '../../wire/entry.ts'
 import type { NodeEvent, Want, WantMatch } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
 import { refuseSecrets, withoutSecrets } from '../secrets.ts'
@@ -37,6 +37,9 @@ export interface WantPorts {
   emit(event: NodeEvent): void
   /** Downloads. Resolves when it is there, or was cancelled; rejects when it is to be tried again. */
   fetch(cid: string): Promise<void>
+  onAdded?(): void
+  /** Called for a match from a restricted share, before it is fetched. */
+  onRestricted?(match: WantMatch): void
   onError?(error: unknown): void
 }
 
@@ -112,6 +115,7 @@ export class Wants {
     for (const { provider, entry } of this.#ports.search(query, MAX_MATCHES)) {
       if (provider !== this.#ports.self) this.#match(item, provider, entry)
     }
+    this.#ports.onAdded?.()
     return view(item.saved)
   }
 
@@ -131,7 +135,7 @@ export class Wants {
   }
 
   /** The catalog has learned that `provider` offers these; some of them it may have told before. */
-  onEntries(provider: PeerKey, entries: readonly Entry[]): void {
+  onEntries(provider: PeerKey, entries: readonly ListedEntry[]): void {
     if (this.#items.size === 0 || provider === this.#ports.self) return
     for (const entry of entries) {
       for (const word of new Set(['', ...wordsOf(entry.path)])) {
@@ -140,7 +144,7 @@ export class Wants {
     }
   }
 
-  #compare(item: Item, provider: PeerKey, entry: Entry): void {
+  #compare(item: Item, provider: PeerKey, entry: ListedEntry): void {
     if (item.known.has(pair(provider, entry.cid))) return
     // `newer:` counts from now, not from when it was written.
     const { newerThan } = item.query
@@ -148,11 +152,12 @@ export class Wants {
     if (matches(query, entry)) this.#match(item, provider, entry)
   }
 
-  #match(item: Item, provider: PeerKey, { cid, name, path, size, mime }: Entry): void {
+  #match(item: Item, provider: PeerKey, { cid, name, path, size, mime, restricted }: ListedEntry): void {
     const key = pair(provider, cid)
     if (item.known.has(key)) return
     const { saved } = item
     const match: WantMatch = { cid, name, path, size, mime, peerId: provider, at: this.#ports.clock.now() }
+    if (restricted) match.restricted = true
     item.known.add(key)
     saved.matches.push(match)
     const oldest = saved.matches.length > MAX_MATCHES ? saved.matches.shift() : undefined
@@ -163,6 +168,7 @@ export class Wants {
   }
 
   #fetch({ saved, query }: Item, match: WantMatch): void {
+    if (match.restricted) this.#ports.onRestricted?.(match)
     if (!saved.get || saved.fetched.includes(match.cid) || comesWithFolder(match, query)) return
     this.#fetches.add(match.cid)
   }

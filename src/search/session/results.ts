@@ -37,6 +37,8 @@ export interface Row {
   providers: RowProvider[]
   stage: Stage
   elapsedMs: number
+  /** From a share for some peers only, which its provider listed to this node. */
+  restricted?: true | undefined
 }
 
 /** `row`: a copy. */

@@ -175,7 +175,8 @@ const WANT = z.object({
       size: z.number(),
       mime: z.string(),
       peerId: z.string(),
-      at: z.number()
+      at: z.number(),
+      restricted: z.literal(true).optional()
     })
   ),
   fetched: z.array(z.string())
@@ -202,7 +203,13 @@ export class JsonAccountStore extends JsonList<z.infer<typeof ACCOUNT>> {
 }
 
 const ROWS = z.array(
-  z.object({ cid: z.string(), name: z.string(), size: z.number(), terminal: z.string().optional() })
+  z.object({
+    cid: z.string(),
+    name: z.string(),
+    size: z.number(),
+    restricted: z.literal(true).optional(),
+    terminal: z.string().optional()
+  })
 )
 
 /** All or none: rows are known by their place. */

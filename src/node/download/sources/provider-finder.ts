@@ -9,6 +9,7 @@ import type { EntryStore } from '../../../catalog/index.ts'
 import { indexWords } from '../../../search/word-index/index.ts'
 import { MAX_QUERY_TEXT_BYTES } from '../../../wire/limits.ts'
 import type { SearchRequest } from '../../api/api.ts'
+import type { RestrictedListings } from '../../restricted/restricted-listings.ts'
 import type { Searches } from '../../search/searches.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import type { ContentRouting } from '../../word-index/ports.ts'
@@ -22,6 +23,7 @@ const SEARCH_TIMEOUT_MS = 5_000
 const ROUTING_TIMEOUT_MS = 20_000
 
 export class ProviderFinder implements FindProviders {
+  readonly restricted: RestrictedListings | undefined
   readonly #self: PeerKey
   readonly #store: Pick<EntryStore, 'byCid'>
   readonly #searches: Pick<Searches, 'search'>
@@ -34,7 +36,9 @@ export class ProviderFinder implements FindProviders {
     searches: Pick<Searches, 'search'>
     /** Undefined: there is no DHT. */
     routing?: Pick<ContentRouting, 'find' | 'isReady'> | undefined
+    restricted?: RestrictedListings
   }) {
+    this.restricted = options.restricted
     this.#self = options.self
     this.#store = options.store
     this.#searches = options.searches
@@ -51,10 +55,14 @@ export class ProviderFinder implements FindProviders {
 
   async known(cid: string): Promise<PeerKey[]> {
     const announced = this.#store.byCid(cid).map(({ provider }) => provider)
-    return [...new Set([...(this.#named.get(cid) ?? []), ...announced])].filter(peer => peer !== this.#self)
+    const listed = this.restricted?.cids.get(cid)?.peers ?? []
+    return [...new Set([...listed, ...(this.#named.get(cid) ?? []), ...announced])].filter(
+      peer => peer !== this.#self
+    )
   }
 
   async *find(cid: string, signal: AbortSignal, name = ''): AsyncGenerator<PeerKey> {
+    if (this.restricted?.cids.get(cid) !== undefined) return
     const told = new Set<PeerKey>([this.#self])
     const byCid = this.#searched({ text: `cid:${cid}` }, signal)
     // The index knows words only; who keeps them looks at the cid, too.
@@ -70,7 +78,7 @@ export class ProviderFinder implements FindProviders {
     signal: AbortSignal
   ): AsyncGenerator<PeerKey[]> {
     const bounded = { ...request, timeoutMs: SEARCH_TIMEOUT_MS }
-    for await (const event of this.#searches.search(bounded, { signal })) {
+    for await (const event of this.#searches.search(bounded, { signal, publicOnly: true })) {
       if (event.type === 'done') return
       yield event.providers.flatMap(({ peerId, denied }) => (denied ? [] : [peerId]))
     }

@@ -1,0 +1,68 @@
+/**
+ * Wires both sides of the listings of restricted shares.
+ */
+import { JsonRestrictedCidStore } from '../adapters/files/download/restricted-cid-store.ts'
+import { RestrictedStreams } from '../adapters/libp2p/restricted/restricted-streams.ts'
+import { AudienceNotices } from '../node/restricted/audience-notices.ts'
+import { ListingAnswers } from '../node/restricted/listing-answers.ts'
+import { RestrictedCids } from '../node/restricted/restricted-cids.ts'
+import { RestrictedListings } from '../node/restricted/restricted-listings.ts'
+import type { Shares } from '../node/share/shares.ts'
+import type { CatalogParts } from './catalog.ts'
+import type { Feature } from './feature.ts'
+import type { Network } from './network.ts'
+import type { NodeContext } from './node-context.ts'
+
+export interface Restricted extends Feature {
+  streams: RestrictedStreams
+  listings: RestrictedListings
+}
+
+/** Finds what other nodes share with this one. */
+export function createRestricted(
+  context: NodeContext,
+  { host, protocols, access }: Network,
+  catalog: CatalogParts
+): Restricted {
+  const { inData, log } = context
+  const streams = new RestrictedStreams(host, protocols)
+  const cids = new RestrictedCids({
+    store: new JsonRestrictedCidStore(inData('restricted.json'), context),
+    catalog: catalog.store,
+    onError: err => log.warn({ err }, 'the list of restricted cids was not saved')
+  })
+  const listings = new RestrictedListings({
+    client: streams,
+    cids,
+    isHidden: offer => access.isHidden(offer),
+    onError: err => log.debug({ err }, 'restricted shares')
+  })
+  catalog.hooks.browseRestricted = (peer, signal) => listings.browse(peer, signal)
+  return { streams, listings, api: {}, services: { protocols: [cids, streams] } }
+}
+
+/** Lists this node's restricted shares to their audiences. */
+export function serveRestricted(
+  { options, events, clock, log }: NodeContext,
+  { host, access }: Network,
+  { streams }: Restricted,
+  shares: Shares
+): Feature {
+  if (options.temporary) return { api: {}, services: {} }
+  const onError = (err: unknown): void => log.debug({ err }, 'restricted shares')
+  const answers = new ListingAnswers({
+    entriesFor: peer => Iterator.from(shares.restrictedFor(peer)).filter(({ cid }) => !access.isBlocked(cid)),
+    clock,
+    onError
+  })
+  streams.serve((...request) => answers.answer(...request))
+  const notices = new AudienceNotices({
+    access,
+    events,
+    links: streams,
+    shares: () => shares.list(),
+    connected: () => host.getPeers().map(String),
+    onError
+  })
+  return { api: {}, services: { work: [notices] } }
+}

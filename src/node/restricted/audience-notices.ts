@@ -1,0 +1,67 @@
+/**
+ * Notifies connected peers that this node has restricted shares for them. Only then do they send it their queries.
+ */
+import type { PeerKey } from '../../base/ports.ts'
+import type { Audience, Share } from '../api/api.ts'
+import type { EventLog } from '../api/event-log.ts'
+import type { Access } from '../peers/access.ts'
+import { PeerTasks } from './peer-tasks.ts'
+
+export interface AudienceNoticesPorts {
+  access: Pick<Access, 'allows' | 'onChange'>
+  events: Pick<EventLog, 'follow'>
+  shares(): Share[]
+  connected(): PeerKey[]
+  links: {
+    notify(peer: PeerKey, signal: AbortSignal): Promise<void>
+    onPeer(listener: (peer: PeerKey) => void, signal: AbortSignal): void
+  }
+  onError(error: unknown): void
+}
+
+export class AudienceNotices {
+  readonly #ports: AudienceNoticesPorts
+  readonly #updates: PeerTasks
+  /** Of the restricted shares, by id. */
+  readonly #audiences = new Map<string, Audience>()
+
+  constructor(ports: AudienceNoticesPorts) {
+    this.#ports = ports
+    this.#updates = new PeerTasks((peer, signal) => ports.links.notify(peer, signal), ports.onError)
+  }
+
+  start(signal: AbortSignal): void {
+    const { access, links, shares, connected, onError } = this.#ports
+    // A peer that has just gained access may search at once, so it does not wait behind updates.
+    const greet = (peer: PeerKey): void => {
+      if (this.#audiences.values().some(to => access.allows(to, peer)))
+        links.notify(peer, signal).catch(onError)
+    }
+    for (const share of shares()) this.#onShare(share)
+    links.onPeer(greet, signal)
+    access.onChange(() => connected().forEach(greet))
+    this.#follow(signal).catch(onError)
+  }
+
+  async stop(): Promise<void> {
+    await this.#updates.stop()
+  }
+
+  async #follow(signal: AbortSignal): Promise<void> {
+    for await (const { event } of this.#ports.events.follow({ signal })) {
+      if (event.type === 'share:removed') this.#audiences.delete(event.id)
+      if (event.type === 'share:added' || event.type === 'share:updated') this.#onShare(event.share)
+    }
+  }
+
+  #onShare({ id, to, state }: Share): void {
+    const { access, connected } = this.#ports
+    if (to === 'all') {
+      this.#audiences.delete(id)
+      return
+    }
+    if (state === 'scanning' && String(this.#audiences.get(id)) === String(to)) return
+    this.#audiences.set(id, to)
+    for (const peer of connected()) if (access.allows(to, peer)) this.#updates.request(peer)
+  }
+}

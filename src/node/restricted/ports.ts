@@ -1,0 +1,27 @@
+/**
+ * What listings of restricted shares need from the network and the disk. Rules: ../../wire/SPEC.md, "Restricted shares".
+ */
+import type { PeerKey } from '../../base/ports.ts'
+import type { Entry } from '../../wire/entry.ts'
+import type { ListRequest } from '../../wire/restricted-message.ts'
+
+/** The requester's side of the protocol. */
+export interface ListingClient {
+  /** Connected peers that have restricted shares for this node, according to their notices. */
+  providers(): PeerKey[]
+  /** Yields pages; none from a peer that lacks the protocol. */
+  list(peer: PeerKey, request: ListRequest, signal: AbortSignal): AsyncIterable<Entry[]>
+}
+
+export interface RestrictedCid {
+  cid: string
+  name?: string | undefined
+  /** The peers that offer it to this node. */
+  peers: PeerKey[]
+}
+
+export interface RestrictedCidStore {
+  load(): Promise<RestrictedCid[]>
+  update(changed: readonly RestrictedCid[], removedCids: readonly string[]): Promise<void>
+  compact(): Promise<void>
+}

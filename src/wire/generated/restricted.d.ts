@@ -1,0 +1,166 @@
+import type { Codec, DecodeOptions } from 'protons-runtime';
+import type { Uint8ArrayList } from 'uint8arraylist';
+export interface RestrictedMessage {
+    notice?: Notice;
+    list?: List;
+    listed?: Listed;
+}
+export declare namespace RestrictedMessage {
+    const codec: () => Codec<RestrictedMessage>;
+    interface RestrictedMessageListTextFieldEvent {
+        field: '$.list.text';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface RestrictedMessageListLimitFieldEvent {
+        field: '$.list.limit';
+        value: number;
+    }
+    interface RestrictedMessageListedEntriesCidFieldEvent {
+        field: '$.listed.entries[].cid';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface RestrictedMessageListedEntriesPathFieldEvent {
+        field: '$.listed.entries[].path';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface RestrictedMessageListedEntriesSizeFieldEvent {
+        field: '$.listed.entries[].size';
+        value: number;
+        index: number;
+    }
+    interface RestrictedMessageListedEntriesMimeFieldEvent {
+        field: '$.listed.entries[].mime';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface RestrictedMessageListedEntriesModifiedFieldEvent {
+        field: '$.listed.entries[].modified';
+        value: number;
+        index: number;
+    }
+    interface RestrictedMessageListedLastFieldEvent {
+        field: '$.listed.last';
+        value: boolean;
+    }
+    function encode(obj: Partial<RestrictedMessage>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RestrictedMessage>): RestrictedMessage;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RestrictedMessage>): Generator<RestrictedMessageListTextFieldEvent | RestrictedMessageListLimitFieldEvent | RestrictedMessageListedEntriesCidFieldEvent | RestrictedMessageListedEntriesPathFieldEvent | RestrictedMessageListedEntriesSizeFieldEvent | RestrictedMessageListedEntriesMimeFieldEvent | RestrictedMessageListedEntriesModifiedFieldEvent | RestrictedMessageListedLastFieldEvent>;
+}
+export interface Notice {
+}
+export declare namespace Notice {
+    const codec: () => Codec<Notice>;
+    function encode(obj: Partial<Notice>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Notice>): Notice;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Notice>): Generator<{}>;
+}
+export interface List {
+    text: Uint8Array<ArrayBuffer>;
+    limit: number;
+}
+export declare namespace List {
+    const codec: () => Codec<List>;
+    interface ListTextFieldEvent {
+        field: '$.text';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ListLimitFieldEvent {
+        field: '$.limit';
+        value: number;
+    }
+    function encode(obj: Partial<List>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<List>): List;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<List>): Generator<ListTextFieldEvent | ListLimitFieldEvent>;
+}
+export interface Listed {
+    entries: Entry[];
+    last: boolean;
+}
+export declare namespace Listed {
+    const codec: () => Codec<Listed>;
+    interface ListedEntriesCidFieldEvent {
+        field: '$.entries[].cid';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ListedEntriesPathFieldEvent {
+        field: '$.entries[].path';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ListedEntriesSizeFieldEvent {
+        field: '$.entries[].size';
+        value: number;
+        index: number;
+    }
+    interface ListedEntriesMimeFieldEvent {
+        field: '$.entries[].mime';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ListedEntriesModifiedFieldEvent {
+        field: '$.entries[].modified';
+        value: number;
+        index: number;
+    }
+    interface ListedLastFieldEvent {
+        field: '$.last';
+        value: boolean;
+    }
+    function encode(obj: Partial<Listed>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Listed;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Generator<ListedEntriesCidFieldEvent | ListedEntriesPathFieldEvent | ListedEntriesSizeFieldEvent | ListedEntriesMimeFieldEvent | ListedEntriesModifiedFieldEvent | ListedLastFieldEvent>;
+}
+export interface Entry {
+    cid: Uint8Array<ArrayBuffer>;
+    path: Uint8Array<ArrayBuffer>;
+    size: number;
+    mime: Uint8Array<ArrayBuffer>;
+    modified: number;
+}
+export declare namespace Entry {
+    const codec: () => Codec<Entry>;
+    interface EntryCidFieldEvent {
+        field: '$.cid';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface EntryPathFieldEvent {
+        field: '$.path';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface EntrySizeFieldEvent {
+        field: '$.size';
+        value: number;
+    }
+    interface EntryMimeFieldEvent {
+        field: '$.mime';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface EntryModifiedFieldEvent {
+        field: '$.modified';
+        value: number;
+    }
+    function encode(obj: Partial<Entry>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Entry>): Entry;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Entry>): Generator<EntryCidFieldEvent | EntryPathFieldEvent | EntrySizeFieldEvent | EntryMimeFieldEvent | EntryModifiedFieldEvent>;
+}
+export interface EntryKey {
+    cid: Uint8Array<ArrayBuffer>;
+    path: Uint8Array<ArrayBuffer>;
+}
+export declare namespace EntryKey {
+    const codec: () => Codec<EntryKey>;
+    interface EntryKeyCidFieldEvent {
+        field: '$.cid';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface EntryKeyPathFieldEvent {
+        field: '$.path';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<EntryKey>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<EntryKey>): EntryKey;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<EntryKey>): Generator<EntryKeyCidFieldEvent | EntryKeyPathFieldEvent>;
+}

@@ -1,0 +1,592 @@
+/* eslint-disable require-yield */
+import { decodeMessage, encodeMessage, MaxLengthError, message, streamMessage } from 'protons-runtime';
+import { alloc as uint8ArrayAlloc } from 'uint8arrays/alloc';
+export var RestrictedMessage;
+(function (RestrictedMessage) {
+    let _codec;
+    RestrictedMessage.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                obj = { ...obj };
+                if (obj.listed != null) {
+                    obj.list = undefined;
+                    obj.notice = undefined;
+                }
+                if (obj.list != null) {
+                    obj.listed = undefined;
+                    obj.notice = undefined;
+                }
+                if (obj.notice != null) {
+                    obj.listed = undefined;
+                    obj.list = undefined;
+                }
+                if (obj.notice != null) {
+                    w.uint32(10);
+                    Notice.codec().encode(obj.notice, w);
+                }
+                if (obj.list != null) {
+                    w.uint32(18);
+                    List.codec().encode(obj.list, w);
+                }
+                if (obj.listed != null) {
+                    w.uint32(26);
+                    Listed.codec().encode(obj.listed, w);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {};
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.notice = Notice.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.notice
+                            });
+                            break;
+                        }
+                        case 2: {
+                            obj.list = List.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.list
+                            });
+                            break;
+                        }
+                        case 3: {
+                            obj.listed = Listed.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.listed
+                            });
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                if (obj.listed != null) {
+                    delete obj.list;
+                    delete obj.notice;
+                }
+                if (obj.list != null) {
+                    delete obj.listed;
+                    delete obj.notice;
+                }
+                if (obj.notice != null) {
+                    delete obj.listed;
+                    delete obj.list;
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield* Notice.codec().stream(reader, reader.uint32(), `${prefix}.notice`, {
+                                limits: opts.limits?.notice
+                            });
+                            break;
+                        }
+                        case 2: {
+                            yield* List.codec().stream(reader, reader.uint32(), `${prefix}.list`, {
+                                limits: opts.limits?.list
+                            });
+                            break;
+                        }
+                        case 3: {
+                            yield* Listed.codec().stream(reader, reader.uint32(), `${prefix}.listed`, {
+                                limits: opts.limits?.listed
+                            });
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, RestrictedMessage.codec());
+    }
+    RestrictedMessage.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, RestrictedMessage.codec(), opts);
+    }
+    RestrictedMessage.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, RestrictedMessage.codec(), opts);
+    }
+    RestrictedMessage.stream = stream;
+})(RestrictedMessage || (RestrictedMessage = {}));
+export var Notice;
+(function (Notice) {
+    let _codec;
+    Notice.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {};
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Notice.codec());
+    }
+    Notice.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Notice.codec(), opts);
+    }
+    Notice.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Notice.codec(), opts);
+    }
+    Notice.stream = stream;
+})(Notice || (Notice = {}));
+export var List;
+(function (List) {
+    let _codec;
+    List.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.text != null && obj.text.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.text);
+                }
+                if ((obj.limit != null && obj.limit !== 0)) {
+                    w.uint32(16);
+                    w.uint32(obj.limit);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    text: uint8ArrayAlloc(0),
+                    limit: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.text = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.limit = reader.uint32();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.text`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.limit`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, List.codec());
+    }
+    List.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, List.codec(), opts);
+    }
+    List.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, List.codec(), opts);
+    }
+    List.stream = stream;
+})(List || (List = {}));
+export var Listed;
+(function (Listed) {
+    let _codec;
+    Listed.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if (obj.entries != null && obj.entries.length > 0) {
+                    for (const value of obj.entries) {
+                        w.uint32(10);
+                        Entry.codec().encode(value, w);
+                    }
+                }
+                if ((obj.last != null && obj.last !== false)) {
+                    w.uint32(16);
+                    w.bool(obj.last);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    entries: [],
+                    last: false
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            if (opts.limits?.entries != null && obj.entries.length === opts.limits.entries) {
+                                throw new MaxLengthError('Decode error - repeated field "entries" had too many elements');
+                            }
+                            obj.entries.push(Entry.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.entries$
+                            }));
+                            break;
+                        }
+                        case 2: {
+                            obj.last = reader.bool();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const obj = {
+                    entries: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            if (opts.limits?.entries != null && obj.entries === opts.limits.entries) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "entries" had too many elements');
+                            }
+                            for (const evt of Entry.codec().stream(reader, reader.uint32(), `${prefix}.entries[]`, {
+                                limits: opts.limits?.entries$
+                            })) {
+                                yield {
+                                    ...evt,
+                                    index: obj.entries
+                                };
+                            }
+                            obj.entries++;
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.last`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Listed.codec());
+    }
+    Listed.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Listed.codec(), opts);
+    }
+    Listed.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Listed.codec(), opts);
+    }
+    Listed.stream = stream;
+})(Listed || (Listed = {}));
+export var Entry;
+(function (Entry) {
+    let _codec;
+    Entry.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.cid != null && obj.cid.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.cid);
+                }
+                if ((obj.path != null && obj.path.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.path);
+                }
+                if ((obj.size != null && obj.size !== 0)) {
+                    w.uint32(24);
+                    w.uint64Number(obj.size);
+                }
+                if ((obj.mime != null && obj.mime.byteLength > 0)) {
+                    w.uint32(34);
+                    w.bytes(obj.mime);
+                }
+                if ((obj.modified != null && obj.modified !== 0)) {
+                    w.uint32(40);
+                    w.uint64Number(obj.modified);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    cid: uint8ArrayAlloc(0),
+                    path: uint8ArrayAlloc(0),
+                    size: 0,
+                    mime: uint8ArrayAlloc(0),
+                    modified: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.cid = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.path = reader.bytes();
+                            break;
+                        }
+                        case 3: {
+                            obj.size = reader.uint64Number();
+                            break;
+                        }
+                        case 4: {
+                            obj.mime = reader.bytes();
+                            break;
+                        }
+                        case 5: {
+                            obj.modified = reader.uint64Number();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.cid`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.path`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.size`,
+                                value: reader.uint64Number()
+                            };
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.mime`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 5: {
+                            yield {
+                                field: `${prefix}.modified`,
+                                value: reader.uint64Number()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Entry.codec());
+    }
+    Entry.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Entry.codec(), opts);
+    }
+    Entry.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Entry.codec(), opts);
+    }
+    Entry.stream = stream;
+})(Entry || (Entry = {}));
+export var EntryKey;
+(function (EntryKey) {
+    let _codec;
+    EntryKey.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.cid != null && obj.cid.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.cid);
+                }
+                if ((obj.path != null && obj.path.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.path);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    cid: uint8ArrayAlloc(0),
+                    path: uint8ArrayAlloc(0)
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.cid = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.path = reader.bytes();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.cid`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.path`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, EntryKey.codec());
+    }
+    EntryKey.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, EntryKey.codec(), opts);
+    }
+    EntryKey.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, EntryKey.codec(), opts);
+    }
+    EntryKey.stream = stream;
+})(EntryKey || (EntryKey = {}));

@@ -1,0 +1,119 @@
+import assert from 'node:assert/strict'
+import { readFile } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import type { RunningNode } from '../../src/daemon.ts'
+import type { Hit, SearchRequest } from '../../src/node/api/api.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import type { ListedEntry } from '../../src/wire/entry.ts'
+import { getSent, SendNodes } from './send-nodes.ts'
+
+const SOON = { within: 20_000, what: 'the expected state' }
+/** More than two pages. */
+const FILES = 230
+const { signal } = new AbortController()
+
+function browse({ node }: RunningNode, { peerId }: RunningNode): Promise<ListedEntry[]> {
+  return Array.fromAsync(node.browse(peerId, { signal }))
+}
+
+async function search({ node }: RunningNode, request: SearchRequest): Promise<Hit[]> {
+  return (await Array.fromAsync(node.search(request, { signal }))).filter(event => event.type === 'hit')
+}
+
+describe('A restricted share', function () {
+  this.timeout(60_000)
+  let nodes: SendNodes
+  let owner: RunningNode
+  let friend: RunningNode
+  let stranger: RunningNode
+
+  before(async () => {
+    nodes = await SendNodes.create()
+    owner = await nodes.start('owner')
+    stranger = await nodes.start('stranger', [owner])
+    friend = await nodes.start('friend', [owner, stranger])
+    await Promise.all(
+      Array.from({ length: FILES - 1 }, (_, i) => nodes.write(`papers/scan ${i}`, `scan ${i}`))
+    )
+    await share(dirname(await nodes.write('papers/passport.txt', 'passport')))
+  })
+  after(() => nodes[Symbol.asyncDispose]())
+
+  async function share(path: string): Promise<string> {
+    const { id } = await owner.node.share(path, { to: [friend.peerId] })
+    return (await owner.node.scan(id, { signal }))[0]?.cid as string
+  }
+
+  const queriesAtStranger = (): number => stranger.node.stats().search?.['query-answered'] ?? 0
+
+  it('is browsed and searched by its audience', async () => {
+    const entries = await browse(friend, owner)
+    assert.equal(entries.filter(({ restricted }) => restricted).length, FILES + 1)
+    const hits = await search(friend, { text: 'passp* ext:txt' })
+    assert.deepEqual(
+      hits.map(({ row, path, restricted }) => [row, path, restricted]),
+      [[1, 'papers/passport.txt', true]]
+    )
+    const { path, restricted } = await getSent(friend, '1')
+    assert.deepEqual([await readFile(path, 'utf8'), restricted, friend.node.shares()], ['passport', true, []])
+    assert.equal((await search(friend, { text: 'scan', limit: 120 })).length, 120)
+  })
+
+  it('is invisible to a stranger, even through a peer that has listed it', async () => {
+    await browse(friend, owner)
+    for (const peer of [owner, friend]) assert.deepEqual(await browse(stranger, peer), [])
+    for (const strategy of ['auto', 'flood', 'index'] as const)
+      assert.deepEqual(await search(stranger, { text: 'passport', strategy }), [])
+    for (const { node } of [owner, friend, stranger]) assert.equal(node.status().catalogue.entries, 0)
+  })
+
+  it('is fetched by a saved search or an unlisted cid without a query, and is not reshared', async () => {
+    const before = queriesAtStranger()
+    const { path } = await getSent(friend, await share(await nodes.write('will.txt', 'will')))
+    assert.equal(await readFile(path, 'utf8'), 'will')
+    await friend.node.addWant('payslip', { get: true })
+    await share(await nodes.write('payslip.pdf', 'payslip'))
+    await eventually(
+      async () =>
+        friend.node.downloads().some(({ name, state }) => name === 'payslip.pdf' && state === 'done'),
+      SOON
+    )
+    assert.equal(friend.node.wants()[0]?.matches[0]?.restricted, true)
+    assert.deepEqual([queriesAtStranger(), friend.node.shares()], [before, []])
+  })
+
+  it('is listed according to its current audience, and not when its cid is blocked', async () => {
+    const path = await nodes.write('contract.txt', 'contract')
+    const cid = await share(path)
+    await owner.node.setAudience(path, [stranger.peerId])
+    await eventually(async () => (await search(stranger, { text: 'contract' })).length === 1, SOON)
+    assert.deepEqual(await search(friend, { text: 'contract' }), [])
+    for (const { node } of [owner, stranger]) {
+      await node.access.block(cid)
+      assert.deepEqual(await browse(stranger, owner), [])
+      await node.access.unblock(cid)
+    }
+    await owner.node.unshare(path)
+  })
+
+  it('is left out for a caller that may see public files only', async () => {
+    const options = { signal, publicOnly: true }
+    assert.deepEqual(await Array.fromAsync(friend.node.browse(owner.peerId, options)), [])
+    const events = await Array.fromAsync(friend.node.search({ text: 'passport' }, options))
+    assert.partialDeepStrictEqual(events, [{ type: 'done', hits: 0 }])
+  })
+
+  it('is not requested from strangers after a restart, even when its owner has withdrawn it', async () => {
+    const path = await nodes.write('diary.txt', 'diary')
+    const cid = await share(path)
+    await search(friend, { text: 'diary' })
+    await friend.stop()
+    await owner.node.unshare(path)
+    friend = await nodes.start('friend', [owner, stranger])
+    const before = queriesAtStranger()
+    for (const target of [cid, '1']) await assert.rejects(getSent(friend, target, 600), /diary\.txt/)
+    assert.deepEqual(await search(friend, { text: cid, strategy: 'flood' }), [])
+    assert.equal(queriesAtStranger(), before)
+    assert.equal((await search(friend, { text: 'passport' })).length, 1)
+  })
+})

@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict'
+import { entryToWire } from '../../../src/wire/entry.ts'
+import type { WireFault } from '../../../src/wire/errors.ts'
+import * as pb from '../../../src/wire/generated/restricted.js'
+import {
+  decodeRestrictedMessage,
+  encodeRestrictedMessage,
+  type RestrictedMessage
+} from '../../../src/wire/restricted-message.ts'
+import { entry } from '../catalog/fixtures.ts'
+import { fault } from './faults.ts'
+
+const GOLDEN: Array<[RestrictedMessage, string]> = [
+  [{ type: 'notice' }, '0a00'],
+  [{ type: 'list', text: 'a', limit: 5 }, '12050a01611005'],
+  [{ type: 'listed', entries: [], last: true }, '1a021001']
+]
+
+const REFUSED: Array<[name: string, code: WireFault['code'], field: string, message: pb.RestrictedMessage]> =
+  [
+    ['no message', 'unknown-message', 'frame', {}],
+    ['a frame over 512 KiB', 'too-long', 'frame', { list: { text: new Uint8Array(512 * 1024), limit: 1 } }],
+    ['a query over 1,024 bytes', 'too-long', 'text', { list: { text: new Uint8Array(1_025), limit: 1 } }],
+    ['a limit of 0', 'out-of-range', 'limit', { list: { text: new Uint8Array(), limit: 0 } }],
+    ['a short page before the last', 'malformed', 'entries', { listed: { entries: [], last: false } }],
+    [
+      '101 entries',
+      'too-many',
+      'entries',
+      { listed: { entries: Array(101).fill(entryToWire(entry('a'))), last: true } }
+    ]
+  ]
+
+describe('messages of the restricted protocol', () => {
+  for (const [message, golden] of GOLDEN)
+    it(`have a stable form: ${message.type}`, () => {
+      assert.equal(Buffer.from(encodeRestrictedMessage(message)).toString('hex'), golden)
+      assert.deepEqual(decodeRestrictedMessage(Buffer.from(golden, 'hex')), message)
+    })
+
+  for (const [name, code, field, message] of REFUSED)
+    it(`are refused with ${name}`, () =>
+      assert.throws(() => decodeRestrictedMessage(pb.RestrictedMessage.encode(message)), fault(code, field)))
+})
