@@ -1,6 +1,9 @@
 /**
  * Keeps the shares in step with the `shares` option, which comes from flags, a variable or a config file.
  */
+
+import { existsSync } from 'node:fs'
+import { isDeepStrictEqual } from 'node:util'
 import {
   type ConfiguredShare,
   JsonConfiguredShareStore
@@ -8,6 +11,8 @@ import {
 import { holdsHome, homeNotShared, realOrGiven } from '../adapters/system/home-folder.ts'
 import type { Shares } from '../node/share/shares.ts'
 import type { NodeContext } from './node-context.ts'
+
+const FILE = 'configured-shares.json'
 
 export class ConfiguredShares {
   readonly #context: NodeContext
@@ -18,7 +23,7 @@ export class ConfiguredShares {
   constructor(context: NodeContext, shares: Shares) {
     this.#context = context
     this.#shares = shares
-    this.#store = new JsonConfiguredShareStore(context.inData('configured-shares.json'), context)
+    this.#store = new JsonConfiguredShareStore(context.inData(FILE), context)
   }
 
   async start(): Promise<void> {
@@ -30,13 +35,15 @@ export class ConfiguredShares {
   async set(paths: readonly string[]): Promise<void> {
     const { sharesFromFile: fromFile = false } = this.#context.options
     const before = await this.#store.load()
+    // After an upgrade or damage, any share may have come from the config file.
+    const isUnknown = fromFile && !existsSync(this.#context.inData(FILE))
     const byRealPath = new Map<string, string>()
     for (const path of paths) byRealPath.set(await realOrGiven(path), path)
 
     // Removals come first: a new path may be inside a removed one.
     const tracked = new Map<string, ConfiguredShare>()
     const current = new Map(this.#shares.list().map(share => [share.id, share]))
-    for (const saved of before) {
+    for (const saved of isUnknown ? this.#userShares() : before) {
       const share = current.get(saved.id)
       if (share?.to !== 'all') continue
       const isListed = byRealPath.has(share.path) || paths.includes(saved.path)
@@ -50,8 +57,14 @@ export class ConfiguredShares {
       const path = byRealPath.get(real)
       return path === undefined ? (tracked.get(id) ?? []) : { id, path, fromFile }
     })
-    if (JSON.stringify(after) !== JSON.stringify(before))
+    if (isUnknown || !isDeepStrictEqual(after, before))
       await this.#store.save(after).catch((error: Error) => this.#warn(error.message))
+  }
+
+  #userShares(): ConfiguredShare[] {
+    return this.#shares
+      .list()
+      .flatMap(({ id, path, reshared }) => (reshared ? [] : { id, path, fromFile: false }))
   }
 
   /** Only a config file describes a state. Flags and variables add shares, which outlast a restart. */
