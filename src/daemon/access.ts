@@ -1,13 +1,13 @@
 /**
  * Wires the access policy.
  */
+
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Connection } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { BlockFile, TrustFile } from '../adapters/files/index.ts'
+import { AccessWatch } from '../adapters/libp2p/access/access-watch.ts'
 import { LocalNetworks } from '../adapters/libp2p/access/local-networks.ts'
-import { ipOf } from '../adapters/libp2p/host/addresses.ts'
 import type { Host } from '../adapters/libp2p/host/host.ts'
 import { Access, type AccessPorts } from '../node/peers/access.ts'
 import { Blocks } from '../node/peers/blocks.ts'
@@ -15,12 +15,10 @@ import { LanTrust } from '../node/peers/lan-trust.ts'
 import type { Service } from './feature.ts'
 import type { HostContext } from './node-context.ts'
 
-/** How often the gateway is looked up, ms. */
-const REFRESH_MS = 5_000
-
-export interface AccessParts extends Service {
+export interface AccessParts {
   access: Access
-  admits(connection: Connection): boolean
+  watch: AccessWatch
+  services: Service[]
 }
 
 /** @param network - the host is built afterwards, because it needs the policy */
@@ -59,27 +57,6 @@ export function createAccess(
         .getConnections(peerIdFromString(peer))
         .flatMap(connection => (connection.status === 'open' ? networks.originOf(connection) : []))
   })
-  const admits = ({ remotePeer, remoteAddr }: Connection): boolean =>
-    access.mayConnect(remotePeer.toString(), ipOf(remoteAddr))
-  blocks.onChange(() => {
-    for (const connection of host().getConnections())
-      if (!admits(connection)) connection.abort(new Error('the peer is blocked'))
-  })
-  const refresh = (): void => void lan.refresh()
-  let timer: NodeJS.Timeout | undefined
-  return {
-    access,
-    admits,
-    async start() {
-      await blocks.start()
-      await lan.start()
-      timer = setInterval(refresh, REFRESH_MS).unref()
-      host().addEventListener('connection:open', refresh)
-    },
-    async stop() {
-      clearInterval(timer)
-      host().removeEventListener('connection:open', refresh)
-      await lan.stop()
-    }
-  }
+  const watch = new AccessWatch({ host, access, networks })
+  return { access, watch, services: [blocks, lan, watch] }
 }

@@ -96,7 +96,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   const strike: Network['strike'] = (peer, reason) => links.strike(peer, reason)
   const protocols = new Protocols({
     host,
-    admits: accessParts.admits,
+    admits: connection => accessParts.watch.admits(connection),
     onStrike: strike,
     onFailure: failure => log.debug(failure, 'stream failed')
   })
@@ -192,7 +192,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     api: { host: view, reach, dht: new DhtView(host), links, supervisor, peerOf },
     services: {
       protocols: [
-        accessParts,
+        ...accessParts.services,
         contacts,
         guard,
         movedPeers,

@@ -53,6 +53,17 @@ describe(`trusted networks${ifLan}`, function () {
     assert.deepEqual(await rights(owner, guest), [false, false, true], 'a named peer may hold copies')
   })
 
+  it('disconnects a peer with a blocked IPv4 address that connects over IPv6', async () => {
+    const net = test.use(await LanNodes.create())
+    for (const host of [0, 1])
+      await net.lan.ip(host, 'address', 'add', `fd00::${host + 1}/64`, 'dev', 'eth0', 'nodad')
+    const [owner, guest] = await Promise.all([net.start(0, { dial: false }), net.start(1, { dial: false })])
+    await guest.connect('/ip6/fd00::1/tcp/4801')
+    assert.equal((await owner.cli('block', '10.77.0.2')).code, 0)
+    await eventually(async () => (await owner.peers()).length === 0, { within: 10_000 })
+    await assert.rejects(guest.connect('/ip6/fd00::1/tcp/4801'))
+  })
+
   it('trusts a public subnet only on request or after an upgrade, and nothing after damage', async () => {
     const net = test.use(await LanNodes.create({ addresses: host => [`11.77.0.${host + 1}/24`] }))
     let [owner, guest] = await Promise.all([

@@ -1,6 +1,8 @@
 /**
  * The peers, subnets and cids that the owner has blocked.
  */
+import type { PeerKey } from '../../base/ports.ts'
+import { setMostRecent } from '../../base/set-most-recent.ts'
 import type { Block } from '../api/access-shapes.ts'
 import { badInput } from '../api/errors.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
@@ -19,6 +21,8 @@ export class Blocks {
   readonly #store: BlockStore
   readonly #changes = new TaskLanes<'list'>(1)
   readonly #listeners: Array<(block: Block) => void> = []
+  /** LAN peers that are known to have a blocked address, with that block. */
+  readonly #located = new Map<PeerKey, Block>()
   #list: Block[] = []
   #ids = new Set<string>()
   #hasIp = inSubnets([])
@@ -37,14 +41,22 @@ export class Blocks {
 
   /** @param id - a PeerId or a cid */
   has(id: string): boolean {
-    return this.#ids.has(id)
+    return this.#ids.has(id) || this.#located.has(id)
   }
 
   hasIp(ip: string): boolean {
     return this.#hasIp(ip)
   }
 
-  /** Called after a block was added or removed. */
+  /** A peer has this address too. If it is blocked, so is the peer, until the node stops. */
+  locate(peer: PeerKey, ip: string): void {
+    if (this.has(peer) || !this.hasIp(ip)) return
+    const block = this.#list.find(({ kind, target }) => kind === 'subnet' && inSubnets([target])(ip)) as Block
+    setMostRecent(this.#located, peer, block, MAX_BLOCKS)
+    for (const listener of this.#listeners) listener(block)
+  }
+
+  /** Called after a block was added, removed or extended to a peer. */
   onChange(listener: (block: Block) => void): void {
     this.#listeners.push(listener)
   }
@@ -72,6 +84,7 @@ export class Blocks {
   async #commit(list: Block[], changed: Block): Promise<Block> {
     await this.#store.save(list)
     this.#use(list)
+    for (const [peer, block] of this.#located) if (block === changed) this.#located.delete(peer)
     for (const listener of this.#listeners) listener(changed)
     return changed
   }

@@ -71,10 +71,13 @@ export class LocalNetworks {
   }
 
   hasPeers({ subnet }: LocalNetwork): boolean {
-    return this.#options.connections().some(connection => {
-      const { networks } = this.originOf(connection)
-      return networks !== 'this-machine' && networks.some(each => each.subnet === subnet)
-    })
+    return this.#options.connections().some(connection => this.subnetsOf(connection).includes(subnet))
+  }
+
+  /** Empty unless the connection comes from another machine on a LAN. */
+  subnetsOf(connection: Connection): string[] {
+    const { networks } = this.originOf(connection)
+    return networks === 'this-machine' ? [] : networks.map(({ subnet }) => subnet)
   }
 
   originOf(connection: Connection): Origin {
