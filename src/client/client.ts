@@ -18,7 +18,7 @@ export interface Call {
   body?: object
 }
 
-type Method = 'GET' | 'POST' | 'PUT' | 'DELETE'
+type Method = 'GET' | 'POST' | 'PATCH' | 'PUT' | 'DELETE'
 
 /** An `import` would ask the module for all that it exports, and so load `fetch`, which takes a command longer than all it does. */
 const { request } = process.getBuiltinModule('node:http')

@@ -5,12 +5,12 @@ import { runSequence } from '../network/model/sequences.ts'
 const MINUTES = 15
 
 describe(`${MINUTES} minutes of random user actions and faults`, () => {
-  it('never report false success and lose nothing', async () => {
+  it('never report false success and neither lose nor expose anything', async () => {
     const counts = new Map<string, number>()
     const end = performance.now() + MINUTES * 60_000
     for (let seed = fc.readConfigureGlobal().seed!; performance.now() < end; seed++)
       await runSequence(seed, 40, counts)
     console.log(`      ${[...counts].map(([name, count]) => `${count} ${name}`).join(', ')}`)
-    assert.ok(counts.size >= 10)
+    assert.ok(counts.size >= 13)
   })
 })

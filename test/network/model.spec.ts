@@ -5,7 +5,7 @@ import { runSequence } from './model/sequences.ts'
 describe('a random sequence of user actions and faults', function () {
   this.timeout(300_000)
 
-  it('never reports false success and loses nothing', async () => {
+  it('never reports false success and neither loses nor exposes anything', async () => {
     const counts = await runSequence(fc.readConfigureGlobal().seed!, 20)
     assert.ok(counts.size >= 4, `only these steps ran: ${[...counts.keys()]}`)
   })

@@ -173,6 +173,26 @@ export class IndependentPeer implements AsyncDisposable {
     return files
   }
 
+  /** The cids that are not refused. */
+  async probe(address: string, cids: readonly string[]): Promise<string[]> {
+    const stream = await this.host.dialProtocol(multiaddr(address), PROTOCOL)
+    const bytes = byteStream(stream)
+    const served = new Set<string>()
+    for (const [i, cid] of cids.entries()) {
+      const request = cid.startsWith('bafk') ? GET_LEAVES : GET_MANIFEST
+      await sendFrame(bytes, message(request, [uint(1, i + 1), raw(2, binary(cid))]))
+      if (request === GET_LEAVES && (await readLeaf(bytes, 0, binary(cid)))) served.add(cid)
+      while (request === GET_MANIFEST) {
+        const { member, fields } = parse((await readFrame(bytes)) ?? new Uint8Array())
+        if (member !== NODE) break
+        await bytes.read({ bytes: number(fields, 2) })
+        served.add(cid)
+      }
+    }
+    await stream.close()
+    return [...served]
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     await this.host.stop()
   }

@@ -1,29 +1,36 @@
 /**
- * Random sequences of steps on real nodes: success is true, and nothing is lost. `P2PNODE_FUZZ_SEED` repeats a run.
+ * Random sequences of steps on real nodes: success is true, and nothing is lost or exposed. `P2PNODE_FUZZ_SEED` repeats a run.
  */
+import assert from 'node:assert/strict'
 import fc from 'fast-check'
+import { AccessSteps, AUDIENCES } from './access-steps.ts'
 import { FILE, FOLDERS, Model, Steps } from './steps.ts'
 import { contents, paths, trees } from './trees.ts'
 import { AUTHOR, HOLDERS, RECEIVER, World } from './world.ts'
 
-type Name = Exclude<keyof Steps, 'assertNothingLost' | 'restore'>
+type AllSteps = Omit<Steps & AccessSteps, 'assertNothingLost' | 'assertNothingExposed' | 'restore'>
+type Name = keyof AllSteps
 type Arbitraries<Values> = { [I in keyof Values]: fc.Arbitrary<Values[I]> }
 interface Run {
   steps: Steps
+  access: AccessSteps
   counts: Map<string, number>
 }
 
 const item = fc.constantFrom(FILE, ...FOLDERS)
+const audience = fc.constantFrom(...AUDIENCES)
 const holder = fc.constantFrom(...HOLDERS)
 const node = fc.constantFrom(AUTHOR, ...HOLDERS, RECEIVER)
 
-function command<N extends Name>(name: N, ...values: Arbitraries<Parameters<Steps[N]>>) {
+function command<N extends Name>(name: N, ...values: Arbitraries<Parameters<AllSteps[N]>>) {
   return fc.tuple(...(values as fc.Arbitrary<unknown>[])).map(
     (args): fc.AsyncCommand<Model, Run> => ({
       check: ({ puts }) => puts.size > 0 || (name !== 'drop' && name !== 'corrupt'),
-      async run(_model, { steps, counts }) {
-        await Reflect.apply(steps[name], steps, args)
+      async run(_model, { steps, access, counts }) {
+        const owner = name in steps ? steps : access
+        await Reflect.apply(Reflect.get(owner, name) as () => Promise<void>, owner, args)
         steps.assertNothingLost()
+        await access.assertNothingExposed()
         counts.set(name, (counts.get(name) ?? 0) + 1)
       },
       toString: () => `${name}(${JSON.stringify(args).slice(1, -1)})`
@@ -41,7 +48,10 @@ const COMMANDS = [
   command('corrupt', fc.nat(99), holder, fc.constantFrom('rot', 'delete', 'bookkeeping')),
   command('interrupt', fc.constantFrom('get', 'send', 'put'), item, node, fc.nat(400)),
   command('restart', node, fc.constantFrom('kill', 'stop')),
-  command('leave')
+  command('leave'),
+  command('restrict', audience),
+  command('regrant', fc.nat(99), audience),
+  command('block', fc.option(fc.nat(99), { freq: 2 }))
 ]
 
 /** Runs one sequence. It is not shrunk: timing makes replays unreliable. @param counts - of the steps that ran, by name */
@@ -57,8 +67,12 @@ export async function runSequence(seed: number, maxCommands: number, counts = ne
       await steps.edit(name, 'readme', { seed: 9, size: 50 })
       for (const [path, content] of initial[i] ?? []) await steps.edit(name, path, content)
     }
+    const access = new AccessSteps(model, world)
+    for (const to of ['friend', 'observer'] as const) await access.restrict(to)
+    await access.assertNothingExposed()
     await steps.put(FOLDERS[0]!, false)
-    await fc.asyncModelRun(() => ({ model, real: { steps, counts } }), commands)
+    await fc.asyncModelRun(() => ({ model, real: { steps, access, counts } }), commands)
+    assert.notEqual(world.observer.gossip, '', 'the observer hears gossip')
     await steps.restore()
   })
   await fc.assert(property, {

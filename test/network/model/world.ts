@@ -1,9 +1,11 @@
 /**
- * The system under test: an author, two holders and a receiver, as processes.
+ * The system under test: an author, two holders, a receiver and an observer, as processes.
  */
+
 import { join } from 'node:path'
 import { openClient } from '../../../src/client/client.ts'
 import { eventually, type TestNode, Testnet } from '../../../src/testnet/index.ts'
+import { Observer } from './observer.ts'
 
 export const AUTHOR = 0
 export const HOLDERS = [1, 2]
@@ -16,18 +18,21 @@ const HOLDER = { pledge: { size: 1e9, forAll: true, peers: [] } }
 const ROLES = [{}, HOLDER, HOLDER, { reshare: false }]
 
 export class World implements AsyncDisposable {
+  readonly observer: Observer
   readonly #net: Testnet
   #folders = 0
 
-  private constructor(net: Testnet) {
+  private constructor(net: Testnet, observer: Observer) {
+    this.observer = observer
     this.#net = net
   }
 
   static async start(): Promise<World> {
     const net = await Testnet.start({ nodes: 0, isolation: 'process', node: { replicaTimes } }, async net => {
       for (const role of ROLES) await link(await net.add([], role), net)
+      await net.add([])
     })
-    return new World(net)
+    return new World(net, await Observer.start(net.node(ROLES.length)))
   }
 
   node(index: number): TestNode {
@@ -58,13 +63,14 @@ export class World implements AsyncDisposable {
     await link(await this.#net.restart(index, ROLES[index]), this.#net)
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.#net[Symbol.asyncDispose]()
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.observer[Symbol.asyncDispose]()
+    await this.#net[Symbol.asyncDispose]()
   }
 }
 
 async function link(node: TestNode, net: Testnet): Promise<void> {
-  for (const other of net.nodes.filter(each => each !== node))
+  for (const other of net.nodes.slice(0, ROLES.length).filter(each => each !== node))
     await eventually(async () => {
       await node.connect(other.address)
       return (await other.peers()).some(({ peerId, neighbour }) => peerId === node.peerId && neighbour)
