@@ -3,7 +3,9 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { circuitRelayTransport } from '@libp2p/circuit-relay-v2'
+import type { Stream } from '@libp2p/interface'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
+import { LocalNetworks } from '../../src/adapters/libp2p/access/local-networks.ts'
 import { DialPolicy } from '../../src/adapters/libp2p/host/dial-policy.ts'
 import { createHost, type Host, type RelayParts } from '../../src/adapters/libp2p/host/host.ts'
 import { loadIdentity } from '../../src/adapters/libp2p/host/identity.ts'
@@ -102,4 +104,44 @@ it('two that call one peer at the same moment have each its own limits', async (
   const bytes = (await Promise.all(calls)).map(({ limits }) => Number(limits?.bytes))
   assert.ok((bytes[0] as number) > 2 ** 25, `${bytes[0]} bytes`)
   assert.ok((bytes[1] as number) <= 2 ** 17, `${bytes[1]} bytes`)
+})
+
+it('a relay cannot read what it forwards, and does not make a peer local', async () => {
+  await using resources = new AsyncDisposableStack()
+  const server = new RelayServer({
+    quota: new RelayQuota(2 ** 30, 0),
+    clock: { now: () => 0 },
+    isOurs: () => true
+  })
+  const relay = await startHost(resources, {
+    ...CLIENT,
+    service: server.service,
+    gater: () => server.gater()
+  })
+  await server.turn('on')
+  resources.defer(() => server.turn('off'))
+  const place = `${relay.getMultiaddrs()[0]}/p2p-circuit`
+  const [called, caller] = [await startHost(resources, CLIENT, place), await startHost(resources, CLIENT)]
+  const connection = await caller.dial(multiaddr(`${place}/p2p/${called.peerId}`))
+  const seen = { relay: '', called: '' }
+  const record = (who: keyof typeof seen) => (stream: Stream) =>
+    stream.addEventListener('message', ({ data }) => {
+      seen[who] += Buffer.from(data.subarray()).toString('latin1')
+    })
+  relay
+    .getConnections()
+    .flatMap(({ streams }) => streams)
+    .forEach(record('relay'))
+  const options = { runOnLimitedConnection: true }
+  await called.handle('/test', record('called'), options)
+  const text = 'passport '.repeat(1_000)
+  const stream = await connection.newStream('/test', options)
+  stream.send(Buffer.from(text))
+  await eventually(() => seen.called === text, { within: 30_000 })
+  assert.ok(seen.relay.length >= text.length && !seen.relay.includes('passport'))
+  const networks = new LocalNetworks({ connections: () => [], mayProbe: false, onError: assert.ifError })
+  assert.deepEqual(
+    called.getConnections(caller.peerId).map(each => networks.originOf(each).networks),
+    [[]]
+  )
 })
