@@ -106,6 +106,8 @@ function draw(): void {
   let isNetNews = false
   batch(() => {
     for (const event of news) {
+      // The status warns when a LAN share is withheld on an untrusted network.
+      if ('share' in event && event.share.to === 'lan') isNetNews = true
       if (event.type === 'download:updated') downloads.value = withItem(downloads.value, event.download)
       else if (event.type === 'share:added' || event.type === 'share:updated')
         shares.value = withItem(shares.value, event.share)

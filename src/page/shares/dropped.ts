@@ -6,7 +6,8 @@ import type { Audience, DropEvent, SharedDrop } from '../../node/api/api.ts'
 import { ask, stream } from '../api/client.ts'
 import { upload } from '../api/upload.ts'
 import { go } from '../ui/places.ts'
-import { send } from './sending.ts'
+import { words } from '../words/words.ts'
+import { send, sent } from './sending.ts'
 
 export type Copying =
   | { state: 'uploading'; name: string; part: number }
@@ -49,6 +50,10 @@ export function shareDropped(files: readonly Dropped[], to: Audience): void {
 }
 
 export function sendDropped(files: readonly Dropped[]): void {
+  const w = words.value
+  const { name, isOver, failure } = sent.value ?? { isOver: true }
+  // A page runs one send at a time.
+  if (!isOver && failure === undefined && !confirm(w.sure(`${w.stopSending} ${name}`))) return
   enqueue(files, async ({ items, close }) => {
     copying.value = undefined
     go('myShares')

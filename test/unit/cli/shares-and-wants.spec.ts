@@ -62,11 +62,14 @@ describe('commands for shares and wants', () => {
     assert.match((await command('share /music')).err, /being listed and hashed; see: p2pnode shares/)
   })
 
-  it('share --to some says that they need a link, as searches do not find it', async () => {
+  it('share --to some says who can find it', async () => {
     for (const to of ['lan', PEER])
-      assert.match((await command(`share /music --to ${to}`)).err, /not searchable; .* p2pnode link PATH\n/)
+      assert.match(
+        (await command(`share /music --to ${to}`)).err,
+        /only its audience can find it, .* p2pnode link PATH\n/
+      )
     for (const flags of ['', ' --to all'])
-      assert.doesNotMatch((await command(`share /music${flags}`)).err, /not searchable/)
+      assert.doesNotMatch((await command(`share /music${flags}`)).err, /only its audience/)
   })
 
   it('share --dry-run lists what would be shared and what not, and shares nothing', async () => {

@@ -3,7 +3,7 @@ import type { z } from 'zod'
 import type * as searches from '../../../../src/adapters/http/search-schemas.ts'
 import type * as api from '../../../../src/node/api/api.ts'
 import * as requests from '../../../../src/node/api/requests.ts'
-import type { Entry } from '../../../../src/wire/entry.ts'
+import type { ListedEntry } from '../../../../src/wire/entry.ts'
 
 type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : never
 type Flat<T> = T extends object ? { [K in keyof T]: Flat<T[K]> } : T
@@ -11,7 +11,7 @@ type Fits<S extends z.ZodType, T> = Same<Flat<z.output<S>>, Flat<T>>
 
 /** Compiles only while every schema has exactly the fields of the type that the search has. */
 void ([true, true, true] satisfies [
-  Fits<typeof searches.entrySchema, Entry>,
+  Fits<typeof searches.entrySchema, ListedEntry>,
   Fits<typeof searches.hitSchema, api.Hit>,
   Fits<typeof searches.searchEventSchema, api.SearchEvent>
 ])
