@@ -2,7 +2,6 @@
  * Folders for private data that must not outlive this process, however it ends.
  */
 import { spawn } from 'node:child_process'
-import { hash } from 'node:crypto'
 import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises'
 import { hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -47,7 +46,7 @@ export async function removeAbandonedScratch(parent: string = tmpdir()): Promise
 
 /** Differs between users, and between containers that share a temporary folder but not their process ids. */
 function prefix(): string {
-  return `p2pnode-${hash('sha256', `${hostname()} ${process.getuid?.()}`).slice(0, 8)}-`
+  return `p2pnode-${hostname().replace(/\W/g, '_')}-${process.getuid?.() ?? 0}-`
 }
 
 function isRunning(pid: number): boolean {
