@@ -182,7 +182,9 @@ async function makeParts(
   const replicas = createReplicas(context, network, catalog, search, transfer)
   const send = createSend(context, network, search, transfer)
   const values = createValues(context, network, transfer)
-  const wants = createWants(context, catalog, restricted, cid => fetchWanted(node, cid, running.signal))
+  const wants = createWants(context, catalog, restricted, (cid, account) =>
+    fetchWanted(account === undefined ? node : node.asGuest(account), cid, running.signal)
+  )
   const audiences = serveRestricted(context, network, restricted, transfer.api.shares)
   const configured = new ConfiguredShares(context, transfer.api.shares)
   const settings: Feature = { api: {}, services: { work: [configured] } }

@@ -14,7 +14,7 @@ export function createWants(
   context: NodeContext,
   catalog: CatalogParts,
   { streams, listings }: Restricted,
-  fetch: (cid: string) => Promise<void>
+  fetch: (cid: string, account?: string) => Promise<void>
 ): Feature<'wants'> {
   const { self, inData, events, clock, random, log, onCorrupt } = context
   const matching: PeerTasks = new PeerTasks(

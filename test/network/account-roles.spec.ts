@@ -42,7 +42,6 @@ describe('accounts', () => {
     viewer = await owner.account('dan', 'viewer')
     publicCid = await share(ana, 'public.txt', 'all')
     privateCids.push(
-      await share(ana, 'private-share.txt', [ben.peerId]),
       (await getSent(ben, await codeFor(ana, 'private-send.txt'))).cid,
       (await getSent(ana, await codeFor(ben, 'private-download.txt'))).cid
     )
@@ -52,7 +51,7 @@ describe('accounts', () => {
 
   after(() => resources.disposeAsync())
 
-  it('see no restricted share, send, private download or search of the owner in any list or event', async () => {
+  it('see no send, private download or search of the owner in any list or event', async () => {
     const streams = await Promise.all([user, viewer].map(guest => guest.listen('GET', 'events?since=0')))
     await share(ana, 'marker.txt', 'all')
     await until(() => streams.every(({ text }) => text.includes('marker.txt')))
@@ -94,6 +93,12 @@ describe('accounts', () => {
       assert.equal((await user.call('POST', 'downloads', { target: cid })).status, 404)
       assert.match((await owner.call('GET', `content/${cid}`)).text, /^text of private/)
     }
+  })
+
+  it("see this node's restricted shares, which a user may read", async () => {
+    const cid = await share(ana, 'family.txt', [ben.peerId])
+    assert.match((await viewer.call('GET', 'shares')).text, /family\.txt/)
+    assert.equal((await user.call('GET', `content/${cid}`)).text, 'text of family.txt')
   })
 
   it('neither find nor read what a peer shares with this node only', async () => {
@@ -139,6 +144,17 @@ describe('accounts', () => {
     const { code } = await send(ben, [dirname(await nodes.write('shared/.p2pignore', '*.txt\n'))])
     const { json } = await user.call('POST', 'downloads', { target: code })
     assert.equal(json.path, join(minutes.path, '../../from accounts/shared'))
+  })
+
+  it('cannot merge a folder into a share with a saved search', async () => {
+    await owner.call('PUT', 'files?path=agenda.txt', 'agenda')
+    const { id, path } = await ben.node.share(dirname(await nodes.write('other/shared/extra.txt', 'extra')))
+    await ben.node.scan(id, { signal })
+    const { cid } = await ben.node.link(path)
+    await user.call('POST', 'wants', { text: `cid:${cid}`, get: true })
+    const download = () => ana.node.downloads().find(each => each.cid === cid)
+    await until(() => download()?.state === 'done')
+    assert.match(download()?.path ?? '', /from accounts/)
   })
 
   it('lose their open streams on removal, on a new password and on logout', async () => {

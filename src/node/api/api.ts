@@ -230,7 +230,7 @@ export interface NodeApi {
   readonly dht: DhtApi
   readonly replicas: ReplicasApi
   readonly drops: DropsApi
-  /** The node as an account without administrator rights sees it: public content, and what that account brought. */
+  /** The node as an account without administrator rights sees it: public content, shares, and what that account brought. */
   asGuest(account: string): GuestApi
   readonly access: AccessApi
   status(): Status

@@ -1,13 +1,13 @@
 /**
- * Records which account started a download or saved a search.
+ * Records which account started a download.
  */
 import { setMostRecent } from '../../base/set-most-recent.ts'
 
-/** Above the number of downloads and searches that a node lists. The oldest record goes. */
+/** Above the number of downloads that a node lists. The oldest record goes. */
 const MAX_ITEMS = 2_000
 
 export interface GuestItem {
-  /** Of the download or saved search. */
+  /** Of the download. */
   id: string
   account: string
   /** The account supplied the code or key of the download. */

@@ -1,6 +1,7 @@
 /**
  * The node as one account without administrator rights sees it. Whatever its policy hides is reported as missing.
  */
+
 import { isAbsolute, join, sep } from 'node:path'
 import { formatLink } from '../../content/index.ts'
 import { isEncryptedLink } from '../../encryption/index.ts'
@@ -29,8 +30,8 @@ import { badInput, NodeError } from '../api/errors.ts'
 import type { ReadRequest } from '../api/requests.ts'
 import type { NodeParts } from '../node-parts.ts'
 import { ListedRows } from '../search/listed-rows.ts'
+import { withoutLink } from '../search/search-request.ts'
 import { isInside } from '../share/share-refusals.ts'
-import { sumsOf } from '../share/share-summary.ts'
 import { GuestPolicy, withoutPrivateNames } from './guest-policy.ts'
 
 /** Matches every name that is an ignore file once it is made portable, also on disks that ignore case. */
@@ -60,8 +61,7 @@ export class GuestNode implements GuestApi {
 
   /** Without warnings, which may name private files. */
   status(): Status {
-    const { count, files, bytes, pending } = sumsOf(this.shares())
-    return { ...this.#node.status(), shares: { count, files, bytes, pending }, warnings: [] }
+    return { ...this.#node.status(), warnings: [] }
   }
 
   async doctor(options: { signal: AbortSignal }): Promise<DoctorCheck[]> {
@@ -72,7 +72,7 @@ export class GuestNode implements GuestApi {
   }
 
   shares(): Share[] {
-    return this.#node.shares().flatMap(share => (share.to === 'all' ? withoutPrivateNames(share) : []))
+    return this.#node.shares().map(withoutPrivateNames)
   }
 
   async link(target: string): Promise<LinkView> {
@@ -139,7 +139,7 @@ export class GuestNode implements GuestApi {
   }
 
   uploads(): Upload[] {
-    return this.#node.uploads().filter(({ cid }) => this.#parts.holdings.isPublic(cid))
+    return this.#node.uploads().filter(({ cid }) => this.#parts.holdings.isShared(cid))
   }
 
   wants(): Want[] {
@@ -150,9 +150,7 @@ export class GuestNode implements GuestApi {
   }
 
   async addWant(text: string, options?: { get?: boolean | undefined }): Promise<Want> {
-    const want = await this.#node.addWant(text, options)
-    await this.#parts.guestItems.add({ id: want.id, account: this.#account })
-    return withPublicMatches(want)
+    return withPublicMatches(await this.#parts.wants.add(withoutLink(text), options, this.#account))
   }
 
   async removeWant(id: string): Promise<Want> {
@@ -161,9 +159,8 @@ export class GuestNode implements GuestApi {
   }
 
   async *events(options: { signal: AbortSignal; sinceId?: number }): AsyncGenerator<NumberedEvent> {
-    const shown = new Set(this.shares().map(({ id }) => id))
     for await (const numbered of this.#node.events(options)) {
-      const event = this.#policy.eventFor(numbered.event, shown)
+      const event = this.#policy.eventFor(numbered.event)
       if (event !== undefined) yield { ...numbered, event }
     }
   }

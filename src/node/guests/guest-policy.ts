@@ -1,5 +1,5 @@
 /**
- * Decides what an account without administrator rights may see: what is public, and what it brought itself.
+ * Decides what an account without administrator rights may see: public content, this node's shares, and what it brought itself.
  */
 import type { Download, NodeEvent, Share } from '../api/api.ts'
 import type { NodeParts } from '../node-parts.ts'
@@ -13,8 +13,8 @@ export class GuestPolicy {
     this.#parts = parts
   }
 
-  owns(id: string): boolean {
-    return this.#parts.guestItems.find(this.#account, id) !== undefined
+  owns(wantId: string): boolean {
+    return this.#parts.wants.accountOf(wantId) === this.#account
   }
 
   maySee({ id, restricted, decrypted, bytesDone, state }: Download): boolean {
@@ -27,7 +27,7 @@ export class GuestPolicy {
   /** Whether this node already knows that the content is not for this account. */
   async isHidden(cid: string): Promise<boolean> {
     const { holdings, self } = this.#parts
-    if (holdings.isPublic(cid)) return false
+    if (holdings.isShared(cid)) return false
     const restricted = this.#downloadsOf(cid).filter(download => download.restricted)
     if (restricted.some(download => download.state === 'done' && this.maySee(download))) return false
     return restricted.length > 0 || (await holdings.find(cid, self)) !== undefined
@@ -38,18 +38,14 @@ export class GuestPolicy {
     const { holdings, downloads, self } = this.#parts
     if (await this.isHidden(cid)) return false
     return (
-      holdings.isPublic(cid) ||
+      holdings.isShared(cid) ||
       this.#downloadsOf(cid).some(({ size }) => size !== null) ||
       (await downloads.find(cid, self)) !== undefined
     )
   }
 
-  /**
-   * The event as this account gets it. Types that are not listed here are withheld.
-   *
-   * @param shown - ids of the shares that the listener knows; kept up to date
-   */
-  eventFor(event: NodeEvent, shown: Set<string>): NodeEvent | undefined {
+  /** The event as this account gets it. Types that are not listed here are withheld. */
+  eventFor(event: NodeEvent): NodeEvent | undefined {
     switch (event.type) {
       case 'peer:connected':
       case 'peer:disconnected':
@@ -57,25 +53,17 @@ export class GuestPolicy {
       case 'neighbour:left':
       case 'catalogue:changed':
       case 'replica:updated':
+      case 'share:removed':
+      case 'share:withheld':
       case 'node:leaving':
         return event
       case 'share:added':
-      case 'share:updated': {
-        const { id, path } = event.share
-        // A replayed event may describe a share that is no longer public.
-        if (event.share.to !== 'all' || !this.#parts.shares.isPublic(id))
-          return shown.delete(id) ? { type: 'share:removed', id, path } : undefined
-        shown.add(id)
+      case 'share:updated':
         return { ...event, share: withoutPrivateNames(event.share) }
-      }
-      case 'share:removed':
-        return shown.delete(event.id) ? event : undefined
-      case 'share:withheld':
-        return shown.has(event.id) ? event : undefined
       case 'download:updated':
         return this.maySee(event.download) ? event : undefined
       case 'upload:began':
-        return this.#parts.holdings.isPublic(event.cid) ? event : undefined
+        return this.#parts.holdings.isShared(event.cid) ? event : undefined
       case 'want:matched':
         return this.owns(event.id) && !event.match.restricted ? event : undefined
       default:

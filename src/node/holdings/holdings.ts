@@ -14,6 +14,8 @@ export interface HeldTree {
 export interface HoldTerms {
   /** Checked on every request. This node itself may always read. */
   audience: 'all' | ((asker: PeerKey) => boolean)
+  /** Accounts of this node may read a share, whatever its audience among peers. */
+  isShare?: boolean
   /** A held file has changed or is missing. It is not served in that state. */
   onStale?: ((absolute: string) => void) | undefined
 }
@@ -75,6 +77,11 @@ export class Holdings implements BlockSource {
   /** Whether a cid is registered for everyone. Does not check the disk. */
   isPublic(cid: string): boolean {
     return this.#public.has(cid)
+  }
+
+  /** Whether a cid is public, or in a restricted share. Sends are neither. */
+  isShared(cid: string): boolean {
+    return this.isPublic(cid) || this.#private.get(cid)?.some(({ terms }) => terms.isShare) === true
   }
 
   hasPath(absolute: string): boolean {

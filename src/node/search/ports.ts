@@ -26,6 +26,8 @@ export interface ProviderCheck {
 export interface SavedWant extends Omit<Want, 'count'> {
   /** Cids that were fetched, or that the user cancelled, so that each is fetched once. */
   fetched: string[]
+  /** Set if an account without administrator rights saved it. */
+  account?: string | undefined
 }
 
 export interface WantStore {

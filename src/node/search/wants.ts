@@ -35,8 +35,8 @@ export interface WantPorts {
   clock: Clock
   random: Random
   emit(event: NodeEvent): void
-  /** Downloads. Resolves when it is there, or was cancelled; rejects when it is to be tried again. */
-  fetch(cid: string): Promise<void>
+  /** Downloads, with the rights of `account` if given. Resolves when it is there, or was cancelled; rejects when it is to be tried again. */
+  fetch(cid: string, account?: string): Promise<void>
   onAdded?(): void
   /** Called for a match from a restricted share, before it is fetched. */
   onRestricted?(match: WantMatch): void
@@ -64,7 +64,10 @@ export class Wants {
     this.#ports = ports
     this.#fetches = new WantFetches({
       clock: ports.clock,
-      fetch: cid => ports.fetch(cid),
+      fetch: cid => {
+        const accounts = this.#wanting(cid).map(({ account }) => account)
+        return ports.fetch(cid, accounts.includes(undefined) ? undefined : accounts[0])
+      },
       isWanted: cid => this.#wanting(cid).length > 0,
       onFetched: cid => this.#onFetched(cid)
     })
@@ -90,21 +93,35 @@ export class Wants {
     this.#saving = undefined
   }
 
+  accountOf(id: string): string | undefined {
+    return this.#items.get(id)?.saved.account
+  }
+
   list(): Want[] {
     return [...this.#items.values()].map(({ saved }) => view(saved))
   }
 
   /** @throws NodeError `bad-input` for a query that makes no sense, `conflict` for one too many, `disk` */
-  async add(text: string, options: { get?: boolean | undefined } = {}): Promise<Want> {
+  async add(text: string, options: { get?: boolean | undefined } = {}, account?: string): Promise<Want> {
     refuseSecrets('text', text)
     const query = this.#parse(text)
-    const same = [...this.#items.values()].find(({ saved }) => saved.text === text)
+    const same = [...this.#items.values()].find(
+      ({ saved }) => saved.text === text && saved.account === account
+    )
     if (same !== undefined) throw conflict(`this search is saved already, as ${same.saved.id}: ${text}`)
     if (this.#items.size >= MAX_WANTS)
       throw conflict(`there are ${MAX_WANTS} saved searches already; remove one first`)
     const id = Buffer.from(this.#ports.random.bytes(4)).toString('hex')
     const createdAt = this.#ports.clock.now()
-    const saved = { id, text, get: options.get ?? false, createdAt, matches: [], fetched: [] }
+    const saved = {
+      id,
+      text,
+      get: options.get ?? false,
+      createdAt,
+      matches: [],
+      fetched: [],
+      ...(account && { account })
+    }
     const item = this.#add(saved, query)
     try {
       await this.#save()
@@ -232,7 +249,7 @@ export class Wants {
   }
 }
 
-function view({ fetched: _, ...want }: SavedWant): Want {
+function view({ fetched: _, account: _account, ...want }: SavedWant): Want {
   // Earlier releases saved codes and keys as searches.
   return { ...want, text: withoutSecrets(want.text), matches: [...want.matches], count: want.matches.length }
 }

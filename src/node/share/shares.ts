@@ -29,6 +29,8 @@ import { SharesByName } from './shares-by-name.ts'
 const CHECK_MS = 10_000
 /** How often everything is looked at, ms: what the watches missed. */
 const RESCAN_MS = 5 * 60_000
+/** Entries listed to a peer between two checks of the audience. */
+const LISTED_AT_ONCE = 100
 
 export interface SharesOptions {
   /** Nothing in there may be shared. */
@@ -128,10 +130,6 @@ export class Shares {
 
   get isOffline(): boolean {
     return this.#options.offline === true
-  }
-
-  isPublic(id: string): boolean {
-    return this.#syncs.get(id)?.saved.to === 'all'
   }
 
   /** The share that would include a new file at a path. A reshared download includes none. */
@@ -260,8 +258,14 @@ export class Shares {
 
   /** Entries of the restricted shares that a peer may fetch. */
   *restrictedFor(peer: PeerKey): Iterable<Entry> {
-    for (const { saved, entries } of this.#syncs.values())
-      if (saved.to !== 'all' && this.#ports.allows(saved.to, peer)) yield* entries.all()
+    for (const { saved, entries } of this.#syncs.values()) {
+      const isAllowed = (): boolean =>
+        saved.to !== 'all' && this.#syncs.has(saved.id) && this.#ports.allows(saved.to, peer)
+      const all = isAllowed() ? entries.all() : []
+      // The audience may narrow while a slow peer reads.
+      for (let i = 0; i < all.length && isAllowed(); i += LISTED_AT_ONCE)
+        yield* all.slice(i, i + LISTED_AT_ONCE)
+    }
   }
 
   /** Cids of whole shares that all may see. Of what was fetched only folders: there may be thousands of files. */
@@ -419,7 +423,11 @@ export class Shares {
       batches: this.#batches,
       holdings: this.#ports.holdings,
       folders: this.#ports.folders,
-      terms: { audience: this.#audience(saved.to), onStale: absolute => this.lookAt(absolute) },
+      terms: {
+        audience: this.#audience(saved.to),
+        isShare: true,
+        onStale: absolute => this.lookAt(absolute)
+      },
       mimeOf,
       now: () => clock.now(),
       uptime,

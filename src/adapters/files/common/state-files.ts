@@ -179,7 +179,8 @@ const WANT = z.object({
       restricted: z.literal(true).optional()
     })
   ),
-  fetched: z.array(z.string())
+  fetched: z.array(z.string()),
+  account: z.string().optional()
 })
 
 export class JsonWantStore extends JsonList<SavedWant> implements WantStore {
