@@ -87,7 +87,7 @@ describe('the catalogue of a network', () => {
     await eventually(isReady, { within: 5_000 })
     const cid = (await net.node(0).shares())[0]?.cid as string
     await assert.rejects(net.node(2).get({ target: cid, timeoutMs: 500 }), /source|provider/)
-    assert.deepEqual((await net.node(1).search('secret')).hits, [])
+    assert.deepEqual((await net.node(2).search('secret')).hits, [])
   })
 
   it('can be browsed peer by peer', async () => {

@@ -91,7 +91,7 @@ describe('a node that serves files to hostile clients', () => {
       stream.send(request(ask(hidden)))
       assert.deepEqual(await stream.frame(), unknown)
     }
-    assert.equal((await siege.honest.search({ text: 'secret', ttl: 1 })).hits.length, 0)
+    assert.ok((await siege.honest.search({ text: 'secret', ttl: 1 })).hits.every(hit => hit.restricted))
     const { path } = await siege.honest.get({
       target: `p2p:${hidden}?p=${siege.node.address}`,
       output: join(siege.honest.folder, 'told')

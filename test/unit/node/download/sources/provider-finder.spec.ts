@@ -25,6 +25,29 @@ describe('ProviderFinder', () => {
     assert.deepEqual(await finder.known(CID), ['bob', 'cid', 'ann'])
   })
 
+  it('asks the DHT for a cid, unless it is from a restricted share', async () => {
+    for (const known of [undefined, { cid: CID, peers: ['ann'] }]) {
+      const asked: string[] = []
+      const routing = {
+        isReady: true,
+        async *find(cid: string) {
+          asked.push(cid)
+          yield 'bob'
+        }
+      }
+      const restricted = { cids: { get: () => known } } as never
+      const finder = new ProviderFinder({
+        self: 'me',
+        store: new MemoryEntryStore(),
+        searches: { async *search() {} },
+        routing,
+        restricted
+      })
+      await Array.fromAsync(finder.find(CID, new AbortController().signal))
+      assert.deepEqual(asked, known ? [] : [CID])
+    }
+  })
+
   it('does not name those of a search that deny', async () => {
     const hit: Hit = aHit({ providers: [provider('bob'), { ...provider('ann'), denied: true }] })
     const found = finderOf([{ type: 'hit', ...hit }]).find(CID, new AbortController().signal)
