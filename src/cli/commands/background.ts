@@ -1,6 +1,7 @@
 /**
  * start --background: a node that outlives the terminal in which it was started.
  */
+
 import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { mkdir, open } from 'node:fs/promises'
@@ -16,6 +17,7 @@ import type { Context } from '../context.ts'
 import { noteSkippedHome } from '../home-question.ts'
 import { PROGRAM } from '../invocation.ts'
 import { type ReadyNode, readyText } from '../render/ready-text.ts'
+import { explainLan } from './lan.ts'
 
 const LOOK_EVERY_MS = 100
 const LOG_FILE = 'node.log'
@@ -23,6 +25,7 @@ const LOG_FILE = 'node.log'
 /** Starts a node in a process of its own, and waits until it is ready. */
 export async function startInBackground(context: Context, options: DaemonOptions): Promise<number> {
   const { out, world, signal, dataFolder } = context
+  const startedAt = Date.now()
   const path = join(dataFolder, LOG_FILE)
   await using log = await openLog(dataFolder, path)
   const { size } = await log.stat()
@@ -50,6 +53,7 @@ export async function startInBackground(context: Context, options: DaemonOptions
     readyText({ ready, shares, log: path }, options, world)
   )
   await noteSkippedHome(context, options.shares, shares)
+  await explainLan(context, startedAt)
   out.event({ type: 'done' })
   return EXIT.done
 }

@@ -72,7 +72,7 @@ function fileLines({ replicas, pledge }: Replicas, screen: Screen): string {
   const room =
     pledge === null
       ? ''
-      : `room for others: ${formatBytes(pledge.used)} of ${formatBytes(pledge.size)} used, ${formatBytes(Math.max(0, pledge.size - pledge.used))} free, for ${pledge.forAll ? 'everybody' : 'this LAN and named nodes'}\n`
+      : `room for others: ${formatBytes(pledge.used)} of ${formatBytes(pledge.size)} used, ${formatBytes(Math.max(0, pledge.size - pledge.used))} free, for ${pledge.forAll ? 'everybody' : 'trusted LANs and named nodes'}\n`
   const columns = [
     { title: 'COPIES', of: (each: Replica) => `${each.copies} of ${each.wanted}`, right: true },
     { title: 'STATE', of: ({ state }: Replica) => state },

@@ -1,6 +1,7 @@
 /**
  * service: the node as a service of its user, which systemd starts at login and after a crash.
  */
+
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { mkdir, rm, writeFile } from 'node:fs/promises'
@@ -20,6 +21,7 @@ import { pairs } from '../render/table.ts'
 import { remarkOnSecrets } from '../secret-remark.ts'
 import { UNIT, unitPath, unitText } from '../systemd-unit.ts'
 import { readyNode } from './background.ts'
+import { explainLan } from './lan.ts'
 import { addStartOptions } from './start.ts'
 
 const LOOK_EVERY_MS = 200
@@ -44,6 +46,7 @@ export function addServiceCommands(program: Command, run: Runner): void {
 async function install(context: Context, flags: StartFlags) {
   const { dataFolder, out, signal, world } = context
   const options = daemonOptions(flags, dataFolder, world)
+  const startedAt = Date.now()
   const { ActiveState } = await stateOf(context)
   if (ActiveState !== 'active' && (await runningNode(context)) !== undefined) {
     const stop = commandFor(world, dataFolder, 'stop')
@@ -70,6 +73,7 @@ async function install(context: Context, flags: StartFlags) {
   out.result({ ...node.ready, unit: path }, () => readyText(ready, options, world))
   await remarkOnSecrets(context, options.shares)
   await noteSkippedHome(context, options.shares, node.shares)
+  await explainLan(context, startedAt)
   out.note(`it runs while you are logged in; to keep it running always: loginctl enable-linger\n${undo}`)
   return EXIT.done
 }

@@ -65,7 +65,11 @@ export function readyText({ ready, shares, log }: ReadyNode, options: DaemonOpti
 }
 
 function roomRow({ size, forAll, peers }: NonNullable<DaemonOptions['pledge']>): [string, string[]] {
-  const whom = forAll ? 'everybody' : peers.length > 0 ? 'this LAN, and those you named' : 'this LAN'
+  const whom = forAll
+    ? 'everybody'
+    : peers.length > 0
+      ? 'trusted LANs and the peers you named'
+      : 'trusted LANs'
   return ['room', [`${formatBytes(size)} for files of others: ${whom} (--pledge-for)`]]
 }
 
