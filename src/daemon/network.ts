@@ -98,7 +98,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     host,
     admits: connection => accessParts.watch.admits(connection),
     onStrike: strike,
-    onFailure: failure => log.debug(failure, 'stream failed')
+    onFailure: ({ protocol, peer, err }) => log.debug({ err }, `${protocol} with ${peer}`)
   })
   const dialer = reach.attach(host, policy, protocols)
   const links = new SearchLinks({

@@ -43,7 +43,8 @@ describe('blocking and withdrawing', () => {
     ana = await net.start('ana', {}, [hub])
     await ana.addWant('spam')
     await assert.rejects(eve.connect(ana.address))
-    await assert.rejects(ana.connect(eve.address), /it is blocked/)
+    for (const address of [eve.address, eve.address.replace(/\/p2p\/.*/, '')])
+      await assert.rejects(ana.connect(address), /it is blocked/)
     await share(eve, 'spam two.txt')
     await eventually(async () => (await hub.status()).catalogue.entries === 2, WITHIN)
     assert.deepEqual(await found(ana, 'spam'), [])
@@ -144,6 +145,14 @@ describe('blocking and withdrawing', () => {
     await eventually(async () => (await ben.downloads())[0]?.sources[0]?.state === 'active', WITHIN)
     await ben.cli('block', link)
     await getting
+  })
+
+  it('says that sharing again does not narrow an audience', async () => {
+    const ana = await net.start('ana')
+    await share(ana, 'tax.txt')
+    const { code, err } = await ana.cli('share', net.path('tax.txt'), '--to', 'lan')
+    assert.equal(code, 2)
+    assert.match(err, /already shared; its audience is still everyone/)
   })
 
   it('refuses unknown targets, and does not start with a damaged list', async () => {

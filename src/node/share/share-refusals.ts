@@ -1,7 +1,9 @@
 /**
  * What may be shared: what is there, outside of the data folder, and in no other share.
  */
+
 import { isAbsolute, relative, sep } from 'node:path'
+import type { Audience } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
 import type { RootFacts, SavedShare, ShareScanner } from './share-ports.ts'
 
@@ -39,15 +41,24 @@ export async function shareable(
 export function refuseOverlap(
   path: string,
   real: string,
-  shares: Iterable<{ real: string; saved: SavedShare }>
+  shares: Iterable<{ real: string; saved: SavedShare }>,
+  to?: Audience
 ): void {
   for (const other of shares) {
     if (other.saved.kind === 'download') continue
-    if (other.real === real) throw refusal(`${path} is already shared`)
+    if (other.real === real) throw refusal(`${path} is already shared${unchangedAudience(other.saved, to)}`)
     if (containsReal(other.real, real))
-      throw refusal(`${path} is already shared, as a part of ${other.saved.path}`)
+      throw refusal(
+        `${path} is already shared, as a part of ${other.saved.path}${unchangedAudience(other.saved, to)}`
+      )
     if (containsReal(real, other.real)) throw refusal(`${path} contains the share ${other.saved.path}`)
   }
+}
+
+function unchangedAudience({ id, to }: SavedShare, wanted: Audience | undefined): string {
+  if (wanted === undefined || String(wanted) === String(to)) return ''
+  const audience = to === 'all' ? 'everyone' : to === 'lan' ? 'the LAN' : to.join(', ')
+  return `; its audience is still ${audience}. To change that, first run: p2pnode unshare ${id}`
 }
 
 /** Whether `path` is `folder` or lies in it. Both real and absolute. */

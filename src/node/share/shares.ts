@@ -299,7 +299,7 @@ export class Shares {
     if (known !== undefined) refuseOverlap(path, known.real, [known])
     const root = await shareable(path, scanner, this.#options.dataFolder)
     if (options.to === 'lan') await this.#ports.useLan()
-    refuseOverlap(path, root.real, this.#syncs.values())
+    refuseOverlap(path, root.real, this.#syncs.values(), options.to)
     const inside = [...this.#syncs.values()].filter(({ real }) => containsReal(root.real, real))
     // No waiting from the check to here: two calls for one path must not both pass it.
     const leaving = new Set(inside.map(({ saved }) => saved.id))
