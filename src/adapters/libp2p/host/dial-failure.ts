@@ -8,6 +8,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   [/E(HOST|NET)UNREACH/, 'there is no route to it from this network'],
   [/ENOTFOUND|EAI_AGAIN/, 'no machine with this name exists'],
   [/ETIMEDOUT|timeout|aborted/i, 'nothing answers there'],
+  [/blocked by gater\.denyOutbound/, 'it is blocked, or banned for protocol errors; see: p2pnode blocks'],
   [
     /closed connection/i,
     'it closed the connection at once; has its user disconnected this node, or blocked it?'
