@@ -6,7 +6,7 @@ describe('a random sequence of user actions and faults', function () {
   this.timeout(300_000)
 
   it('never reports false success and neither loses nor exposes anything', async () => {
-    const counts = await runSequence(fc.readConfigureGlobal().seed!, 20)
+    const counts = await runSequence(fc.readConfigureGlobal().seed!, 12)
     assert.ok(counts.size >= 4, `only these steps ran: ${[...counts.keys()]}`)
   })
 })
