@@ -8,11 +8,18 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { generateKeyPair } from '@libp2p/crypto/keys'
+import { peerIdFromString } from '@libp2p/peer-id'
+import { multiaddr } from '@multiformats/multiaddr'
+import { HostContacts } from '../../src/adapters/libp2p/host/contacts.ts'
+import { DialPolicy } from '../../src/adapters/libp2p/host/dial-policy.ts'
+import { createHost } from '../../src/adapters/libp2p/host/host.ts'
+import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
 import { createNode, type RunningNode } from '../../src/daemon.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
 import { PEER } from '../support/api-samples.ts'
 
-describe('connect to a wrong address', () => {
+describe('connect', () => {
   let folder: string
   let ann: RunningNode
   let bob: RunningNode
@@ -59,6 +66,35 @@ describe('connect to a wrong address', () => {
     await once(web, 'close')
     assert.equal(other, `cannot connect to ${place}: it does not run p2pnode, or it refused the connection`)
     assert.equal(await failure(place), `cannot connect to ${place}: nothing is listening there`)
+  })
+
+  it('is not failed by an automatic dial of the same peer that the policy denies', async () => {
+    const policy = new DialPolicy({ dial: false })
+    const host = await createHost({
+      privateKey: await generateKeyPair('Ed25519'),
+      datastore: undefined as never,
+      listen: [],
+      strictListen: false,
+      dht: false,
+      policy,
+      traffic: new Traffic(),
+      userAgent: 'test'
+    })
+    await host.start()
+    try {
+      const contacts = new HostContacts({ host, policy, protocol: '', events: undefined as never })
+      const signal = AbortSignal.timeout(20_000)
+      const id = peerIdFromString(bob.peerId)
+      await host.peerStore.merge(id, { multiaddrs: [multiaddr('/ip4/127.0.0.1/tcp/1')] })
+      const [automatic, named] = await Promise.allSettled([
+        host.dial(id, { signal }),
+        contacts.dial({ address: bob.node.status().addresses[0] }, signal)
+      ])
+      assert.equal(automatic.status, 'rejected')
+      assert.deepEqual(named, { status: 'fulfilled', value: bob.peerId })
+    } finally {
+      await host.stop()
+    }
   })
 
   it('knows its own address, and a node that is not the one that was named', async () => {

@@ -20,6 +20,7 @@ import { believed, keepTold, reachesFor } from './told-addresses.ts'
 const MAX_REMEMBERED = 100
 /** How often it is written down whom we are still connected with, ms. */
 const MEETING_INTERVAL_MS = 6 * 60 * 60_000
+const NO_ADDRESS_ERRORS = ['DialDeniedError', 'NoValidAddressesError']
 
 export interface ContactEvents {
   onConnected(peer: PeerKey, address: string): void
@@ -86,7 +87,11 @@ export class HostContacts implements Contacts {
     const peer = target.peer ?? (address && peerAtEnd(address))
     try {
       const place = isPlace ? address : peerIdFromString(peer as PeerKey)
-      const { remotePeer } = await this.#host.dial(place, { signal })
+      const { remotePeer } = await this.#host.dial(place, { signal }).catch((error: Error) => {
+        // libp2p joins concurrent dials of one peer, and fails them all if the first has no usable address.
+        if (!isPlace || !NO_ADDRESS_ERRORS.includes(error.name)) throw error
+        return this.#host.dial(place, { signal })
+      })
       return remotePeer.toString()
     } catch (error) {
       throw dialFailure(error)
