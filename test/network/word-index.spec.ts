@@ -40,10 +40,18 @@ describe('the word index of real nodes', function () {
       await writeFile(join(folder, 'zanzibar holiday.txt'), 'sunny')
       await writeFile(join(folder, `${LONG_WORD} blue.txt`), 'long')
       for (const [name] of NAMES) await writeFile(join(folder, name), name)
-      await started.node(0).share(folder)
       for (let i = 1; i < NODES; i++) {
         await started.add([i - 1], { maxNeighbours: i < NODES - 1 ? 2 : 1 })
       }
+      // Words stay with their first holders until the next refresh, so the provider must know every server by then.
+      const provider = started.node(0)
+      await started.node(1).connect(provider.address)
+      for (const { address } of started.nodes.slice(2)) await provider.connect(address)
+      await eventually(async () => (await provider.stats()).index?.servers === NODES - 1, {
+        within: PATIENCE_MS,
+        what: 'the provider knows every server'
+      })
+      await provider.share(folder)
     })
   })
   after(async () => await net[Symbol.asyncDispose]())
