@@ -168,7 +168,16 @@ export function createTransfer(
     folders: addedFolders(disks)
   }
   const staging = join(options.downloads, `.p2pnode-drops-${self.slice(-8)}`)
-  const drops = new Drops({ ...adding, staging, scanner: new Scanner(), random, onError })
+  const guestItems = new GuestItems(new JsonGuestItemStore(inData('account-items.json'), { onCorrupt }))
+  const drops = new Drops({
+    ...adding,
+    staging,
+    holdings,
+    guestItems,
+    scanner: new Scanner(),
+    random,
+    onError
+  })
   const previews = new Previews({
     downloads,
     folder: inData('previews'),
@@ -176,7 +185,6 @@ export function createTransfer(
     remove: adding.folders.remove,
     onError
   })
-  const guestItems = new GuestItems(new JsonGuestItemStore(inData('account-items.json'), { onCorrupt }))
   const server: FileServer = new FileServer({
     protocols,
     sources: [holdings, downloads],

@@ -242,8 +242,10 @@ export class P2pNode implements NodeApi {
     return this.#parts.downloads.resume(id)
   }
 
-  cancel(id: string): Promise<Download> {
-    return this.#parts.downloads.cancel(id)
+  async cancel(id: string): Promise<Download> {
+    const download = await this.#parts.downloads.cancel(id)
+    this.#parts.events.emit({ type: 'download:updated', download, removed: true })
+    return download
   }
 
   wants(): Want[] {

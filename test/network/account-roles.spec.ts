@@ -125,6 +125,21 @@ describe('accounts', () => {
     assert.equal((await guest.call('GET', 'content/1')).text, 'text of public.txt')
   })
 
+  it('change only the downloads that they started, and learn of their removal', async () => {
+    const [owners, own] = [await share(ben, 'owners.txt', 'all'), await share(ben, 'own.txt', 'all')]
+    const { id } = await getSent(ana, (await ben.node.link(owners)).link)
+    const joined = await user.call('POST', 'downloads', { target: (await ben.node.link(owners)).link })
+    assert.equal(joined.json.id, id)
+    assert.equal((await user.call('DELETE', `downloads/${id}`)).status, 403)
+    for (const verb of ['pause', 'resume'])
+      assert.equal((await user.call('POST', `downloads/${id}/${verb}`)).status, 403)
+    const started = await user.call('POST', 'downloads', { target: (await ben.node.link(own)).link })
+    assert.deepEqual([joined.json.readOnly, started.json.readOnly], [true, undefined])
+    const events = await user.listen('GET', 'events')
+    assert.equal((await user.call('DELETE', `downloads/${started.json.id}`)).status, 200)
+    await until(() => events.text.includes('"removed":true'))
+  })
+
   it('keep what they receive with a code, and their saved searches, from other accounts', async () => {
     const { json } = await user.call('POST', 'downloads', { target: await codeFor(ben, 'for-cem.txt') })
     await user.call('POST', 'wants', { text: 'for-cem' })

@@ -87,6 +87,46 @@ describe('publishing through the API', () => {
     assert.ok(!(await announced()).includes('tax.txt'))
   })
 
+  it('publishes no withdrawn or restricted drop with a folder above it', async () => {
+    const { downloads } = ana.node.status()
+    await drop(['salary.txt', 'clinic/scan.txt'], 'lan')
+    await withdrawAll()
+    await ana.node.share(join(downloads, 'dropped'))
+    assert.deepEqual(await announced(), [])
+    assert.equal((await drop(['hello.txt'], 'all')).status, 409)
+    await withdrawAll()
+    const { id } = await ana.node.share(downloads, { to: 'lan' })
+    assert.equal((await drop(['salary.txt'], 'lan')).status, 409)
+    await ana.node.setAudience(id, 'all')
+    await drop(['hello.txt'], 'all')
+    assert.deepEqual(
+      (await announced()).filter(name => /salary|scan|hello/.test(name)),
+      ['hello.txt']
+    )
+  })
+
+  it('keeps no file that it leaves out of a drop, except ignore files', async () => {
+    const files = ['main.c', '.env', '.git/config', 'keys/id_rsa', '.p2pignore'].map(name => `app/${name}`)
+    const { json } = await drop(files, 'all')
+    const kept = await readdir(json.paths[0], { recursive: true })
+    assert.deepEqual(kept.sort(), ['.p2pignore', 'keys', 'main.c'])
+  })
+
+  it('names the files of a restricted drop that are already public', async () => {
+    await drop(['menu.txt', 'cafe/map.txt'], 'all')
+    const { json } = await drop(['menu.txt', 'cafe/map.txt', 'cafe/rent.txt'], 'lan')
+    assert.deepEqual(json.alreadyPublic, ['cafe/map.txt', 'menu.txt'])
+  })
+
+  it('names the uploads of a removed account that are still shared', async () => {
+    const eva = await api.account('eva', 'user')
+    await drop(['owner.txt'], 'all')
+    const [kept, withdrawn] = (await drop(['a.txt', 'b.txt'], 'all', eva)).json.paths
+    const added = (await eva.call('PUT', 'files?path=c.txt', 'c')).json.path
+    await ana.node.unshare(withdrawn)
+    assert.deepEqual((await api.call('DELETE', 'users/eva')).json.stillShared, [kept, added])
+  })
+
   it('changes an audience in one step, and keeps excluded files excluded', async () => {
     const album = await ben.node.share(dirname(await nodes.write('album/song.txt', 'song')))
     await ben.node.scan(album.id, { signal })

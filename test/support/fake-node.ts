@@ -53,8 +53,11 @@ export class FakeNode implements NodeApi {
       yield { type: 'opened', id: 'd1' }
     },
     add: async (_id, file) => ({ ...(await this.addFile(file)), item: file.path }),
-    share: async () => ({ paths: [], files: 0, leftOut: [] })
+    share: async () => ({ paths: [], files: 0, leftOut: [], alreadyPublic: [] }),
+    sharedBy: async () => this.uploaded
   }
+  /** What every account has uploaded. */
+  uploaded: string[] = []
   hits: Hit[] = [aHit()]
   /** What the end of a search says besides. */
   said: Partial<Extract<SearchEvent, { type: 'done' }>> = {}

@@ -15,7 +15,7 @@ import { MAX_BODY_BYTES, MAX_PARAM_LENGTH } from '../../node/api/limits.ts'
 import { addAccessRoutes } from './access/access-routes.ts'
 import { type Account, Accounts } from './accounts/accounts.ts'
 import { checkDownload, checkRole, leastRole, type Role } from './accounts/rights.ts'
-import { addUserRoutes } from './accounts/user-routes.ts'
+import { accountKey, addUserRoutes } from './accounts/user-routes.ts'
 import { Answers } from './answers.ts'
 import { limitBodies } from './body-timeout.ts'
 import { HEARTBEAT_MS } from './constants.ts'
@@ -98,11 +98,12 @@ export function buildApi(options: ApiOptions): Api {
     return hash === undefined ? undefined : sessions.get(hash)
   }
   const roleOf = (request: FastifyRequest): Role => callerOf(request)?.role ?? 'admin'
-  const nodeFor = (request: FastifyRequest): GuestApi => {
-    const { role = 'admin', user = '' } = callerOf(request) ?? {}
-    // A new account with the name of a removed one inherits nothing.
-    return role === 'admin' ? node : node.asGuest(`${user} ${accounts.find(user)?.createdAt}`)
+  const accountOf = (request: FastifyRequest): string | undefined => {
+    const name = callerOf(request)?.user
+    return name === undefined ? undefined : accountKey({ name, createdAt: accounts.find(name)?.createdAt })
   }
+  const nodeFor = (request: FastifyRequest): GuestApi =>
+    roleOf(request) === 'admin' ? node : node.asGuest(accountOf(request) ?? '')
   /** Prometheus can keep a name and a password, and cannot log in. */
   const monitorRole = async (request: FastifyRequest): Promise<Role> => {
     const [, given] = /^basic +(\S+)$/i.exec(request.headers.authorization ?? '') ?? []
@@ -195,6 +196,7 @@ export function buildApi(options: ApiOptions): Api {
     sessions,
     roleOf,
     nodeFor,
+    accountOf,
     contentPath,
     sessionOf: request => sessionOf(request, token, sessions),
     pageAddress: ({ socket }) => pageAddress(site, tls, socket.localPort as number),
@@ -216,7 +218,7 @@ export function buildApi(options: ApiOptions): Api {
       addReplicaRoutes(scope as Api, node, answers, roleOf)
       addDhtRoutes(scope as Api, node, answers)
       addSessionRoutes(scope as Api, callers)
-      addUserRoutes(scope as Api, accounts, name => sessions.endAllOf(name))
+      addUserRoutes(scope as Api, accounts, node.drops, name => sessions.endAllOf(name))
     },
     { prefix: API_PATH }
   )

@@ -10,7 +10,6 @@ import { MAX_SHOWN_VALUE } from './constants.ts'
 
 type HttpFault =
   | 'not-authorised'
-  | 'forbidden'
   | 'method-not-allowed'
   | 'too-large'
   | 'unsupported-type'

@@ -2,7 +2,7 @@
  * user: accounts with which people use this node from another machine or its page.
  */
 import type { Command } from 'commander'
-import type { User } from '../../adapters/http/accounts/user-routes.ts'
+import type { RemovedUser, User } from '../../adapters/http/accounts/user-routes.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import type { Context, Runner } from '../context.ts'
 import { readNewPassword } from '../input/secret.ts'
@@ -52,8 +52,15 @@ async function list({ client, out }: Context) {
 }
 
 async function remove({ client, out }: Context, name: string) {
-  const user = await (await client()).ask<User>('DELETE', `/users/${encodeURIComponent(name)}`)
+  const user = await (await client()).ask<RemovedUser>('DELETE', `/users/${encodeURIComponent(name)}`)
   out.result(user, () => `removed ${safe(user.name)}\n`)
+  // An older node omits the list.
+  const { stillShared = [] } = user
+  if (stillShared.length > 0) {
+    out.note(`uploads of ${safe(user.name)} that are still shared (${stillShared.length}):`)
+    for (const path of stillShared) out.note(`  ${safe(path)}`)
+    out.note('to withdraw one, run p2pnode unshare PATH, or delete it if it is inside a shared folder')
+  }
   return EXIT.done
 }
 

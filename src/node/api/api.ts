@@ -193,6 +193,13 @@ export interface ReplicasApi {
   restore(request: RestoreRequest, options: { signal: AbortSignal }): AsyncIterable<RestoreEvent>
 }
 
+export interface DropShareOptions {
+  to: Audience
+  /** The account that dropped the files. */
+  account?: string | undefined
+  signal: AbortSignal
+}
+
 /** Uploaded files that stay private until they are shared or sent. */
 export interface DropsApi {
   /** Yields the id of a new drop. When `signal` aborts, whatever was not shared is deleted. */
@@ -200,7 +207,9 @@ export interface DropsApi {
   /** `item`: path of the top-level file or folder, for `send`. */
   add(id: string, file: FileToAdd, options: { signal: AbortSignal }): Promise<AddedFile & { item: string }>
   /** Makes a share of each top-level file or folder. */
-  share(id: string, options: { to: Audience; signal: AbortSignal }): Promise<SharedDrop>
+  share(id: string, options: DropShareOptions): Promise<SharedDrop>
+  /** Paths of the files and folders that an account dropped or uploaded, and that are still shared. */
+  sharedBy(account: string): Promise<string[]>
 }
 
 /** The calls whose result depends on the account that makes them. */

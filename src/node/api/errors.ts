@@ -4,6 +4,7 @@
 export type NodeFault =
   | { code: 'bad-input'; field: string; message: string }
   | { code: 'not-found'; message: string }
+  | { code: 'forbidden'; message: string }
   /** `missing`: the paths in a folder that have not arrived. */
   | { code: 'no-source'; message: string; missing?: string[] }
   | { code: 'bad-content'; message: string }

@@ -213,7 +213,9 @@ export const downloadSchema = z
     /** `path` has the plaintext of what `cid` names. */
     decrypted: z.boolean().optional(),
     /** It came from a share for some peers: it is not offered to others from here. */
-    restricted: z.boolean().optional()
+    restricted: z.boolean().optional(),
+    /** The caller's account did not start it, and cannot pause, resume or cancel it. */
+    readOnly: z.literal(true).optional()
   })
   .meta({ id: 'Download' })
 export type Download = z.infer<typeof downloadSchema>
@@ -304,7 +306,9 @@ export const sharedDropSchema = z
     /** Where its top-level files and folders are now. */
     paths: z.array(z.string()),
     files: z.number(),
-    leftOut: z.array(shareErrorSchema)
+    leftOut: z.array(shareErrorSchema),
+    /** Files of a restricted drop whose content this node also serves to everyone. */
+    alreadyPublic: z.array(z.string())
   })
   .meta({ id: 'SharedDrop' })
 export type SharedDrop = z.infer<typeof sharedDropSchema>
@@ -439,7 +443,12 @@ export const nodeEventSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('catalogue:changed'), provider: peerId, entries: z.number() }),
   z.object({ type: z.literal('search:started'), text: z.string() }),
   z.object({ type: z.literal('search:ended'), text: z.string(), hits: z.number() }),
-  z.object({ type: z.literal('download:updated'), download: downloadSchema }),
+  /** `removed`: it was cancelled or removed from the list. */
+  z.object({
+    type: z.literal('download:updated'),
+    download: downloadSchema,
+    removed: z.literal(true).optional()
+  }),
   /** After a pause in which nothing went out. */
   z.object({ type: z.literal('upload:began'), peerId, cid: z.string(), name: z.string() }),
   z.object({ type: z.literal('want:matched'), id: z.string(), text: z.string(), match: wantMatchSchema }),

@@ -84,7 +84,9 @@ export class GuestNode implements GuestApi {
 
   async addFile(file: FileToAdd, options: { signal: AbortSignal }): Promise<AddedFile> {
     if (IGNORE_FILE.test(file.path)) throw badInput('path', 'only an administrator can add a .p2pignore')
-    return await this.#node.addFile(file, options)
+    const added = await this.#node.addFile(file, options)
+    await this.#parts.guestItems.addUploads(this.#account, [added.path])
+    return added
   }
 
   search(request: SearchRequest, options: AskOptions): AsyncIterable<SearchEvent> {
@@ -105,16 +107,26 @@ export class GuestNode implements GuestApi {
     const output = await this.#outputFor(name)
     const earlier = new Set(this.#node.downloads().map(({ id }) => id))
     for await (const event of this.#node.get({ ...request, target, output }, options)) {
-      const hasSecret = isSecret(target) && !earlier.has(event.id)
-      await this.#parts.guestItems.add({ id: event.id, account: this.#account, hasSecret })
+      const isStarter = !earlier.has(event.id)
+      const hasSecret = isSecret(target) && isStarter
+      await this.#parts.guestItems.add({ id: event.id, account: this.#account, hasSecret, isStarter })
       if (!this.#policy.maySee(event)) throw unavailable()
-      yield event
+      yield this.#policy.marked(event)
     }
   }
 
   async openContent(request: ReadRequest, options: AskOptions): Promise<Content> {
     const { target } = await this.#resolve(request.target, options)
+    const earlier = new Set(this.#node.downloads().map(({ id }) => id))
     const content = await this.#node.openContent({ ...request, target }, options)
+    const started = this.#node.downloads().find(({ id, cid }) => cid === content.cid && !earlier.has(id))
+    if (started !== undefined)
+      await this.#parts.guestItems
+        .add({ id: started.id, account: this.#account, isStarter: true })
+        .catch(error => {
+          content.close()
+          throw error
+        })
     if (isCode(target)) return content
     if (await this.#policy.mayRead(content.cid))
       return { ...content, read: range => this.#whileAllowed(content, range) }
@@ -123,19 +135,22 @@ export class GuestNode implements GuestApi {
   }
 
   downloads(): Download[] {
-    return this.#node.downloads().filter(download => this.#policy.maySee(download))
+    return this.#node
+      .downloads()
+      .filter(download => this.#policy.maySee(download))
+      .map(download => this.#policy.marked(download))
   }
 
   async pause(id: string): Promise<Download> {
-    return await this.#node.pause(this.#visible(id))
+    return await this.#node.pause(this.#own(id))
   }
 
   async resume(id: string): Promise<Download> {
-    return await this.#node.resume(this.#visible(id))
+    return await this.#node.resume(this.#own(id))
   }
 
   async cancel(id: string): Promise<Download> {
-    return await this.#node.cancel(this.#visible(id))
+    return await this.#node.cancel(this.#own(id))
   }
 
   uploads(): Upload[] {
@@ -194,9 +209,11 @@ export class GuestNode implements GuestApi {
     }
   }
 
-  #visible(id: string): string {
-    if (this.downloads().some(download => download.id === id)) return id
-    throw new NodeError({ code: 'not-found', message: `there is no download ${id}` })
+  #own(id: string): string {
+    if (!this.downloads().some(download => download.id === id))
+      throw new NodeError({ code: 'not-found', message: `there is no download ${id}` })
+    if (this.#policy.mayChange(id)) return id
+    throw new NodeError({ code: 'forbidden', message: `download ${id} was not started by your account` })
   }
 }
 

@@ -24,6 +24,15 @@ export class GuestPolicy {
     return own !== undefined || bytesDone > 0 || state === 'done'
   }
 
+  mayChange(id: string): boolean {
+    return this.#parts.guestItems.find(this.#account, id)?.isStarter === true
+  }
+
+  /** Marks a download that this account may not change. */
+  marked<D extends Download>(download: D): D {
+    return this.mayChange(download.id) ? download : { ...download, readOnly: true }
+  }
+
   /** Whether this node already knows that the content is not for this account. */
   async isHidden(cid: string): Promise<boolean> {
     const { holdings, self } = this.#parts
@@ -61,7 +70,7 @@ export class GuestPolicy {
       case 'share:updated':
         return { ...event, share: withoutPrivateNames(event.share) }
       case 'download:updated':
-        return this.maySee(event.download) ? event : undefined
+        return this.maySee(event.download) ? { ...event, download: this.marked(event.download) } : undefined
       case 'upload:began':
         return this.#parts.holdings.isShared(event.cid) ? event : undefined
       case 'want:matched':

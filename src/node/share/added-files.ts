@@ -9,7 +9,7 @@ import { TaskLanes } from '../timing/task-lanes.ts'
 import type { Shares } from './shares.ts'
 
 /** Others see this name. */
-const FOLDER = 'shared'
+export const SHARED_FOLDER = 'shared'
 
 export interface FileWriter {
   /**
@@ -33,6 +33,8 @@ export interface AddedFolders {
   createEmpty(path: string): Promise<boolean>
   /** Creates a folder that other users cannot read and no share includes. @returns its real path */
   createPrivate(path: string): Promise<string>
+  /** Creates a folder if necessary, and excludes its content from every share of it or of a folder above. */
+  exclude(path: string): Promise<void>
   /** Moves a file or folder into `folder`, numbering its name if that exists or is reserved. @returns its real path */
   move(from: string, folder: string, reserved: ReadonlySet<string>): Promise<string>
   /** Deletes a file or folder that may not exist. */
@@ -60,7 +62,7 @@ export class AddedFiles {
     const { writer, shares } = this.#ports
     if (shares.isOffline) throw temporaryNode()
     const names = namesOf(path)
-    const folder = await this.#turns.run(FOLDER, () => this.#sharedFolder())
+    const folder = await this.#turns.run(SHARED_FOLDER, () => this.#sharedFolder())
     const added = await writer.write({ folder, names, bytes, size, signal })
     if ((await shares.around(folder)) === undefined)
       throw new NodeError({
@@ -75,7 +77,7 @@ export class AddedFiles {
   async #sharedFolder(): Promise<string> {
     const { downloads, shares, folders } = this.#ports
     for (let number = 1; ; number++) {
-      const folder = join(downloads, number === 1 ? FOLDER : `${FOLDER} (${number})`)
+      const folder = join(downloads, number === 1 ? SHARED_FOLDER : `${SHARED_FOLDER} (${number})`)
       if ((await shares.around(folder)) !== undefined) return folder
       if (!(await folders.createEmpty(folder))) continue
       await shares.share(folder, { to: 'all' })

@@ -5,11 +5,21 @@ import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { aborted } from '../../base/abort.ts'
 import type { Random } from '../../base/ports.ts'
-import type { AddedFile, Audience, DropEvent, DropsApi, FileToAdd, SharedDrop } from '../api/api.ts'
+import type {
+  AddedFile,
+  Audience,
+  DropEvent,
+  DropShareOptions,
+  DropsApi,
+  FileToAdd,
+  SharedDrop
+} from '../api/api.ts'
 import { badInput, NodeError } from '../api/errors.ts'
+import type { GuestItems } from '../guests/guest-items.ts'
+import type { Holdings } from '../holdings/holdings.ts'
 import { temporaryNode } from '../temporary-node.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
-import { type AddedFolders, type FileWriter, namesOf } from './added-files.ts'
+import { type AddedFolders, type FileWriter, namesOf, SHARED_FOLDER } from './added-files.ts'
 import type { ShareScanner } from './share-ports.ts'
 import { pathInside } from './share-refusals.ts'
 import type { Shares } from './shares.ts'
@@ -20,13 +30,18 @@ const MAX_OPEN_DROPS = 64
 /** Top-level files and folders of a shared drop. Each becomes a share. */
 const MAX_ITEMS = 1_000
 const ID_BYTES = 16
+/** How long a restricted drop waits for its cids, to warn about content that is already public. */
+const HASH_WAIT_MS = 10_000
+const IGNORE_FILE = /\/\.p2pignore(?:\.txt)?$/
 
 export interface DropPorts {
   downloads: string
   /** A hidden folder on the disk of `downloads`. It exists only while a drop is open. */
   staging: string
-  shares: Pick<Shares, 'isOffline' | 'list' | 'around' | 'share' | 'lookAt'>
-  scanner: Pick<ShareScanner, 'preview'>
+  shares: Pick<Shares, 'isOffline' | 'list' | 'around' | 'share' | 'lookAt' | 'settled' | 'locate'>
+  holdings: Pick<Holdings, 'isPublic'>
+  guestItems: Pick<GuestItems, 'addUploads' | 'uploadsOf'>
+  scanner: Pick<ShareScanner, 'preview' | 'inspect'>
   writer: FileWriter
   folders: AddedFolders
   random: Random
@@ -80,41 +95,101 @@ export class Drops implements DropsApi {
     })
   }
 
-  async share(id: string, { to, signal }: { to: Audience; signal: AbortSignal }): Promise<SharedDrop> {
-    const { downloads, shares, folders } = this.#ports
+  async share(id: string, { to, account, signal }: DropShareOptions): Promise<SharedDrop> {
+    const { downloads, shares, folders, guestItems } = this.#ports
     if (shares.isOffline) throw temporaryNode()
-    return await this.#turns.run(id, async () => {
+    const { moved, files, leftOut } = await this.#turns.run(id, async () => {
       const folder = this.#folderOf(id)
-      const destination = join(downloads, FOLDER)
-      const { items, ...result } = await this.#survey(folder, signal)
-      const around = await shares.around(destination)
-      if (around !== undefined && !isDeepStrictEqual(around.to, to))
-        throw badInput(
-          'to',
-          `dropped files are kept in ${destination}, which is part of a share with another audience`
-        )
+      const { items, files, leftOut } = await this.#survey(folder, signal)
+      const joinsShare = await this.#joinsShare(to)
+      const destination = join(downloads, joinsShare ? SHARED_FOLDER : FOLDER)
+      if (!joinsShare) await folders.exclude(destination)
+      // Ignore files stay, because their rules may include a file that looks like a secret.
+      for (const { path } of leftOut) if (!IGNORE_FILE.test(path)) await folders.remove(join(folder, path))
       // A share outlives its deleted file, and would offer a new one at that path to its own audience.
       const reserved = new Set(shares.list().map(({ path }) => path))
-      const paths: string[] = []
-      for (const item of items) {
-        signal.throwIfAborted()
-        const path = await folders.move(join(folder, item), destination, reserved)
-        if (around === undefined) await shares.share(path, { to })
-        else shares.lookAt(path)
-        paths.push(path)
+      const moved = new Map<string, string>()
+      try {
+        for (const item of items) {
+          signal.throwIfAborted()
+          const path = await folders.move(join(folder, item), destination, reserved)
+          if (joinsShare) shares.lookAt(path)
+          else await shares.share(path, { to })
+          moved.set(item, path)
+        }
+      } finally {
+        if (account !== undefined) await guestItems.addUploads(account, [...moved.values()])
       }
-      return { paths, ...result }
+      return { moved, files, leftOut }
     })
+    const alreadyPublic = to === 'all' ? [] : await this.#publicAmong(files, moved, signal)
+    return { paths: [...moved.values()], files: files.length, leftOut, alreadyPublic }
+  }
+
+  async sharedBy(account: string): Promise<string[]> {
+    const { guestItems, shares, scanner } = this.#ports
+    const paths: string[] = []
+    for (const path of guestItems.uploadsOf(account))
+      if ((await shares.around(path)) !== undefined && (await scanner.inspect(path)) !== 'missing')
+        paths.push(path)
+    return paths
+  }
+
+  /**
+   * Whether the drop becomes part of a share of the downloads folder. Shares cannot be nested, and a restricted drop
+   * must not follow a later change of that share's audience, so only a public drop can join.
+   */
+  async #joinsShare(to: Audience): Promise<boolean> {
+    const { downloads, shares } = this.#ports
+    const around = await shares.around(join(downloads, FOLDER))
+    if (around === undefined) return false
+    const advice = 'Stop sharing that folder, or send the files with a code.'
+    if (!isDeepStrictEqual(around.to, to))
+      throw badInput(
+        'to',
+        `Nothing was shared. Dropped files are stored in your downloads folder, which is shared with another audience. ${advice}`
+      )
+    if (to === 'all' && (await shares.around(downloads)) !== undefined) return true
+    throw new NodeError({
+      code: 'conflict',
+      message: `Nothing was shared. Dropped files are stored in ${around.path}, which is shared, so they cannot have their own audience. ${advice}`
+    })
+  }
+
+  /** The files whose content this node also serves to everyone. @param moved - the path of each item */
+  async #publicAmong(
+    files: readonly string[],
+    moved: ReadonlyMap<string, string>,
+    signal: AbortSignal
+  ): Promise<string[]> {
+    const { shares, holdings, onError } = this.#ports
+    const limited = AbortSignal.any([signal, AbortSignal.timeout(HASH_WAIT_MS)])
+    const found: string[] = []
+    try {
+      for (const [item, inItem] of Map.groupBy(files, itemOf)) {
+        const path = moved.get(item) as string
+        await shares.settled(path, { signal: limited })
+        for (const file of inItem) {
+          limited.throwIfAborted()
+          const { cid } = await shares.locate(join(path, file.slice(item.length)))
+          if (holdings.isPublic(cid)) found.push(file)
+        }
+      }
+    } catch (error) {
+      // The drop is shared. Only the warning is incomplete.
+      onError(error)
+    }
+    return found
   }
 
   /** Applies the rules of a shared folder to the whole drop, because a share of a single file excludes nothing. */
   async #survey(
     folder: string,
     signal: AbortSignal
-  ): Promise<Omit<SharedDrop, 'paths'> & { items: Set<string> }> {
+  ): Promise<{ items: Set<string>; files: string[]; leftOut: SharedDrop['leftOut'] }> {
     const items = new Set<string>()
     const leftOut: SharedDrop['leftOut'] = []
-    let files = 0
+    const files: string[] = []
     for await (const found of this.#ports.scanner.preview(folder, { signal, leaveOutSecrets: true })) {
       if (found.kind !== 'remark' && /^\.p2pignore/i.test(found.path))
         throw badInput(
@@ -125,7 +200,7 @@ export class Drops implements DropsApi {
       else if (found.kind === 'ignored')
         leftOut.push({ path: found.path, message: `ignored (${found.reason})` })
       else if (found.kind === 'file') {
-        files++
+        files.push(found.path)
         items.add(itemOf(found.path))
       }
     }

@@ -21,7 +21,10 @@ describe('user', () => {
     assert.match((await cli.command('user')).out, /ana +viewer/)
     const again = await cli.command('user passwd ana', typed('another one'))
     assert.deepEqual([again.code, again.out], [0, 'ana has a new password\n'])
-    assert.equal((await cli.command('user rm ana')).code, 0)
+    cli.node.uploaded = ['/downloads/dropped/notes.txt']
+    const removed = await cli.command('user rm ana')
+    assert.equal(removed.code, 0)
+    assert.match(removed.err, /still shared \(1\):\s+\/downloads\/dropped\/notes\.txt/)
     assert.match((await cli.command('user ls')).err, /user add NAME/)
   })
 

@@ -1,11 +1,17 @@
 /**
- * `account-items.json`: which account started which download or saved search.
+ * `account-items.json`: which account started which download, or uploaded which file.
  */
 import * as z from 'zod'
 import { type GuestItem, keyOf } from '../../../node/guests/guest-items.ts'
 import { JsonList, type StateFileOptions } from './state-files.ts'
 
-const ITEM = z.object({ id: z.string(), account: z.string(), hasSecret: z.boolean().optional() })
+const ITEM = z.object({
+  id: z.string(),
+  account: z.string(),
+  hasSecret: z.boolean().optional(),
+  isStarter: z.boolean().optional(),
+  isUpload: z.boolean().optional()
+})
 
 export class JsonGuestItemStore extends JsonList<GuestItem> {
   constructor(path: string, options?: StateFileOptions) {

@@ -3,12 +3,15 @@
  */
 
 import { lstatSync, renameSync } from 'node:fs'
-import { lstat, mkdir, readdir, realpath, rm, writeFile } from 'node:fs/promises'
+import { lstat, mkdir, open, readdir, realpath, rm, writeFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import type { AddedFolders } from '../../../node/share/added-files.ts'
 import { diskError, errorCode } from '../common/disk-error.ts'
 import type { MountedDisks } from './mounted-disks.ts'
 import { numberedName } from './safe-name.ts'
+
+const EXCLUDE_ALL =
+  '# Added by p2pnode: these files are shared one by one, never with a folder above them.\n*\n'
 
 export function addedFolders(disks: MountedDisks): AddedFolders {
   const writingIn = async <T>(folder: string, work: () => Promise<T>): Promise<T> => {
@@ -32,6 +35,15 @@ export function addedFolders(disks: MountedDisks): AddedFolders {
         // A share around it may have a rule that includes hidden folders.
         await writeFile(join(path, '.p2pignore'), '*\n')
         return await realpath(path)
+      }),
+    exclude: path =>
+      writingIn(path, async () => {
+        // Appends, because the file may hold the owner's rules. The last rule wins.
+        await using file = await open(join(path, '.p2pignore'), 'a+')
+        const rules = await file.readFile('utf8')
+        if (rules.endsWith(EXCLUDE_ALL)) return
+        await file.appendFile(rules === '' ? EXCLUDE_ALL : `\n${EXCLUDE_ALL}`)
+        await file.sync()
       }),
     move: (from, folder, reserved) =>
       writingIn(folder, async () => await move(from, await realpath(folder), reserved)),

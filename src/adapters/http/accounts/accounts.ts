@@ -81,7 +81,7 @@ export class Accounts {
   async add(name: string, password: string, role: Role): Promise<Account> {
     const hash = await this.#passwords.hash(password)
     if (this.#accounts.some(account => account.name === name))
-      throw new NodeError({ code: 'conflict', message: `there is an account ${name} already` })
+      throw new NodeError({ code: 'conflict', message: `account ${name} already exists` })
     if (this.#accounts.length >= MAX_ACCOUNTS)
       throw new NodeError({
         code: 'conflict',
@@ -129,7 +129,7 @@ export class Accounts {
       (await this.#passwords.matches(password, saved?.password))
     // It may have been removed or changed in the meantime.
     if (!isRight || saved === undefined || !this.#accounts.includes(saved))
-      throw new HttpError('not-authorised', 'there is no account with this name and password')
+      throw new HttpError('not-authorised', 'incorrect name or password')
     this.#right.set(saved, digest)
     for (const bucket of buckets) bucket.giveBack(1, this.#now())
     return shown(saved)
@@ -137,8 +137,7 @@ export class Accounts {
 
   #find(name: string): SavedAccount {
     const account = this.#accounts.find(account => account.name === name)
-    if (account === undefined)
-      throw new NodeError({ code: 'not-found', message: `there is no account ${name}` })
+    if (account === undefined) throw new NodeError({ code: 'not-found', message: `no account named ${name}` })
     return account
   }
 

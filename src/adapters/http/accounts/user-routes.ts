@@ -2,6 +2,7 @@
  * The accounts of this node, for administrators.
  */
 import * as z from 'zod'
+import type { DropsApi } from '../../../node/api/api.ts'
 import { gives, says } from '../route-docs.ts'
 import type { Api } from '../routes.ts'
 import type { Accounts } from './accounts.ts'
@@ -27,6 +28,11 @@ const role = z.enum(ROLES).meta({
 
 export const userSchema = z.object({ name: z.string(), role, createdAt: z.number() }).meta({ id: 'User' })
 export type User = z.infer<typeof userSchema>
+const removedSchema = userSchema.extend({
+  /** Paths of its uploads that remain shared. */
+  stillShared: z.array(z.string())
+})
+export type RemovedUser = z.infer<typeof removedSchema>
 const userList = z.object({ users: z.array(userSchema) })
 const addBodySchema = z.object({ name, password: newPassword, role: role.default('user') })
 const passwordBodySchema = addBodySchema.pick({ password: true })
@@ -47,10 +53,16 @@ export const credentialsSchema = z.object({
     .meta({ examples: ['correct horse battery staple'] })
 })
 
+/** Identifies an account to the node. A new account with the name of a removed one inherits nothing. */
+export function accountKey({ name, createdAt }: { name: string; createdAt: number | undefined }): string {
+  return `${name} ${createdAt}`
+}
+
 /** @param endSessions - of an account whose password is not good any more */
 export function addUserRoutes(
   app: Api,
   accounts: Accounts,
+  drops: Pick<DropsApi, 'sharedBy'>,
   endSessions: (name: string) => Promise<void>
 ): void {
   app.get('/users', { schema: gives('accounts of this node', userList) }, () => ({ users: accounts.list() }))
@@ -64,11 +76,13 @@ export function addUserRoutes(
   )
   app.delete(
     '/users/:name',
-    { schema: { params: paramsSchema, ...gives('removes an account, and ends its sessions', userSchema) } },
+    {
+      schema: { params: paramsSchema, ...gives('removes an account, and ends its sessions', removedSchema) }
+    },
     async request => {
       const removed = await accounts.remove(request.params.name)
       await endSessions(removed.name)
-      return removed
+      return { ...removed, stillShared: await drops.sharedBy(accountKey(removed)) }
     }
   )
   app.put(

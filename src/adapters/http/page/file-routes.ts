@@ -75,7 +75,12 @@ const listingSchema = z
   })
   .meta({ id: 'Folder' })
 
-export function addFileRoutes(app: Api, node: NodeApi, answers: Answers, { nodeFor, roleOf }: Callers): void {
+export function addFileRoutes(
+  app: Api,
+  node: NodeApi,
+  answers: Answers,
+  { nodeFor, roleOf, accountOf }: Callers
+): void {
   app.get(
     '/folders',
     {
@@ -108,7 +113,11 @@ export function addFileRoutes(app: Api, node: NodeApi, answers: Answers, { nodeF
     (request, reply) => {
       const { to } = request.body
       if (to !== 'all') checkRole(roleOf(request), 'admin')
-      return node.drops.share(request.params.id, { to, signal: answers.signal(reply) })
+      return node.drops.share(request.params.id, {
+        to,
+        account: accountOf(request),
+        signal: answers.signal(reply)
+      })
     }
   )
   app.register(async inner => {

@@ -33,6 +33,8 @@ export interface Callers {
   roleOf(request: FastifyRequest): Role
   /** The node as the caller may see it. Every route below the role `admin` must use it for the calls that it has. */
   nodeFor(request: FastifyRequest): GuestApi
+  /** The `accountKey` of the caller; undefined without an account. */
+  accountOf(request: FastifyRequest): string | undefined
   /** The hash of the session that asks; undefined for the token of the node. */
   sessionOf(request: FastifyRequest): string | undefined
   /** Where a browser finds the page. */
