@@ -15,6 +15,7 @@ export function Accounts() {
   const w = words.value
   const [users, setUsers] = useState<readonly Account[]>([])
   const [name, setName] = useState('')
+  const [notice, setNotice] = useState('')
   const [trouble, attempt] = useAttempt()
   const refresh = async (): Promise<void> =>
     setUsers((await ask<{ users: Account[] }>('GET', '/users')).users)
@@ -22,10 +23,12 @@ export function Accounts() {
   const isKnown = users.some(user => user.name === name)
   const save = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault()
+    setNotice('')
     const form = event.target as HTMLFormElement
     const { password, role } = Object.fromEntries(new FormData(form))
     if (isKnown) await ask('PUT', `${pathOf(name)}/password`, { body: { password } })
     else await ask('POST', '/users', { body: { name, password, role } })
+    if (isKnown) setNotice(w.accounts.passwordChanged(name))
     form.reset()
     setName('')
     await refresh()
@@ -83,6 +86,7 @@ export function Accounts() {
           </label>
         )}
         <button type="submit">{isKnown ? w.accounts.setPassword : w.accounts.add}</button>
+        {notice !== '' && <p role="status">{notice}</p>}
         {trouble !== '' && (
           <p class="trouble" role="alert">
             {trouble}

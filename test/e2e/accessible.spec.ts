@@ -48,7 +48,7 @@ describe('the page by keyboard', () => {
     page.setDefaultTimeout(WITHIN_MS)
     const { objects } = await getter.cli('open', '--print')
     await page.goto((objects[0] as unknown as { url: string }).url)
-    await page.getByText(/^node0 shares \d files? with you\.$/).waitFor()
+    await page.getByText(/^node0 shares \d items? with you\.$/).waitFor()
     await look(page, 'first page')
 
     await tabTo(page, 'A word or a code')

@@ -106,7 +106,7 @@ describe('the page', () => {
   it('opens by its code alone, previews a file without keeping or sharing it, and fetches another', async () => {
     await share(sharer, 'Lakes', { 'lake.txt': 'cold and <b>clear</b>', 'shore.txt': 'warm' })
     const { page, faults } = await open(getter)
-    await page.getByText(/^node0 shares \d files? with you\.$/).waitFor()
+    await page.getByText(/^node0 shares \d items? with you\.$/).waitFor()
     assert.ok(!page.url().includes('#'), page.url())
 
     await page.getByRole('searchbox').fill('lake')
@@ -173,7 +173,7 @@ describe('the page', () => {
     await choose.click()
     await navigate(sending, 'Hand over', path)
     await picker.getByRole('button', { name: 'Hand over mail' }).click()
-    await sending.getByText('mail/.env').waitFor()
+    await sending.getByText('mail/.env was left out because it may contain credentials.').waitFor()
     const code = (await sending.locator('.spoken').textContent()) ?? ''
 
     const { page: getting } = await open(getter)
@@ -181,28 +181,43 @@ describe('the page', () => {
     await getting.getByRole('searchbox').fill(code.replaceAll('-', ' ').toUpperCase())
     await getting.keyboard.press('Enter')
     await getting.getByText(/^Arrived complete. 11 B/).waitFor()
-    await sending.getByText('node1 has it all.').waitFor()
+    await sending.getByText('node1 received everything.').waitFor()
     assert.equal(await readFile(join(getter.folder, 'downloads/mail/letter.txt'), 'utf8'), 'dear friend')
   }).timeout(120_000)
 
   it('asks before it shares a drop, lists each item, and keeps a withdrawn one withdrawn', async () => {
     const { page } = await open(sharer)
-    page.removeAllListeners('dialog').on('dialog', dialog => void dialog.accept())
+    const questions: string[] = []
+    page.removeAllListeners('dialog').on('dialog', dialog => {
+      questions.push(dialog.message())
+      void dialog.accept()
+    })
     await page.getByRole('link', { name: 'My shares' }).click()
     await drop(page.locator('.mine-here'), 'postcard.txt', 'payslip.txt')
     await page.getByText('Who may see postcard.txt and 1 more?').waitFor()
     assert.ok(await page.getByRole('button', { name: 'Share', exact: true }).isDisabled())
     assert.equal(await audienceOf('postcard.txt'), undefined)
-    await shareWith(page, 'Seen by everyone')
+    await shareWith(page, 'Everyone')
     await page.getByText('2 files copied and shared.').waitFor()
     await page.getByLabel('Who sees it: postcard.txt').selectOption('lan')
     await page.getByRole('button', { name: 'Stop sharing: payslip.txt' }).click()
     await page.getByText('payslip.txt').waitFor({ state: 'detached' })
 
     await drop(page.locator('.mine-here'), 'fish.txt')
-    await shareWith(page, 'Seen by everyone')
+    await page.getByText('Who may see fish.txt?').waitFor()
+    await drop(page.getByRole('dialog'), 'fish.txt', 'id_rsa')
+    await shareWith(page, 'Everyone')
+    await page.getByText('Who may see fish.txt and 1 more?').waitFor()
     await eventually(async () => (await getter.search('fish')).hits.length === 1, { within: WITHIN_MS })
     assert.deepEqual([await audienceOf('postcard.txt'), await audienceOf('payslip.txt')], ['lan', undefined])
+    assert.match(questions.join(), /Its copy stays in .*dropped.payslip\.txt/)
+    await shareWith(page, 'This network')
+    await page.getByText('fish.txt: This file is already shared with everyone.').waitFor()
+    await page.getByText('id_rsa was left out because it looks like a private key.').waitFor()
+
+    await rm(join(sharer.folder, 'downloads/dropped/postcard.txt'))
+    await sharer.cli('scan')
+    await page.getByText('postcard.txt was left out: it does not exist').waitFor()
   }).timeout(120_000)
 
   it('sends what is dropped on the send area, shares none of it, and deletes its copy', async () => {
@@ -229,7 +244,7 @@ describe('the page', () => {
     await page.getByRole('button', { name: 'Share Taxes' }).click()
     await page.getByText('Who may see Taxes?').waitFor()
     assert.equal(await audienceOf('Taxes'), undefined)
-    await shareWith(page, 'Seen by node1 only')
+    await shareWith(page, 'Only node1')
     await page.getByLabel('Who sees it: Taxes').waitFor()
     assert.deepEqual(await audienceOf('Taxes'), [getter.peerId])
   }).timeout(120_000)
@@ -251,7 +266,10 @@ describe('the page', () => {
     page.setDefaultTimeout(WITHIN_MS)
     await page.goto((objects[0] as unknown as { url: string }).url)
     await page.getByText('Todavía no hay nadie más.').waitFor()
+    await drop(page.getByRole('button', { name: 'Elegir un archivo' }), 'carta.txt')
+    await page.locator('.spoken').waitFor()
     await first.end('SIGTERM')
+    await page.getByText('El envío terminó porque el nodo se detuvo.').waitFor()
     await page.getByText('p2pnode no responde.').waitFor()
     await begin()
     await page.getByText('p2pnode no responde.').waitFor({ state: 'detached' })

@@ -111,14 +111,16 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
     await writeFile(join(folder, 'notes/budget.txt'), 'all gone')
     await writeFile(join(folder, 'geyser.webm'), await makeFilm(other))
     const input = await other.context().newCDPSession(other)
-    for (const type of ['dragEnter', 'dragOver', 'drop'] as const)
-      await input.send('Input.dispatchDragEvent', {
-        type,
-        x: 300,
-        y: 300,
-        data: { items: [], files: [folder], dragOperationsMask: 1 }
-      })
-    await other.getByRole('radio', { name: 'Seen by everyone' }).check()
+    const drop = async (path: string): Promise<void> => {
+      const data = { items: [], files: [path], dragOperationsMask: 1 }
+      for (const type of ['dragEnter', 'dragOver', 'drop'] as const)
+        await input.send('Input.dispatchDragEvent', { type, x: 300, y: 300, data })
+    }
+    await mkdir(join(folder, 'empty'))
+    await drop(join(folder, 'empty'))
+    await other.getByText('The drop contains no files.').waitFor()
+    await drop(folder)
+    await other.getByRole('radio', { name: 'Everyone' }).check()
     await other.getByRole('button', { name: 'Share', exact: true }).click()
     await other.getByText('3 files copied and shared.').waitFor()
 
@@ -141,6 +143,15 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
       (await asker.shares()).map(({ name }) => name),
       ['budget.txt']
     )
+
+    await page.getByRole('button', { name: 'Get geyser.webm' }).click()
+    await page.getByRole('link', { name: 'Transfers' }).click()
+    const cancel = page.getByRole('button', { name: 'Cancel: geyser.webm' })
+    await cancel.click()
+    // Events arrive in order, so the last update of the cancelled download comes before this one.
+    await asker.get({ target: (await asker.search('diary')).hits[0]?.cid ?? '' })
+    await page.getByRole('button', { name: 'Remove: diary.txt' }).waitFor()
+    assert.equal(await cancel.count(), 0)
   })
 
   it('order copies, show who holds them, and let the holder delete one', async () => {
@@ -151,6 +162,9 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
     await page.getByRole('button', { name: 'Keep copies elsewhere: thesis.pdf' }).click()
     await page.getByText('1 of 3 copies.').waitFor()
     await page.getByText(/^node1 has had it since/).waitFor()
+    const question = page.waitForEvent('dialog')
+    await page.getByLabel('Who sees it: thesis.pdf').selectOption('lan')
+    assert.match((await question).message(), /Copies kept by other nodes stay public/)
     await other.getByRole('link', { name: 'My shares' }).click()
     await other.getByText('11 B, for node0.').waitFor()
     await other.getByRole('button', { name: 'Delete this copy: thesis.pdf' }).click()
@@ -162,10 +176,14 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
     await page.getByText('Accounts', { exact: true }).click()
     await page.getByLabel('Name').fill('ana')
     await page.getByLabel('Password').fill('blue danube')
-    await page.getByLabel('Rights').selectOption('viewer')
+    await page.getByLabel('Role').selectOption('viewer')
     await page.getByRole('button', { name: 'Add account' }).click()
     const remove = page.getByRole('button', { name: 'Remove the account ana' })
     await remove.waitFor()
+    await page.getByLabel('Name').fill('ana')
+    await page.getByLabel('Password').fill('blue danube')
+    await page.getByRole('button', { name: 'Change password' }).click()
+    await page.getByText('The password of ana was changed.').waitFor()
 
     await using guest = await browser.newPage({ locale: 'en-GB' })
     await guest.goto(new URL(page.url()).origin)

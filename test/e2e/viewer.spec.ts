@@ -56,7 +56,7 @@ describe('an account on the page', () => {
     await page.getByLabel('Name').fill(ANA.name)
     await page.getByLabel('Password').fill('red danube')
     await page.keyboard.press('Enter')
-    await page.getByText('there is no account with this name and password').waitFor()
+    await page.getByText('incorrect name or password').waitFor()
     await page.getByLabel('Password').fill(ANA.password)
     await page.keyboard.press('Enter')
 
@@ -65,6 +65,13 @@ describe('an account on the page', () => {
     await page.getByRole('link', { name: 'My shares' }).click()
     await page.getByText('lake.txt').waitFor()
     assert.deepEqual(await page.locator('main').getByRole('button').allTextContents(), [])
+    await page.getByText('Who sees it: Everyone').waitFor()
+    await page.evaluate(`{
+      const dataTransfer = new DataTransfer()
+      dataTransfer.items.add(new File([], 'a.txt'))
+      dispatchEvent(new DragEvent('drop', { dataTransfer }))
+    }`)
+    await page.getByText('Your account is view-only.').waitFor()
 
     const answers = await page.evaluate(async asked => {
       const headers = { authorization: `Bearer ${localStorage.getItem('p2pnode-token')}` }

@@ -24,10 +24,13 @@ export const isViewer = computed(() => role.value === 'viewer')
 export class ApiError extends Error {
   override readonly name = 'ApiError'
   readonly code: string
+  /** The input that was refused. */
+  readonly field: string | undefined
 
-  constructor(code: string, message: string) {
+  constructor(code: string, message: string, field?: string) {
     super(message)
     this.code = code
+    this.field = field
   }
 }
 
@@ -150,7 +153,11 @@ async function send(
     ...(signal === undefined ? {} : { signal })
   })
   if (response.ok) return response
-  const { code = 'unexpected', message = response.statusText } = await response.json().catch(() => ({}))
+  const {
+    code = 'unexpected',
+    message = response.statusText,
+    field
+  } = await response.json().catch(() => ({}))
   if (response.status === 401 && path !== '/login') session.value = 'closed'
-  throw new ApiError(code, message)
+  throw new ApiError(code, message, field)
 }

@@ -36,6 +36,8 @@ export const moving = computed(
     downloads.value.filter(isMoving).length + uploads.value.filter(({ state }) => state === 'sending').length
 )
 
+/** Ids of removed downloads, whose last updates may arrive after the removal. */
+const removed = new Set<string>()
 let lastId: number | undefined
 let queue: NodeEvent[] = []
 let asking: ReturnType<typeof setTimeout> | undefined
@@ -108,7 +110,8 @@ function draw(): void {
     for (const event of news) {
       // The status warns when a LAN share is withheld on an untrusted network.
       if ('share' in event && event.share.to === 'lan') isNetNews = true
-      if (event.type === 'download:updated') downloads.value = withItem(downloads.value, event.download)
+      if (event.type === 'download:updated' && event.removed) forget(event.download.id)
+      else if (event.type === 'download:updated') tell(event.download)
       else if (event.type === 'share:added' || event.type === 'share:updated')
         shares.value = withItem(shares.value, event.share)
       else if (event.type === 'share:removed') shares.value = shares.value.filter(({ id }) => id !== event.id)
@@ -182,12 +185,13 @@ export async function pauseOrResume(id: string, verb: 'pause' | 'resume'): Promi
   tell(await ask<Download>('POST', `/downloads/${id}/${verb}`))
 }
 
-/** A download that this page has just begun or changed. */
+/** Adds or updates a download. */
 export function tell(download: Download): void {
-  downloads.value = withItem(downloads.value, download)
+  if (!removed.has(download.id)) downloads.value = withItem(downloads.value, download)
 }
 
 export function forget(id: string): void {
+  removed.add(id)
   downloads.value = downloads.value.filter(download => download.id !== id)
 }
 

@@ -48,7 +48,7 @@ export function FirstPage({ field }: { field: ComponentChildren }) {
               <b>
                 <bdi>{shownName(peer)}</bdi>
               </b>
-              {peer.files !== undefined && <span>{w.files(peer.files)}</span>}
+              {peer.files !== undefined && <span>{w.entries(peer.files)}</span>}
             </li>
           ))}
         </ul>
@@ -58,7 +58,7 @@ export function FirstPage({ field }: { field: ComponentChildren }) {
         {!isViewer.value && (
           <div>
             <h2>{w.dropTitle}</h2>
-            <p>{w.dropHelp}</p>
+            <p>{isAdmin.value ? w.dropHelp : w.userDropHelp}</p>
             {isAdmin.value && (
               <button type="button" onClick={pickToShare}>
                 {w.chooseFolder}

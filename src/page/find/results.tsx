@@ -131,6 +131,7 @@ function HitAction({
   const download = downloadOf(downloads.value, hit.cid)
   if (isMine) return <span class="mine">{w.youHaveIt}</span>
   if (download !== undefined && download.state !== 'done') {
+    if (download.readOnly) return null
     const verb = isMoving(download) ? 'pause' : 'resume'
     return (
       <button

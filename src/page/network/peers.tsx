@@ -51,7 +51,7 @@ export function Peers() {
                     <p class="code">{peer.address}</p>
                   </details>
                 </th>
-                <td>{peer.files !== undefined && w.files(peer.files)}</td>
+                <td>{peer.files !== undefined && w.entries(peer.files)}</td>
                 <td>{w.ways[peer.path]}</td>
                 <td>{peer.rttMs !== null && `${w.f.number(Math.max(1, peer.rttMs))} ms`}</td>
                 <td>{w.f.time(peer.since)}</td>

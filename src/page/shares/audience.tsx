@@ -30,6 +30,11 @@ export function audienceChoices(current?: string): Array<{ value: string; label:
   return [all, { value: 'lan', label: w.audience.lan }, ...people]
 }
 
+export function audienceLabel(to: Audience): string {
+  const w = words.value
+  return typeof to === 'string' ? w.audience[to] : w.onlyFor(w.f.list(to.map(nameOf)))
+}
+
 export function audienceOf(value: string): Audience {
   return value === 'all' || value === 'lan' ? value : [value]
 }
@@ -55,7 +60,7 @@ export function AudienceDialog({ name, holdsHome = false, onShare, onSend, onClo
       <h2>
         <bdi>{w.ask.title(name)}</bdi>
       </h2>
-      <p>{w.ask.help}</p>
+      <p>{isAdmin.value ? w.ask.help : w.ask.userHelp}</p>
       <div class="choices" role="radiogroup" aria-label={w.seenBy}>
         {audienceChoices().map(({ value, label }) => (
           <label key={value} class="choice">

@@ -10,11 +10,13 @@ import {
   copying,
   type Dropped,
   filesOf,
+  refuse,
   sendDropped,
   shareDropped,
   showFailure,
   stopCopying
 } from './dropped.ts'
+import { leftOutText } from './left-out.ts'
 import { picking } from './picking.ts'
 
 type Purpose = 'share' | 'send'
@@ -22,7 +24,8 @@ type Purpose = 'share' | 'send'
 export function DropZone() {
   const w = words.value
   const [hovered, setOver] = useState<Purpose>()
-  const [asking, setAsking] = useState<readonly Dropped[]>()
+  /** Drops that wait for their audience, oldest first. */
+  const [waiting, setWaiting] = useState<ReadonlyArray<{ at: number; files: readonly Dropped[] }>>([])
   useEffect(() => {
     const ended = new AbortController()
     const { signal } = ended
@@ -40,20 +43,27 @@ export function DropZone() {
       if (!hasFiles(event) || event.dataTransfer === null) return
       // Without an answer the browser would leave the page and show the file.
       event.preventDefault()
-      if (isViewer.value) return
-      const take = purposeOf(event) === 'send' ? sendDropped : setAsking
+      if (isViewer.value) return void refuse(words.value.dropRefused.viewer)
+      const purpose = purposeOf(event)
+      const take = (files: readonly Dropped[]): void => {
+        if (files.length === 0) refuse(words.value.dropRefused.empty)
+        else if (purpose === 'send') sendDropped(files)
+        else setWaiting(earlier => [...earlier, { at: event.timeStamp, files }])
+      }
       picking.value = undefined
-      filesOf(event.dataTransfer.items).then(files => files.length > 0 && take(files), showFailure)
+      filesOf(event.dataTransfer.items).then(take, showFailure)
     }
     addEventListener('dragover', over, { signal })
     addEventListener('dragleave', leave, { signal })
     addEventListener('drop', drop, { signal })
     return () => ended.abort()
   }, [])
-  const name = w.items([...new Set(asking?.map(({ path }) => path.split('/', 1)[0] as string))])
+  const [asking] = waiting
+  const next = (): void => setWaiting(all => all.filter(each => each !== asking))
+  const name = w.items([...new Set(asking?.files.map(({ path }) => path.split('/', 1)[0] as string))])
   const answer = (use: (files: readonly Dropped[]) => void): void => {
-    if (asking !== undefined) use(asking)
-    setAsking(undefined)
+    if (asking !== undefined) use(asking.files)
+    next()
   }
   return (
     <>
@@ -64,11 +74,11 @@ export function DropZone() {
       )}
       {asking !== undefined && (
         <AudienceDialog
-          key={name}
+          key={asking.at}
           name={name}
           onShare={async to => answer(files => shareDropped(files, to))}
           onSend={isAdmin.value ? () => answer(sendDropped) : undefined}
-          onClose={() => setAsking(undefined)}
+          onClose={next}
         />
       )}
       {copying.value !== undefined && <Progress value={copying.value} />}
@@ -90,18 +100,17 @@ function Progress({ value }: { value: Copying }) {
           <bdi>{w.adding(value.name, Math.floor(value.part * 100))}</bdi>
         </p>
       )}
-      {value.state === 'failed' && (
-        <p class="trouble">
-          {w.dropFailed} {value.reason}
-        </p>
-      )}
+      {value.state === 'failed' && <p class="trouble">{value.text}</p>}
       {value.state === 'shared' && (
         <>
           <p>{w.added(value.files)}</p>
           <ul class="left-out">
-            {value.leftOut.map(({ path, message }) => (
-              <li key={path} class="trouble">
-                <bdi>{w.notAdded(path)}</bdi> {message}
+            {[
+              ...value.alreadyPublic.map(w.alreadyPublic),
+              ...value.leftOut.map(file => leftOutText(file, w))
+            ].map(text => (
+              <li key={text} class="trouble">
+                <bdi>{text}</bdi>
               </li>
             ))}
           </ul>

@@ -3,7 +3,7 @@
  */
 import { signal } from '@preact/signals'
 import type { Audience, DropEvent, SharedDrop } from '../../node/api/api.ts'
-import { ask, stream } from '../api/client.ts'
+import { ApiError, ask, stream } from '../api/client.ts'
 import { upload } from '../api/upload.ts'
 import { go } from '../ui/places.ts'
 import { words } from '../words/words.ts'
@@ -12,7 +12,7 @@ import { send, sent } from './sending.ts'
 export type Copying =
   | { state: 'uploading'; name: string; part: number }
   | ({ state: 'shared' } & SharedDrop)
-  | { state: 'failed'; reason: string }
+  | { state: 'failed'; text: string }
 
 export interface Dropped {
   file: File
@@ -68,7 +68,15 @@ export function stopCopying(): void {
 }
 
 export function showFailure(error: unknown): void {
-  copying.value = { state: 'failed', reason: (error as Error).message }
+  const w = words.value
+  const { message } = error as Error
+  if (error instanceof ApiError && error.field === 'to') refuse(w.dropRefused.otherAudience)
+  else if (error instanceof ApiError && error.code === 'conflict') refuse(w.dropRefused.insideShare)
+  else refuse(`${w.dropFailed} ${message}`)
+}
+
+export function refuse(text: string): void {
+  copying.value = { state: 'failed', text }
 }
 
 function enqueue(files: readonly Dropped[], use: (drop: Drop) => Promise<void>): void {

@@ -7,6 +7,7 @@ import { CopyButton } from '../ui/copy.tsx'
 import { Strip, Wave } from '../ui/parts.tsx'
 import { inOrder } from '../ui/shapes.ts'
 import { words } from '../words/words.ts'
+import { leftOutText } from './left-out.ts'
 import { pickToSend } from './picking.ts'
 import { type Sent, sent, stopSending } from './sending.ts'
 
@@ -38,9 +39,9 @@ export function SendPanel() {
         <>
           <p class="trouble">{w.notSent}</p>
           <ul class="left-out">
-            {leftOut.map(({ path, message }) => (
-              <li key={path}>
-                <bdi>{path}</bdi>: {message}
+            {leftOut.map(file => (
+              <li key={file.path}>
+                <bdi>{leftOutText(file, w)}</bdi>
               </li>
             ))}
           </ul>

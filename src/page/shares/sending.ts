@@ -3,7 +3,7 @@
  */
 import { signal } from '@preact/signals'
 import type { SendEvent, SendProgress, ShareError } from '../../node/api/api.ts'
-import { stream } from '../api/client.ts'
+import { ApiError, stream } from '../api/client.ts'
 import { words } from '../words/words.ts'
 
 export interface Sent {
@@ -38,7 +38,8 @@ export async function send(paths: readonly string[]): Promise<void> {
       else add({ progress: data, isOver: data.type === 'done' })
     }
   } catch (error) {
-    add({ failure: (error as Error).message })
+    const hasStopped = error instanceof ApiError && error.code === 'stopping'
+    add({ failure: hasStopped ? words.value.sendStopped : (error as Error).message })
   }
 }
 

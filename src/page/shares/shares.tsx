@@ -4,7 +4,7 @@
 import { useState } from 'preact/hooks'
 import type { LinkView, Share } from '../../node/api/api.ts'
 import { ask, isAdmin, isViewer } from '../api/client.ts'
-import { shares } from '../api/live.ts'
+import { nameOf, shares } from '../api/live.ts'
 import { copyText } from '../ui/copy.tsx'
 import { labelOf } from '../ui/kinds.ts'
 import { Pages, partOf } from '../ui/pages.tsx'
@@ -13,21 +13,26 @@ import { inOrder } from '../ui/shapes.ts'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 import { AlsoServed } from './also-served.tsx'
-import { audienceChoices, audienceOf } from './audience.tsx'
+import { audienceChoices, audienceLabel, audienceOf } from './audience.tsx'
 import { Copies } from './copies.tsx'
+import { leftOutText } from './left-out.ts'
 import { pickToShare } from './picking.ts'
 import { orderCopies, replicas } from './replicas.ts'
 import { SendPanel } from './send-panel.tsx'
 
 /** Files that are named of those that could not be shared. */
 const ERRORS = 20
+/** The path of a share that was made from a drop. */
+const DROPPED = /[\\/]dropped[\\/][^\\/]+$/
 
 export function MyShares() {
   const w = words.value
   const all = shares.value
   const [page, setPage] = useState(0)
   const { from, visible } = partOf(all, page)
-  const errors = all.flatMap(share => share.errors.map(error => ({ ...error, id: share.id })))
+  const errors = all.flatMap(share =>
+    share.errors.map(error => ({ ...error, path: error.path || share.name, id: share.id }))
+  )
   const more = all.reduce((sum, { moreErrors }) => sum + moreErrors, 0)
   return (
     <div class="my-shares">
@@ -36,7 +41,7 @@ export function MyShares() {
         <header>
           <div>
             <h2>{w.youShare(all.length)}</h2>
-            {!isViewer.value && <p>{w.shareHelp}</p>}
+            {!isViewer.value && <p>{isAdmin.value ? w.shareHelp : w.userDropHelp}</p>}
           </div>
           {isAdmin.value && (
             <button type="button" class="main" onClick={pickToShare}>
@@ -55,11 +60,10 @@ export function MyShares() {
             <h3 class="trouble">{w.notShared(errors.length + more)}</h3>
             <ul>
               {errors.slice(0, ERRORS).map(({ id, path, message }) => (
-                <li key={path}>
-                  <b>
-                    <bdi>{path}</bdi>
-                  </b>
-                  <span>{message}</span>
+                <li key={`${id} ${path}`}>
+                  <span>
+                    <bdi>{leftOutText({ path, message }, w)}</bdi>
+                  </span>
                   {isAdmin.value && (
                     <button
                       type="button"
@@ -99,7 +103,8 @@ function ShareRow({ share }: { share: Share }) {
     share.to === 'all' &&
     !replicas.value.replicas.some(each => each.isOwn && each.cid === cid)
   const stop = (): void => {
-    if (confirm(w.unshareSure(name))) attempt(ask('DELETE', `/shares/${id}`))
+    const question = DROPPED.test(path) ? w.unshareDropSure(name, path) : w.unshareSure(name)
+    if (confirm(withCopiesNote(question, share))) attempt(ask('DELETE', `/shares/${id}`))
   }
   const copyLink = async (): Promise<void> => {
     const { plainLink } = await ask<LinkView>('GET', '/link', { query: { target: path } })
@@ -108,7 +113,12 @@ function ShareRow({ share }: { share: Share }) {
   }
   return (
     <li class="row">
-      <Badge kind={files === 1 && labelOf(name) !== '' ? 'other' : 'folder'} label={labelOf(name)} />
+      <Badge
+        kind={
+          (files === 1 || (files === 0 && state === 'paused')) && labelOf(name) !== '' ? 'other' : 'folder'
+        }
+        label={labelOf(name)}
+      />
       <div class="what">
         <b title={path}>
           <bdi>{name}</bdi>
@@ -158,9 +168,30 @@ function ShareRow({ share }: { share: Share }) {
           )}
         </p>
       </div>
-      {isAdmin.value && <Audience share={share} onError={setSaid} />}
+      {isAdmin.value ? (
+        <Audience share={share} onError={setSaid} />
+      ) : (
+        <p>
+          <bdi>{`${w.seenBy}: ${audienceLabel(share.to)}`}</bdi>
+        </p>
+      )}
     </li>
   )
+}
+
+/** Other nodes keep serving the unencrypted puts of a share, or of a path in it, whatever happens to the share. */
+function hasPublicCopies({ cid, path }: Share): boolean {
+  return replicas.value.replicas.some(
+    put =>
+      put.isOwn &&
+      put.isEncrypted !== true &&
+      put.holders.length > 0 &&
+      (put.cid === cid || ['/', '\\'].some(sep => `${put.path}${sep}`.startsWith(path + sep)))
+  )
+}
+
+function withCopiesNote(question: string, share: Share): string {
+  return hasPublicCopies(share) ? `${question} ${words.value.copies.stayPublic}` : question
 }
 
 function stateOf({ state, files, bytes, hashed, pending, progress }: Share, w: typeof words.value): string {
@@ -172,14 +203,22 @@ function stateOf({ state, files, bytes, hashed, pending, progress }: Share, w: t
   return `${w.files(files)}, ${w.f.bytes(bytes)}.`
 }
 
-function Audience({ share: { id, name, to }, onError }: { share: Share; onError(message: string): void }) {
+function Audience({ share, onError }: { share: Share; onError(message: string): void }) {
   const w = words.value
+  const { id, name, to } = share
   const one = typeof to !== 'string' && to.length === 1 ? to[0] : undefined
   const current = typeof to === 'string' ? to : (one ?? 'some')
   const change = async (select: HTMLSelectElement): Promise<void> => {
     const body = { to: audienceOf(select.value) }
+    const question =
+      body.to === 'all'
+        ? w.shareSure.all(name)
+        : withCopiesNote(
+            body.to === 'lan' ? w.shareSure.lan(name) : w.shareSure.peer(name, nameOf(select.value)),
+            share
+          )
     // Arrow keys select every option that they pass, so a change that may add readers is confirmed.
-    const isWanted = to === 'all' || confirm(w.sure(`${name}: ${select.selectedOptions[0]?.text}`))
+    const isWanted = (to === 'all' && !hasPublicCopies(share)) || confirm(question)
     // The node's event shows the new audience once it applies.
     select.value = current
     if (isWanted) await ask('PATCH', `/shares/${id}`, { body })

@@ -77,7 +77,7 @@ export function Transfers() {
 
 function DownloadRow({ download }: { download: Download }) {
   const w = words.value
-  const { id, name, state } = download
+  const { id, name, state, readOnly } = download
   const end = async (): Promise<void> => {
     await ask('DELETE', `/downloads/${id}`)
     forget(id)
@@ -96,19 +96,21 @@ function DownloadRow({ download }: { download: Download }) {
           </b>
           {!isViewer.value && (
             <span class="acts">
-              {isMoving(download) && (
+              {!readOnly && isMoving(download) && (
                 <Act label={w.pause} name={name} onClick={() => pauseOrResume(id, 'pause')} />
               )}
               {state === 'done' && labelOf(name) !== '' && !download.decrypted && (
                 <Act label={w.open} name={name} onClick={open} />
               )}
-              {state === 'paused' && (
+              {!readOnly && state === 'paused' && (
                 <Act label={w.resume} name={name} onClick={() => pauseOrResume(id, 'resume')} />
               )}
-              {state === 'failed' && (
+              {!readOnly && state === 'failed' && (
                 <Act label={w.retry} name={name} onClick={() => pauseOrResume(id, 'resume')} />
               )}
-              <Act label={state === 'done' ? w.removeShort : w.cancel} name={name} onClick={end} />
+              {!readOnly && (
+                <Act label={state === 'done' ? w.removeShort : w.cancel} name={name} onClick={end} />
+              )}
             </span>
           )}
         </div>

@@ -5,11 +5,14 @@ import { formatFor } from './format.ts'
 
 const f = formatFor('en')
 const files = (n: number): string => (n === 1 ? '1 file' : `${f.number(n)} files`)
+/** Peers announce one count for their files and shared folders. */
+const entries = (n: number): string => (n === 1 ? '1 item' : `${f.number(n)} items`)
 const others = (n: number): string => (n === 1 ? '1 other' : `${f.number(n)} others`)
 
 export const en = {
   f,
   files,
+  entries,
   language: 'English',
 
   find: 'Find',
@@ -23,7 +26,7 @@ export const en = {
 
   gone: 'p2pnode is not responding.',
   goneHelp: 'Start it again, and this page will reconnect.',
-  closed: 'This browser may not see your node yet',
+  closed: 'Log in to use this node',
   closedHelp: 'Type this in a terminal on the computer where p2pnode runs, and the page opens:',
   account: 'I have an account on this node',
   closedElsewhere: 'Log in to this node',
@@ -53,10 +56,11 @@ export const en = {
   accounts: {
     title: 'Accounts',
     help: 'Other people log in to this page with an account. To change a password, type the name of its account.',
-    role: 'Rights',
-    roles: { user: 'Find, get and add files', viewer: 'Only look', admin: 'Change everything' },
+    role: 'Role',
+    roles: { user: 'Find, get and add files', viewer: 'View only', admin: 'Administrator' },
     add: 'Add account',
     setPassword: 'Change password',
+    passwordChanged: (name: string) => `The password of ${name} was changed.`,
     remove: (name: string) => `Remove the account ${name}`
   },
   sure: (action: string) => `${action}?`,
@@ -76,7 +80,7 @@ export const en = {
     const all = f.list(more > 0 ? [...names, others(more)] : names)
     const isOne = names.length + more === 1
     if (n === 0) return `${all} ${isOne ? 'is' : 'are'} here, and ${isOne ? 'shares' : 'share'} nothing yet.`
-    return `${all} ${isOne ? 'shares' : 'share'} ${files(n)} with you.`
+    return `${all} ${isOne ? 'shares' : 'share'} ${entries(n)} with you.`
   },
   nobodyYet: 'Nobody else is here yet. On the same Wi-Fi, others appear by themselves within seconds.',
   invite: 'Invite somebody who is elsewhere',
@@ -87,6 +91,7 @@ export const en = {
   dropTitle: 'Share yours: drop files anywhere here',
   dropHelp:
     'You choose who may see them first. Dropped files are copied; a folder that you choose is shared in place.',
+  userDropHelp: 'Dropped files are copied to this node and shared with everyone.',
   chooseFolder: 'Choose a folder',
   handTitle: 'Hand a file to one person',
   handHelp: 'Drop it here to get a short code. Your friend types it on their page, and the file arrives.',
@@ -203,19 +208,24 @@ export const en = {
   got: 'got',
 
   youShare: (n: number) =>
-    n === 0 ? 'You share nothing yet' : n === 1 ? 'You share 1 thing' : `You share ${f.number(n)} things`,
-  shareHelp: 'Drop files anywhere here, or choose a folder to share it where it lies.',
+    n === 0 ? 'You share nothing yet' : n === 1 ? '1 share' : `${f.number(n)} shares`,
+  shareHelp: 'Drop files anywhere here, or choose a folder to share it in place.',
   seenBy: 'Who sees it',
-  audience: { all: 'Seen by everyone', lan: 'Seen on this network', some: 'Seen by some' },
-  onlyFor: (name: string) => `Seen by ${name} only`,
+  audience: { all: 'Everyone', lan: 'This network', some: 'Selected peers' },
+  onlyFor: (name: string) => `Only ${name}`,
+  shareSure: {
+    all: (name: string) => `Share ${name} with everyone? Anyone will be able to find and download it.`,
+    lan: (name: string) => `Share ${name} with this network?`,
+    peer: (name: string, peer: string) => `Share ${name} only with ${peer}?`
+  },
   reading: (done: string, all: string, left: string) =>
     `Reading ${done} of ${all}${left}. Others can find what has been read.`,
   readingLeft: (duration: string) => `, ${duration} left`,
-  awayShare:
-    'This folder cannot be found now. If it is on an external drive, plug it in, and its files come back.',
+  awayShare: 'Not found on disk. If it is on an external drive, connect the drive.',
   hashingPaused: 'Reading is paused.',
   unshare: 'Stop sharing',
   unshareSure: (name: string) => `Stop sharing ${name}? Its files stay where they are.`,
+  unshareDropSure: (name: string, path: string) => `Stop sharing ${name}? Its copy stays in ${path}.`,
   copyLink: 'Copy link',
   linkCopied: 'Link copied.',
   notShared: (n: number) =>
@@ -227,6 +237,8 @@ export const en = {
   ask: {
     title: (name: string) => `Who may see ${name}?`,
     help: 'Nothing is shared until you choose. You can stop sharing later, but others keep what they have downloaded.',
+    userHelp:
+      'Nothing is shared until you choose. Only an administrator can stop sharing it, and others keep what they have downloaded.',
     all: 'Anyone can find it, download it and share it with others.',
     lan: 'Only computers on a local network that you trust.',
     home: 'This contains my whole home folder, and I want to share all of it.',
@@ -240,20 +252,47 @@ export const en = {
     reshared: 'Shared because you downloaded it.'
   },
   dropFailed: 'The dropped files could not be added.',
+  dropRefused: {
+    otherAudience:
+      'Nothing was shared. Dropped files are stored in your downloads folder, which is shared with another audience. Stop sharing that folder, or send the files with a code.',
+    insideShare:
+      'Nothing was shared. Dropped files are stored in a folder that is already shared, so they cannot have their own audience. Stop sharing that folder, or send the files with a code.',
+    empty: 'Nothing was shared. The drop contains no files.',
+    viewer: 'Nothing was shared. Your account is view-only.'
+  },
   adding: (name: string, percent: number) => `Copying ${name}: ${percent} %`,
-  added: (n: number) => `${files(n)} copied and shared.`,
-  notAdded: (name: string) => `${name} was not shared:`,
+  added: (n: number) => (n === 0 ? 'Nothing was shared.' : `${files(n)} copied and shared.`),
+  alreadyPublic: (name: string) => `${name}: This file is already shared with everyone.`,
+  leftOut: {
+    because: (name: string, reason: string) => `${name} was left out because ${reason}.`,
+    other: (name: string, message: string) => `${name} was left out: ${message}`,
+    secret: 'it looks like a secret',
+    /** By the node's term for the reason. */
+    reasons: {
+      hidden: 'it is hidden',
+      temporary: 'it is a temporary file',
+      "the system's": 'it is a system file',
+      listed: 'an ignore rule excludes it',
+      'a private key': 'it looks like a private key',
+      'a store of private keys': 'it looks like a key store',
+      'a password database': 'it looks like a password database',
+      'a wallet': 'it looks like a wallet',
+      'a file of credentials': 'it may contain credentials',
+      'a folder of credentials': 'it may contain credentials'
+    } as Readonly<Record<string, string>>
+  },
 
   copies: {
     order: 'Keep copies elsewhere',
     ownTitle: 'Copies on other computers',
-    putAt: (time: string) => `Version of ${time}.`,
+    putAt: (time: string) => `Version from ${time}.`,
     old: 'Old version: a newer one was put since.',
     changed: 'The original has changed since.',
     damaged: 'has a damaged or incomplete copy.',
     leftOut: (names: string) => `Not in the copies: ${names}`,
     ownHelp:
       'Copies stay available for up to 90 days while you are away. Anyone in the network can find and read them, unless they are encrypted.',
+    stayPublic: 'Copies kept by other nodes stay public until you choose “Delete the copies”.',
     keptTitle: 'Copies you keep for others',
     room: (used: string, free: string) => `${used} used, ${free} free.`,
     count: (copies: number, wanted: number) => `${copies} of ${wanted} ${wanted === 1 ? 'copy' : 'copies'}.`,
@@ -261,7 +300,7 @@ export const en = {
       safe: '',
       copying: 'Copying…',
       short: 'No other computer has room right now. A computer offers room with: p2pnode start --pledge SIZE',
-      lost: 'Lost: you no longer have it, and no holder that answers has an intact copy.'
+      lost: 'Unavailable: this node no longer shares this version, and no reachable holder has an intact copy.'
     },
     holders: {
       here: (since: string) => `has had it since ${since}.`,
@@ -296,14 +335,15 @@ export const en = {
   copied: 'Copied',
   stopSending: 'Stop sending',
   preparing: 'Reading the files…',
-  waitFriend: 'Waiting for your friend. The code works once, for a day. Keep this page open.',
+  waitFriend: 'Waiting for your friend. The code works once and expires in 24 hours. Keep this page open.',
   friendGets: (name: string) => `${name} is downloading it.`,
-  friendHas: (name: string) => `${name} has it all.`,
+  friendHas: (name: string) => `${name} received everything.`,
   notSent: 'Not sent:',
   sentToPhone: 'Sent to the phone. Check there that it was saved.',
   sendOver: 'It has arrived.',
+  sendStopped: 'The send ended because the node stopped.',
   guesses: (n: number) => (n === 1 ? 'One wrong code was tried.' : `${n} wrong codes were tried.`),
-  sendAnother: 'Hand over something else',
+  sendAnother: 'Send something else',
   qr: 'QR code for a phone',
 
   table: 'Table',
@@ -312,7 +352,7 @@ export const en = {
   views: 'Views',
   computers: (n: number) =>
     n === 1 ? '1 other computer is here' : `${f.number(n)} other computers are here`,
-  columns: { name: 'Name', files: 'Files', way: 'How', answer: 'Answers in', since: 'Here since' },
+  columns: { name: 'Name', files: 'Items', way: 'How', answer: 'Answers in', since: 'Here since' },
   ways: {
     lan: 'same network',
     direct: 'Internet',

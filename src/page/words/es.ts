@@ -6,10 +6,12 @@ import { formatFor } from './format.ts'
 
 const f = formatFor('es')
 const files = (n: number): string => (n === 1 ? '1 archivo' : `${f.number(n)} archivos`)
+const entries = (n: number): string => (n === 1 ? '1 elemento' : `${f.number(n)} elementos`)
 
 export const es: Words = {
   f,
   files,
+  entries,
   language: 'Español',
 
   find: 'Buscar',
@@ -22,7 +24,7 @@ export const es: Words = {
 
   gone: 'p2pnode no responde.',
   goneHelp: 'Inícialo de nuevo y esta página se reanudará sola.',
-  closed: 'Este navegador todavía no puede ver tu nodo',
+  closed: 'Inicia sesión para usar este nodo',
   closedHelp: 'Escribe esto en una terminal del equipo donde funciona p2pnode y la página se abrirá:',
   account: 'Tengo una cuenta en este nodo',
   closedElsewhere: 'Entra en este nodo',
@@ -52,10 +54,11 @@ export const es: Words = {
   accounts: {
     title: 'Cuentas',
     help: 'Otras personas entran en esta página con una cuenta. Para cambiar una contraseña, escribe el nombre de su cuenta.',
-    role: 'Permisos',
-    roles: { user: 'Buscar, obtener y añadir archivos', viewer: 'Solo mirar', admin: 'Cambiarlo todo' },
+    role: 'Rol',
+    roles: { user: 'Buscar, obtener y añadir archivos', viewer: 'Solo lectura', admin: 'Administrador' },
     add: 'Añadir cuenta',
     setPassword: 'Cambiar contraseña',
+    passwordChanged: name => `Se cambió la contraseña de ${name}.`,
     remove: name => `Eliminar la cuenta ${name}`
   },
   sure: action => `¿${action}?`,
@@ -76,7 +79,7 @@ export const es: Words = {
     const isOne = names.length + more === 1
     if (n === 0)
       return `${all} ${isOne ? 'está aquí y aún no comparte' : 'están aquí y aún no comparten'} nada.`
-    return `${all} ${isOne ? 'comparte' : 'comparten'} ${files(n)} contigo.`
+    return `${all} ${isOne ? 'comparte' : 'comparten'} ${entries(n)} contigo.`
   },
   nobodyYet: 'Todavía no hay nadie más. En la misma wifi, los demás aparecen solos en unos segundos.',
   invite: 'Invitar a alguien de fuera',
@@ -87,6 +90,7 @@ export const es: Words = {
   dropTitle: 'Comparte lo tuyo: suelta archivos aquí',
   dropHelp:
     'Primero eliges quién puede verlos. Lo que sueltas se copia; una carpeta elegida se comparte donde está.',
+  userDropHelp: 'Los archivos que sueltas se copian a este nodo y se comparten con todos.',
   chooseFolder: 'Elegir una carpeta',
   handTitle: 'Pasa un archivo a una persona',
   handHelp:
@@ -209,18 +213,27 @@ export const es: Words = {
   got: 'recibió',
 
   youShare: n =>
-    n === 0 ? 'Todavía no compartes nada' : n === 1 ? 'Compartes 1 cosa' : `Compartes ${f.number(n)} cosas`,
-  shareHelp: 'Suelta archivos aquí, o elige una carpeta para compartirla donde está.',
+    n === 0
+      ? 'Todavía no compartes nada'
+      : n === 1
+        ? '1 recurso compartido'
+        : `${f.number(n)} recursos compartidos`,
+  shareHelp: 'Suelta archivos aquí, o elige una carpeta para compartirla sin copiarla.',
   seenBy: 'Quién lo ve',
-  audience: { all: 'Lo ven todos', lan: 'Se ve en esta red', some: 'Lo ven algunos' },
-  onlyFor: name => `Solo lo ve ${name}`,
+  audience: { all: 'Todos', lan: 'Esta red', some: 'Equipos elegidos' },
+  onlyFor: name => `Solo ${name}`,
+  shareSure: {
+    all: name => `¿Compartir ${name} con todos? Cualquiera podrá encontrarlo y descargarlo.`,
+    lan: name => `¿Compartir ${name} con esta red?`,
+    peer: (name, peer) => `¿Compartir ${name} solo con ${peer}?`
+  },
   reading: (done, all, left) => `Leídos ${done} de ${all}${left}. Los demás ya pueden encontrar lo leído.`,
   readingLeft: duration => `, listo en ${duration}`,
-  awayShare:
-    'Esta carpeta no se encuentra ahora. Si está en una unidad externa, conéctala y sus archivos volverán.',
+  awayShare: 'No se encuentra en el disco. Si está en una unidad externa, conéctala.',
   hashingPaused: 'La lectura está en pausa.',
   unshare: 'Dejar de compartir',
   unshareSure: name => `¿Dejar de compartir ${name}? Sus archivos se quedan donde están.`,
+  unshareDropSure: (name, path) => `¿Dejar de compartir ${name}? Su copia se queda en ${path}.`,
   copyLink: 'Copiar enlace',
   linkCopied: 'Enlace copiado.',
   notShared: n =>
@@ -234,6 +247,8 @@ export const es: Words = {
   ask: {
     title: name => `¿Quién puede ver ${name}?`,
     help: 'No se comparte nada hasta que elijas. Puedes dejar de compartirlo, pero los demás conservan lo que hayan descargado.',
+    userHelp:
+      'No se comparte nada hasta que elijas. Solo un administrador puede dejar de compartirlo, y los demás conservan lo que hayan descargado.',
     all: 'Cualquiera puede encontrarlo, descargarlo y compartirlo con otros.',
     lan: 'Solo los equipos de una red local de confianza.',
     home: 'Contiene toda mi carpeta personal y quiero compartirla entera.',
@@ -247,9 +262,39 @@ export const es: Words = {
     reshared: 'Se comparte porque lo descargaste.'
   },
   dropFailed: 'No se pudieron añadir los archivos.',
+  dropRefused: {
+    otherAudience:
+      'No se compartió nada. Los archivos que sueltas se guardan en tu carpeta de descargas, que se comparte con otros destinatarios. Deja de compartir esa carpeta o envía los archivos con un código.',
+    insideShare:
+      'No se compartió nada. Los archivos que sueltas se guardan en una carpeta que ya se comparte, así que no pueden tener sus propios destinatarios. Deja de compartir esa carpeta o envía los archivos con un código.',
+    empty: 'No se compartió nada. Lo que soltaste no contiene archivos.',
+    viewer: 'No se compartió nada. Tu cuenta es de solo lectura.'
+  },
   adding: (name, percent) => `Copiando ${name}: ${percent} %`,
-  added: n => (n === 1 ? '1 archivo copiado y compartido.' : `${files(n)} copiados y compartidos.`),
-  notAdded: name => `${name} no se compartió:`,
+  added: n =>
+    n === 0
+      ? 'No se compartió nada.'
+      : n === 1
+        ? '1 archivo copiado y compartido.'
+        : `${files(n)} copiados y compartidos.`,
+  alreadyPublic: name => `${name}: Este archivo ya se comparte con todos.`,
+  leftOut: {
+    because: (name, reason) => `Se omitió ${name} porque ${reason}.`,
+    other: (name, message) => `Se omitió ${name}: ${message}`,
+    secret: 'parece confidencial',
+    reasons: {
+      hidden: 'está oculto',
+      temporary: 'es un archivo temporal',
+      "the system's": 'es un archivo del sistema',
+      listed: 'una regla de exclusión lo indica',
+      'a private key': 'parece una clave privada',
+      'a store of private keys': 'parece un almacén de claves',
+      'a password database': 'parece una base de datos de contraseñas',
+      'a wallet': 'parece un monedero',
+      'a file of credentials': 'puede contener credenciales',
+      'a folder of credentials': 'puede contener credenciales'
+    }
+  },
 
   copies: {
     order: 'Guardar copias fuera',
@@ -261,6 +306,8 @@ export const es: Words = {
     leftOut: names => `No incluido en las copias: ${names}`,
     ownHelp:
       'Las copias siguen disponibles hasta 90 días mientras no estás. Cualquiera en la red puede encontrarlas y leerlas, salvo que estén cifradas.',
+    stayPublic:
+      'Las copias que guardan otros nodos siguen siendo públicas hasta que elijas «Eliminar las copias».',
     keptTitle: 'Copias que guardas para otros',
     room: (used, free) => `${used} en uso, ${free} libres.`,
     count: (copies, wanted) => `${copies} de ${wanted} ${wanted === 1 ? 'copia' : 'copias'}.`,
@@ -269,7 +316,7 @@ export const es: Words = {
       copying: 'Copiando…',
       short:
         'Ningún otro equipo tiene espacio ahora. Un equipo ofrece espacio con: p2pnode start --pledge TAMAÑO',
-      lost: 'Perdido: ya no lo tienes y ningún equipo que responde tiene una copia intacta.'
+      lost: 'No disponible: este nodo ya no comparte esta versión y ningún equipo accesible tiene una copia intacta.'
     },
     holders: {
       here: since => `tiene una copia (desde: ${since}).`,
@@ -306,14 +353,15 @@ export const es: Words = {
   stopSending: 'Dejar de enviar',
   preparing: 'Leyendo los archivos…',
   waitFriend:
-    'Esperando a la otra persona. El código sirve una vez, durante un día. Deja esta página abierta.',
+    'Esperando a la otra persona. El código sirve una vez y caduca en 24 horas. Deja esta página abierta.',
   friendGets: name => `${name} lo está recibiendo.`,
-  friendHas: name => `${name} lo tiene todo.`,
+  friendHas: name => `${name} lo recibió todo.`,
   notSent: 'No se envía:',
   sentToPhone: 'Enviado al móvil. Comprueba allí que se ha guardado.',
   sendOver: 'Ha llegado.',
+  sendStopped: 'El envío terminó porque el nodo se detuvo.',
   guesses: n => (n === 1 ? 'Alguien probó un código equivocado.' : `Se probaron ${n} códigos equivocados.`),
-  sendAnother: 'Pasar otra cosa',
+  sendAnother: 'Enviar otra cosa',
   qr: 'Código QR para un móvil',
 
   table: 'Tabla',
@@ -321,7 +369,7 @@ export const es: Words = {
   map: 'Mapa',
   views: 'Vistas',
   computers: n => (n === 1 ? 'Hay 1 equipo más aquí' : `Hay ${f.number(n)} equipos más aquí`),
-  columns: { name: 'Nombre', files: 'Archivos', way: 'Cómo', answer: 'Responde en', since: 'Aquí desde' },
+  columns: { name: 'Nombre', files: 'Elementos', way: 'Cómo', answer: 'Responde en', since: 'Aquí desde' },
   ways: {
     lan: 'misma red',
     direct: 'Internet',

@@ -13,6 +13,7 @@ import {
 } from '../../../src/page/find/choice.ts'
 import { inFinalOrder, NO_FILTER, presence, shown } from '../../../src/page/find/hits.ts'
 import { readTyped } from '../../../src/page/find/typed.ts'
+import { leftOutText } from '../../../src/page/shares/left-out.ts'
 import { graphPaths } from '../../../src/page/transfers/graph-paths.ts'
 import { kindOf, marked, viewOf } from '../../../src/page/ui/kinds.ts'
 import { islandPath, stripPaths } from '../../../src/page/ui/shapes.ts'
@@ -159,11 +160,25 @@ describe('the words of the page', () => {
   })
 
   it('have a form for one and one for several', () => {
-    assert.equal(en.shared(['Ana'], 0, 1), 'Ana shares 1 file with you.')
+    assert.equal(en.shared(['Ana'], 0, 1), 'Ana shares 1 item with you.')
     assert.match(
       en.shared(['Ana', 'Tomás'], 3, 1_284),
-      /^Ana, Tomás,? and 3 others share 1,284 files with you\.$/
+      /^Ana, Tomás,? and 3 others share 1,284 items with you\.$/
     )
-    assert.equal(es.shared(['Ana'], 1, 5), 'Ana y otra persona comparten 5 archivos contigo.')
+    assert.equal(es.shared(['Ana'], 1, 5), 'Ana y otra persona comparten 5 elementos contigo.')
+  })
+
+  it('explain a left-out file without advice for the command line', () => {
+    const messages = [
+      'it looks like a private key; to include it, use --with-secrets',
+      'ignored (hidden)',
+      'ignored (in a/.p2pignore)'
+    ]
+    assert.deepEqual(
+      messages.map(message => leftOutText({ path: 'x', message }, en)),
+      ['it looks like a private key', 'it is hidden', 'an ignore rule excludes it'].map(
+        reason => `x was left out because ${reason}.`
+      )
+    )
   })
 })
