@@ -22,6 +22,7 @@ export type NodeFlaw =
 export type ContentFault =
   | { code: 'bad-cid'; text: string; reason: string }
   | { code: 'bad-link'; reason: string }
+  | { code: 'missing-key' }
   | { code: 'bad-node'; root: string; flaw: NodeFlaw; detail: string }
   | { code: 'bad-block'; root: string; block: number }
   /** The file is not what was hashed: other size, other times, or another file under its name. */
@@ -59,6 +60,8 @@ function describe(fault: ContentFault): string {
       return `${JSON.stringify(fault.text)} is not a content id: ${fault.reason}`
     case 'bad-link':
       return `not a p2p: link: ${fault.reason}`
+    case 'missing-key':
+      return 'this p2pe: link is incomplete: its key is missing or truncated'
     case 'bad-node':
       return `inner node of ${fault.root} refused (${fault.flaw}): ${fault.detail}`
     case 'bad-block':

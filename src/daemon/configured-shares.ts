@@ -39,6 +39,7 @@ export class ConfiguredShares {
     const isUnknown = fromFile && !existsSync(this.#context.inData(FILE))
     const byRealPath = new Map<string, string>()
     for (const path of paths) byRealPath.set(await realOrGiven(path), path)
+    this.#shares.configured = new Set(fromFile ? byRealPath.keys() : [])
 
     // Removals come first: a new path may be inside a removed one.
     const tracked = new Map<string, ConfiguredShare>()
@@ -83,6 +84,11 @@ export class ConfiguredShares {
       if (!this.#shares.list().some(share => share.path === real)) this.#warn(homeNotShared(path))
       return
     }
+    const around = await this.#shares.around(path)
+    if (around !== undefined && around.to !== 'all')
+      return this.#warn(
+        `${path} stays restricted. To make it public, first run: p2pnode unshare ${around.id}`
+      )
     await this.#shares.share(path).catch(({ message }: Error) => {
       if (!message.includes('already shared')) this.#warn(message)
     })

@@ -13,6 +13,7 @@ import {
   isOnNetworkDisk,
   JsonFolderStore,
   JsonGuestItemStore,
+  JsonPrivateFileStore,
   JsonShareStore,
   MountedDisks,
   mimeType,
@@ -106,6 +107,7 @@ export function createTransfer(
       cache: hashCache,
       watcher: new Watcher(),
       store: new JsonShareStore(inData('shares.json'), { onCorrupt }),
+      privateFiles: new JsonPrivateFileStore(inData('private-files.json'), { onCorrupt }),
       // The shares of a temporary node only keep track of private downloads. Nothing serves or announces them.
       holdings: temporary ? new Holdings(self, reader) : holdings,
       folders,
@@ -114,6 +116,7 @@ export function createTransfer(
       random,
       mimeOf: mimeType,
       allows: (audience, peer) => access.allows(audience, peer),
+      nicknameOf: peer => network.links.nickname(peer) ?? catalog.sync.nickname(peer),
       useLan: async () => (temporary ? undefined : await access.lan.use()),
       emit: event => events.emit(event),
       onCacheError: err => log.warn({ err }, 'the cache of hashes'),

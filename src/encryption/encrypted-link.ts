@@ -29,12 +29,11 @@ export function formatEncryptedLink({ key, ...link }: EncryptedLink): string {
   ].join('+')
 }
 
-/** @throws ContentError `bad-link` or `bad-cid` */
+/** @throws ContentError `missing-key`, `bad-link` or `bad-cid` */
 export function parseEncryptedLink(text: string): EncryptedLink {
   const plain = text.replace(/\s+/g, '').replace(/^p2pe:/i, 'p2p:')
   const key = Buffer.from(KEY.exec(plain)?.[1] ?? '', 'base64url')
-  if (key.length !== KEY_BYTES)
-    throw new ContentError({ code: 'bad-link', reason: 'its key is missing or was cut' })
+  if (key.length !== KEY_BYTES) throw new ContentError({ code: 'missing-key' })
   const check = CHECK.exec(plain)?.[1]
   if (check !== undefined && check !== checkOf(key))
     throw new ContentError({ code: 'bad-link', reason: 'its key is mistyped' })

@@ -239,7 +239,7 @@ describe('Shares', () => {
       { name: 'what is shared already', path: 'out/s', message: /already shared/ },
       { name: 'the same through a link', path: 'link', message: /already shared/ },
       { name: 'what lies in a share', path: 'out/s/a', message: /is already shared, as a part of/ },
-      { name: 'what contains a share', path: 'out', message: /contains the share/ }
+      { name: 'what contains a share', path: 'out', message: /contains the share .*; unshare .* first/ }
     ]
     for (const { name, path, message } of refused) {
       it(name, async () => {

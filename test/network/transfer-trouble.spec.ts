@@ -33,7 +33,7 @@ describe('a download that comes to nothing', () => {
     await using seed = await startSeed(files)
     await using getter = await startGetter([seed])
     await assert.rejects(get(getter, { target, timeoutMs: 1_000 }), {
-      message: 'log.txt has changed since, or is not shared with you; search for it again'
+      message: 'log.txt has changed or is not shared with you; search for it again'
     })
   })
 

@@ -251,7 +251,7 @@ export interface NodeApi {
    * Adds a share, or tells why not (NodeError `bad-input`). Resolves before hashing is done. `secrets`: also what looks like a
    * secret, such as a private key.
    */
-  share(path: string, options?: { to?: Audience; secrets?: boolean }): Promise<Share>
+  share(path: string, options?: { to?: Audience; secrets?: boolean; withPrivate?: boolean }): Promise<Share>
   /** `target`: id or path of a share. */
   unshare(target: string): Promise<Share>
   /** Changes the audience of a share in one step, and nothing else about it. */
@@ -261,7 +261,10 @@ export interface NodeApi {
   /** Looks for changes in one share or in all. Resolves when they are hashed. */
   scan(id: string | undefined, options: { signal: AbortSignal }): Promise<Share[]>
   /** What sharing a folder would offer, and what not and why; offers nothing. */
-  previewShare(path: string, options: { signal: AbortSignal; secrets?: boolean }): AsyncIterable<SharePreview>
+  previewShare(
+    path: string,
+    options: { signal: AbortSignal; secrets?: boolean; withPrivate?: boolean }
+  ): AsyncIterable<SharePreview>
   /** Stops hashing until `resumeHashing`, or until the node starts again. */
   pauseHashing(): Share[]
   resumeHashing(): Share[]

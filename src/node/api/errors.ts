@@ -69,7 +69,7 @@ export function noSource(name: string, trouble: SourceTrouble, who = 'somebody')
   if (trouble === 'lied')
     return new NodeError({ code: 'bad-content', message: `every source of ${name} sent wrong bytes` })
   const messages = {
-    refused: `${name} has changed since, or is not shared with you; search for it again`,
+    refused: `${name} has changed or is not shared with you; search for it again`,
     'not-dialled': `this node does not dial those who have ${name}, as with --no-dial; \`p2pnode connect ADDRESS\` dials one`,
     'behind-router': `${who} has ${name}, but is behind a router that lets nobody in, and so is this node; a node with a public address that both know would connect you (see: p2pnode doctor)`,
     'relay-used-up': `${who} has ${name}, but the node that connects you passes on no more files today; a direct connection has no limit (see: p2pnode doctor)`,

@@ -71,15 +71,18 @@ const leftOutSchema = z.object({ path: z.string(), reason: z.string() })
 /** Something that is not in the copies. */
 export type LeftOut = z.infer<typeof leftOutSchema>
 const leftOut = z.array(leftOutSchema).optional()
+/** What a put publishes that its author may not expect. */
+const warnings = z.array(z.string()).optional()
 
 export const putEventSchema = z.discriminatedUnion('type', [
-  /** The first one has `link` and `leftOut`. */
-  replicaSchema.extend({ type: z.literal('progress'), leftOut }),
+  /** The first one has `link`, `leftOut` and `warnings`. */
+  replicaSchema.extend({ type: z.literal('progress'), leftOut, warnings }),
   /** Fewer copies than were ordered: no other node has room now, and this one goes on looking for some. */
   replicaSchema.extend({
     type: z.literal('done'),
     link: z.string(),
     leftOut,
+    warnings,
     /** The copies are encrypted, but the original is in a public share. */
     isOriginalPublic: z.boolean().optional()
   })

@@ -156,7 +156,11 @@ export const shareBodySchema = z.object({
   secrets: z
     .boolean()
     .optional()
-    .meta({ description: 'also what looks like a secret, such as a private key', examples: [false] })
+    .meta({ description: 'also what looks like a secret, such as a private key', examples: [false] }),
+  withPrivate: z
+    .boolean()
+    .optional()
+    .meta({ description: 'also the files in it that were received privately', examples: [false] })
 })
 
 export const audienceBodySchema = shareBodySchema.pick({ to: true }).required()
@@ -235,7 +239,7 @@ export const handOverBodySchema = z.object({
 })
 export type HandOverRequest = z.infer<typeof handOverBodySchema>
 
-export const previewBodySchema = shareBodySchema.pick({ path: true, secrets: true })
+export const previewBodySchema = shareBodySchema.pick({ path: true, secrets: true, withPrivate: true })
 
 export const linkQuerySchema = z.object({
   target: z

@@ -127,7 +127,9 @@ export const shareSchema = z
     /** Null when nothing is to be hashed. */
     progress: hashProgressSchema.nullable(),
     /** It is a finished download. */
-    reshared: z.literal(true).optional()
+    reshared: z.literal(true).optional(),
+    /** Only in the answer to `unshare`: the config file still lists it, so it is public again at the next start. */
+    configured: z.literal(true).optional()
   })
   .meta({ id: 'Share' })
 export type Share = z.infer<typeof shareSchema>

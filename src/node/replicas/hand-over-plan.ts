@@ -66,8 +66,7 @@ export class HandOverPlan {
   async addShares(inTime: AbortSignal): Promise<void> {
     await forEachLimit(this.#ports.shares.list(), CONCURRENT_PATHS, async share => {
       const { path, name, to } = share
-      if (to !== 'all')
-        return void this.excluded.set(path, 'a restricted share: its copies would be open to everybody')
+      if (to !== 'all') return void this.excluded.set(path, 'a restricted share: its copies would be public')
       await this.#attempt({ path, name }, inTime, () => this.#addShare(share, inTime))
     })
   }

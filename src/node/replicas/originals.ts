@@ -8,6 +8,7 @@ import type { BlockSource } from '../../swarm/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { LeftOut } from '../api/api.ts'
 import { badInput, NodeError } from '../api/errors.ts'
+import { RECEIVED_PRIVATELY } from '../share/private-files.ts'
 import type { ShareScanner } from '../share/share-ports.ts'
 import { isInside } from '../share/share-refusals.ts'
 import type { Shares } from '../share/shares.ts'
@@ -26,7 +27,7 @@ export interface Coverage {
 export interface OriginalsPorts {
   self: PeerKey
   own: BlockSource
-  shares: Pick<Shares, 'share' | 'settled' | 'locate' | 'list'>
+  shares: Pick<Shares, 'share' | 'settled' | 'locate' | 'list' | 'around' | 'isPrivate'>
   scanner: Pick<ShareScanner, 'inspect' | 'preview' | 'facts'>
   /** Undefined when it cannot be read. Symlinks do not count as folders. */
   readFolder(path: string): Promise<Array<{ name: string; isFolder: boolean }> | undefined>
@@ -82,6 +83,19 @@ export class Originals {
     return served !== undefined && served.restricted !== true
   }
 
+  /** What a put publishes that its author may not expect. */
+  async warnings({ path }: Original, isEncrypted: boolean): Promise<string[]> {
+    const { shares } = this.#ports
+    if (!isEncrypted)
+      return (await shares.isPrivate(path)) ? [`${path}: ${RECEIVED_PRIVATELY}, and is now public`] : []
+    const share = await shares.around(path)
+    return share === undefined
+      ? []
+      : [
+          `the encrypted file is in the public share ${share.path}; anything else that you save there is public too`
+        ]
+  }
+
   /** Like `current`, but shares the path if necessary. @throws NodeError as `Shares.share` */
   async share(path: string, signal: AbortSignal): Promise<Original> {
     try {
@@ -93,7 +107,7 @@ export class Originals {
       await this.#ports.shares.share(path)
     } catch (error) {
       // A concurrent put was first, or a share excludes the path, which `current` reports.
-      if (!(error instanceof NodeError && error.message.includes('is already shared'))) throw error
+      if (!(error instanceof NodeError && /is already shared|is left out/.test(error.message))) throw error
     }
     return await this.current(path, signal)
   }
@@ -124,7 +138,10 @@ export class Originals {
     if (served === undefined)
       throw new NodeError({ code: 'conflict', message: `${given} keeps changing or cannot be read` })
     if (served.restricted === true)
-      throw badInput('path', `${given} is in a restricted share, and its copies would be open to everybody`)
+      throw badInput(
+        'path',
+        `${given} is in a restricted share, but its copies would be public; use --encrypt (single files only)`
+      )
     return { cid, name, size, path }
   }
 
@@ -178,9 +195,13 @@ export class Originals {
     throw new NodeError({ code: 'conflict', message })
   }
 
-  /** Why the scanner skips paths in a folder, by absolute path in NFC. */
+  /** Why the scanner or a share skips paths in a folder, by absolute path in NFC. */
   async #exclusions(folder: string, signal: AbortSignal): Promise<Map<string, string>> {
     const reasons = new Map<string, string>()
+    const share = await this.#ports.shares.around(folder)
+    if (share !== undefined)
+      for (const { path, message } of share.errors)
+        reasons.set(join(share.path, path).normalize('NFC'), message)
     for await (const found of this.#ports.scanner.preview(folder, { signal, leaveOutSecrets: true }))
       if (found.kind === 'ignored' || found.kind === 'error')
         reasons.set(

@@ -46,7 +46,8 @@ export async function* put(
       path,
       reason: `only its name: the same content was put from too many paths, such as ${file.order.name}`
     })
-  const outcome = { link: await linkOf(file), leftOut }
+  const warnings = await originals.warnings(original, encrypt)
+  const outcome = { link: await linkOf(file), leftOut, ...(warnings.length > 0 && { warnings }) }
   let last: Replica | undefined
   for await (const _ of caretaker.secure([file], 'put', signal)) {
     const view = await replicas.view(file)

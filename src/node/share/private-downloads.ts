@@ -1,5 +1,6 @@
 /**
  * Keeps private downloads out of a share that they are saved in: files received with a code, from a restricted share, or decrypted.
+ * This works by path; private-files.ts follows the finished files when they move.
  */
 import type { SavedShare } from './share-ports.ts'
 
@@ -22,11 +23,12 @@ export class PrivateDownloads {
   }
 
   /** All paths are inside the share. */
-  has(path: string, cid: string): boolean {
-    return (
-      this.#paths.has(path) ||
-      this.#pending.values().some(each => mayLandAt(each.path, path) && !each.shared.has(cid))
-    )
+  isAt(path: string): boolean {
+    return this.#paths.has(path)
+  }
+
+  mayBeIncoming(path: string, cid: string): boolean {
+    return this.#pending.values().some(each => mayLandAt(each.path, path) && !each.shared.has(cid))
   }
 
   /** Withholds all new content at a destination, because the final names are not known yet. */

@@ -7,6 +7,7 @@ import { checkEntry, type Entry } from '../../wire/entry.ts'
 import type { Share, ShareError } from '../api/api.ts'
 import { FinishedFiles } from './finished-files.ts'
 import { PrivateDownloads } from './private-downloads.ts'
+import { WITHHELD } from './private-files.ts'
 import { announcedName } from './share-name.ts'
 import type { FileFacts, FoundError, SavedShare } from './share-ports.ts'
 
@@ -193,6 +194,12 @@ export class ShareFiles {
   /** Passed over when nothing that belongs to the share is at or below its path. */
   addError({ path, message }: Pick<FoundError, 'path' | 'message'>): void {
     if (this.#mayHoldBelow(path)) this.#errors.set(`${message}\0${path}`, { path, message })
+  }
+
+  /** Whether a path is, or contains, a private download that is left out. */
+  isWithheld(path: string): boolean {
+    const scope = new Set([path.normalize('NFC')])
+    return this.#errors.values().some(error => error.message === WITHHELD && isUnderAny(error.path, scope))
   }
 
   /** A fetched file has other bytes now. */

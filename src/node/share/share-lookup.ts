@@ -5,6 +5,7 @@
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import type { Entry } from '../../wire/entry.ts'
 import { NodeError } from '../api/errors.ts'
+import { WITHHELD } from './private-files.ts'
 import type { ShareScanner } from './share-ports.ts'
 import { containsReal, isInside, pathInside } from './share-refusals.ts'
 import type { ShareSync } from './share-sync.ts'
@@ -63,11 +64,17 @@ export async function entryAt(
     if (found !== undefined) return found
   }
   const isHashing = first.share.view().state === 'scanning'
+  if (first.share.isWithheld(first.inside))
+    throw new NodeError({ code: 'not-found', message: withheldFrom(path, first.share) })
   throw new NodeError(
     isHashing
       ? { code: 'conflict', message: `${path} is not hashed yet: try again later` }
       : { code: 'not-found', message: `${path} is left out of the share ${first.share.saved.path}` }
   )
+}
+
+export function withheldFrom(path: string, { saved }: ShareSync): string {
+  return `${path} is left out of the share ${saved.path} because ${WITHHELD}`
 }
 
 /** Shares that a path lies in, each with the path inside it. */

@@ -164,6 +164,8 @@ export interface SavedShare {
   /** Private downloads in it, finished and unfinished. See private-downloads.ts. */
   withheld?: string[] | undefined
   incoming?: Array<{ id: string; path: string; shared: string[] }> | undefined
+  /** Private downloads that were recorded up to this time, ms, are shared on purpose. See private-files.ts. */
+  privateUntil?: number | undefined
   /** Downloaded folders in it, by path inside. See entries/fetched-folders.ts. */
   folders?: Array<{ path: string; cid: string }> | undefined
   /** What looks like a secret is not shared. Shares of earlier versions have all that is in them. */
@@ -185,6 +187,23 @@ export interface ShareStore {
   compact(): Promise<void>
 }
 
+/** A file that was received privately. */
+export interface PrivateFile {
+  inode: string
+  /** Creation time, or modification time where the file system has none; ns since the epoch. */
+  born: string
+  /** Absent for content that was empty or already public. */
+  cid?: string | undefined
+  /** When it was recorded, ms since the epoch. */
+  at: number
+}
+
+export interface PrivateFileStore {
+  load(): Promise<PrivateFile[]>
+  /** Durable when it resolves. */
+  update(added: readonly PrivateFile[]): Promise<void>
+}
+
 /** The catalog. Only entries for all: those of a share for some are never announced. */
 export interface EntrySink {
   /** `removed` is applied first. Gives back those of `added` that peers would not take. */
@@ -199,6 +218,7 @@ export interface SharePorts {
   cache: HashCache
   watcher: ShareWatcher
   store: ShareStore
+  privateFiles: PrivateFileStore
   holdings: Holdings
   folders: FolderStore
   sink: EntrySink
@@ -208,6 +228,7 @@ export interface SharePorts {
   uptime?: () => number
   mimeOf(name: string): string
   allows(audience: Audience, peer: PeerKey): boolean
+  nicknameOf?(peer: PeerKey): string | undefined
   /** Call before a share for the LAN is served. */
   useLan(): Promise<void>
   emit(event: NodeEvent): void

@@ -3,16 +3,22 @@
  */
 import { basename } from 'node:path'
 import type { SharePreview } from '../api/api.ts'
-import type { ScanOptions, ShareScanner } from './share-ports.ts'
+import { WITHHELD } from './private-files.ts'
+import type { FoundFile, ScanOptions, ShareScanner } from './share-ports.ts'
 
 /** @param real - path of it, without symlinks */
 export async function* previewOf(
   real: string,
   scanner: Pick<ShareScanner, 'preview'>,
-  options: ScanOptions
+  options: ScanOptions,
+  isWithheld: (found: FoundFile) => boolean
 ): AsyncGenerator<SharePreview> {
   const sum = { files: 0, bytes: 0, ignored: 0, refused: 0 }
-  for await (const found of scanner.preview(real, options)) {
+  for await (const seen of scanner.preview(real, options)) {
+    const found =
+      seen.kind === 'file' && isWithheld(seen)
+        ? { kind: 'error' as const, path: seen.path, message: WITHHELD }
+        : seen
     switch (found.kind) {
       case 'file':
         sum.files++

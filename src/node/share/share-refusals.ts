@@ -42,23 +42,33 @@ export function refuseOverlap(
   path: string,
   real: string,
   shares: Iterable<{ real: string; saved: SavedShare }>,
-  to?: Audience
+  to?: Audience,
+  nicknameOf?: (peer: string) => string | undefined
 ): void {
   for (const other of shares) {
     if (other.saved.kind === 'download') continue
-    if (other.real === real) throw refusal(`${path} is already shared${unchangedAudience(other.saved, to)}`)
-    if (containsReal(other.real, real))
+    const { saved } = other
+    if (containsReal(other.real, real)) {
+      const part = other.real === real ? '' : `, as a part of ${saved.path}`
+      const who = audienceName(saved.to, nicknameOf)
+      const advice = `To change that, first run: p2pnode unshare ${saved.id}`
+      if (to === undefined && saved.to !== 'all')
+        throw refusal(`${path} is already shared with ${who} only${part}. ${advice}`)
+      const isSame = to === undefined || String(to) === String(saved.to)
       throw refusal(
-        `${path} is already shared, as a part of ${other.saved.path}${unchangedAudience(other.saved, to)}`
+        `${path} is already shared${part}${isSame ? '' : `; it remains shared with ${who}. ${advice}`}`
       )
-    if (containsReal(real, other.real)) throw refusal(`${path} contains the share ${other.saved.path}`)
+    }
+    if (containsReal(real, other.real))
+      throw refusal(
+        `${path} contains the share ${saved.path}; unshare ${saved.path} first, or share the other subfolders separately`
+      )
   }
 }
 
-function unchangedAudience({ id, to }: SavedShare, wanted: Audience | undefined): string {
-  if (wanted === undefined || String(wanted) === String(to)) return ''
-  const audience = to === 'all' ? 'everyone' : to === 'lan' ? 'the LAN' : to.join(', ')
-  return `; its audience is still ${audience}. To change that, first run: p2pnode unshare ${id}`
+function audienceName(to: Audience, nicknameOf?: (peer: string) => string | undefined): string {
+  if (typeof to === 'string') return to === 'all' ? 'everyone' : 'the LAN'
+  return to.map(peer => `${nicknameOf?.(peer) ?? ''}~${peer.slice(-4)}`).join(', ')
 }
 
 /** Whether `path` is `folder` or lies in it. Both real and absolute. */
@@ -78,6 +88,6 @@ export function pathInside(folder: string, path: string): string {
   return relative(folder, path).split(sep).join('/')
 }
 
-function refusal(message: string): NodeError {
+export function refusal(message: string): NodeError {
   return new NodeError({ code: 'bad-input', field: 'path', message: `cannot share: ${message}` })
 }

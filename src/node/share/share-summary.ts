@@ -3,6 +3,9 @@
  */
 import type { Share } from '../api/api.ts'
 
+/** The remark on a restricted share whose cid is public. */
+export const ALSO_PUBLIC = 'the same content is also shared with everyone; see: p2pnode shares'
+
 export function sumsOf(
   shares: readonly Share[]
 ): Record<'count' | 'files' | 'bytes' | 'hashed' | 'pending' | 'errors', number> {

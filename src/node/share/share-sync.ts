@@ -8,9 +8,11 @@ import type { Share } from '../api/api.ts'
 import { type EntriesPorts, ShareEntries } from './entries/share-entries.ts'
 import type { FinishedFiles } from './finished-files.ts'
 import { type HashingPorts, ShareHashing } from './hashing/share-hashing.ts'
+import { RECEIVED_PRIVATELY } from './private-files.ts'
 import { type ScanPorts, ShareScan } from './scan/share-scan.ts'
 import { ShareFiles } from './share-files.ts'
 import type { SavedShare } from './share-ports.ts'
+import { ALSO_PUBLIC } from './share-summary.ts'
 
 export interface ShareSyncPorts extends ScanPorts, HashingPorts, EntriesPorts {
   mimeOf(name: string): string
@@ -66,9 +68,20 @@ export class ShareSync {
     }
   }
 
+  /** Whether a path inside is left out entirely because it was received privately. */
+  isWithheld(inside: string): boolean {
+    return this.#isIdle() && this.#files.isWithheld(inside) && this.entries.at(inside) === undefined
+  }
+
   view(): Share {
     const view = { ...this.#files.view(this.#state()), ...this.#scan.notes }
     view.cid ??= this.entries.root?.cid ?? this.entries.folder.cid ?? null
+    const { privateFiles, holdings } = this.#ports
+    const single = this.saved.kind === 'share' ? this.#files.get('') : undefined
+    if (single !== undefined && privateFiles.has(single.file, single.entry?.cid))
+      view.remarks = [...view.remarks, RECEIVED_PRIVATELY]
+    if (view.to !== 'all' && view.bytes > 0 && view.cid !== null && holdings.isPublic(view.cid))
+      view.remarks = [...view.remarks, ALSO_PUBLIC]
     const done = { files: view.hashed, bytes: this.#files.hashedBytes }
     if (view.pending > 0) view.progress = this.#hashing.progress(view, done)
     return view

@@ -16,12 +16,13 @@ import { EntryBatches } from './entries/entry-batches.ts'
 import { FOLDER_MIME } from './entries/share-entries.ts'
 import { FinishedDownloads, type PlacedFile } from './finished-downloads.ts'
 import { HashQueue } from './hashing/hash-queue.ts'
+import { PrivateFiles, RECEIVED_PRIVATELY } from './private-files.ts'
 import { ShareList } from './share-list.ts'
-import { entryAt, futureRealPath, noShareAt, shareAt, sharesAround } from './share-lookup.ts'
+import { entryAt, futureRealPath, noShareAt, shareAt, sharesAround, withheldFrom } from './share-lookup.ts'
 import { shareName } from './share-name.ts'
-import type { RootFacts, SavedShare, SharePorts } from './share-ports.ts'
+import type { FileFacts, RootFacts, SavedShare, SharePorts } from './share-ports.ts'
 import { previewOf } from './share-preview.ts'
-import { containsReal, isInside, pathInside, refuseOverlap, shareable } from './share-refusals.ts'
+import { containsReal, isInside, pathInside, refusal, refuseOverlap, shareable } from './share-refusals.ts'
 import { ShareSync } from './share-sync.ts'
 import { SharesByName } from './shares-by-name.ts'
 
@@ -43,7 +44,17 @@ export interface SharesOptions {
   checkMs?: number
 }
 
+export interface ShareOptions {
+  to?: Audience | undefined
+  /** Also what looks like a secret, such as a private key. */
+  secrets?: boolean | undefined
+  /** Also the private downloads that were received until now. */
+  withPrivate?: boolean | undefined
+}
+
 export class Shares {
+  /** Real paths that the config file lists. */
+  configured: ReadonlySet<string> = new Set()
   readonly #ports: SharePorts
   readonly #options: SharesOptions
   readonly #queue: HashQueue
@@ -57,6 +68,7 @@ export class Shares {
   readonly #list: ShareList
   readonly #audienceChanges = new TaskLanes(1)
   readonly #finished: FinishedDownloads
+  readonly #private: PrivateFiles
   #timer: NodeJS.Timeout | undefined
   #signal: AbortSignal | undefined
   #onAbort = (): void => this.#inBackground(this.stop())
@@ -66,6 +78,7 @@ export class Shares {
     this.#options = options
     this.#queue = new HashQueue(ports)
     this.#list = new ShareList(ports.store)
+    this.#private = new PrivateFiles(ports)
     this.#finished = new FinishedDownloads({
       scanner: ports.scanner,
       cache: ports.cache,
@@ -92,6 +105,7 @@ export class Shares {
   /** Resolves when the list is known; scanning and hashing go on. @throws NodeError `disk` */
   async start(signal: AbortSignal): Promise<void> {
     const saved = await this.#ports.store.load()
+    await this.#private.load()
     if (saved.some(({ to }) => to === 'lan')) await this.#ports.useLan()
     signal.throwIfAborted()
     this.#signal = signal
@@ -194,16 +208,34 @@ export class Shares {
    */
   async *preview(
     path: string,
-    { signal, secrets }: { signal: AbortSignal; secrets?: boolean | undefined }
+    { signal, secrets, withPrivate }: { signal: AbortSignal } & Pick<ShareOptions, 'secrets' | 'withPrivate'>
   ): AsyncGenerator<SharePreview> {
     const root = await shareable(path, this.#ports.scanner, this.#options.dataFolder)
     const others = [...this.#syncs.values()].filter(({ real }) => real !== root.real)
-    refuseOverlap(path, root.real, others)
+    this.#refuseOverlap(path, root.real, others)
     const shared = this.#syncs
       .values()
       .find(({ real, saved }) => saved.kind === 'share' && real === root.real)
     const leaveOutSecrets = !(secrets ?? (shared !== undefined && shared.saved.secrets === undefined))
-    yield* previewOf(root.real, this.#ports.scanner, { signal, leaveOutSecrets })
+    const until = withPrivate === true ? Infinity : shared?.saved.privateUntil
+    yield* previewOf(
+      root.real,
+      this.#ports.scanner,
+      { signal, leaveOutSecrets },
+      ({ path, file }) => path !== '' && this.#private.has(file, this.#batches.recall(file), until)
+    )
+  }
+
+  /** Whether the file at a path is a private download, or a copy of one that has been hashed. */
+  async isPrivate(path: string): Promise<boolean> {
+    const file = await this.#ports.scanner.facts(path)
+    return file !== undefined && this.#private.has(file, this.#batches.recall(file))
+  }
+
+  #refuseOverlap(path: string, real: string, shares: ShareSync[], to?: Audience): void {
+    const around = shares.find(share => share.real !== real && containsReal(share.real, real))
+    if (around?.isWithheld(pathInside(around.real, real))) throw refusal(withheldFrom(path, around))
+    refuseOverlap(path, real, shares, to, this.#ports.nicknameOf)
   }
 
   /** Whether a path, which need not exist yet, is inside or around something that the user shares. */
@@ -212,12 +244,13 @@ export class Shares {
   }
 
   /**
-   * Keeps a private download out of the shares at its `target`. Call it before anything is written, and again with the files
+   * Keeps a private download out of all shares. Call it before anything is written at `target`, and again with the files
    * that were written. @throws NodeError `disk`
    */
   async withhold(id: string, target: string, written?: readonly PlacedFile[]): Promise<void> {
     const { scanner } = this.#ports
     const real = await futureRealPath(target, scanner)
+    if (written !== undefined) await this.#recordPrivate(written, this.#overlapping(real))
     for (const share of this.#overlapping(real)) {
       const inside = (path: string): string[] =>
         isInside(share.real, path) ? [pathInside(share.real, path).normalize('NFC')] : []
@@ -228,6 +261,20 @@ export class Shares {
       share.withhold(id, inside(real)[0] ?? '', written && paths)
       await this.#list.save([share.saved])
     }
+  }
+
+  async #recordPrivate(written: readonly PlacedFile[], around: readonly ShareSync[]): Promise<void> {
+    const { scanner } = this.#ports
+    const received: Array<{ file: FileFacts; cid: string }> = []
+    for (const { placed, manifest } of written) {
+      const file = await scanner.facts(await futureRealPath(placed, scanner))
+      if (file === undefined) continue
+      const wasShared = around.some(({ real, entries }) =>
+        entries.has(pathInside(real, file.absolute).normalize('NFC'), manifest.root)
+      )
+      if (!wasShared) received.push({ file, cid: manifest.root })
+    }
+    await this.#private.add(received)
   }
 
   #overlapping(real: string): ShareSync[] {
@@ -285,27 +332,25 @@ export class Shares {
    * Adds a share. Resolves before it is scanned; it survives a restart then.
    *
    * @param path - absolute
-   * @param options.secrets - also what looks like a secret, such as a private key
    * @throws NodeError `bad-input` with field `path`; `disk` when it could not be kept, and nothing is shared
    */
-  async share(
-    path: string,
-    options: { to?: Audience | undefined; secrets?: boolean | undefined } = {}
-  ): Promise<Share> {
+  async share(path: string, options: ShareOptions = {}): Promise<Share> {
     if (this.isOffline) throw temporaryNode()
     const { scanner } = this.#ports
     const isAway = (await scanner.inspect(path)) === 'missing'
     const known = isAway ? await shareAt(path, [...this.#syncs.values()], scanner) : undefined
-    if (known !== undefined) refuseOverlap(path, known.real, [known])
+    if (known !== undefined) this.#refuseOverlap(path, known.real, [known], options.to)
     const root = await shareable(path, scanner, this.#options.dataFolder)
     if (options.to === 'lan') await this.#ports.useLan()
-    refuseOverlap(path, root.real, this.#syncs.values(), options.to)
+    const isPrivate = await this.isPrivate(root.real)
+    this.#refuseOverlap(path, root.real, [...this.#syncs.values()], options.to)
     const inside = [...this.#syncs.values()].filter(({ real }) => containsReal(root.real, real))
     // No waiting from the check to here: two calls for one path must not both pass it.
     const leaving = new Set(inside.map(({ saved }) => saved.id))
     const secrets = options.secrets === true ? undefined : 'left-out'
     const given = resolve(path) === root.real ? undefined : resolve(path)
-    const sync = this.#add(root, 'share', options.to ?? 'all', { leaving, secrets, given })
+    const privateUntil = options.withPrivate === true ? this.#ports.clock.now() : undefined
+    const sync = this.#add(root, 'share', options.to ?? 'all', { leaving, secrets, given, privateUntil })
     try {
       await this.#list.save(
         [sync.saved],
@@ -317,7 +362,7 @@ export class Shares {
     }
     for (const id of leaving) await this.#remove(id)
     sync.changed()
-    return sync.view()
+    return { ...sync.view(), ...(isPrivate && { remarks: [RECEIVED_PRIVATELY] }) }
   }
 
   /**
@@ -333,7 +378,7 @@ export class Shares {
     await this.#remove(sync.saved.id)
     // A withdrawal must survive a damaged journal, and a release that reads none.
     await this.#compact()
-    return share
+    return this.configured.has(share.path) ? { ...share, configured: true } : share
   }
 
   /**
@@ -421,6 +466,7 @@ export class Shares {
       watcher,
       queue: this.#queue,
       batches: this.#batches,
+      privateFiles: this.#private,
       holdings: this.#ports.holdings,
       folders: this.#ports.folders,
       terms: {
@@ -448,7 +494,10 @@ export class Shares {
     {
       leaving = new Set<string>(),
       ...rest
-    }: { leaving?: Set<string> } & Pick<SavedShare, 'called' | 'only' | 'cids' | 'secrets' | 'given'> = {}
+    }: { leaving?: Set<string> } & Pick<
+      SavedShare,
+      'called' | 'only' | 'cids' | 'secrets' | 'given' | 'privateUntil'
+    > = {}
   ): ShareSync {
     const others = [...this.#syncs.values()].filter(({ saved }) => !leaving.has(saved.id))
     const taken = new Set([

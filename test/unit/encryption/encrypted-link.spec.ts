@@ -22,7 +22,9 @@ describe('links to encrypted files', () => {
   it('are refused when the key was cut', () => {
     const text = formatEncryptedLink(LINK)
     assert.throws(() => parseEncryptedLink(text.slice(0, text.indexOf('+p=') - 1)), ContentError)
-    assert.throws(() => parseEncryptedLink(`p2pe:${CID_TEXT}`), /key/)
+    assert.throws(() => parseEncryptedLink(`p2pe:${CID_TEXT}`), {
+      message: 'this p2pe: link is incomplete: its key is missing or truncated'
+    })
   })
 
   it('are refused when the key is mistyped, and accepted without a checksum', () => {

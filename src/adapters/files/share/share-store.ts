@@ -1,8 +1,13 @@
 /**
- * The saved list of shares: `shares.json`.
+ * The saved lists of shares and of private downloads: `shares.json` and `private-files.json`.
  */
 import * as z from 'zod'
-import type { SavedShare, ShareStore } from '../../../node/share/share-ports.ts'
+import type {
+  PrivateFile,
+  PrivateFileStore,
+  SavedShare,
+  ShareStore
+} from '../../../node/share/share-ports.ts'
 import { JournaledList } from '../common/journaled-list.ts'
 import type { StateFileOptions } from '../common/state-files.ts'
 
@@ -18,6 +23,7 @@ const SHARE = z.object({
   folders: z.array(z.object({ path: z.string(), cid: z.string().regex(/^\w+$/) })).optional(),
   withheld: z.array(z.string()).optional(),
   incoming: z.array(z.object({ id: z.string(), path: z.string(), shared: z.array(z.string()) })).optional(),
+  privateUntil: z.number().optional(),
   secrets: z.literal('left-out').optional(),
   given: z.string().min(1).optional(),
   missingSince: z.number().optional(),
@@ -27,5 +33,22 @@ const SHARE = z.object({
 export class JsonShareStore extends JournaledList<SavedShare> implements ShareStore {
   constructor(path: string, options?: StateFileOptions) {
     super(path, { schema: SHARE, keyOf: ({ id }) => id }, options)
+  }
+}
+
+const PRIVATE_FILE = z.object({
+  inode: z.string(),
+  born: z.string().regex(/^-?\d+$/),
+  cid: z.string().optional(),
+  at: z.number()
+})
+
+export class JsonPrivateFileStore extends JournaledList<PrivateFile> implements PrivateFileStore {
+  constructor(path: string, options?: StateFileOptions) {
+    super(
+      path,
+      { schema: PRIVATE_FILE, keyOf: ({ inode, born, cid = '' }) => `${inode}:${born}:${cid}` },
+      options
+    )
   }
 }

@@ -238,7 +238,7 @@ export class ShareWalk {
     const advice =
       this.#options.everything === true
         ? 'to include it, use --with-secrets'
-        : `to share it, write !${basename(path)} into ${IGNORE_FILE}`
+        : `to share it, add the line !${basename(path)} to ${IGNORE_FILE}`
     return { kind: 'error', path, message: `it looks like ${secret}; ${advice}` }
   }
 

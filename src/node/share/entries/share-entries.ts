@@ -6,6 +6,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { RefusedEntry } from '../../../catalog/index.ts'
 import type { Entry } from '../../../wire/entry.ts'
+import { type PrivateFiles, WITHHELD } from '../private-files.ts'
 import type { KnownFile, ShareState } from '../share-files.ts'
 import { announcedName } from '../share-name.ts'
 import type { FileFacts } from '../share-ports.ts'
@@ -19,6 +20,7 @@ export const FOLDER_MIME = 'inode/directory'
 
 export interface EntriesPorts extends FetchedPorts {
   batches: EntryBatches
+  privateFiles: PrivateFiles
   /** Something else lies there than was fetched, and is not offered. */
   onWithheld(absolute: string): void
 }
@@ -72,13 +74,16 @@ export class ShareEntries {
 
   /** A file was hashed, in state `file`. */
   add(known: KnownFile, file: FileFacts, cid: string): void {
-    const { files, onChange } = this.#share
-    if (files.private.has(known.path, cid)) {
+    const { files, saved, onChange } = this.#share
+    const { privateFiles } = this.#ports
+    // A file that is a share by itself was named by its owner, and a reshared download came from a public source.
+    const isInFolder = saved.kind === 'share' && known.path !== ''
+    const isPrivate =
+      files.private.isAt(known.path) || (isInFolder && privateFiles.has(file, cid, saved.privateUntil))
+    if (isPrivate) privateFiles.follow(file, cid)
+    if (isPrivate || files.private.mayBeIncoming(known.path, cid)) {
       files.delete(known)
-      files.addError({
-        path: known.path,
-        message: 'it was received privately; to share it, copy it to another name'
-      })
+      files.addError({ path: known.path, message: WITHHELD })
       return
     }
     const news = files.finished?.onHashed(known.path, cid) ?? 'same'

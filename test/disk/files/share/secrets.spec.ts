@@ -51,7 +51,7 @@ describe('Secrets in a share', () => {
     it(`is left out: ${name}, ${kind}`, async () => {
       await using folder = await temporaryFolder()
       await folder.write(`sub/${name}`, content)
-      const told = [`sub/${name}: it looks like ${kind}; to share it, write !${name} into .p2pignore`]
+      const told = [`sub/${name}: it looks like ${kind}; to share it, add the line !${name} to .p2pignore`]
       assert.deepEqual(await look(folder), { shared: [], told })
       assert.deepEqual(await look(folder, `sub/${name}`), { shared: [], told })
       assert.deepEqual(await look(folder, '', false), { shared: [`sub/${name}`], told: [] })
@@ -109,7 +109,10 @@ describe('Secrets in a share', () => {
     await net.scan()
     assert.deepEqual(net.paths, ['a/photo.jpg', 'b/id_rsa'])
     const [share] = net.shares.list()
-    assert.match(share?.errors[0]?.message ?? '', /private key; to share it, write !id_rsa into \.p2pignore/)
+    assert.match(
+      share?.errors[0]?.message ?? '',
+      /private key; to share it, add the line !id_rsa to \.p2pignore/
+    )
     await net.folder.write('a/.p2pignore', '!id_rsa')
     await net.until(() => net.paths.includes('a/id_rsa'))
   })
