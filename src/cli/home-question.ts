@@ -2,11 +2,11 @@
  * Asks before a whole home folder is shared, or a folder that it lies in: most people who type that mean less.
  */
 
-import { firstHoldingHome, holdsHome, homeNotShared } from '../adapters/system/home-folder.ts'
+import { firstHoldingHome, holdsHome } from '../adapters/system/home-folder.ts'
 import { formatBytes } from '../base/format-bytes.ts'
 import type { ApiClient } from '../client/client.ts'
 import { CliError } from '../client/errors.ts'
-import type { Share, SharePreview } from '../node/api/api.ts'
+import type { SharePreview } from '../node/api/api.ts'
 import type { Context } from './context.ts'
 import { nextLine } from './input/next-line.ts'
 import { t } from './language/language.ts'
@@ -29,10 +29,10 @@ export async function askAboutHome(
 ): Promise<void> {
   const path = safe(body.path)
   const size = await sizeOf(node, body)
-  const what = t`${path} holds your whole home folder: ${size}`
+  const what = t`${path} contains your entire home folder (${size})`
   const list = `p2pnode share --dry-run ${path}`
-  const refusal = t`${what}; to share all of it add --yes, to see what it is: ${list}`
-  await confirm(context, `${what}\nto see what it is: ${list}\nshare all of it?`, refusal)
+  const refusal = t`${what}. To share it, add --yes. To list the files, run: ${list}`
+  await confirm(context, `${what}\nto list the files, run: ${list}\nshare all of it?`, refusal)
 }
 
 /**
@@ -48,24 +48,9 @@ export async function confirmHome(
 ): Promise<boolean> {
   const path = await firstHoldingHome(paths, context.world.home)
   if (path === undefined) return false
-  const what = `${safe(path)} holds your whole home folder`
-  await confirm(context, `${what}\n${verb} all of it?`, `${what}; to ${verb} all of it add --yes`)
+  const what = `${safe(path)} contains your entire home folder`
+  await confirm(context, `${what}\n${verb} all of it?`, `${what}. To ${verb} it, add --yes`)
   return true
-}
-
-/** Repeats the warning of a node that logs elsewhere. */
-export async function noteSkippedHome(
-  { out, world }: Context,
-  paths: readonly string[],
-  shares: readonly Share[]
-): Promise<void> {
-  const path = await firstHoldingHome(paths, world.home)
-  if (path === undefined) return
-  const shared = await firstHoldingHome(
-    shares.map(share => share.path),
-    world.home
-  )
-  if (shared === undefined) out.note(`warning: ${homeNotShared(safe(path))}`)
 }
 
 async function confirm({ world, out }: Context, question: string, refusal: string): Promise<void> {

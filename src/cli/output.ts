@@ -43,6 +43,11 @@ export class Output {
     if (!this.json && !this.quiet) this.#world.stderr.write(`${text}\n`)
   }
 
+  /** Like `note`, but also printed with `--quiet`. */
+  warn(text: string): void {
+    if (!this.json) this.#world.stderr.write(`${t('warning')}: ${text}\n`)
+  }
+
   /** A line of the node's log, which is JSON. */
   log(line: string): void {
     this.#world.stderr.write(this.json ? line : logLine(line, this.verbose))

@@ -1,18 +1,31 @@
 /**
- * A file that is named by itself is shared even if it looks like a secret, so its owner gets a warning.
+ * A file or folder that is named by itself is shared even if it looks like a secret, so its owner gets a warning.
  */
 import { stat } from 'node:fs/promises'
-import { basename } from 'node:path'
-import { secretIn } from '../adapters/files/share/secrets.ts'
+import { basename, sep } from 'node:path'
+import { holdsCredentials, secretIn } from '../adapters/files/share/secrets.ts'
+import { realOrGiven } from '../adapters/system/home-folder.ts'
 import type { Context } from './context.ts'
 import { t } from './language/language.ts'
 import { safe } from './render/safe-text.ts'
 
-/** A path that cannot be read gets no remark: the node reports it. */
-export async function remarkOnSecret({ out }: Context, path: string): Promise<void> {
+/** What kind of secret a path seems to be. Undefined for a path that cannot be read: the node reports it. */
+export async function secretAt(path: string): Promise<string | undefined> {
   const stats = await stat(path).catch(() => undefined)
-  if (stats?.isFile() !== true) return
-  const secret = await secretIn(path, [basename(path)], true).catch(() => undefined)
+  if (stats === undefined) return undefined
+  const paths = [path, await realOrGiven(path)]
+  const isCredential = paths.some(each => holdsCredentials(each.replaceAll(sep, '/'), stats.isDirectory()))
+  if (!stats.isFile()) return isCredential ? 'a folder of credentials' : undefined
+  const secret = await secretIn(
+    path,
+    paths.map(each => basename(each)),
+    true
+  ).catch(() => undefined)
+  return secret ?? (isCredential ? 'a file of credentials' : undefined)
+}
+
+export async function remarkOnSecret({ out }: Context, path: string): Promise<void> {
+  const secret = await secretAt(path)
   if (secret !== undefined)
     out.note(t`${safe(path)} looks like ${secret}; to stop sharing it: p2pnode unshare ${safe(path)}`)
 }

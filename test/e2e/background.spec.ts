@@ -37,8 +37,9 @@ describe('p2pnode start --background', function () {
   const pid = async (): Promise<number> => JSON.parse(await readFile(join(data, 'api.json'), 'utf8')).pid
 
   it('ends when the node is ready, which goes on in a session of its own, with a log', async () => {
-    const { code, objects } = await start('--share', import.meta.filename)
+    const { code, objects } = await start('--share', import.meta.filename, '--share', join(folder, 'missing'))
     assert.equal(code, 0)
+    assert.match(String(objects[0]?.warnings), /missing does not exist/)
     assert.deepEqual(
       objects.map(({ type }) => type),
       ['ready', 'done']

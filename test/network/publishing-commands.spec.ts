@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
-import { readFile, symlink } from 'node:fs/promises'
+import { copyFile, readFile, rename, symlink, truncate, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { run } from '../../src/cli/main.ts'
 import { EXIT } from '../../src/client/exit-codes.ts'
@@ -11,7 +11,7 @@ import type { RunningNode } from '../../src/daemon.ts'
 import type { Share } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { aWorld } from '../support/cli-world.ts'
-import { getSent, SendNodes } from './send-nodes.ts'
+import { getSent, SendNodes, send } from './send-nodes.ts'
 
 const LOOPBACK = '/ip4/127.0.0.1/tcp/0'
 const SOON = { within: 20_000, what: 'the expected state' }
@@ -65,6 +65,13 @@ describe('Publishing from the command line', function () {
     return running
   }
 
+  /** Runs a command to its end. */
+  async function output(...args: string[]): Promise<string> {
+    const { ended, printed } = command(args)
+    await ended
+    return printed.out + printed.err
+  }
+
   async function sharedNames(): Promise<string[]> {
     const { ended, printed } = command(['shares', '--json'])
     await ended
@@ -78,11 +85,11 @@ describe('Publishing from the command line', function () {
     await symlink(home, link)
     {
       await using node = await started(['start'], { P2PNODE_SHARE: link })
-      assert.match(node.printed.err, /whole home folder and was not shared/)
+      assert.match(node.printed.err, /entire home folder and was not shared/)
       for (const verb of ['put', 'send']) {
         const { ended, printed } = command([verb, '~'])
         assert.equal(await ended, EXIT.usage)
-        assert.match(printed.err, /whole home folder.*--yes/)
+        assert.match(printed.err, /entire home folder.*--yes/)
       }
       assert.deepEqual(await sharedNames(), [])
     }
@@ -130,6 +137,7 @@ describe('Publishing from the command line', function () {
       })
       await getSent(other, sending.printed.out.replace('p2pnode get ', ''))
       await command(['scan']).ended
+      assert.match(await output('shares'), /shares and copies are offline/)
       const address = other.node.peers().find(({ peerId }) => peerId === stopped.peerId)?.address
       for (const { cid } of shares)
         await assert.rejects(getSent(other, `p2p:${cid}?p=${address}`, 300), /not shared with you|no source/)
@@ -148,5 +156,93 @@ describe('Publishing from the command line', function () {
     const { ended, printed } = command(['get', (await other.node.link(path)).plainLink])
     assert.equal(await ended, EXIT.done, printed.err)
     assert.equal(await readFile(printed.out.trim(), 'utf8'), 'dear you')
+  })
+
+  it('withholds a private download after a rename, a copy, a new share and a restart', async () => {
+    const pub = dirname(await nodes.write('pub/mine.txt', 'also mine'))
+    const moved = `${pub}2`
+    const sent = dirname(await nodes.write('pay/may.txt', 'salary'))
+    await nodes.write('pay/common.txt', 'also mine')
+    {
+      await using _node = await started(['start'])
+      await output('share', pub, '--wait')
+      await output('get', (await send(other, [sent])).code, '-o', `${pub}/`)
+      await rename(join(pub, 'pay'), join(pub, 'old'))
+      assert.match(await output('scan'), /pub +1 .*not shared: old\/may.txt: it was received privately/s)
+      await output('unshare', pub)
+    }
+    await rename(pub, moved)
+    const received = join(moved, 'old/may.txt')
+    await copyFile(received, join(moved, 'copy.txt'))
+    await writeFile(received, 'salary, edited')
+    await using _node = await started(['start'])
+    assert.match(await output('share', moved, '--dry-run'), /refuse +old\/may.txt +it was received privately/)
+    assert.match(await output('share', moved, '--wait'), /pub2 +1 /)
+    assert.match(await output('link', join(moved, 'mine.txt')), /^p2p:/)
+    for (const verb of ['link', 'share'])
+      assert.match(await output(verb, received), /left out of the share .* because it was received privately/)
+    assert.match(await output('put', moved), /copy.txt: it was received privately/)
+    await output('unshare', moved)
+    for (const verb of ['share', 'put'])
+      assert.match(await output(verb, received), /: it was received privately/)
+    assert.match(await output('link', received), /^p2p:/)
+    await output('unshare', received)
+    assert.match(await output('share', moved, '--with-private', '--wait'), /pub2 +4 /)
+  })
+
+  it('says what stays public after put, and withholds copies of what it decrypts', async () => {
+    const [listed, put] = [await nodes.write('listed', 'listed'), await nodes.write('put', 'put')]
+    await using _node = await started(['start', '--config', await nodes.write('l.yaml', 'share: [listed]')])
+    await output('scan')
+    const twin = await output('share', await nodes.write('twin', 'listed'), '--to', other.peerId, '--wait')
+    assert.match(twin, /the same content is also shared with everyone/)
+    assert.match(await output('unshare', listed), /config file still lists .* public again at the next start/)
+    await output('put', put)
+    assert.match(await output('unshare', put), /copies of .*put are public.*replicas --drop baf/)
+    const narrowed = await output('share', put, '--to', other.peerId)
+    assert.match(narrowed, /copies of .*put are public.*replicas --drop baf/)
+    assert.doesNotMatch(twin + narrowed, /can find and download it/)
+    assert.match(
+      await output('share', put),
+      /already shared with other~\w{4} only. To change that, first run/
+    )
+    const encrypted = await output('put', listed, '--encrypt')
+    assert.match(encrypted, /public share .*downloads\/shared; /)
+
+    // The download knows only the cid of the ciphertext.
+    const inbox = dirname(await nodes.write('inbox/readme', 'readme'))
+    await output('unshare', join(dirname(listed), 'twin'))
+    await output('share', inbox)
+    await output('get', /p2pe:\S+/.exec(encrypted)?.[0] as string, '-o', `${inbox}/`)
+    await output('scan')
+    await copyFile(join(inbox, 'listed'), join(inbox, 'copy'))
+    assert.match(await output('scan'), /not shared: copy: it was received privately/)
+  })
+
+  it('says what is still shared after Ctrl-C', async () => {
+    await using _node = await started(['start'])
+    for (const args of [['share', '--wait'], ['put']]) {
+      const path = await nodes.write(`slow-${args[0]}`, 'slow')
+      await truncate(path, 2 ** 33)
+      const running = command([...args, path])
+      await eventually(async () => (await sharedNames()).includes(`slow-${args[0]}`), SOON)
+      await running[Symbol.asyncDispose]()
+      assert.match(
+        running.printed.err,
+        /slow-\w+ is still shared with everyone; to stop.*p2pnode unshare \w{8}/
+      )
+      await output('unshare', path)
+    }
+  })
+
+  it('says that a restricted share stays restricted at start, and that a cid is blocked', async () => {
+    const earlier = await nodes.start(user)
+    const { path } = await earlier.node.share(await nodes.write('few', 'few'), { to: [other.peerId] })
+    await earlier.stop()
+    await using node = await started(['start', '--share', path])
+    assert.match(node.printed.err, /few stays restricted/)
+    await output('scan')
+    await output('block', (await output('link', path)).split('\n')[0] as string)
+    assert.match(await output('link', path), /is blocked.*p2pnode unblock baf/)
   })
 })

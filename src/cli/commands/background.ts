@@ -12,11 +12,12 @@ import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import { startArguments } from '../../daemon/start-arguments.ts'
 import type { DaemonOptions } from '../../daemon.ts'
-import type { Share, Status } from '../../node/api/api.ts'
+import type { Lan, Share, Status } from '../../node/api/api.ts'
 import type { Context } from '../context.ts'
-import { noteSkippedHome } from '../home-question.ts'
 import { PROGRAM } from '../invocation.ts'
 import { type ReadyNode, readyText } from '../render/ready-text.ts'
+import { safe } from '../render/safe-text.ts'
+import { askIfAvailable } from '../still-public.ts'
 import { explainLan } from './lan.ts'
 
 const LOOK_EVERY_MS = 100
@@ -49,10 +50,11 @@ export async function startInBackground(context: Context, options: DaemonOptions
   }
   node.unref()
   const { ready, shares } = await readyNode(context)
-  out.result({ type: 'ready', ...ready, log: path }, () =>
+  const warnings = await startWarnings(context)
+  out.result({ type: 'ready', ...ready, log: path, ...(warnings.length > 0 && { warnings }) }, () =>
     readyText({ ready, shares, log: path }, options, world)
   )
-  await noteSkippedHome(context, options.shares, shares)
+  for (const warning of warnings) out.warn(safe(warning))
   await explainLan(context, startedAt)
   out.event({ type: 'done' })
   return EXIT.done
@@ -64,6 +66,14 @@ export async function readyNode({ client, dataFolder }: Context): Promise<ReadyN
   const { peerId, nickname, addresses } = await node.ask<Status>('GET', '/status')
   const { shares } = await node.ask<{ shares: Share[] }>('GET', '/shares')
   return { ready: { peerId, nickname, addresses, api: node.url, data: dataFolder }, shares }
+}
+
+/** The warnings of a node that logs elsewhere, except those that `explainLan` prints. */
+export async function startWarnings({ client }: Context): Promise<string[]> {
+  const node = await client()
+  const { warnings } = await node.ask<Status>('GET', '/status')
+  const lan = await askIfAvailable<Lan>(node, '/lan')
+  return warnings.filter(warning => lan?.warnings.includes(warning) !== true)
 }
 
 async function openLog(dataFolder: string, path: string) {

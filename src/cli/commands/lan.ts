@@ -2,7 +2,7 @@
  * Trusted networks: lan ls, lan trust, lan forget.
  */
 import type { Command } from 'commander'
-import { errorReport } from '../../client/errors.ts'
+import { CliError, errorReport } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import type { Lan } from '../../node/api/api.ts'
 import type { Context, Runner } from '../context.ts'
@@ -48,6 +48,12 @@ async function change(
   action: 'trust' | 'forget',
   subnet: string | undefined
 ): Promise<number> {
+  if (action === 'trust' && subnet === 'any')
+    throw new CliError(
+      'bad-input',
+      'any is not a subnet, such as 192.168.1.0/24; to trust every network, start with --trust-lan any',
+      { field: 'subnet' }
+    )
   return print(
     context,
     await (await context.client()).ask<Lan>('POST', `/lan/${action}`, { body: { subnet } })

@@ -5,12 +5,13 @@ import type { Command } from 'commander'
 import type { ApiClient } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
-import type { LinkView } from '../../node/api/api.ts'
+import type { Block, LinkView } from '../../node/api/api.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Context, Runner } from '../context.ts'
 import { noteOnlyLan } from '../reach-notes.ts'
 import { qrCode } from '../render/qr-code.ts'
 import { safe } from '../render/safe-text.ts'
+import { askIfAvailable } from '../still-public.ts'
 import { pathOf } from './shares.ts'
 
 /** Files of one name that are listed to choose from. */
@@ -30,6 +31,11 @@ async function link({ client, out, world }: Context, target: string) {
   // A node that has run since before an update knows the old form only.
   const { plainLink = view.link } = view
   out.result(view, () => `${safe(plainLink)}\n`)
+  const { blocks = [] } = (await askIfAvailable<{ blocks: Block[] }>(node, '/blocks')) ?? {}
+  if (blocks.some(block => block.target === view.cid))
+    out.warn(
+      `this content is blocked, so this node does not serve it; to undo that: p2pnode unblock ${view.cid}`
+    )
   if (!out.json && !out.quiet) await noteOnlyLan(node, out)
   if (out.json || out.quiet || world.stdout.isTTY !== true) return EXIT.done
   const code = await qrCode([plainLink, ...(await shorterLinks(plainLink))], world.stdout)

@@ -32,7 +32,7 @@ export function addPeerCommands(program: Command, run: Runner): void {
     .action(run(connect))
   program
     .command('disconnect <peer>')
-    .description('disconnect a peer, and stay apart until you connect again')
+    .description('disconnect a peer, and do not reconnect until you run connect')
     .action(run(disconnect))
   program
     .command('browse <peer>')

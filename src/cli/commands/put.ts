@@ -19,7 +19,8 @@ import { openProgressOf, type Progress, SILENT } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
 import { explainSlowStart } from '../render/slow-start.ts'
 import { count } from '../render/units.ts'
-import { remarkOnSecret } from '../secret-remark.ts'
+import { secretAt } from '../secret-remark.ts'
+import { warnStillShared } from '../still-public.ts'
 import { explainLan } from './lan.ts'
 
 /** For nodes that report no reason. */
@@ -28,10 +29,10 @@ const NO_ROOM = 'no other connected node has room (see: p2pnode start --pledge)'
 export function addPutCommand(program: Command, run: Runner): void {
   program
     .command('put <path>')
-    .description('share a file or folder, and have other nodes keep copies')
+    .description('share a file or folder with everyone, and have other nodes keep public copies')
     .option('--replicas <n>', 'copies at other nodes', '3')
     .option('--encrypt', 'encrypt the copies; the link holds the key, so keep it')
-    .option('--yes', 'put even your whole home folder without asking')
+    .option('--yes', 'allow your entire home folder without asking')
     .addHelpText(
       'after',
       `
@@ -54,25 +55,30 @@ async function put(
   const node = await client()
   const yes = flags.yes ?? (await confirmHome(context, 'put', [path]))
   const body = { path, replicas, ...(flags.encrypt && { encrypt: true }), ...(yes && { yes }) }
-  if (flags.encrypt !== true) await remarkOnSecret(context, path)
+  const secret = flags.encrypt === true ? undefined : await secretAt(path)
+  if (secret !== undefined)
+    out.warn(
+      `${safe(path)} looks like ${secret}, and its copies will be public; to withdraw it: p2pnode replicas --drop CID, then p2pnode unshare ${safe(path)}`
+    )
   const progress: Progress<Shown> =
     out.json || out.quiet ? SILENT : await openProgressOf<Shown>(world.stderr, ({ text }) => text)
   const events = node.events<PutEvent>('POST', '/replicas', { body })
   const preparing = `${flags.encrypt === true ? 'encrypting' : 'hashing'} ${safe(path)}; see: p2pnode shares`
   const plainName = flags.encrypt === true ? { name: basename(path) } : {}
   let hasPrintedLink = out.json
-  let isOrdered = false
+  let orderedCid: string | undefined
   try {
     for await (const event of explainSlowStart(events, () => out.note(preparing))) {
       out.event(event)
       if (event.type === 'done') progress.stop()
+      if (orderedCid === undefined) for (const warning of event.warnings ?? []) out.warn(safe(warning))
+      orderedCid = event.cid
       // The node keeps copying after Ctrl-C, so a key is printed before the wait.
       if (!hasPrintedLink && event.link !== undefined && (event.type === 'done' || flags.encrypt === true)) {
         world.stdout.write(`${event.link}\n`)
         hasPrintedLink = true
       }
       if (event.type === 'progress') {
-        isOrdered = true
         progress.show(shownOf({ ...event, ...plainName }))
         continue
       }
@@ -93,7 +99,11 @@ async function put(
     }
   } finally {
     progress.stop()
-    if (isOrdered && world.signal.aborted) out.note('the node keeps copying; see: p2pnode replicas')
+    if (orderedCid !== undefined && world.signal.aborted)
+      out.note(
+        `the node keeps copying; see: p2pnode replicas\nto stop it: p2pnode replicas --drop ${orderedCid}`
+      )
+    if (world.signal.aborted) await warnStillShared(context, [path])
   }
   throw new CliError('not-running', 'the node stopped; it resumes copying when it starts again')
 }

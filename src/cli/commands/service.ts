@@ -13,14 +13,14 @@ import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import { startArguments } from '../../daemon/start-arguments.ts'
 import type { Context, Runner } from '../context.ts'
-import { noteSkippedHome } from '../home-question.ts'
 import { daemonOptions, type StartFlags } from '../input/start-options.ts'
 import { commandFor } from '../invocation.ts'
 import { type ReadyNode, readyText } from '../render/ready-text.ts'
+import { safe } from '../render/safe-text.ts'
 import { pairs } from '../render/table.ts'
 import { remarkOnSecrets } from '../secret-remark.ts'
 import { UNIT, unitPath, unitText } from '../systemd-unit.ts'
-import { readyNode } from './background.ts'
+import { readyNode, startWarnings } from './background.ts'
 import { explainLan } from './lan.ts'
 import { addStartOptions } from './start.ts'
 
@@ -34,7 +34,7 @@ export function addServiceCommands(program: Command, run: Runner): void {
   addStartOptions(
     service.command('install').description('start the node now and at every login, with these options')
   )
-    .option('--yes', 'let --share name even your whole home folder')
+    .option('--yes', 'allow --share to include your entire home folder')
     .action(run(install))
   service.command('remove').description('stop the node, and no longer start it at login').action(run(remove))
   service
@@ -72,7 +72,7 @@ async function install(context: Context, flags: StartFlags) {
   const ready = { ...node, log: LOG }
   out.result({ ...node.ready, unit: path }, () => readyText(ready, options, world))
   await remarkOnSecrets(context, options.shares)
-  await noteSkippedHome(context, options.shares, node.shares)
+  for (const warning of await startWarnings(context)) out.warn(safe(warning))
   await explainLan(context, startedAt)
   out.note(`it runs while you are logged in; to keep it running always: loginctl enable-linger\n${undo}`)
   return EXIT.done

@@ -2,34 +2,46 @@
  * What this node offers: share, unshare, shares, scan.
  */
 
+import { existsSync } from 'node:fs'
 import { sep } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Command } from 'commander'
+import { readApiFile } from '../../adapters/http/api-file.ts'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { type ApiClient, nicknames } from '../../client/client.ts'
 import { badValue, CliError, errorReport } from '../../client/errors.ts'
 import { EXIT, exitCodeOf } from '../../client/exit-codes.ts'
 import type { Audience, Served, Share, SharePreview } from '../../node/api/api.ts'
+import { ALSO_PUBLIC } from '../../node/share/share-summary.ts'
+import { TEMPORARY_NOTICE } from '../../node/temporary-node.ts'
 import type { Context, Runner } from '../context.ts'
 import { askAboutHome, holdsHome } from '../home-question.ts'
 import { typedPath } from '../input/paths.ts'
 import { collect, PEER_ID } from '../input/values.ts'
 import { number, t } from '../language/language.ts'
+import { peerName } from '../render/peer-name.ts'
 import { hashProgressText } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
 import { count } from '../render/units.ts'
 import { remarkOnSecret } from '../secret-remark.ts'
+import { askIfAvailable, warnOfCopies, warnStillShared } from '../still-public.ts'
 import type { Screen, World } from '../world.ts'
 import { explainLan } from './lan.ts'
 
 /** Pause between two looks at a running scan, ms. */
 const LOOK_EVERY_MS = 500
+/** Peers that the FOR column names; it counts the rest. */
+const NAMED_PEERS = 3
+
+/** Of the connected peers, by PeerId. */
+type Nicknames = ReadonlyMap<string, string | null>
 
 interface ShareFlags {
   to?: string[]
   dryRun?: boolean
   withSecrets?: boolean
+  withPrivate?: boolean
   wait?: boolean
   yes?: boolean
 }
@@ -43,11 +55,16 @@ export function addShareCommands(program: Command, run: Runner): void {
   program
     .command('share <path...>')
     .description('share folders or files from where they are')
-    .option('--to <who>', 'who may have it: all, lan, or a peer by PeerId or nick~7f3k (repeatable)', collect)
+    .option(
+      '--to <who>',
+      'who can find and download it (default: all): all, lan, a PeerId or nick~7f3k (repeatable)',
+      collect
+    )
     .option('--dry-run', 'only list what would be shared and what would be left out')
     .option('--with-secrets', 'also share private keys, password databases and wallets')
+    .option('--with-private', 'also share the files in a folder that you have received privately')
     .option('--wait', 'wait until all files are hashed, so that others can find them')
-    .option('--yes', 'share even your whole home folder without asking')
+    .option('--yes', 'allow your entire home folder without asking')
     .action(run(share, { stream: false }))
   program
     .command('unshare <share...>')
@@ -63,60 +80,102 @@ export function addShareCommands(program: Command, run: Runner): void {
 }
 
 /** Who may see a share. @throws CliError for `all` or `lan` among peers, and for a peer that nobody can tell */
-async function audience(node: ApiClient, to: readonly string[]): Promise<Audience> {
+function audience(to: readonly string[], known: Nicknames): Audience {
   const names = to.flatMap(who => who.split(','))
   if (names.length === 1 && (names[0] === 'all' || names[0] === 'lan')) return names[0]
   const group = names.find(name => name === 'all' || name === 'lan')
   if (group !== undefined)
     throw new CliError('bad-input', `--to ${group} cannot be combined with another --to`, { field: 'to' })
-  if (names.every(name => PEER_ID.test(name))) return names
-  const known = await nicknames(node)
   return names.map(name => (PEER_ID.test(name) ? name : peerCalled(name, known)))
 }
 
-/** PeerId of `nick~7f3k`, or of `nick` when only one connected peer has it. */
-function peerCalled(name: string, known: ReadonlyMap<string, string | null>): string {
+/** PeerIds that match `nick~7f3k`, `~7f3k` or `nick`. */
+function peersCalled(name: string, known: Nicknames): string[] {
   const [nick, end = ''] = name.split('~') as [string, string?]
-  const [peer, another] = [...known].flatMap(([id, its]) =>
-    (nick === '' || its === nick) && id.endsWith(end) ? id : []
-  )
-  if (peer === undefined || name === '')
+  if (nick === '' && end === '') return []
+  return [...known].flatMap(([id, its]) => ((nick === '' || its === nick) && id.endsWith(end) ? id : []))
+}
+
+function peerCalled(name: string, known: Nicknames): string {
+  if (name === '')
     throw badValue('--to', name, 'all, lan, or a PeerId or name that `p2pnode peers` lists', 'bob~7f3k')
-  if (another === undefined) return peer
+  const [peer, ...others] = peersCalled(name, known)
+  if (peer === undefined)
+    throw new CliError(
+      'bad-input',
+      `no connected peer is called ${name}; connect to it, or give its PeerId`,
+      { field: 'to' }
+    )
+  if (others.length === 0) return peer
+  const names = peerNames([peer, ...others], known)
+  const choices = new Set(names).size === names.length ? names : [peer, ...others]
+  throw new CliError('conflict', `several peers are called ${name}; choose one: ${choices.join(', ')}`, {
+    field: 'to'
+  })
+}
+
+function peerNames(peers: readonly string[], known: Nicknames): string[] {
+  return peers.map(peerId => peerName({ peerId, nickname: known.get(peerId) ?? null }))
+}
+
+/** `share photos ben` must not publish the photos. @throws CliError when a missing path looks like an audience */
+function refuseForgottenTo(paths: readonly string[], known: Nicknames, world: World): void {
+  const isAudience = (word: string): boolean =>
+    /^(lan|to|all)$/i.test(word) || PEER_ID.test(word) || peersCalled(word, known).length > 0
+  const word = paths.find(
+    typed => typed.split(',').some(isAudience) && !existsSync(typedPath('path', typed, world))
+  )
+  if (word === undefined || paths.length === 1) return
+  const who = word.toLowerCase() === 'to' ? (paths[paths.indexOf(word) + 1] ?? 'WHO') : word
   throw new CliError(
-    'conflict',
-    `several peers are called ${name}: add the end of the PeerId, as in bob~7f3k`,
-    {
-      field: 'to'
-    }
+    'bad-input',
+    t`nothing was shared: ${word} does not exist; to choose who gets a share, use --to, as in: p2pnode share PATH --to ${who}`,
+    { field: 'path' }
   )
 }
 
 async function share(context: Context, paths: string[], flags: ShareFlags) {
-  const { client, out } = context
+  const { client, out, world } = context
   const node = await client()
-  const to = flags.to === undefined ? undefined : await audience(node, flags.to)
-  const secrets = flags.withSecrets === true ? { secrets: true } : {}
-  if (flags.dryRun === true) return await preview(context, node, paths, secrets)
+  const known = await nicknames(node)
+  refuseForgottenTo(paths, known, world)
+  const to = flags.to === undefined ? undefined : audience(flags.to, known)
+  const included = {
+    ...(flags.withSecrets && { secrets: true }),
+    ...(flags.withPrivate && { withPrivate: true })
+  }
+  if (flags.dryRun === true) return await preview(context, node, paths, included)
   const shared: Share[] = []
+  const requested: string[] = []
   const startedAt = Date.now()
-  const code = await forEachOf(context, paths, async typed => {
-    const path = typedPath('path', typed, context.world)
-    const isHome = await holdsHome(path, context.world.home)
-    if (isHome && flags.yes !== true) await askAboutHome(context, node, { path, ...secrets })
-    const body = { path, ...secrets, ...(to && { to }), ...((isHome || flags.yes) && { yes: true }) }
-    const share = await node.ask<Share>('POST', '/shares', { body })
-    shared.push(flags.wait === true ? await hashed(context, node, share) : share)
-    if (flags.withSecrets !== true) await remarkOnSecret(context, path)
-  })
-  if (shared.length > 0) out.result({ shares: shared }, () => shareTable(shared, context.world.stdout))
-  if (shared.some(({ state }) => state === 'scanning'))
-    out.note(t`the files are being listed and hashed; see: p2pnode shares`)
-  if (shared.length > 0 && to !== undefined && to !== 'all')
-    out.note(t`only its audience can find it, while connected; for a link: p2pnode link PATH`)
-  context.signal.throwIfAborted()
-  if (to === 'lan') await explainLan(context, startedAt)
-  return code
+  try {
+    const code = await forEachOf(context, paths, async typed => {
+      const path = typedPath('path', typed, world)
+      const isHome = await holdsHome(path, world.home)
+      if (isHome && flags.yes !== true) await askAboutHome(context, node, { path, ...included })
+      const body = { path, ...included, ...(to && { to }), ...((isHome || flags.yes) && { yes: true }) }
+      requested.push(path)
+      const share = await node.ask<Share>('POST', '/shares', { body })
+      shared.push(flags.wait === true ? await hashed(context, node, share) : share)
+      if (flags.withSecrets !== true) await remarkOnSecret(context, path)
+    })
+    if (shared.length > 0) out.result({ shares: shared }, () => shareTable(shared, world.stdout, known))
+    if (shared.some(({ state }) => state === 'scanning'))
+      out.note(t`the files are being listed and hashed; see: p2pnode shares`)
+    context.signal.throwIfAborted()
+    if (shared.length > 0 && to !== undefined && to !== 'all') {
+      const hasCopies = await warnOfCopies(context, node, shared)
+      const who = to === 'lan' ? t('peers on trusted LANs') : safe(peerNames(to, known).join(', '))
+      if (!hasCopies && !shared.some(({ remarks = [] }) => remarks.includes(ALSO_PUBLIC)))
+        out.note(
+          t`only ${who} can find and download it, while connected to this node; for a link: p2pnode link PATH`
+        )
+    }
+    if (to === 'lan') await explainLan(context, startedAt)
+    return code
+  } finally {
+    if (context.signal.aborted && requested.length > 0) await warnStillShared(context, requested)
+  }
 }
 
 /** The share when nothing of it is left to hash, or as it was when somebody did not want to wait so long. */
@@ -132,13 +191,13 @@ async function hashed({ signal }: Context, node: ApiClient, share: Share): Promi
 }
 
 /** What sharing would do, a line for each thing as it is found. */
-async function preview(context: Context, node: ApiClient, paths: string[], secrets: { secrets?: boolean }) {
+async function preview(context: Context, node: ApiClient, paths: string[], included: object) {
   const { out, world } = context
   out.streaming = true
   return await forEachOf(context, paths, async typed => {
     const path = typedPath('path', typed, world)
     for await (const event of node.events<SharePreview>('POST', '/shares/preview', {
-      body: { path, ...secrets }
+      body: { path, ...included }
     })) {
       out.event(event)
       if (event.type === 'remark') out.note(`note: ${safe(event.message)}`)
@@ -191,6 +250,11 @@ async function unshare(context: Context, targets: string[]) {
     const path = await pathOf(node, target, world)
     const share = await node.ask<Share>('DELETE', `/shares/${encodeURIComponent(path)}`)
     out.result(share, () => `no longer shared: ${safe(share.path)}\n`)
+    if (share.configured)
+      out.warn(
+        t`the config file still lists ${safe(share.path)}, so it will be public again at the next start`
+      )
+    await warnOfCopies(context, node, [share])
   })
 }
 
@@ -210,26 +274,26 @@ export async function pathOf(node: ApiClient, target: string, world: World): Pro
   )
 }
 
-async function shares({ client, out, world }: Context) {
+async function shares({ client, out, world, dataFolder }: Context) {
   const node = await client()
   const list = await node.ask<{ shares: Share[] }>('GET', '/shares')
   const served = await alsoServed(node)
-  const tables = (): string[] => [shareTable(list.shares, world.stdout), servedTable(served, world.stdout)]
+  const known = await nicknames(node)
+  const tables = (): string[] => [
+    shareTable(list.shares, world.stdout, known),
+    servedTable(served, world.stdout)
+  ]
   out.result({ ...list, ...served }, () => tables().filter(Boolean).join('\n'))
-  if (list.shares.length + Object.keys(served).length === 0)
+  if ((await readApiFile(dataFolder))?.temporary) out.note(`note: ${TEMPORARY_NOTICE}`)
+  else if (list.shares.length + Object.keys(served).length === 0)
     out.note('nothing is shared; share a folder with: p2pnode share PATH')
   return EXIT.done
 }
 
 /** The lists that are not empty. None from a node of an earlier version, or for an account that may not see them. */
 async function alsoServed(node: ApiClient): Promise<Partial<Served>> {
-  try {
-    const served = await node.ask<Served>('GET', '/served')
-    return Object.fromEntries(Object.entries(served).filter(([, list]) => list.length > 0))
-  } catch (error) {
-    if (['not-found', 'forbidden'].includes(errorReport(error).code)) return {}
-    throw error
-  }
+  const served = (await askIfAvailable<Served>(node, '/served')) ?? {}
+  return Object.fromEntries(Object.entries<unknown[]>(served).filter(([, list]) => list.length > 0))
 }
 
 function servedTable({ sends = [], copies = [], downloads = [] }: Partial<Served>, screen: Screen): string {
@@ -254,10 +318,11 @@ async function scan(context: Context, target: string | undefined, flags: ScanFla
   if (flags.pause === true && flags.resume === true)
     throw new CliError('usage', 'give either --pause or --resume')
   const node = await client()
+  const known = await nicknames(node)
   if (flags.pause === true || flags.resume === true) {
     const how = flags.pause === true ? 'pause' : 'resume'
     const list = await node.ask<{ shares: Share[] }>('POST', `/shares/${how}`)
-    out.result({ type: 'done', ...list }, () => shareTable(list.shares, world.stdout))
+    out.result({ type: 'done', ...list }, () => shareTable(list.shares, world.stdout, known))
     out.note(
       flags.pause === true ? 'hashing is paused; resume it with: p2pnode scan --resume' : 'hashing continues'
     )
@@ -271,7 +336,7 @@ async function scan(context: Context, target: string | undefined, flags: ScanFla
     over.abort()
     await told
   })
-  out.result({ type: 'done', ...list }, () => shareTable(list.shares, world.stdout))
+  out.result({ type: 'done', ...list }, () => shareTable(list.shares, world.stdout, known))
   return EXIT.done
 }
 
@@ -296,12 +361,14 @@ async function tellScan({ out }: Context, node: ApiClient, over: AbortSignal): P
   }
 }
 
-function audienceText({ to, reshared }: Share): string {
-  const who = typeof to === 'string' ? t(to) : count(to.length, 'peer')
+function audienceText({ to, reshared }: Share, known: Nicknames): string {
+  const names = typeof to === 'string' ? [t(to)] : peerNames(to, known)
+  const more = names.length > NAMED_PEERS ? ` +${names.length - NAMED_PEERS}` : ''
+  const who = names.slice(0, NAMED_PEERS).join(', ') + more
   return reshared ? `${who} (${t('download')})` : who
 }
 
-function shareTable(shares: readonly Share[], screen: Screen): string {
+function shareTable(shares: readonly Share[], screen: Screen, known: Nicknames): string {
   const lines = table(
     shares,
     [
@@ -313,7 +380,7 @@ function shareTable(shares: readonly Share[], screen: Screen): string {
         title: 'STATE',
         of: share => (share.pending > 0 ? t`${t(share.state)}, ${share.pending} to hash` : t(share.state))
       },
-      { title: 'FOR', of: audienceText },
+      { title: 'FOR', of: share => audienceText(share, known) },
       { title: 'PATH', of: share => share.path, cut: 'middle' }
     ],
     screen

@@ -38,7 +38,7 @@ export function addStartCommand(program: Command, run: Runner): void {
     .command('start')
     .description('run a node until Ctrl-C (the default command)')
     .option('--background', 'keep running after the terminal is closed, until: p2pnode stop')
-    .option('--yes', 'let --share name even your whole home folder')
+    .option('--yes', 'allow --share to include your entire home folder')
     // What --background gives to the node that it starts.
     .addOption(new Option('--log-file <file>').hideHelp())
     .addOption(new Option('--shares-from-file').hideHelp())
@@ -54,7 +54,7 @@ export function addStartOptions(command: Command): Command {
         'a node to join: HOST:PORT, or an address as id prints it (repeatable)',
         collect
       )
-      .option('--share <path>', 'a folder or file to offer (repeatable)', collect)
+      .option('--share <path>', 'a folder or file to share with everyone (repeatable)', collect)
       .option(
         '--listen <addr>',
         'where to listen, as a multiaddr (repeatable); replaces the defaults',
@@ -70,7 +70,7 @@ export function addStartOptions(command: Command): Command {
       .option('--pledge-for <who>', 'for whom: lan, all, or the PeerId of a node (repeatable; lan)', collect)
       .option(
         '--trust-lan <subnet|any>',
-        'always trust this local network; for servers and containers (repeatable)',
+        'trust this local network for this run; for servers and containers (repeatable)',
         collect
       )
       // Pairs such as pollMs=500, for tests and lessons: nobody waits a day to see a copy move.

@@ -85,8 +85,20 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'note: {}: {}': 'nota: {}: {}',
   'the files are being listed and hashed; see: p2pnode shares':
     'los archivos se están leyendo; míralo con: shares',
-  'only its audience can find it, while connected; for a link: p2pnode link PATH':
-    'solo sus destinatarios pueden encontrarlo, mientras estén conectados; para un enlace: p2pnode link RUTA',
+  'only {} can find and download it, while connected to this node; for a link: p2pnode link PATH':
+    'solo lo pueden encontrar y descargar {}, mientras haya conexión con este nodo; para un enlace: p2pnode link RUTA',
+  'peers on trusted LANs': 'los pares de las LAN de confianza',
+  'nothing was shared: {} does not exist; to choose who gets a share, use --to, as in: p2pnode share PATH --to {}':
+    'no se compartió nada: {} no existe; para elegir los destinatarios usa --to, como en: p2pnode share RUTA --to {}',
+  'the copies of {} are public; to delete them: p2pnode replicas --drop {}':
+    'las copias de {} son públicas; para borrarlas: p2pnode replicas --drop {}',
+  'the config file still lists {}, so it will be public again at the next start':
+    'el archivo de configuración aún incluye {}, así que volverá a ser público en el próximo arranque',
+  '{} is still shared with everyone; to stop sharing it: p2pnode unshare {}':
+    '{} sigue compartido con todos; para dejar de compartirlo: unshare {}',
+  '{} is still shared; to stop sharing it: p2pnode unshare {}':
+    '{} sigue compartido; para dejar de compartirlo: unshare {}',
+  'it may still be shared ({}); see: p2pnode shares': 'puede que siga compartido ({}); míralo con: shares',
   'ALSO SERVED': 'TAMBIÉN SE OFRECE',
   send: 'envío',
   'whoever has the code': 'quien tenga el código',
@@ -94,9 +106,9 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'running download': 'descarga en curso',
   '{} looks like {}; to stop sharing it: p2pnode unshare {}':
     '{} parece un secreto ({}); para dejar de compartirlo: unshare {}',
-  '{} holds your whole home folder: {}': '{} contiene toda tu carpeta personal: {}',
-  '{}; to share all of it add --yes, to see what it is: {}':
-    '{}; para compartirla entera añade --yes, para ver qué contiene: {}',
+  '{} contains your entire home folder ({})': '{} contiene toda tu carpeta personal ({})',
+  '{}. To share it, add --yes. To list the files, run: {}':
+    '{}. Para compartirla, añade --yes. Para ver los archivos, ejecuta: {}',
   'more than {}': 'más de {}',
 
   // Codes

@@ -137,7 +137,7 @@ describe('p2pnode console', () => {
     const talk = typed()
     await talk.says(/p2pnode> $/)
     talk.type('share ~\n')
-    await talk.says(/holds your whole home folder: .*--yes/)
+    await talk.says(/contains your entire home folder .*--yes/)
     talk.type('share ~ --yes\nquit\n')
     assert.equal(await talk.ended, 0)
     assert.deepEqual(

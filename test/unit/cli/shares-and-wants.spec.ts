@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { writeFile } from 'node:fs/promises'
+import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { NodeError } from '../../../src/node/api/errors.ts'
@@ -33,7 +33,7 @@ describe('commands for shares and wants', () => {
     }
     const wrong = await command('share /music --to nobody --json')
     assert.equal(wrong.code, 2)
-    assert.match(wrong.err, /--to must be all, lan, or a PeerId/)
+    assert.match(wrong.err, /no connected peer is called nobody; connect to it, or give its PeerId/)
     const mixed = await command(`share /music --to lan --to ${PEER}`)
     assert.deepEqual([mixed.code, mixed.err], [2, 'p2pnode: --to lan cannot be combined with another --to\n'])
   })
@@ -46,7 +46,35 @@ describe('commands for shares and wants', () => {
     assert.equal((await command(`share /music --to ~${id.slice(-4)} --json`)).code, 0)
     assert.deepEqual(node.asked.at(-1), ['share', { to: [id] }])
     const either = await command('share /music --to bob')
-    assert.match(either.err, /several peers are called bob: add the end of the PeerId/)
+    assert.match(either.err, /several peers are called bob; choose one: bob~zBHj, bob~5wkM/)
+  })
+
+  it('share shares nothing when a missing path is an audience without --to', async () => {
+    node.contacts = [aPeer({ peerId: PEER, nickname: 'ben' })]
+    for (const rest of ['lan', 'all', 'to carl', 'ben', 'ben~zBHj', PEER]) {
+      const { code, err } = await command(`share ${data} ${rest}`)
+      assert.deepEqual([code, node.offered], [2, []])
+      assert.match(err, /nothing was shared.*--to/)
+    }
+    await mkdir(join(data, 'lan'))
+    assert.equal((await command('share /music lan', { cwd: data })).code, 0)
+  })
+
+  it('share and put warn about named credentials', async () => {
+    await mkdir(join(data, '.aws'))
+    for (const name of ['.env', '.aws/config']) await writeFile(join(data, name), 'x')
+    for (const name of ['.env', '.aws', '.aws/config'])
+      assert.match((await command(`share ${join(data, name)}`)).err, /looks like a \w+ of credentials/)
+    assert.match(
+      (await command(`put ${join(data, '.env')}`)).err,
+      /^warning: .* looks like .*replicas --drop/
+    )
+  })
+
+  it('lan trust any names the flag that does it', async () => {
+    const { code, err } = await command('lan trust any')
+    assert.equal(code, 2)
+    assert.match(err, /to trust every network, start with --trust-lan any/)
   })
 
   it('unshare takes many, and goes on behind one that is not shared', async () => {
@@ -66,10 +94,10 @@ describe('commands for shares and wants', () => {
     for (const to of ['lan', PEER])
       assert.match(
         (await command(`share /music --to ${to}`)).err,
-        /only its audience can find it, .* p2pnode link PATH\n/
+        /only (peers on trusted LANs|\w*~zBHj) can find and download it, .* p2pnode link PATH\n/
       )
     for (const flags of ['', ' --to all'])
-      assert.doesNotMatch((await command(`share /music${flags}`)).err, /only its audience/)
+      assert.doesNotMatch((await command(`share /music${flags}`)).err, /can find and download/)
   })
 
   it('share --dry-run lists what would be shared and what not, and shares nothing', async () => {
@@ -125,7 +153,7 @@ describe('commands for shares and wants', () => {
     it(`share ${path} asks first, as the home folder is in it, and says how much it is`, async () => {
       const no = await command(`share ${path}`, { stdin: typed('\n') })
       assert.equal(no.code, 130)
-      assert.ok(no.err.startsWith(`${path} holds your whole home folder: 1 file, 12 B\n`), no.err)
+      assert.ok(no.err.startsWith(`${path} contains your entire home folder (1 file, 12 B)\n`), no.err)
       assert.ok(no.err.includes(`p2pnode share --dry-run ${path}\nshare all of it? [y/N] `), no.err)
       assert.deepEqual(node.offered, [])
       const yes = await command(`share ${path}`, { stdin: typed('y\n') })
@@ -137,7 +165,7 @@ describe('commands for shares and wants', () => {
       assert.equal(code, 2)
       assert.match(
         err,
-        /home folder: 1 file, 12 B; to share all of it add --yes, to see what it is: .*--dry-run/
+        /home folder \(1 file, 12 B\)\. To share it, add --yes\. To list the files, run: .*--dry-run/
       )
       assert.deepEqual(node.offered, [])
       assert.equal((await command(`share ${path} --yes`)).code, 0)
@@ -159,8 +187,9 @@ describe('commands for shares and wants', () => {
 
   it('shares tells who may fetch each', async () => {
     for (const to of ['all', 'lan', [PEER]] as const) Object.assign(await node.share('/music'), { to })
+    node.contacts = [aPeer({ peerId: PEER, nickname: 'ben' })]
     const { out } = await command('shares')
-    assert.match(out, /FOR +PATH\n.* all +\/music\n.* lan +\/music\n.* 1 peer +\/music\n$/)
+    assert.match(out, /FOR +PATH\n.* all +\/music\n.* lan +\/music\n.* ben~zBHj +\/music\n$/)
   })
 
   it('shares tells what is not shared, and how much more there is', async () => {

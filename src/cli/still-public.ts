@@ -1,0 +1,65 @@
+/**
+ * Notes on content that stays available when the user may believe that it does not.
+ */
+import { realOrGiven } from '../adapters/system/home-folder.ts'
+import { type ApiClient, openClient } from '../client/client.ts'
+import { errorReport } from '../client/errors.ts'
+import type { Replicas, Share } from '../node/api/api.ts'
+import { isInside } from '../node/share/share-refusals.ts'
+import type { Context } from './context.ts'
+import { t } from './language/language.ts'
+import { safe } from './render/safe-text.ts'
+
+/** How long an interrupted command waits for the list of shares, ms. */
+const LAST_REQUEST_MS = 2_000
+
+/** Undefined from a node of an earlier version, from a temporary node, and for an account without that right. */
+export async function askIfAvailable<T>(node: ApiClient, route: string): Promise<T | undefined> {
+  try {
+    return await node.ask<T>('GET', route)
+  } catch (error) {
+    if (['not-found', 'forbidden', 'conflict'].includes(errorReport(error).code)) return undefined
+    throw error
+  }
+}
+
+/** Warns about the unencrypted puts that overlap these shares. @returns whether there are any */
+export async function warnOfCopies(
+  { out }: Context,
+  node: ApiClient,
+  shares: readonly Share[]
+): Promise<boolean> {
+  const { replicas = [] } = (await askIfAvailable<Replicas>(node, '/replicas')) ?? {}
+  const puts = replicas.filter(
+    ({ isOwn, isEncrypted, cid, path }) =>
+      isOwn &&
+      isEncrypted !== true &&
+      shares.some(
+        share =>
+          share.cid === cid ||
+          (path !== undefined && (isInside(share.path, path) || isInside(path, share.path)))
+      )
+  )
+  for (const { name, cid } of puts)
+    out.warn(t`the copies of ${safe(name)} are public; to delete them: p2pnode replicas --drop ${cid}`)
+  return puts.length > 0
+}
+
+/** After Ctrl-C: names the shares that contain these paths. It uses its own client, because that of the command is aborted. */
+export async function warnStillShared({ out, dataFolder }: Context, paths: readonly string[]): Promise<void> {
+  try {
+    const node = await openClient(dataFolder, AbortSignal.timeout(LAST_REQUEST_MS))
+    const { shares } = await node.ask<{ shares: Share[] }>('GET', '/shares')
+    const real = await Promise.all(paths.map(realOrGiven))
+    for (const { id, path, to } of shares) {
+      if (!real.some(each => isInside(path, each))) continue
+      out.warn(
+        to === 'all'
+          ? t`${safe(path)} is still shared with everyone; to stop sharing it: p2pnode unshare ${id}`
+          : t`${safe(path)} is still shared; to stop sharing it: p2pnode unshare ${id}`
+      )
+    }
+  } catch (error) {
+    out.warn(t`it may still be shared (${safe(errorReport(error).message)}); see: p2pnode shares`)
+  }
+}
