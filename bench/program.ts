@@ -6,7 +6,6 @@ import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, rm, truncate, writeFile } from 'node:fs/promises'
 import { Agent, get, type IncomingMessage } from 'node:http'
-import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { finished } from 'node:stream/promises'
@@ -22,9 +21,6 @@ import { interleaved, median } from './transfer/peers.ts'
 
 const IDLE_MS = 20_000
 const STREAMS = 200
-const CALLERS = 16
-const BARE_ROUTE = `const app = require('fastify')()
-  app.get('/', () => ({ ok: true })).listen({ host: '127.0.0.1', port: 0 }).then(console.log)`
 
 export async function main(args: string[]): Promise<void> {
   const { values } = parseArgs({
@@ -40,7 +36,6 @@ export async function main(args: string[]): Promise<void> {
   await commands(data, Number(values.runs))
   const api = (await readApiFile(data)) as ApiAccess
   await idle(node, api)
-  await requests(api)
   await streamWhileHashing(node, api, folder)
   if (values.files !== '0') await restart(folder, Number(values.files))
 }
@@ -78,33 +73,6 @@ async function idle(node: ProcessNode, { url, token }: ApiAccess): Promise<void>
     )
   }
   agent.destroy()
-}
-
-async function requests({ url, token }: ApiAccess): Promise<void> {
-  using bare = spawn(process.execPath, ['-e', BARE_ROUTE], { stdio: ['ignore', 'pipe', 'inherit'] })
-  const urls = [
-    `${url}/api/v1/status`,
-    String(await once(bare.stdout, 'data', { signal: AbortSignal.timeout(30_000) })).trim()
-  ]
-  const samples = await interleaved(urls, 7, async each => {
-    const { hostname, port, pathname } = new URL(each)
-    const request = `GET ${pathname} HTTP/1.1\r\nhost: ${hostname}\r\nauthorization: Bearer ${token}\r\n\r\n`
-    let count = 0
-    // Plain sockets: Node's HTTP client is slower than either server.
-    const sockets = Array.from({ length: CALLERS }, () => connect(Number(port), hostname))
-    for (const socket of sockets) {
-      socket.write(request)
-      socket.on('data', answer => {
-        if (answer.includes('200 OK')) count++
-        socket.write(request)
-      })
-    }
-    await sleep(1_000)
-    for (const socket of sockets) socket.destroy()
-    return count
-  })
-  const [ours = 0, least = 0] = samples.values().map(median)
-  console.log(`GET /api/v1/status: ${ours} a second, ${(ours / least).toFixed(2)} of a bare fastify route`)
 }
 
 async function streamWhileHashing(

@@ -3,7 +3,7 @@
  */
 import { dirname, join } from 'node:path'
 import { EXIT } from '../client/exit-codes.ts'
-import { invocation, PROGRAM, shellFolders } from './invocation.ts'
+import { HEAP_FLAG, invocation, PROGRAM, shellFolders } from './invocation.ts'
 import type { World } from './world.ts'
 
 export const UNIT = 'p2pnode.service'
@@ -28,6 +28,7 @@ Description=p2pnode: share, find and fetch files with nobody in the middle
 
 [Service]
 Environment=${quoted(`PATH=${path}`)}
+Environment=NODE_OPTIONS=${HEAP_FLAG}
 ExecStart=/usr/bin/env ${command.join(' ')}
 Restart=on-failure
 RestartSec=10

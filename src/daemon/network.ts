@@ -14,6 +14,7 @@ import { LAN_SERVICE, LanDiscovery } from '../adapters/libp2p/host/lan-discovery
 import { MovedPeers } from '../adapters/libp2p/host/moved-peers.ts'
 import { OwnAddresses } from '../adapters/libp2p/host/own-addresses.ts'
 import { Traffic } from '../adapters/libp2p/host/traffic.ts'
+import { LineMonitor } from '../adapters/libp2p/line/line-monitor.ts'
 import { Protocols } from '../adapters/libp2p/protocols.ts'
 import type { PeerDialer } from '../adapters/libp2p/reach/peer-dialer.ts'
 import { Reach } from '../adapters/libp2p/reach/reach.ts'
@@ -196,6 +197,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
         contacts,
         guard,
         movedPeers,
+        new LineMonitor({ host, onDebug: (err, what) => log.debug({ err }, what) }),
         reach,
         { start: () => links.start(host, protocols), stop: () => links.stop() }
       ],

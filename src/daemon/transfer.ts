@@ -97,7 +97,10 @@ export function createTransfer(
     isBlocked,
     onError: err => log.error({ err }, 'catalog')
   })
-  const reader = new DiskReader(file => hashCache.digests(file))
+  const reader = new DiskReader(
+    file => hashCache.digests(file),
+    digest => hashCache.locate(digest)
+  )
   const holdings = new Holdings(self, reader, () => server.recheck())
   const folders = new JsonFolderStore(inData('folders'))
   const shares = new Shares(
@@ -191,6 +194,7 @@ export function createTransfer(
   const server: FileServer = new FileServer({
     protocols,
     sources: [holdings, downloads],
+    downloads,
     uploads,
     knownSources: (root, asker) =>
       knownSources(root, asker, { self, store: catalog.store, uploads, downloads, own: holdings, contacts }),

@@ -29,6 +29,8 @@ export class BlockTable {
   readonly #inFlight = new Map<number, InFlight>()
   /** Partial sources that have each block, up to 255. Complete ones are the same for every block. */
   #copies: Uint8Array | undefined
+  /** Missing blocks that are on their way to another downloader. */
+  readonly #taken = new Set<number>()
   #missing: number
   #done = 0
   /** No block before this one is missing. */
@@ -59,16 +61,31 @@ export class BlockTable {
     return this.#inFlight
   }
 
-  /** Blocks that are here and wait to be checked. */
-  get held(): number {
-    return this.#inFlight.values().reduce((count, { held }) => count + Number(held), 0)
-  }
-
   /** Partial sources have all that is missing, together. */
   get isCovered(): boolean {
     for (let at = this.#status.indexOf(MISSING); at >= 0; at = this.#status.indexOf(MISSING, at + 1))
       if (!this.#copies?.[at]) return false
     return true
+  }
+
+  /** Some partial source has a missing block. */
+  get isOffered(): boolean {
+    return this.#copies?.some((copies, block) => copies > 0 && this.#status[block] === MISSING) === true
+  }
+
+  /** Partial sources that have a block, or are about to. */
+  copiesOf(block: number): number {
+    return this.#copies?.[block] || Number(this.#taken.has(block))
+  }
+
+  markTaken(block: number): void {
+    if (!this.isDone(block)) this.#taken.add(block)
+  }
+
+  /** Counts a block that a partial source has obtained (`by` 1), or turns out not to have (-1). */
+  countCopy(block: number, by: 1 | -1): void {
+    this.#copies ??= new Uint8Array(this.size)
+    this.#copies[block] = Math.min(255, Math.max(0, (this.#copies[block] as number) + by))
   }
 
   isDone(block: number): boolean {
@@ -121,6 +138,7 @@ export class BlockTable {
     this.#inFlight.delete(block)
     if (this.#status[block] === MISSING) this.#missing--
     this.#status[block] = DONE
+    this.#taken.delete(block)
     this.#done++
     return entry === undefined ? [] : [...entry.askers.keys()]
   }
@@ -128,12 +146,7 @@ export class BlockTable {
   /** Counts a partial source in (`by` 1) or out (-1). Complete sources need not be counted. */
   countCopies(have: Have, by: 1 | -1): void {
     if (have === 'all') return
-    this.#copies ??= new Uint8Array(this.size)
-    const copies = this.#copies
-    for (let i = 0; i < this.size; i++) {
-      if (!have.has(i)) continue
-      copies[i] = Math.min(255, Math.max(0, (copies[i] as number) + by))
-    }
+    for (let i = 0; i < this.size; i++) if (have.has(i)) this.countCopy(i, by)
   }
 
   /**
@@ -160,7 +173,7 @@ export class BlockTable {
       }
       at = found + 1
       if (have !== 'all' && !have.has(found)) continue
-      const copies = this.#copies?.[found] ?? 0
+      const copies = this.copiesOf(found)
       if (copies < bestCopies) {
         best = found
         bestCopies = copies

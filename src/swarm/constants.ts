@@ -4,6 +4,8 @@
 
 /** Blocks asked of one source and not yet received: two streams of MAX_STREAM_BYTES each. */
 export const MAX_SOURCE_WINDOW = 4
+/** The same for smaller pieces: the requests of one stream. */
+export const MAX_SMALL_WINDOW = 16
 /** Blocks asked of a source whose rate is unknown: one on the way, one waiting behind it. */
 export const START_WINDOW = 2
 /**
@@ -35,6 +37,13 @@ export const MAX_REFUSALS = 2
 export const BUSY_RETRY_PER_PLACE_MS = 500
 export const BUSY_RETRY_MS = 5_000
 export const MAX_BUSY_RETRY_MS = 15_000
+
+/** Pause before a source that refused with `taken` is asked again for a block that others have, ms. */
+export const TAKEN_RETRY_MS = 500
+/** A new source is treated as part of a crowd for this long, while other downloaders are still being found, ms. */
+export const CROWD_FORMING_MS = 2_000
+/** Blocks whose first receiver an uploader remembers. */
+export const MAX_FIRST_COPIES = 16_384
 
 /** Blocks before a reader that another source is asked for, too, when the one that was asked is slow. */
 export const URGENT_BLOCKS = 2

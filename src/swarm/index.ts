@@ -1,6 +1,7 @@
 /** Transfers: what a download asks from whom, and whom an upload serves. */
 export type { Have } from './block-table.ts'
 export { SourceError } from './errors.ts'
+export { FirstCopies } from './first-copies.ts'
 export type { BlockSource, ServedFile } from './ports.ts'
 export { RateMeter } from './rate-meter.ts'
 export { type SourceView, Swarm, type SwarmOptions } from './swarm.ts'

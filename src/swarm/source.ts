@@ -8,6 +8,7 @@ import {
   DEFAULT_ROUND_TRIP_MS,
   END_GAME_PATIENCE_MS,
   MAX_SILENCE_MS,
+  MAX_SMALL_WINDOW,
   MAX_SOURCE_WINDOW,
   MIN_SILENCE_MS,
   QUEUE_MS,
@@ -19,6 +20,9 @@ import { RateMeter } from './rate-meter.ts'
 export interface Source {
   peer: PeerKey
   have: Have
+  /** Typical size of what it is asked for. */
+  blockBytes: number
+  addedAt: number
   /** Blocks asked and not received, in the order asked. */
   asked: Set<number>
   meter: RateMeter
@@ -28,21 +32,31 @@ export interface Source {
   busyUntil: number
   /** Our place in its queue, when it was busy last and said so. */
   position: number | undefined
+  /** Until then it is asked only for blocks that nobody else has. */
+  takenUntil: number
   refusals: number
   /** Where its next search for a block begins. */
   cursor: number
 }
 
-export function newSource(peer: PeerKey, have: Have, cursor: number, now: number): Source {
+export function newSource(
+  peer: PeerKey,
+  have: Have,
+  { cursor, blockBytes }: Pick<Source, 'cursor' | 'blockBytes'>,
+  now: number
+): Source {
   return {
     peer,
     have,
+    blockBytes,
+    addedAt: now,
     asked: new Set(),
     meter: new RateMeter(now),
     roundTripMs: DEFAULT_ROUND_TRIP_MS,
     heardAt: now,
     busyUntil: 0,
     position: undefined,
+    takenUntil: 0,
     refusals: 0,
     cursor
   }
@@ -60,17 +74,18 @@ export function patienceMs({ meter, roundTripMs }: Source, now: number): number 
 }
 
 /** Blocks that it should be asked for at once: for one round trip and QUEUE_MS at its rate, and one more to arrive meanwhile. */
-export function windowOf({ meter, roundTripMs }: Source, now: number): number {
+export function windowOf({ meter, roundTripMs, blockBytes }: Source, now: number): number {
   const rate = meter.rate(now)
   if (rate === 0) return START_WINDOW
-  const blocks = (rate * (roundTripMs + QUEUE_MS)) / 1000 / BLOCK_BYTES
-  return Math.min(MAX_SOURCE_WINDOW, blocks < 0.1 ? 1 : 1 + Math.ceil(blocks))
+  const blocks = (rate * (roundTripMs + QUEUE_MS)) / 1000 / blockBytes
+  const most = Math.min(MAX_SMALL_WINDOW, Math.floor((MAX_SOURCE_WINDOW * BLOCK_BYTES) / blockBytes))
+  return Math.min(most, blocks < 0.1 ? 1 : 1 + Math.ceil(blocks))
 }
 
 /** Time until it has sent `blocks` more, ms; for an unknown one, what a middling line takes. */
-export function etaMs({ meter, roundTripMs }: Source, blocks: number, now: number): number {
+export function etaMs({ meter, roundTripMs, blockBytes }: Source, blocks: number, now: number): number {
   const rate = meter.rate(now)
-  return rate === 0 ? END_GAME_PATIENCE_MS / 4 : roundTripMs + ((blocks * BLOCK_BYTES) / rate) * 1000
+  return rate === 0 ? END_GAME_PATIENCE_MS / 4 : roundTripMs + ((blocks * blockBytes) / rate) * 1000
 }
 
 /** Time until a block comes that it was asked for at `askedAt`, ms. */

@@ -6,11 +6,14 @@
 import { Bitset } from '../base/bitset.ts'
 import { Counters } from '../base/counters.ts'
 import type { PeerKey, Random } from '../base/ports.ts'
-import type { FileRefusal } from '../wire/file-message.ts'
+import { setMostRecent } from '../base/set-most-recent.ts'
+import type { FileRefusal, PieceRun } from '../wire/file-message.ts'
+import { BLOCK_BYTES } from '../wire/limits.ts'
 import { BlockTable, type Have } from './block-table.ts'
 import {
   BUSY_RETRY_MS,
   BUSY_RETRY_PER_PLACE_MS,
+  CROWD_FORMING_MS,
   MAX_ASKERS,
   MAX_BUSY_RETRY_MS,
   MAX_IN_FLIGHT_BLOCKS,
@@ -19,9 +22,9 @@ import {
   MIN_SILENCE_MS,
   OWN_SILENCE_MS,
   READ_AHEAD_BLOCKS,
+  TAKEN_RETRY_MS,
   URGENT_BLOCKS
 } from './constants.ts'
-import { SoloSource } from './solo-source.ts'
 import { askedEtaMs, etaMs, hasBlock, newSource, patienceMs, type Source, windowOf } from './source.ts'
 
 export type SwarmAction =
@@ -45,17 +48,21 @@ export interface SwarmOptions {
   done?: Bitset
   /** In the order of the file instead of rarest first. */
   sequential?: boolean
+  /** The blocks are groups of a folder's small files, of about this size. A source may lack any number of them. */
+  groupBytes?: number
 }
 
 export class Swarm {
   readonly #table: BlockTable
   readonly #sequential: boolean
+  readonly #groupBytes: number | undefined
   readonly #random: Random
   readonly #sources = new Map<PeerKey, Source>()
   /** Where somebody reads the file while it comes. */
   readonly #readers = new Map<symbol, number>()
+  /** The block that each former source was sending. It can resume there. */
+  readonly #interrupted = new Map<PeerKey, number>()
   readonly #actions: SwarmAction[] = []
-  readonly #solo = new SoloSource()
   #tickedAt: number | undefined
   /** Why sources went, and what was thrown away. */
   readonly drops = new Counters()
@@ -63,6 +70,7 @@ export class Swarm {
   constructor(options: SwarmOptions, random: Random) {
     this.#table = new BlockTable(options.blocks, options.done)
     this.#sequential = options.sequential ?? false
+    this.#groupBytes = options.groupBytes
     this.#random = random
   }
 
@@ -75,6 +83,27 @@ export class Swarm {
     return this.#sources.values().some(({ have }) => have === 'all') || this.#table.isCovered
   }
 
+  /** Something is on its way, or some source has a missing block. */
+  get canProgress(): boolean {
+    const isAny = this.#table.missing === 0 || this.#table.inFlight.size > 0
+    return isAny || this.#sources.values().some(({ have }) => have === 'all') || this.#table.isOffered
+  }
+
+  /** A source has refused what it claimed to have, and nothing else can be requested. */
+  get isRefused(): boolean {
+    return this.#sources.values().some(({ refusals }) => refusals > 0) && !this.canProgress
+  }
+
+  /** Whether a complete source should be spared blocks that it has sent to other downloaders. */
+  isInCrowd(peer: PeerKey, now: number): boolean {
+    const source = this.#sources.get(peer)
+    if (source?.have !== 'all' || this.#sequential || this.#readers.size > 0 || this.#table.size === 1)
+      return false
+    return (
+      now - source.addedAt < CROWD_FORMING_MS || this.#sources.values().some(({ have }) => have !== 'all')
+    )
+  }
+
   has(block: number): boolean {
     return this.#table.isDone(block)
   }
@@ -83,8 +112,13 @@ export class Swarm {
   addSource(peer: PeerKey, have: Have, now: number): boolean {
     if (this.#sources.has(peer) || this.#sources.size >= MAX_SOURCES) return false
     this.#table.countCopies(have, 1)
-    const cursor = this.#sequential ? 0 : Math.floor(this.#random.next() * this.#table.size)
-    this.#sources.set(peer, newSource(peer, have, cursor, now))
+    const cursor = this.#sequential
+      ? 0
+      : (this.#interrupted.get(peer) ?? Math.floor(this.#random.next() * this.#table.size))
+    this.#sources.set(
+      peer,
+      newSource(peer, have, { cursor, blockBytes: this.#groupBytes ?? BLOCK_BYTES }, now)
+    )
     return true
   }
 
@@ -95,6 +129,8 @@ export class Swarm {
     this.#sources.delete(peer)
     this.#table.countCopies(source.have, -1)
     for (const block of source.asked) this.#table.release(block, peer)
+    const [first] = source.asked
+    if (first !== undefined) setMostRecent(this.#interrupted, peer, first, MAX_SOURCES)
   }
 
   /** A partial source told what it has now. */
@@ -104,6 +140,18 @@ export class Swarm {
     this.#table.countCopies(source.have, -1)
     source.have = have
     this.#table.countCopies(have, 1)
+  }
+
+  /** A partial source has obtained more. */
+  onPieces(peer: PeerKey, runs: readonly PieceRun[]): void {
+    const have = this.#sources.get(peer)?.have
+    if (have === undefined || have === 'all') return
+    for (const { first, count } of runs)
+      for (let block = first; block < first + count; block++) {
+        if (!have.has(block)) this.#table.countCopy(block, 1)
+        have.add(block)
+      }
+    if (have.count === have.size) this.onHave(peer, 'all')
   }
 
   /** Somebody reads from `block` on, until `endReading`: what lies there is fetched before all else. */
@@ -148,7 +196,6 @@ export class Swarm {
       this.#sources.get(other)?.asked.delete(block)
       this.#actions.push({ kind: 'cancel', peer: other, blocks: [block] })
     }
-    this.#solo.onBlock(this.#table.held, this.#sources, now)
     return true
   }
 
@@ -185,9 +232,15 @@ export class Swarm {
       source.position = position
       return
     }
+    if (reason === 'taken') {
+      this.#onTaken(source, blocks, now)
+      return
+    }
     this.#forget(source, blocks)
+    source.refusals++
+    if (this.#groupBytes !== undefined) return
     // Of a single block nothing else is left to ask for.
-    const isOver = ++source.refusals >= MAX_REFUSALS || this.#table.size === 1
+    const isOver = source.refusals >= MAX_REFUSALS || this.#table.size === 1
     if (isOver || reason !== 'not-found') this.#drop(peer, reason)
   }
 
@@ -217,6 +270,13 @@ export class Swarm {
     }))
   }
 
+  #onTaken(source: Source, blocks: number[], now: number): void {
+    for (const block of blocks) {
+      if (this.#table.copiesOf(block) > 0) source.takenUntil = now + TAKEN_RETRY_MS
+      this.#table.markTaken(block)
+    }
+  }
+
   #forgiveOwnSilence(now: number): void {
     const gap = this.#tickedAt === undefined ? 0 : now - this.#tickedAt
     this.#tickedAt = now
@@ -228,12 +288,10 @@ export class Swarm {
   /** One block for each source in turn, so that a cap on all of them does not starve the last. */
   #request(now: number, mayAsk: number): void {
     const requests = new Map<PeerKey, number[]>()
-    let room = MAX_IN_FLIGHT_BLOCKS - this.#table.inFlight.size
+    let room =
+      (MAX_IN_FLIGHT_BLOCKS * BLOCK_BYTES) / (this.#groupBytes ?? BLOCK_BYTES) - this.#table.inFlight.size
     let left = mayAsk
-    const ready = [...this.#sources.values()].filter(source => source.busyUntil <= now)
-    const soloPeer = this.#solo.peer(now)
-    const solo = ready.find(({ peer }) => peer === soloPeer)
-    const eager = new Set(solo === undefined ? ready : [solo])
+    const eager = new Set(this.#sources.values().filter(source => source.busyUntil <= now))
     while (eager.size > 0 && left > 0) {
       for (const source of eager) {
         const block =
@@ -265,6 +323,12 @@ export class Swarm {
   }
 
   #pick(source: Source, mayBegin: boolean, now: number): number | undefined {
+    const block = this.#pickBest(source, mayBegin, now)
+    const isSpared = block !== undefined && source.takenUntil > now && this.#table.copiesOf(block) > 0
+    return isSpared ? undefined : block
+  }
+
+  #pickBest(source: Source, mayBegin: boolean, now: number): number | undefined {
     const late = this.#pickLate(source, now, block => this.#isRead(block, URGENT_BLOCKS))
     if (late !== undefined) return late
     if (this.#table.missing === 0) return this.#pickLate(source, now, () => true)
@@ -337,9 +401,10 @@ export class Swarm {
       source.have = Bitset.full(this.#table.size)
       this.#table.countCopies(source.have, 1)
     }
-    this.#table.countCopies(source.have, -1)
-    for (const block of blocks) source.have.delete(block)
-    this.#table.countCopies(source.have, 1)
+    for (const block of blocks) {
+      if (source.have.has(block)) this.#table.countCopy(block, -1)
+      source.have.delete(block)
+    }
   }
 
   #drop(peer: PeerKey, reason: string): void {

@@ -7,7 +7,7 @@ import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { promisify } from 'node:util'
 import { delayLink } from './delay.ts'
-import { Lan, type LanHost, whyNoNamespaces } from './namespaces.ts'
+import { Lan, type LanHost, limitLink, whyNoNamespaces } from './namespaces.ts'
 
 const run = promisify(execFile)
 
@@ -129,6 +129,11 @@ export class Internet implements AsyncDisposable {
          }
        }`
     )
+  }
+
+  /** Limits the uplink of a home, at its router. */
+  async limit(home: number, kbit: number, queueMs = 300): Promise<void> {
+    await limitLink(this.#hubOf(home), 'wan', kbit, queueMs)
   }
 
   /** From now on each round trip over the line of a home takes so much longer. Once for each home. */

@@ -54,6 +54,20 @@ function end(pid: number): void {
   }
 }
 
+/** Limits what leaves through an interface, with a token bucket. Needs `tc` (Debian: iproute2). */
+export async function limitLink(
+  namespace: string,
+  link: string,
+  kbit: number,
+  queueMs: number
+): Promise<void> {
+  // Segmentation offload would let packets through that are larger than the burst.
+  const [segments, burst] = kbit < 2_000 ? ['1', '3000'] : ['6', '32000']
+  await run('ip', ['-n', namespace, 'link', 'set', link, 'gso_max_segs', segments])
+  const bucket = ['tbf', 'rate', `${kbit}kbit`, 'burst', burst, 'latency', `${queueMs}ms`]
+  await run('tc', ['-n', namespace, 'qdisc', 'replace', 'dev', link, 'root', ...bucket])
+}
+
 /** One machine of a LAN. */
 export interface LanHost {
   /** Name of its namespace; `ip netns exec NAME …` runs there. */
@@ -111,6 +125,11 @@ export class Lan implements AsyncDisposable {
   /** Pulls or plugs the cable of one host. */
   async cable(host: number, state: 'up' | 'down'): Promise<void> {
     await run('ip', ['-n', this.hub, 'link', 'set', `port${host}`, state])
+  }
+
+  /** Limits what one host sends. */
+  async limit(host: number, kbit: number, queueMs = 50): Promise<void> {
+    await limitLink(this.hosts[host]?.namespace as string, 'eth0', kbit, queueMs)
   }
 
   /** Runs `ip` on one host; its interface to the LAN is `eth0`. */

@@ -5,8 +5,6 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 
 export const BIN = fileURLToPath(new URL('../../bin/p2pnode', import.meta.url))
-/** What bin/p2pnode sets by restarting itself, which it cannot do while it has a channel to this process. */
-export const HEAP_FLAG = '--max-semi-space-size=8'
 
 /** From a signal to the end; beyond it the run is killed. A node promises 5 s. */
 const END_TIMEOUT_MS = 30_000
@@ -39,7 +37,7 @@ export class ProgramRun implements AsyncDisposable {
   #news = Promise.withResolvers<void>()
 
   constructor(args: readonly string[], { prefix = [], env = {}, cwd }: RunOptions = {}) {
-    const [command, ...rest] = [...prefix, process.execPath, HEAP_FLAG, BIN, ...args] as [string, ...string[]]
+    const [command, ...rest] = [...prefix, process.execPath, BIN, ...args] as [string, ...string[]]
     const child = spawn(command, rest, {
       // bin/p2pnode ends when the channel breaks: a node goes on without its reader, and must not without this process.
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],

@@ -1,5 +1,5 @@
 /**
- * Messages of `/p2pnode/file/1.0.0`. Requests carry an id chosen by the client; answers repeat it.
+ * Messages of `/p2pnode/file/1.0.0` and `/p2pnode/have/1.0.0`. Requests carry an id chosen by the client; answers repeat it.
  */
 import { WireError } from './errors.ts'
 import {
@@ -23,11 +23,13 @@ import {
   MAX_CONTROL_FRAME_BYTES,
   MAX_DIRECTORY_NODE_BYTES,
   MAX_FILE_BLOCKS,
+  MAX_PIECE_RUNS,
   MAX_SOURCE_ADDRESSES,
-  MAX_SOURCES
+  MAX_SOURCES,
+  MAX_UNPACKED_BYTES
 } from './limits.ts'
 
-export type FileRefusal = 'not-found' | 'busy' | 'not-allowed' | 'changed' | 'bad-request'
+export type FileRefusal = 'not-found' | 'busy' | 'not-allowed' | 'changed' | 'bad-request' | 'taken'
 
 /** What a file has beside its content, as its source tells it. */
 export interface FileTraits {
@@ -45,15 +47,37 @@ export interface KnownSource {
   addresses: string[]
 }
 
+/** What a client accepts besides plain blocks. */
+export interface BlockTerms {
+  /** `packed` answers, for the rest of the stream. */
+  zstd?: boolean | undefined
+  /** The refusal `taken`, because it also downloads from other downloaders. */
+  crowd?: boolean | undefined
+}
+
+/** Consecutive pieces. */
+export interface PieceRun {
+  first: number
+  count: number
+}
+
 export type FileRequest =
   /** Inner nodes of `root` from the root down, breadth first. Answer: `node` for each, then `end`. */
   | { type: 'get-manifest'; id: number; root: string }
   /** Which blocks are there, from block `first` (a multiple of HAVE_WINDOW_BLOCKS). Answer: `have`. */
   | { type: 'get-have'; id: number; root: string; first: number }
-  /** Blocks of `root` by index, each at most once. Answer: `block` or `refused` for each, in the order asked. */
-  | { type: 'get-blocks'; id: number; root: string; blocks: number[] }
+  /** Blocks of `root` by index, each at most once. Answer: `block` or `refused` for each, in the order asked. `skip`: bytes that the client has of the first. */
+  | ({
+      type: 'get-blocks'
+      id: number
+      root: string
+      blocks: number[]
+      skip?: number | undefined
+    } & BlockTerms)
   /** Files of one block. Answer: `block` or `refused` for each, in the order asked, with its place in `roots` for `block`. */
-  | { type: 'get-leaves'; id: number; roots: string[] }
+  | ({ type: 'get-leaves'; id: number; roots: string[] } & BlockTerms)
+  /** On a stream of its own. Answer: `pieces` whenever the server has more, or `end` when it has everything. */
+  | { type: 'watch'; id: number; root: string }
   /** Peers that hold or fetch `root`. Answer: `sources`. */
   | { type: 'get-sources'; id: number; root: string }
   /** What has not begun of request `id` need not come. No answer of its own. */
@@ -68,14 +92,19 @@ export type FileAnswer =
       restricted?: boolean | undefined
       private?: boolean | undefined
     }
-  /** `length` raw bytes of leaf `block` follow the frame. `restricted`: as above. */
+  /** Leaf `block` has `length` bytes; all but the first `skip` follow the frame. `restricted`: as above. */
   | ({
       type: 'block'
       id: number
       block: number
       length: number
+      skip?: number | undefined
       restricted?: boolean | undefined
     } & FileTraits)
+  /** `length` bytes follow the frame. They decompress to `unpacked` bytes of whole answers, the first of them to `id`. */
+  | { type: 'packed'; id: number; length: number; unpacked: number }
+  /** Pieces that the server has obtained, of `total`. */
+  | { type: 'pieces'; id: number; total: number; runs: PieceRun[] }
   /** Bit i of `bits` is block `first + i`. `total`: size of the file in bytes. */
   | { type: 'have'; id: number; first: number; bits: Uint8Array; total: number }
   | { type: 'sources'; id: number; sources: KnownSource[] }
@@ -91,12 +120,20 @@ const RULES: FrameRules<pb.FileMessage> = {
   lists: {
     getBlocks: { blocks: MAX_BLOCKS_PER_REQUEST },
     getLeaves: { roots: MAX_BLOCKS_PER_REQUEST },
+    pieces: { runs: MAX_PIECE_RUNS },
     sources: { sources: MAX_SOURCES, sources$: { addresses: MAX_SOURCE_ADDRESSES } }
   }
 }
 
 /** Numbers on the wire: place in the list, from 1. */
-const REFUSALS: readonly FileRefusal[] = ['not-found', 'busy', 'not-allowed', 'changed', 'bad-request']
+const REFUSALS: readonly FileRefusal[] = [
+  'not-found',
+  'busy',
+  'not-allowed',
+  'changed',
+  'bad-request',
+  'taken'
+]
 
 /** Bytes in which MAX_FILE_BLOCKS blocks fit. */
 const MAX_FILE_BYTES = MAX_FILE_BLOCKS * BLOCK_BYTES
@@ -121,9 +158,29 @@ function toWire(message: FileMessage): Partial<pb.FileMessage> {
     case 'get-have':
       return { getHave: { id, root: cidToBytes(message.root, 'root'), first: windowStart(message.first) } }
     case 'get-blocks':
-      return { getBlocks: { id, root: cidToBytes(message.root, 'root'), blocks: blockList(message.blocks) } }
+      return {
+        getBlocks: {
+          id,
+          root: cidToBytes(message.root, 'root'),
+          blocks: blockList(message.blocks),
+          ...terms(message),
+          ...skipped(message, BLOCK_BYTES)
+        }
+      }
     case 'get-leaves':
-      return { getLeaves: { id, roots: rootList(message.roots).map(root => cidToBytes(root, 'roots')) } }
+      return {
+        getLeaves: {
+          id,
+          roots: rootList(message.roots).map(root => cidToBytes(root, 'roots')),
+          ...terms(message)
+        }
+      }
+    case 'watch':
+      return { watch: { id, root: cidToBytes(message.root, 'root') } }
+    case 'packed':
+      return { packed: { id, ...packedFields(message) } }
+    case 'pieces':
+      return { pieces: { id, ...piecesFields(message) } }
     case 'get-sources':
       return { getSources: { id, root: cidToBytes(message.root, 'root') } }
     case 'cancel':
@@ -136,6 +193,7 @@ function toWire(message: FileMessage): Partial<pb.FileMessage> {
           id,
           block: blockIndex(message.block),
           length: blockLength(message.length),
+          ...skipped(message, message.length),
           ...audience(message),
           ...traits(message)
         }
@@ -155,7 +213,7 @@ function toWire(message: FileMessage): Partial<pb.FileMessage> {
 }
 
 function requestFromWire(wire: pb.FileMessage): FileRequest | undefined {
-  const { getManifest, getHave, getBlocks, getLeaves, getSources, cancel } = wire
+  const { getManifest, getHave, getBlocks, getLeaves, getSources, watch, cancel } = wire
   if (getManifest != null) {
     return { type: 'get-manifest', id: getManifest.id, root: cidFromBytes(getManifest.root, 'root') }
   }
@@ -165,12 +223,21 @@ function requestFromWire(wire: pb.FileMessage): FileRequest | undefined {
   }
   if (getBlocks != null) {
     const blocks = blockList(getBlocks.blocks)
-    return { type: 'get-blocks', id: getBlocks.id, root: cidFromBytes(getBlocks.root, 'root'), blocks }
+    const root = cidFromBytes(getBlocks.root, 'root')
+    return {
+      type: 'get-blocks',
+      id: getBlocks.id,
+      root,
+      blocks,
+      ...terms(getBlocks),
+      ...skipped(getBlocks, BLOCK_BYTES)
+    }
   }
   if (getLeaves != null) {
     const roots = rootList(getLeaves.roots).map(root => cidFromBytes(root, 'roots'))
-    return { type: 'get-leaves', id: getLeaves.id, roots }
+    return { type: 'get-leaves', id: getLeaves.id, roots, ...terms(getLeaves) }
   }
+  if (watch != null) return { type: 'watch', id: watch.id, root: cidFromBytes(watch.root, 'root') }
   if (getSources != null) {
     return { type: 'get-sources', id: getSources.id, root: cidFromBytes(getSources.root, 'root') }
   }
@@ -178,7 +245,9 @@ function requestFromWire(wire: pb.FileMessage): FileRequest | undefined {
 }
 
 function answerFromWire(wire: pb.FileMessage): FileAnswer | undefined {
-  const { node, block, have, sources, end, refused } = wire
+  const { node, block, packed, pieces, have, sources, end, refused } = wire
+  if (packed != null) return { type: 'packed', id: packed.id, ...packedFields(packed) }
+  if (pieces != null) return { type: 'pieces', id: pieces.id, ...piecesFields(pieces) }
   if (node != null)
     return { type: 'node', id: node.id, length: nodeLength(node.length), ...audience(node), ...traits(node) }
   if (block != null) {
@@ -187,6 +256,7 @@ function answerFromWire(wire: pb.FileMessage): FileAnswer | undefined {
       id: block.id,
       block: blockIndex(block.block),
       length: blockLength(block.length),
+      ...skipped(block, block.length),
       ...audience(block),
       ...traits(block)
     }
@@ -241,6 +311,29 @@ function haveFields(have: { first: number; bits: Uint8Array; total: number }) {
     bits: new Uint8Array(have.bits),
     total: whole(have.total, 'total', 0, MAX_FILE_BYTES)
   }
+}
+
+function terms({ zstd, crowd }: BlockTerms): BlockTerms {
+  return { ...(zstd === true && { zstd }), ...(crowd === true && { crowd }) }
+}
+
+function skipped({ skip }: { skip?: number | undefined }, length: number): { skip?: number } {
+  return skip ? { skip: whole(skip, 'skip', 0, length) } : {}
+}
+
+function packedFields(packed: { length: number; unpacked: number }): { length: number; unpacked: number } {
+  const unpacked = whole(packed.unpacked, 'unpacked', 1, MAX_UNPACKED_BYTES)
+  return { length: whole(packed.length, 'length', 1, unpacked), unpacked }
+}
+
+function piecesFields(pieces: { total: number; runs: PieceRun[] }): { total: number; runs: PieceRun[] } {
+  const total = whole(pieces.total, 'total', 0, MAX_FILE_BLOCKS)
+  checkCount(pieces.runs, 'runs', MAX_PIECE_RUNS)
+  const runs = pieces.runs.map(({ first, count }) => ({
+    first: whole(first, 'first', 0, total - 1),
+    count: whole(count, 'count', 1, total - first)
+  }))
+  return { total, runs }
 }
 
 function audience({ restricted }: { restricted?: boolean | undefined }): { restricted?: true } {

@@ -91,6 +91,12 @@ export const MAX_REQUESTS_PER_STREAM = 16
 export const MAX_STREAM_BYTES = 2 * BLOCK_BYTES
 /** Blocks named in one request. */
 export const MAX_BLOCKS_PER_REQUEST = 64
+/** Answers in one `packed` message, uncompressed: one block, or 64 small files, with their headers. */
+export const MAX_UNPACKED_BYTES = BLOCK_BYTES + 16 * 1024
+/** Runs in one `pieces` message. */
+export const MAX_PIECE_RUNS = 1_024
+/** Small files of a folder are grouped into pieces of up to this size. */
+export const GROUP_BYTES = 256 * 1024
 /** Sources named in one answer. */
 export const MAX_SOURCES = 20
 /** Addresses of one source: 20 sources with as many of the longest fit into a frame. */

@@ -6,7 +6,6 @@ import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { newToken, startApi, writeApiFile } from '../../src/adapters/http/index.ts'
 import { eventually } from '../../src/testnet/eventually.ts'
-import { HEAP_FLAG } from '../../src/testnet/program-run.ts'
 import { PEER } from '../support/api-samples.ts'
 import { FakeNode } from '../support/fake-node.ts'
 
@@ -94,38 +93,6 @@ describe('bin/p2pnode', () => {
     const link = join(folder, 'link')
     await symlink(BIN, link)
     assert.equal((await run([link, 'peers'])).code, 7)
-  })
-
-  describe('and the heap limit', () => {
-    let spy: string
-
-    before(async () => {
-      spy = join(folder, 'spy.cjs')
-      await writeFile(spy, "process.on('exit', () => console.error(JSON.stringify(process.execArgv)))")
-    })
-
-    /** The flags of the Node that ran the command. */
-    const flagsOf = async (args: string[], options = ''): Promise<string[]> => {
-      const { code, err } = await run([...args, '--help'], { NODE_OPTIONS: `--require ${spy} ${options}` })
-      assert.equal(code, 0, err)
-      return JSON.parse(err)
-    }
-
-    for (const word of ['start', 'get', 'send', '--no-lan'])
-      it(`sets it for ${word}`, async () => assert.ok((await flagsOf([BIN, word])).includes(HEAP_FLAG)))
-
-    it('does not restart for a short command', async () => {
-      assert.deepEqual(await flagsOf([BIN, 'status']), [])
-    })
-
-    it('keeps the flags that the user gave to Node', async () => {
-      assert.deepEqual(await flagsOf([BIN, 'start'], '--max-semi-space-size=32'), [])
-      assert.deepEqual(await flagsOf(['--expose-gc', BIN, 'start']), ['--expose-gc'])
-    })
-
-    it('keeps a file that the shell has opened for it', async () => {
-      assert.deepEqual(await flagsOf([BIN, 'start', '--api-key', '/dev/fd/11']), [])
-    })
   })
 
   describe('whose Node is too old, with the packaged one for another libc', () => {

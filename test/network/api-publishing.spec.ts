@@ -169,7 +169,7 @@ describe('publishing through the API', () => {
     restore.adopt(process.env.HOME, HOME => void Object.assign(process.env, { HOME }))
     process.env.HOME = path
     for (const route of ['shares', 'replicas', '/upload_file'])
-      assert.match((await api.call('POST', route, { path })).text, /whole home folder/)
+      assert.match((await api.call('POST', route, { path })).text, /entire home folder/)
     assert.deepEqual(ana.node.shares(), [])
     assert.equal((await api.call('POST', 'shares', { path, yes: true })).status, 201)
   })

@@ -51,7 +51,7 @@ describe('audits of copies', () => {
     assert.equal((await ana.replica(cid))?.state, 'lost')
     const { code, err } = await ana.cli('leave')
     assert.equal(code, 9)
-    assert.match(err, /box: this node no longer has it/)
+    assert.match(err, /box: this node no longer shares it/)
     assert.equal(ben.held('.txt').length, 2)
     await ben.kill()
     await ana.share(net.path('box'))

@@ -72,7 +72,7 @@ describe('what is sent with a code', function () {
 
   it('comes from others after all when it is asked for by its cid', async () => {
     await using nodes = await SendNodes.create()
-    const content = Buffer.alloc(6 * 1024 * 1024, 'x')
+    const content = randomBytes(6 * 1024 * 1024)
     const ann = await nodes.start('ann', [], { rates: { upload: 1024 * 1024 } })
     const bob = await nodes.start('bob', [ann])
     const sent = await send(ann, [await nodes.write('film', content)])

@@ -1,7 +1,6 @@
 /**
  * How the routes answer what does not fit one object: streams while the client listens, and collections of them.
  */
-import { setImmediate } from 'node:timers/promises'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Download, GetEvent, Hit, NumberedEvent, SearchEvent } from '../../node/api/api.ts'
 import { confirmedFirst } from '../../node/search/hit-order.ts'
@@ -126,20 +125,4 @@ export async function* asEntryEvents(entries: AsyncIterable<Entry>): AsyncGenera
 
 export async function* each<T>(items: Iterable<T>): AsyncGenerator<T> {
   yield* items
-}
-
-/** A handler that computes and serialises its answer once for all requests that arrive in one turn of the event loop. */
-export function sharedAnswer(
-  compute: () => object
-): (request: unknown, reply: FastifyReply) => Promise<never> {
-  let next: Promise<string> | undefined
-  return (_request, reply) => {
-    next ??= setImmediate().then(() => {
-      next = undefined
-      return JSON.stringify(compute())
-    })
-    reply.type('application/json; charset=utf-8')
-    // Fastify sends a text as it is, whatever the schema of the route says.
-    return next as Promise<never>
-  }
 }

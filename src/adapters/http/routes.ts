@@ -68,7 +68,6 @@ import {
   asNumbered,
   collectSearch,
   each,
-  sharedAnswer,
   startDownload,
   wantsEvents
 } from './answers.ts'
@@ -127,12 +126,11 @@ export function addRoutes(
   app: Api,
   node: NodeApi,
   answers: Answers,
-  { contentPath, nodeFor, roleOf }: Callers
+  { contentPath, nodeFor }: Callers
 ): void {
   // The node
-  const status = sharedAnswer(() => node.status())
-  app.get('/status', { schema: gives('a summary of the node', statusSchema) }, (request, reply) =>
-    roleOf(request) === 'admin' ? status(request, reply) : nodeFor(request).status()
+  app.get('/status', { schema: gives('a summary of the node', statusSchema) }, request =>
+    nodeFor(request).status()
   )
   app.get('/stats', { schema: gives('counters of what was sent and dropped', statsSchema) }, () =>
     node.stats()

@@ -120,6 +120,16 @@ export class FrameStream {
     return into === undefined ? parts : [into]
   }
 
+  /** Makes `bytes` the next to be read. @returns whether any of them are still unread */
+  unread(bytes: Uint8Array): () => boolean {
+    const [first] = this.#chunks
+    if (first !== undefined) this.#chunks[0] = first.subarray(this.#offset)
+    this.#offset = 0
+    this.#chunks.unshift(bytes)
+    this.#unread += bytes.byteLength
+    return () => this.#chunks[0] === bytes
+  }
+
   /** Sends one frame; resolves when the stream takes more. */
   async write(payload: Uint8Array, options: WriteOptions = {}): Promise<void> {
     await this.writeRaw([frame(payload)], options)

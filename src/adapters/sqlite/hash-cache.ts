@@ -4,8 +4,10 @@
  */
 import { DatabaseSync, type StatementSync } from 'node:sqlite'
 import { parseCid } from '../../content/index.ts'
+import type { BlockPlace } from '../../node/holdings/ports.ts'
 import type { FileFacts, HashCache, HashedFile } from '../../node/share/share-ports.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
+import { BlockIndex } from './block-index.ts'
 import { inTransaction, isUnusable, makeFile, setAside } from './database.ts'
 
 /** Files of one answer of `sharedAfter`. */
@@ -37,7 +39,9 @@ interface Statements {
   shared: StatementSync
   forget: StatementSync
   revive: StatementSync
+  prunable: StatementSync
   prune: StatementSync
+  blocks: BlockIndex
 }
 
 export interface HashCacheOptions {
@@ -69,7 +73,9 @@ export class SqliteHashCache implements HashCache {
       }
       const moved = sql.byStamp.get(stamp)
       if (moved == null) return undefined
-      tryWrite(() => sql.copy.run(file.absolute, moved.path as string))
+      tryWrite(() =>
+        sql.blocks.around(file.absolute, () => sql.copy.run(file.absolute, moved.path as string))
+      )
       return moved.root as string
     })
   }
@@ -86,10 +92,15 @@ export class SqliteHashCache implements HashCache {
     })
   }
 
+  locate(digest: Uint8Array): BlockPlace[] {
+    return this.#try(sql => sql.blocks.locate(digest))
+  }
+
   put(files: readonly HashedFile[]): void {
     this.#inTransaction(sql => {
       for (const { file, root, digests } of files) {
-        sql.put.run(file.absolute, stampOf(file), root, file.size <= BLOCK_BYTES ? null : digests)
+        const packed = file.size <= BLOCK_BYTES ? null : digests
+        sql.blocks.around(file.absolute, () => sql.put.run(file.absolute, stampOf(file), root, packed))
       }
     })
   }
@@ -102,6 +113,7 @@ export class SqliteHashCache implements HashCache {
   forget(absolute: readonly string[], now: number): void {
     this.#inTransaction(sql => {
       for (const path of absolute) sql.forget.run(now, path)
+      for (const { path } of sql.prunable.all(now - KEEP_FORGOTTEN_MS)) sql.blocks.remove(path as string)
       sql.prune.run(now - KEEP_FORGOTTEN_MS)
     })
   }
@@ -154,7 +166,9 @@ export class SqliteHashCache implements HashCache {
       ),
       forget: database.prepare('update file set gone_at = ? where path = ?'),
       revive: database.prepare('update file set gone_at = null where path = ?'),
-      prune: database.prepare('delete from file where gone_at < ?')
+      prunable: database.prepare('select path from file where gone_at < ? and digests is not null'),
+      prune: database.prepare('delete from file where gone_at < ?'),
+      blocks: new BlockIndex(database)
     }
     return this.#prepared
   }

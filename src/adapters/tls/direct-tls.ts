@@ -21,10 +21,10 @@ import {
   serviceCapabilities
 } from '@libp2p/interface'
 import { PROTOCOL, type TLSComponents, tls } from '@libp2p/tls'
-import { generateCertificate } from '@libp2p/tls/utils'
+import { generateCertificate, toMessageStream } from '@libp2p/tls/utils'
 import { abortable } from '../../base/abort.ts'
+import { noteRecord } from '../../base/read-buffers.ts'
 import { peerOfCertificate } from './certificate.ts'
-import { gatheringStream } from './gathered-records.ts'
 import { takeSocket } from './plain-socket.ts'
 
 /** ALPN name of a side that does not choose the muxer within the handshake (spec: ALPN). */
@@ -96,7 +96,7 @@ class DirectTls implements ConnectionEncrypter {
       const streamMuxer = isServer ? chosen.muxer : this.#muxerOf(secured, muxers)
       return {
         remotePeer,
-        connection: gatheringStream(connection, secured),
+        connection: toMessageStream(connection, secured.prependListener('data', noteRecord)),
         ...(streamMuxer === undefined ? {} : { streamMuxer })
       }
     } catch (error) {

@@ -14,7 +14,7 @@ import { startArguments } from '../../daemon/start-arguments.ts'
 import type { DaemonOptions } from '../../daemon.ts'
 import type { Lan, Share, Status } from '../../node/api/api.ts'
 import type { Context } from '../context.ts'
-import { PROGRAM } from '../invocation.ts'
+import { HEAP_FLAG, PROGRAM } from '../invocation.ts'
 import { type ReadyNode, readyText } from '../render/ready-text.ts'
 import { safe } from '../render/safe-text.ts'
 import { askIfAvailable } from '../still-public.ts'
@@ -31,7 +31,7 @@ export async function startInBackground(context: Context, options: DaemonOptions
   await using log = await openLog(dataFolder, path)
   const { size } = await log.stat()
   const args = ['start', `--log-file=${path}`, ...startArguments(options)]
-  const node = spawn(process.execPath, [PROGRAM, ...args], {
+  const node = spawn(process.execPath, [HEAP_FLAG, PROGRAM, ...args], {
     cwd: dataFolder,
     detached: true,
     // What ends the program itself, such as a lack of memory, is in the log, too.

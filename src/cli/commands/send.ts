@@ -42,7 +42,7 @@ export function addSendCommand(program: Command, run: Runner): void {
     .option('--keep', 'let several people get it, until Ctrl-C')
     .option('--web', 'for a phone in this network that has no p2pnode; not encrypted')
     .option('--with-secrets', 'also send private keys, .env, .ssh and the like from inside folders')
-    .option('--yes', 'send even your whole home folder without asking')
+    .option('--yes', 'allow sending your entire home folder')
   addOwnNodeOptions(command)
     .addHelpText('after', '\nThe other person types what it prints: p2pnode get 4821-apricot-fox-violin')
     .action(run(send, { stream: true }))

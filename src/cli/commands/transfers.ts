@@ -34,6 +34,8 @@ export interface GetFlags extends OwnNodeFlags {
   output?: string
   onExists?: string
   only?: string[]
+  update?: boolean
+  yes?: boolean
   sequential?: boolean
   timeout?: string
 }
@@ -44,6 +46,8 @@ export function addTransferCommands(program: Command, run: Runner): void {
     .description('download from everyone who has it; with a code, from the one who sends it')
     .option('-o, --output <path>', 'destination path, or a folder to save into')
     .option('--on-exists <how>', 'rename, skip, overwrite or fail (rename)')
+    .option('--update', 'bring an earlier download up to date; old files move to a trash folder')
+    .option('--yes', 'confirm an update that removes most of a folder or overflows the trash')
     .option('--only <pattern>', 'only matching files of a folder: *.jpg, docs/** (repeatable)', collect)
     .option('--sequential', 'download from beginning to end')
     .option('--timeout <t>', 'how long to look for a source: 30s, 5m (30s)')
@@ -79,6 +83,8 @@ export function getRequest(target: string, flags: GetFlags, typist: Typist): Get
     request.onExists = parseChoice('--on-exists', onExists, ['rename', 'skip', 'overwrite', 'fail'])
   }
   if (only !== undefined) request.only = only
+  if (flags.update === true) request.update = true
+  if (flags.yes === true) request.yes = true
   if (sequential === true) request.sequential = true
   if (timeout !== undefined) request.timeoutMs = parseDurationMs('--timeout', timeout, MAX_GET_MS)
   return request

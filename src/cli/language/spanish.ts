@@ -174,6 +174,15 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{} would be invalid or clash with another name on some systems; saved as {}':
     '{} no es un nombre válido o único en algunos sistemas; se guardó como {}',
   'skipped {}: it already exists': 'se omitió {}: ya existe',
+  'skipped {}: updates do not change .git or .p2pignore, or write where a symlink or your own file takes the place of a folder':
+    'se omitió {}: las actualizaciones no cambian .git ni .p2pignore, ni escriben donde un enlace simbólico o un archivo tuyo ocupa el lugar de una carpeta',
+  'replaced {}': 'se reemplazó {}',
+  'removed {}': 'se eliminó {}',
+  'conflict: kept {}, which was changed or created on this machine':
+    'conflicto: se conserva {}, que se modificó o se creó en esta máquina',
+  'no files were replaced or removed': 'no se reemplazó ni se eliminó ningún archivo',
+  '{} replaced, {} removed; the old files stay in {} for 30 days':
+    '{} reemplazados, {} eliminados; los archivos anteriores quedan en {} durante 30 días',
   'waiting for a browser': 'esperando a un navegador',
   'reading standard input; the code follows when it ends':
     'leyendo la entrada estándar; el código aparecerá cuando termine',

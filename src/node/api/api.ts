@@ -108,6 +108,7 @@ export type {
   Stats,
   Status,
   TransferRates,
+  UpdateReport,
   Upload,
   Want,
   WantMatch

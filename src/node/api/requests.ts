@@ -98,6 +98,20 @@ export const getBodySchema = z.object({
     .boolean()
     .optional()
     .meta({ examples: [true] }),
+  update: z
+    .boolean()
+    .optional()
+    .meta({
+      description: 'brings an earlier download at the same path up to date; excludes onExists',
+      examples: [false]
+    }),
+  yes: z
+    .boolean()
+    .optional()
+    .meta({
+      description: 'confirms an update that removes most of a folder or overflows the trash',
+      examples: [false]
+    }),
   /** Without a slash they mean names at any depth; a folder means all in it. */
   only: z
     .array(z.string().min(1).max(MAX_PATH_BYTES))

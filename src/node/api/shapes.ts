@@ -178,6 +178,17 @@ const renamedFileSchema = z.object({
 })
 export type RenamedFile = z.infer<typeof renamedFileSchema>
 
+/** Absolute paths. */
+const updateReportSchema = z.object({
+  replaced: z.array(z.string()),
+  removed: z.array(z.string()),
+  /** Local files that were kept instead of being replaced or removed. */
+  conflicts: z.array(z.string()),
+  /** The folder that holds the replaced and removed files. */
+  trash: z.string()
+})
+export type UpdateReport = z.infer<typeof updateReportSchema>
+
 export const downloadSchema = z
   .object({
     id: z.string(),
@@ -210,6 +221,8 @@ export const downloadSchema = z
     renamed: z.array(renamedFileSchema).optional(),
     /** Once done: existing files that were kept, so that the source's versions were not saved. */
     skipped: z.array(z.string()).optional(),
+    /** Once an update is done. */
+    updated: updateReportSchema.optional(),
     /** `only` excludes a part of the folder. */
     filtered: z.boolean().optional(),
     /** `path` has the plaintext of what `cid` names. */

@@ -12,7 +12,7 @@ import { ChangeSignal } from '../timing/change-signal.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { DiskPause } from './disk-pause.ts'
 import type { DownloadResult, JobPorts } from './download-ports.ts'
-import type { DownloadRecord, DownloadRequest } from './download-record.ts'
+import { type DownloadRecord, type DownloadRequest, updateOf } from './download-record.ts'
 import { DownloadJob } from './jobs/download-job.ts'
 import { FolderJob } from './jobs/folder-job.ts'
 import { checkpointsOf, flaggedBytes } from './jobs/verified-blocks.ts'
@@ -74,6 +74,11 @@ export class DownloadItem {
     return this.#halt.signal.aborted
   }
 
+  /** Aborts when the current run is halted. */
+  get halted(): AbortSignal {
+    return this.#halt.signal
+  }
+
   /** Aborts when it is known that only some may have it. */
   get secret(): AbortSignal {
     return this.#secret.signal
@@ -88,17 +93,20 @@ export class DownloadItem {
   }
 
   /** An unfinished download was requested again. The new request decides its owner and sources. */
-  async askedAgain({ target, owner = 'user', sources, onExists, code }: DownloadRequest): Promise<void> {
+  async askedAgain(request: DownloadRequest): Promise<void> {
+    const { target, owner = 'user', sources, onExists, code, update } = request
     const { record } = this
     this.isDormant = false
     record.owner = owner
     record.code = code
-    record.onExists = onExists ?? record.onExists
+    record.onExists = update ? 'rename' : (onExists ?? record.onExists)
+    const becomesUpdate = update === true && record.update === undefined
+    if (update || onExists !== undefined) record.update = updateOf(request)
     if (target.restricted) this.restrict()
     // A new run retries its sources at once, instead of after their backoff.
     const tried = this.job?.sources ?? []
     const hasLostAll = tried.length > 0 && tried.every(({ state }) => state.startsWith('left'))
-    if (hasLostAll || (sources ?? record.sourcePolicy) !== undefined) {
+    if (hasLostAll || becomesUpdate || (sources ?? record.sourcePolicy) !== undefined) {
       record.sourcePolicy = sources
       await this.halt('its sources have changed')
       await this.work
@@ -193,10 +201,10 @@ export class DownloadItem {
     this.notify()
   }
 
-  /** @param preparing - a halt during the preparation ends the run, too */
-  async run(preparing: Promise<JobPorts>): Promise<DownloadResult> {
+  /** @param prepare - a halt during the preparation ends the run, too */
+  async run(prepare: () => Promise<JobPorts>): Promise<DownloadResult> {
     this.#halt = new AbortController()
-    const ports = await preparing
+    const ports = await prepare()
     this.#halt.signal.throwIfAborted()
     try {
       return await this.#runOnce(ports)
@@ -262,6 +270,7 @@ export class DownloadItem {
       ...(pieces === undefined ? {} : { pieces }),
       ...(record.finish === 'decrypt' && { decrypted: true }),
       ...(record.renamed && { renamed: record.renamed }),
+      ...(record.updated && { updated: record.updated }),
       ...(record.filtered && { filtered: true }),
       ...(record.skipped && { skipped: record.skipped }),
       ...(record.finish === 'keep-private' ? { restricted: true } : {})

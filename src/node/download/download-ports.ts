@@ -5,15 +5,17 @@
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import type { Manifest } from '../../content/index.ts'
 import type { ServedFile } from '../../swarm/index.ts'
-import type { FileRefusal, FileTraits, KnownSource } from '../../wire/file-message.ts'
-import type { Download, OnExists, RenamedFile } from '../api/api.ts'
+import type { FileRefusal, FileTraits, KnownSource, PieceRun } from '../../wire/file-message.ts'
+import type { Download, OnExists, RenamedFile, UpdateReport } from '../api/api.ts'
 import type { NodeError } from '../api/errors.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import type { FolderNodes } from '../holdings/ports.ts'
 import type { PlacedFile } from '../share/finished-downloads.ts'
 import type { FolderFile } from '../share/share-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
+import type { EarlierVersions } from './earlier-versions.ts'
 import type { DownloadLimit, RequestBudget } from './sources/download-limit.ts'
+import type { Update } from './update/update.ts'
 
 export type Refused = { kind: 'refused'; reason: FileRefusal; position?: number | undefined }
 export type BlockAnswer =
@@ -33,15 +35,30 @@ export interface AskOptions {
   signal: AbortSignal
 }
 
+export interface PieceOptions extends AskOptions {
+  onBytes?: ((bytes: number) => void) | undefined
+  /** Other downloaders are sources too, so the peer may refuse with `taken`. */
+  crowd?: boolean | undefined
+}
+
+export interface BlockOptions extends PieceOptions {
+  length?: number | undefined
+}
+
+export interface WatchOptions extends AskOptions {
+  /** Pieces of the file or folder. */
+  total: number
+  /** First with what the peer has, possibly nothing; then with each addition. */
+  onPieces(runs: readonly PieceRun[]): void
+}
+
+/** `ended`: the peer does not report its pieces, or has stopped. */
+export type WatchAnswer = { kind: 'complete' } | { kind: 'ended'; cause?: unknown } | Refused
+
 /**
  * Requests to one peer. Every one of them fails with SourceError when the peer is silent for long, breaks the
  * protocol or goes away, and with the reason of `signal` when that aborts.
  */
-export interface BlockOptions extends AskOptions {
-  length?: number | undefined
-  onBytes?: (bytes: number) => void
-}
-
 export interface BlockSession {
   /**
    * Inner nodes of `root` breadth first, each handed to `onNode` as it comes. When that throws, the peer is hung up
@@ -62,7 +79,11 @@ export interface BlockSession {
    *
    * @param expected - bytes that they have together if somebody else is right: so much of the stream's room is taken
    */
-  leaves(roots: readonly string[], expected: number, options: AskOptions): Promise<BlockAnswer[]>
+  leaves(roots: readonly string[], expected: number, options: PieceOptions): Promise<BlockAnswer[]>
+  /** Follows which pieces of `root` the peer has. Rejects only when it breaks the protocol, or when `signal` aborts. */
+  watch(root: string, options: WatchOptions): Promise<WatchAnswer>
+  /** Bytes of all answers from this peer so far. */
+  bytesRead(): number
   /** Other peers that may have `root`. */
   sources(root: string, options: AskOptions): Promise<KnownSource[]>
   /** Gives up what is still open. Never rejects. */
@@ -146,6 +167,19 @@ export interface TargetFacts {
   /** ms since the epoch. */
   mtimeMs: number
   isFolder: boolean
+  traits?: FileTraits
+}
+
+/** Holds the files that updates of the folder `root` replace or remove. Faults are thrown as NodeError. */
+export interface Trash {
+  /**
+   * @param options.how - `copy` leaves the file in place if the disk allows it; `move` also removes folders that become empty
+   * @param options.at - start of the update, ms since the epoch
+   * @returns its path in the trash
+   */
+  add(root: string, path: string, options: { how: 'copy' | 'move'; at: number }): Promise<string>
+  /** Deletes what has expired, except the files of the update that started at `currentAt`. @returns bytes left */
+  prune(root: string, now: number, currentAt: number): Promise<number>
 }
 
 export interface Disk {
@@ -186,6 +220,9 @@ export interface PartFiles {
   removeStrays(options: StrayParts): Promise<void>
   /** What is at a path; undefined when nothing is. */
   stat(path: string): Promise<TargetFacts | undefined>
+  /** Without following a symlink, which is `other`. */
+  kindOf(path: string): Promise<'file' | 'folder' | 'other' | undefined>
+  trash: Trash
   /** @throws NodeError `disk` with `isAway` when the path belongs on a disk that is not mounted */
   checkMounted(path: string): Promise<void>
   /** The disk on which a path is, or would be. */
@@ -214,6 +251,7 @@ export interface FileResult {
   manifest: Manifest
   /** `found`: the same content was already there. `skipped`: something else is there, and was kept. */
   outcome: 'written' | 'found' | 'skipped'
+  updated?: UpdateReport | undefined
 }
 
 export interface FolderResult {
@@ -225,6 +263,7 @@ export interface FolderResult {
   nodes: FolderNodes
   renamed: RenamedFile[]
   skipped: string[]
+  updated?: UpdateReport | undefined
 }
 
 export type DownloadResult = FileResult | FolderResult
@@ -236,8 +275,9 @@ export type DownloadResult = FileResult | FolderResult
  * - `hashes`: those of all blocks, packed: the manifest, for later runs
  * - `files`: of a folder, the list of its files, for when it is asked for again
  * - `fetched`: of a folder, the cids that sources have delivered, one per line
+ * - `inherited`: of an update, the same for the unfinished downloads that it replaced
  */
-export type DownloadData = 'have' | 'hashes' | 'files' | 'fetched'
+export type DownloadData = 'have' | 'hashes' | 'files' | 'fetched' | 'inherited'
 
 export interface SavedDownload {
   record: DownloadRecord
@@ -284,6 +324,10 @@ export interface TransferPorts {
 export interface JobPorts extends TransferPorts {
   /** Local content that this download may copy. */
   own(root: string): Promise<ServedFile | undefined>
+  /** A block of content that anyone may read, by its sha2-256. Not verified. */
+  publicBlock?(digest: Uint8Array): Promise<Uint8Array | undefined>
+  earlier?: EarlierVersions | undefined
+  update?: Update | undefined
   /** A source offers what it gives to some peers only: it is not to be offered to others from here. */
   onRestricted(): void
   /** Aborts when it is known that only some may have it: strangers are not asked for it, and nobody who else has it. */
@@ -296,7 +340,7 @@ export interface DownloadsOptions extends TransferPorts {
   /** Downloads of earlier runs wait until they are requested again, unless they have a code. */
   temporary?: boolean | undefined
   /** Local content is copied instead of fetched. */
-  holdings: Pick<Holdings, 'find' | 'findPublic'>
+  holdings: Pick<Holdings, 'find' | 'findPublic'> & Partial<Pick<Holdings, 'publicBlock'>>
   /** Whether files written at or below a path could become part of a share. */
   overlapsShare(path: string): Promise<boolean>
   /** Keeps a private download out of such a share. Called before it writes, and with its files when it is done. */

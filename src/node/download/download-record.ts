@@ -2,7 +2,7 @@
  * What a download fetches, for whom, from where, and what happens to the result.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import type { DownloadSource, GetRequest, OnExists, RenamedFile } from '../api/api.ts'
+import type { DownloadSource, GetRequest, OnExists, RenamedFile, UpdateReport } from '../api/api.ts'
 
 /** A parsed link. Its addresses go to the provider finder. */
 export interface Target {
@@ -78,6 +78,11 @@ export interface DownloadRecord extends FileTask {
   renamed?: RenamedFile[]
   /** Existing files that were kept instead of the downloaded ones. */
   skipped?: string[]
+  /** It replaces an earlier download at `target`. */
+  update?: { isConfirmed: boolean } | undefined
+  updated?: UpdateReport | undefined
+  /** Of a finished file: it was not there before. */
+  wasWritten?: boolean | undefined
   state: 'unfinished' | 'paused' | 'done' | 'failed'
   error: string | null
   /** ms since the epoch. */
@@ -110,6 +115,7 @@ export function newRecord(
     onExists,
     sequential: sequential ?? (owner === 'reader' || owner === 'preview'),
     only,
+    update: updateOf(request),
     size: null,
     state: 'unfinished',
     error: null,
@@ -121,12 +127,18 @@ export function newRecord(
   }
 }
 
+export function updateOf({ update, yes }: DownloadRequest): DownloadRecord['update'] {
+  return update ? { isConfirmed: yes === true } : undefined
+}
+
 /** Whether a request for the same cid and path can join this download, or reuse its result. */
-export function answers(record: DownloadRecord, { only, key, onExists }: DownloadRequest): boolean {
+export function answers(record: DownloadRecord, { only, key, onExists, update }: DownloadRequest): boolean {
   if (String(record.only ?? '') !== String(only ?? '')) return false
   if (key !== undefined || record.finish === 'decrypt')
     return key !== undefined && record.key !== undefined && Buffer.compare(key, record.key) === 0
   if (record.state !== 'done') return true
+  // What is on disk now decides what an update has to do and to report.
+  if (update || record.updated !== undefined) return false
   const isBeside = record.path !== record.target || record.renamed?.some(({ reason }) => reason === 'exists')
   return !(onExists === 'overwrite' && isBeside)
 }

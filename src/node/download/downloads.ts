@@ -12,7 +12,7 @@ import { dirname } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import type { BlockSource, ServedFile } from '../../swarm/index.ts'
 import type { Download, GetEvent } from '../api/api.ts'
-import { blockedContent, isDiskPause, NodeError, nodeStops, onlyFiles } from '../api/errors.ts'
+import { badInput, blockedContent, isDiskPause, NodeError, nodeStops, onlyFiles } from '../api/errors.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { destinationOf, fileToSkip } from './destination.ts'
 import { DISK_CHECK_MS, DiskPause } from './disk-pause.ts'
@@ -28,10 +28,13 @@ import {
   newRecord,
   type Target
 } from './download-record.ts'
+import { EarlierVersions } from './earlier-versions.ts'
 import { deviationsOf, filesOf, isUnchanged, rememberFolder } from './finished-result.ts'
 import { IdleReaderTimeout } from './idle-reader-timeout.ts'
 import { FolderJob } from './jobs/folder-job.ts'
+import type { FollowedDownloads, PieceLog } from './sources/piece-log.ts'
 import { localContentFor, publicOnly } from './sources/usable-content.ts'
+import { Update } from './update/update.ts'
 
 /** Finished downloads that are remembered. The oldest goes. */
 const MAX_FINISHED = 1_000
@@ -39,10 +42,11 @@ const MAX_FINISHED = 1_000
 const MAX_PEERS = 16
 /** Queue polling interval, ms. */
 const LOOK_MS = 1_000
+const PRUNE_TRASH_MS = 24 * 60 * 60_000
 /** How long a `get` waits for a source when it does not say, ms. */
 const DEFAULT_TIMEOUT_MS = 30_000
 
-export class Downloads implements BlockSource {
+export class Downloads implements BlockSource, FollowedDownloads {
   readonly #options: DownloadsOptions
   readonly #items = new Map<string, DownloadItem>()
   readonly #idleReaders: IdleReaderTimeout
@@ -77,12 +81,14 @@ export class Downloads implements BlockSource {
     }
     this.#folderAway = await this.#whyAway(this.#options.folder)
     this.#track(this.#removeStrays(stopped.signal))
+    this.#track(this.#pruneTrash())
     this.#startWaiting()
     const { diskRetryMs = DISK_CHECK_MS } = this.#options
     this.#timers = [
       // Also starts the next download when one has lost its sources.
       setInterval(() => this.#track(this.#retryMounts()), LOOK_MS).unref(),
-      setInterval(() => this.#track(this.#retryDisks()), diskRetryMs).unref()
+      setInterval(() => this.#track(this.#retryDisks()), diskRetryMs).unref(),
+      setInterval(() => this.#track(this.#pruneTrash()), PRUNE_TRASH_MS).unref()
     ]
   }
 
@@ -214,11 +220,19 @@ export class Downloads implements BlockSource {
 
   /** What running downloads have of a file, as far as it is for all. */
   async find(root: string, _asker: PeerKey): Promise<ServedFile | undefined> {
-    for (const item of this.#items.values()) {
-      const isOffered = item.isListed ? this.#options.reshare !== false : item.isReplica
-      if (item.record.finish !== 'hold' || !isOffered) continue
-      const served = item.job && item.file(root)?.served()
+    for (const item of this.#offered()) {
+      const served =
+        item.file(root)?.served() ?? (item.job instanceof FolderJob ? item.job.folder(root) : undefined)
       if (served !== undefined) return served
+    }
+    return undefined
+  }
+
+  follow(root: string, follower: PeerKey): PieceLog | undefined {
+    for (const { job, record } of this.#offered()) {
+      const log =
+        job instanceof FolderJob ? job.follow(root, follower) : record.cid === root && job?.follow(follower)
+      if (log) return log
     }
     return undefined
   }
@@ -228,6 +242,17 @@ export class Downloads implements BlockSource {
     return [...this.#items.values()]
       .flatMap(({ record, job }) => (record.cid === root ? (job?.sources ?? []) : []))
       .flatMap(({ peer, bytes }) => (bytes > 0 ? [peer] : []))
+  }
+
+  /** Running downloads that other peers may fetch from. */
+  #offered(): Iterable<DownloadItem> {
+    const { reshare } = this.#options
+    return this.#items
+      .values()
+      .filter(
+        ({ job, record, isListed, isReplica }) =>
+          job && record.finish === 'hold' && (isListed ? reshare !== false : isReplica)
+      )
   }
 
   #refuseBlocked({ cid, name = cid }: Pick<Target, 'cid' | 'name'>): void {
@@ -255,6 +280,10 @@ export class Downloads implements BlockSource {
 
   /** The download that a request starts, joins or finds finished. */
   async #itemFor(request: DownloadRequest): Promise<DownloadItem> {
+    if (request.update && request.onExists !== undefined)
+      throw badInput('update', '--update cannot be combined with --on-exists')
+    if (request.update && request.key !== undefined)
+      throw badInput('update', '--update does not work with encrypted links')
     const destination = await destinationOf(request, this.#options)
     return await this.#requests.run(`${request.target.cid} ${destination.target}`, () =>
       this.#joinOrCreate(request, destination)
@@ -273,9 +302,37 @@ export class Downloads implements BlockSource {
         await this.#keep(item)
         return item
       }
-      if (!item.isReplica && (await isUnchanged(item.record, this.#options))) return item
+      if (!item.isReplica && !this.#isSuperseded(item) && (await isUnchanged(item.record, this.#options)))
+        return item
     }
     return await this.#create(request, destination)
+  }
+
+  /** A later download may have replaced its files with others of the same size and an older date. */
+  #isSuperseded({ record }: DownloadItem): boolean {
+    return this.#items
+      .values()
+      .some(
+        ({ record: other }) =>
+          other.target === record.target &&
+          other.createdAt > record.createdAt &&
+          (other.update !== undefined || other.onExists === 'overwrite')
+      )
+  }
+
+  /** Unfinished downloads of other versions would write over an update. The files that they delivered count as unedited. */
+  async #supersede({ id, target }: DownloadRecord): Promise<void> {
+    const { store } = this.#options
+    for (const item of [...this.#items.values()]) {
+      const { record } = item
+      if (!item.isListed || record.target !== target || record.state === 'done') continue
+      await item.halt('superseded')
+      for (const kind of ['fetched', 'inherited'] as const) {
+        const cids = await store.loadData(record.id, kind)
+        if (cids !== undefined) await store.appendData(id, 'inherited', cids)
+      }
+      await this.cancel(record.id)
+    }
   }
 
   async #itemToRead(of: Target): Promise<DownloadItem> {
@@ -286,7 +343,12 @@ export class Downloads implements BlockSource {
     )
     await Promise.all(items.map(item => item.notEnding()))
     for (const item of items)
-      if (item.record.state === 'done' && (await isUnchanged(item.record, this.#options))) return item
+      if (
+        item.record.state === 'done' &&
+        !this.#isSuperseded(item) &&
+        (await isUnchanged(item.record, this.#options))
+      )
+        return item
     const item = items.find(({ job }) => job !== undefined) ?? items.find(it => it.record.state !== 'done')
     if (item === undefined) return await this.#create(request, destination)
     if (item.record.isFolder) throw onlyFiles(of.cid)
@@ -323,6 +385,7 @@ export class Downloads implements BlockSource {
       // It is the answer, but it was never compared with the cid, so it is not remembered as a download.
       return item
     }
+    if (record.update !== undefined) await this.#supersede(record)
     this.#items.set(record.id, item)
     this.#emit(item)
     try {
@@ -394,6 +457,15 @@ export class Downloads implements BlockSource {
       if (!signal.aborted) await files.removeStrays({ folder, self, ids })
   }
 
+  async #pruneTrash(): Promise<void> {
+    const { files, clock, onError } = this.#options
+    const trashes = new Set(
+      this.#items.values().flatMap(({ record }) => (record.updated ? [record.updated.trash] : []))
+    )
+    for (const trash of trashes)
+      await files.trash.prune(dirname(trash), clock.now(), clock.now() - PRUNE_TRASH_MS).catch(onError)
+  }
+
   #startWaiting(): void {
     if (this.#stopped === undefined || this.#stopped.signal.aborted) return
     for (const item of beginning([...this.#items.values()], this.#options.clock.now())) {
@@ -412,7 +484,7 @@ export class Downloads implements BlockSource {
   /** Never rejects: what goes wrong is the download's state. */
   async #run(item: DownloadItem): Promise<void> {
     try {
-      await this.#finish(item, await item.run(this.#portsFor(item)))
+      await this.#finish(item, await item.run(() => this.#portsFor(item)))
     } catch (error) {
       await this.#onFailure(item, error)
     }
@@ -428,10 +500,20 @@ export class Downloads implements BlockSource {
     const local = await localContentFor(item.record, this.#options)
     if (local.isPrivate) this.#onRestricted(item)
     await this.#withhold(item)
+    const { record } = item
+    const records = this.#items.values().map(each => each.record)
+    const earlier = await EarlierVersions.load(record, records, this.#options, item.halted)
+    // With nothing to update, it is an ordinary download.
+    const isUpdate = record.update !== undefined && (await files.stat(record.target)) !== undefined
     return {
       ...this.#options,
+      earlier,
+      update: isUpdate
+        ? new Update({ files, earlier, clock, isConfirmed: record.update?.isConfirmed === true })
+        : undefined,
+      publicBlock: async digest => await this.#options.holdings.publicBlock?.(digest),
       ...(item.isReplica && { client: publicOnly(client), limit: limit?.background() }),
-      own: local.find,
+      own: async cid => (await local.find(cid)) ?? (await earlier.file(cid)),
       onRestricted: () => this.#onRestricted(item),
       secret: item.secret,
       onChange: () => {
@@ -506,8 +588,8 @@ export class Downloads implements BlockSource {
 
   async #changed(item: DownloadItem): Promise<void> {
     item.notify()
-    this.#emit(item)
     if (!this.#items.has(item.record.id)) return
+    this.#emit(item)
     try {
       await this.#options.store.save(item.record)
     } catch (error) {

@@ -2,7 +2,7 @@
  * What a finished download left on disk, and whether it is still there.
  */
 
-import { basename } from 'node:path'
+import { basename, join } from 'node:path'
 import type { RenamedFile } from '../api/api.ts'
 import type { PlacedFile } from '../share/finished-downloads.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
@@ -13,8 +13,11 @@ import type { DownloadRecord } from './download-record.ts'
 const MAX_FILES = 100_000
 const CONCURRENT_STATS = 16
 
-/** Path inside the folder (with a final slash for an empty folder), bytes, and when it was placed: ms since the epoch. */
-type RememberedFile = [path: string, size: number, placedAt: number]
+/**
+ * Path inside the folder (with a final slash for an empty folder), bytes, when it was placed (ms since the epoch), and its cid:
+ * null when no download wrote it, and absent in the lists of released versions.
+ */
+type RememberedFile = [path: string, size: number, placedAt: number, cid?: string | null]
 
 type Ports = Pick<DownloadsOptions, 'files' | 'store' | 'onError'>
 
@@ -22,7 +25,7 @@ type Ports = Pick<DownloadsOptions, 'files' | 'store' | 'onError'>
 export function deviationsOf(
   record: DownloadRecord,
   result: DownloadResult
-): Pick<DownloadRecord, 'renamed' | 'skipped'> {
+): Pick<DownloadRecord, 'renamed' | 'skipped' | 'updated' | 'wasWritten'> {
   const { path } = result
   const name = record.sourceName ?? basename(record.target)
   const isBeside = basename(path) !== basename(record.target)
@@ -34,7 +37,9 @@ export function deviationsOf(
   const skipped = 'files' in result ? result.skipped : result.outcome === 'skipped' ? [path] : []
   return {
     renamed: renamed.length > 0 ? renamed : undefined,
-    skipped: skipped.length > 0 ? skipped : undefined
+    skipped: skipped.length > 0 ? skipped : undefined,
+    updated: result.updated,
+    wasWritten: 'files' in result ? undefined : result.outcome === 'written'
   }
 }
 
@@ -52,15 +57,38 @@ export async function rememberFolder(
   if (result.files.length > MAX_FILES) return
   const list = [
     ...result.files.map(
-      ({ placed, manifest, placedAt }): RememberedFile => [
+      ({ placed, manifest, placedAt, wasThere }): RememberedFile => [
         placed.slice(result.path.length + 1),
         manifest.size,
-        placedAt
+        placedAt,
+        wasThere ? null : manifest.root
       ]
     ),
     ...result.emptyFolders.map((inside): RememberedFile => [`${inside}/`, 0, 0])
   ]
   await store.saveData(id, 'files', Buffer.from(JSON.stringify(list))).catch(error => onError?.(error))
+}
+
+/** The files that a finished download wrote, by absolute path. Never rejects. */
+export async function rememberedFiles(
+  { id, cid, path, size, isFolder, finishedAt, wasWritten, sources }: DownloadRecord,
+  { store, onError }: Ports
+): Promise<Array<{ path: string; cid: string | undefined; size: number; placedAt: number }>> {
+  if (path === null) return []
+  if (!isFolder) {
+    const isWritten = wasWritten ?? sources.some(({ bytes }) => bytes > 0)
+    return isWritten ? [{ path: join(path), cid, size: size ?? 0, placedAt: finishedAt ?? 0 }] : []
+  }
+  try {
+    const saved = await store.loadData(id, 'files')
+    const list: RememberedFile[] = saved === undefined ? [] : JSON.parse(Buffer.from(saved).toString())
+    return list.flatMap(([inside, size, placedAt, cid]) =>
+      cid === null || inside.endsWith('/') ? [] : { path: join(path, inside), cid, size, placedAt }
+    )
+  } catch (error) {
+    onError?.(error)
+    return []
+  }
 }
 
 export async function isUnchanged(record: DownloadRecord, ports: Ports): Promise<boolean> {

@@ -103,6 +103,7 @@ export class GuestNode implements GuestApi {
   }
 
   async *get(request: GetRequest, options: AskOptions): AsyncGenerator<GetEvent> {
+    if (request.update) throw badInput('update', 'only an administrator can update a download')
     const { target, name } = await this.#resolve(request.target, options)
     const output = await this.#outputFor(name)
     const earlier = new Set(this.#node.downloads().map(({ id }) => id))

@@ -74,6 +74,15 @@ export class Holdings implements BlockSource {
     return undefined
   }
 
+  /** A block of a large file that anyone may read, by its sha2-256. The caller verifies it. @throws if the file cannot be read */
+  async publicBlock(digest: Uint8Array): Promise<Uint8Array | undefined> {
+    for (const { cid, block } of this.#reader.locate?.(digest) ?? []) {
+      const file = await this.findPublic(cid)
+      if (file?.has(block)) return await file.read(block)
+    }
+    return undefined
+  }
+
   /** Whether a cid is registered for everyone. Does not check the disk. */
   isPublic(cid: string): boolean {
     return this.#public.has(cid)

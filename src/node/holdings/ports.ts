@@ -30,7 +30,15 @@ export interface HeldFile {
   traits?: FileTraits | undefined
 }
 
+/** A block of a file that was hashed here. */
+export interface BlockPlace {
+  cid: string
+  block: number
+}
+
 export interface FileReader {
+  /** Some places of a block, by its sha2-256. They may be out of date. */
+  locate?(digest: Uint8Array): BlockPlace[]
   /**
    * Undefined when the file is missing or has changed.
    *

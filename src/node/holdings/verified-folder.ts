@@ -46,7 +46,7 @@ function* linksOf(cid: string, nodes: readonly Uint8Array[]): Generator<void, re
   return verifier.entries
 }
 
-function servedFolder(root: string, name: string, nodes: Uint8Array[]): ServedFile {
+export function servedFolder(root: string, name: string, nodes: Uint8Array[]): ServedFile {
   return {
     root,
     name,

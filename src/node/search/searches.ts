@@ -33,8 +33,8 @@ import { type CheckedSearch, checkSearch } from './search-request.ts'
 
 /** Searches at the same time. */
 export const MAX_RUNNING_SEARCHES = 64
-/** How often deadlines are looked at while something waits for one. A search may overrun by this much, ms. */
-const TICK_MS = 10
+/** Polling interval for deadlines. A search may overrun by this much, ms. */
+const TICK_MS = 25
 /** Known entries whose names decoys are made of. */
 const DECOY_NAMES = 256
 /** Confines a search with the strategy `auto` to the local catalog. */

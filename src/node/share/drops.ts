@@ -15,7 +15,6 @@ import type {
   SharedDrop
 } from '../api/api.ts'
 import { badInput, NodeError } from '../api/errors.ts'
-import type { GuestItems } from '../guests/guest-items.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import { temporaryNode } from '../temporary-node.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
@@ -40,7 +39,10 @@ export interface DropPorts {
   staging: string
   shares: Pick<Shares, 'isOffline' | 'list' | 'around' | 'share' | 'lookAt' | 'settled' | 'locate'>
   holdings: Pick<Holdings, 'isPublic'>
-  guestItems: Pick<GuestItems, 'addUploads' | 'uploadsOf'>
+  guestItems: {
+    addUploads(account: string, paths: readonly string[]): Promise<void>
+    uploadsOf(account: string): string[]
+  }
   scanner: Pick<ShareScanner, 'preview' | 'inspect'>
   writer: FileWriter
   folders: AddedFolders

@@ -342,7 +342,7 @@ export class Shares {
     if (known !== undefined) this.#refuseOverlap(path, known.real, [known], options.to)
     const root = await shareable(path, scanner, this.#options.dataFolder)
     if (options.to === 'lan') await this.#ports.useLan()
-    const isPrivate = await this.isPrivate(root.real)
+    const isPrivate = root.kind === 'file' && (await this.isPrivate(root.real))
     this.#refuseOverlap(path, root.real, [...this.#syncs.values()], options.to)
     const inside = [...this.#syncs.values()].filter(({ real }) => containsReal(root.real, real))
     // No waiting from the check to here: two calls for one path must not both pass it.

@@ -12,7 +12,7 @@ export interface SourceFacts {
   self: PeerKey
   /** Who announces what. */
   store: Pick<EntryStore, 'byCid'>
-  uploads: Pick<Uploads, 'fetchersOf'>
+  uploads: Pick<Uploads, 'fetchersOf' | 'onFetching'>
   /** `sourcesOf`: peers from which a file is being fetched. */
   downloads: BlockSource & { sourcesOf(root: string): PeerKey[] }
   /** Files and folders that this node shares. */
@@ -26,9 +26,11 @@ export async function knownSources(
   asker: PeerKey,
   { self, store, uploads, downloads, own, contacts }: SourceFacts
 ): Promise<KnownSource[]> {
-  // Nobody has announced those who fetch it, so only who may know that it is here is told of them.
-  const maySee = (await own.find(root, asker)) ?? (await downloads.find(root, asker))
-  const fetchers = maySee ? [...uploads.fetchersOf(root), ...downloads.sourcesOf(root)] : []
+  // Downloaders of restricted content do not serve it, and must not learn of one another.
+  const held = (await own.find(root, asker)) ?? (await downloads.find(root, asker))
+  const isPublic = held !== undefined && held.restricted !== true
+  const fetchers = isPublic ? [...uploads.fetchersOf(root), ...downloads.sourcesOf(root)] : []
+  if (isPublic) uploads.onFetching(asker, root)
   const peers = new Set([...fetchers, ...store.byCid(root).map(({ provider }) => provider)])
   peers.delete(asker)
   peers.delete(self)

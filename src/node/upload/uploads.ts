@@ -6,7 +6,7 @@ import { PeerRates } from '../../base/peer-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import { TokenBucket } from '../../base/token-bucket.ts'
-import { RateMeter, type SlotAnswer, UploadSlots } from '../../swarm/index.ts'
+import { FirstCopies, RateMeter, type SlotAnswer, UploadSlots } from '../../swarm/index.ts'
 import type { Upload } from '../api/api.ts'
 
 /** An upload that stopped half way leaves the list after this time, ms. */
@@ -17,6 +17,8 @@ const PAUSE_MS = 2_000
 const MAX_UPLOADS = 1_024
 /** Peers whose rate limits are remembered; as above. */
 const MAX_LIMITED_PEERS = 1_024
+/** Downloads of one peer that are remembered: four folders, each with its running files. */
+const MAX_FETCHED_ROOTS = 128
 /** Requests of one peer, and small files asked for with one: each has to be looked for. */
 const REQUEST_RATE = { perSecond: 4_000, burst: 8_000 }
 
@@ -64,6 +66,12 @@ interface PeerLimits {
   bytes: TokenBucket | undefined
 }
 
+/** `end` must be called once the blocks are sent, or will not be. */
+export type UploadTurn =
+  | { kind: 'go'; end(isSent: boolean): void }
+  | { kind: 'taken' }
+  | Extract<SlotAnswer, { kind: 'busy' }>
+
 export class Uploads {
   #options: UploadOptions
   readonly #clock: Clock
@@ -74,6 +82,9 @@ export class Uploads {
   /** What those in the queue asked for last. */
   readonly #waiting = new Map<PeerKey, UploadedFile>()
   readonly #streams = new Map<PeerKey, number>()
+  readonly #firstCopies = new FirstCopies()
+  /** Cids whose other sources each peer has asked for. */
+  readonly #fetching = new Map<PeerKey, Map<string, true>>()
   #sentAt = Number.NEGATIVE_INFINITY
 
   constructor(options: UploadOptions) {
@@ -103,6 +114,8 @@ export class Uploads {
       this.#streams.delete(peer)
       this.#slots.leave(peer)
       this.#waiting.delete(peer)
+      this.#fetching.delete(peer)
+      this.#firstCopies.leave(peer)
     }
   }
 
@@ -112,6 +125,14 @@ export class Uploads {
     if (answer.kind === 'go') this.#waiting.delete(peer)
     else this.#waiting.set(peer, { root, name })
     return answer
+  }
+
+  /** Admits a request that begins with `block`. @param isInCrowd - the peer accepts `taken` */
+  begin(peer: PeerKey, file: UploadedFile, block: number, isInCrowd: boolean): UploadTurn {
+    const slot = this.ask(peer, file)
+    if (slot.kind === 'busy') return slot
+    const end = this.#firstCopies.claim(peer, `${file.root} ${block}`, isInCrowd)
+    return end === undefined ? { kind: 'taken' } : { kind: 'go', end }
   }
 
   /** A stream of the peer has got blocks to send, or has sent the last of them: a slot that rests is given away. */
@@ -126,11 +147,16 @@ export class Uploads {
     return requests.take(files, now) ? 0 : requests.waitMs(files, now)
   }
 
-  /** Bytes that go to a peer at once; undefined where nothing is limited. */
-  get partBytes(): number | undefined {
+  /** Bytes/s that one peer can get at most. */
+  get maxRate(): number {
     const { bytesPerSecond = Number.POSITIVE_INFINITY, peerBytesPerSecond = Number.POSITIVE_INFINITY } =
       this.#options
-    const least = Math.min(bytesPerSecond, peerBytesPerSecond)
+    return Math.min(bytesPerSecond, peerBytesPerSecond)
+  }
+
+  /** Bytes that go to a peer at once; undefined where nothing is limited. */
+  get partBytes(): number | undefined {
+    const least = this.maxRate
     if (least === Number.POSITIVE_INFINITY) return undefined
     return Math.min(MAX_PART_BYTES, Math.max(MIN_PART_BYTES, Math.floor(least / PARTS_PER_S)))
   }
@@ -203,9 +229,20 @@ export class Uploads {
     return line.size !== undefined && line.bytes >= line.size ? 'sent' : 'sending'
   }
 
-  /** Peers that were sent blocks of a file of late: they have some of it. */
+  /** The peer is named as a downloader of `root` for as long as it has a stream. */
+  onFetching(peer: PeerKey, root: string): void {
+    if (!this.#streams.has(peer)) return
+    const roots = this.#fetching.get(peer) ?? new Map<string, true>()
+    this.#fetching.set(peer, roots)
+    setMostRecent(roots, root, true, MAX_FETCHED_ROOTS)
+  }
+
+  /** Peers that download a file or folder, newest first; then those that were recently sent blocks of it. */
   fetchersOf(root: string): PeerKey[] {
-    return [...this.#lines.values()].filter(({ cid }) => cid === root).map(({ peerId }) => peerId)
+    return [
+      ...[...this.#fetching].flatMap(([peer, roots]) => (roots.has(root) ? peer : [])).reverse(),
+      ...[...this.#lines.values()].filter(({ cid }) => cid === root).map(({ peerId }) => peerId)
+    ]
   }
 }
 

@@ -241,7 +241,7 @@ export const en = {
       'Nothing is shared until you choose. Only an administrator can stop sharing it, and others keep what they have downloaded.',
     all: 'Anyone can find it, download it and share it with others.',
     lan: 'Only computers on a local network that you trust.',
-    home: 'This contains my whole home folder, and I want to share all of it.',
+    home: 'This contains my entire home folder, and I want to share all of it.',
     share: 'Share',
     send: 'Send with a code instead'
   },

@@ -7,12 +7,15 @@ export interface FileMessage {
     getSources?: GetSources;
     cancel?: Cancel;
     getLeaves?: GetLeaves;
+    watch?: Watch;
     node?: Node;
     block?: Block;
     have?: Have;
     sources?: Sources;
     end?: End;
     refused?: Refused;
+    pieces?: Pieces;
+    packed?: Packed;
 }
 export declare namespace FileMessage {
     const codec: () => Codec<FileMessage>;
@@ -49,6 +52,18 @@ export declare namespace FileMessage {
         index: number;
         value: number;
     }
+    interface FileMessageGetBlocksZstdFieldEvent {
+        field: '$.getBlocks.zstd';
+        value: boolean;
+    }
+    interface FileMessageGetBlocksCrowdFieldEvent {
+        field: '$.getBlocks.crowd';
+        value: boolean;
+    }
+    interface FileMessageGetBlocksSkipFieldEvent {
+        field: '$.getBlocks.skip';
+        value: number;
+    }
     interface FileMessageGetSourcesIdFieldEvent {
         field: '$.getSources.id';
         value: number;
@@ -68,6 +83,22 @@ export declare namespace FileMessage {
     interface FileMessageGetLeavesRootsFieldEvent {
         field: '$.getLeaves.roots[]';
         index: number;
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface FileMessageGetLeavesZstdFieldEvent {
+        field: '$.getLeaves.zstd';
+        value: boolean;
+    }
+    interface FileMessageGetLeavesCrowdFieldEvent {
+        field: '$.getLeaves.crowd';
+        value: boolean;
+    }
+    interface FileMessageWatchIdFieldEvent {
+        field: '$.watch.id';
+        value: number;
+    }
+    interface FileMessageWatchRootFieldEvent {
+        field: '$.watch.root';
         value: Uint8Array<ArrayBuffer>;
     }
     interface FileMessageNodeIdFieldEvent {
@@ -113,6 +144,10 @@ export declare namespace FileMessage {
     interface FileMessageBlockPrivateFieldEvent {
         field: '$.block.private';
         value: boolean;
+    }
+    interface FileMessageBlockSkipFieldEvent {
+        field: '$.block.skip';
+        value: number;
     }
     interface FileMessageHaveIdFieldEvent {
         field: '$.have.id';
@@ -164,9 +199,39 @@ export declare namespace FileMessage {
         field: '$.refused.position';
         value: number;
     }
+    interface FileMessagePiecesIdFieldEvent {
+        field: '$.pieces.id';
+        value: number;
+    }
+    interface FileMessagePiecesTotalFieldEvent {
+        field: '$.pieces.total';
+        value: number;
+    }
+    interface FileMessagePiecesRunsFirstFieldEvent {
+        field: '$.pieces.runs[].first';
+        value: number;
+        index: number;
+    }
+    interface FileMessagePiecesRunsCountFieldEvent {
+        field: '$.pieces.runs[].count';
+        value: number;
+        index: number;
+    }
+    interface FileMessagePackedIdFieldEvent {
+        field: '$.packed.id';
+        value: number;
+    }
+    interface FileMessagePackedLengthFieldEvent {
+        field: '$.packed.length';
+        value: number;
+    }
+    interface FileMessagePackedUnpackedFieldEvent {
+        field: '$.packed.unpacked';
+        value: number;
+    }
     function encode(obj: Partial<FileMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FileMessage>): FileMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FileMessage>): Generator<FileMessageGetManifestIdFieldEvent | FileMessageGetManifestRootFieldEvent | FileMessageGetHaveIdFieldEvent | FileMessageGetHaveRootFieldEvent | FileMessageGetHaveFirstFieldEvent | FileMessageGetBlocksIdFieldEvent | FileMessageGetBlocksRootFieldEvent | FileMessageGetBlocksBlocksFieldEvent | FileMessageGetSourcesIdFieldEvent | FileMessageGetSourcesRootFieldEvent | FileMessageCancelIdFieldEvent | FileMessageGetLeavesIdFieldEvent | FileMessageGetLeavesRootsFieldEvent | FileMessageNodeIdFieldEvent | FileMessageNodeLengthFieldEvent | FileMessageNodeRestrictedFieldEvent | FileMessageNodePrivateFieldEvent | FileMessageBlockIdFieldEvent | FileMessageBlockBlockFieldEvent | FileMessageBlockLengthFieldEvent | FileMessageBlockRestrictedFieldEvent | FileMessageBlockModifiedFieldEvent | FileMessageBlockExecutableFieldEvent | FileMessageBlockPrivateFieldEvent | FileMessageHaveIdFieldEvent | FileMessageHaveFirstFieldEvent | FileMessageHaveBitsFieldEvent | FileMessageHaveTotalFieldEvent | FileMessageSourcesIdFieldEvent | FileMessageSourcesSourcesPeerFieldEvent | FileMessageSourcesSourcesAddressesFieldEvent | FileMessageEndIdFieldEvent | FileMessageRefusedIdFieldEvent | FileMessageRefusedReasonFieldEvent | FileMessageRefusedBlockFieldEvent | FileMessageRefusedPositionFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FileMessage>): Generator<FileMessageGetManifestIdFieldEvent | FileMessageGetManifestRootFieldEvent | FileMessageGetHaveIdFieldEvent | FileMessageGetHaveRootFieldEvent | FileMessageGetHaveFirstFieldEvent | FileMessageGetBlocksIdFieldEvent | FileMessageGetBlocksRootFieldEvent | FileMessageGetBlocksBlocksFieldEvent | FileMessageGetBlocksZstdFieldEvent | FileMessageGetBlocksCrowdFieldEvent | FileMessageGetBlocksSkipFieldEvent | FileMessageGetSourcesIdFieldEvent | FileMessageGetSourcesRootFieldEvent | FileMessageCancelIdFieldEvent | FileMessageGetLeavesIdFieldEvent | FileMessageGetLeavesRootsFieldEvent | FileMessageGetLeavesZstdFieldEvent | FileMessageGetLeavesCrowdFieldEvent | FileMessageWatchIdFieldEvent | FileMessageWatchRootFieldEvent | FileMessageNodeIdFieldEvent | FileMessageNodeLengthFieldEvent | FileMessageNodeRestrictedFieldEvent | FileMessageNodePrivateFieldEvent | FileMessageBlockIdFieldEvent | FileMessageBlockBlockFieldEvent | FileMessageBlockLengthFieldEvent | FileMessageBlockRestrictedFieldEvent | FileMessageBlockModifiedFieldEvent | FileMessageBlockExecutableFieldEvent | FileMessageBlockPrivateFieldEvent | FileMessageBlockSkipFieldEvent | FileMessageHaveIdFieldEvent | FileMessageHaveFirstFieldEvent | FileMessageHaveBitsFieldEvent | FileMessageHaveTotalFieldEvent | FileMessageSourcesIdFieldEvent | FileMessageSourcesSourcesPeerFieldEvent | FileMessageSourcesSourcesAddressesFieldEvent | FileMessageEndIdFieldEvent | FileMessageRefusedIdFieldEvent | FileMessageRefusedReasonFieldEvent | FileMessageRefusedBlockFieldEvent | FileMessageRefusedPositionFieldEvent | FileMessagePiecesIdFieldEvent | FileMessagePiecesTotalFieldEvent | FileMessagePiecesRunsFirstFieldEvent | FileMessagePiecesRunsCountFieldEvent | FileMessagePackedIdFieldEvent | FileMessagePackedLengthFieldEvent | FileMessagePackedUnpackedFieldEvent>;
 }
 export interface GetManifest {
     id: number;
@@ -213,6 +278,9 @@ export interface GetBlocks {
     id: number;
     root: Uint8Array<ArrayBuffer>;
     blocks: number[];
+    zstd?: boolean;
+    crowd?: boolean;
+    skip?: number;
 }
 export declare namespace GetBlocks {
     const codec: () => Codec<GetBlocks>;
@@ -229,13 +297,27 @@ export declare namespace GetBlocks {
         index: number;
         value: number;
     }
+    interface GetBlocksZstdFieldEvent {
+        field: '$.zstd';
+        value: boolean;
+    }
+    interface GetBlocksCrowdFieldEvent {
+        field: '$.crowd';
+        value: boolean;
+    }
+    interface GetBlocksSkipFieldEvent {
+        field: '$.skip';
+        value: number;
+    }
     function encode(obj: Partial<GetBlocks>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<GetBlocks>): GetBlocks;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<GetBlocks>): Generator<GetBlocksIdFieldEvent | GetBlocksRootFieldEvent | GetBlocksBlocksFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<GetBlocks>): Generator<GetBlocksIdFieldEvent | GetBlocksRootFieldEvent | GetBlocksBlocksFieldEvent | GetBlocksZstdFieldEvent | GetBlocksCrowdFieldEvent | GetBlocksSkipFieldEvent>;
 }
 export interface GetLeaves {
     id: number;
     roots: Uint8Array<ArrayBuffer>[];
+    zstd?: boolean;
+    crowd?: boolean;
 }
 export declare namespace GetLeaves {
     const codec: () => Codec<GetLeaves>;
@@ -248,9 +330,17 @@ export declare namespace GetLeaves {
         index: number;
         value: Uint8Array<ArrayBuffer>;
     }
+    interface GetLeavesZstdFieldEvent {
+        field: '$.zstd';
+        value: boolean;
+    }
+    interface GetLeavesCrowdFieldEvent {
+        field: '$.crowd';
+        value: boolean;
+    }
     function encode(obj: Partial<GetLeaves>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<GetLeaves>): GetLeaves;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<GetLeaves>): Generator<GetLeavesIdFieldEvent | GetLeavesRootsFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<GetLeaves>): Generator<GetLeavesIdFieldEvent | GetLeavesRootsFieldEvent | GetLeavesZstdFieldEvent | GetLeavesCrowdFieldEvent>;
 }
 export interface GetSources {
     id: number;
@@ -269,6 +359,24 @@ export declare namespace GetSources {
     function encode(obj: Partial<GetSources>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<GetSources>): GetSources;
     function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<GetSources>): Generator<GetSourcesIdFieldEvent | GetSourcesRootFieldEvent>;
+}
+export interface Watch {
+    id: number;
+    root: Uint8Array<ArrayBuffer>;
+}
+export declare namespace Watch {
+    const codec: () => Codec<Watch>;
+    interface WatchIdFieldEvent {
+        field: '$.id';
+        value: number;
+    }
+    interface WatchRootFieldEvent {
+        field: '$.root';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<Watch>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Watch>): Watch;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Watch>): Generator<WatchIdFieldEvent | WatchRootFieldEvent>;
 }
 export interface Cancel {
     id: number;
@@ -319,6 +427,7 @@ export interface Block {
     modified?: number;
     executable?: boolean;
     private?: boolean;
+    skip?: number;
 }
 export declare namespace Block {
     const codec: () => Codec<Block>;
@@ -350,9 +459,83 @@ export declare namespace Block {
         field: '$.private';
         value: boolean;
     }
+    interface BlockSkipFieldEvent {
+        field: '$.skip';
+        value: number;
+    }
     function encode(obj: Partial<Block>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Block>): Block;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Block>): Generator<BlockIdFieldEvent | BlockBlockFieldEvent | BlockLengthFieldEvent | BlockRestrictedFieldEvent | BlockModifiedFieldEvent | BlockExecutableFieldEvent | BlockPrivateFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Block>): Generator<BlockIdFieldEvent | BlockBlockFieldEvent | BlockLengthFieldEvent | BlockRestrictedFieldEvent | BlockModifiedFieldEvent | BlockExecutableFieldEvent | BlockPrivateFieldEvent | BlockSkipFieldEvent>;
+}
+export interface Packed {
+    id: number;
+    length: number;
+    unpacked: number;
+}
+export declare namespace Packed {
+    const codec: () => Codec<Packed>;
+    interface PackedIdFieldEvent {
+        field: '$.id';
+        value: number;
+    }
+    interface PackedLengthFieldEvent {
+        field: '$.length';
+        value: number;
+    }
+    interface PackedUnpackedFieldEvent {
+        field: '$.unpacked';
+        value: number;
+    }
+    function encode(obj: Partial<Packed>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Packed>): Packed;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Packed>): Generator<PackedIdFieldEvent | PackedLengthFieldEvent | PackedUnpackedFieldEvent>;
+}
+export interface Pieces {
+    id: number;
+    total: number;
+    runs: Run[];
+}
+export declare namespace Pieces {
+    const codec: () => Codec<Pieces>;
+    interface PiecesIdFieldEvent {
+        field: '$.id';
+        value: number;
+    }
+    interface PiecesTotalFieldEvent {
+        field: '$.total';
+        value: number;
+    }
+    interface PiecesRunsFirstFieldEvent {
+        field: '$.runs[].first';
+        value: number;
+        index: number;
+    }
+    interface PiecesRunsCountFieldEvent {
+        field: '$.runs[].count';
+        value: number;
+        index: number;
+    }
+    function encode(obj: Partial<Pieces>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Pieces>): Pieces;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Pieces>): Generator<PiecesIdFieldEvent | PiecesTotalFieldEvent | PiecesRunsFirstFieldEvent | PiecesRunsCountFieldEvent>;
+}
+export interface Run {
+    first: number;
+    count: number;
+}
+export declare namespace Run {
+    const codec: () => Codec<Run>;
+    interface RunFirstFieldEvent {
+        field: '$.first';
+        value: number;
+    }
+    interface RunCountFieldEvent {
+        field: '$.count';
+        value: number;
+    }
+    function encode(obj: Partial<Run>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Run>): Run;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Run>): Generator<RunFirstFieldEvent | RunCountFieldEvent>;
 }
 export interface Have {
     id: number;

@@ -10,12 +10,47 @@ export var FileMessage;
                     w.fork();
                 }
                 obj = { ...obj };
-                if (obj.refused != null) {
+                if (obj.packed != null) {
+                    obj.pieces = undefined;
+                    obj.refused = undefined;
                     obj.end = undefined;
                     obj.sources = undefined;
                     obj.have = undefined;
                     obj.block = undefined;
                     obj.node = undefined;
+                    obj.watch = undefined;
+                    obj.getLeaves = undefined;
+                    obj.cancel = undefined;
+                    obj.getSources = undefined;
+                    obj.getBlocks = undefined;
+                    obj.getHave = undefined;
+                    obj.getManifest = undefined;
+                }
+                if (obj.pieces != null) {
+                    obj.packed = undefined;
+                    obj.refused = undefined;
+                    obj.end = undefined;
+                    obj.sources = undefined;
+                    obj.have = undefined;
+                    obj.block = undefined;
+                    obj.node = undefined;
+                    obj.watch = undefined;
+                    obj.getLeaves = undefined;
+                    obj.cancel = undefined;
+                    obj.getSources = undefined;
+                    obj.getBlocks = undefined;
+                    obj.getHave = undefined;
+                    obj.getManifest = undefined;
+                }
+                if (obj.refused != null) {
+                    obj.packed = undefined;
+                    obj.pieces = undefined;
+                    obj.end = undefined;
+                    obj.sources = undefined;
+                    obj.have = undefined;
+                    obj.block = undefined;
+                    obj.node = undefined;
+                    obj.watch = undefined;
                     obj.getLeaves = undefined;
                     obj.cancel = undefined;
                     obj.getSources = undefined;
@@ -24,11 +59,14 @@ export var FileMessage;
                     obj.getManifest = undefined;
                 }
                 if (obj.end != null) {
+                    obj.packed = undefined;
+                    obj.pieces = undefined;
                     obj.refused = undefined;
                     obj.sources = undefined;
                     obj.have = undefined;
                     obj.block = undefined;
                     obj.node = undefined;
+                    obj.watch = undefined;
                     obj.getLeaves = undefined;
                     obj.cancel = undefined;
                     obj.getSources = undefined;
@@ -37,11 +75,14 @@ export var FileMessage;
                     obj.getManifest = undefined;
                 }
                 if (obj.sources != null) {
+                    obj.packed = undefined;
+                    obj.pieces = undefined;
                     obj.refused = undefined;
                     obj.end = undefined;
                     obj.have = undefined;
                     obj.block = undefined;
                     obj.node = undefined;
+                    obj.watch = undefined;
                     obj.getLeaves = undefined;
                     obj.cancel = undefined;
                     obj.getSources = undefined;
@@ -50,11 +91,14 @@ export var FileMessage;
                     obj.getManifest = undefined;
                 }
                 if (obj.have != null) {
+                    obj.packed = undefined;
+                    obj.pieces = undefined;
                     obj.refused = undefined;
                     obj.end = undefined;
                     obj.sources = undefined;
                     obj.block = undefined;
                     obj.node = undefined;
+                    obj.watch = undefined;
                     obj.getLeaves = undefined;
                     obj.cancel = undefined;
                     obj.getSources = undefined;
@@ -63,11 +107,14 @@ export var FileMessage;
                     obj.getManifest = undefined;
                 }
                 if (obj.block != null) {
+                    obj.packed = undefined;
+                    obj.pieces = undefined;
                     obj.refused = undefined;
                     obj.end = undefined;
                     obj.sources = undefined;
                     obj.have = undefined;
                     obj.node = undefined;
+                    obj.watch = undefined;
                     obj.getLeaves = undefined;
                     obj.cancel = undefined;
                     obj.getSources = undefined;
@@ -76,11 +123,30 @@ export var FileMessage;
                     obj.getManifest = undefined;
                 }
                 if (obj.node != null) {
+                    obj.packed = undefined;
+                    obj.pieces = undefined;
                     obj.refused = undefined;
                     obj.end = undefined;
                     obj.sources = undefined;
                     obj.have = undefined;
                     obj.block = undefined;
+                    obj.watch = undefined;
+                    obj.getLeaves = undefined;
+                    obj.cancel = undefined;
+                    obj.getSources = undefined;
+                    obj.getBlocks = undefined;
+                    obj.getHave = undefined;
+                    obj.getManifest = undefined;
+                }
+                if (obj.watch != null) {
+                    obj.packed = undefined;
+                    obj.pieces = undefined;
+                    obj.refused = undefined;
+                    obj.end = undefined;
+                    obj.sources = undefined;
+                    obj.have = undefined;
+                    obj.block = undefined;
+                    obj.node = undefined;
                     obj.getLeaves = undefined;
                     obj.cancel = undefined;
                     obj.getSources = undefined;
@@ -89,12 +155,15 @@ export var FileMessage;
                     obj.getManifest = undefined;
                 }
                 if (obj.getLeaves != null) {
+                    obj.packed = undefined;
+                    obj.pieces = undefined;
                     obj.refused = undefined;
                     obj.end = undefined;
                     obj.sources = undefined;
                     obj.have = undefined;
                     obj.block = undefined;
                     obj.node = undefined;
+                    obj.watch = undefined;
                     obj.cancel = undefined;
                     obj.getSources = undefined;
                     obj.getBlocks = undefined;
@@ -102,12 +171,15 @@ export var FileMessage;
                     obj.getManifest = undefined;
                 }
                 if (obj.cancel != null) {
+                    obj.packed = undefined;
+                    obj.pieces = undefined;
                     obj.refused = undefined;
                     obj.end = undefined;
                     obj.sources = undefined;
                     obj.have = undefined;
                     obj.block = undefined;
                     obj.node = undefined;
+                    obj.watch = undefined;
                     obj.getLeaves = undefined;
                     obj.getSources = undefined;
                     obj.getBlocks = undefined;
@@ -115,12 +187,15 @@ export var FileMessage;
                     obj.getManifest = undefined;
                 }
                 if (obj.getSources != null) {
+                    obj.packed = undefined;
+                    obj.pieces = undefined;
                     obj.refused = undefined;
                     obj.end = undefined;
                     obj.sources = undefined;
                     obj.have = undefined;
                     obj.block = undefined;
                     obj.node = undefined;
+                    obj.watch = undefined;
                     obj.getLeaves = undefined;
                     obj.cancel = undefined;
                     obj.getBlocks = undefined;
@@ -128,12 +203,15 @@ export var FileMessage;
                     obj.getManifest = undefined;
                 }
                 if (obj.getBlocks != null) {
+                    obj.packed = undefined;
+                    obj.pieces = undefined;
                     obj.refused = undefined;
                     obj.end = undefined;
                     obj.sources = undefined;
                     obj.have = undefined;
                     obj.block = undefined;
                     obj.node = undefined;
+                    obj.watch = undefined;
                     obj.getLeaves = undefined;
                     obj.cancel = undefined;
                     obj.getSources = undefined;
@@ -141,12 +219,15 @@ export var FileMessage;
                     obj.getManifest = undefined;
                 }
                 if (obj.getHave != null) {
+                    obj.packed = undefined;
+                    obj.pieces = undefined;
                     obj.refused = undefined;
                     obj.end = undefined;
                     obj.sources = undefined;
                     obj.have = undefined;
                     obj.block = undefined;
                     obj.node = undefined;
+                    obj.watch = undefined;
                     obj.getLeaves = undefined;
                     obj.cancel = undefined;
                     obj.getSources = undefined;
@@ -154,12 +235,15 @@ export var FileMessage;
                     obj.getManifest = undefined;
                 }
                 if (obj.getManifest != null) {
+                    obj.packed = undefined;
+                    obj.pieces = undefined;
                     obj.refused = undefined;
                     obj.end = undefined;
                     obj.sources = undefined;
                     obj.have = undefined;
                     obj.block = undefined;
                     obj.node = undefined;
+                    obj.watch = undefined;
                     obj.getLeaves = undefined;
                     obj.cancel = undefined;
                     obj.getSources = undefined;
@@ -190,6 +274,10 @@ export var FileMessage;
                     w.uint32(50);
                     GetLeaves.codec().encode(obj.getLeaves, w);
                 }
+                if (obj.watch != null) {
+                    w.uint32(58);
+                    Watch.codec().encode(obj.watch, w);
+                }
                 if (obj.node != null) {
                     w.uint32(66);
                     Node.codec().encode(obj.node, w);
@@ -213,6 +301,14 @@ export var FileMessage;
                 if (obj.refused != null) {
                     w.uint32(106);
                     Refused.codec().encode(obj.refused, w);
+                }
+                if (obj.pieces != null) {
+                    w.uint32(114);
+                    Pieces.codec().encode(obj.pieces, w);
+                }
+                if (obj.packed != null) {
+                    w.uint32(122);
+                    Packed.codec().encode(obj.packed, w);
                 }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
@@ -259,6 +355,12 @@ export var FileMessage;
                             });
                             break;
                         }
+                        case 7: {
+                            obj.watch = Watch.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.watch
+                            });
+                            break;
+                        }
                         case 8: {
                             obj.node = Node.codec().decode(reader, reader.uint32(), {
                                 limits: opts.limits?.node
@@ -295,18 +397,65 @@ export var FileMessage;
                             });
                             break;
                         }
+                        case 14: {
+                            obj.pieces = Pieces.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.pieces
+                            });
+                            break;
+                        }
+                        case 15: {
+                            obj.packed = Packed.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.packed
+                            });
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
                         }
                     }
                 }
-                if (obj.refused != null) {
+                if (obj.packed != null) {
+                    delete obj.pieces;
+                    delete obj.refused;
                     delete obj.end;
                     delete obj.sources;
                     delete obj.have;
                     delete obj.block;
                     delete obj.node;
+                    delete obj.watch;
+                    delete obj.getLeaves;
+                    delete obj.cancel;
+                    delete obj.getSources;
+                    delete obj.getBlocks;
+                    delete obj.getHave;
+                    delete obj.getManifest;
+                }
+                if (obj.pieces != null) {
+                    delete obj.packed;
+                    delete obj.refused;
+                    delete obj.end;
+                    delete obj.sources;
+                    delete obj.have;
+                    delete obj.block;
+                    delete obj.node;
+                    delete obj.watch;
+                    delete obj.getLeaves;
+                    delete obj.cancel;
+                    delete obj.getSources;
+                    delete obj.getBlocks;
+                    delete obj.getHave;
+                    delete obj.getManifest;
+                }
+                if (obj.refused != null) {
+                    delete obj.packed;
+                    delete obj.pieces;
+                    delete obj.end;
+                    delete obj.sources;
+                    delete obj.have;
+                    delete obj.block;
+                    delete obj.node;
+                    delete obj.watch;
                     delete obj.getLeaves;
                     delete obj.cancel;
                     delete obj.getSources;
@@ -315,11 +464,14 @@ export var FileMessage;
                     delete obj.getManifest;
                 }
                 if (obj.end != null) {
+                    delete obj.packed;
+                    delete obj.pieces;
                     delete obj.refused;
                     delete obj.sources;
                     delete obj.have;
                     delete obj.block;
                     delete obj.node;
+                    delete obj.watch;
                     delete obj.getLeaves;
                     delete obj.cancel;
                     delete obj.getSources;
@@ -328,11 +480,14 @@ export var FileMessage;
                     delete obj.getManifest;
                 }
                 if (obj.sources != null) {
+                    delete obj.packed;
+                    delete obj.pieces;
                     delete obj.refused;
                     delete obj.end;
                     delete obj.have;
                     delete obj.block;
                     delete obj.node;
+                    delete obj.watch;
                     delete obj.getLeaves;
                     delete obj.cancel;
                     delete obj.getSources;
@@ -341,11 +496,14 @@ export var FileMessage;
                     delete obj.getManifest;
                 }
                 if (obj.have != null) {
+                    delete obj.packed;
+                    delete obj.pieces;
                     delete obj.refused;
                     delete obj.end;
                     delete obj.sources;
                     delete obj.block;
                     delete obj.node;
+                    delete obj.watch;
                     delete obj.getLeaves;
                     delete obj.cancel;
                     delete obj.getSources;
@@ -354,11 +512,14 @@ export var FileMessage;
                     delete obj.getManifest;
                 }
                 if (obj.block != null) {
+                    delete obj.packed;
+                    delete obj.pieces;
                     delete obj.refused;
                     delete obj.end;
                     delete obj.sources;
                     delete obj.have;
                     delete obj.node;
+                    delete obj.watch;
                     delete obj.getLeaves;
                     delete obj.cancel;
                     delete obj.getSources;
@@ -367,11 +528,30 @@ export var FileMessage;
                     delete obj.getManifest;
                 }
                 if (obj.node != null) {
+                    delete obj.packed;
+                    delete obj.pieces;
                     delete obj.refused;
                     delete obj.end;
                     delete obj.sources;
                     delete obj.have;
                     delete obj.block;
+                    delete obj.watch;
+                    delete obj.getLeaves;
+                    delete obj.cancel;
+                    delete obj.getSources;
+                    delete obj.getBlocks;
+                    delete obj.getHave;
+                    delete obj.getManifest;
+                }
+                if (obj.watch != null) {
+                    delete obj.packed;
+                    delete obj.pieces;
+                    delete obj.refused;
+                    delete obj.end;
+                    delete obj.sources;
+                    delete obj.have;
+                    delete obj.block;
+                    delete obj.node;
                     delete obj.getLeaves;
                     delete obj.cancel;
                     delete obj.getSources;
@@ -380,12 +560,15 @@ export var FileMessage;
                     delete obj.getManifest;
                 }
                 if (obj.getLeaves != null) {
+                    delete obj.packed;
+                    delete obj.pieces;
                     delete obj.refused;
                     delete obj.end;
                     delete obj.sources;
                     delete obj.have;
                     delete obj.block;
                     delete obj.node;
+                    delete obj.watch;
                     delete obj.cancel;
                     delete obj.getSources;
                     delete obj.getBlocks;
@@ -393,12 +576,15 @@ export var FileMessage;
                     delete obj.getManifest;
                 }
                 if (obj.cancel != null) {
+                    delete obj.packed;
+                    delete obj.pieces;
                     delete obj.refused;
                     delete obj.end;
                     delete obj.sources;
                     delete obj.have;
                     delete obj.block;
                     delete obj.node;
+                    delete obj.watch;
                     delete obj.getLeaves;
                     delete obj.getSources;
                     delete obj.getBlocks;
@@ -406,12 +592,15 @@ export var FileMessage;
                     delete obj.getManifest;
                 }
                 if (obj.getSources != null) {
+                    delete obj.packed;
+                    delete obj.pieces;
                     delete obj.refused;
                     delete obj.end;
                     delete obj.sources;
                     delete obj.have;
                     delete obj.block;
                     delete obj.node;
+                    delete obj.watch;
                     delete obj.getLeaves;
                     delete obj.cancel;
                     delete obj.getBlocks;
@@ -419,12 +608,15 @@ export var FileMessage;
                     delete obj.getManifest;
                 }
                 if (obj.getBlocks != null) {
+                    delete obj.packed;
+                    delete obj.pieces;
                     delete obj.refused;
                     delete obj.end;
                     delete obj.sources;
                     delete obj.have;
                     delete obj.block;
                     delete obj.node;
+                    delete obj.watch;
                     delete obj.getLeaves;
                     delete obj.cancel;
                     delete obj.getSources;
@@ -432,12 +624,15 @@ export var FileMessage;
                     delete obj.getManifest;
                 }
                 if (obj.getHave != null) {
+                    delete obj.packed;
+                    delete obj.pieces;
                     delete obj.refused;
                     delete obj.end;
                     delete obj.sources;
                     delete obj.have;
                     delete obj.block;
                     delete obj.node;
+                    delete obj.watch;
                     delete obj.getLeaves;
                     delete obj.cancel;
                     delete obj.getSources;
@@ -445,12 +640,15 @@ export var FileMessage;
                     delete obj.getManifest;
                 }
                 if (obj.getManifest != null) {
+                    delete obj.packed;
+                    delete obj.pieces;
                     delete obj.refused;
                     delete obj.end;
                     delete obj.sources;
                     delete obj.have;
                     delete obj.block;
                     delete obj.node;
+                    delete obj.watch;
                     delete obj.getLeaves;
                     delete obj.cancel;
                     delete obj.getSources;
@@ -499,6 +697,12 @@ export var FileMessage;
                             });
                             break;
                         }
+                        case 7: {
+                            yield* Watch.codec().stream(reader, reader.uint32(), `${prefix}.watch`, {
+                                limits: opts.limits?.watch
+                            });
+                            break;
+                        }
                         case 8: {
                             yield* Node.codec().stream(reader, reader.uint32(), `${prefix}.node`, {
                                 limits: opts.limits?.node
@@ -532,6 +736,18 @@ export var FileMessage;
                         case 13: {
                             yield* Refused.codec().stream(reader, reader.uint32(), `${prefix}.refused`, {
                                 limits: opts.limits?.refused
+                            });
+                            break;
+                        }
+                        case 14: {
+                            yield* Pieces.codec().stream(reader, reader.uint32(), `${prefix}.pieces`, {
+                                limits: opts.limits?.pieces
+                            });
+                            break;
+                        }
+                        case 15: {
+                            yield* Packed.codec().stream(reader, reader.uint32(), `${prefix}.packed`, {
+                                limits: opts.limits?.packed
                             });
                             break;
                         }
@@ -769,6 +985,18 @@ export var GetBlocks;
                         w.uint32(value);
                     }
                 }
+                if (obj.zstd != null) {
+                    w.uint32(32);
+                    w.bool(obj.zstd);
+                }
+                if (obj.crowd != null) {
+                    w.uint32(40);
+                    w.bool(obj.crowd);
+                }
+                if (obj.skip != null) {
+                    w.uint32(48);
+                    w.uint32(obj.skip);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -795,6 +1023,18 @@ export var GetBlocks;
                                 throw new MaxLengthError('Decode error - repeated field "blocks" had too many elements');
                             }
                             obj.blocks.push(reader.uint32());
+                            break;
+                        }
+                        case 4: {
+                            obj.zstd = reader.bool();
+                            break;
+                        }
+                        case 5: {
+                            obj.crowd = reader.bool();
+                            break;
+                        }
+                        case 6: {
+                            obj.skip = reader.uint32();
                             break;
                         }
                         default: {
@@ -836,6 +1076,27 @@ export var GetBlocks;
                                 value: reader.uint32()
                             };
                             obj.blocks++;
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.zstd`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 5: {
+                            yield {
+                                field: `${prefix}.crowd`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 6: {
+                            yield {
+                                field: `${prefix}.skip`,
+                                value: reader.uint32()
+                            };
                             break;
                         }
                         default: {
@@ -880,6 +1141,14 @@ export var GetLeaves;
                         w.bytes(value);
                     }
                 }
+                if (obj.zstd != null) {
+                    w.uint32(24);
+                    w.bool(obj.zstd);
+                }
+                if (obj.crowd != null) {
+                    w.uint32(32);
+                    w.bool(obj.crowd);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -901,6 +1170,14 @@ export var GetLeaves;
                                 throw new MaxLengthError('Decode error - repeated field "roots" had too many elements');
                             }
                             obj.roots.push(reader.bytes());
+                            break;
+                        }
+                        case 3: {
+                            obj.zstd = reader.bool();
+                            break;
+                        }
+                        case 4: {
+                            obj.crowd = reader.bool();
                             break;
                         }
                         default: {
@@ -935,6 +1212,20 @@ export var GetLeaves;
                                 value: reader.bytes()
                             };
                             obj.roots++;
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.zstd`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.crowd`,
+                                value: reader.bool()
+                            };
                             break;
                         }
                         default: {
@@ -1046,6 +1337,92 @@ export var GetSources;
     }
     GetSources.stream = stream;
 })(GetSources || (GetSources = {}));
+export var Watch;
+(function (Watch) {
+    let _codec;
+    Watch.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.id != null && obj.id !== 0)) {
+                    w.uint32(8);
+                    w.uint32(obj.id);
+                }
+                if ((obj.root != null && obj.root.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.root);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    id: 0,
+                    root: uint8ArrayAlloc(0)
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.id = reader.uint32();
+                            break;
+                        }
+                        case 2: {
+                            obj.root = reader.bytes();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.id`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.root`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Watch.codec());
+    }
+    Watch.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Watch.codec(), opts);
+    }
+    Watch.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Watch.codec(), opts);
+    }
+    Watch.stream = stream;
+})(Watch || (Watch = {}));
 export var Cancel;
 (function (Cancel) {
     let _codec;
@@ -1269,6 +1646,10 @@ export var Block;
                     w.uint32(56);
                     w.bool(obj.private);
                 }
+                if (obj.skip != null) {
+                    w.uint32(64);
+                    w.uint32(obj.skip);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -1308,6 +1689,10 @@ export var Block;
                         }
                         case 7: {
                             obj.private = reader.bool();
+                            break;
+                        }
+                        case 8: {
+                            obj.skip = reader.uint32();
                             break;
                         }
                         default: {
@@ -1371,6 +1756,13 @@ export var Block;
                             };
                             break;
                         }
+                        case 8: {
+                            yield {
+                                field: `${prefix}.skip`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -1394,6 +1786,314 @@ export var Block;
     }
     Block.stream = stream;
 })(Block || (Block = {}));
+export var Packed;
+(function (Packed) {
+    let _codec;
+    Packed.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.id != null && obj.id !== 0)) {
+                    w.uint32(8);
+                    w.uint32(obj.id);
+                }
+                if ((obj.length != null && obj.length !== 0)) {
+                    w.uint32(16);
+                    w.uint32(obj.length);
+                }
+                if ((obj.unpacked != null && obj.unpacked !== 0)) {
+                    w.uint32(24);
+                    w.uint32(obj.unpacked);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    id: 0,
+                    length: 0,
+                    unpacked: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.id = reader.uint32();
+                            break;
+                        }
+                        case 2: {
+                            obj.length = reader.uint32();
+                            break;
+                        }
+                        case 3: {
+                            obj.unpacked = reader.uint32();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.id`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.length`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.unpacked`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Packed.codec());
+    }
+    Packed.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Packed.codec(), opts);
+    }
+    Packed.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Packed.codec(), opts);
+    }
+    Packed.stream = stream;
+})(Packed || (Packed = {}));
+export var Pieces;
+(function (Pieces) {
+    let _codec;
+    Pieces.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.id != null && obj.id !== 0)) {
+                    w.uint32(8);
+                    w.uint32(obj.id);
+                }
+                if ((obj.total != null && obj.total !== 0)) {
+                    w.uint32(16);
+                    w.uint32(obj.total);
+                }
+                if (obj.runs != null && obj.runs.length > 0) {
+                    for (const value of obj.runs) {
+                        w.uint32(26);
+                        Run.codec().encode(value, w);
+                    }
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    id: 0,
+                    total: 0,
+                    runs: []
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.id = reader.uint32();
+                            break;
+                        }
+                        case 2: {
+                            obj.total = reader.uint32();
+                            break;
+                        }
+                        case 3: {
+                            if (opts.limits?.runs != null && obj.runs.length === opts.limits.runs) {
+                                throw new MaxLengthError('Decode error - repeated field "runs" had too many elements');
+                            }
+                            obj.runs.push(Run.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.runs$
+                            }));
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const obj = {
+                    runs: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.id`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.total`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            if (opts.limits?.runs != null && obj.runs === opts.limits.runs) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "runs" had too many elements');
+                            }
+                            for (const evt of Run.codec().stream(reader, reader.uint32(), `${prefix}.runs[]`, {
+                                limits: opts.limits?.runs$
+                            })) {
+                                yield {
+                                    ...evt,
+                                    index: obj.runs
+                                };
+                            }
+                            obj.runs++;
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Pieces.codec());
+    }
+    Pieces.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Pieces.codec(), opts);
+    }
+    Pieces.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Pieces.codec(), opts);
+    }
+    Pieces.stream = stream;
+})(Pieces || (Pieces = {}));
+export var Run;
+(function (Run) {
+    let _codec;
+    Run.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.first != null && obj.first !== 0)) {
+                    w.uint32(8);
+                    w.uint32(obj.first);
+                }
+                if ((obj.count != null && obj.count !== 0)) {
+                    w.uint32(16);
+                    w.uint32(obj.count);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    first: 0,
+                    count: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.first = reader.uint32();
+                            break;
+                        }
+                        case 2: {
+                            obj.count = reader.uint32();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.first`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.count`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Run.codec());
+    }
+    Run.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Run.codec(), opts);
+    }
+    Run.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Run.codec(), opts);
+    }
+    Run.stream = stream;
+})(Run || (Run = {}));
 export var Have;
 (function (Have) {
     let _codec;

@@ -19,7 +19,9 @@ describe('service', () => {
 
   /** The lines that say what runs. */
   const command = (PATH: string, args: string[] = []) =>
-    unitText(aWorld({ env: { PATH } }), args, '/opt/node 24/bin/node').match(/^(Environment|ExecStart)=.*$/gm)
+    unitText(aWorld({ env: { PATH } }), args, '/opt/node 24/bin/node').match(
+      /^(Environment="|ExecStart=).*$/gm
+    )
 
   it('looks p2pnode and Node up at every start, so that an upgrade may move them', () => {
     assert.deepEqual(command(`/usr/bin:${folder}`), [
@@ -33,6 +35,10 @@ describe('service', () => {
       'Environment="PATH=/opt/node 24/bin:/a$b%%c"',
       `ExecStart=/usr/bin/env "${PROGRAM}" "start" "--name=$$HOME \\"%%h\\"\\\\\\x0a"`
     ])
+  })
+
+  it('limits the young generation of the heap', () => {
+    assert.match(unitText(aWorld(), [], '/node'), /^Environment=NODE_OPTIONS=--max-semi-space-size=8$/m)
   })
 
   it('puts the unit where the systemd of a user looks for it', () => {

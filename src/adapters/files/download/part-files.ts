@@ -10,11 +10,12 @@ import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
 import { makeFolder, syncFolder } from '../common/sync-folder.ts'
 import { applyKey } from './apply-key.ts'
-import { PRIVATE_FOLDER_MODE, whereModesExist } from './file-traits.ts'
+import { PRIVATE_FOLDER_MODE, traitsOf, whereModesExist } from './file-traits.ts'
 import { diskOf } from './free-room.ts'
 import type { MountedDisks } from './mounted-disks.ts'
 import { deletePart, deletePartsIn, deleteStrayParts, openPartFile, partPath } from './part-file.ts'
 import { numberedName, safeName } from './safe-name.ts'
+import { diskTrash } from './trash.ts'
 import { WriteThread } from './write-thread.ts'
 
 /** `stop` ends the thread that writes; what it is doing is done. */
@@ -48,6 +49,16 @@ const FILES: Omit<PartFiles, 'checkMounted' | 'open' | 'openFolder' | 'expectSma
   syncFolder,
   manifestOf: hashExisting,
   diskOf,
+  trash: diskTrash,
+  async kindOf(path) {
+    try {
+      const facts = await lstat(path)
+      return facts.isFile() ? 'file' : facts.isDirectory() ? 'folder' : 'other'
+    } catch (error) {
+      if (isMissing(error)) return undefined
+      throw diskError(error, 'read', path)
+    }
+  },
   async readBlock(path, block) {
     try {
       await using handle = await open(path, 'r')
@@ -61,7 +72,12 @@ const FILES: Omit<PartFiles, 'checkMounted' | 'open' | 'openFolder' | 'expectSma
   async stat(path) {
     try {
       const facts = await stat(path)
-      return { size: facts.size, mtimeMs: facts.mtimeMs, isFolder: facts.isDirectory() }
+      const { size, mtimeMs, mode } = facts
+      const traits = {
+        ...traitsOf({ mode, mtimeNs: BigInt(Math.round(mtimeMs)) * 1_000_000n }),
+        private: (mode & 0o077) === 0
+      }
+      return { size, mtimeMs, isFolder: facts.isDirectory(), traits }
     } catch (error) {
       if (isMissing(error)) return undefined
       throw diskError(error, 'read', path)

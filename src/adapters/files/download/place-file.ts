@@ -14,7 +14,16 @@ import { numberedName } from './safe-name.ts'
 const MAX_NUMBER = 10_000
 
 /** Codes by which file systems say that they have no hard links: FAT, some network disks, Android; exFAT on Windows (EISDIR). */
-const NO_LINKS = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK', 'EXDEV', 'EINVAL', 'EISDIR'])
+export const NO_LINKS = new Set([
+  'EPERM',
+  'ENOTSUP',
+  'EOPNOTSUPP',
+  'ENOSYS',
+  'EMLINK',
+  'EXDEV',
+  'EINVAL',
+  'EISDIR'
+])
 
 /**
  * Moves `from` to `target`, in the same folder or at least on the same disk.

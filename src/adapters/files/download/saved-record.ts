@@ -4,6 +4,7 @@
 import * as z from 'zod'
 import type { DownloadRecord } from '../../../node/download/download-record.ts'
 
+const PATHS = z.array(z.string())
 const SOURCE = z.object({ peerId: z.string(), bytes: z.number(), rate: z.number(), state: z.string() })
 /** What a file must hold to be the record of a download. Fields of later versions are kept for them. */
 const SCHEMA = z.looseObject({
@@ -31,6 +32,9 @@ const SCHEMA = z.looseObject({
     .array(z.object({ name: z.string(), path: z.string(), reason: z.enum(['exists', 'not-portable']) }))
     .optional(),
   skipped: z.array(z.string()).optional(),
+  update: z.object({ isConfirmed: z.boolean() }).optional(),
+  updated: z.object({ replaced: PATHS, removed: PATHS, conflicts: PATHS, trash: z.string() }).optional(),
+  wasWritten: z.boolean().optional(),
   peers: z.array(z.string()).optional(),
   size: z.number().nullable(),
   state: z.enum(['unfinished', 'paused', 'done', 'failed']),

@@ -30,10 +30,12 @@ const PATH_CHECK_MS = 1_000
 type Digests = (file: FileFacts) => Uint8Array | undefined
 
 export class DiskReader implements FileReader {
+  readonly locate?: NonNullable<FileReader['locate']>
   readonly #digests: Digests
   readonly #handles = new HandleCache()
 
-  constructor(digests: Digests) {
+  constructor(digests: Digests, locate?: FileReader['locate']) {
+    if (locate !== undefined) this.locate = locate
     this.#digests = digests
   }
 

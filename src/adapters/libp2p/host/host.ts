@@ -27,6 +27,7 @@ import type { Datastore } from 'interface-datastore'
 import { createLibp2p } from 'libp2p'
 import { MAX_ANNOUNCEMENT_BYTES } from '../../../wire/limits.ts'
 import { ANNOUNCE_GOSSIP } from '../announce/announce-topic.ts'
+import { withLines } from '../line/line.ts'
 import { hasZone } from './addresses.ts'
 import type { DialPolicy } from './dial-policy.ts'
 import { skipIdleWrites } from './fewer-writes.ts'
@@ -50,8 +51,6 @@ const INBOUND_PER_SECOND_AND_IP = 50
  * is well.
  */
 const PING_STREAMS = 8
-/** A connection is tried this often, ms. Each time opens a stream, and an idle node does little else. */
-const PING_INTERVAL_MS = 30_000
 /**
  * Connections that have not shaken hands. The library waits 10 s for each, so one IP can keep 10 times the above open
  * and say nothing; with fewer than that nobody else could come in.
@@ -123,6 +122,10 @@ export async function createHost(options: HostOptions): Promise<Host> {
   const isLocal = (address: string): boolean => address.startsWith('/memory/')
   const inMemory = options.listen.some(isLocal)
   const onlyInMemory = inMemory && options.listen.every(isLocal)
+  const streamOptions = {
+    maxStreamWindowSize: STREAM_WINDOW_BYTES,
+    maxReadBufferLength: STREAM_READ_BUFFER_BYTES
+  }
   const host = await createLibp2p({
     start: false,
     privateKey: options.privateKey,
@@ -146,12 +149,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
     // Nobody listens within a process, and where a hundred nodes share one more than half of the work would be TLS.
     connectionEncrypters: [...(onlyInMemory ? [plaintext()] : []), options.tls ?? tls(), noise()],
     streamMuxers: [
-      yamux({
-        streamOptions: {
-          maxStreamWindowSize: STREAM_WINDOW_BYTES,
-          maxReadBufferLength: STREAM_READ_BUFFER_BYTES
-        }
-      })
+      inMemory ? yamux({ streamOptions }) : withLines(yamux({ streamOptions, enableKeepAlive: false }))
     ],
     transportManager: {
       faultTolerance: options.strictListen ? FaultTolerance.FATAL_ALL : FaultTolerance.NO_FATAL
@@ -165,8 +163,8 @@ export async function createHost(options: HostOptions): Promise<Host> {
       inboundConnectionThreshold: inMemory ? Number.POSITIVE_INFINITY : INBOUND_PER_SECOND_AND_IP,
       maxIncomingPendingConnections: inMemory ? 10_000 : MAX_PENDING_CONNECTIONS
     },
-    // Where a hundred nodes share one event loop, pings come late and would cut connections that are well.
-    connectionMonitor: { enabled: !inMemory, pingInterval: PING_INTERVAL_MS },
+    // It aborts a connection whose ping waits behind data. LineMonitor takes its place.
+    connectionMonitor: { enabled: false },
     peerStore: { maxAddressAge: PEER_AGE_MS, maxPeerAge: PEER_AGE_MS },
     connectionGater: composeGaters(options.policy.gater(), options.reach?.gater() ?? {}),
     services: {

@@ -8,12 +8,17 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { abortable } from '../../../base/abort.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { Uploads } from '../../../node/upload/uploads.ts'
+import { BLOCK_BYTES } from '../../../wire/limits.ts'
+import { lineOf } from '../line/line.ts'
 import type { FrameStream } from '../streams.ts'
+import { pack } from './packing.ts'
 
 /** A client that takes nothing of an answer for this time is gone, ms. */
 const WRITE_TIMEOUT_MS = 30_000
-/** Small blocks that are sent in one piece, bytes. */
-const MAX_TOGETHER_BYTES = 64 * 1024
+/** Small blocks that are sent, and compressed, together. */
+const MAX_TOGETHER = 64
+/** Bytes/s from which compression would cost more time than it saves: a few times less than one core compresses. */
+const FAST_LINE_RATE = 25e6
 
 export interface Request {
   readonly id: number
@@ -23,6 +28,8 @@ export interface Request {
   left: number
   /** Bytes of blocks not sent yet. */
   cost: number
+  /** Called once, when its last answer has gone out or will not be sent. */
+  onEnd?: ((isSent: boolean) => void) | undefined
 }
 
 /** Something to send: one message, with the bytes that follow it. */
@@ -36,16 +43,19 @@ export interface Answer {
 }
 
 interface Ready {
-  answer: Answer
+  answers: Answer[]
   parts: Uint8Array[]
 }
 
 export class AnswerQueue {
+  /** The client accepts compressed answers. */
+  mayPack = false
   readonly #frames: FrameStream
   readonly #peer: PeerKey
   readonly #uploads: Uploads
   readonly #requests = new Map<number, Request>()
   #answers: Answer[] = []
+  #sending: readonly Answer[] = []
   #askedBytes = 0
   /** Blocks that were asked for and did not go out yet. */
   #dueBlocks = 0
@@ -69,8 +79,12 @@ export class AnswerQueue {
     return this.#askedBytes
   }
 
+  get isIdle(): boolean {
+    return this.#requests.size === 0 && this.#sending.length === 0
+  }
+
   roots(): Set<string> {
-    return new Set(this.#requests.values().flatMap(({ roots }) => roots))
+    return new Set(this.#unsent().flatMap(({ roots }) => roots))
   }
 
   has(id: number): boolean {
@@ -113,6 +127,7 @@ export class AnswerQueue {
     this.#answers = this.#answers.filter(answer => answer.request !== request)
     this.#due(-dropped.filter(answer => answer.onSent !== undefined).length)
     this.#forget(request)
+    end(request, false)
   }
 
   /** Nothing will be added any more. */
@@ -140,7 +155,12 @@ export class AnswerQueue {
       await this.#frames.close({ signal })
     } finally {
       this.#due(-this.#dueBlocks)
+      for (const request of this.#unsent()) end(request, false)
     }
+  }
+
+  #unsent(): Request[] {
+    return [...this.#requests.values(), ...this.#sending.map(({ request }) => request)]
   }
 
   /** Counts blocks that are due; a peer to which none are has no need of its slot. */
@@ -158,37 +178,42 @@ export class AnswerQueue {
   }
 
   /** The next answer. Small blocks go out together: that costs both sides little more than one of them. */
-  async #prepareNext(): Promise<Ready[] | undefined> {
+  async #prepareNext(): Promise<Ready | undefined> {
     if (this.#answers.length === 0) return undefined
     let bytes = 0
-    const end = this.#answers.findIndex(({ cost }) => {
+    const end = this.#answers.findIndex(({ onSent, cost }, i) => {
       bytes += cost
-      return cost === 0 || bytes > MAX_TOGETHER_BYTES
+      return onSent === undefined || bytes > BLOCK_BYTES || i === MAX_TOGETHER
     })
     const answers = this.#answers.splice(0, end === -1 ? this.#answers.length : Math.max(1, end))
-    return await Promise.all(answers.map(async answer => ({ answer, parts: await answer.prepare() })))
+    const parts = (await Promise.all(answers.map(answer => answer.prepare()))).flat()
+    const packed = this.#isSlow() ? await pack((answers[0] as Answer).request.id, parts) : undefined
+    return { answers, parts: packed ?? parts }
   }
 
-  async #send(ready: readonly Ready[]): Promise<void> {
+  #isSlow(): boolean {
+    const lineRate = lineOf(this.#frames.stream)?.sendRate ?? Number.POSITIVE_INFINITY
+    return this.mayPack && Math.min(lineRate, this.#uploads.maxRate) < FAST_LINE_RATE
+  }
+
+  async #send({ answers, parts }: Ready): Promise<void> {
+    const isCancelled = answers.every(({ request }) => !this.isOpen(request))
+    if (isCancelled) return this.#due(-answers.filter(({ onSent }) => onSent !== undefined).length)
+    this.#sending = answers
+    for (const answer of answers) this.#settle(answer)
     const { partBytes } = this.#uploads
-    if (partBytes === undefined) {
-      for (const { answer } of ready) this.#settle(answer)
-      await this.#write(ready.flatMap(({ parts }) => parts))
-      for (const { answer } of ready) this.#sent(answer)
-    } else for (const { answer, parts } of ready) await this.#sendInParts(answer, parts, partBytes)
+    if (partBytes === undefined || answers.every(({ cost }) => cost === 0)) await this.#write(parts)
+    else
+      for (const piece of cut(parts, partBytes)) {
+        await this.#pause(piece)
+        await this.#write(piece)
+      }
+    this.#sending = []
+    for (const answer of answers) this.#sent(answer)
   }
 
-  async #sendInParts(answer: Answer, parts: Uint8Array[], partBytes: number): Promise<void> {
-    const pieces = answer.cost > 0 ? cut(parts, partBytes) : [parts]
-    for (const [i, piece] of pieces.entries()) {
-      if (answer.cost > 0) await this.#pause(piece)
-      if (i === pieces.length - 1) this.#settle(answer)
-      await this.#write(piece)
-    }
-    this.#sent(answer)
-  }
-
-  #sent({ onSent }: Answer): void {
+  #sent({ request, onSent }: Answer): void {
+    if (request.left === 0) end(request, true)
     if (onSent === undefined) return
     this.#due(-1)
     onSent()
@@ -225,6 +250,11 @@ export class AnswerQueue {
     await abortable(promise, this.#signal)
     this.#wake = undefined
   }
+}
+
+function end(request: Request, isSent: boolean): void {
+  request.onEnd?.(isSent)
+  request.onEnd = undefined
 }
 
 /** Pieces of at most `bytes`. */

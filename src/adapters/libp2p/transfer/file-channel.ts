@@ -9,6 +9,7 @@ import type {
   BlockOptions,
   HaveAnswer,
   ManifestAnswer,
+  PieceOptions,
   Refused,
   SessionEvents
 } from '../../../node/download/download-ports.ts'
@@ -27,12 +28,18 @@ import {
   MAX_REQUESTS_PER_STREAM,
   MAX_STREAM_BYTES
 } from '../../../wire/limits.ts'
+import { lineOf } from '../line/line.ts'
 import { type FrameStream, isMalformed } from '../streams.ts'
+import { unpack } from './packing.ts'
 import { protocolFault, sourceError } from './source-errors.ts'
 
 /** Silence, in ms, after which a stream with open requests is given up. */
 export const ANSWER_TIMEOUT_MS = 15_000
 const WATCH_MS = 1_000
+/** Bytes of the connection between two checks that show the peer at work: our answer may wait in or behind a large frame. */
+const LIFE_BYTES = 512
+/** An answer that has taken this long is cut off when nobody wants it any more, ms. Otherwise it is skipped. */
+const SLOW_ANSWER_MS = 500
 
 /** Bytes of a stream's room that a request for a block takes: a whole block's when nobody said how many it has. */
 export function costOf(length: number | undefined): number {
@@ -55,13 +62,16 @@ interface Pending {
   /** How many raw bytes follow this answer. Throws when it is no answer to this request. */
   lengthAfter(answer: FileAnswer): number
   onBytes(bytes: number): void
+  /** The beginning of the block, from an earlier attempt. */
+  begun?: Uint8Array | undefined
+  onCut?: ((begun: Uint8Array) => void) | undefined
   onRestricted?: (() => void) | undefined
   /** Takes an answer with its bytes; true when it was the last one. */
   take(answer: FileAnswer, bytes: Uint8Array<ArrayBuffer>): boolean
   fail(error: Error): void
 }
 
-type Handler<T> = Pick<Pending, 'lengthAfter'> & {
+type Handler<T> = Pick<Pending, 'lengthAfter' | 'begun' | 'onCut'> & {
   cost: number
   onBytes?: ((bytes: number) => void) | undefined
   /** Where a part can be refused: throws when it cannot be that one now, or takes it as `take` does. */
@@ -73,9 +83,12 @@ type Handler<T> = Pick<Pending, 'lengthAfter'> & {
 
 export type ChannelOptions = AskOptions & Pick<SessionEvents, 'onRestricted'>
 
+/** `onCut`: the stream ended in the middle of the block. */
+export type ResumeOptions = Pick<Pending, 'begun' | 'onCut'>
+
 export interface ChannelEvents {
-  /** Something came. */
-  onAlive(): void
+  /** Bytes of an answer, or other bytes of the connection, were received. */
+  onAlive(bytes: number): void
   /** There is room for more requests, or the channel has ended. */
   onChange(): void
   /** What the server sent breaks the protocol, whatever was asked. */
@@ -91,6 +104,11 @@ export class FileChannel {
   #open = 0
   #asked = 0
   #heardAt = performance.now()
+  #lineBytes: number
+  /** When the raw bytes began that are being read. */
+  #readingSince: number | undefined
+  /** Whether answers of a `packed` message are still unread. */
+  #isUnpacking: () => boolean = () => false
   #error: SourceError | undefined
   #writing: Promise<void> = Promise.resolve()
   readonly #watch: NodeJS.Timeout
@@ -100,6 +118,7 @@ export class FileChannel {
     this.#frames = frames
     this.#events = events
     this.#timeoutMs = timeoutMs
+    this.#lineBytes = lineOf(frames.stream)?.bytesRead ?? 0
     this.#watch = setInterval(() => this.#checkSilence(), Math.min(WATCH_MS, timeoutMs / 2))
     this.#watch.unref()
     void this.#readAnswers()
@@ -114,19 +133,27 @@ export class FileChannel {
     return this.isOpen && this.#open < MAX_REQUESTS_PER_STREAM && this.#asked + bytes <= MAX_STREAM_BYTES
   }
 
-  async block(root: string, block: number, options: BlockOptions & ChannelOptions): Promise<BlockAnswer> {
-    const { length, onBytes } = options
+  async block(
+    root: string,
+    block: number,
+    options: BlockOptions & ChannelOptions & ResumeOptions
+  ): Promise<BlockAnswer> {
+    const { length, onBytes, crowd, begun, onCut } = options
     const answer = await this.#ask<BlockAnswer>(
-      id => ({ type: 'get-blocks', id, root, blocks: [block] }),
+      id => ({ type: 'get-blocks', id, root, blocks: [block], zstd: true, crowd, skip: begun?.length }),
       options,
       {
         cost: costOf(length),
         onBytes,
+        begun,
+        onCut,
         lengthAfter(answer) {
           if (answer.type !== 'block' || answer.block !== block) throw protocolFault('unasked-block')
           if (length === undefined ? answer.length > BLOCK_BYTES : answer.length !== length) {
             throw protocolFault('wrong-length')
           }
+          // A released server ignores `skip`.
+          if (answer.skip !== undefined && answer.skip !== begun?.length) throw protocolFault('wrong-length')
           return answer.length
         },
         take: (answer, bytes) => ({ kind: 'block', bytes, traits: traitsOf(answer) })
@@ -140,20 +167,25 @@ export class FileChannel {
    *
    * @param cost - bytes of the stream's room to take for all of them
    */
-  async leaves(roots: readonly string[], cost: number, options: ChannelOptions): Promise<BlockAnswer[]> {
+  async leaves(
+    roots: readonly string[],
+    cost: number,
+    options: PieceOptions & ChannelOptions
+  ): Promise<BlockAnswer[]> {
     const answers: BlockAnswer[] = []
     let received = 0
     const checkPart = (block: number): void => {
       if (block !== answers.length) throw protocolFault('unasked-block')
     }
     const answer = await this.#ask<BlockAnswer[]>(
-      id => ({ type: 'get-leaves', id, roots: [...roots] }),
+      id => ({ type: 'get-leaves', id, roots: [...roots], zstd: true, crowd: options.crowd }),
       options,
       {
         cost,
+        onBytes: options.onBytes,
         checkPart,
         lengthAfter(answer) {
-          if (answer.type !== 'block') throw protocolFault('wrong-answer')
+          if (answer.type !== 'block' || answer.skip !== undefined) throw protocolFault('wrong-answer')
           checkPart(answer.block)
           received += answer.length
           if (received > MAX_STREAM_BYTES) throw protocolFault('wrong-length')
@@ -230,7 +262,7 @@ export class FileChannel {
     clearInterval(this.#watch)
     const pendings = [...this.#pending.values()]
     this.#pending.clear()
-    if (error.fault.code === 'closed' && this.#open === 0)
+    if (error.fault.code === 'closed' && this.#open === 0 && this.#readingSince === undefined)
       void this.#frames.close().catch(() => this.#frames.abort('closed'))
     else this.#frames.abort(error.message)
     for (const pending of pendings) pending.fail(error)
@@ -261,6 +293,8 @@ export class FileChannel {
         return 0
       },
       onBytes: bytes => handler.onBytes?.(bytes),
+      begun: handler.begun,
+      onCut: handler.onCut,
       onRestricted,
       take(answer, bytes) {
         let value: T | undefined
@@ -297,7 +331,14 @@ export class FileChannel {
     pending.cancelled = true
     this.#release(pending)
     this.#send({ type: 'cancel', id })
+    this.#cutUnwanted()
     this.#events.onChange()
+  }
+
+  /** The rest of a block can occupy a slow line for a minute, and only a reset stops it. */
+  #cutUnwanted(): void {
+    const isSlow = performance.now() - (this.#readingSince ?? Number.POSITIVE_INFINITY) > SLOW_ANSWER_MS
+    if (isSlow && this.#open === 0) this.end(new SourceError({ code: 'closed', reason: 'cancelled' }))
   }
 
   #release(pending: Pending): void {
@@ -322,21 +363,51 @@ export class FileChannel {
   async #onAnswer(answer: FileAnswer): Promise<void> {
     const pending = this.#pending.get(answer.id)
     if (pending === undefined) throw protocolFault('unasked')
+    if (answer.type === 'packed') return await this.#unpack(answer)
+    const bytes = await this.#readBytes(pending, answer)
+    this.#onBytes(pending, 0)
+    if ('restricted' in answer && answer.restricted && !pending.cancelled) pending.onRestricted?.()
+    const isLast = !(pending.cancelled && answer.type === 'node') && this.#take(pending, answer, bytes)
+    if (isLast) this.#pending.delete(answer.id)
+    if (isLast && !pending.cancelled) this.#release(pending)
+    if (!isLast && !pending.cancelled) return
+    this.#forgetCancelledBefore(answer.id)
+    this.#events.onChange()
+  }
+
+  async #readBytes(pending: Pending, answer: FileAnswer): Promise<Uint8Array<ArrayBuffer>> {
     const length = pending.lengthAfter(answer)
     // Pieces of 16 KiB that are kept until their block is complete grow old, and V8 comes to them late.
     const bytes = new Uint8Array(Buffer.allocUnsafeSlow(length).buffer)
-    if (length > 0)
-      await this.#frames.readRaw(length, { into: bytes, onBytes: count => this.#onBytes(pending, count) })
-    this.#onBytes(pending, 0)
-    if ('restricted' in answer && answer.restricted && !pending.cancelled) pending.onRestricted?.()
-    if (pending.cancelled) {
-      if (answer.type !== 'node') this.#pending.delete(answer.id)
-    } else if (this.#take(pending, answer, bytes)) {
-      this.#pending.delete(answer.id)
-      this.#release(pending)
-    } else return
-    this.#forgetCancelledBefore(answer.id)
-    this.#events.onChange()
+    let received = (answer.type === 'block' && answer.skip) || 0
+    if (received > 0) bytes.set(pending.begun as Uint8Array)
+    try {
+      await this.#readInto(bytes.subarray(received), count => {
+        received += count
+        this.#onBytes(pending, count)
+      })
+      return bytes
+    } catch (error) {
+      if (received > 0) pending.onCut?.(bytes.subarray(0, received))
+      throw error
+    }
+  }
+
+  async #unpack({ length, unpacked }: Extract<FileAnswer, { type: 'packed' }>): Promise<void> {
+    if (this.#isUnpacking()) throw protocolFault('bad-packing')
+    const packed = Buffer.allocUnsafeSlow(length)
+    await this.#readInto(packed, count => this.#onHeard(count))
+    const answers = await unpack(packed, unpacked).catch(cause => {
+      throw new SourceError({ code: 'protocol', reason: 'bad-packing' }, { cause })
+    })
+    this.#isUnpacking = this.#frames.unread(answers)
+  }
+
+  async #readInto(into: Uint8Array, onBytes: (bytes: number) => void): Promise<void> {
+    if (into.length === 0) return
+    this.#readingSince = performance.now()
+    await this.#frames.readRaw(into.length, { into, onBytes })
+    this.#readingSince = undefined
   }
 
   #take(pending: Pending, answer: FileAnswer, bytes: Uint8Array<ArrayBuffer>): boolean {
@@ -353,9 +424,13 @@ export class FileChannel {
   }
 
   #onBytes(pending: Pending, bytes: number): void {
-    this.#heardAt = performance.now()
     if (bytes > 0 && !pending.cancelled) pending.onBytes(bytes)
-    this.#events.onAlive()
+    this.#onHeard(bytes)
+  }
+
+  #onHeard(bytes: number): void {
+    this.#heardAt = performance.now()
+    this.#events.onAlive(bytes)
   }
 
   /** Answers come in the order of the requests, so what was cancelled before this one will not come any more. */
@@ -367,7 +442,10 @@ export class FileChannel {
   }
 
   #checkSilence(): void {
-    if (this.#open === 0) return
+    const before = this.#lineBytes
+    this.#lineBytes = lineOf(this.#frames.stream)?.bytesRead ?? 0
+    if (this.#open === 0) return void this.#cutUnwanted()
+    if (this.#lineBytes - before >= LIFE_BYTES) this.#onHeard(0)
     const silentMs = performance.now() - this.#heardAt
     if (silentMs > this.#timeoutMs)
       this.end(new SourceError({ code: 'timeout', afterMs: Math.round(silentMs) }))

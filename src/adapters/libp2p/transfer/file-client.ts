@@ -6,6 +6,7 @@ import type { Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { abortable } from '../../../base/abort.ts'
 import type { PeerKey } from '../../../base/ports.ts'
+import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type {
   AskOptions,
   BlockAnswer,
@@ -14,18 +15,26 @@ import type {
   BlockSession,
   HaveAnswer,
   ManifestAnswer,
-  SessionEvents
+  PieceOptions,
+  SessionEvents,
+  WatchAnswer,
+  WatchOptions
 } from '../../../node/download/download-ports.ts'
+import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { SourceError } from '../../../swarm/index.ts'
 import type { KnownSource } from '../../../wire/file-message.ts'
 import { MAX_CONTROL_FRAME_BYTES } from '../../../wire/limits.ts'
 import { NoWayError } from '../reach/no-way.ts'
-import { FrameStream } from '../streams.ts'
+import { FrameStream, isMalformed } from '../streams.ts'
 import { type ChannelOptions, costOf, FileChannel } from './file-channel.ts'
 import { FILE_PROTOCOL } from './file-server.ts'
+import { HAVE_PROTOCOL, watchPieces } from './have-streams.ts'
+import { sourceError } from './source-errors.ts'
 
 const MAX_CHANNELS = 2
 const OPEN_TIMEOUT_MS = 10_000
+/** Interrupted blocks that are kept for resuming, of all peers. */
+const MAX_BEGUN_BLOCKS = 8
 /** Streams without a session are closed after this time, ms. */
 const IDLE_MS = 10_000
 /** Sessions are told that their peer is alive at most this often, ms. */
@@ -43,9 +52,13 @@ export interface FileClientOptions {
   onStrike?: (peer: PeerKey, reason: 'malformed') => void
 }
 
+/** By peer, cid and block. Only the same peer continues a block, so that wrong bytes have one culprit. */
+type BegunBlocks = Map<string, Uint8Array>
+
 export class FileClient implements BlockClient {
   readonly #options: FileClientOptions
   readonly #lines = new Map<PeerKey, PeerLine>()
+  readonly #begun: BegunBlocks = new Map()
 
   constructor(options: FileClientOptions) {
     this.#options = options
@@ -55,7 +68,7 @@ export class FileClient implements BlockClient {
     const known = this.#lines.get(peer)
     const line = known ?? new PeerLine(peer, this.#options, () => this.#lines.delete(peer))
     this.#lines.set(peer, line)
-    const session = new Session(line, options)
+    const session = new Session(line, options, this.#begun)
     line.sessions.add(session)
     try {
       await line.ready(options.signal)
@@ -75,7 +88,9 @@ export class FileClient implements BlockClient {
 /** The streams to one peer, and those who wait for room on them. */
 class PeerLine {
   readonly sessions = new Set<Session>()
-  readonly #peer: PeerKey
+  readonly peer: PeerKey
+  /** Of answers, on all streams. */
+  bytesRead = 0
   readonly #options: FileClientOptions
   readonly #onEnd: () => void
   #channels: FileChannel[] = []
@@ -85,7 +100,7 @@ class PeerLine {
   #idleTimer: NodeJS.Timeout | undefined
 
   constructor(peer: PeerKey, options: FileClientOptions, onEnd: () => void) {
-    this.#peer = peer
+    this.peer = peer
     this.#options = options
     this.#onEnd = onEnd
   }
@@ -113,6 +128,19 @@ class PeerLine {
         await this.#untilChange(signal)
       }
       mayGoFirst = true
+    }
+  }
+
+  async watch(root: string, options: WatchOptions): Promise<WatchAnswer> {
+    try {
+      using limit = timeLimit(OPEN_TIMEOUT_MS, options.signal)
+      return await watchPieces(await this.#dial(HAVE_PROTOCOL, limit.signal), root, options)
+    } catch (error) {
+      options.signal.throwIfAborted()
+      if (isMalformed(error)) this.#options.onStrike?.(this.peer, 'malformed')
+      const fault = sourceError(error)
+      if (fault.fault.code === 'protocol') throw fault
+      return { kind: 'ended', cause: fault }
     }
   }
 
@@ -162,14 +190,11 @@ class PeerLine {
 
   async #openChannel(): Promise<void> {
     try {
-      const signal = AbortSignal.timeout(OPEN_TIMEOUT_MS)
-      const peer = peerIdFromString(this.#peer)
-      const stream = await this.#options.host.dialProtocol(peer, FILE_PROTOCOL, { signal })
-      const frames = new FrameStream(stream, { maxFrameBytes: MAX_CONTROL_FRAME_BYTES })
+      const frames = await this.#dial(FILE_PROTOCOL, AbortSignal.timeout(OPEN_TIMEOUT_MS))
       const events = {
-        onAlive: () => this.#onAlive(),
+        onAlive: (bytes: number) => this.#onAlive(bytes),
         onChange: () => this.#onChange(),
-        onMalformed: () => this.#options.onStrike?.(this.#peer, 'malformed')
+        onMalformed: () => this.#options.onStrike?.(this.peer, 'malformed')
       }
       this.#channels.push(new FileChannel(frames, events, this.#options.answerTimeoutMs))
     } catch (cause) {
@@ -185,7 +210,13 @@ class PeerLine {
     }
   }
 
-  #onAlive(): void {
+  async #dial(protocol: string, signal: AbortSignal): Promise<FrameStream> {
+    const stream = await this.#options.host.dialProtocol(peerIdFromString(this.peer), protocol, { signal })
+    return new FrameStream(stream, { maxFrameBytes: MAX_CONTROL_FRAME_BYTES })
+  }
+
+  #onAlive(bytes: number): void {
+    this.bytesRead += bytes
     const now = performance.now()
     if (now - this.#aliveAt < ALIVE_MS) return
     this.#aliveAt = now
@@ -203,9 +234,11 @@ class Session implements BlockSession {
   readonly #line: PeerLine
   /** What is being asked. */
   readonly #asks = new Set<AbortController>()
+  readonly #begun: BegunBlocks
   #isClosed = false
 
-  constructor(line: PeerLine, events: SessionEvents) {
+  constructor(line: PeerLine, events: SessionEvents, begun: BegunBlocks) {
+    this.#begun = begun
     this.#line = line
     this.events = events
   }
@@ -219,13 +252,32 @@ class Session implements BlockSession {
   }
 
   block(root: string, block: number, options: BlockOptions): Promise<BlockAnswer> {
-    return this.#ask(costOf(options.length), options.signal, (channel, own) =>
-      channel.block(root, block, { ...options, ...own })
+    const key = `${this.#line.peer} ${root} ${block}`
+    const onCut = (begun: Uint8Array): void => setMostRecent(this.#begun, key, begun, MAX_BEGUN_BLOCKS)
+    return this.#ask(costOf(options.length), options.signal, async (channel, own) => {
+      const answer = await channel.block(root, block, {
+        ...options,
+        ...own,
+        begun: this.#begun.get(key),
+        onCut
+      })
+      if (answer.kind === 'block') this.#begun.delete(key)
+      return answer
+    })
+  }
+
+  leaves(roots: readonly string[], expected: number, options: PieceOptions): Promise<BlockAnswer[]> {
+    return this.#ask(expected, options.signal, (channel, own) =>
+      channel.leaves(roots, expected, { ...options, ...own })
     )
   }
 
-  leaves(roots: readonly string[], expected: number, options: AskOptions): Promise<BlockAnswer[]> {
-    return this.#ask(expected, options.signal, (channel, own) => channel.leaves(roots, expected, own))
+  watch(root: string, options: WatchOptions): Promise<WatchAnswer> {
+    return this.#line.watch(root, options)
+  }
+
+  bytesRead(): number {
+    return this.#line.bytesRead
   }
 
   sources(root: string, options: AskOptions): Promise<KnownSource[]> {

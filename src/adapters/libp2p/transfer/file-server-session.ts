@@ -12,6 +12,7 @@ import type { Uploads } from '../../../node/upload/uploads.ts'
 import type { ServedFile } from '../../../swarm/index.ts'
 import { WireError } from '../../../wire/errors.ts'
 import {
+  type BlockTerms,
   decodeFileMessage,
   encodeFileMessage,
   type FileAnswer,
@@ -38,6 +39,15 @@ export interface SessionPorts {
   /** Why streams were reset. */
   drops: Counters
   onFailure(error: unknown): void
+}
+
+interface WantedBlock {
+  file: ServedFile | undefined
+  block: number
+  /** The number that the answer gives it. */
+  place: number
+  /** Bytes that the client has already. */
+  skip: number
 }
 
 /** The peer broke the protocol; `reason` is counted. */
@@ -88,8 +98,9 @@ export class FileServerSession {
       }
     }
     const idle = setInterval(() => {
-      if (this.#queue.size === 0) this.#memory.clear()
-      if (this.#queue.size > 0 || performance.now() - this.#askedAt < IDLE_TIMEOUT_MS) return
+      if (this.#queue.isIdle) this.#memory.clear()
+      else this.#askedAt = performance.now()
+      if (performance.now() - this.#askedAt < IDLE_TIMEOUT_MS) return
       this.#ports.drops.add('idle')
       failed.abort(new ProtocolBreach('idle'))
       this.#frames.abort('idle')
@@ -137,20 +148,21 @@ export class FileServerSession {
     if (this.#queue.has(message.id)) throw new ProtocolBreach('id-in-use')
     if (this.#queue.size >= MAX_REQUESTS_PER_STREAM) throw new ProtocolBreach('too-many-requests')
     const request = this.#queue.open(message.id)
+    this.#queue.mayPack ||= 'zstd' in message
     if (message.type === 'get-sources') {
       const sources = await this.#ports.knownSources(message.root)
       this.#tell(request, { type: 'sources', id: message.id, sources })
       return
     }
     if (message.type === 'get-leaves') {
-      this.#acceptLeaves(request, await Promise.all(message.roots.map(this.#ports.find)))
+      this.#acceptLeaves(request, await Promise.all(message.roots.map(this.#ports.find)), message)
       return
     }
     const file = await this.#ports.find(message.root)
     if (file === undefined) this.#refuse(request, 'not-found')
     else if (message.type === 'get-have') this.#acceptHave(request, file, message.first)
     else if (message.type === 'get-manifest') this.#acceptManifest(request, file)
-    else this.#acceptBlocks(request, file, message.blocks)
+    else this.#acceptBlocks(request, file, message)
   }
 
   #acceptHave(request: Request, file: ServedFile, first: number): void {
@@ -197,46 +209,58 @@ export class FileServerSession {
     this.#queue.add({ request, cost: 0, prepare })
   }
 
-  #acceptBlocks(request: Request, file: ServedFile, blocks: number[]): void {
-    if (blocks.length === 0 || blocks.some(block => block >= file.blocks)) {
+  #acceptBlocks(
+    request: Request,
+    file: ServedFile,
+    asked: Extract<FileRequest, { type: 'get-blocks' }>
+  ): void {
+    const { blocks, skip = 0 } = asked
+    if (blocks.some(block => block >= file.blocks) || skip > blockLength(file.size, blocks[0] as number)) {
       this.#refuse(request, 'bad-request')
       return
     }
     this.#addBlocks(
       request,
-      blocks.map(block => ({ file, block, place: block }))
+      blocks.map((block, i) => ({ file, block, place: block, skip: i === 0 ? skip : 0 })),
+      asked
     )
   }
 
-  #acceptLeaves(request: Request, files: ReadonlyArray<ServedFile | undefined>): void {
+  #acceptLeaves(request: Request, files: ReadonlyArray<ServedFile | undefined>, terms: BlockTerms): void {
     this.#addBlocks(
       request,
-      files.map((file, place) => ({ file: file?.blocks === 1 ? file : undefined, block: 0, place }))
+      files.map((file, place) => ({ file: file?.blocks === 1 ? file : undefined, block: 0, place, skip: 0 })),
+      terms
     )
   }
 
-  /** `place`: what the answer says for `block`. */
-  #addBlocks(
-    request: Request,
-    wanted: ReadonlyArray<{ file: ServedFile | undefined; block: number; place: number }>
-  ): void {
+  #addBlocks(request: Request, wanted: readonly WantedBlock[], { crowd = false }: BlockTerms): void {
     const lengths = wanted.map(({ file, block }) => (file === undefined ? 0 : blockLength(file.size, block)))
     const cost = lengths.reduce((sum, length) => sum + length, 0)
     if (this.#queue.askedBytes + cost > MAX_STREAM_BYTES) throw new ProtocolBreach('too-much-asked')
-    const first = wanted.find(({ file }) => file !== undefined)?.file
-    const slot = first === undefined ? undefined : this.#ports.uploads.ask(this.#peer, first)
-    if (slot?.kind === 'busy') {
-      this.#refuse(request, 'busy', slot.position)
-      return
+    const first = wanted.find(({ file }) => file !== undefined)
+    if (first?.file !== undefined) {
+      const turn = this.#ports.uploads.begin(this.#peer, first.file, first.block, crowd)
+      if (turn.kind !== 'go') {
+        this.#refuse(request, turn.kind, turn.kind === 'busy' ? turn.position : undefined)
+        return
+      }
+      request.onEnd = turn.end
     }
     const asked = this.#memory.ask(request.id, lengths)
-    for (const [i, { file, block, place }] of wanted.entries()) {
-      if (file !== undefined) this.#addBlock(request, file, block, place, asked[i] as AskedBlock)
+    for (const [i, each] of wanted.entries()) {
+      const { file, place } = each
+      if (file !== undefined) this.#addBlock(request, file, each, asked[i] as AskedBlock)
       else this.#tell(request, { type: 'refused', id: request.id, reason: 'not-found', block: place })
     }
   }
 
-  #addBlock(request: Request, file: ServedFile, block: number, place: number, asked: AskedBlock): void {
+  #addBlock(
+    request: Request,
+    file: ServedFile,
+    { block, place, skip }: WantedBlock,
+    asked: AskedBlock
+  ): void {
     const { id } = request
     request.roots.push(file.root)
     let sentBytes = 0
@@ -249,8 +273,8 @@ export class FileServerSession {
         const length = bytes.byteLength
         const { restricted, modified, executable } = file
         const traits = { modified, executable, private: file.private }
-        const head = header({ type: 'block', id, block: place, length, restricted, ...traits })
-        return joined(head, bytes, memory)
+        const head = header({ type: 'block', id, block: place, length, skip, restricted, ...traits })
+        return joined(head, bytes.subarray(skip), memory)
       } catch (error) {
         return [header({ type: 'refused', id, reason: refusalFor(error), block: place })]
       }
@@ -294,7 +318,7 @@ function refusalFor(error: unknown): FileRefusal {
   return error instanceof ContentError && error.fault.code === 'changed' ? 'changed' : 'not-found'
 }
 
-function isRequest(message: FileMessage): message is FileRequest {
+function isRequest(message: FileMessage): message is Extract<FileRequest, { type: `get-${string}` }> {
   return message.type.startsWith('get-')
 }
 

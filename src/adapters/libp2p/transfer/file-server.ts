@@ -4,6 +4,7 @@
 
 import { Counters } from '../../../base/counters.ts'
 import type { PeerKey } from '../../../base/ports.ts'
+import type { FollowedDownloads } from '../../../node/download/sources/piece-log.ts'
 import type { Uploads } from '../../../node/upload/uploads.ts'
 import type { BlockSource, ServedFile } from '../../../swarm/index.ts'
 import type { KnownSource } from '../../../wire/file-message.ts'
@@ -11,6 +12,7 @@ import { MAX_CONTROL_FRAME_BYTES, MAX_SOURCES } from '../../../wire/limits.ts'
 import type { Protocol, Protocols } from '../protocols.ts'
 import type { FrameStream } from '../streams.ts'
 import { FileServerSession } from './file-server-session.ts'
+import { HAVE, reportPieces } from './have-streams.ts'
 import { NodeCache } from './node-cache.ts'
 
 export const FILE_PROTOCOL = '/p2pnode/file/1.0.0'
@@ -32,6 +34,8 @@ export interface FileServerOptions {
   /** Peers that hold or fetch a cid, as far as this node may tell `asker`. */
   knownSources?: (root: string, asker: PeerKey) => Promise<KnownSource[]>
   isBlocked?: (cid: string) => boolean
+  /** Running downloads that other downloaders can follow. */
+  downloads?: FollowedDownloads
 }
 
 export class FileServer {
@@ -51,10 +55,18 @@ export class FileServer {
     this.#ended = new AbortController()
     signal.addEventListener('abort', () => this.#ended.abort(signal.reason), { signal: this.#ended.signal })
     await this.#options.protocols.handle(FILE, (frames, { peer }) => this.#serve(frames, peer))
+    await this.#options.protocols.handle(HAVE, (frames, { peer, signal }) =>
+      reportPieces(frames, signal, {
+        follow: root =>
+          this.#options.isBlocked?.(root) ? undefined : this.#options.downloads?.follow(root, peer),
+        has: async root => (await this.#find(root, peer)) !== undefined
+      })
+    )
   }
 
   async stop(): Promise<void> {
     await this.#options.protocols.unhandle(FILE)
+    await this.#options.protocols.unhandle(HAVE)
     this.#ended.abort()
     await Promise.all([...this.#sessions].map(session => session.ended))
   }

@@ -6,19 +6,22 @@
  *      └──────────────── every source gone ──────────────────┘
  */
 
+import { dirname, join } from 'node:path'
 import { abortable } from '../../../base/abort.ts'
 import { Bitset } from '../../../base/bitset.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { buildManifest, type Manifest } from '../../../content/index.ts'
-import { RateMeter, type ServedFile, type SourceView, Swarm } from '../../../swarm/index.ts'
+import { type ServedFile, type SourceView, Swarm } from '../../../swarm/index.ts'
 import type { FileTraits } from '../../../wire/file-message.ts'
 import { NodeError, noSource } from '../../api/errors.ts'
 import type { BlockAnswer, FileResult, JobPorts, PartFile } from '../download-ports.ts'
 import type { FileTask } from '../download-record.ts'
-import { BlockFetcher, type FetchPlan } from '../sources/block-fetcher.ts'
+import { BlockFetcher } from '../sources/block-fetcher.ts'
+import { PieceLog } from '../sources/piece-log.ts'
 import { withTraits } from '../sources/source-answers.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
 import { existingCopy } from './existing-copy.ts'
+import { reuseBlocks } from './reused-blocks.ts'
 import { type Checkpoints, VerifiedBlocks, verifyAgain } from './verified-blocks.ts'
 
 /** How often the swarm is looked after when nothing comes. */
@@ -32,7 +35,11 @@ export interface JobOptions {
   checkpoints?: Checkpoints
   /** For a file of a folder. The folder's job has checked the destination, and syncs its names. */
   folder?: {
-    sources(): PeerKey[]
+    pool: SourcePool
+    /** If the listing had all of it. */
+    manifest: Manifest | undefined
+    /** Other downloaders may follow it from before the file's turn. */
+    log: PieceLog | undefined
     /** The run fails after this long without a source. */
     patienceMs: number
     /** Awaited when all blocks are verified, before the file gets its name. */
@@ -58,13 +65,13 @@ export class DownloadJob {
   readonly #ports: JobPorts
   readonly #ended = new AbortController()
   readonly #complete = Promise.withResolvers<Complete>()
-  readonly #meter: RateMeter
   readonly #fetcher: BlockFetcher
   readonly #pool: SourcePool
   readonly #options: JobOptions
   readonly #readers = new Map<symbol, number>()
   #phase: Phase = { step: 'finding' }
-  #preparing: Promise<FetchPlan> | undefined
+  #preparing: Promise<void> | undefined
+  #log: PieceLog | undefined
   #opening: Promise<PartFile | undefined> | undefined
   #traits: FileTraits = {}
   #bytesDone: number
@@ -77,10 +84,9 @@ export class DownloadJob {
     this.#ports = ports
     this.#bytesDone = task.bytesDone
     this.#fedAt = ports.clock.now()
-    this.#meter = new RateMeter(ports.clock.now())
     this.#fetcher = new BlockFetcher(task, {
       ...ports,
-      candidates: options.folder?.sources,
+      folderPool: options.folder?.pool,
       onSize: size => void this.#open(size).catch(this.#complete.reject),
       onManifest: verifier => this.#prepareOnce(verifier.size, verifier.manifest(verifier.size ?? 0)),
       onFault: this.#complete.reject
@@ -98,7 +104,7 @@ export class DownloadJob {
     const phase = this.#phase
     if (phase.step !== 'fetching') return phase.step
     // The last source may be gone while the file is being put in its place.
-    return this.#pool.count > 0 || phase.swarm.isDone ? 'downloading' : 'finding'
+    return this.isFed || phase.swarm.isDone ? 'downloading' : 'finding'
   }
 
   /** How it ends is decided. */
@@ -111,16 +117,18 @@ export class DownloadJob {
   }
 
   get rate(): number {
-    return this.#meter.rate(this.#ports.clock.now())
+    return this.#fetcher.rate
   }
 
   get sources(): SourceView[] {
     return this.#pool.views()
   }
 
-  /** It has a source, or needs none right now. */
+  /** It has a source with something to give, or needs none right now. */
   get isFed(): boolean {
-    return this.#phase.step === 'verifying' || this.#pool.count > 0
+    return (
+      this.#phase.step === 'verifying' || (this.#pool.count > 0 && this.#fetch?.swarm.canProgress !== false)
+    )
   }
 
   /** When it last had a source, or began; ms since the epoch. */
@@ -150,17 +158,23 @@ export class DownloadJob {
     this.#fetch?.swarm.endReading(reader)
   }
 
+  /** Its verified blocks, for another downloader, which becomes a source in turn. */
+  follow(follower: PeerKey): PieceLog | undefined {
+    if (this.#log !== undefined) this.#pool.joinGuest(follower, true)
+    return this.#log
+  }
+
   /** What is verified, for others to fetch. */
   served(): ServedFile | undefined {
     const { cid, name, size } = this.#task
     if (this.#fetch === undefined || size === null) return undefined
-    const { manifest, swarm, part } = this.#fetch
+    const { manifest, blocks, part } = this.#fetch
     return {
       root: cid,
       name,
       size,
       blocks: manifest.blocks,
-      has: block => swarm.has(block),
+      has: block => blocks.flags.has(block),
       ...this.#traits,
       innerNodes: async () => manifest.innerNodes,
       read: block => part.read(block)
@@ -178,9 +192,14 @@ export class DownloadJob {
     try {
       const complete = await abortable(this.#complete.promise, signal)
       await this.#stop(working)
-      return await this.#finish(complete)
+      const result = await this.#finish(complete)
+      const update = this.#options.folder === undefined ? this.#ports.update : undefined
+      return update
+        ? { ...result, updated: await update.finish([{ ...result, target: this.#task.target }]) }
+        : result
     } finally {
       clearInterval(timer)
+      if (this.#options.folder === undefined) this.#log?.close()
       await this.#stop(working)
       await this.#opening?.then(part => part?.close()).catch(() => undefined)
     }
@@ -191,7 +210,7 @@ export class DownloadJob {
   }
 
   async #work(signal: AbortSignal): Promise<void> {
-    const kept = await this.#options.checkpoints?.manifest()
+    const kept = this.#options.folder?.manifest ?? (await this.#options.checkpoints?.manifest())
     // What goes wrong with it ends the run by itself.
     if (kept !== undefined) await this.#prepareOnce(kept.size, kept).catch(() => undefined)
     await this.#pool.run(signal)
@@ -207,14 +226,18 @@ export class DownloadJob {
 
   async #finish(complete: Complete): Promise<FileResult> {
     const { onExists, id, target, size } = this.#task
-    const { files } = this.#ports
+    const { files, update } = this.#ports
     if ('outcome' in complete) {
       await files.remove({ id, target })
       return complete
     }
     const { manifest, part } = complete
     await this.#options.folder?.onFetched()
-    const { path, placed } = await part.finish(size ?? 0, onExists, this.#traits)
+    const { path, placed } = await part.finish(
+      size ?? 0,
+      (await update?.makeWay(target)) ?? onExists,
+      this.#traits
+    )
     if (!placed) await files.remove({ id, target })
     return {
       path,
@@ -235,13 +258,13 @@ export class DownloadJob {
       this.#complete.reject(this.trouble)
   }
 
-  #prepareOnce(size: number | null, manifest: Manifest): Promise<FetchPlan> {
+  #prepareOnce(size: number | null, manifest: Manifest): Promise<void> {
     this.#preparing ??= this.#prepare(size, manifest)
     return this.#preparing
   }
 
   /** @param size - bytes of the file; of one with a single block they are known when that has come */
-  async #prepare(size: number | null, manifest: Manifest): Promise<FetchPlan> {
+  async #prepare(size: number | null, manifest: Manifest): Promise<void> {
     try {
       const part = await this.#open(size)
       if (part === undefined) throw new Error('the file already exists')
@@ -253,24 +276,37 @@ export class DownloadJob {
       if (size !== null) await checkpoints?.saveManifest(manifest)
       const save = async (bytes: Uint8Array): Promise<void> => await checkpoints?.saveFlags(bytes)
       const blocks = new VerifiedBlocks(flags, save, this.#complete.reject)
+      await this.#reuse({ manifest, part, blocks })
       const swarm = new Swarm({ blocks: manifest.blocks, done: flags, sequential }, random)
       for (const [reader, block] of this.#readers) swarm.readAt(reader, block)
       const fetch: Fetch = { manifest, part, blocks, swarm }
       this.#phase = { step: 'fetching', ...fetch }
-      const plan: FetchPlan = {
+      this.#log = this.#options.folder?.log ?? new PieceLog(manifest.blocks)
+      for (let block = 0; block < flags.size; block++) if (flags.has(block)) this.#log.add(block)
+      this.#fetcher.begin({
         swarm,
         blocks: manifest.blocks,
         size,
         keep: (block, answer) => this.#keep(fetch, block, answer)
-      }
-      this.#fetcher.begin(plan)
+      })
       this.#ports.onChange()
       if (swarm.isDone) this.#complete.resolve(fetch)
-      return plan
     } catch (error) {
       this.#complete.reject(error)
       throw error
     }
+  }
+
+  /** A complete local copy is a source instead. */
+  async #reuse(fetch: Omit<Fetch, 'swarm'>): Promise<void> {
+    const { cid, target } = this.#task
+    const { manifest, blocks } = fetch
+    if (manifest.blocks === 1 || (await this.#ports.own(cid)) !== undefined) return
+    const keep = (block: number, bytes: Uint8Array<ArrayBuffer>): Promise<boolean> =>
+      this.#keep(fetch, block, { kind: 'block', bytes })
+    await this.#verifying(
+      reuseBlocks({ manifest, target, done: blocks.flags }, { ...this.#ports, keep }, this.#ended.signal)
+    )
   }
 
   /** Makes sure that there is room, and a file to write to; undefined when the file itself is in the place. */
@@ -280,10 +316,15 @@ export class DownloadJob {
   }
 
   async #openOnce(size: number | null): Promise<PartFile | undefined> {
-    const { id, target, onExists, key } = this.#task
-    const { files } = this.#ports
+    const { id, cid, name, target, onExists, key } = this.#task
+    const { files, update } = this.#ports
     const isAlone = this.#options.folder === undefined
-    const there = isAlone ? await files.stat(target) : undefined
+    if (isAlone && update)
+      await this.#verifying(update.begin(dirname(target), new Map([[join(target), cid]])))
+    const change = update?.changeOf(target)
+    if (change === 'skip')
+      throw new NodeError({ code: 'conflict', message: `updates never change ${name}; use --on-exists` })
+    const there = isAlone && change !== 'replace' ? await files.stat(target) : undefined
     // Better now than when all of it has come: waiting does not help.
     if (there?.isFolder && onExists === 'overwrite') {
       const message = `${target} is a folder: it cannot be overwritten by a file`
@@ -329,7 +370,7 @@ export class DownloadJob {
 
   /** Verifies a block and writes it. False: its bytes are wrong. */
   async #keep(
-    { manifest, part, blocks }: Fetch,
+    { manifest, part, blocks }: Omit<Fetch, 'swarm'>,
     block: number,
     { bytes, traits: stated }: Extract<BlockAnswer, { kind: 'block' }>
   ): Promise<boolean> {
@@ -343,9 +384,9 @@ export class DownloadJob {
     const now = this.#ports.clock.now()
     this.#bytesDone += length
     this.#task.bytesDone = this.#bytesDone
-    this.#meter.add(length, now)
     this.#fedAt = now
     blocks.add(block, length, now)
+    this.#log?.add(block)
     this.#ports.onChange()
     if (blocks.isComplete) this.#complete.resolve({ manifest, part })
     return true

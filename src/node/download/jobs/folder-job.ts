@@ -1,6 +1,6 @@
 /**
  * One run of the download of a folder: lists the tree, then fetches its files, some at a time. Files of one block come in
- * groups; the others, and what did not come that way, are downloads of their own.
+ * groups, as one swarm; the others, and what did not come that way, are downloads of their own.
  *
  *   finding ──all folders read──▶ downloading ──last file──▶ finished
  */
@@ -9,23 +9,33 @@ import { basename, dirname, join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { Bitset } from '../../../base/bitset.ts'
 import type { PeerKey } from '../../../base/ports.ts'
-import { blockCount } from '../../../content/index.ts'
-import type { SourceView } from '../../../swarm/index.ts'
+import { blockCount, type Manifest, ManifestVerifier } from '../../../content/index.ts'
+import type { ServedFile, SourceView } from '../../../swarm/index.ts'
 import { blockedContent, isDiskPause, listed, NodeError, noSource } from '../../api/errors.ts'
+import { servedFolder } from '../../holdings/verified-folder.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
+import { ChangeSignal } from '../../timing/change-signal.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
-import type { FileResult, FolderResult, JobPorts } from '../download-ports.ts'
+import { TaskLanes } from '../../timing/task-lanes.ts'
+import { timeLimit } from '../../timing/time-limit.ts'
+import type { FileResult, FolderResult, JobPorts, SmallFile } from '../download-ports.ts'
 import type { DownloadRecord, FileTask } from '../download-record.ts'
 import { type FetchedFile, servedFrom } from '../sources/fetched-file.ts'
+import { PieceLog } from '../sources/piece-log.ts'
+import { withTraits } from '../sources/source-answers.ts'
 import { bannedOf, isBan, SourcePool } from '../sources/source-pool.ts'
+import { SwarmRunner } from '../sources/swarm-runner.ts'
 import { DownloadJob, type JobOptions } from './download-job.ts'
 import { existingCopy } from './existing-copy.ts'
 import { type ListedFile, type Listing, listFolder, renamedIn } from './folder-listing.ts'
 import { readFolder } from './folder-reader.ts'
-import { groupsOf, LeafFetcher } from './leaf-fetcher.ts'
+import { groupsOf, type Leaf, leafOf, SmallFiles } from './small-files.ts'
 
-/** Groups of small files fetched at once: some wait for their round trip while another one is written. */
+/** Groups of small files written at once. Each keeps all its files open until they are synced. */
 const CONCURRENT_GROUPS = 3
+const TICK_MS = 250
+/** Small files that no source of the folder offers for this long are looked for one by one, ms. */
+const SWARM_PATIENCE_MS = 3_000
 /** Downloads of single files at once: they share the line. */
 const CONCURRENT_FILES = 8
 /** Folders whose names are synced at once. */
@@ -60,7 +70,12 @@ export class FolderJob {
   readonly #record: DownloadRecord
   readonly #ports: JobPorts
   readonly #pool: SourcePool
-  readonly #leaves: LeafFetcher
+  #small: SmallFiles | undefined
+  #runner: SwarmRunner | undefined
+  readonly #writing = new TaskLanes(CONCURRENT_GROUPS)
+  readonly #changes = new ChangeSignal()
+  /** Of large files, for other downloaders. */
+  readonly #logs = new Map<WantedFile, PieceLog>()
   readonly #running = new Map<WantedFile, DownloadJob>()
   /** By cid, as soon as the tree is listed. */
   readonly #wanted = new Map<string, WantedFile>()
@@ -94,10 +109,12 @@ export class FolderJob {
     this.#record = record
     this.#ports = ports
     this.#fedAt = ports.clock.now()
-    this.#pool = new SourcePool(record, { ...ports, onFault: error => this.#ended.abort(error) })
-    this.#leaves = new LeafFetcher(record, this.#pool, {
+    this.#pool = new SourcePool(record, {
       ...ports,
-      onFetched: cids => this.#noteFetched(cids)
+      onFault: error => this.#ended.abort(error),
+      swarm: () => this.#runner?.plan.swarm,
+      use: async (source, session) => await this.#runner?.use(source, session),
+      onLeft: peer => this.#runner?.onLeft(peer)
     })
   }
 
@@ -123,7 +140,7 @@ export class FolderJob {
   }
 
   get rate(): number {
-    let { rate } = this.#leaves
+    let rate = this.#runner?.rate ?? 0
     for (const job of this.#running.values()) rate += job.rate
     return rate
   }
@@ -145,16 +162,13 @@ export class FolderJob {
     return [...all.values()]
   }
 
-  /** Those that may have its files, also who failed just now. */
-  get #candidates(): PeerKey[] {
-    return this.#pool.views().flatMap(({ peer, state }) => (isBan(state) ? [] : [peer]))
-  }
-
   /** When anything last came, or it began; ms since the epoch. */
   get fedAt(): number {
-    return this.#hashing > 0 || this.#running.values().some(job => job.isFed)
+    const swarm = this.#runner?.plan.swarm
+    const isFed = this.#hashing > 0 || (swarm?.isDone === false && swarm.canProgress)
+    return isFed || this.#running.values().some(job => job.isFed)
       ? this.#ports.clock.now()
-      : Math.max(this.#fedAt, this.#pool.fedAt, this.#leaves.throttledAt)
+      : Math.max(this.#fedAt, this.#pool.fedAt)
   }
 
   /** There is no way to those who have it, so that nobody need wait for it now. */
@@ -178,9 +192,29 @@ export class FolderJob {
     )
   }
 
-  /** Its files are served by their own cids. */
-  served(): undefined {
-    return undefined
+  /** The directory nodes of the folder or of a subfolder, once the tree is listed. */
+  folder(cid: string): ServedFile | undefined {
+    const nodes = this.#tree?.nodes.get(cid)
+    return nodes && servedFolder(cid, this.#record.name, nodes)
+  }
+
+  /** Its groups of small files, or the blocks of a large file, for another downloader, which becomes a source in turn. */
+  follow(cid: string, follower: PeerKey): PieceLog | undefined {
+    // With unread subfolders the groups are not those of other downloaders.
+    if (cid === this.#record.cid && this.#tree?.unread.length === 0) {
+      this.#pool.joinGuest(follower, true)
+      return this.#small?.log
+    }
+    const wanted = this.#wanted.get(cid)
+    if (wanted?.isLarge !== true || this.#placed.has(wanted)) return undefined
+    this.#running.get(wanted)?.follow(follower)
+    return this.#logOf(wanted)
+  }
+
+  #logOf(wanted: WantedFile): PieceLog {
+    const log = this.#logs.get(wanted) ?? new PieceLog(blockCount(wanted.size))
+    this.#logs.set(wanted, log)
+    return log
   }
 
   /** One of its files, once the tree is listed. What is said of it stays true when the run has ended. */
@@ -212,24 +246,30 @@ export class FolderJob {
     const { files } = this.#ports
     this.#signal = AbortSignal.any([signal, this.#ended.signal])
     const searching = this.#pool.run(this.#signal)
+    const timer = setInterval(() => this.#tick(), TICK_MS)
     files.expectSmall()
     try {
       let tree = await this.#list({ skipMissing: true })
-      await this.#fetchAll(tree.files)
+      await this.#fetchAll(tree)
       if (tree.unread.length > 0) {
         // Everything available is saved. Wait for the rest, then continue as a resumed download does.
         tree = await this.#list({ skipMissing: false })
-        await this.#fetchAll(tree.files)
+        await this.#fetchAll(tree)
       }
       const { path, isNew } = tree
       await this.#checkPlaced()
+      const updated = await this.#ports.update?.finish(
+        [...this.#placed].map(([{ target }, { placed }]) => ({ target, path: placed }))
+      )
       const emptyFolders = await this.#makeEmptyFolders(tree)
       // A run that was killed may have left some of files that are there now.
       if (!isNew) await files.removeIn({ id: this.#record.id, folder: path })
       await forEachLimit([...this.#filled], CONCURRENT_SYNCS, files.syncFolder)
       this.#record.size = this.#finishedBytes
-      return this.#result(tree, emptyFolders)
+      return { ...this.#result(tree, emptyFolders), updated }
     } finally {
+      clearInterval(timer)
+      for (const log of [this.#small?.log, ...this.#logs.values()]) log?.close()
       this.#isEnding = true
       this.#ended.abort(new Error('the download has ended'))
       // Also what was begun for readers.
@@ -237,6 +277,12 @@ export class FolderJob {
       await this.#pool.close()
       await this.#saving
     }
+  }
+
+  #tick(): void {
+    this.#pool.retry()
+    this.#runner?.pump()
+    if (this.#runner?.plan.swarm.isDone === false) this.#ports.onChange()
   }
 
   /** A long download gives other programs time to touch its first files. @throws NodeError `incomplete` */
@@ -266,6 +312,7 @@ export class FolderJob {
   async #makeEmptyFolders({ path, folders }: Tree): Promise<Saved[]> {
     const made: Saved[] = []
     for (const folder of folders.filter(({ isEmpty }) => isEmpty)) {
+      if (this.#ports.update?.isProtected(join(path, folder.path))) continue
       this.#signal.throwIfAborted()
       made.push({ ...folder, placed: (await this.#ports.files.openFolder(`${path}/${folder.path}`)).path })
     }
@@ -297,11 +344,12 @@ export class FolderJob {
   }
 
   async #list({ skipMissing }: { skipMissing: boolean }): Promise<Tree> {
-    const { files, store, own, onChange } = this.#ports
+    const { files, store, own, update, onChange } = this.#ports
     const read = (cid: string) =>
       readFolder(cid, this.#pool, own, {
         signal: this.#signal,
-        isOptional: skipMissing && cid !== this.#record.cid
+        // An update must know everything before it removes anything.
+        isOptional: skipMissing && cid !== this.#record.cid && update === undefined
       })
     const listing = await listFolder(this.#record, read, files)
     const wanted = listing.files
@@ -319,7 +367,9 @@ export class FolderJob {
       this.#record.path ?? this.#record.target,
       privateFolders.includes('')
     )
-    for (const path of privateFolders) await files.openFolder(join(folder.path, path), true)
+    await this.#beginUpdate(folder.path, listing)
+    for (const path of privateFolders.map(inside => join(folder.path, inside)))
+      if (!update?.isProtected(path)) await files.openFolder(path, true)
     const tree = {
       ...listing,
       ...folder,
@@ -327,6 +377,7 @@ export class FolderJob {
       files: wanted.map(file => ({ ...file, target: `${folder.path}/${file.path}` }))
     }
     this.#tree = tree
+    this.#small = new SmallFiles(listing.allFiles.filter(({ isLarge }) => !isLarge))
     for (const earlier of [this.#wanted, this.#placed, this.#skipped]) earlier.clear()
     this.#finishedBytes = 0
     for (const file of tree.files) if (!this.#wanted.has(file.cid)) this.#wanted.set(file.cid, file)
@@ -336,15 +387,33 @@ export class FolderJob {
     return tree
   }
 
+  async #beginUpdate(root: string, { files, allFiles, folders }: Listing): Promise<void> {
+    const { update } = this.#ports
+    if (update === undefined) return
+    const wanted = new Set(files)
+    const next = new Map(
+      allFiles.map(file => [join(root, file.path), wanted.has(file) ? file.cid : undefined])
+    )
+    this.#hashing++
+    await update
+      .begin(
+        root,
+        next,
+        folders.map(({ path }) => join(root, path))
+      )
+      .finally(() => this.#hashing--)
+  }
+
   /** What nobody gives is tried again when all others are there, for ever. */
-  async #fetchAll(wanted: readonly WantedFile[]): Promise<void> {
+  async #fetchAll({ files: wanted, unread }: Tree): Promise<void> {
     for (const file of wanted)
       if (this.#ports.isBlocked?.(file.cid)) this.#failed.set(file, blockedContent(file.shown))
     const small = wanted.filter(file => !file.isLarge && !this.#failed.has(file))
     await forEachLimit(groupsOf(small), CONCURRENT_GROUPS, group =>
-      this.#once(group, left => this.#fetchSmall(left))
+      this.#once(group, left => this.#takeLocal(left))
     )
-    let left = wanted.filter(file => !this.#placed.has(file) && !this.#failed.has(file))
+    await this.#runSwarm(small, unread.length === 0)
+    let left = wanted.filter(file => this.#isMissing(file))
     for (;;) {
       await forEachLimit(left, CONCURRENT_FILES, file => this.#once([file], () => this.#fetch(file)))
       left = [...this.#failed].flatMap(([file, error]) => (isNoSource(error) ? file : []))
@@ -369,16 +438,80 @@ export class FolderJob {
     await Promise.all(wanted.map(file => this.#begun.get(file)))
   }
 
-  /** What does not come this way is neither there nor failed then. */
-  async #fetchSmall(wanted: readonly WantedFile[]): Promise<void> {
-    const left: WantedFile[] = []
-    const look = async (file: WantedFile): Promise<void> => {
-      if (!(await this.#isThere(file))) left.push(file)
+  #isMissing(file: WantedFile): boolean {
+    return !this.#placed.has(file) && !this.#failed.has(file) && !this.#skipped.has(file)
+  }
+
+  /** Finds the small files that are in their place already, and copies those that this node has elsewhere. */
+  async #takeLocal(wanted: readonly WantedFile[]): Promise<void> {
+    const { own, onError } = this.#ports
+    const leaves = new Map<WantedFile, Leaf>()
+    const take = async (file: WantedFile): Promise<void> => {
+      const local = (await this.#isThere(file)) ? undefined : await own(file.cid)
+      const bytes = await local?.read(0).catch(onError)
+      const leaf = bytes && leafOf({ bytes: new Uint8Array(bytes), traits: withTraits({}, local) })
+      if (leaf && leaf.manifest.root === file.cid) leaves.set(file, leaf)
     }
-    await Promise.all(wanted.map(file => look(file).catch(error => this.#onFailure(file, error))))
-    for (const [file, result] of await this.#leaves.fetch(left, this.#signal)) {
-      if (result instanceof NodeError) this.#onFailure(file, result)
-      else this.#done(file, result)
+    await Promise.all(wanted.map(file => take(file).catch(error => this.#onFailure(file, error))))
+    await this.#place([...leaves.keys()], leaves)
+  }
+
+  /**
+   * Returns when the small files have arrived, or no source offers the rest. The swarm keeps running until the download ends.
+   *
+   * @param isListed - the whole tree is known, so that the groups are those of other downloaders
+   */
+  async #runSwarm(small: readonly WantedFile[], isListed: boolean): Promise<void> {
+    const { clock, random } = this.#ports
+    const { cid, sequential } = this.#record
+    const byPath = new Map(small.map(file => [file.path, file]))
+    const plan = (this.#small as SmallFiles).plan(cid, sequential, {
+      random,
+      isMissing: ({ path }) => byPath.has(path) && this.#isMissing(byPath.get(path) as WantedFile),
+      place: async fetched => {
+        const leaves = new Map([...fetched].map(([{ path }, leaf]) => [byPath.get(path) as WantedFile, leaf]))
+        const free = (): WantedFile[] => [...leaves.keys()].filter(file => !this.#begun.has(file))
+        await this.#writing.run('', () => this.#once(free(), left => this.#place(left, leaves)))
+      }
+    })
+    const runner = new SwarmRunner({ ...plan, isAlone: !isListed }, this.#pool, {
+      ...this.#ports,
+      onFault: error => this.#ended.abort(error),
+      onKept: () => this.#changes.notify()
+    })
+    this.#runner = runner
+    for (const [source, session] of this.#pool.open())
+      this.#pool.track(runner.use(source, session).catch(error => this.#pool.leave(source, error)))
+    for (let fedAt = clock.now(); !plan.swarm.isDone && !plan.swarm.isRefused; ) {
+      if (plan.swarm.canProgress) fedAt = clock.now()
+      else if (clock.now() - fedAt >= SWARM_PATIENCE_MS) return
+      using limit = timeLimit(TICK_MS, this.#signal)
+      await this.#changes.after(this.#changes.count, limit.signal)
+      this.#signal.throwIfAborted()
+    }
+  }
+
+  async #place(wanted: readonly WantedFile[], leaves: ReadonlyMap<WantedFile, Leaf>): Promise<void> {
+    if (wanted.length === 0) return
+    const { files, update } = this.#ports
+    const { id, onExists } = this.#record
+    await this.#noteFetched(wanted.map(({ cid }) => cid))
+    const batch: SmallFile[] = []
+    for (const file of wanted) {
+      const { bytes, traits } = leaves.get(file) as Leaf
+      batch.push({
+        id,
+        target: file.target,
+        onExists: (await update?.makeWay(file.target)) ?? onExists,
+        bytes,
+        traits
+      })
+    }
+    for (const [i, answer] of (await files.place(batch)).entries()) {
+      const file = wanted[i] as WantedFile
+      const { manifest } = leaves.get(file) as Leaf
+      if (answer instanceof NodeError) this.#onFailure(file, answer)
+      else this.#done(file, { path: answer.path, manifest, outcome: answer.placed ? 'written' : 'skipped' })
     }
   }
 
@@ -401,8 +534,13 @@ export class FolderJob {
   async #isThere(wanted: WantedFile): Promise<boolean> {
     const tree = this.#tree
     if (tree?.isNew !== false) return false
-    const { files } = this.#ports
+    const { files, update, earlier } = this.#ports
     const { onExists } = this.#record
+    const change = update?.changeOf(wanted.target)
+    const kept = change === 'keep' ? await earlier?.inspect(join(wanted.target)) : undefined
+    if (kept) this.#finish(wanted, { path: wanted.target, manifest: kept.manifest, outcome: 'found' })
+    if (change === 'skip') this.#skipped.add(wanted)
+    if (kept || change === 'skip' || change === 'replace') return change !== 'replace'
     const options = { signal: this.#signal, isReserved: (path: string) => tree.targets.has(path) }
     this.#hashing++
     const found = await existingCopy({ ...wanted, onExists }, files, options).finally(() => this.#hashing--)
@@ -433,7 +571,9 @@ export class FolderJob {
     const options: JobOptions = {
       flags: mayHaveSome ? Bitset.full(blockCount(wanted.size)).toBytes() : undefined,
       folder: {
-        sources: () => this.#candidates,
+        pool: this.#pool,
+        manifest: manifestOf(wanted),
+        log: wanted.isLarge ? this.#logOf(wanted) : undefined,
         patienceMs: FILE_PATIENCE_MS,
         onFetched: () => this.#noteFetched([wanted.cid])
       }
@@ -467,13 +607,19 @@ export class FolderJob {
   }
 
   #finish(wanted: WantedFile, { path: placed, manifest, outcome }: FileResult): void {
-    const wasThere = outcome === 'found' && !this.#fetchedBefore.has(wanted.cid)
+    const wasFetched =
+      this.#fetchedBefore.has(wanted.cid) || this.#ports.earlier?.hasFetched(placed, wanted.cid) === true
+    const wasThere = outcome === 'found' && !wasFetched
     this.#total += manifest.size - wanted.size
     this.#record.size = this.#total
     this.#finishedBytes += manifest.size
     const placedAt = this.#ports.clock.now()
     this.#fedAt = placedAt
     this.#placed.set(wanted, { path: wanted.path, placed, manifest, placedAt, wasThere })
+    this.#failed.delete(wanted)
+    if (!wasThere) this.#small?.onServed(wanted.path)
+    this.#logs.get(wanted)?.close()
+    this.#logs.delete(wanted)
     this.#saveSometimes()
     this.#ports.onChange()
   }
@@ -503,6 +649,19 @@ export class FolderJob {
     if (all < 2) return first
     const message = `${count} of ${all} files could not be fetched: ${first.message}`
     return new NodeError({ ...first.fault, message }, { cause: first })
+  }
+}
+
+/** Up to 1 GiB, the first node is the whole manifest. */
+function manifestOf({ cid, firstNode }: ListedFile): Manifest | undefined {
+  if (firstNode === undefined) return undefined
+  const verifier = new ManifestVerifier(cid)
+  try {
+    verifier.add(firstNode)
+    return verifier.done ? verifier.manifest(verifier.size ?? 0) : undefined
+  } catch {
+    // The file's own download meets the same flaw, and reports it.
+    return undefined
   }
 }
 

@@ -3,7 +3,7 @@
  */
 
 import { cidText, type DirectoryLink, fileSizeOf } from '../../../content/index.ts'
-import { MAX_DIRECTORY_ENTRIES, MAX_PATH_DEPTH } from '../../../wire/limits.ts'
+import { MAX_DIRECTORY_ENTRIES, MAX_PATH_DEPTH, MAX_REQUESTS_PER_STREAM } from '../../../wire/limits.ts'
 import type { RenamedFile } from '../../api/api.ts'
 import { NodeError } from '../../api/errors.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
@@ -13,7 +13,7 @@ import type { FolderOrFile } from './folder-reader.ts'
 import { wantedBy } from './only-patterns.ts'
 
 /** Folders read at once. */
-const CONCURRENT_FOLDERS = 4
+const CONCURRENT_FOLDERS = MAX_REQUESTS_PER_STREAM
 
 export interface ListedFile {
   /** Inside the folder, parts joined with `/`: safe on every system, and no two are equal but for case. */
@@ -26,10 +26,14 @@ export interface ListedFile {
   size: number
   /** It has more than one block. */
   isLarge: boolean
+  /** Of a large file, verified. */
+  firstNode?: Uint8Array
 }
 
 export interface Listing {
   files: ListedFile[]
+  /** Wanted or not. The small ones are in the same order at every downloader: breadth first, as the folders list them. */
+  allFiles: ListedFile[]
   /** Wanted subfolders. */
   folders: Array<Pick<ListedFile, 'path' | 'shown'> & { isEmpty: boolean }>
   nodes: Map<string, Uint8Array[]>
@@ -53,20 +57,27 @@ export async function listFolder(
   const unread: string[] = []
   let entries = 0
   let isFiltered = false
-  const wanted: ListedFile[] = []
+  const allFiles: ListedFile[] = []
   const isWanted = wantedBy(only)
   /** `shown`: the path as the provider has it. */
   let level: Array<{ cid: string; path: string; shown: string }> = [{ cid: root, path: '', shown: '' }]
   for (let depth = 0; level.length > 0; depth++) {
     if (depth >= MAX_PATH_DEPTH) throw refused(`${root} is more than ${MAX_PATH_DEPTH} folders deep`)
-    const below: typeof level = []
-    await forEachLimit(level, CONCURRENT_FOLDERS, async ({ cid, path, shown }) => {
+    const reads = level.map(each => ({ ...each, below: [] as typeof level, inIt: [] as ListedFile[] }))
+    await forEachLimit(reads, CONCURRENT_FOLDERS, async ({ cid, path, shown, below, inIt }) => {
       const found = await read(cid)
       if (found === undefined) return void unread.push(shown)
       if (found.kind === 'file') {
-        if (isWanted(path, shown))
-          wanted.push({ path, shown, name: lastPart(path), cid, size: fileSizeOf(found.root), isLarge: true })
-        else isFiltered = true
+        const firstNode = found.root
+        inIt.push({
+          path,
+          shown,
+          name: lastPart(path),
+          cid,
+          size: fileSizeOf(firstNode),
+          isLarge: true,
+          firstNode
+        })
         return
       }
       nodes.set(cid, found.nodes)
@@ -79,8 +90,8 @@ export async function listFolder(
         const insideShown = path === '' ? link.name : `${shown}/${link.name}`
         const child = cidText(link.codec, link.digest)
         if (link.codec !== 'raw') below.push({ cid: child, path: inside, shown: insideShown })
-        else if (isWanted(inside, insideShown))
-          wanted.push({
+        else
+          inIt.push({
             path: inside,
             shown: insideShown,
             name,
@@ -88,15 +99,17 @@ export async function listFolder(
             size: link.dagSize,
             isLarge: false
           })
-        else isFiltered = true
       }
       // The same folder can be in itself a thousand times by a thousand names; only the sum tells.
       entries += found.entries.length
       if (entries > MAX_DIRECTORY_ENTRIES)
         throw refused(`${root} has more than ${MAX_DIRECTORY_ENTRIES} entries`)
     })
-    level = below
+    for (const { inIt } of reads) for (const file of inIt) allFiles.push(file)
+    level = reads.flatMap(({ below }) => below)
   }
+  const wanted = allFiles.filter(({ path, shown }) => isWanted(path, shown))
+  isFiltered ||= wanted.length < allFiles.length
   if (wanted.length + folders.length + unread.length === 0 && only !== undefined) {
     const message = `nothing in the folder matches ${only.join(' or ')}`
     throw new NodeError({ code: 'bad-input', field: 'only', message })
@@ -104,6 +117,7 @@ export async function listFolder(
   const needed = withAncestors(privateFolders.length === 0 ? [] : [...wanted, ...folders])
   return {
     files: wanted,
+    allFiles,
     folders,
     nodes,
     privateFolders: privateFolders.filter(path => needed.has(path)),

@@ -8,8 +8,9 @@ import { localSession } from '../sources/local-session.ts'
 import { SourceRefused } from '../sources/source-answers.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
 
-/** Silence between two nodes of a folder after which another peer is asked, ms. Bytes that drip in are silence, too. */
+/** Another peer is asked when this time passes without a node, and with fewer bytes than the slowest line delivers. */
 const NODE_TIMEOUT_MS = 15_000
+const MIN_PROGRESS_BYTES = 16 * 1024
 
 /** What a cid of dag-pb turned out to be. */
 export type FolderOrFile =
@@ -52,8 +53,13 @@ export async function readFolder(
 async function ask(cid: string, session: BlockSession, signal: AbortSignal): Promise<FolderOrFile> {
   const verifier = new DirectoryVerifier(cid)
   const enough = new AbortController()
-  const tooLate = (): void => enough.abort(new SourceError({ code: 'timeout', afterMs: NODE_TIMEOUT_MS }))
-  const timer = setTimeout(tooLate, NODE_TIMEOUT_MS)
+  let bytesRead = session.bytesRead()
+  const timer = setTimeout(() => {
+    const before = bytesRead
+    bytesRead = session.bytesRead()
+    if (bytesRead - before >= MIN_PROGRESS_BYTES) timer.refresh()
+    else enough.abort(new SourceError({ code: 'timeout', afterMs: NODE_TIMEOUT_MS }))
+  }, NODE_TIMEOUT_MS)
   const nodes: Uint8Array[] = []
   let isPrivate = false
   let file: Uint8Array | undefined

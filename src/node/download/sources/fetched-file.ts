@@ -21,7 +21,7 @@ export interface FetchedFile {
 /** Serves it from there; each block is verified once more, because anybody can have changed it. */
 export function servedFrom(
   name: string,
-  { placed, manifest }: FolderFile,
+  { placed, manifest }: Pick<FolderFile, 'placed' | 'manifest'>,
   files: Pick<PartFiles, 'readBlock'>
 ): ServedFile {
   return {

@@ -37,6 +37,8 @@ export function localSession(file: ServedFile): BlockSession {
     },
     // Small files of a folder are asked for one by one here.
     leaves: async roots => roots.map(() => ({ kind: 'refused', reason: 'not-found' })),
+    watch: async () => ({ kind: 'complete' }),
+    bytesRead: () => 0,
     async sources() {
       return []
     },

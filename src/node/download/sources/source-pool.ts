@@ -20,6 +20,8 @@ import { SourceSearch } from './source-search.ts'
 
 /** Sessions of one download, those included that are just being opened. */
 const MAX_SESSIONS = 32
+/** Guests are not admitted beyond this number of sessions, so that there is room for sources with everything. */
+const MAX_SESSIONS_FOR_GUESTS = 24
 /** Peers remembered as left or banned. The oldest goes. */
 const MAX_REMEMBERED = 256
 /** How often those who wait for a source look again, ms. */
@@ -35,6 +37,8 @@ export interface Source {
   bytes: number
   /** It gave something already. */
   heard: boolean
+  /** Another downloader, known only from this swarm. It may have nothing, and is not missed when it leaves. */
+  readonly isGuest: boolean
 }
 
 export interface PoolPorts
@@ -52,8 +56,8 @@ export interface PoolPorts
   > {
   /** What is done with each source; it leaves with what this throws. Without it, sources wait until they are asked. */
   use?(source: Source, session: BlockSession): Promise<void>
-  /** Sources of the folder that the file belongs to. */
-  candidates?: (() => PeerKey[]) | undefined
+  /** The sources of the folder that the file belongs to. */
+  folderPool?: SourcePool | undefined
   local?(): Promise<ServedFile | undefined>
   /** It failed. */
   onLeft?(peer: PeerKey): void
@@ -69,6 +73,7 @@ export class SourcePool {
   readonly #sources = new Map<PeerKey, Source>()
   /** Those who left or were banned, with why, as the list of sources says it. */
   readonly #gone = new Map<PeerKey, { bytes: number; state: string }>()
+  readonly #guests = new Map<PeerKey, true>()
   readonly #retries = new SourceRetries()
   readonly #search: SourceSearch
   readonly #running = new Set<Promise<void>>()
@@ -113,18 +118,23 @@ export class SourcePool {
       clock,
       secret,
       finder: {
-        known: async () => [
-          ...(await this.#joinLocal()),
-          ...this.#chosen,
-          ...(ports.candidates?.() ?? []),
-          ...(this.isOpenToAll ? [...(await finder.known(cid)), ...peers] : [])
-        ],
+        known: async () =>
+          (await this.#joinLocal())
+            ? [ports.self]
+            : [
+                ...this.#chosen,
+                ...this.#joinFolder(),
+                ...(this.isOpenToAll ? [...(await finder.known(cid)), ...peers] : [])
+              ],
         // The name of an encrypted file is as secret as its key.
         find: (_cid, signal) =>
-          finder.find(cid, signal, key === undefined && ports.candidates === undefined ? name : undefined)
+          finder.find(cid, signal, key === undefined && ports.folderPool === undefined ? name : undefined)
       },
       isOpenToAll: () => this.isOpenToAll,
-      join: peer => this.join(peer),
+      join: peer => {
+        this.#guests.delete(peer)
+        return this.join(peer)
+      },
       hasDenied: peer => this.#isBanned(peer) || this.#retries.hasRefused(peer),
       isFed: () => this.count > 0 && ports.swarm?.()?.isCovered !== false
     })
@@ -159,7 +169,9 @@ export class SourcePool {
   get trouble(): SourceTrouble {
     if (this.#liars > 0 && this.#honest === 0) return 'lied'
     // One that is tried again has not got better yet.
-    const states = this.views().map(({ peer, state }) => this.#gone.get(peer)?.state ?? state)
+    const states = this.views()
+      .filter(({ peer }) => !this.#guests.has(peer))
+      .map(({ peer, state }) => this.#gone.get(peer)?.state ?? state)
     if (states.some(isRefusal)) return 'refused'
     const ways = ['not-dialled', 'behind-router', 'relay-used-up'] as const
     const isEach = (way: string): boolean => states.every(state => state === `left: ${way}`)
@@ -196,13 +208,36 @@ export class SourcePool {
     return this.#join(peer, signal => client.open(peer, { signal, onAlive, onRestricted }))
   }
 
-  /** A local copy comes first, even one that was shared after the download began. */
-  async #joinLocal(): Promise<PeerKey[]> {
+  /** @param isFollower - it has just shown that it downloads the same content, so an earlier refusal is out of date */
+  joinGuest(peer: PeerKey, isFollower = false): void {
+    const isAllowed = this.isOpenToAll && !this.#ports.secret.aborted && this.size < MAX_SESSIONS_FOR_GUESTS
+    if (!isAllowed || this.#sources.has(peer) || this.#sources.has(this.#ports.self)) return
+    if (!this.#gone.has(peer)) setMostRecent(this.#guests, peer, true, MAX_REMEMBERED)
+    if (isFollower) this.#retries.onBlock(peer)
+    this.join(peer)
+  }
+
+  /** Sources whose session is open. */
+  open(): Array<[Source, BlockSession]> {
+    return [...this.#sources.values()].flatMap(source => (source.session ? [[source, source.session]] : []))
+  }
+
+  /** Joins the folder's guests. @returns its other sources, including those that just failed */
+  #joinFolder(): PeerKey[] {
+    const { folderPool: folder } = this.#ports
+    if (folder === undefined) return []
+    const peers = folder.views().flatMap(({ peer, state }) => (isBan(state) ? [] : peer))
+    for (const peer of peers) if (folder.#guests.has(peer)) this.joinGuest(peer)
+    return peers.filter(peer => !folder.#guests.has(peer))
+  }
+
+  /** A local copy comes first, even one that was shared after the download began. @returns whether no peer is needed */
+  async #joinLocal(): Promise<boolean> {
     const { local, self } = this.#ports
     const file = await local?.()
-    if (file === undefined) return []
+    if (file === undefined) return false
     this.#join(self, async () => localSession(file))
-    return [self]
+    return !this.#gone.has(self)
   }
 
   /** Tries those again that were of use, when it is time. */
@@ -295,12 +330,18 @@ export class SourcePool {
     const source = this.#sources.get(peer)
     if (isBan(state)) this.#liars++
     const bytes = source?.bytes ?? this.#gone.get(peer)?.bytes ?? 0
-    setMostRecent(this.#gone, peer, { bytes, state }, MAX_REMEMBERED)
+    if (bytes > 0 || isBan(state) || !this.#guests.has(peer))
+      setMostRecent(this.#gone, peer, { bytes, state }, MAX_REMEMBERED)
     this.#tell(peer, state)
     if (source === undefined) return
     const how = hasRefused ? 'refused' : state === 'left: timeout' ? 'silent' : 'closed'
     // A chosen peer may itself still be fetching the file, so it is retried soon.
-    this.#retries.onLeft(peer, how, (source.heard && !hasRefused) || this.#chosen.includes(peer), this.#now())
+    this.#retries.onLeft(
+      peer,
+      how,
+      (source.heard && (source.isGuest || !hasRefused)) || this.#chosen.includes(peer),
+      this.#now()
+    )
     this.#hangUp(source)
     if (this.count === 0) this.#search.wake()
     this.#ports.onChange()
@@ -327,7 +368,8 @@ export class SourcePool {
     this.#closed = true
     for (const source of [...this.#sources.values()]) {
       const { peer, bytes, heard } = source
-      if (heard) setMostRecent(this.#gone, peer, { bytes, state: 'waiting' }, MAX_REMEMBERED)
+      if (heard && (bytes > 0 || !source.isGuest))
+        setMostRecent(this.#gone, peer, { bytes, state: 'waiting' }, MAX_REMEMBERED)
       this.#hangUp(source)
     }
     while (this.#running.size > 0) await Promise.all(this.#running)
@@ -345,7 +387,14 @@ export class SourcePool {
     if (this.#closed || this.#sources.has(peer) || this.#sources.size >= MAX_SESSIONS) return false
     if (this.#isBanned(peer) || !this.#retries.mayTry(peer, this.#now())) return false
     const bytes = this.#gone.get(peer)?.bytes ?? 0
-    const source: Source = { peer, ended: new AbortController(), session: undefined, bytes, heard: false }
+    const source: Source = {
+      peer,
+      ended: new AbortController(),
+      session: undefined,
+      bytes,
+      heard: false,
+      isGuest: this.#guests.has(peer)
+    }
     this.#sources.set(peer, source)
     this.track(this.#use(source, open).catch(error => this.leave(source, error)))
     return true

@@ -43,6 +43,8 @@ export function publicOnly(client: BlockClient): BlockClient {
         block: (...request) => session.block(...request).then(checked),
         leaves: async (...request) => (await session.leaves(...request)).map(checked),
         have: (...request) => session.have(...request),
+        watch: (...request) => session.watch(...request),
+        bytesRead: () => session.bytesRead(),
         sources: (...request) => session.sources(...request),
         close: () => session.close()
       }

@@ -17,7 +17,7 @@ function facts({
   return {
     self: 'me',
     store: { byCid: () => announcers.map(provider => ({ provider }) as Offer) },
-    uploads: { fetchersOf: () => ['cleo'] },
+    uploads: { onFetching: () => undefined, fetchersOf: () => ['cleo'] },
     downloads: { find: async () => (maySee ? FILE : undefined), sourcesOf: () => ['bob'] },
     own: { find: async () => undefined },
     contacts: {

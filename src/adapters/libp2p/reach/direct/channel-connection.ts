@@ -12,7 +12,7 @@ import { MAX_MESSAGE_BYTES } from './session-description.ts'
 const FULL_BYTES = 4 * 1024 * 1024
 const LOW_BYTES = 1024 * 1024
 /** A message of this size is part of a file, and the line may be full for so long after it. */
-const BULK_BYTES = 16 * 1024
+const BULK_BYTES = 4 * 1024
 const BULK_MS = 20_000
 
 /** Whether a connection is a data channel that carries no file, so that an answer on it would come at once. */

@@ -1,0 +1,46 @@
+/**
+ * Transfers over shaped links in network namespaces, beside curl, libtorrent and rsync. Needs Linux, root, and Debian's iproute2,
+ * nftables, curl, rsync and python3-libtorrent; without the kernel's netem also vde-switch and vde-wirefilter.
+ *
+ *   npm run bench -- lines [--scenario slow,outage,crowd,changes] [--kbit 128,1000,50000] [--rtt 40,300] [--seconds 90]
+ *                          [--paths curl,tcp,webrtc,relay] [--content file,photos,send] [--downloaders 10] [--runs 3]
+ */
+import { parseArgs } from 'node:util'
+import { whyNoDelay } from '../src/testnet/index.ts'
+import { changes } from './lines/changes.ts'
+import { crowd } from './lines/crowd.ts'
+import { outage, slow } from './lines/slow.ts'
+import { machine } from './machine.ts'
+
+export async function main(args: string[]): Promise<void> {
+  const { values } = parseArgs({
+    args,
+    options: {
+      scenario: { type: 'string', default: 'slow,outage,crowd,changes' },
+      kbit: { type: 'string', default: '128,1000,50000' },
+      rtt: { type: 'string', default: '40,300' },
+      seconds: { type: 'string', default: '90' },
+      paths: { type: 'string', default: 'curl,tcp,webrtc,relay' },
+      content: { type: 'string', default: 'file,photos,send' },
+      downloaders: { type: 'string', default: '10' },
+      runs: { type: 'string', default: '3' }
+    }
+  })
+  const why = await whyNoDelay()
+  if (why !== undefined) throw new Error(why)
+  const numbers = (text: string): number[] => text.split(',').map(Number)
+  const paths = values.paths.split(',')
+  const scenarios: Record<string, () => Promise<void>> = {
+    slow: () => slow(numbers(values.kbit), numbers(values.rtt), paths, Number(values.seconds)),
+    outage: () => outage(paths),
+    crowd: () => crowd(values.content.split(','), Number(values.downloaders), Number(values.runs)),
+    changes
+  }
+  console.log(machine())
+  for (const name of values.scenario.split(',')) {
+    const scenario = scenarios[name]
+    if (scenario === undefined) throw new Error(`no scenario ${name}; choose from ${Object.keys(scenarios)}`)
+    console.log()
+    await scenario()
+  }
+}

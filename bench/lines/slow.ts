@@ -1,0 +1,174 @@
+/**
+ * One download between two homes, over each kind of path. Every case is a process with namespaces of its own.
+ */
+import { execFile } from 'node:child_process'
+import { once } from 'node:events'
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { setTimeout as wait } from 'node:timers/promises'
+import { promisify } from 'node:util'
+import { eventually, type LanHost, type RouterKind } from '../../src/testnet/index.ts'
+import { HomeNodes, isReachable } from '../../test/network/home-nodes.ts'
+import { sha256Of, writeNoise } from '../../test/support/noise-file.ts'
+import { counter, linkOf, PAYLOAD, printTable, runOn, scratch, spawnOn, timed } from './lab.ts'
+
+const ROUTERS: Record<string, [RouterKind, RouterKind]> = {
+  curl: ['forwarding', 'plain'],
+  tcp: ['forwarding', 'plain'],
+  webrtc: ['plain', 'plain'],
+  relay: ['random-ports', 'random-ports']
+}
+/** Within the daily quota of one address. */
+const MAX_RELAYED_BYTES = 55e6
+/** Slower links take so little CPU time that all their cases run at once. */
+const PARALLEL_KBIT = 2_000
+const OUTAGE_MS = 15_000
+const SERVER = `require('node:http').createServer((_, to) => require('node:fs').createReadStream(process.argv[1]).pipe(to)).listen(4801, () => console.log())`
+
+interface Case {
+  path: string
+  kbit: number
+  rttMs: number
+  seconds: number
+  hasOutage?: boolean
+}
+
+interface Outcome {
+  /** Bytes/s. */
+  rate: number
+  searchS?: number
+  recoveryS?: number
+  error?: string
+}
+
+export async function slow(rates: number[], rtts: number[], paths: string[], seconds: number): Promise<void> {
+  const row = printTable([
+    'kbit/s',
+    'round trip, ms',
+    ...paths.map(path => (path === 'curl' ? 'curl, part of the line' : `${path}, relative to curl`)),
+    'slowest search, s'
+  ])
+  for (const kbit of rates)
+    for (const group of kbit <= PARALLEL_KBIT ? [rtts] : rtts.map(rtt => [rtt])) {
+      const lines = group.map(async rttMs => {
+        const outcomes: Array<Promise<Outcome>> = []
+        for (const path of paths) {
+          outcomes.push(inProcess({ path, kbit, rttMs, seconds }))
+          if (kbit > PARALLEL_KBIT) await outcomes.at(-1)
+        }
+        return { rttMs, outcomes: await Promise.all(outcomes) }
+      })
+      for (const { rttMs, outcomes } of await Promise.all(lines)) {
+        const line = bytesPerSecond(kbit)
+        const curl = outcomes[paths.indexOf('curl')]?.rate ?? line
+        const cells = outcomes.map(
+          ({ rate, error }, i) => error ?? (rate / (paths[i] === 'curl' ? line : curl)).toFixed(2)
+        )
+        row(kbit, rttMs, ...cells, Math.max(...outcomes.map(({ searchS = 0 }) => searchS)).toFixed(1))
+      }
+    }
+}
+
+export async function outage(paths: string[]): Promise<void> {
+  const row = printTable(['path', `bytes flow again after an outage of ${OUTAGE_MS / 1_000} s, s`])
+  const cases = paths.map(async path => ({
+    path,
+    ...(await inProcess({ path, kbit: 2_000, rttMs: 40, seconds: 30, hasOutage: true }))
+  }))
+  for (const { path, recoveryS, error } of await Promise.all(cases))
+    row(path, error ?? recoveryS?.toFixed(1) ?? '')
+}
+
+function bytesPerSecond(kbit: number): number {
+  return (kbit * 1_000 * PAYLOAD) / 8
+}
+
+async function inProcess(of: Case): Promise<Outcome> {
+  const { stdout } = await promisify(execFile)(process.execPath, [
+    ...process.execArgv,
+    import.meta.filename,
+    JSON.stringify(of)
+  ])
+  return JSON.parse(stdout)
+}
+
+async function measure({ path, kbit, rttMs, seconds, hasOutage }: Case): Promise<Outcome> {
+  await using folder = await scratch()
+  await using net = await HomeNodes.create({ homes: ROUTERS[path] ?? [], servers: 1 })
+  const { internet } = net
+  const [sender, receiver] = internet.homes as [LanHost, LanHost]
+  await internet.delay(1, rttMs)
+  for (const [home, host] of internet.homes.entries()) {
+    await internet.limit(home, kbit)
+    await runOn(host, 'ip', 'link', 'set', 'eth0', 'gso_max_segs', kbit < PARALLEL_KBIT ? '1' : '6')
+  }
+  for (const host of [sender, receiver])
+    await runOn(host, 'ip', 'route', 'change', 'default', 'via', '192.168.1.1', 'congctl', 'cubic')
+  const bytes = Math.min(
+    Math.round(bytesPerSecond(kbit) * seconds),
+    path === 'relay' ? MAX_RELAYED_BYTES : Infinity
+  )
+  const film = join(folder.path, 'film.bin')
+  const copy = join(folder.path, 'copy.bin')
+  const sum = await writeNoise(film, bytes)
+
+  const interrupt = async (): Promise<Pick<Outcome, 'recoveryS'>> => {
+    await wait(10_000)
+    await internet.line(1, 'down')
+    await wait(OUTAGE_MS)
+    await internet.line(1, 'up')
+    const before = await counter(receiver, 'rx')
+    const flows = async (): Promise<boolean> => (await counter(receiver, 'rx')) - before > 64 * 1024
+    return { recoveryS: await timed(() => eventually(flows, { within: 120_000, what: 'bytes flow' })) }
+  }
+  const run = async (
+    download: () => Promise<unknown>,
+    meanwhile?: () => Promise<Partial<Outcome>>
+  ): Promise<Outcome> => {
+    const [took, more] = await Promise.all([timed(download), hasOutage ? interrupt() : meanwhile?.()])
+    if ((await sha256Of(copy)) !== sum) throw new Error('the copy differs')
+    return { rate: bytes / took, ...more }
+  }
+
+  if (path === 'curl') {
+    await using server = spawnOn(sender, process.execPath, '-e', SERVER, film)
+    await once(server.stdout, 'data')
+    return await run(() =>
+      runOn(receiver, 'curl', '-sS', '--noproxy', '*', '-o', copy, 'http://11.2.0.1:4801/')
+    )
+  }
+  const server = await net.start({ server: 0 }, 'server')
+  const ana = await net.start({ home: 0 }, 'ana', server, {
+    announce: path === 'tcp' ? ['/ip4/11.2.0.1/tcp/4801'] : []
+  })
+  const ben = await net.start({ home: 1 }, 'ben', server)
+  await Promise.all([ana, ben].map(isReachable))
+  await writeFile(join(folder.path, 'zanzibar.txt'), 'to be found')
+  await ana.share(join(folder.path, 'zanzibar.txt'))
+  await ana.share(film)
+  const target = await linkOf(ana, film)
+  await wait(5_000)
+  const search = async (): Promise<Pick<Outcome, 'searchS'>> => {
+    await wait((bytes / bytesPerSecond(kbit)) * 500)
+    return {
+      searchS: await timed(async () => {
+        const { hits } = await ben.search('zanzibar')
+        if (hits.length === 0) throw new Error('the search found nothing')
+      })
+    }
+  }
+  return await run(async () => {
+    await ben.get({ target, output: copy })
+    const peer = (await ben.peers()).find(({ peerId }) => peerId === ana.peerId)
+    const used = peer?.path === 'relayed' ? 'relay' : peer?.address.includes('/webrtc') ? 'webrtc' : 'tcp'
+    if (used !== path) throw new Error(`used ${used}`)
+  }, search)
+}
+
+if (import.meta.main) {
+  const outcome = await measure(JSON.parse(process.argv[2] as string)).catch((error: Error) => ({
+    rate: 0,
+    error: error.message
+  }))
+  process.stdout.write(JSON.stringify(outcome), () => process.exit())
+}

@@ -1,0 +1,78 @@
+/**
+ * Closes dead connections, and replaces those on which a transfer has stalled. TCP doubles its retransmission timeout during an
+ * outage, so an old connection can stay silent for as long again after the line is back.
+ */
+import type { Connection, Libp2p } from '@libp2p/interface'
+import { Liveness } from '../../../node/line/liveness.ts'
+import { timeLimit } from '../../../node/timing/time-limit.ts'
+import { socketOf } from '../host/own-addresses.ts'
+import { type Line, lineOf } from './line.ts'
+
+const CHECK_MS = 1_000
+/** One attempt at a replacement. Short, because the kernel also doubles the interval of its connection requests. */
+const REDIAL_MS = 4_000
+
+export interface LineMonitorOptions {
+  host: Pick<Libp2p, 'getConnections' | 'dial'>
+  onDebug(error: unknown, what: string): void
+}
+
+export class LineMonitor {
+  readonly #options: LineMonitorOptions
+  readonly #liveness = new WeakMap<Line, Liveness>()
+  readonly #redialing = new Set<Connection>()
+  #stopped = new AbortController()
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(options: LineMonitorOptions) {
+    this.#options = options
+  }
+
+  start(): void {
+    this.#stopped = new AbortController()
+    this.#timer = setInterval(() => {
+      for (const connection of this.#options.host.getConnections()) this.#check(connection)
+    }, CHECK_MS).unref()
+  }
+
+  stop(): void {
+    clearInterval(this.#timer)
+    this.#stopped.abort()
+  }
+
+  #check(connection: Connection): void {
+    const line = lineOf(connection)
+    if (line === undefined || connection.status !== 'open') return
+    const now = performance.now()
+    const liveness = this.#liveness.get(line) ?? new Liveness(now)
+    this.#liveness.set(line, liveness)
+    if (line.rttMs !== undefined) connection.rtt = Math.round(line.rttMs)
+    const verdict = liveness.check(line, now)
+    if (verdict === 'ping') line.ping()
+    else if (verdict === 'dead') this.#close(connection, 'the peer does not answer pings')
+    else if (verdict === 'stalled') void this.#replace(connection, line)
+  }
+
+  /** Only the side that dialed knows an address that works. Never rejects. */
+  async #replace(stalled: Connection, line: Line): Promise<void> {
+    if (stalled.direction !== 'outbound' || socketOf(stalled) === undefined) return
+    if (this.#redialing.has(stalled)) return
+    this.#redialing.add(stalled)
+    const { bytesRead } = line
+    try {
+      using limit = timeLimit(REDIAL_MS + 4 * (line.rttMs ?? 0), this.#stopped.signal)
+      await this.#options.host.dial(stalled.remoteAddr, { force: true, signal: limit.signal })
+      if (line.bytesRead === bytesRead) this.#close(stalled, 'replaced after a stall')
+    } catch (error) {
+      this.#options.onDebug(error, `redialing ${stalled.remotePeer}`)
+    } finally {
+      this.#redialing.delete(stalled)
+    }
+  }
+
+  #close(connection: Connection, reason: string): void {
+    const error = new Error(reason)
+    this.#options.onDebug(error, `connection with ${connection.remotePeer}`)
+    connection.abort(error)
+  }
+}

@@ -1,0 +1,122 @@
+/**
+ * Yamux with a send window for the whole connection. On the wire it is ordinary yamux: frames of any size, and pings.
+ */
+import type { Connection, Stream, StreamMuxerFactory } from '@libp2p/interface'
+import type { AbstractMessageStream, AbstractStream, SendResult } from '@libp2p/utils'
+import type { Uint8ArrayList } from 'uint8arraylist'
+import type { LineFacts } from '../../../node/line/liveness.ts'
+import { SendWindow } from '../../../node/line/send-window.ts'
+
+/** Yamux grows a stream's receive window only when frames are less than four round trips apart, which a LAN would never meet. */
+const MIN_YAMUX_RTT_MS = 25
+
+/** Private yamux APIs that we depend on. */
+interface YamuxInternals {
+  rtt: number
+  sendPing(id: number): void
+  handlePingResponse(id: number): void
+  _newStream(...args: unknown[]): AbstractStream
+}
+
+/** By muxer, and by each of its streams. */
+const lines = new WeakMap<object, Line>()
+
+/** @param yamux - without its own keep-alive: the line owns the pings */
+export function withLines(yamux: () => StreamMuxerFactory): () => StreamMuxerFactory {
+  return () => {
+    const factory = yamux()
+    const create = factory.createStreamMuxer.bind(factory)
+    factory.createStreamMuxer = transport => {
+      const muxer = create(transport)
+      lines.set(muxer, new Line(muxer as unknown as YamuxInternals, transport as AbstractMessageStream))
+      return muxer
+    }
+    return factory
+  }
+}
+
+/** Undefined within one process, where nothing is paced. */
+export function lineOf(of: Connection | Stream): Line | undefined {
+  return lines.get((of as { muxer?: object }).muxer ?? of)
+}
+
+export class Line implements LineFacts {
+  bytesRead = 0
+  bytesSent = 0
+  readonly #muxer: YamuxInternals
+  readonly #transport: AbstractMessageStream
+  readonly #window = new SendWindow()
+  /** Streams that wait for the window. */
+  readonly #waiting = new Set<AbstractStream>()
+  #pings = 0
+  #answers = 0
+
+  constructor(muxer: YamuxInternals, transport: AbstractMessageStream) {
+    this.#muxer = muxer
+    this.#transport = transport
+    transport.addEventListener('message', ({ data }) => {
+      this.bytesRead += data.byteLength
+    })
+    const refuse = muxer.handlePingResponse.bind(muxer)
+    muxer.handlePingResponse = id =>
+      id === this.#answers && id < this.#pings ? this.#onAnswer() : refuse(id)
+    const newStream = muxer._newStream.bind(muxer)
+    muxer._newStream = (...args) => this.#pace(newStream(...args))
+    // The upgrade of the connection is not complete before the next turn.
+    setImmediate(() => this.ping())
+  }
+
+  get probedAt(): number | undefined {
+    return this.#window.probedAt
+  }
+
+  get rttMs(): number | undefined {
+    return this.#window.rttMs
+  }
+
+  /** Bytes/s that the peer recently acknowledged; 0 before anything large was sent. */
+  get sendRate(): number {
+    return this.#window.rate
+  }
+
+  /** Does nothing on a connection that is closing. */
+  ping(): void {
+    if (this.#transport.writeStatus !== 'writable') return
+    this.#window.onProbe(performance.now())
+    this.#muxer.sendPing(this.#pings++)
+  }
+
+  #pace(stream: AbstractStream): AbstractStream {
+    lines.set(stream, this)
+    const send = stream.sendData.bind(stream)
+    stream.sendData = (data: Uint8ArrayList): SendResult => {
+      const allowed = this.#window.allow(data.byteLength)
+      if (allowed === 0) {
+        this.#waiting.add(stream)
+        return { sentBytes: 0, canSendMore: false }
+      }
+      const result = send(allowed === data.byteLength ? data : data.sublist(0, allowed))
+      this.bytesSent += result.sentBytes
+      this.#window.onSent(result.sentBytes)
+      this.#probeIfDue()
+      return result
+    }
+    stream.addEventListener('close', () => this.#waiting.delete(stream))
+    return stream
+  }
+
+  #probeIfDue(): void {
+    if (this.#window.isProbeDue) this.ping()
+  }
+
+  #onAnswer(): void {
+    this.#answers++
+    this.#window.onAnswer(performance.now())
+    this.#muxer.rtt = Math.max(MIN_YAMUX_RTT_MS, this.#window.rttMs ?? 0)
+    this.#probeIfDue()
+    const waiting = [...this.#waiting]
+    this.#waiting.clear()
+    // The first one to wake may take all the room, so they take turns at being first.
+    for (const i of waiting.keys()) waiting[(i + 1) % waiting.length]?.onMuxerDrain()
+  }
+}

@@ -1,0 +1,78 @@
+/**
+ * `/p2pnode/have/1.0.0`: a downloader reports each piece as it obtains it. The reports have a stream of their own, because on a
+ * file stream they would wait behind blocks.
+ */
+import type { WatchAnswer, WatchOptions } from '../../../node/download/download-ports.ts'
+import type { PieceLog } from '../../../node/download/sources/piece-log.ts'
+import { WireError } from '../../../wire/errors.ts'
+import { decodeFileMessage, encodeFileMessage, type FileAnswer } from '../../../wire/file-message.ts'
+import { MAX_CONTROL_FRAME_BYTES, MAX_PIECE_RUNS } from '../../../wire/limits.ts'
+import type { Protocol } from '../protocols.ts'
+import type { FrameStream } from '../streams.ts'
+import { protocolFault } from './source-errors.ts'
+
+export const HAVE_PROTOCOL = '/p2pnode/have/1.0.0'
+/** Enough streams for four folders, each with its running files. */
+export const HAVE: Protocol = { id: HAVE_PROTOCOL, maxStreams: 96, maxFrameBytes: MAX_CONTROL_FRAME_BYTES }
+/** For the request, the first answer and each write, ms. */
+const TIMEOUT_MS = 15_000
+
+export interface ReportPorts {
+  follow(root: string): PieceLog | undefined
+  has(root: string): Promise<boolean>
+}
+
+/** Serves one stream, until the download ends or the peer leaves. */
+export async function reportPieces(
+  frames: FrameStream,
+  stopped: AbortSignal,
+  ports: ReportPorts
+): Promise<void> {
+  const bytes = await frames.read({ signal: stopped, timeoutMs: TIMEOUT_MS })
+  const request = bytes && decodeFileMessage(bytes)
+  if (request?.type !== 'watch') throw new WireError({ code: 'unknown-message', field: 'frame' })
+  const { id, root } = request
+  const left = new AbortController()
+  // The client sends nothing more, so whatever ends this read ends the reports.
+  frames.read({ signal: stopped }).then(
+    () => left.abort(),
+    error => left.abort(error)
+  )
+  const limit = { signal: left.signal, timeoutMs: TIMEOUT_MS }
+  const send = (answer: FileAnswer): Promise<void> => frames.write(encodeFileMessage(answer), limit)
+  const log = ports.follow(root)
+  if (log === undefined)
+    await send((await ports.has(root)) ? { type: 'end', id } : { type: 'refused', id, reason: 'not-found' })
+  else
+    for await (const runs of log.follow(MAX_PIECE_RUNS, left.signal))
+      await send({ type: 'pieces', id, total: log.total, runs })
+  await frames.close({ signal: stopped })
+}
+
+/** The client's side of one stream. @throws StreamError, WireError or SourceError */
+export async function watchPieces(
+  frames: FrameStream,
+  root: string,
+  { total, onPieces, signal }: WatchOptions
+): Promise<WatchAnswer> {
+  try {
+    await frames.write(encodeFileMessage({ type: 'watch', id: 1, root }), { signal, timeoutMs: TIMEOUT_MS })
+    for (let reported: number | undefined; reported !== total; ) {
+      const bytes = await frames.read({ signal, timeoutMs: reported === undefined ? TIMEOUT_MS : undefined })
+      if (bytes === undefined) return { kind: 'ended' }
+      const answer = decodeFileMessage(bytes)
+      if (answer.type === 'end') break
+      if (answer.type === 'refused') return { kind: 'refused', reason: answer.reason }
+      if (answer.type !== 'pieces') throw protocolFault('wrong-answer')
+      const count = answer.runs.reduce((sum, run) => sum + run.count, 0)
+      // Each piece is reported once, which bounds the work that a peer can cause.
+      const isExcess = (reported ?? 0) + count > total || (count === 0 && reported !== undefined)
+      if (answer.total !== total || isExcess) throw protocolFault('wrong-size')
+      reported = (reported ?? 0) + count
+      onPieces(answer.runs)
+    }
+    return { kind: 'complete' }
+  } finally {
+    frames.abort('the reports are no longer needed')
+  }
+}

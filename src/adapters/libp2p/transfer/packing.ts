@@ -1,0 +1,56 @@
+/**
+ * Compresses answers of the file protocol with zstd, on Node's thread pool.
+ */
+import { promisify } from 'node:util'
+import { constants, zstdCompress, zstdCompressSync, zstdDecompress } from 'node:zlib'
+import { encodeFileMessage } from '../../../wire/file-message.ts'
+import { MAX_UNPACKED_BYTES } from '../../../wire/limits.ts'
+import { frame } from '../streams.ts'
+
+/** Less fits into one packet anyway. */
+const MIN_BYTES = 1024
+/** Compression has to save a twentieth. */
+const MAX_RATIO = 0.95
+/** Slices that are compressed first, to recognize media, archives and ciphertext at a sixtieth of the cost. */
+const SAMPLES = 4
+const SAMPLE_BYTES = 4 * 1024
+const LEVEL = 5
+/** A window of 2 MiB holds the largest message. */
+const MAX_WINDOW_LOG = 21
+
+/** Whole answers as one `packed` message; undefined when that would not be smaller. */
+export async function pack(id: number, parts: readonly Uint8Array[]): Promise<Uint8Array[] | undefined> {
+  const unpacked = parts.reduce((sum, { length }) => sum + length, 0)
+  if (unpacked < MIN_BYTES || unpacked > MAX_UNPACKED_BYTES) return undefined
+  const answers = parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts)
+  if (!mayShrink(answers)) return undefined
+  const packed = await promisify(zstdCompress)(answers, {
+    pledgedSrcSize: unpacked,
+    chunkSize: unpacked,
+    params: { [constants.ZSTD_c_compressionLevel]: LEVEL }
+  })
+  if (packed.length > MAX_RATIO * unpacked) return undefined
+  return [frame(encodeFileMessage({ type: 'packed', id, length: packed.length, unpacked })), packed]
+}
+
+/** @throws unless the result has exactly `unpacked` bytes; it never takes more memory than that */
+export async function unpack(packed: Uint8Array, unpacked: number): Promise<Uint8Array> {
+  const answers = await promisify(zstdDecompress)(packed, {
+    maxOutputLength: unpacked,
+    chunkSize: Math.max(constants.Z_MIN_CHUNK, unpacked + 1),
+    params: { [constants.ZSTD_d_windowLogMax]: MAX_WINDOW_LOG }
+  })
+  if (answers.length !== unpacked) throw new RangeError(`${answers.length} bytes instead of ${unpacked}`)
+  return answers
+}
+
+function mayShrink(bytes: Uint8Array): boolean {
+  const step = Math.floor(bytes.length / SAMPLES)
+  if (step <= SAMPLE_BYTES) return true
+  const slices = Array.from({ length: SAMPLES }, (_, i) => bytes.subarray(i * step, i * step + SAMPLE_BYTES))
+  const sample = Buffer.concat(slices)
+  const params = { [constants.ZSTD_c_compressionLevel]: 1 }
+  return (
+    zstdCompressSync(sample, { params, pledgedSrcSize: sample.length }).length < MAX_RATIO * sample.length
+  )
+}

@@ -1,0 +1,125 @@
+/**
+ * The small files of a folder as a swarm. Its pieces are groups of files, which every downloader of the folder forms alike
+ * (SPEC.md, 5). A file that does not arrive this way is left to a download of its own.
+ */
+import { Bitset } from '../../../base/bitset.ts'
+import { buildManifest, type Manifest, sha256 } from '../../../content/index.ts'
+import { Swarm } from '../../../swarm/index.ts'
+import { BLOCK_BYTES, GROUP_BYTES, MAX_BLOCKS_PER_REQUEST } from '../../../wire/limits.ts'
+import type { BlockSession, JobPorts, PieceOptions, Refused, SmallFile } from '../download-ports.ts'
+import { PieceLog } from '../sources/piece-log.ts'
+import type { FetchedPiece, FetchPlan } from '../sources/swarm-runner.ts'
+
+/** Keeps the number of groups in flight moderate when the files are tiny. */
+const MIN_GROUP_BYTES = GROUP_BYTES / 2
+
+export interface LeafFile {
+  /** Inside the folder. */
+  path: string
+  cid: string
+  /** Bytes, as the folder says. */
+  size: number
+}
+
+/** The verified content of a small file. */
+export interface Leaf extends Pick<SmallFile, 'bytes' | 'traits'> {
+  manifest: Manifest
+}
+
+export interface SmallFilePorts extends Pick<JobPorts, 'random'> {
+  /** It is wanted, and has neither arrived nor failed. */
+  isMissing(file: LeafFile): boolean
+  /** Rejects when the disk takes nothing more. */
+  place(leaves: ReadonlyMap<LeafFile, Leaf>): Promise<void>
+}
+
+export class SmallFiles {
+  readonly log: PieceLog
+  readonly #groups: LeafFile[][]
+  /** By the path of each file that cannot be served yet: its group, and how many files that lacks. */
+  readonly #unserved = new Map<string, { piece: number; left: number }>()
+
+  /** @param files - all small files of the folder, wanted or not, in the order of the listing */
+  constructor(files: readonly LeafFile[]) {
+    this.#groups = groupsOf(files)
+    this.log = new PieceLog(this.#groups.length)
+    for (const [piece, group] of this.#groups.entries()) {
+      const count = { piece, left: group.length }
+      for (const { path } of group) this.#unserved.set(path, count)
+    }
+  }
+
+  /** Other downloaders can get the file at this path from now on. */
+  onServed(path: string): void {
+    const count = this.#unserved.get(path)
+    this.#unserved.delete(path)
+    if (count !== undefined && --count.left === 0) this.log.add(count.piece)
+  }
+
+  plan(cid: string, sequential: boolean, ports: SmallFilePorts): FetchPlan {
+    const groups = this.#groups
+    const missingOf = (piece: number): LeafFile[] => (groups[piece] as LeafFile[]).filter(ports.isMissing)
+    const done = new Bitset(groups.length)
+    for (const piece of groups.keys()) if (missingOf(piece).length === 0) done.add(piece)
+    const groupBytes = Math.max(MIN_GROUP_BYTES, bytesOf(groups.flat()) / groups.length || 0)
+    return {
+      cid,
+      swarm: new Swarm({ blocks: groups.length, done, sequential, groupBytes }, ports.random),
+      pieces: groups.length,
+      bytesOf: piece => bytesOf(missingOf(piece)),
+      fetch: (session, piece, options) => fetchGroup(session, missingOf(piece), options, ports)
+    }
+  }
+}
+
+async function fetchGroup(
+  session: BlockSession,
+  files: readonly LeafFile[],
+  options: PieceOptions,
+  { place }: SmallFilePorts
+): Promise<FetchedPiece | Refused> {
+  const roots = files.map(({ cid }) => cid)
+  const answers = files.length === 0 ? [] : await session.leaves(roots, bytesOf(files), options)
+  if (answers[0]?.kind === 'refused' && answers.every(({ kind }) => kind === 'refused')) return answers[0]
+  const leaves = new Map<LeafFile, Leaf>()
+  let isWrong = false
+  for (const [i, answer] of answers.entries()) {
+    if (answer.kind === 'refused') continue
+    const leaf = leafOf(answer)
+    if (leaf.manifest.root === roots[i]) leaves.set(files[i] as LeafFile, leaf)
+    else isWrong = true
+  }
+  return {
+    kind: 'piece',
+    bytes: leaves.values().reduce((sum, { bytes }) => sum + bytes.length, 0),
+    async keep() {
+      await place(leaves)
+      return isWrong ? 'wrong' : leaves.size === files.length ? 'whole' : 'partial'
+    }
+  }
+}
+
+export function leafOf({ bytes, traits }: Pick<Leaf, 'bytes' | 'traits'>): Leaf {
+  return { bytes, traits, manifest: buildManifest(sha256(bytes), Math.min(bytes.length, BLOCK_BYTES)) }
+}
+
+/** Consecutive files, as many as one request may name and GROUP_BYTES hold. A larger file is a group by itself. */
+export function groupsOf<F extends Pick<LeafFile, 'size'>>(files: readonly F[]): F[][] {
+  const groups: F[][] = []
+  let bytes = 0
+  for (const file of files) {
+    const last = groups.at(-1)
+    bytes += bytesOf([file])
+    if (last !== undefined && last.length < MAX_BLOCKS_PER_REQUEST && bytes <= GROUP_BYTES) last.push(file)
+    else {
+      groups.push([file])
+      bytes = bytesOf([file])
+    }
+  }
+  return groups
+}
+
+/** What files take of the room of a stream: each a whole block when its size is not stated. */
+function bytesOf(files: ReadonlyArray<Pick<LeafFile, 'size'>>): number {
+  return files.reduce((sum, { size }) => sum + Math.min(size || BLOCK_BYTES, BLOCK_BYTES), 0)
+}

@@ -1,0 +1,57 @@
+/**
+ * The pieces that a running download can serve, in the order in which it obtained them, for other downloaders to follow.
+ * The pieces of a file are its blocks; those of a folder are groups of its small files.
+ */
+import { Bitset } from '../../../base/bitset.ts'
+import type { PeerKey } from '../../../base/ports.ts'
+import type { PieceRun } from '../../../wire/file-message.ts'
+import { ChangeSignal } from '../../timing/change-signal.ts'
+
+export interface FollowedDownloads {
+  /** Undefined unless `root` is being downloaded and served. The download then tries `follower` as a source, too. */
+  follow(root: string, follower: PeerKey): PieceLog | undefined
+}
+
+export class PieceLog {
+  readonly #pieces: Bitset
+  readonly #order: number[] = []
+  readonly #changes = new ChangeSignal()
+  #isClosed = false
+
+  constructor(total: number) {
+    this.#pieces = new Bitset(total)
+  }
+
+  get total(): number {
+    return this.#pieces.size
+  }
+
+  add(piece: number): void {
+    if (this.#isClosed || this.#pieces.has(piece)) return
+    this.#pieces.add(piece)
+    this.#order.push(piece)
+    this.#changes.notify()
+  }
+
+  /** Nothing more is reported. */
+  close(): void {
+    this.#isClosed = true
+    this.#changes.notify()
+  }
+
+  /** Yields what there is, even if that is nothing, and then each addition. */
+  async *follow(maxRuns: number, signal: AbortSignal): AsyncGenerator<PieceRun[]> {
+    for (let at = 0; !signal.aborted; ) {
+      const runs: PieceRun[] = []
+      for (; at < this.#order.length && runs.length < maxRuns; at++) {
+        const piece = this.#order[at] as number
+        const last = runs.at(-1)
+        if (last !== undefined && last.first + last.count === piece) last.count++
+        else runs.push({ first: piece, count: 1 })
+      }
+      yield runs
+      if (at === this.#order.length && !this.#isClosed) await this.#changes.after(this.#changes.count, signal)
+      if (at === this.#order.length) return
+    }
+  }
+}

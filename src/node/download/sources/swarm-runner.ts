@@ -1,0 +1,246 @@
+/**
+ * Carries out what a swarm decides, for the blocks of a file or the groups of small files of a folder. It follows what each
+ * source has, and asks sources for other downloaders.
+ */
+import { setTimeout as wait } from 'node:timers/promises'
+import { Bitset } from '../../../base/bitset.ts'
+import type { PeerKey } from '../../../base/ports.ts'
+import { sample } from '../../../base/random.ts'
+import { type Have, RateMeter, type Swarm } from '../../../swarm/index.ts'
+import type { PieceRun } from '../../../wire/file-message.ts'
+import type { BlockSession, JobPorts, PieceOptions, Refused } from '../download-ports.ts'
+import { SourceRefused } from './source-answers.ts'
+import { DROPPED, type Source, type SourcePool } from './source-pool.ts'
+
+/** Polling interval for a partial source that does not report its pieces, ms. */
+const POLL_MS = 5_000
+/** Pauses before a source is asked for other sources, ms; the last one repeats. */
+const SOURCES_PAUSES_MS = [1_000, 5_000, 30_000]
+/** With this many sources no more are requested. Downloaders that find this one come on top. */
+const ENOUGH_SOURCES = 12
+
+/** `keep` verifies and writes it, and rejects when the disk fails. `partial`: the source lacks some files of a group. */
+export interface FetchedPiece {
+  kind: 'piece'
+  bytes: number
+  keep(): Promise<'whole' | 'partial' | 'wrong'>
+}
+
+export interface FetchPlan {
+  cid: string
+  swarm: Swarm
+  pieces: number
+  /** Expected size of a piece. */
+  bytesOf(piece: number): number
+  fetch(session: BlockSession, piece: number, options: PieceOptions): Promise<FetchedPiece | Refused>
+  /** Undefined for a folder, whose sources count as complete until they report otherwise. */
+  askHave?: ((session: BlockSession, signal: AbortSignal) => Promise<Have>) | undefined
+  /** The folder's download finds the other downloaders. */
+  isInFolder?: boolean
+  /** Other downloaders would number the pieces differently. */
+  isAlone?: boolean
+}
+
+export type RunnerPorts = Pick<
+  JobPorts,
+  'limit' | 'clock' | 'random' | 'introduce' | 'secret' | 'onChange' | 'onError'
+> & {
+  /** The download cannot continue, whatever the sources do. */
+  onFault(error: unknown): void
+  onKept?(): void
+}
+
+export class SwarmRunner {
+  readonly plan: FetchPlan
+  readonly #pool: SourcePool
+  readonly #ports: RunnerPorts
+  readonly #meter: RateMeter
+  /** Requests that await their answer, by piece and peer. */
+  readonly #fetches = new Map<string, AbortController>()
+
+  constructor(plan: FetchPlan, pool: SourcePool, ports: RunnerPorts) {
+    this.plan = plan
+    this.#pool = pool
+    this.#ports = ports
+    this.#meter = new RateMeter(ports.clock.now())
+  }
+
+  /** Bytes/s, verified or not: on a slow line one block takes a minute. */
+  get rate(): number {
+    return this.#meter.rate(this.#now())
+  }
+
+  /** Downloads from a source until it leaves the pool. @throws why it has to leave */
+  async use(source: Source, session: BlockSession): Promise<void> {
+    const { pieces, askHave } = this.plan
+    // A folder finds other downloaders for its large files too, however few its groups are.
+    const isShared = pieces > 1 || askHave === undefined
+    if (source.isGuest && isShared) await this.#follow(source, session)
+    else {
+      const askedAt = performance.now()
+      const have = (await askHave?.(session, source.ended.signal)) ?? 'all'
+      const isAsked = askHave !== undefined && pieces > 1
+      // Before the first blocks, behind which the answer would wait.
+      const finding = isShared ? this.#findOthers(source, session) : undefined
+      const following = async (): Promise<void> => {
+        this.#add(source, have, isAsked ? performance.now() - askedAt : undefined)
+        if (isAsked ? have !== 'all' : askHave === undefined && this.#isPublic)
+          await this.#follow(source, session, true)
+      }
+      await Promise.all([finding, following()])
+    }
+  }
+
+  onLeft(peer: PeerKey): void {
+    this.plan.swarm.removeSource(peer)
+    this.pump()
+  }
+
+  /** Does what the swarm wants done now. */
+  pump(): void {
+    if (this.#pool.isClosed) return
+    const { swarm, pieces, bytesOf } = this.plan
+    for (const action of swarm.tick(this.#now(), this.#ports.limit?.mayAsk())) {
+      const { peer } = action
+      const source = this.#pool.get(peer)
+      if (action.kind === 'cancel') {
+        for (const piece of action.blocks) this.#fetches.get(`${piece} ${peer}`)?.abort(DROPPED)
+      } else if (source?.session === undefined) {
+        swarm.removeSource(peer)
+      } else if (action.kind === 'request') {
+        for (const piece of action.blocks)
+          this.#pool.track(this.#fetch(source, source.session, piece, bytesOf(piece)))
+      } else {
+        // A peer that lacks the only block has nothing at all.
+        this.#pool.end(peer, `left: ${action.reason}`, action.reason === 'not-found' && pieces === 1)
+      }
+    }
+  }
+
+  get #isPublic(): boolean {
+    return this.plan.isAlone !== true && this.#pool.isOpenToAll && !this.#ports.secret.aborted
+  }
+
+  #now(): number {
+    return this.#ports.clock.now()
+  }
+
+  #add(source: Source, have: Have, roundTripMs?: number): void {
+    const { swarm } = this.plan
+    source.ended.signal.throwIfAborted()
+    if (!swarm.addSource(source.peer, have, this.#now())) throw new SourceRefused({ reason: 'busy' })
+    this.#pool.onHeard(source)
+    if (roundTripMs !== undefined) swarm.onRoundTrip(source.peer, roundTripMs)
+    this.pump()
+  }
+
+  /** @param isAdded - the swarm has the source already */
+  async #follow(source: Source, session: BlockSession, isAdded = false): Promise<void> {
+    const { cid, swarm, pieces, askHave } = this.plan
+    const { peer, ended, isGuest } = source
+    const { signal } = ended
+    let isKnown = isAdded
+    const set = (have: Have): void => {
+      if (isKnown) swarm.onHave(peer, have)
+      else this.#add(source, have)
+      isKnown = true
+    }
+    let isFirst = true
+    const onPieces = (runs: readonly PieceRun[]): void => {
+      if (isFirst) set(new Bitset(pieces))
+      isFirst = false
+      swarm.onPieces(peer, runs)
+      this.pump()
+    }
+    const answer = await session.watch(cid, { total: pieces, onPieces, signal })
+    if (answer.kind === 'ended' && answer.cause !== undefined) this.#ports.onError?.(answer.cause)
+    let have: Have | undefined = answer.kind === 'complete' ? 'all' : undefined
+    if (have === undefined && askHave === undefined) {
+      if (isGuest || !isFirst) throw new SourceRefused({ reason: 'not-found' })
+      return
+    }
+    for (;;) {
+      have ??= await askHave?.(session, signal)
+      set(have ?? 'all')
+      this.pump()
+      if (have === 'all') return
+      await wait(POLL_MS, undefined, { signal })
+      have = undefined
+    }
+  }
+
+  async #findOthers({ peer: from, ended: { signal } }: Source, session: BlockSession): Promise<void> {
+    const { introduce, random, onError } = this.#ports
+    if (introduce === undefined) return
+    for (let turn = 0; ; turn++) {
+      const isDue = this.#isPublic && this.#pool.size < ENOUGH_SOURCES && (turn > 0 || !this.plan.isInFolder)
+      const named = isDue ? await session.sources(this.plan.cid, { signal }) : []
+      const others = named.filter(({ peer }) => this.#pool.get(peer) === undefined)
+      for (const { peer, addresses } of sample(others, ENOUGH_SOURCES, random)) {
+        if (this.#pool.size >= ENOUGH_SOURCES) break
+        await introduce(peer, addresses, from).then(
+          () => this.#pool.joinGuest(peer),
+          onError ?? (() => undefined)
+        )
+      }
+      await wait(SOURCES_PAUSES_MS[turn] ?? SOURCES_PAUSES_MS.at(-1), undefined, { signal })
+    }
+  }
+
+  async #fetch(source: Source, session: BlockSession, piece: number, expectedBytes: number): Promise<void> {
+    const { swarm } = this.plan
+    const { limit, onChange } = this.#ports
+    const { peer } = source
+    // Only for this piece: what ends with the source ends when its session is closed.
+    const cancelled = new AbortController()
+    const key = `${piece} ${peer}`
+    this.#fetches.set(key, cancelled)
+    limit?.onAsked(expectedBytes)
+    const onBytes = (bytes: number): void => {
+      swarm.onBytes(peer, bytes, this.#now())
+      this.#meter.add(bytes, this.#now())
+    }
+    try {
+      const crowd = this.#isPublic && swarm.isInCrowd(peer, this.#now())
+      const answer = await this.plan.fetch(session, piece, { signal: cancelled.signal, onBytes, crowd })
+      limit?.onAsked((answer.kind === 'piece' ? answer.bytes : 0) - expectedBytes)
+      if (answer.kind === 'piece') {
+        swarm.onReceived(peer, piece, this.#now())
+        this.pump()
+        await this.#keep(source, piece, answer)
+      } else if (answer.reason === 'not-found' && source.isGuest) {
+        // It reported the piece, so it has just finished or stopped. It is retried shortly.
+        throw new SourceRefused(answer)
+      } else {
+        swarm.onRefused(peer, [piece], answer.reason, answer.position, this.#now())
+        onChange()
+      }
+    } catch (error) {
+      if (!cancelled.signal.aborted) this.#pool.leave(source, error)
+    } finally {
+      if (this.#fetches.get(key) === cancelled) this.#fetches.delete(key)
+    }
+    this.pump()
+  }
+
+  async #keep(source: Source, piece: number, { bytes, keep }: FetchedPiece): Promise<void> {
+    const { swarm } = this.plan
+    const { peer } = source
+    try {
+      const outcome = await keep()
+      if (outcome === 'whole') this.#pool.onGiven(source, swarm.onBlock(peer, piece, this.#now()) ? bytes : 0)
+      else if (outcome === 'partial') {
+        swarm.onLost(peer, piece, this.#now())
+        swarm.onRefused(peer, [piece], 'not-found', undefined, this.#now())
+        this.#pool.onGiven(source, bytes)
+      } else {
+        swarm.onBadBlock(peer, piece, this.#now())
+        this.#pool.end(peer, 'banned: bad-block')
+      }
+    } catch (error) {
+      swarm.onLost(peer, piece, this.#now())
+      this.#ports.onFault(error)
+    }
+    this.#ports.onKept?.()
+  }
+}

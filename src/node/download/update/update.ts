@@ -1,0 +1,195 @@
+/**
+ * Applies a new version of a file or folder over an earlier download. The ordinary download fetches and places the files; this
+ * decides which of them may replace what, and moves the old ones to the trash.
+ */
+import { dirname, join, relative, sep } from 'node:path'
+import { formatBytes } from '../../../base/format-bytes.ts'
+import type { Clock } from '../../../base/ports.ts'
+import type { OnExists, UpdateReport } from '../../api/api.ts'
+import { NodeError } from '../../api/errors.ts'
+import { forEachLimit } from '../../timing/for-each-limit.ts'
+import type { PartFiles } from '../download-ports.ts'
+import type { EarlierVersions } from '../earlier-versions.ts'
+import { type Change, type Diff, diff, type OnDisk } from './diff.ts'
+import { MAX_TRASH_BYTES, TRASH_FOLDER } from './trash-rules.ts'
+
+const CONCURRENT_FILES = 8
+const PROTECTED_NAMES = new Set(['.git', '.p2pignore', '.p2pignore.txt', TRASH_FOLDER])
+
+export interface UpdatePorts {
+  files: Pick<PartFiles, 'stat' | 'kindOf' | 'trash'>
+  earlier: EarlierVersions
+  clock: Clock
+  /** The user has confirmed a mass deletion or a full trash. */
+  isConfirmed: boolean
+}
+
+export class Update {
+  readonly #ports: UpdatePorts
+  readonly #startedAt: number
+  readonly #report = { replaced: [] as string[], removed: [] as string[], conflicts: [] as string[] }
+  /** Folders inside the root that are symlinks or files. */
+  readonly #blocked = new Set<string>()
+  #root = ''
+  #diff: Diff | undefined
+
+  constructor(ports: UpdatePorts) {
+    this.#ports = ports
+    this.#startedAt = ports.clock.now()
+  }
+
+  /**
+   * Compares the new version with the disk, and removes the old files that are in its way.
+   *
+   * @param root - the downloaded folder, or the one that contains a single file
+   * @param next - cids by absolute path, as for `diff`
+   * @param folders - absolute paths of the new version's folders; undefined for a single file
+   * @throws NodeError `conflict` when it needs confirmation, or `disk`
+   */
+  async begin(
+    root: string,
+    next: ReadonlyMap<string, string | undefined>,
+    folders?: readonly string[]
+  ): Promise<void> {
+    const { earlier } = this.#ports
+    this.#root = join(root)
+    const isSameKind = earlier.wasFolder === (folders !== undefined)
+    const last = new Set(
+      isSameKind ? earlier.latest.values().filter(path => path.startsWith(join(root, sep))) : []
+    )
+    const paths = [...new Set([...last, ...next.keys()])]
+    const needed = this.#withParents([...next.keys()].map(dirname).concat(folders ?? []))
+    const disk = await this.#readDisk(
+      paths.filter(path => !next.has(path) || next.get(path) !== undefined),
+      needed
+    )
+    const planned = diff(last, next, disk, path => this.isProtected(path))
+    await this.#confirm(planned, last.size)
+    // A file that becomes a folder, the files of a folder that becomes a file, and a name that only changes its case.
+    const taken = new Set([...next.keys()].map(path => path.toLowerCase()))
+    const neededLower = new Set([...needed].map(path => path.toLowerCase()))
+    const inTheWay = planned.removed.filter(
+      path =>
+        neededLower.has(path.toLowerCase()) ||
+        this.#withParents([path])
+          .values()
+          .some(at => taken.has(at.toLowerCase()))
+    )
+    for (const path of inTheWay) await this.#remove(path)
+    const after = inTheWay.length === 0 ? disk : await this.#readDisk([...disk.keys()], needed)
+    this.#diff = diff(last, next, after, path => this.isProtected(path))
+  }
+
+  changeOf(path: string): Change {
+    return this.#diff?.changes.get(join(path)) ?? 'add'
+  }
+
+  isProtected(path: string): boolean {
+    const names = relative(this.#root, path).toLowerCase().split(sep)
+    if (names.some(name => PROTECTED_NAMES.has(name))) return true
+    return (
+      this.#blocked.size > 0 &&
+      this.#withParents([path])
+        .values()
+        .some(at => this.#blocked.has(at))
+    )
+  }
+
+  /** Call it just before a fetched file gets its name. @returns how to place it @throws NodeError `disk` */
+  async makeWay(target: string): Promise<OnExists> {
+    const path = join(target)
+    if (this.changeOf(path) !== 'replace') return 'rename'
+    if (!(await this.#isUntouched(path))) return 'rename'
+    await this.#toTrash(path, 'copy')
+    this.#report.replaced.push(path)
+    return 'overwrite'
+  }
+
+  /**
+   * Removes what the new version no longer has.
+   *
+   * @param placed - where each wanted path of the new version was saved
+   */
+  async finish(placed: ReadonlyArray<{ target: string; path: string }>): Promise<UpdateReport> {
+    const { files, clock } = this.#ports
+    const { removed = [], orphans = [] } = this.#diff ?? {}
+    const current = new Set(placed.map(({ path }) => join(path)))
+    const { conflicts } = this.#report
+    for (const { target, path } of placed) if (join(target) !== join(path)) conflicts.push(join(target))
+    for (const path of orphans) if (!current.has(path)) conflicts.push(path)
+    for (const path of removed) if (!current.has(path)) await this.#remove(path)
+    await files.trash.prune(this.#root, clock.now(), this.#startedAt)
+    return { ...this.#report, trash: join(this.#root, TRASH_FOLDER) }
+  }
+
+  async #readDisk(paths: readonly string[], needed: ReadonlySet<string>): Promise<Map<string, OnDisk>> {
+    const { files, earlier } = this.#ports
+    this.#blocked.clear()
+    await forEachLimit(
+      [...this.#withParents(paths.map(dirname)).union(needed)],
+      CONCURRENT_FILES,
+      async folder => {
+        const kind = await files.kindOf(folder)
+        if (kind === 'other' || (kind === 'file' && !(await earlier.inspect(folder))?.isUnedited))
+          this.#blocked.add(folder)
+      }
+    )
+    const disk = new Map<string, OnDisk>()
+    await forEachLimit(paths, CONCURRENT_FILES, async path => {
+      const kind = await files.kindOf(path)
+      const found = kind === 'file' ? await earlier.inspect(path) : undefined
+      if (kind !== undefined)
+        disk.set(path, found ? { cid: found.manifest.root, isUnedited: found.isUnedited } : 'other')
+    })
+    return disk
+  }
+
+  async #confirm({ changes, removed, isMassDeletion }: Diff, total: number): Promise<void> {
+    const { files, earlier, isConfirmed } = this.#ports
+    if (isConfirmed) return
+    if (isMassDeletion)
+      throw needsConfirmation(`would remove ${removed.length} of ${total} files from ${this.#root}`)
+    const old = [...removed, ...changes.keys().filter(path => changes.get(path) === 'replace')]
+    if (old.length === 0) return
+    let bytes = await files.trash.prune(this.#root, this.#startedAt, this.#startedAt)
+    for (const path of old) bytes += (await earlier.inspect(path))?.manifest.size ?? 0
+    if (bytes > MAX_TRASH_BYTES)
+      throw needsConfirmation(
+        `would fill the trash with ${formatBytes(bytes)}; beyond ${formatBytes(MAX_TRASH_BYTES)} its oldest files are deleted`
+      )
+  }
+
+  async #remove(path: string): Promise<void> {
+    if (await this.#isUntouched(path)) {
+      await this.#toTrash(path, 'move')
+      this.#report.removed.push(path)
+    } else if ((await this.#ports.files.kindOf(path)) === 'file') this.#report.conflicts.push(path)
+  }
+
+  async #toTrash(path: string, how: 'copy' | 'move'): Promise<void> {
+    const { files, earlier } = this.#ports
+    earlier.onMoved(path, await files.trash.add(this.#root, path, { how, at: this.#startedAt }))
+  }
+
+  /** The user may edit a file while its successor downloads. */
+  async #isUntouched(path: string): Promise<boolean> {
+    const { files, earlier } = this.#ports
+    const [then, now] = [await earlier.inspect(path), await files.stat(path)]
+    return now !== undefined && now.size === then?.manifest.size && now.mtimeMs === then.mtimeMs
+  }
+
+  /** The paths, and the folders between them and the root. */
+  #withParents(paths: Iterable<string>): Set<string> {
+    const all = new Set<string>()
+    for (const path of paths)
+      for (let at = path; at.length > this.#root.length && !all.has(at); at = dirname(at)) all.add(at)
+    return all
+  }
+}
+
+function needsConfirmation(what: string): NodeError {
+  return new NodeError({
+    code: 'conflict',
+    message: `the update ${what}. Nothing was changed. To confirm, add --yes`
+  })
+}

@@ -1,0 +1,120 @@
+/**
+ * Limits the unacknowledged bytes of one connection to what its line delivers in about half a second. Without a limit, file
+ * data fills the buffers of the kernel and the routers, and every other message waits behind it (decision 28).
+ *
+ * Pure. A probe is a ping that follows the data; its answer acknowledges everything sent before it.
+ */
+
+/** One second at 128 kbit/s. */
+const MIN_WINDOW_BYTES = 16 * 1024
+/** More than the stream windows of a transfer together, so that a fast line is never limited. */
+const MAX_WINDOW_BYTES = 8 * 1024 * 1024
+/** Queueing delay that the window aims for, beyond a second round trip, ms. Covers pauses of either event loop. */
+const QUEUE_MS = 400
+const FRAMES_PER_WINDOW = 4
+/** Writes up to this size are control messages, and never wait for the window. */
+const URGENT_BYTES = MIN_WINDOW_BYTES / FRAMES_PER_WINDOW
+const MAX_PROBES = 16
+/** Time after which a measured rate counts for 1/e against a lower one, ms. */
+const RATE_MEMORY_MS = 500
+/** Less may pass a traffic shaper in one burst, and proves no higher rate. */
+const BURST_BYTES = 128 * 1024
+
+interface Probe {
+  at: number
+  /** Bytes sent in all before it. */
+  sent: number
+  /** Those that were unacknowledged then. */
+  inFlight: number
+  /** The window held data back since the previous probe. */
+  isLimited: boolean
+}
+
+export class SendWindow {
+  #size = MIN_WINDOW_BYTES
+  #sent = 0
+  #probed = 0
+  #acknowledged = 0
+  #isLimited = false
+  readonly #probes: Probe[] = []
+  #baseRttMs: number | undefined
+  #rate = 0
+  #rateAt = 0
+
+  /** Round trip without our own queue; undefined before the first answer. */
+  get rttMs(): number | undefined {
+    return this.#baseRttMs
+  }
+
+  /** A lower bound of what the line recently delivered, bytes/s. */
+  get rate(): number {
+    return this.#rate
+  }
+
+  /** When the oldest unanswered probe was sent. */
+  get probedAt(): number | undefined {
+    return this.#probes[0]?.at
+  }
+
+  get isProbeDue(): boolean {
+    return this.#sent - this.#probed >= this.#frameBytes && this.#probes.length < MAX_PROBES
+  }
+
+  /** Size of the next frame of a write of `bytes`; 0 when it has to wait for an acknowledgement. */
+  allow(bytes: number): number {
+    if (bytes <= URGENT_BYTES) return bytes
+    const allowed = this.#sent - this.#acknowledged < this.#size ? Math.min(bytes, this.#frameBytes) : 0
+    this.#isLimited ||= allowed < bytes
+    return allowed
+  }
+
+  onSent(bytes: number): void {
+    this.#sent += bytes
+  }
+
+  onProbe(now: number): void {
+    const sent = this.#sent
+    this.#probes.push({ at: now, sent, inFlight: sent - this.#acknowledged, isLimited: this.#isLimited })
+    this.#probed = sent
+    this.#isLimited = false
+  }
+
+  /** The oldest probe was answered. */
+  onAnswer(now: number): void {
+    const probe = this.#probes.shift()
+    if (probe === undefined) return
+    const { inFlight, isLimited } = probe
+    const acknowledged = probe.sent - this.#acknowledged
+    this.#acknowledged = probe.sent
+    const rttMs = Math.max(0.1, now - probe.at)
+    // A delay at the smallest window comes from other traffic. Yielding to it would starve this connection.
+    const isForeign = isLimited && this.#size === MIN_WINDOW_BYTES && rttMs > this.#targetMs
+    this.#baseRttMs = isForeign ? rttMs / 2 : Math.min(rttMs, this.#baseRttMs ?? rttMs)
+    if (acknowledged < URGENT_BYTES) return
+    this.#measure(inFlight, rttMs, now)
+    const fitting = (inFlight * this.#targetMs) / rttMs
+    // Per round trip, the window at most halves or triples.
+    if (rttMs > this.#targetMs)
+      this.#resize(Math.max(fitting, Math.min(this.#size, inFlight) - acknowledged / 2))
+    else if (isLimited && fitting > this.#size) this.#resize(Math.min(fitting, this.#size + 2 * acknowledged))
+  }
+
+  #measure(bytes: number, rttMs: number, now: number): void {
+    const rate = (bytes / rttMs) * 1000
+    const remembered = this.#rate * Math.exp((this.#rateAt - now) / RATE_MEMORY_MS)
+    this.#rate = Math.max(remembered, bytes < BURST_BYTES ? Math.min(rate, this.#rate) : rate)
+    this.#rateAt = now
+  }
+
+  get #frameBytes(): number {
+    return Math.floor(this.#size / FRAMES_PER_WINDOW)
+  }
+
+  get #targetMs(): number {
+    return 2 * (this.#baseRttMs ?? Number.POSITIVE_INFINITY) + QUEUE_MS
+  }
+
+  #resize(bytes: number): void {
+    this.#size = Math.min(MAX_WINDOW_BYTES, Math.max(MIN_WINDOW_BYTES, Math.floor(bytes)))
+  }
+}
