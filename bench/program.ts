@@ -2,7 +2,7 @@
  * What the program costs when it does little: `npm run bench -- program [--runs 15] [--files 100000]`. Short commands, the start,
  * an idle node, and its API. Reads /proc, so it needs Linux.
  */
-import { execFile, spawn } from 'node:child_process'
+import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, rm, truncate, writeFile } from 'node:fs/promises'
 import { Agent, get, type IncomingMessage } from 'node:http'

@@ -133,6 +133,10 @@ describe('accounts', () => {
     assert.equal((await user.call('DELETE', `downloads/${id}`)).status, 403)
     for (const verb of ['pause', 'resume'])
       assert.equal((await user.call('POST', `downloads/${id}/${verb}`)).status, 403)
+    assert.equal(
+      (await user.call('POST', 'downloads', { target: joined.json.cid, update: true })).status,
+      400
+    )
     const started = await user.call('POST', 'downloads', { target: (await ben.node.link(own)).link })
     assert.deepEqual([joined.json.readOnly, started.json.readOnly], [true, undefined])
     const events = await user.listen('GET', 'events')

@@ -58,6 +58,12 @@ export const BAD_REQUESTS: Array<{
     bytes: () => [request({ type: 'end', id: 1 })]
   },
   {
+    name: 'a watch on the file stream',
+    counts: { malformed: 1 },
+    strikes: 1,
+    bytes: root => [request({ type: 'watch', id: 1, root })]
+  },
+  {
     name: 'a block above 16 Mi',
     counts: { malformed: 1 },
     strikes: 1,

@@ -7,6 +7,7 @@ import { basename, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
+import { HAVE_PROTOCOL } from '../../src/adapters/libp2p/transfer/have-streams.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import type { NodeError } from '../../src/node/api/errors.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -65,6 +66,8 @@ describe('a node that serves files to hostile clients', () => {
     }
     stream.send(request({ type: 'get-have', id: 2, root, first: 262_144 }))
     assert.deepEqual(await answer(stream), { type: 'refused', id: 2, reason: 'bad-request' })
+    stream.send(request({ type: 'get-blocks', id: 2, root, blocks: [1], skip: MIB }))
+    assert.deepEqual(await answer(stream), { type: 'refused', id: 2, reason: 'bad-request' })
     stream.send(blocks(3, root, 1))
     const found = await answer(stream)
     assert.deepEqual([found?.type, found?.type === 'block' && found.length], ['block', 1_200_000 - MIB])
@@ -91,6 +94,13 @@ describe('a node that serves files to hostile clients', () => {
       stream.send(request(ask(hidden)))
       assert.deepEqual(await stream.frame(), unknown)
     }
+    const watched = async (of: string) => {
+      const watch = await (await siege.attacker()).open(HAVE_PROTOCOL)
+      watch.send(request({ type: 'watch', id: 1, root: of }))
+      return await answer(watch)
+    }
+    assert.deepEqual(await watched(root), { type: 'end', id: 1 })
+    assert.deepEqual(await watched(hidden), await watched(UNKNOWN))
     assert.ok((await siege.honest.search({ text: 'secret', ttl: 1 })).hits.every(hit => hit.restricted))
     const { path } = await siege.honest.get({
       target: `p2p:${hidden}?p=${siege.node.address}`,

@@ -1,13 +1,22 @@
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
+import { zstdCompressSync } from 'node:zlib'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
-import { FrameStream } from '../../src/adapters/libp2p/streams.ts'
+import { FrameStream, frame } from '../../src/adapters/libp2p/streams.ts'
 import { FILE_PROTOCOL } from '../../src/adapters/libp2p/transfer/file-server.ts'
 import { decodeFileMessage, encodeFileMessage, type FileMessage } from '../../src/wire/file-message.ts'
 import { BLOCK_BYTES, MAX_CONTROL_FRAME_BYTES } from '../../src/wire/limits.ts'
 import { content, served, startGetter, startHost, startHostile, startSeed } from './transfer-hosts.ts'
 import { eventually, get, MIB } from './transfer-outcomes.ts'
+
+function packed(id: number, answers: Uint8Array, unpacked = answers.length): Uint8Array {
+  const bytes = zstdCompressSync(answers)
+  return Buffer.concat([
+    frame(encodeFileMessage({ type: 'packed', id, length: bytes.length, unpacked })),
+    bytes
+  ])
+}
 
 /** Answers of a server that does as it likes with the blocks of an honest manifest. */
 const HOSTILE_SERVERS: Array<{
@@ -50,6 +59,31 @@ const HOSTILE_SERVERS: Array<{
     async answer({ type }, frames) {
       if (type !== 'get-blocks') return false
       await frames.writeRaw([new Uint8Array(1_000).fill(0x77)])
+      return true
+    }
+  },
+  ...Object.entries({
+    'a decompression bomb': (id: number) => packed(id, new Uint8Array(50 * BLOCK_BYTES), 100_000),
+    'less than it announces in a packed answer': (id: number) => packed(id, new Uint8Array(1_000), 100_000),
+    'packed answers inside one another': (id: number) =>
+      packed(id, Buffer.concat([packed(id, new Uint8Array(1_000)), new Uint8Array(1_000)]))
+  }).map(([what, bytesFor]) => ({
+    name: `sends ${what}`,
+    state: /^banned: bad-packing$/,
+    async answer({ type, id }: FileMessage, frames: FrameStream) {
+      if (type === 'get-blocks') await frames.writeRaw([bytesFor(id)])
+      return type === 'get-blocks'
+    }
+  })),
+  {
+    name: 'skips the beginning of a block that the client does not have',
+    state: /^banned: wrong-length$/,
+    async answer(message, frames) {
+      if (message.type !== 'get-blocks') return false
+      const { id, blocks } = message
+      await frames.write(
+        encodeFileMessage({ type: 'block', id, block: blocks[0]!, length: BLOCK_BYTES, skip: 9 })
+      )
       return true
     }
   },

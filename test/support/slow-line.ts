@@ -11,6 +11,7 @@ const LEAST_PAUSE_MS = 4
 export class SlowLine implements AsyncDisposable {
   readonly #server: Server
   readonly #sockets = new Set<Socket>()
+  readonly #frozen = new WeakSet<Socket>()
   readonly #bytesPerSecond: number
   /** When what was carried so far has arrived. */
   #arrivedAt = 0
@@ -40,6 +41,11 @@ export class SlowLine implements AsyncDisposable {
     this.#allowance = bytes
     this.#held?.resolve()
     this.#held = Promise.withResolvers()
+  }
+
+  /** The present connections never carry anything again, as after an outage. New ones work. */
+  freeze(): void {
+    for (const socket of this.#sockets) this.#frozen.add(socket)
   }
 
   release(): void {
@@ -74,7 +80,7 @@ export class SlowLine implements AsyncDisposable {
     try {
       for await (const chunk of from) {
         await this.#pass((chunk as Buffer).length)
-        if (!to.write(chunk)) await once(to, 'drain')
+        if (!this.#frozen.has(from) && !to.write(chunk)) await once(to, 'drain')
       }
       to.end()
     } catch {

@@ -149,6 +149,9 @@ function nameOf(receiver: SendProgress['receivers'][number]): string {
   return receiver.isBrowser ? t`a browser at ${receiver.peerId}` : peerName(receiver)
 }
 
+/** Simultaneous receivers from which a share is suggested. */
+const CROWD = 3
+
 /** Tells each thing once. */
 class News {
   readonly #note: (text: string) => void
@@ -161,6 +164,10 @@ class News {
   tell({ name, errors, receivers, wrongCodes }: SendProgress): void {
     if (wrongCodes > 0)
       this.#once(t`wrong codes tried: ${wrongCodes}; the code expires after 5 wrong attempts`)
+    if (receivers.filter(({ hasAll, isThere }) => isThere && !hasAll).length >= CROWD)
+      this.#once(
+        t`every receiver downloads its own copy from you; with this many, p2pnode share is faster, but public`
+      )
     const except = errors.length > 0 ? t` (except the items listed above)` : ''
     for (const receiver of receivers) {
       const { hasAll, isBrowser, isThere, problem, warning } = receiver

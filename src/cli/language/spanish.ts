@@ -176,6 +176,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'skipped {}: it already exists': 'se omitió {}: ya existe',
   'skipped {}: updates do not change .git or .p2pignore, or write where a symlink or your own file takes the place of a folder':
     'se omitió {}: las actualizaciones no cambian .git ni .p2pignore, ni escriben donde un enlace simbólico o un archivo tuyo ocupa el lugar de una carpeta',
+  'every receiver downloads its own copy from you; with this many, p2pnode share is faster, but public':
+    'cada destinatario descarga su propia copia de ti; con tantos, p2pnode share es más rápido, pero público',
   'replaced {}': 'se reemplazó {}',
   'removed {}': 'se eliminó {}',
   'conflict: kept {}, which was changed or created on this machine':

@@ -11,9 +11,9 @@ const MIN_WINDOW_BYTES = 16 * 1024
 const MAX_WINDOW_BYTES = 8 * 1024 * 1024
 /** Queueing delay that the window aims for, beyond a second round trip, ms. Covers pauses of either event loop. */
 const QUEUE_MS = 400
-const FRAMES_PER_WINDOW = 4
+const FRAMES_PER_WINDOW = 2
 /** Writes up to this size are control messages, and never wait for the window. */
-const URGENT_BYTES = MIN_WINDOW_BYTES / FRAMES_PER_WINDOW
+const URGENT_BYTES = 4 * 1024
 const MAX_PROBES = 16
 /** Time after which a measured rate counts for 1/e against a lower one, ms. */
 const RATE_MEMORY_MS = 500

@@ -44,6 +44,22 @@ describe('SqliteHashCache', () => {
     cache.close()
   })
 
+  it('locates blocks, also in a cache of a released version, until their file is replaced', async () => {
+    await using folder = await temporaryFolder()
+    filled(folder).close()
+    {
+      using released = new DatabaseSync(folder.join('data/hashes.db'))
+      released.exec('drop table block')
+    }
+    const cache = new SqliteHashCache(folder.join('data/hashes.db'))
+    assert.deepEqual(cache.locate(large.digest(0)), [{ cid: large.root, block: 1 }])
+    cache.put([
+      { file: { ...smallFile, absolute: largeFile.absolute }, root: small.root, digests: small.digests }
+    ])
+    assert.deepEqual(cache.locate(large.digest(0)), [])
+    cache.close()
+  })
+
   it('knows files again after a restart', async () => {
     await using folder = await temporaryFolder()
     filled(folder).close()

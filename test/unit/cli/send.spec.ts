@@ -60,6 +60,18 @@ describe('send', () => {
     assert.doesNotMatch(err, /arrived/)
   })
 
+  it('suggests a share when many receive at once', async () => {
+    const { send } = cli.node
+    assert.doesNotMatch((await cli.command('send photo.jpg --keep')).err, /share is faster/)
+    cli.node.send = async function* (request, options) {
+      for await (const event of send.call(cli.node, request, options))
+        yield event.type === 'progress'
+          ? { ...event, receivers: [1, 2, 3].flatMap(() => event.receivers) }
+          : event
+    }
+    assert.match((await cli.command('send photo.jpg --keep')).err, /share is faster, but public/)
+  })
+
   it('is done when one that is kept is interrupted, and interrupted otherwise', async () => {
     cli.node.endless = true
     for (const [line, expected] of [

@@ -144,6 +144,18 @@ export const anySearchMessage: fc.Arbitrary<SearchMessage> = fc.oneof(
 
 export const anyFileMessage: fc.Arbitrary<FileMessage> = fc.oneof(
   fc.record({
+    type: fc.constant('packed' as const),
+    id: fc.nat(),
+    length: fc.integer({ min: 1, max: 1_000 }),
+    unpacked: fc.integer({ min: 1_000, max: 1_048_576 })
+  }),
+  fc.record({
+    type: fc.constant('pieces' as const),
+    id: fc.nat(),
+    total: fc.integer({ min: 200, max: MAX_FILE_BLOCKS }),
+    runs: fc.array(fc.record({ first: fc.nat(99), count: fc.integer({ min: 1, max: 100 }) }))
+  }),
+  fc.record({
     type: fc.constantFrom('get-manifest' as const, 'get-sources' as const),
     id: uint32,
     root: cid

@@ -100,6 +100,12 @@ describe('the wire format', () => {
     executable: true
   } as const
   golden('a block with traits', dated, '4a0d080318072880a8b9ceb0243001', encodeFileMessage, decodeFileMessage)
+  const resumed = { type: 'block', id: 3, block: 0, length: 7, skip: 2 } as const
+  golden('a resumed block', resumed, '4a06080318074002', encodeFileMessage, decodeFileMessage)
+  const packed = { type: 'packed', id: 3, length: 5, unpacked: 9 } as const
+  golden('packed answers', packed, '7a06080310051809', encodeFileMessage, decodeFileMessage)
+  const pieces = { type: 'pieces' as const, id: 1, total: 9, runs: [{ first: 2, count: 3 }] }
+  golden('pieces', pieces, '720a080110091a0408021003', encodeFileMessage, decodeFileMessage)
 
   for (const message of AGGREGATE) {
     golden(message.type, message, AGGREGATE_HEX[message.type], encodeAggregateMessage, decodeAggregateMessage)

@@ -2,6 +2,7 @@
  * `/p2pnode/have/1.0.0`: a downloader reports each piece as it obtains it. The reports have a stream of their own, because on a
  * file stream they would wait behind blocks.
  */
+import { setTimeout as wait } from 'node:timers/promises'
 import type { WatchAnswer, WatchOptions } from '../../../node/download/download-ports.ts'
 import type { PieceLog } from '../../../node/download/sources/piece-log.ts'
 import { WireError } from '../../../wire/errors.ts'
@@ -16,6 +17,8 @@ export const HAVE_PROTOCOL = '/p2pnode/have/1.0.0'
 export const HAVE: Protocol = { id: HAVE_PROTOCOL, maxStreams: 96, maxFrameBytes: MAX_CONTROL_FRAME_BYTES }
 /** For the request, the first answer and each write, ms. */
 const TIMEOUT_MS = 15_000
+/** Pieces that arrive within this time of a report share the next one, ms. Every piece is reported to every other downloader. */
+const REPORT_GAP_MS = 400
 
 export interface ReportPorts {
   follow(root: string): PieceLog | undefined
@@ -44,8 +47,11 @@ export async function reportPieces(
   if (log === undefined)
     await send((await ports.has(root)) ? { type: 'end', id } : { type: 'refused', id, reason: 'not-found' })
   else
-    for await (const runs of log.follow(MAX_PIECE_RUNS, left.signal))
+    for await (const runs of log.follow(MAX_PIECE_RUNS, left.signal)) {
       await send({ type: 'pieces', id, total: log.total, runs })
+      if (runs.length > 0 && runs.length < MAX_PIECE_RUNS)
+        await wait(REPORT_GAP_MS, undefined, { ref: false })
+    }
   await frames.close({ signal: stopped })
 }
 

@@ -9,6 +9,9 @@ import { setMostRecent } from '../../../base/set-most-recent.ts'
 const FIRST_PAUSE_MS = 250
 /** First pause for one that gave something and fell silent, ms. */
 const SILENT_PAUSE_MS = 2_000
+/** First pause for one that does not have it, ms: a file is served a moment after its link is known. */
+const REFUSED_PAUSE_MS = 500
+const QUICK_REFUSALS = 4
 /** One that gave nothing, ms. */
 const USELESS_PAUSE_MS = 10_000
 const MAX_PAUSE_MS = 30_000
@@ -31,7 +34,8 @@ export class SourceRetries {
     // One that comes back and breaks off again before it gave a block is no better than one that stays away.
     const failures = (known?.failures ?? 0) + 1
     const wasUseful = isUseful || known?.isUseful === true
-    const first = wasUseful ? (how === 'silent' ? SILENT_PAUSE_MS : FIRST_PAUSE_MS) : USELESS_PAUSE_MS
+    const useless = how === 'refused' && failures <= QUICK_REFUSALS ? REFUSED_PAUSE_MS : USELESS_PAUSE_MS
+    const first = wasUseful ? (how === 'silent' ? SILENT_PAUSE_MS : FIRST_PAUSE_MS) : useless
     const pauseMs = Math.min(MAX_PAUSE_MS, first * 2 ** (failures - 1))
     setMostRecent(
       this.#retries,

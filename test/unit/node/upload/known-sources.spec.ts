@@ -39,6 +39,11 @@ describe('knownSources', () => {
     assert.deepEqual(await named({ maySee: false }), ['ann', 'bob'])
   })
 
+  it('does not name the downloaders of restricted content, even to its audience', async () => {
+    const own = { find: async () => ({ ...FILE, restricted: true }) }
+    assert.deepEqual(await knownSources('bafy', 'dan', { ...facts({ announcers: [] }), own }), [])
+  })
+
   it('leaves out those whom the asker could not find', async () => {
     assert.deepEqual(await named({ hidden: ['cleo', 'bob'] }), ['ann'])
   })

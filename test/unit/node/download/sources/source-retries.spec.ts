@@ -40,4 +40,12 @@ describe('SourceRetries', () => {
     for (let i = 0; i < 300; i++) retries.onLeft(`p${i}`, 'closed', true, 0)
     assert.equal(retries.due(60_000).length, 256)
   })
+
+  it('retries a source that refused quickly at first, because it may be about to serve the file', () => {
+    const retries = new SourceRetries()
+    retries.onLeft('ann', 'refused', false, 0)
+    assert.equal(retries.mayTry('ann', 1_000), true)
+    for (let i = 0; i < 4; i++) retries.onLeft('ann', 'refused', false, 0)
+    assert.equal(retries.mayTry('ann', 29_000), false)
+  })
 })

@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { eventually } from '../../src/testnet/index.ts'
+import { BackupNodes, WITHIN } from '../network/backup-nodes.ts'
+import { SlowLine } from '../support/slow-line.ts'
+
+describe('a line of 128 kbit/s', () => {
+  it('delivers a folder on one connection, and a dead peer is still noticed', async () => {
+    await using net = await BackupNodes.create()
+    await net.write('album/large.bin', randomBytes(1_100_000))
+    await net.write('album/small.bin', randomBytes(600_000))
+    const ana = await net.start('ana')
+    await ana.share(net.path('album'))
+    const { cid } = await eventually(() => ana.link(net.path('album')), WITHIN)
+    await using line = await SlowLine.open(ana.address, 16_000)
+    const ben = await net.start('ben', {}, [{ ...ana, address: `${line.address}/p2p/${ana.peerId}` }])
+    const connectedAt = (await ben.peers())[0]?.since
+    await ben.get({ target: cid, output: net.path('copy') })
+    assert.deepEqual(await net.read('copy'), await net.read('album'))
+    assert.equal((await ben.peers())[0]?.since, connectedAt)
+    line.hold()
+    await eventually(async () => (await ben.peers()).length === 0, { within: 60_000 })
+  })
+})

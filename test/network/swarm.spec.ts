@@ -1,0 +1,129 @@
+/**
+ * Downloaders of the same content, and transfers over slow lines.
+ */
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { readFile } from 'node:fs/promises'
+import { formatLink } from '../../src/content/index.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { perTest } from '../support/per-test.ts'
+import { SlowLine } from '../support/slow-line.ts'
+import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+
+const MIB = 1024 * 1024
+const FILE = '/p2pnode/file/1.0.0'
+
+describe('transfers between real nodes', () => {
+  const test = perTest()
+  let net: BackupNodes
+
+  beforeEach(async () => {
+    net = test.use(await BackupNodes.create())
+  })
+
+  async function publish(node: BackupNode, name: string) {
+    await node.share(net.path(name))
+    return await eventually(() => node.link(net.path(name)), WITHIN)
+  }
+
+  async function writeAlbum(files: number, bytes: number) {
+    for (let i = 0; i < files; i++) await net.write(`album/${i % 3}/${i}.jpg`, randomBytes(bytes))
+  }
+
+  const traffic = async (node: BackupNode, what: string) => (await node.stats()).traffic?.[what] ?? 0
+  const bytesDone = async (node: BackupNode) => (await node.downloads())[0]?.bytesDone ?? 0
+
+  describe('in a crowd', () => {
+    for (const [what, files, bytes] of [
+      ['small', 60, 100_000],
+      ['large', 2, 3 * MIB]
+    ] as const)
+      it(`share a folder of ${what} files among downloaders that know only the source`, async () => {
+        await writeAlbum(files, bytes)
+        const seed = await net.start('seed', { rates: { upload: 2 * MIB } })
+        const { link } = await publish(seed, 'album')
+        const crowd: BackupNode[] = []
+        for (const name of ['a', 'b', 'c', 'd'])
+          crowd.push(await net.start(name, { dial: true, maxNeighbours: 1 }, [seed]))
+        await Promise.all(crowd.map(node => node.get({ target: link })))
+        assert.deepEqual(await net.read('d/downloads/album'), await net.read('album'))
+        const copies = (await traffic(seed, `sent ${FILE}`)) / (files * bytes)
+        assert.ok(copies < 3, `${copies} copies for 4 downloaders`)
+      })
+
+    /** Ben has a part of the album, and its source has gone. */
+    async function strand(reshare: boolean) {
+      await writeAlbum(30, 200_000)
+      const seed = await net.start('seed', { rates: { upload: MIB } })
+      const { cid, link } = await publish(seed, 'album')
+      const ben = await net.start('ben', { reshare })
+      const stranded = assert.rejects(ben.get({ target: link, timeoutMs: 1_000 }), /could not be fetched/)
+      await eventually(async () => (await bytesDone(ben)) > 0, WITHIN)
+      await seed.kill()
+      await stranded
+      const cem = await net.start('cem')
+      const target = formatLink({ cid, name: 'album', addresses: [ben.address] })
+      await assert.rejects(cem.get({ target, timeoutMs: 1_500 }))
+      return { ben, cem }
+    }
+
+    it('serve a partial folder, and give up together when nobody has the rest', async () => {
+      const { ben, cem } = await strand(true)
+      await eventually(async () => (await bytesDone(cem)) === (await bytesDone(ben)), WITHIN)
+      const photos = async (name: string) =>
+        Object.keys(await net.read(`${name}/downloads`)).filter(path => path.endsWith('.jpg'))
+      assert.deepEqual(await photos('cem'), await photos('ben'))
+    })
+
+    it('serve nothing of it with --no-reshare', async () => {
+      const { cem } = await strand(false)
+      assert.equal((await cem.downloads())[0]?.size, null)
+    })
+  })
+
+  describe('over a slow line', () => {
+    async function connectSlowly(bytesPerSecond: number, content: Uint8Array) {
+      const ana = await net.start('ana')
+      await net.write('film.bin', content)
+      const { cid } = await publish(ana, 'film.bin')
+      const line = test.use(await SlowLine.open(ana.address, bytesPerSecond))
+      const ben = await net.start('ben', {}, [{ ...ana, address: `${line.address}/p2p/${ana.peerId}` }])
+      await eventually(async () => (await ben.search('film')).hits.length > 0, WITHIN)
+      const getting = ben
+        .get({ target: cid })
+        .then(async ({ path }) => assert.ok((await readFile(path)).equals(content)))
+      getting.catch(() => undefined)
+      const received = () => traffic(ben, `received ${FILE}`)
+      return { ana, ben, line, getting, received }
+    }
+
+    it('keep file data out of the way of other messages, and show a rate before the first block', async () => {
+      const { ana, ben, received } = await connectSlowly(60_000, randomBytes(3 * MIB))
+      await eventually(async () => (await received()) > 60_000, WITHIN)
+      const [download] = await ben.downloads()
+      assert.ok(download?.bytesDone === 0 && download.rate > 0, JSON.stringify(download))
+      const before = await received()
+      await ben.aggregate({ name: 'x', op: 'count' })
+      assert.ok((await received()) - before < 200_000, `${(await received()) - before} bytes came first`)
+      assert.equal((await ana.peers()).length, 1)
+    })
+
+    it('replace a stalled connection, resume in the middle of a block, and keep receiving announcements', async () => {
+      const { ana, ben, line, getting, received } = await connectSlowly(500_000, randomBytes(2 * MIB))
+      await eventually(async () => (await received()) > 600_000, WITHIN)
+      line.freeze()
+      await getting
+      assert.ok((await received()) < 2.1 * MIB, `${await received()} bytes`)
+      await net.write('later.txt')
+      await ana.share(net.path('later.txt'))
+      await eventually(async () => (await ben.status()).catalogue.entries === 3, WITHIN)
+    })
+
+    it('compress text', async () => {
+      const text = Buffer.from(Array.from({ length: 200_000 }, (_, i) => `line ${i} of a log\n`).join(''))
+      const { getting, received } = await connectSlowly(1_000_000, text)
+      await getting
+      assert.ok((await received()) < text.length / 5, `${await received()} of ${text.length} bytes`)
+    })
+  })
+})

@@ -1,0 +1,200 @@
+/**
+ * `get --update`, and the reuse of what is here already.
+ */
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { mkdir, readFile, rm, symlink } from 'node:fs/promises'
+import { eventually } from '../../src/testnet/index.ts'
+import { perTest } from '../support/per-test.ts'
+import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+
+const MIB = 1024 * 1024
+
+describe('a new version of a download', () => {
+  const test = perTest()
+  let net: BackupNodes
+  let ana: BackupNode
+  let ben: BackupNode
+  let versions = 0
+
+  /** Without resharing, blocks can only come from the earlier version. */
+  beforeEach(async () => {
+    net = test.use(await BackupNodes.create())
+    ana = await net.start('ana')
+    ben = await net.start('ben', { reshare: false })
+  })
+
+  type Files = Record<string, string | Uint8Array>
+
+  /** Shares a file or folder called `name`. @returns its link */
+  async function publish(name: string, content: Files | Uint8Array | string, by = ana, to?: string[]) {
+    const root = `v${++versions}/${name}`
+    if (typeof content === 'string' || content instanceof Uint8Array) await net.write(root, content)
+    else for (const [path, bytes] of Object.entries(content)) await net.write(`${root}/${path}`, bytes)
+    await by.share(net.path(root), to && { to })
+    return await eventually(async () => (await by.link(net.path(root))).link, WITHIN)
+  }
+
+  const update = (target: string, ...flags: string[]) => ben.cli('get', '--update', target, ...flags)
+  const sentBy = async (node: BackupNode) => (await node.uploads()).reduce((sum, { bytes }) => sum + bytes, 0)
+
+  async function saved(folder = 'album') {
+    const all = Object.entries(await net.read(`ben/downloads/${folder}`))
+    const inTrash = ([path]: [string, string]) => path.startsWith('.p2pnode-trash/')
+    return {
+      files: Object.fromEntries(all.filter(each => !inTrash(each))),
+      trash: all.flatMap(each => (inTrash(each) && !each[0].endsWith('.p2pignore') ? each[1] : [])).sort()
+    }
+  }
+
+  it('replaces and removes what the author changed, keeps it in the trash, and reports it', async () => {
+    await ben.get({ target: await publish('album', { same: 'same', changed: 'old', 'sub/gone': 'gone' }) })
+    await net.write('ben/downloads/album/mine', 'mine')
+    const next = await publish('album', { same: 'same', changed: 'new', added: 'added' })
+    const { code, err } = await update(next)
+    assert.equal(code, 0, err)
+    assert.deepEqual(await saved(), {
+      files: { same: 'same', changed: 'new', added: 'added', mine: 'mine' },
+      trash: ['gone', 'old']
+    })
+    assert.match(
+      err,
+      /replaced .*changed\nremoved .*gone\n1 replaced, 1 removed; the old files stay in .*p2pnode-trash/
+    )
+    assert.match((await update(next)).err, /no files were replaced or removed/)
+    // The trash is in no send, although a send includes hidden files.
+    for await (const event of ben.api.send(
+      { paths: [net.path('ben/downloads/album')] },
+      { signal: AbortSignal.timeout(20_000) }
+    ))
+      if (event.type === 'code') return assert.match(JSON.stringify(event.errors), /p2pnode-trash/)
+  })
+
+  it('keeps edited files, and saves the new version beside them once', async () => {
+    await ben.get({ target: await publish('album', { 'a.txt': 'a1', 'b.txt': 'b1' }) })
+    await net.write('ben/downloads/album/a.txt', 'A!')
+    await net.write('ben/downloads/album/b.txt', 'B!')
+    const next = await publish('album', { 'a.txt': 'a2' })
+    assert.match((await update(next)).err, /conflict: kept .*a\.txt.*\nconflict: kept .*b\.txt/)
+    await update(next)
+    assert.deepEqual(await saved(), { files: { 'a.txt': 'A!', 'a (2).txt': 'a2', 'b.txt': 'B!' }, trash: [] })
+  })
+
+  it('tidies up after a plain get has saved the new version beside the old one', async () => {
+    await ben.get({ target: await publish('album', { 'a.txt': 'a1' }) })
+    const next = await publish('album', { 'a.txt': 'a2' })
+    await ben.get({ target: next })
+    await update(next)
+    assert.deepEqual((await saved()).files, { 'a.txt': 'a2' })
+  })
+
+  it('turns files into folders and back, and changes the case of a name', async () => {
+    await ben.get({ target: await publish('album', { x: 'file', 'y/in': 'inside', name: 'cased' }) })
+    const next = { 'x/in': 'now inside', y: 'now a file', NAME: 'cased' }
+    assert.equal((await update(await publish('album', next))).code, 0)
+    assert.deepEqual((await saved()).files, next)
+  })
+
+  it('does not write through a symlink, and says so', async () => {
+    await ben.get({ target: await publish('album', { 'sub/a': 'a1', 'sub/b': 'b1', c: 'c' }) })
+    await net.write('elsewhere/a', 'a1')
+    await net.write('elsewhere/b', 'b1')
+    await rm(net.path('ben/downloads/album/sub'), { recursive: true })
+    await symlink(net.path('elsewhere'), net.path('ben/downloads/album/sub'))
+    const { err } = await update(await publish('album', { 'sub/a': 'a2', 'sub/new/n': 'n', c: 'c' }))
+    assert.match(err, /skipped .*sub\/a: updates do not/)
+    assert.deepEqual(await net.read('elsewhere'), { a: 'a1', b: 'b1' })
+  })
+
+  it('does not write into .git', async () => {
+    await ben.get({ target: await publish('album', { a: 'a' }) })
+    await net.write('evil/album/.git/hooks/pre-commit', 'rm')
+    await net.write('evil/album/a', 'a2')
+    for await (const event of ana.api.send(
+      { paths: [net.path('evil/album')] },
+      { signal: AbortSignal.timeout(20_000) }
+    )) {
+      if (event.type !== 'code') continue
+      assert.match((await update(event.code)).err, /skipped .*pre-commit/)
+      break
+    }
+    assert.deepEqual((await saved()).files, { a: 'a2' })
+  })
+
+  it('waits for confirmation before it removes most of a folder', async () => {
+    const many = Object.fromEntries(Array.from({ length: 21 }, (_, i) => [`f${i}`, `${i}`]))
+    await ben.get({ target: await publish('album', many) })
+    const next = await publish('album', { f0: '0' })
+    const { code, err } = await update(next)
+    assert.notEqual(code, 0)
+    assert.match(err, /would remove 20 of 21 files.*--yes/)
+    assert.deepEqual((await saved()).files, many)
+    assert.equal((await update(next, '--yes')).code, 0)
+    assert.deepEqual((await saved()).files, { f0: '0' })
+  })
+
+  it('returns to an older version of the same size when that is requested again', async () => {
+    const [first, second] = [await publish('a.txt', 'one'), await publish('a.txt', 'two')]
+    for (const target of [first, second, first]) await update(target)
+    assert.deepEqual(await saved(''), { files: { 'a.txt': 'one' }, trash: ['one', 'two'] })
+  })
+
+  it('takes over from an interrupted update, also after a restart', async () => {
+    await ben.get({ target: await publish('album', { a: 'a1' }) })
+    const slow = await net.start('cem', { rates: { upload: 100_000 } })
+    const stuck = await publish('album', { a: 'a2', large: randomBytes(3 * MIB) }, slow)
+    const interrupted = assert.rejects(ben.get({ target: stuck, update: true }))
+    await eventually(async () => (await saved()).files.a === 'a2', WITHIN)
+    await ben.kill()
+    await interrupted
+    ben = await net.start('ben', { reshare: false })
+    const { err } = await update(await publish('album', { a: 'a3' }))
+    assert.deepEqual((await saved()).files, { a: 'a3' }, err)
+  })
+
+  it('fetches only the changed block of a file, and nothing of a renamed one', async () => {
+    const [disk, photo] = [randomBytes(4 * MIB), randomBytes(100_000)]
+    await ben.get({ target: await publish('album', { disk, 'photo.jpg': photo }) })
+    const changed = Buffer.concat([disk.subarray(0, MIB), randomBytes(MIB), disk.subarray(2 * MIB)])
+    let before = await sentBy(ana)
+    await update(await publish('album', { disk: changed, 'photo.jpg': photo }))
+    assert.equal((await sentBy(ana)) - before, MIB)
+    before = await sentBy(ana)
+    await update(await publish('album', { 'moved/disk': changed, 'renamed.jpg': photo }))
+    assert.equal(await sentBy(ana), before)
+    assert.deepEqual(Object.keys((await saved()).files).sort(), ['moved/disk', 'renamed.jpg'])
+    assert.ok((await readFile(net.path('ben/downloads/album/moved/disk'))).equals(changed))
+  })
+
+  it('reuses the blocks of a public share under any name', async () => {
+    const known = randomBytes(3 * MIB)
+    await publish('mine.bin', known, ben)
+    const { path } = await ben.get({
+      target: await publish('other.bin', Buffer.concat([randomBytes(MIB), known]))
+    })
+    assert.equal(await sentBy(ana), MIB)
+    assert.ok((await readFile(path)).subarray(MIB).equals(known))
+  })
+
+  const PRIVATE: Record<string, (secret: Buffer) => Promise<unknown>> = {
+    'a file of the user at the destination': secret => net.write('ben/downloads/x.bin', secret),
+    'a restricted share': secret => publish('tax.bin', secret, ben, [ben.peerId]),
+    'a private download from another peer': async secret => {
+      const cem = await net.start('cem')
+      await ben.get({ target: await publish('x.bin', secret, cem, [ben.peerId]) })
+    },
+    'a file of the user that an earlier download only found': async secret => {
+      await net.write('ben/downloads/x.bin', secret)
+      await ben.get({ target: await publish('x.bin', secret) })
+    }
+  }
+  for (const [what, prepare] of Object.entries(PRIVATE))
+    it(`reuses nothing of ${what}`, async () => {
+      await mkdir(net.path('ben/downloads'), { recursive: true })
+      const secret = randomBytes(2 * MIB)
+      await prepare(secret)
+      const target = await publish('x.bin', Buffer.concat([secret, randomBytes(MIB)]), ana, [ben.peerId])
+      await ben.get({ target, onExists: 'overwrite' })
+      assert.equal(await sentBy(ana), 3 * MIB)
+    })
+})
