@@ -139,6 +139,16 @@ describe('a new version of a download', () => {
     assert.deepEqual(await saved(''), { files: { 'a.txt': 'one' }, trash: ['one', 'two'] })
   })
 
+  for (const kind of ['file', 'folder'])
+    it(`still knows a ${kind} after many updates without a change, and lists one of them`, async () => {
+      const version = (text: string) => (kind === 'file' ? publish('a', text) : publish('album', { a: text }))
+      const first = await version('one')
+      for (let i = 0; i < 11; i++) await ben.get({ target: first, update: true })
+      await ben.get({ target: await version('two'), update: true })
+      assert.deepEqual(await saved(kind === 'file' ? '' : 'album'), { files: { a: 'two' }, trash: ['one'] })
+      assert.ok((await ben.downloads()).length <= 2)
+    })
+
   it('takes over from an interrupted update, also after a restart', async () => {
     await ben.get({ target: await publish('album', { a: 'a1' }) })
     const slow = await net.start('cem', { rates: { upload: 100_000 } })

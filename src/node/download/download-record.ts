@@ -131,6 +131,16 @@ export function updateOf({ update, yes }: DownloadRequest): DownloadRecord['upda
   return update ? { isConfirmed: yes === true } : undefined
 }
 
+/** Whether a finished update knows everything that an earlier one knew. Repeated updates would otherwise fill the list. */
+export function isOutdatedBy(earlier: DownloadRecord, latest: DownloadRecord): boolean {
+  if (earlier === latest || earlier.updated === undefined || latest.updated === undefined) return false
+  const isSame =
+    earlier.target === latest.target &&
+    earlier.isFolder === latest.isFolder &&
+    String(earlier.only) === String(latest.only)
+  return isSame && (latest.wasWritten !== false || earlier.wasWritten === false)
+}
+
 /** Whether a request for the same cid and path can join this download, or reuse its result. */
 export function answers(record: DownloadRecord, { only, key, onExists, update }: DownloadRequest): boolean {
   if (String(record.only ?? '') !== String(only ?? '')) return false

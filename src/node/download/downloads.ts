@@ -25,6 +25,7 @@ import {
   type Destination,
   type DownloadRecord,
   type DownloadRequest,
+  isOutdatedBy,
   newRecord,
   type Target
 } from './download-record.ts'
@@ -552,7 +553,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
       finishedAt: clock.now(),
       mtimeMs: facts?.mtimeMs ?? 0
     })
-    this.#pruneFinished()
+    this.#pruneFinished(record)
     // A file that was already there may be private.
     const isFetched = 'files' in result || result.outcome === 'written'
     if (item.isListed && record.finish === 'hold' && isFetched) this.#track(this.#hold(item, result))
@@ -598,11 +599,13 @@ export class Downloads implements BlockSource, FollowedDownloads {
     }
   }
 
-  #pruneFinished(): void {
+  #pruneFinished(latest: DownloadRecord): void {
     const finished = [...this.#items.values()].filter(item => item.isListed && item.record.state === 'done')
-    for (const { record } of finished.slice(0, Math.max(0, finished.length - MAX_FINISHED))) {
+    const outdated = finished.filter(({ record }) => isOutdatedBy(record, latest))
+    const oldest = finished.slice(0, Math.max(0, finished.length - outdated.length - MAX_FINISHED))
+    for (const { record } of [...outdated, ...oldest]) {
       this.#items.delete(record.id)
-      void this.#options.store.remove(record.id).catch(() => undefined)
+      this.#track(this.#options.store.remove(record.id).catch(error => this.#options.onError?.(error)))
     }
   }
 }

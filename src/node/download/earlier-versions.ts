@@ -66,6 +66,7 @@ export class EarlierVersions {
         ({ target, state, owner, finish }) =>
           target === record.target && state === 'done' && owner !== 'replica' && finish !== 'decrypt'
       )
+      .filter(({ wasWritten }) => wasWritten !== false)
       .sort((a, b) => (b.finishedAt ?? 0) - (a.finishedAt ?? 0))
     versions.wasFolder = earlier[0]?.isFolder === true
     for (const [i, each] of earlier.slice(0, MAX_VERSIONS).entries())
@@ -127,8 +128,8 @@ export class EarlierVersions {
     record: DownloadRecord,
     { isLatest, isReusable }: { isLatest: boolean; isReusable: boolean }
   ): Promise<void> {
-    for (const { path, ...file } of await rememberedFiles(record, this.#ports)) {
-      append(this.#written, path, { ...file, isReusable })
+    for (const { path, isForeign, ...file } of await rememberedFiles(record, this.#ports)) {
+      append(this.#written, path, { ...file, isReusable: isReusable && !isForeign })
       if (isReusable && file.cid !== undefined) append(this.#reusable, file.cid, path)
       if (isLatest) this.latest.add(path)
     }

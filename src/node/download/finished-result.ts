@@ -15,9 +15,10 @@ const CONCURRENT_STATS = 16
 
 /**
  * Path inside the folder (with a final slash for an empty folder), bytes, when it was placed (ms since the epoch), and its cid:
- * null when no download wrote it, and absent in the lists of released versions.
+ * null when no download wrote it, and absent in the lists of released versions. `isForeign`: a download with other sources or another
+ * audience wrote it.
  */
-type RememberedFile = [path: string, size: number, placedAt: number, cid?: string | null]
+type RememberedFile = [path: string, size: number, placedAt: number, cid?: string | null, isForeign?: boolean]
 
 type Ports = Pick<DownloadsOptions, 'files' | 'store' | 'onError'>
 
@@ -57,11 +58,12 @@ export async function rememberFolder(
   if (result.files.length > MAX_FILES) return
   const list = [
     ...result.files.map(
-      ({ placed, manifest, placedAt, wasThere }): RememberedFile => [
+      ({ placed, manifest, placedAt, wasThere, wasDownloaded }): RememberedFile => [
         placed.slice(result.path.length + 1),
         manifest.size,
         placedAt,
-        wasThere ? null : manifest.root
+        wasThere && !wasDownloaded ? null : manifest.root,
+        wasThere === true
       ]
     ),
     ...result.emptyFolders.map((inside): RememberedFile => [`${inside}/`, 0, 0])
@@ -73,7 +75,15 @@ export async function rememberFolder(
 export async function rememberedFiles(
   { id, cid, path, size, isFolder, finishedAt, wasWritten, sources }: DownloadRecord,
   { store, onError }: Ports
-): Promise<Array<{ path: string; cid: string | undefined; size: number; placedAt: number }>> {
+): Promise<
+  Array<{
+    path: string
+    cid: string | undefined
+    size: number
+    placedAt: number
+    isForeign?: boolean | undefined
+  }>
+> {
   if (path === null) return []
   if (!isFolder) {
     const isWritten = wasWritten ?? sources.some(({ bytes }) => bytes > 0)
@@ -82,8 +92,8 @@ export async function rememberedFiles(
   try {
     const saved = await store.loadData(id, 'files')
     const list: RememberedFile[] = saved === undefined ? [] : JSON.parse(Buffer.from(saved).toString())
-    return list.flatMap(([inside, size, placedAt, cid]) =>
-      cid === null || inside.endsWith('/') ? [] : { path: join(path, inside), cid, size, placedAt }
+    return list.flatMap(([inside, size, placedAt, cid, isForeign]) =>
+      cid === null || inside.endsWith('/') ? [] : { path: join(path, inside), cid, size, placedAt, isForeign }
     )
   } catch (error) {
     onError?.(error)

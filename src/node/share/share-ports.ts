@@ -249,4 +249,6 @@ export interface FolderFile {
   placedAt: number
   /** It was already on disk and no source delivered it, so it may be private. */
   wasThere?: boolean
+  /** Of a file that was there: an earlier download wrote it, so an update may replace it. */
+  wasDownloaded?: boolean
 }

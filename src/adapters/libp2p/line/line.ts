@@ -83,7 +83,11 @@ export class Line implements LineFacts {
   ping(): void {
     if (this.#transport.writeStatus !== 'writable') return
     this.#window.onProbe(performance.now())
-    this.#muxer.sendPing(this.#pings++)
+    try {
+      this.#muxer.sendPing(this.#pings++)
+    } catch (error) {
+      this.#transport.abort(error as Error)
+    }
   }
 
   #pace(stream: AbstractStream): AbstractStream {

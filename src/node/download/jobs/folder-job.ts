@@ -164,11 +164,9 @@ export class FolderJob {
 
   /** When anything last came, or it began; ms since the epoch. */
   get fedAt(): number {
-    const swarm = this.#runner?.plan.swarm
-    const isFed = this.#hashing > 0 || (swarm?.isDone === false && swarm.canProgress)
-    return isFed || this.#running.values().some(job => job.isFed)
+    return this.#hashing > 0 || this.#running.values().some(job => job.isFed)
       ? this.#ports.clock.now()
-      : Math.max(this.#fedAt, this.#pool.fedAt)
+      : Math.max(this.#fedAt, this.#pool.fedAt, this.#runner?.fedAt ?? 0)
   }
 
   /** There is no way to those who have it, so that nobody need wait for it now. */
@@ -465,12 +463,15 @@ export class FolderJob {
     const { clock, random } = this.#ports
     const { cid, sequential } = this.#record
     const byPath = new Map(small.map(file => [file.path, file]))
-    const plan = (this.#small as SmallFiles).plan(cid, sequential, {
+    const files = this.#small as SmallFiles
+    const plan = files.plan(cid, sequential, {
       random,
       isMissing: ({ path }) => byPath.has(path) && this.#isMissing(byPath.get(path) as WantedFile),
       place: async fetched => {
         const leaves = new Map([...fetched].map(([{ path }, leaf]) => [byPath.get(path) as WantedFile, leaf]))
-        const free = (): WantedFile[] => [...leaves.keys()].filter(file => !this.#begun.has(file))
+        // A late duplicate may arrive after the folder was listed again.
+        const free = (): WantedFile[] =>
+          this.#small === files ? [...leaves.keys()].filter(file => !this.#begun.has(file)) : []
         await this.#writing.run('', () => this.#once(free(), left => this.#place(left, leaves)))
       }
     })
@@ -538,7 +539,12 @@ export class FolderJob {
     const { onExists } = this.#record
     const change = update?.changeOf(wanted.target)
     const kept = change === 'keep' ? await earlier?.inspect(join(wanted.target)) : undefined
-    if (kept) this.#finish(wanted, { path: wanted.target, manifest: kept.manifest, outcome: 'found' })
+    if (kept)
+      this.#finish(
+        wanted,
+        { path: wanted.target, manifest: kept.manifest, outcome: 'found' },
+        kept.isUnedited
+      )
     if (change === 'skip') this.#skipped.add(wanted)
     if (kept || change === 'skip' || change === 'replace') return change !== 'replace'
     const options = { signal: this.#signal, isReserved: (path: string) => tree.targets.has(path) }
@@ -606,7 +612,7 @@ export class FolderJob {
     else this.#finish(wanted, result)
   }
 
-  #finish(wanted: WantedFile, { path: placed, manifest, outcome }: FileResult): void {
+  #finish(wanted: WantedFile, { path: placed, manifest, outcome }: FileResult, wasDownloaded = false): void {
     const wasFetched =
       this.#fetchedBefore.has(wanted.cid) || this.#ports.earlier?.hasFetched(placed, wanted.cid) === true
     const wasThere = outcome === 'found' && !wasFetched
@@ -615,7 +621,7 @@ export class FolderJob {
     this.#finishedBytes += manifest.size
     const placedAt = this.#ports.clock.now()
     this.#fedAt = placedAt
-    this.#placed.set(wanted, { path: wanted.path, placed, manifest, placedAt, wasThere })
+    this.#placed.set(wanted, { path: wanted.path, placed, manifest, placedAt, wasThere, wasDownloaded })
     this.#failed.delete(wanted)
     if (!wasThere) this.#small?.onServed(wanted.path)
     this.#logs.get(wanted)?.close()

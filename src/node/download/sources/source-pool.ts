@@ -165,6 +165,11 @@ export class SourcePool {
     return Math.max(this.#givenAt, this.#asking > 0 ? this.#heardAt : 0)
   }
 
+  /** When any source last showed a sign of life. */
+  get heardAt(): number {
+    return this.#heardAt
+  }
+
   /** Why there is none. */
   get trouble(): SourceTrouble {
     if (this.#liars > 0 && this.#honest === 0) return 'lied'

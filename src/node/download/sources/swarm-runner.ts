@@ -58,6 +58,8 @@ export class SwarmRunner {
   /** Requests that await their answer, by piece and peer. */
   readonly #fetches = new Map<string, AbortController>()
 
+  #waitedAt = 0
+
   constructor(plan: FetchPlan, pool: SourcePool, ports: RunnerPorts) {
     this.plan = plan
     this.#pool = pool
@@ -68,6 +70,15 @@ export class SwarmRunner {
   /** Bytes/s, verified or not: on a slow line one block takes a minute. */
   get rate(): number {
     return this.#meter.rate(this.#now())
+  }
+
+  /** When a requested piece last made progress. Waiting in a source's queue, or for the rate limit, counts as progress. */
+  get fedAt(): number {
+    const { swarm } = this.plan
+    if (swarm.isDone || !swarm.canProgress) return 0
+    const isQueued = swarm.sources(this.#now()).some(({ state }) => state === 'busy')
+    if (isQueued || this.#ports.limit?.mayAsk() === 0) this.#waitedAt = this.#now()
+    return Math.max(this.#pool.heardAt, this.#waitedAt)
   }
 
   /** Downloads from a source until it leaves the pool. @throws why it has to leave */
