@@ -158,6 +158,7 @@ export function createTransfer(
     random,
     limit,
     introduce: async (peer, addresses, from) => void (await contacts.learn(peer, addresses, from)),
+    connectedAt: peer => contacts.connectedAt(peer),
     nicknameOf: peer => network.links.nickname(peer) ?? catalog.sync.nickname(peer),
     folder: options.downloads,
     hold: (result, target) =>

@@ -101,11 +101,13 @@ describe('transfers between real nodes', () => {
       const { ana, ben, received } = await connectSlowly(60_000, randomBytes(3 * MIB))
       await eventually(async () => (await received()) > 60_000, WITHIN)
       const [download] = await ben.downloads()
-      assert.ok(download?.bytesDone === 0 && download.rate > 0, JSON.stringify(download))
-      const before = await received()
-      await ben.aggregate({ name: 'x', op: 'count' })
-      assert.ok((await received()) - before < 200_000, `${(await received()) - before} bytes came first`)
-      assert.equal((await ana.peers()).length, 1)
+      assert.ok(
+        download?.bytesDone === 0 && download.rate > 0 && download.bytesPending! > 0,
+        JSON.stringify(download)
+      )
+      assert.ok((await ana.uploads())[0]!.bytes > 0)
+      const queued = (await traffic(ana, 'sent wire')) - (await traffic(ben, 'received wire'))
+      assert.ok(queued < 160_000, `a message would wait behind ${queued} bytes`)
     })
 
     it('replace a stalled connection, resume in the middle of a block, and keep receiving announcements', async () => {

@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { mkdir, readFile, rm, symlink } from 'node:fs/promises'
+import { chmod, mkdir, readFile, rename, rm, stat, symlink } from 'node:fs/promises'
 import { eventually } from '../../src/testnet/index.ts'
 import { perTest } from '../support/per-test.ts'
 import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
@@ -59,9 +59,9 @@ describe('a new version of a download', () => {
     })
     assert.match(
       err,
-      /replaced .*changed\nremoved .*gone\n1 replaced, 1 removed; the old files stay in .*p2pnode-trash/
+      /replaced .*changed\nremoved .*gone\n1 added, 1 replaced, 1 removed\nold files are kept in .*p2pnode-trash/
     )
-    assert.match((await update(next)).err, /no files were replaced or removed/)
+    assert.match((await update(next)).err, /already up to date/)
     // The trash is in no send, although a send includes hidden files.
     for await (const event of ben.api.send(
       { paths: [net.path('ben/downloads/album')] },
@@ -102,7 +102,7 @@ describe('a new version of a download', () => {
     await rm(net.path('ben/downloads/album/sub'), { recursive: true })
     await symlink(net.path('elsewhere'), net.path('ben/downloads/album/sub'))
     const { err } = await update(await publish('album', { 'sub/a': 'a2', 'sub/new/n': 'n', c: 'c' }))
-    assert.match(err, /skipped .*sub\/a: updates do not/)
+    assert.match(err, /skipped .*sub\/a: a symlink/)
     assert.deepEqual(await net.read('elsewhere'), { a: 'a1', b: 'b1' })
   })
 
@@ -139,6 +139,40 @@ describe('a new version of a download', () => {
     assert.deepEqual(await saved(''), { files: { 'a.txt': 'one' }, trash: ['one', 'two'] })
   })
 
+  it('updates a folder under the name that -o gave it', async () => {
+    const output = net.path('ben/downloads/mine')
+    const { err } = await update(await publish('album', { a: 'a1' }), '-o', output)
+    assert.match(err, /nothing to update/)
+    await update(await publish('album', { a: 'a2' }), '-o', output)
+    assert.deepEqual((await saved('mine')).files, { a: 'a2' })
+  })
+
+  it('touches only matching files with --only, and the others later', async () => {
+    await ben.get({ target: await publish('album', { 'a.jpg': 'a1', 'b.txt': 'b1' }) })
+    const next = await publish('album', { 'a.jpg': 'a2' })
+    await update(next, '--only', '*.jpg')
+    assert.deepEqual((await saved()).files, { 'a.jpg': 'a2', 'b.txt': 'b1' })
+    await update(next)
+    assert.deepEqual((await saved()).files, { 'a.jpg': 'a2' })
+  })
+
+  it('accepts a conflict that was settled by renaming, and keeps a private mode', async () => {
+    await ben.get({ target: await publish('album', { 'a.txt': 'a1' }) })
+    const path = await net.write('ben/downloads/album/a.txt', 'mine')
+    await update(await publish('album', { 'a.txt': 'a2' }))
+    await rename(net.path('ben/downloads/album/a (2).txt'), path)
+    await chmod(path, 0o600)
+    await update(await publish('album', { 'a.txt': 'a3' }))
+    assert.deepEqual([(await saved()).files, (await stat(path)).mode & 0o777], [{ 'a.txt': 'a3' }, 0o600])
+  })
+
+  it('does not keep waiting for a version that nobody has', async () => {
+    const gone = await publish('album', { a: 'a1' })
+    await ana.kill()
+    assert.equal((await update(gone, '--timeout', '1s')).code, 4)
+    assert.deepEqual(await ben.downloads(), [])
+  })
+
   for (const kind of ['file', 'folder'])
     it(`still knows a ${kind} after many updates without a change, and lists one of them`, async () => {
       const version = (text: string) => (kind === 'file' ? publish('a', text) : publish('album', { a: text }))
@@ -149,18 +183,19 @@ describe('a new version of a download', () => {
       assert.ok((await ben.downloads()).length <= 2)
     })
 
-  it('takes over from an interrupted update, also after a restart', async () => {
-    await ben.get({ target: await publish('album', { a: 'a1' }) })
-    const slow = await net.start('cem', { rates: { upload: 100_000 } })
-    const stuck = await publish('album', { a: 'a2', large: randomBytes(3 * MIB) }, slow)
-    const interrupted = assert.rejects(ben.get({ target: stuck, update: true }))
-    await eventually(async () => (await saved()).files.a === 'a2', WITHIN)
-    await ben.kill()
-    await interrupted
-    ben = await net.start('ben', { reshare: false })
-    const { err } = await update(await publish('album', { a: 'a3' }))
-    assert.deepEqual((await saved()).files, { a: 'a3' }, err)
-  })
+  for (const ending of ['a restart', 'cancel'])
+    it(`takes over from an interrupted update after ${ending}`, async () => {
+      await ben.get({ target: await publish('album', { a: 'a1' }) })
+      const slow = await net.start('cem', { rates: { upload: 100_000 } })
+      const stuck = await publish('album', { a: 'a2', extra: 'x', large: randomBytes(3 * MIB) }, slow)
+      const interrupted = assert.rejects(ben.get({ target: stuck, update: true }))
+      await eventually(async () => (await saved()).files.a === 'a2', WITHIN)
+      await (ending === 'cancel' ? ben.cancel((await ben.downloads())[1]!.id) : ben.kill())
+      await interrupted
+      if (ending !== 'cancel') ben = await net.start('ben', { reshare: false })
+      const { err } = await update(await publish('album', { a: 'a3' }))
+      assert.deepEqual((await saved()).files, { a: 'a3' }, err)
+    })
 
   it('fetches only the changed block of a file, and nothing of a renamed one', async () => {
     const [disk, photo] = [randomBytes(4 * MIB), randomBytes(100_000)]

@@ -48,7 +48,7 @@ export interface WaitOptions {
 
 export interface WriteOptions extends WaitOptions {
   /** Told while the line takes what is queued. */
-  onMoved?: (() => void) | undefined
+  onMoved?: ((bytes: number) => void) | undefined
 }
 
 export interface RawReadOptions extends WaitOptions {
@@ -292,7 +292,7 @@ export class FrameStream {
       if (!this.stream.writableNeedsDrain && left <= WRITE_LOW_BYTES) return
       if (left < queued) {
         start = performance.now()
-        options.onMoved?.()
+        options.onMoved?.(queued - left)
       }
       queued = left
       await this.#sleep(options, start, wake => {

@@ -166,7 +166,7 @@ class News {
       this.#once(t`wrong codes tried: ${wrongCodes}; the code expires after 5 wrong attempts`)
     if (receivers.filter(({ hasAll, isThere }) => isThere && !hasAll).length >= CROWD)
       this.#once(
-        t`every receiver downloads its own copy from you; with this many, p2pnode share is faster, but public`
+        t`each receiver downloads a separate copy from you; for several, p2pnode share is faster, but makes the files public`
       )
     const except = errors.length > 0 ? t` (except the items listed above)` : ''
     for (const receiver of receivers) {

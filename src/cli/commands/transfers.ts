@@ -46,8 +46,11 @@ export function addTransferCommands(program: Command, run: Runner): void {
     .description('download from everyone who has it; with a code, from the one who sends it')
     .option('-o, --output <path>', 'destination path, or a folder to save into')
     .option('--on-exists <how>', 'rename, skip, overwrite or fail (rename)')
-    .option('--update', 'bring an earlier download up to date; old files move to a trash folder')
-    .option('--yes', 'confirm an update that removes most of a folder or overflows the trash')
+    .option(
+      '--update',
+      'update an earlier download to this version; your edits are kept, and old files go to .p2pnode-trash'
+    )
+    .option('--yes', 'confirm an update that removes more than half of the files or exceeds the trash limit')
     .option('--only <pattern>', 'only matching files of a folder: *.jpg, docs/** (repeatable)', collect)
     .option('--sequential', 'download from beginning to end')
     .option('--timeout <t>', 'how long to look for a source: 30s, 5m (30s)')
@@ -154,6 +157,8 @@ async function download(
       } else {
         progress.stop()
         if (!out.json) for (const line of savedNotes(event)) world.stderr.write(`${line}\n`)
+        if (body.update && event.updated === undefined)
+          out.note(t`there was nothing to update, so this is a new download`)
         if (!out.json) world.stdout.write(`${safe(event.path)}\n`)
         return EXIT.done
       }
@@ -162,7 +167,7 @@ async function download(
     progress.stop()
     if (error instanceof CliError && error.code === 'incomplete') throw error
     if (owner !== 'user') {
-      if (running !== undefined && (owner === 'this-command' || signal.aborted))
+      if (running !== undefined && running.bytesDone > 0 && (owner === 'this-command' || signal.aborted))
         out.note(t`partial download kept; run the same command to resume`)
     } else if (running !== undefined && (signal.aborted || (await goesOn(node, running.id)))) {
       out.note(t`the download continues in the background; see: p2pnode downloads`)

@@ -41,8 +41,8 @@ export function parseSizeBytes(field: string, text: string): number {
   return bytes
 }
 
-/** Slower than this a block takes longer than peers wait for it, bytes/s. */
-const MIN_RATE = 64 * 1_024
+/** Shared among all upload slots, a lower rate would leave each peer without a byte for longer than it waits, bytes/s. */
+const MIN_RATE = 8 * 1_024
 
 /** Bytes per second of `500KB`, `2MiB/s`. */
 export function parseRate(field: string, text: string): number {

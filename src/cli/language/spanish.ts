@@ -174,17 +174,27 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{} would be invalid or clash with another name on some systems; saved as {}':
     '{} no es un nombre válido o único en algunos sistemas; se guardó como {}',
   'skipped {}: it already exists': 'se omitió {}: ya existe',
-  'skipped {}: updates do not change .git or .p2pignore, or write where a symlink or your own file takes the place of a folder':
-    'se omitió {}: las actualizaciones no cambian .git ni .p2pignore, ni escriben donde un enlace simbólico o un archivo tuyo ocupa el lugar de una carpeta',
-  'every receiver downloads its own copy from you; with this many, p2pnode share is faster, but public':
-    'cada destinatario descarga su propia copia de ti; con tantos, p2pnode share es más rápido, pero público',
+  'skipped {}: updates do not change .git, .p2pignore or the trash':
+    'se omitió {}: las actualizaciones no cambian .git, .p2pignore ni la papelera',
+  'skipped {}: a symlink or a local file is in place of its folder':
+    'se omitió {}: un enlace simbólico o un archivo local ocupa el lugar de su carpeta',
+  'each receiver downloads a separate copy from you; for several, p2pnode share is faster, but makes the files public':
+    'cada destinatario descarga su propia copia de ti; para varios, p2pnode share es más rápido, pero hace públicos los archivos',
   'replaced {}': 'se reemplazó {}',
   'removed {}': 'se eliminó {}',
-  'conflict: kept {}, which was changed or created on this machine':
-    'conflicto: se conserva {}, que se modificó o se creó en esta máquina',
-  'no files were replaced or removed': 'no se reemplazó ni se eliminó ningún archivo',
-  '{} replaced, {} removed; the old files stay in {} for 30 days':
-    '{} reemplazados, {} eliminados; los archivos anteriores quedan en {} durante 30 días',
+  'and {} more files': 'y {} archivos más',
+  'conflict: kept the local {}; the new version is {}':
+    'conflicto: se conserva el archivo local {}; la versión nueva es {}',
+  'conflict: kept the local {}; the new version no longer has it':
+    'conflicto: se conserva el archivo local {}; la versión nueva ya no lo tiene',
+  'already up to date': 'ya está al día',
+  '{} added, {} replaced, {} removed': '{} añadidos, {} reemplazados, {} eliminados',
+  'old files are kept in {} for up to 30 days': 'los archivos anteriores se guardan en {} hasta 30 días',
+  'there was nothing to update, so this is a new download':
+    'no había nada que actualizar, así que es una descarga nueva',
+  'waiting for data': 'esperando datos',
+  'the source no longer offers it; looking for another': 'la fuente ya no lo ofrece; buscando otra',
+  'the source does not answer; retrying': 'la fuente no responde; reintentando',
   'waiting for a browser': 'esperando a un navegador',
   'reading standard input; the code follows when it ends':
     'leyendo la entrada estándar; el código aparecerá cuando termine',

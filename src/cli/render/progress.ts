@@ -9,7 +9,7 @@ import { safe, shorten, width } from './safe-text.ts'
 import { count, formatDuration, formatRate, percent } from './units.ts'
 
 /** What is known of something that is on its way. */
-type Moving = Pick<Download, 'name' | 'size' | 'bytesDone'> & { state: string }
+type Moving = Pick<Download, 'name' | 'size' | 'bytesDone' | 'bytesPending'> & { state: string }
 
 export interface Progress<Item extends Moving = Download> {
   show(item: Item): void
@@ -24,6 +24,8 @@ const LEAST_NAME_COLUMNS = 8
 const LEAST_BAR_COLUMNS = 4
 /** Pause between two lines where there is no terminal, ms. */
 const LINE_EVERY_MS = 5_000
+/** Bytes/s below which a rate is only the fading average of earlier data, and gives no useful estimate. */
+const STALLED_RATE = 1_000
 
 export const SILENT: Progress<Moving> = { show: () => undefined, stop: () => undefined }
 
@@ -49,16 +51,28 @@ export function queuePlace({ sources }: Pick<Download, 'sources'>): number | und
 
 /** What is known of a download in one line, without its name. */
 export function progressText(download: Download): string {
-  const { bytesDone, size, rate, etaS, sources } = download
+  const { size, rate, etaS, sources, bytesPending = 0 } = download
+  const bytesDone = Math.min(download.bytesDone + bytesPending, size ?? Number.POSITIVE_INFINITY)
   const state = t(download.state)
   const place = queuePlace(download)
   const from = count(sources.length, 'source') + (place === undefined ? '' : t`, place ${place} in the queue`)
-  // Before the first source has answered nobody knows how much it is.
-  if (size === null) return download.state === 'downloading' ? `${state}, ${from}` : state
+  const reason = download.state === 'finding' ? whyFinding(download) : ''
+  // The size is unknown before the first source has answered, and for a file of one block until that has arrived.
+  if (size === null && download.state !== 'downloading') return state + reason
+  if (size === null)
+    return bytesDone === 0 ? `${state}, ${from}` : `${formatBytes(bytesDone)}, ${formatRate(rate)}, ${from}`
   const done = t`${formatBytes(bytesDone)} of ${formatBytes(size)}`
-  if (download.state !== 'downloading') return `${state}, ${done}`
+  if (download.state !== 'downloading') return `${state}, ${done}${reason}`
   const left = etaS === null ? '' : t`, ${formatDuration(etaS * 1_000)} left`
-  return `${percent(bytesDone, size)}, ${done}, ${formatRate(rate)}${left}, ${from}`
+  const isStalled = rate < STALLED_RATE && (etaS === null ? size > bytesDone : etaS > 60)
+  return `${percent(bytesDone, size)}, ${done}, ${isStalled ? t`waiting for data` : formatRate(rate) + left}, ${from}`
+}
+
+function whyFinding({ sources }: Download): string {
+  const isAny = (pattern: RegExp): boolean => sources.some(({ state }) => pattern.test(state))
+  if (isAny(/^left: (changed|not-found)/))
+    return `: ${t`the source no longer offers it; looking for another`}`
+  return isAny(/^left/) ? `: ${t`the source does not answer; retrying`}` : ''
 }
 
 /** How hashing goes on: `1.2 GiB, 340 files/s, 210 MiB/s, 12 s left`. */
@@ -90,7 +104,7 @@ async function bar<Item extends Moving>(
       if (!running) single.start(total, download.bytesDone, facts)
       running = true
       single.setTotal(total)
-      single.update(download.bytesDone, facts)
+      single.update(Math.min(total, download.bytesDone + (download.bytesPending ?? 0)), facts)
     },
     stop: () => {
       if (running) single.stop()

@@ -14,31 +14,43 @@ export function savedNotes({
   skipped = [],
   updated
 }: Pick<Download, 'renamed' | 'skipped' | 'updated'>): string[] {
+  // An update reports a name that is taken as a conflict.
+  const shown = renamed.filter(({ path }) => !updated?.conflicts.some(({ savedAs }) => savedAs === path))
   return [
-    ...renamed.map(({ name, path, reason }) =>
+    ...shown.map(({ name, path, reason }) =>
       reason === 'exists'
         ? t`${safe(name)} already exists with different content; saved the new one as ${safe(path)}`
         : t`${safe(name)} would be invalid or clash with another name on some systems; saved as ${safe(path)}`
     ),
-    ...skipped.map(path =>
-      updated === undefined
-        ? t`skipped ${safe(path)}: it already exists`
-        : t`skipped ${safe(path)}: updates do not change .git or .p2pignore, or write where a symlink or your own file takes the place of a folder`
-    ),
-    ...(updated === undefined ? [] : updateNotes(updated))
+    ...(updated === undefined
+      ? skipped.map(path => t`skipped ${safe(path)}: it already exists`)
+      : updateNotes(updated, skipped))
   ]
 }
 
-function updateNotes({ replaced, removed, conflicts, trash }: UpdateReport): string[] {
+function updateNotes(
+  { added, replaced, removed, conflicts, trash }: UpdateReport,
+  skipped: string[]
+): string[] {
   const changes = [
     ...replaced.map(path => t`replaced ${safe(path)}`),
     ...removed.map(path => t`removed ${safe(path)}`)
   ]
-  return [
+  const lines = [
     ...changes.slice(0, MAX_LISTED),
-    ...conflicts.map(path => t`conflict: kept ${safe(path)}, which was changed or created on this machine`),
-    changes.length === 0
-      ? t`no files were replaced or removed`
-      : t`${replaced.length} replaced, ${removed.length} removed; the old files stay in ${safe(trash)} for 30 days`
+    ...(changes.length > MAX_LISTED ? [t`and ${changes.length - MAX_LISTED} more files`] : []),
+    ...skipped.map(path =>
+      /[\\/]\.(git|p2pignore(\.txt)?|p2pnode-trash)([\\/]|$)/i.test(path)
+        ? t`skipped ${safe(path)}: updates do not change .git, .p2pignore or the trash`
+        : t`skipped ${safe(path)}: a symlink or a local file is in place of its folder`
+    ),
+    ...conflicts.map(({ path, savedAs }) =>
+      savedAs === null
+        ? t`conflict: kept the local ${safe(path)}; the new version no longer has it`
+        : t`conflict: kept the local ${safe(path)}; the new version is ${safe(savedAs)}`
+    )
   ]
+  if (lines.length === 0 && added === 0) return [t`already up to date`]
+  lines.push(t`${added} added, ${replaced.length} replaced, ${removed.length} removed`)
+  return changes.length === 0 ? lines : [...lines, t`old files are kept in ${safe(trash)} for up to 30 days`]
 }

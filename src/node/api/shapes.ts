@@ -180,10 +180,11 @@ export type RenamedFile = z.infer<typeof renamedFileSchema>
 
 /** Absolute paths. */
 const updateReportSchema = z.object({
+  added: z.number(),
   replaced: z.array(z.string()),
   removed: z.array(z.string()),
-  /** Local files that were kept instead of being replaced or removed. */
-  conflicts: z.array(z.string()),
+  /** Local files that were kept. `savedAs`: the new version; null when that no longer has the file. */
+  conflicts: z.array(z.object({ path: z.string(), savedAs: z.string().nullable() })),
   /** The folder that holds the replaced and removed files. */
   trash: z.string()
 })
@@ -197,6 +198,8 @@ export const downloadSchema = z
     /** Null until the manifest is known. */
     size: z.number().nullable(),
     bytesDone: z.number(),
+    /** Received, but not verified yet: parts of blocks that are on their way. */
+    bytesPending: z.number().optional(),
     state: z.enum(['queued', 'finding', 'downloading', 'verifying', 'paused', 'done', 'failed']),
     rate: z.number(),
     etaS: z.number().nullable(),

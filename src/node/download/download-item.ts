@@ -252,7 +252,7 @@ export class DownloadItem {
     const { record, job } = this
     const bytesDone = record.state === 'done' ? (record.size ?? 0) : (job?.bytesDone ?? record.bytesDone)
     const rate = Math.round(job?.rate ?? 0)
-    const left = record.size === null ? null : record.size - bytesDone
+    const left = record.size === null ? null : Math.max(0, record.size - bytesDone - (job?.bytesPending ?? 0))
     const flags = record.state === 'done' ? undefined : (job?.flags ?? this.#flags)
     const pieces = flags && record.size !== null ? piecesOf(flags, blockCount(record.size)) : undefined
     return {
@@ -261,6 +261,7 @@ export class DownloadItem {
       name: record.name,
       size: record.size,
       bytesDone,
+      ...(job?.bytesPending ? { bytesPending: job.bytesPending } : {}),
       state: this.#state(),
       rate,
       etaS: left === null || rate === 0 ? null : Math.ceil(left / rate),

@@ -274,8 +274,8 @@ export type DownloadResult = FileResult | FolderResult
  * - `have`: flags of its verified blocks, as Bitset.toBytes makes them
  * - `hashes`: those of all blocks, packed: the manifest, for later runs
  * - `files`: of a folder, the list of its files, for when it is asked for again
- * - `fetched`: of a folder, the cids that sources have delivered, one per line
- * - `inherited`: of an update, the same for the unfinished downloads that it replaced
+ * - `fetched`: of a folder, the files that sources have delivered
+ * - `inherited`: the same for unfinished downloads to the same path that were cancelled
  */
 export type DownloadData = 'have' | 'hashes' | 'files' | 'fetched' | 'inherited'
 
@@ -308,6 +308,8 @@ export interface TransferPorts {
   limit?: RequestBudget | undefined
   /** Receives errors that do not fail a download. */
   onError?(error: unknown): void
+  /** When the newest open connection to a peer was made, ms since the epoch. */
+  connectedAt?(peer: PeerKey): number | undefined
   /** As a peer calls itself. */
   nicknameOf?(peer: PeerKey): string | undefined
   /** `from`, a source, says where another is that has the file. */

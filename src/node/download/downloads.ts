@@ -8,11 +8,19 @@
  * Whoever waits for one may give up; the download goes on until it is there or somebody ends it.
  */
 
-import { dirname } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import type { BlockSource, ServedFile } from '../../swarm/index.ts'
 import type { Download, GetEvent } from '../api/api.ts'
-import { badInput, blockedContent, isDiskPause, NodeError, nodeStops, onlyFiles } from '../api/errors.ts'
+import {
+  badInput,
+  blockedContent,
+  hasFault,
+  isDiskPause,
+  NodeError,
+  nodeStops,
+  onlyFiles
+} from '../api/errors.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { destinationOf, fileToSkip } from './destination.ts'
 import { DISK_CHECK_MS, DiskPause } from './disk-pause.ts'
@@ -30,6 +38,7 @@ import {
   type Target
 } from './download-record.ts'
 import { EarlierVersions } from './earlier-versions.ts'
+import { appendFetched, loadFetched } from './fetched-journal.ts'
 import { deviationsOf, filesOf, isUnchanged, rememberFolder } from './finished-result.ts'
 import { IdleReaderTimeout } from './idle-reader-timeout.ts'
 import { FolderJob } from './jobs/folder-job.ts'
@@ -107,7 +116,15 @@ export class Downloads implements BlockSource, FollowedDownloads {
     const signal = this.#untilStopped(options.signal)
     this.#startWaiting()
     const { timeoutMs = DEFAULT_TIMEOUT_MS } = request
-    yield* waitFor(item, { timeoutMs, clock: this.#options.clock, signal })
+    try {
+      yield* waitFor(item, { timeoutMs, clock: this.#options.clock, signal })
+    } catch (error) {
+      // The link may be an old one. Left waiting, it would roll the folder back whenever a source appears.
+      const isUnstarted =
+        item.record.update !== undefined && item.record.size === null && hasFault(error, 'no-source')
+      if (isUnstarted && this.#items.has(item.record.id)) await this.cancel(item.record.id)
+      throw error
+    }
   }
 
   /** Queues a download, or finds the one that answers the request. @returns its id */
@@ -205,16 +222,29 @@ export class Downloads implements BlockSource, FollowedDownloads {
 
   /** @throws NodeError `not-found` */
   async cancel(id: string): Promise<Download> {
+    const { update, target } = this.#item(id).record
+    const done = [...this.#items.values()].findLast(
+      ({ record }) => record.target === target && record.state === 'done'
+    )
+    return await this.#cancel(id, update && done?.record.id)
+  }
+
+  /** @param heir - the download that remembers the files which an unfinished one has placed, for the next update */
+  async #cancel(id: string, heir: string | undefined): Promise<Download> {
+    const { store } = this.#options
     const item = this.#item(id)
     this.#items.delete(id)
     await item.halt('cancelled')
     if (item.record.state !== 'done') {
       item.fail(new NodeError({ code: 'conflict', message: `download ${id} was cancelled` }))
+      if (heir !== undefined)
+        for (const kind of ['fetched', 'inherited'] as const)
+          await appendFetched(store, heir, 'inherited', await loadFetched(store, id, kind))
       const { target, path, isFolder } = item.record
       if (isFolder) await this.#options.files.removeIn({ id, folder: path ?? target })
       else await this.#options.files.remove({ id, target })
     }
-    await this.#options.store.remove(id)
+    await store.remove(id)
     this.#startWaiting()
     return item.view()
   }
@@ -285,7 +315,8 @@ export class Downloads implements BlockSource, FollowedDownloads {
       throw badInput('update', '--update cannot be combined with --on-exists')
     if (request.update && request.key !== undefined)
       throw badInput('update', '--update does not work with encrypted links')
-    const destination = await destinationOf(request, this.#options)
+    const named = await destinationOf(request, this.#options)
+    const destination = request.update ? this.#earlierFolder(request, named) : named
     return await this.#requests.run(`${request.target.cid} ${destination.target}`, () =>
       this.#joinOrCreate(request, destination)
     )
@@ -323,17 +354,20 @@ export class Downloads implements BlockSource, FollowedDownloads {
 
   /** Unfinished downloads of other versions would write over an update. The files that they delivered count as unedited. */
   async #supersede({ id, target }: DownloadRecord): Promise<void> {
-    const { store } = this.#options
-    for (const item of [...this.#items.values()]) {
-      const { record } = item
-      if (!item.isListed || record.target !== target || record.state === 'done') continue
-      await item.halt('superseded')
-      for (const kind of ['fetched', 'inherited'] as const) {
-        const cids = await store.loadData(record.id, kind)
-        if (cids !== undefined) await store.appendData(id, 'inherited', cids)
-      }
-      await this.cancel(record.id)
-    }
+    for (const { record, isListed } of [...this.#items.values()])
+      if (isListed && record.target === target && record.state !== 'done') await this.#cancel(record.id, id)
+  }
+
+  /** Repeating the `output` of a folder's first download means that folder, although it exists now. */
+  #earlierFolder({ output }: DownloadRequest, destination: Destination): Destination {
+    const records = [...this.#items.values()].map(({ record }) => record)
+    if (output === undefined || records.some(({ target }) => target === destination.target))
+      return destination
+    const earlier = records.findLast(
+      ({ isFolder, name, path }) =>
+        isFolder && name === destination.name && resolve(path ?? '/') === resolve(output)
+    )
+    return earlier === undefined ? destination : { name: earlier.name, target: earlier.target }
   }
 
   async #itemToRead(of: Target): Promise<DownloadItem> {

@@ -7,6 +7,7 @@ import type { Manifest } from '../../content/index.ts'
 import type { ServedFile } from '../../swarm/index.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
+import { loadFetched } from './fetched-journal.ts'
 import { rememberedFiles } from './finished-result.ts'
 import { servedFrom } from './sources/fetched-file.ts'
 
@@ -44,8 +45,6 @@ export class EarlierVersions {
   readonly #reusable = new Map<string, string[]>()
   readonly #found = new Map<string, Promise<FoundFile | undefined>>()
   readonly #moved = new Map<string, string>()
-  /** Cids that unfinished updates have delivered, at unknown paths. */
-  #inherited = new Set<string>()
 
   private constructor(ports: Ports, signal: AbortSignal) {
     this.#ports = ports
@@ -68,21 +67,16 @@ export class EarlierVersions {
       )
       .filter(({ wasWritten }) => wasWritten !== false)
       .sort((a, b) => (b.finishedAt ?? 0) - (a.finishedAt ?? 0))
-    versions.wasFolder = earlier[0]?.isFolder === true
-    for (const [i, each] of earlier.slice(0, MAX_VERSIONS).entries())
-      await versions.#add(each, { isLatest: i === 0, isReusable: mayReuse(each, record) })
-    if (record.update !== undefined) {
-      const lists = await Promise.all(
-        (['fetched', 'inherited'] as const).map(kind => ports.store.loadData(record.id, kind))
-      )
-      versions.#inherited = new Set(
-        lists.flatMap(list =>
-          Buffer.from(list ?? [])
-            .toString()
-            .split('\n')
-        )
-      )
+    versions.wasFolder = earlier[0]?.isFolder ?? earlier.length === 0
+    // A download with `only` knows a part of the folder, and the one before it the rest.
+    let isLatest = true
+    for (const each of earlier.slice(0, MAX_VERSIONS)) {
+      await versions.#add(each, { isLatest, isReusable: mayReuse(each, record) })
+      if (isLatest && record.update) await versions.#addUnfinished(each.id, 'inherited')
+      isLatest &&= each.only !== undefined
     }
+    if (record.update)
+      for (const kind of ['fetched', 'inherited'] as const) await versions.#addUnfinished(record.id, kind)
     return versions
   }
 
@@ -132,6 +126,16 @@ export class EarlierVersions {
       append(this.#written, path, { ...file, isReusable: isReusable && !isForeign })
       if (isReusable && file.cid !== undefined) append(this.#reusable, file.cid, path)
       if (isLatest) this.latest.add(path)
+      // The user may settle a conflict by renaming the copy.
+      if (withoutNumber(path) !== path && file.cid !== undefined)
+        append(this.#written, withoutNumber(path), { ...file, isReusable: false })
+    }
+  }
+
+  async #addUnfinished(id: string, kind: 'fetched' | 'inherited'): Promise<void> {
+    for (const { cid, path } of await loadFetched(this.#ports.store, id, kind)) {
+      append(this.#written, join(path), { cid, size: 0, placedAt: 0, isReusable: false })
+      this.latest.add(join(path))
     }
   }
 
@@ -142,8 +146,7 @@ export class EarlierVersions {
     if (facts === undefined || manifest === undefined) return undefined
     const isAsWritten = ({ cid, size, placedAt }: Written): boolean =>
       cid === undefined ? size === facts.size && facts.mtimeMs < placedAt + 1 : cid === manifest.root
-    const isUnedited =
-      this.#written.get(path)?.some(isAsWritten) === true || this.#inherited.has(manifest.root)
+    const isUnedited = this.#written.get(path)?.some(isAsWritten) === true
     return { manifest, mtimeMs: facts.mtimeMs, isUnedited }
   }
 
@@ -161,6 +164,11 @@ export class EarlierVersions {
       return undefined
     }
   }
+}
+
+/** `name (2).ext` as `name.ext`. */
+export function withoutNumber(path: string): string {
+  return path.replace(/ \(\d+\)(?=(\.[^./\\]*)*$)/, '')
 }
 
 /** Private content is reused only by a private download from the same peers. */

@@ -210,7 +210,7 @@ export class Sending {
       case 'failed':
         return 'the download failed; the receiver can retry with the same code'
       case 'partial':
-        return 'the receiver did not save every file (--only or --on-exists skip)'
+        return 'the receiver did not save every file (--only, --on-exists skip or --update)'
       case 'unverified':
         return 'the receiver kept an existing file, and its older p2pnode does not report whether that is identical'
       case 'no-empty-folders':

@@ -218,6 +218,12 @@ describe('rendering', () => {
     assert.equal(progressText(running), '50%, 1.0 KiB of 2.0 KiB, 512 B/s, 2.0 s left, 0 sources')
     assert.equal(progressText(aDownload()), 'finding, 0 B of 12 B')
     assert.equal(progressText(aDownload({ size: null })), 'finding')
+    const slow = aDownload({ state: 'downloading', size: 4_096, bytesPending: 2_048, rate: 16_384, etaS: 1 })
+    assert.match(progressText(slow), /^50%, 2.0 KiB of 4.0 KiB, 16.0 KiB\/s/)
+    assert.match(progressText({ ...slow, size: null }), /^2.0 KiB, 16.0 KiB\/s/)
+    assert.match(progressText({ ...slow, rate: 3, etaS: 1e6 }), /KiB, waiting for data, 0 sources$/)
+    const sources = [{ peerId: 'ann', bytes: 0, rate: 0, state: 'left: timeout' }]
+    assert.match(progressText(aDownload({ sources })), /^finding, .*: the source does not answer; retrying$/)
     assert.equal(progressText(aDownload({ size: null, state: 'downloading' })), 'downloading, 0 sources')
   })
 

@@ -69,7 +69,10 @@ describe('send', () => {
           ? { ...event, receivers: [1, 2, 3].flatMap(() => event.receivers) }
           : event
     }
-    assert.match((await cli.command('send photo.jpg --keep')).err, /share is faster, but public/)
+    assert.match(
+      (await cli.command('send photo.jpg --keep')).err,
+      /share is faster, but makes the files public/
+    )
   })
 
   it('is done when one that is kept is interrupted, and interrupted otherwise', async () => {

@@ -33,7 +33,15 @@ const SCHEMA = z.looseObject({
     .optional(),
   skipped: z.array(z.string()).optional(),
   update: z.object({ isConfirmed: z.boolean() }).optional(),
-  updated: z.object({ replaced: PATHS, removed: PATHS, conflicts: PATHS, trash: z.string() }).optional(),
+  updated: z
+    .object({
+      added: z.number(),
+      replaced: PATHS,
+      removed: PATHS,
+      conflicts: z.array(z.object({ path: z.string(), savedAs: z.string().nullable() })),
+      trash: z.string()
+    })
+    .optional(),
   wasWritten: z.boolean().optional(),
   peers: z.array(z.string()).optional(),
   size: z.number().nullable(),

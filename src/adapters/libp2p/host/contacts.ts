@@ -76,6 +76,11 @@ export class HostContacts implements Contacts {
     return [...byPeer].map(([peer, connection]) => this.#view(peer, connection))
   }
 
+  connectedAt(peer: PeerKey): number | undefined {
+    return this.#host.getConnections(peerIdFromString(peer)).findLast(({ status }) => status === 'open')
+      ?.timeline.open
+  }
+
   async dial(
     target: { address?: string | undefined; peer?: PeerKey | undefined },
     signal: AbortSignal

@@ -5,6 +5,7 @@
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { Liveness } from '../../../node/line/liveness.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
+import { isCircuit } from '../host/addresses.ts'
 import { socketOf } from '../host/own-addresses.ts'
 import { type Line, lineOf } from './line.ts'
 
@@ -53,8 +54,9 @@ export class LineMonitor {
     else if (verdict === 'stalled') void this.#replace(connection, line)
   }
 
-  /** Only the side that dialed knows an address that works. Never rejects. */
+  /** Only the side that dialed can redial: it knows an address that works. Never rejects. */
   async #replace(stalled: Connection, line: Line): Promise<void> {
+    if (this.#hasLivePartner(stalled, line)) return this.#close(stalled, 'replaced after a stall')
     if (stalled.direction !== 'outbound' || socketOf(stalled) === undefined) return
     if (this.#redialing.has(stalled)) return
     this.#redialing.add(stalled)
@@ -68,6 +70,16 @@ export class LineMonitor {
     } finally {
       this.#redialing.delete(stalled)
     }
+  }
+
+  /** A direct connection to the same peer was opened after the unanswered ping, so the line itself works. */
+  #hasLivePartner(stalled: Connection, { probedAt = 0 }: Line): boolean {
+    return this.#options.host
+      .getConnections(stalled.remotePeer)
+      .some(
+        other =>
+          other.status === 'open' && !isCircuit(other.remoteAddr) && (lineOf(other)?.openedAt ?? 0) > probedAt
+      )
   }
 
   #close(connection: Connection, reason: string): void {

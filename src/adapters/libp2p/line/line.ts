@@ -41,6 +41,7 @@ export function lineOf(of: Connection | Stream): Line | undefined {
 }
 
 export class Line implements LineFacts {
+  readonly openedAt = performance.now()
   bytesRead = 0
   bytesSent = 0
   readonly #muxer: YamuxInternals

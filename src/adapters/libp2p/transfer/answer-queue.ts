@@ -40,6 +40,8 @@ export interface Answer {
   prepare(): Promise<Uint8Array[]> | Uint8Array[]
   /** Of a block: it went out. */
   onSent?(): void
+  /** Of a block: a part of it went out. */
+  onProgress?(bytes: number): void
 }
 
 interface Ready {
@@ -202,11 +204,14 @@ export class AnswerQueue {
     this.#sending = answers
     for (const answer of answers) this.#settle(answer)
     const { partBytes } = this.#uploads
-    if (partBytes === undefined || answers.every(({ cost }) => cost === 0)) await this.#write(parts)
+    const onProgress = (bytes: number): void => answers[0]?.onProgress?.(bytes)
+    if (partBytes === undefined || answers.every(({ cost }) => cost === 0))
+      await this.#write(parts, onProgress)
     else
       for (const piece of cut(parts, partBytes)) {
         await this.#pause(piece)
         await this.#write(piece)
+        onProgress(piece[0]?.length ?? 0)
       }
     this.#sending = []
     for (const answer of answers) this.#sent(answer)
@@ -219,9 +224,12 @@ export class AnswerQueue {
     onSent()
   }
 
-  async #write(parts: readonly Uint8Array[]): Promise<void> {
+  async #write(parts: readonly Uint8Array[], onProgress?: (bytes: number) => void): Promise<void> {
     // A block can take longer on a slow line than a slot may rest.
-    const onMoved = (): void => this.#uploads.touch(this.#peer)
+    const onMoved = (bytes = 0): void => {
+      this.#uploads.touch(this.#peer)
+      if (bytes > 0) onProgress?.(bytes)
+    }
     await this.#frames.writeRaw(parts, { signal: this.#signal, timeoutMs: WRITE_TIMEOUT_MS, onMoved })
     if (this.#dueBlocks > 0) onMoved()
   }

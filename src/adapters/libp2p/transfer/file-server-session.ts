@@ -263,13 +263,13 @@ export class FileServerSession {
   ): void {
     const { id } = request
     request.roots.push(file.root)
-    let sentBytes = 0
+    let unreported = 0
     const prepare = async (): Promise<Uint8Array[]> => {
       if (!file.has(block)) return [header({ type: 'refused', id, reason: 'not-found', block: place })]
       try {
         const memory = this.#memory.memoryFor(asked)
         const bytes = await file.read(block, memory.subarray(HEADER_ROOM_BYTES))
-        sentBytes = bytes.byteLength
+        unreported = bytes.byteLength - skip
         const length = bytes.byteLength
         const { restricted, modified, executable } = file
         const traits = { modified, executable, private: file.private }
@@ -279,10 +279,14 @@ export class FileServerSession {
         return [header({ type: 'refused', id, reason: refusalFor(error), block: place })]
       }
     }
-    const onSent = (): void => {
-      if (sentBytes > 0) this.#ports.uploads.sent(this.#peer, file, sentBytes)
+    const report = (bytes: number): void => {
+      unreported -= bytes
+      if (bytes > 0) this.#ports.uploads.sent(this.#peer, file, bytes)
     }
-    this.#queue.add({ request, cost: asked.bytes, prepare, onSent })
+    const onSent = (): void => report(unreported)
+    // The last byte is reported only when the block is out.
+    const onProgress = (bytes: number): void => report(Math.max(0, Math.min(bytes, unreported - 1)))
+    this.#queue.add({ request, cost: asked.bytes, prepare, onSent, onProgress })
   }
 
   #refuse(request: Request, reason: FileRefusal, position?: number): void {

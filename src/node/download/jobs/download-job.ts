@@ -116,6 +116,10 @@ export class DownloadJob {
     return this.#bytesDone
   }
 
+  get bytesPending(): number {
+    return this.#fetcher.bytesPending
+  }
+
   get rate(): number {
     return this.#fetcher.rate
   }
@@ -233,11 +237,8 @@ export class DownloadJob {
     }
     const { manifest, part } = complete
     await this.#options.folder?.onFetched()
-    const { path, placed } = await part.finish(
-      size ?? 0,
-      (await update?.makeWay(target)) ?? onExists,
-      this.#traits
-    )
+    const how = (await update?.makeWay(target, this.#traits)) ?? { onExists, traits: this.#traits }
+    const { path, placed } = await part.finish(size ?? 0, how.onExists, how.traits)
     if (!placed) await files.remove({ id, target })
     return {
       path,

@@ -5,7 +5,7 @@
  *   finding ──all folders read──▶ downloading ──last file──▶ finished
  */
 
-import { basename, dirname, join } from 'node:path'
+import { basename, dirname, join, relative, sep } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { Bitset } from '../../../base/bitset.ts'
 import type { PeerKey } from '../../../base/ports.ts'
@@ -20,6 +20,8 @@ import { TaskLanes } from '../../timing/task-lanes.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import type { FileResult, FolderResult, JobPorts, SmallFile } from '../download-ports.ts'
 import type { DownloadRecord, FileTask } from '../download-record.ts'
+import { withoutNumber } from '../earlier-versions.ts'
+import { appendFetched, loadFetched } from '../fetched-journal.ts'
 import { type FetchedFile, servedFrom } from '../sources/fetched-file.ts'
 import { PieceLog } from '../sources/piece-log.ts'
 import { withTraits } from '../sources/source-answers.ts'
@@ -29,6 +31,7 @@ import { DownloadJob, type JobOptions } from './download-job.ts'
 import { existingCopy } from './existing-copy.ts'
 import { type ListedFile, type Listing, listFolder, renamedIn } from './folder-listing.ts'
 import { readFolder } from './folder-reader.ts'
+import { wantedBy } from './only-patterns.ts'
 import { groupsOf, type Leaf, leafOf, SmallFiles } from './small-files.ts'
 
 /** Groups of small files written at once. Each keeps all its files open until they are synced. */
@@ -137,6 +140,12 @@ export class FolderJob {
     let bytes = this.#finishedBytes + this.#cutBytes
     for (const job of this.#running.values()) bytes += job.bytesDone
     return Math.min(bytes, this.#total)
+  }
+
+  get bytesPending(): number {
+    return this.#running
+      .values()
+      .reduce((sum, job) => sum + job.bytesPending, this.#runner?.bytesPending ?? 0)
   }
 
   get rate(): number {
@@ -334,11 +343,10 @@ export class FolderJob {
   }
 
   /** Lets a later run tell its own files from those that merely have a cid that the folder names. */
-  async #noteFetched(cids: readonly string[]): Promise<void> {
+  async #noteFetched(files: readonly WantedFile[]): Promise<void> {
     const { store, onError } = this.#ports
-    await store
-      .appendData(this.#record.id, 'fetched', Buffer.from(`${cids.join('\n')}\n`))
-      .catch(error => onError?.(error))
+    const fetched = files.map(({ cid, target }) => ({ cid, path: target }))
+    await appendFetched(store, this.#record.id, 'fetched', fetched).catch(error => onError?.(error))
   }
 
   async #list({ skipMissing }: { skipMissing: boolean }): Promise<Tree> {
@@ -351,11 +359,8 @@ export class FolderJob {
       })
     const listing = await listFolder(this.#record, read, files)
     const wanted = listing.files
-    const fetched = await store.loadData(this.#record.id, 'fetched')
     this.#fetchedBefore = new Set(
-      Buffer.from(fetched ?? [])
-        .toString()
-        .split('\n')
+      (await loadFetched(store, this.#record.id, 'fetched')).map(({ cid }) => cid)
     )
     this.#total = wanted.reduce((sum, { size }) => sum + size, 0)
     this.#record.size = this.#total
@@ -393,12 +398,13 @@ export class FolderJob {
       allFiles.map(file => [join(root, file.path), wanted.has(file) ? file.cid : undefined])
     )
     this.#hashing++
+    const matches = wantedBy(this.#record.only)
+    const isWanted = (path: string): boolean => {
+      const inside = relative(root, withoutNumber(path)).replaceAll(sep, '/')
+      return matches(inside, inside)
+    }
     await update
-      .begin(
-        root,
-        next,
-        folders.map(({ path }) => join(root, path))
-      )
+      .begin(root, next, { folders: folders.map(({ path }) => join(root, path)), isWanted })
       .finally(() => this.#hashing--)
   }
 
@@ -496,16 +502,17 @@ export class FolderJob {
     if (wanted.length === 0) return
     const { files, update } = this.#ports
     const { id, onExists } = this.#record
-    await this.#noteFetched(wanted.map(({ cid }) => cid))
+    await this.#noteFetched(wanted)
     const batch: SmallFile[] = []
     for (const file of wanted) {
       const { bytes, traits } = leaves.get(file) as Leaf
       batch.push({
         id,
         target: file.target,
-        onExists: (await update?.makeWay(file.target)) ?? onExists,
         bytes,
-        traits
+        onExists,
+        traits,
+        ...(await update?.makeWay(file.target, traits))
       })
     }
     for (const [i, answer] of (await files.place(batch)).entries()) {
@@ -538,13 +545,10 @@ export class FolderJob {
     const { files, update, earlier } = this.#ports
     const { onExists } = this.#record
     const change = update?.changeOf(wanted.target)
-    const kept = change === 'keep' ? await earlier?.inspect(join(wanted.target)) : undefined
-    if (kept)
-      this.#finish(
-        wanted,
-        { path: wanted.target, manifest: kept.manifest, outcome: 'found' },
-        kept.isUnedited
-      )
+    const path = update?.keptAt(wanted.target, wanted.cid)
+    const kept = path === undefined ? undefined : await earlier?.inspect(path)
+    if (path !== undefined && kept)
+      this.#finish(wanted, { path, manifest: kept.manifest, outcome: 'found' }, kept.isUnedited)
     if (change === 'skip') this.#skipped.add(wanted)
     if (kept || change === 'skip' || change === 'replace') return change !== 'replace'
     const options = { signal: this.#signal, isReserved: (path: string) => tree.targets.has(path) }
@@ -581,7 +585,7 @@ export class FolderJob {
         manifest: manifestOf(wanted),
         log: wanted.isLarge ? this.#logOf(wanted) : undefined,
         patienceMs: FILE_PATIENCE_MS,
-        onFetched: () => this.#noteFetched([wanted.cid])
+        onFetched: () => this.#noteFetched([wanted])
       }
     }
     const job: DownloadJob = new DownloadJob(task, { ...this.#ports, onChange }, options)

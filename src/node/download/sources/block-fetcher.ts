@@ -51,6 +51,10 @@ export class BlockFetcher {
     })
   }
 
+  get bytesPending(): number {
+    return this.#runner?.bytesPending ?? 0
+  }
+
   /** Bytes/s. */
   get rate(): number {
     return this.#runner?.rate ?? 0

@@ -50,6 +50,7 @@ export interface PoolPorts
     | 'clock'
     | 'secret'
     | 'nicknameOf'
+    | 'connectedAt'
     | 'onRestricted'
     | 'onChange'
     | 'onSource'
@@ -247,6 +248,7 @@ export class SourcePool {
 
   /** Tries those again that were of use, when it is time. */
   retry(): void {
+    this.#retries.wakeConnected(peer => this.#ports.connectedAt?.(peer))
     for (const peer of this.#retries.due(this.#now())) this.join(peer)
   }
 

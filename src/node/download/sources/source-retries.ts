@@ -20,6 +20,7 @@ const MAX_REMEMBERED = 256
 
 interface Retry {
   at: number
+  leftAt: number
   failures: number
   isUseful: boolean
   hasRefused: boolean
@@ -40,7 +41,7 @@ export class SourceRetries {
     setMostRecent(
       this.#retries,
       peer,
-      { at: now + pauseMs, failures, isUseful: wasUseful, hasRefused: how === 'refused' },
+      { at: now + pauseMs, leftAt: now, failures, isUseful: wasUseful, hasRefused: how === 'refused' },
       MAX_REMEMBERED
     )
   }
@@ -57,6 +58,13 @@ export class SourceRetries {
 
   mayTry(peer: PeerKey, now: number): boolean {
     return (this.#retries.get(peer)?.at ?? 0) <= now
+  }
+
+  /** Ends the pause of useful sources that have a new connection. */
+  wakeConnected(connectedAt: (peer: PeerKey) => number | undefined): void {
+    for (const [peer, retry] of this.#retries)
+      if (retry.isUseful && (connectedAt(peer) ?? 0) > retry.leftAt)
+        Object.assign(retry, { at: 0, failures: 0 })
   }
 
   /** Those that were of use and whose pause is over. */

@@ -52,6 +52,8 @@ export type RunnerPorts = Pick<
 
 export class SwarmRunner {
   readonly plan: FetchPlan
+  /** Received of the pieces that are on their way. */
+  bytesPending = 0
   readonly #pool: SourcePool
   readonly #ports: RunnerPorts
   readonly #meter: RateMeter
@@ -207,7 +209,10 @@ export class SwarmRunner {
     const key = `${piece} ${peer}`
     this.#fetches.set(key, cancelled)
     limit?.onAsked(expectedBytes)
+    let received = 0
     const onBytes = (bytes: number): void => {
+      received += bytes
+      this.bytesPending += bytes
       swarm.onBytes(peer, bytes, this.#now())
       this.#meter.add(bytes, this.#now())
     }
@@ -229,6 +234,7 @@ export class SwarmRunner {
     } catch (error) {
       if (!cancelled.signal.aborted) this.#pool.leave(source, error)
     } finally {
+      this.bytesPending -= received
       if (this.#fetches.get(key) === cancelled) this.#fetches.delete(key)
     }
     this.pump()

@@ -5,11 +5,12 @@
 import { dirname, join, relative, sep } from 'node:path'
 import { formatBytes } from '../../../base/format-bytes.ts'
 import type { Clock } from '../../../base/ports.ts'
+import type { FileTraits } from '../../../wire/file-message.ts'
 import type { OnExists, UpdateReport } from '../../api/api.ts'
 import { NodeError } from '../../api/errors.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { PartFiles } from '../download-ports.ts'
-import type { EarlierVersions } from '../earlier-versions.ts'
+import { type EarlierVersions, withoutNumber } from '../earlier-versions.ts'
 import { type Change, type Diff, diff, type OnDisk } from './diff.ts'
 import { MAX_TRASH_BYTES, TRASH_FOLDER } from './trash-rules.ts'
 
@@ -27,9 +28,11 @@ export interface UpdatePorts {
 export class Update {
   readonly #ports: UpdatePorts
   readonly #startedAt: number
-  readonly #report = { replaced: [] as string[], removed: [] as string[], conflicts: [] as string[] }
+  readonly #report: Omit<UpdateReport, 'trash'> = { added: 0, replaced: [], removed: [], conflicts: [] }
   /** Folders inside the root that are symlinks or files. */
   readonly #blocked = new Set<string>()
+  /** Numbered copies that earlier conflicts left, by the original path and their cid. */
+  readonly #copies = new Map<string, string>()
   #root = ''
   #diff: Diff | undefined
 
@@ -43,22 +46,26 @@ export class Update {
    *
    * @param root - the downloaded folder, or the one that contains a single file
    * @param next - cids by absolute path, as for `diff`
-   * @param folders - absolute paths of the new version's folders; undefined for a single file
+   * @param tree - undefined for a single file. `folders`: absolute paths of those of the new version
    * @throws NodeError `conflict` when it needs confirmation, or `disk`
    */
   async begin(
     root: string,
     next: ReadonlyMap<string, string | undefined>,
-    folders?: readonly string[]
+    tree?: { folders: readonly string[]; isWanted(path: string): boolean }
   ): Promise<void> {
     const { earlier } = this.#ports
     this.#root = join(root)
-    const isSameKind = earlier.wasFolder === (folders !== undefined)
+    const isSameKind = earlier.wasFolder === (tree !== undefined)
     const last = new Set(
-      isSameKind ? earlier.latest.values().filter(path => path.startsWith(join(root, sep))) : []
+      isSameKind
+        ? earlier.latest
+            .values()
+            .filter(path => path.startsWith(join(root, sep)) && tree?.isWanted(path) !== false)
+        : []
     )
     const paths = [...new Set([...last, ...next.keys()])]
-    const needed = this.#withParents([...next.keys()].map(dirname).concat(folders ?? []))
+    const needed = this.#withParents([...next.keys()].map(dirname).concat(tree?.folders ?? []))
     const disk = await this.#readDisk(
       paths.filter(path => !next.has(path) || next.get(path) !== undefined),
       needed
@@ -78,6 +85,18 @@ export class Update {
     for (const path of inTheWay) await this.#remove(path)
     const after = inTheWay.length === 0 ? disk : await this.#readDisk([...disk.keys()], needed)
     this.#diff = diff(last, next, after, path => this.isProtected(path))
+    for (const path of this.#diff.removed)
+      this.#copies.set(`${withoutNumber(path)} ${(after.get(path) as { cid: string }).cid}`, path)
+  }
+
+  /** Where the new version of a file is already: at `path`, or beside it after an earlier conflict. */
+  keptAt(path: string, cid: string): string | undefined {
+    const change = this.changeOf(path)
+    return change === 'keep'
+      ? join(path)
+      : change === 'conflict'
+        ? this.#copies.get(`${join(path)} ${cid}`)
+        : undefined
   }
 
   changeOf(path: string): Change {
@@ -96,13 +115,19 @@ export class Update {
   }
 
   /** Call it just before a fetched file gets its name. @returns how to place it @throws NodeError `disk` */
-  async makeWay(target: string): Promise<OnExists> {
+  async makeWay(
+    target: string,
+    traits: FileTraits | undefined
+  ): Promise<{ onExists: OnExists; traits: FileTraits | undefined }> {
     const path = join(target)
-    if (this.changeOf(path) !== 'replace') return 'rename'
-    if (!(await this.#isUntouched(path))) return 'rename'
+    const change = this.changeOf(path)
+    if (change === 'add') this.#report.added++
+    if (change !== 'replace' || !(await this.#isUntouched(path))) return { onExists: 'rename', traits }
+    // A file that only its owner could read stays that way.
+    const isPrivate = (await this.#ports.files.stat(path))?.traits?.private === true
     await this.#toTrash(path, 'copy')
     this.#report.replaced.push(path)
-    return 'overwrite'
+    return { onExists: 'overwrite', traits: isPrivate ? { ...traits, private: true } : traits }
   }
 
   /**
@@ -115,8 +140,9 @@ export class Update {
     const { removed = [], orphans = [] } = this.#diff ?? {}
     const current = new Set(placed.map(({ path }) => join(path)))
     const { conflicts } = this.#report
-    for (const { target, path } of placed) if (join(target) !== join(path)) conflicts.push(join(target))
-    for (const path of orphans) if (!current.has(path)) conflicts.push(path)
+    for (const { target, path } of placed)
+      if (join(target) !== join(path)) conflicts.push({ path: join(target), savedAs: path })
+    for (const path of orphans) if (!current.has(path)) conflicts.push({ path, savedAs: null })
     for (const path of removed) if (!current.has(path)) await this.#remove(path)
     await files.trash.prune(this.#root, clock.now(), this.#startedAt)
     return { ...this.#report, trash: join(this.#root, TRASH_FOLDER) }
@@ -163,7 +189,8 @@ export class Update {
     if (await this.#isUntouched(path)) {
       await this.#toTrash(path, 'move')
       this.#report.removed.push(path)
-    } else if ((await this.#ports.files.kindOf(path)) === 'file') this.#report.conflicts.push(path)
+    } else if ((await this.#ports.files.kindOf(path)) === 'file')
+      this.#report.conflicts.push({ path, savedAs: null })
   }
 
   async #toTrash(path: string, how: 'copy' | 'move'): Promise<void> {

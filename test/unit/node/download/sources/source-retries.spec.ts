@@ -35,6 +35,15 @@ describe('SourceRetries', () => {
     assert.equal(retries.mayTry('useless', 10_000), true)
   })
 
+  it('retries a useful source at once when it has connected again', () => {
+    const retries = new SourceRetries()
+    for (let i = 0; i < 8; i++) retries.onLeft('ann', 'closed', true, 1_000)
+    retries.wakeConnected(() => 500)
+    assert.deepEqual(retries.due(2_000), [])
+    retries.wakeConnected(() => 1_500)
+    assert.deepEqual(retries.due(2_000), ['ann'])
+  })
+
   it('bounds what it remembers', () => {
     const retries = new SourceRetries()
     for (let i = 0; i < 300; i++) retries.onLeft(`p${i}`, 'closed', true, 0)
