@@ -33,6 +33,17 @@ const OFFERS: Record<string, Offer> = {
   libtorrent: { check: [PYTHON, '-c', 'import libtorrent'], needs: 'python3-libtorrent', start: startTorrent }
 }
 
+export async function hasLibtorrent(): Promise<boolean> {
+  return await isInstalled(OFFERS.libtorrent as Offer)
+}
+
+function isInstalled({ check: [command, ...args] }: Offer): Promise<boolean> {
+  return run(command, args).then(
+    () => true,
+    () => false
+  )
+}
+
 /** Those that are installed, by name; says what the others need. */
 export async function startRivals(
   file: NoiseFile,
@@ -40,14 +51,9 @@ export async function startRivals(
   stack: AsyncDisposableStack
 ): Promise<Map<string, Rival>> {
   const rivals = new Map<string, Rival>()
-  for (const [name, { check, needs, start }] of Object.entries(OFFERS)) {
-    const [command, ...args] = check
-    const isThere = await run(command, args).then(
-      () => true,
-      () => false
-    )
-    if (isThere) rivals.set(name, stack.use(await start(file, folder)))
-    else console.log(`${name} is left out: install ${needs}`)
+  for (const [name, offer] of Object.entries(OFFERS)) {
+    if (await isInstalled(offer)) rivals.set(name, stack.use(await offer.start(file, folder)))
+    else console.log(`${name} is left out: install ${offer.needs}`)
   }
   return rivals
 }
@@ -92,10 +98,13 @@ async function startNginx(file: NoiseFile, folder: string): Promise<Rival> {
   }
 }
 
-async function startTorrent(file: NoiseFile): Promise<Rival> {
+/** @param file - or a folder */
+export async function startTorrent(file: Pick<NoiseFile, 'path'>): Promise<Rival> {
   const child = spawn(PYTHON, [TORRENT, 'seed', file.path], { stdio: ['pipe', 'pipe', 'inherit'] })
-  const [said] = (await once(createInterface(child.stdout), 'line')) as [string]
-  const [torrent, port] = said.split(' ') as [string, string]
+  const [port] = (await once(createInterface(child.stdout), 'line', {
+    signal: AbortSignal.timeout(120_000)
+  })) as [string]
+  const torrent = `${file.path}.torrent`
   return {
     // It checks each piece, and is done when it has written all.
     get: async target => Number((await run(PYTHON, [TORRENT, 'get', target, torrent, port])).stdout),

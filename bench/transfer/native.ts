@@ -5,7 +5,6 @@
 import { execFile } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import type { ProcessNode } from '../../src/testnet/index.ts'
 import { sha256Of } from '../../test/support/noise-file.ts'
@@ -23,12 +22,9 @@ export const native: Scenario = async ({ folder, sizeMiB = 1024, runs, window, o
   await using stack = new AsyncDisposableStack()
   const one = await Swarm.start(join(folder, 'one'), file, 1, stack)
   const four = await Swarm.start(join(folder, 'four'), file, 4, stack)
-  // A copy of `one`: any difference between the two is noise.
-  const twin = await Swarm.start(join(folder, 'twin'), file, 1, stack)
   const ways = new Map<string, Way>([
     ['ours', target => one.get(target)],
     ['four', target => four.get(target)],
-    ['twin', target => twin.get(target)],
     ['bare', async () => (await transferBetween(LOOPBACK, 'bare', file, { window, folder })).seconds]
   ])
   for (const [name, rival] of await startRivals(file, folder, stack)) ways.set(name, rival.get)
@@ -48,7 +44,6 @@ export const native: Scenario = async ({ folder, sizeMiB = 1024, runs, window, o
     console.log(`${way}: ${seconds.toFixed(2)} s, ratio ${(seconds / ours).toFixed(2)} (runs: ${runsText})`)
   }
   console.log(`ours: ${one.costs()}\nfour: ${four.costs()}`)
-  console.log(await one.searchTimes(await mkdtemp(join(folder, 'get-')), runs, twin))
 }
 
 /** Some nodes that share the file, and one that fetches it. */
@@ -104,37 +99,5 @@ class Swarm {
     const of = (key: 'getter' | 'seeds'): number => median(this.#costs.map(cost => cost[key]))
     const overIdle = Math.max(...this.#costs.map(({ peakMiB }) => peakMiB)) - (this.#idleMiB ?? 0)
     return `CPU s: getter ${of('getter').toFixed(2)}, sources ${of('seeds').toFixed(2)}; getter at most ${overIdle.toFixed(0)} MiB over idle`
-  }
-
-  /**
-   * How long a whole search takes at the getter: at rest, and while the file arrives.
-   *
-   * @param idle - its getter only shares the processor with the download, and so shows what a busy machine adds
-   */
-  async searchTimes(target: string, runs: number, idle: Swarm): Promise<string> {
-    const output = join(target, 'file')
-    const searchers = {
-      'at rest': this.#getter,
-      'while the file arrives': this.#getter,
-      'on an idle node beside the download': idle.#getter
-    }
-    const samples = await interleaved(
-      Object.keys(searchers) as Array<keyof typeof searchers>,
-      runs,
-      async when => {
-        await rm(output, { force: true })
-        const work = when === 'at rest' ? sleep(2_000) : this.#getter.get({ target: this.#file.cid, output })
-        const over = work.then(() => true)
-        const times: number[] = []
-        do {
-          const start = performance.now()
-          await searchers[when].search('source')
-          times.push(performance.now() - start)
-        } while (!(await Promise.race([over, sleep(200, false)])))
-        return times
-      }
-    )
-    const figures = [...samples].map(([when, times]) => `${median(times.flat()).toFixed(0)} ms ${when}`)
-    return `a search: ${figures.join(', ')}`
   }
 }

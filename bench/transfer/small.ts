@@ -1,10 +1,11 @@
 /**
- * Folders of small files, against copying them on the same disk with one sync at the end.
+ * Folders of small files, against libtorrent, and against copying them on the same disk with one sync at the end.
  */
 import { execFile } from 'node:child_process'
 import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { hasLibtorrent, startTorrent } from './native-rivals.ts'
 import { hashedCid, Meter, quietNode, typedGet, whyNoMeter } from './nodes.ts'
 import { noiseFolder } from './noise.ts'
 import { interleaved, median } from './peers.ts'
@@ -32,8 +33,10 @@ async function measure(folder: string, count: number, runs: number): Promise<voi
   await using getter = await quietNode(folder, 'getter', { bootstrap: [seed.address] })
   const cpu: Record<'getter' | 'seeder', number[]> = { getter: [], seeder: [] }
   let number = 0
-  const samples = await interleaved(['get', 'copy'], runs, async way => {
+  await using torrent = (await hasLibtorrent()) ? await startTorrent({ path: source }) : undefined
+  const samples = await interleaved(['get', 'copy', ...(torrent ? ['libtorrent'] : [])], runs, async way => {
     const output = join(folder, `got${number++}`)
+    if (way === 'libtorrent' && torrent) return await torrent.get(output)
     const meters = { getter: await Meter.start(getter), seeder: await Meter.start(seed) }
     const start = performance.now()
     if (way === 'get') await typedGet(getter, target, output)

@@ -1,8 +1,9 @@
 """One side of a transfer by libtorrent, in a process of its own: over TCP from peer to peer, without a tracker or the DHT.
 
-    python3 torrent.py seed FILE           prints the torrent as hex, and its port
+    python3 torrent.py seed PATH                    writes PATH.torrent, and prints its port
     python3 torrent.py get FOLDER TORRENT PORT      prints seconds until all is there and checked
 """
+import os
 import sys
 import time
 
@@ -28,18 +29,20 @@ def session():
 def seed(path):
     storage = lt.file_storage()
     lt.add_files(storage, path)
-    torrent = lt.create_torrent(storage, piece_size=1024 * 1024)
+    torrent = lt.create_torrent(storage, piece_size=0 if os.path.isdir(path) else 1024 * 1024)
     folder = path.rsplit('/', 1)[0]
     lt.set_piece_hashes(torrent, folder)
     encoded = lt.bencode(torrent.generate())
     side = session()
     side.add_torrent({'ti': lt.torrent_info(lt.bdecode(encoded)), 'save_path': folder, 'flags': lt.torrent_flags.seed_mode})
-    print(encoded.hex(), side.listen_port(), flush=True)
+    with open(f'{path}.torrent', 'wb') as file:
+        file.write(encoded)
+    print(side.listen_port(), flush=True)
     sys.stdin.read()
 
 
-def get(folder, encoded, port):
-    info = lt.torrent_info(lt.bdecode(bytes.fromhex(encoded)))
+def get(folder, torrent, port):
+    info = lt.torrent_info(torrent)
     side = session()
     start = time.monotonic()
     handle = side.add_torrent({'ti': info, 'save_path': folder})

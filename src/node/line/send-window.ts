@@ -15,7 +15,7 @@ const FRAMES_PER_WINDOW = 2
 /** Writes up to this size are control messages, and never wait for the window. */
 const URGENT_BYTES = 4 * 1024
 const MAX_PROBES = 16
-/** Time after which a measured rate counts for 1/e against a lower one, ms. */
+/** Time after which a measured rate counts for 1/e, ms. */
 const RATE_MEMORY_MS = 500
 /** Less may pass a traffic shaper in one burst, and proves no higher rate. */
 const BURST_BYTES = 128 * 1024
@@ -47,8 +47,8 @@ export class SendWindow {
   }
 
   /** A lower bound of what the line recently delivered, bytes/s. */
-  get rate(): number {
-    return this.#rate
+  rate(now: number): number {
+    return this.#rate * Math.exp((this.#rateAt - now) / RATE_MEMORY_MS)
   }
 
   /** When the oldest unanswered probe was sent. */
@@ -101,8 +101,7 @@ export class SendWindow {
 
   #measure(bytes: number, rttMs: number, now: number): void {
     const rate = (bytes / rttMs) * 1000
-    const remembered = this.#rate * Math.exp((this.#rateAt - now) / RATE_MEMORY_MS)
-    this.#rate = Math.max(remembered, bytes < BURST_BYTES ? Math.min(rate, this.#rate) : rate)
+    this.#rate = Math.max(this.rate(now), bytes < BURST_BYTES ? Math.min(rate, this.#rate) : rate)
     this.#rateAt = now
   }
 

@@ -219,8 +219,8 @@ describe('rendering', () => {
     assert.equal(progressText(aDownload()), 'finding, 0 B of 12 B')
     assert.equal(progressText(aDownload({ size: null })), 'finding')
     const slow = aDownload({ state: 'downloading', size: 4_096, bytesPending: 2_048, rate: 16_384, etaS: 1 })
-    assert.match(progressText(slow), /^50%, 2.0 KiB of 4.0 KiB, 16.0 KiB\/s/)
-    assert.match(progressText({ ...slow, size: null }), /^2.0 KiB, 16.0 KiB\/s/)
+    assert.match(progressText(slow), /^50%, 2.0 KiB of 4.0 KiB, 16 KiB\/s/)
+    assert.match(progressText({ ...slow, size: null }), /^2.0 KiB, 16 KiB\/s/)
     assert.match(progressText({ ...slow, rate: 3, etaS: 1e6 }), /KiB, waiting for data, 0 sources$/)
     const sources = [{ peerId: 'ann', bytes: 0, rate: 0, state: 'left: timeout' }]
     assert.match(progressText(aDownload({ sources })), /^finding, .*: the source does not answer; retrying$/)

@@ -75,9 +75,9 @@ export class Line implements LineFacts {
     return this.#window.rttMs
   }
 
-  /** Bytes/s that the peer recently acknowledged; 0 before anything large was sent. */
+  /** Bytes/s that the peer recently acknowledged; near 0 after a pause. */
   get sendRate(): number {
-    return this.#window.rate
+    return this.#window.rate(performance.now())
   }
 
   /** Does nothing on a connection that is closing. */

@@ -46,7 +46,7 @@ describe('SendWindow', () => {
       () => 40
     )
     assert.ok(queueMs < 1_000, `${queueMs} ms`)
-    assert.ok(window.rate < 300_000, `${window.rate}`)
+    assert.ok(window.rate(60_000) < 300_000, `${window.rate(60_000)}`)
   })
 
   it('is not starved by a queue that other traffic has filled', () => {
