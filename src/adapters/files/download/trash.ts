@@ -8,7 +8,6 @@ import type { Trash } from '../../../node/download/download-ports.ts'
 import { expired, TRASH_FOLDER, type TrashedFile } from '../../../node/download/update/trash-rules.ts'
 import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
 import { makeFolder, syncFolder } from '../common/sync-folder.ts'
-import { IGNORE_FILE } from '../share/ignore-rules.ts'
 import { PRIVATE_FOLDER_MODE } from './file-traits.ts'
 import { NO_LINKS } from './place-file.ts'
 
@@ -56,7 +55,7 @@ async function create(trash: string): Promise<void> {
       code: 'conflict',
       message: `${trash} is not a folder; move it away to allow updates`
     })
-  await writeFile(join(trash, IGNORE_FILE), '*\n')
+  await writeFile(join(trash, '.p2pignore'), '*\n')
 }
 
 async function unlessExists(creating: Promise<unknown>): Promise<void> {
