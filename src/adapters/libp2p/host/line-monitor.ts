@@ -5,9 +5,9 @@
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { Liveness } from '../../../node/line/liveness.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
-import { isCircuit } from '../host/addresses.ts'
-import { socketOf } from '../host/own-addresses.ts'
-import { type Line, lineOf } from './line.ts'
+import { type Line, lineOf } from '../line/line.ts'
+import { isCircuit } from './addresses.ts'
+import { socketOf } from './own-addresses.ts'
 
 const CHECK_MS = 1_000
 /** One attempt at a replacement. Short, because the kernel also doubles the interval of its connection requests. */
