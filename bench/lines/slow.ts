@@ -18,8 +18,9 @@ const ROUTERS: Record<string, [RouterKind, RouterKind]> = {
   webrtc: ['plain', 'plain'],
   relay: ['random-ports', 'random-ports']
 }
-/** Within the daily quota of one address. */
-const MAX_RELAYED_BYTES = 55e6
+/** SCTP stays far below a fast line with a long round trip. The file is sized for this rate there, bytes/s. */
+const FAR_WEBRTC_RATE = 0.4e6
+const FAR_MS = 200
 /** Slower links take so little CPU time that all their cases run at once. */
 const PARALLEL_KBIT = 2_000
 const OUTAGE_MS = 15_000
@@ -104,10 +105,8 @@ async function measure({ path, kbit, rttMs, seconds, hasOutage }: Case): Promise
   }
   for (const host of [sender, receiver])
     await runOn(host, 'ip', 'route', 'change', 'default', 'via', '192.168.1.1', 'congctl', 'cubic')
-  const bytes = Math.min(
-    Math.round(bytesPerSecond(kbit) * seconds),
-    path === 'relay' ? MAX_RELAYED_BYTES : Infinity
-  )
+  const isFarWebRtc = path === 'webrtc' && rttMs > FAR_MS
+  const bytes = Math.round(Math.min(bytesPerSecond(kbit), isFarWebRtc ? FAR_WEBRTC_RATE : Infinity) * seconds)
   const film = join(folder.path, 'film.bin')
   const copy = join(folder.path, 'copy.bin')
   const sum = await writeNoise(film, bytes)
@@ -137,7 +136,7 @@ async function measure({ path, kbit, rttMs, seconds, hasOutage }: Case): Promise
       runOn(receiver, 'curl', '-sS', '--noproxy', '*', '-o', copy, 'http://11.2.0.1:4801/')
     )
   }
-  const server = await net.start({ server: 0 }, 'server')
+  const server = await net.start({ server: 0 }, 'server', undefined, { relay: 100 * 2 ** 30 })
   const ana = await net.start({ home: 0 }, 'ana', server, {
     announce: path === 'tcp' ? ['/ip4/11.2.0.1/tcp/4801'] : []
   })

@@ -5,7 +5,7 @@ import type { ApiClient } from '../client/client.ts'
 import type { Download, Peer, Status } from '../node/api/api.ts'
 import type { Output } from './output.ts'
 
-/** A relay passes on 64 MiB a day for one network: a file that takes a good part of it is better fetched directly. */
+/** By default a relay forwards 64 MiB a day for one network. A file that takes a large part of that is better fetched directly. */
 const LARGE_BYTES = 16 * 1024 * 1024
 
 /** For who is about to give a link away: it leads nowhere for those elsewhere. */
@@ -23,7 +23,7 @@ export async function noteRelayed(node: ApiClient, out: Output, download: Downlo
   const { reach, peers } = await look(node)
   const isRelayed = (peerId: string) => peers.some(peer => peer.peerId === peerId && peer.path === 'relayed')
   if (reach.advice !== null && sources.every(({ peerId }) => isRelayed(peerId)))
-    out.note(`it comes over a relay, which passes on 64 MiB a day; for a direct way, ${reach.advice}`)
+    out.note(`this download uses a relay, which has a daily quota (64 MiB by default); for a direct connection, ${reach.advice}`)
   return true
 }
 

@@ -36,7 +36,7 @@ export function reachView(facts: ReachFacts, nameOf: (peer: PeerKey) => string, 
       test === undefined
         ? 'from anywhere, though nobody has tried yet'
         : `from anywhere: ${who} called it ${when}`,
-    relay: `from anywhere, ${findsPaths ? 'directly or ' : ''}over ${relays.map(nameOf).join(' and ')} for 64 MiB a day${failed}`,
+    relay: `from anywhere, ${findsPaths ? 'directly or ' : ''}over ${relays.map(nameOf).join(' and ')}, within a daily quota${failed}`,
     lan: `from this LAN only${failed}`
   }
   const open = 'let TCP port 4801 through the firewall of this machine and its router'

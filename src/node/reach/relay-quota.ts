@@ -8,8 +8,9 @@ import { PeerRates } from '../../base/peer-buckets.ts'
 import { TokenBucket } from '../../base/token-bucket.ts'
 
 const DAY_S = 24 * 60 * 60
-/** For one network, bytes a day. */
-const NETWORK_BYTES = 64 * 1024 * 1024
+/** One network gets this part of the daily total, and at least the minimum. */
+const NETWORK_SHARE = 1 / 16
+const MIN_NETWORK_BYTES = 64 * 1024 * 1024
 /** Networks that are remembered; the one silent longest makes room. */
 const MAX_NETWORKS = 4_096
 /** What a circuit gets in any case. */
@@ -24,14 +25,13 @@ export interface Grant {
 
 export class RelayQuota {
   readonly #all: TokenBucket
-  readonly #networks = new PeerRates<TokenBucket, string>(
-    now => new TokenBucket(daily(NETWORK_BYTES), now),
-    MAX_NETWORKS
-  )
+  readonly #networks: PeerRates<TokenBucket, string>
 
   /** @param bytes - for all together, a day */
   constructor(bytes: number, now: number) {
     this.#all = new TokenBucket(daily(bytes), now)
+    const each = daily(Math.max(MIN_NETWORK_BYTES, bytes * NETWORK_SHARE))
+    this.#networks = new PeerRates(at => new TokenBucket(each, at), MAX_NETWORKS)
   }
 
   /** For a circuit between two networks. */

@@ -13,19 +13,19 @@ const CASES: Array<[facts: Partial<ReachFacts>, by: string, detail: string, advi
   [
     { relays: ['cy', 'di'] },
     'relay',
-    'from anywhere, directly or over CY and DI for 64 MiB a day',
+    'from anywhere, directly or over CY and DI, within a daily quota',
     /^turn on UPnP/
   ],
   [
     { relays: ['cy'], findsPaths: false },
     'relay',
-    'from anywhere, over CY for 64 MiB a day',
+    'from anywhere, over CY, within a daily quota',
     /^install the package node-datachannel.*UPnP/
   ],
   [
     { hasAddress: true, relays: ['cy'], test: { ...test, at: NOW, succeeded: false } },
     'relay',
-    'from anywhere, directly or over CY for 64 MiB a day; BEN called its public address just now, and nobody answered',
+    'from anywhere, directly or over CY, within a daily quota; BEN called its public address just now, and nobody answered',
     /firewall/
   ]
 ]

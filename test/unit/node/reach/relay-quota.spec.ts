@@ -17,6 +17,14 @@ describe('what a relay passes on', () => {
     assert.deepEqual(quota.grant(ends, DAY_MS), { bytes: 64 * MIB })
   })
 
+  it('is a sixteenth of a larger total for each network', () => {
+    const quota = new RelayQuota(16_000 * MIB, 0)
+    assert.deepEqual(quota.grant(['5.6.7.8'], 0), { bytes: 1_000 * MIB })
+    assert.equal(quota.spend(['5.6.7.8'], 999 * MIB, 0), true)
+    assert.equal(quota.spend(['5.6.7.8'], MIB, 0), false)
+    assert.deepEqual(quota.grant(['9.9.9.9'], 0), { bytes: 1_000 * MIB })
+  })
+
   it('is counted once where both ends are in one network', () => {
     const quota = new RelayQuota(1024 * MIB, 0)
     quota.spend(['5.6.7.8', '5.6.7.8'], 10 * MIB, 0)
