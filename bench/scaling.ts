@@ -5,7 +5,6 @@ import assert from 'node:assert/strict'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { openClient } from '../src/client/client.ts'
-import type { SendEvent } from '../src/node/api/api.ts'
 import { eventually, type ProcessNode, Testnet } from '../src/testnet/index.ts'
 import { machine } from './machine.ts'
 import { hashedCid, Meter, whyNoMeter } from './transfer/nodes.ts'
@@ -39,7 +38,7 @@ const WORKLOADS: Record<string, Workload> = {
       async ({ from, to, paths }) =>
       async () => {
         const client = await openClient(join(from.folder, 'data'), new AbortController().signal)
-        for await (const event of client.events<SendEvent>('POST', '/sends', { body: { paths } }))
+        for await (const event of client.events('POST /sends', { body: { paths } }))
           if (event.type === 'code') await to.get({ target: event.code })
       }
   },

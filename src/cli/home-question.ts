@@ -6,7 +6,7 @@ import { firstHoldingHome, holdsHome } from '../adapters/system/home-folder.ts'
 import { formatBytes } from '../base/format-bytes.ts'
 import type { ApiClient } from '../client/client.ts'
 import { CliError } from '../client/errors.ts'
-import type { SharePreview } from '../node/api/api.ts'
+import type { Parsed } from '../node/api/operations.ts'
 import type { Context } from './context.ts'
 import { nextLine } from './input/next-line.ts'
 import { t } from './language/language.ts'
@@ -60,12 +60,12 @@ async function confirm({ world, out }: Context, question: string, refusal: strin
     throw new CliError('interrupted', 'nothing was shared')
 }
 
-async function sizeOf(node: ApiClient, body: object): Promise<string> {
+async function sizeOf(node: ApiClient, body: Parsed<'POST /shares/preview', 'body'>): Promise<string> {
   const until = performance.now() + COUNT_MS
   let files = 0
   let bytes = 0
   const sum = (): string => `${count(files, 'file')}, ${formatBytes(bytes)}`
-  for await (const event of node.events<SharePreview>('POST', '/shares/preview', { body })) {
+  for await (const event of node.events('POST /shares/preview', { body })) {
     if (event.type !== 'file') continue
     files++
     bytes += event.size

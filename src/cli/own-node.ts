@@ -9,7 +9,6 @@ import { scratchFolder } from '../adapters/system/scratch-folder.ts'
 import { type ApiClient, openClient } from '../client/client.ts'
 import { CliError, errorReport } from '../client/errors.ts'
 import type { DaemonOptions } from '../daemon.ts'
-import type { Peer, Status } from '../node/api/api.ts'
 import { interruptible, stopInTime, survivingBugs } from './commands/start.ts'
 import type { Context } from './context.ts'
 import { daemonOptions, type StartFlags } from './input/start-options.ts'
@@ -111,9 +110,9 @@ async function applyFlags(
   if (flags.lan === false || flags.listen !== undefined || flags.relay !== undefined)
     out.note(t`a node is running already: --listen, --no-lan and --relay change nothing`)
   if (flags.bootstrap === undefined) return
-  const { peerId } = await client.ask<Status>('GET', '/status')
+  const { peerId } = await client.ask('GET /status')
   for (const address of daemonOptions(flags, dataFolder, world).bootstrap)
-    if (!address.endsWith(peerId)) await client.ask('POST', '/peers', { body: { address } })
+    if (!address.endsWith(peerId)) await client.ask('POST /peers', { body: { address } })
 }
 
 /** @param scratch - is deleted after the node has stopped, or has failed to start */
@@ -159,8 +158,8 @@ async function startBeside(context: Context, flags: OwnNodeFlags, first: ApiClie
 /** Where a node listens, and the peers that it has dialed. None when it has just stopped. */
 async function addressesOf(node: ApiClient): Promise<{ own: string[]; dialed: string[] }> {
   try {
-    const { addresses } = await node.ask<Status>('GET', '/status')
-    const { peers } = await node.ask<{ peers: Peer[] }>('GET', '/peers')
+    const { addresses } = await node.ask('GET /status')
+    const { peers } = await node.ask('GET /peers')
     const dialed = peers.filter(({ direction, path }) => direction === 'outbound' && path !== 'relayed')
     return { own: addresses, dialed: dialed.map(({ address }) => address) }
   } catch (error) {
@@ -177,7 +176,7 @@ async function runningNode(context: Context): Promise<ApiClient | undefined> {
   try {
     const client = await context.client()
     // One that was killed has left its address.
-    await client.ask('GET', '/status')
+    await client.ask('GET /status')
     return client
   } catch (error) {
     if (isStopped(error)) return undefined

@@ -23,12 +23,14 @@ export async function noteRelayed(node: ApiClient, out: Output, download: Downlo
   const { reach, peers } = await look(node)
   const isRelayed = (peerId: string) => peers.some(peer => peer.peerId === peerId && peer.path === 'relayed')
   if (reach.advice !== null && sources.every(({ peerId }) => isRelayed(peerId)))
-    out.note(`this download uses a relay, which has a daily quota (64 MiB by default); for a direct connection, ${reach.advice}`)
+    out.note(
+      `this download uses a relay, which has a daily quota (64 MiB by default); for a direct connection, ${reach.advice}`
+    )
   return true
 }
 
 async function look(node: ApiClient): Promise<{ reach: Status['reach']; peers: Peer[] }> {
-  const { reach } = await node.ask<Status>('GET', '/status')
-  const { peers } = await node.ask<{ peers: Peer[] }>('GET', '/peers')
+  const { reach } = await node.ask('GET /status')
+  const { peers } = await node.ask('GET /peers')
   return { reach, peers }
 }

@@ -4,7 +4,7 @@
 import { realOrGiven } from '../adapters/system/home-folder.ts'
 import { type ApiClient, openClient } from '../client/client.ts'
 import { errorReport } from '../client/errors.ts'
-import type { Replicas, Share } from '../node/api/api.ts'
+import type { Share } from '../node/api/api.ts'
 import { isInside } from '../node/share/share-refusals.ts'
 import type { Context } from './context.ts'
 import { t } from './language/language.ts'
@@ -14,9 +14,9 @@ import { safe } from './render/safe-text.ts'
 const LAST_REQUEST_MS = 2_000
 
 /** Undefined from a node of an earlier version, from a temporary node, and for an account without that right. */
-export async function askIfAvailable<T>(node: ApiClient, route: string): Promise<T | undefined> {
+export async function ifAvailable<T>(answer: Promise<T>): Promise<T | undefined> {
   try {
-    return await node.ask<T>('GET', route)
+    return await answer
   } catch (error) {
     if (['not-found', 'forbidden', 'conflict'].includes(errorReport(error).code)) return undefined
     throw error
@@ -29,7 +29,7 @@ export async function warnOfCopies(
   node: ApiClient,
   shares: readonly Share[]
 ): Promise<boolean> {
-  const { replicas = [] } = (await askIfAvailable<Replicas>(node, '/replicas')) ?? {}
+  const { replicas = [] } = (await ifAvailable(node.ask('GET /replicas'))) ?? {}
   const puts = replicas.filter(
     ({ isOwn, isEncrypted, cid, path }) =>
       isOwn &&
@@ -49,7 +49,7 @@ export async function warnOfCopies(
 export async function warnStillShared({ out, dataFolder }: Context, paths: readonly string[]): Promise<void> {
   try {
     const node = await openClient(dataFolder, AbortSignal.timeout(LAST_REQUEST_MS))
-    const { shares } = await node.ask<{ shares: Share[] }>('GET', '/shares')
+    const { shares } = await node.ask('GET /shares')
     const real = await Promise.all(paths.map(realOrGiven))
     for (const { id, path, to } of shares) {
       if (!real.some(each => isInside(path, each))) continue

@@ -8,17 +8,11 @@ import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http'
 import { type ApiAccess, readApiFile } from '../adapters/http/api-file.ts'
 import { TERMINAL_HEADER } from '../adapters/http/terminal.ts'
 import { EventParser } from '../base/event-parser.ts'
-import type { Peer } from '../node/api/api.ts'
+import { operationUrl, splitOperation, type UrlParts } from '../base/operation-url.ts'
+import type { Arguments, EventOf, Input, Output, With } from '../node/api/operations.ts'
 import { CliError } from './errors.ts'
 
-export type Query = Readonly<Record<string, string | number | boolean | undefined>>
-
-export interface Call {
-  query?: Query
-  body?: object
-}
-
-type Method = 'GET' | 'POST' | 'PATCH' | 'PUT' | 'DELETE'
+type Call = UrlParts & { body?: unknown }
 
 /** An `import` would ask the module for all that it exports, and so load `fetch`, which takes a command longer than all it does. */
 const { request } = process.getBuiltinModule('node:http')
@@ -61,25 +55,27 @@ export class ApiClient {
   }
 
   /** @throws CliError as the node says, or `not-running` */
-  async ask<T>(method: Method, path: string, call: Call = {}): Promise<T> {
-    const response = await this.#send(method, path, 'application/json', call)
-    return JSON.parse(await this.#text(response)) as T
+  async ask<Name extends With<'output'>>(
+    name: Name,
+    ...[call]: Arguments<Input<Name>>
+  ): Promise<Output<Name>> {
+    const response = await this.#send(name, 'application/json', call)
+    return JSON.parse(await this.#text(response))
   }
 
   /** @throws CliError as the node says, now or in the middle, or `not-running` when the stream breaks off */
-  async *events<T extends { type: string }>(
-    method: Method,
-    path: string,
-    call: Call = {}
-  ): AsyncGenerator<T> {
-    const response = await this.#send(method, path, 'text/event-stream', call)
+  async *events<Name extends With<'events'>>(
+    name: Name,
+    ...[call]: Arguments<Input<Name>>
+  ): AsyncGenerator<EventOf<Name>> {
+    const response = await this.#send(name, 'text/event-stream', call)
     try {
       const parser = new EventParser()
       for await (const text of response.setEncoding('utf8')) {
         for (const { data } of parser.add(text)) {
-          const event = JSON.parse(data) as T | ErrorBody
-          if (event.type === 'error') throw remoteError(event as ErrorBody)
-          yield event as T
+          const event = JSON.parse(data)
+          if (event.type === 'error') throw remoteError(event)
+          yield event
         }
       }
     } catch (error) {
@@ -96,13 +92,12 @@ export class ApiClient {
    * @throws CliError as the node says, before the first byte; `cut` when the answer breaks off
    */
   async *bytes(
-    path: string,
-    call: Call,
+    call: Input<'GET /content/:cid'>,
     start: number,
     onTag: (etag: string | undefined) => void
   ): AsyncGenerator<Uint8Array> {
     const range: Record<string, string> = start === 0 ? {} : { range: `bytes=${start}-` }
-    const response = await this.#send('GET', path, '*/*', call, range)
+    const response = await this.#send('GET /content/:cid', '*/*', call, range)
     onTag(response.headers.etag)
     try {
       for await (const chunk of response) yield chunk as Buffer
@@ -124,16 +119,13 @@ export class ApiClient {
   }
 
   async #send(
-    method: Method,
-    path: string,
+    name: string,
     accept: string,
-    { query = {}, body }: Call,
+    { body, ...parts }: Call = {},
     more: Readonly<Record<string, string>> = {}
   ): Promise<IncomingMessage> {
-    const url = new URL(`/api/v1${path}`, this.#access.url)
-    for (const [name, value] of Object.entries(query)) {
-      if (value !== undefined) url.searchParams.set(name, String(value))
-    }
+    const url = new URL(`/api/v1${operationUrl(name, parts)}`, this.#access.url)
+    const [method] = splitOperation(name)
     const headers: Record<string, string> = {
       accept,
       authorization: `Bearer ${this.#access.token}`,
@@ -179,7 +171,7 @@ export class ApiClient {
 
 /** What people call the peers that are connected, by PeerId. */
 export async function nicknames(client: ApiClient): Promise<Map<string, string | null>> {
-  const { peers } = await client.ask<{ peers: Peer[] }>('GET', '/peers')
+  const { peers } = await client.ask('GET /peers')
   return new Map(peers.map(({ peerId, nickname }) => [peerId, nickname]))
 }
 

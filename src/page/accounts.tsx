@@ -1,40 +1,37 @@
 /**
  * The accounts of this node, for its administrator.
  */
+
 import { useEffect, useState } from 'preact/hooks'
+import type { Role, User } from '../node/api/account-shapes.ts'
 import { ask } from './api/client.ts'
 import { useAttempt } from './ui/attempt.ts'
 import { words } from './words/words.ts'
 
-interface Account {
-  name: string
-  role: 'viewer' | 'user' | 'admin'
-}
-
 export function Accounts() {
   const w = words.value
-  const [users, setUsers] = useState<readonly Account[]>([])
+  const [users, setUsers] = useState<readonly User[]>([])
   const [name, setName] = useState('')
   const [notice, setNotice] = useState('')
   const [trouble, attempt] = useAttempt()
-  const refresh = async (): Promise<void> =>
-    setUsers((await ask<{ users: Account[] }>('GET', '/users')).users)
+  const refresh = async (): Promise<void> => setUsers((await ask('GET /users')).users)
   useEffect(() => attempt(refresh()), [])
   const isKnown = users.some(user => user.name === name)
   const save = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault()
     setNotice('')
     const form = event.target as HTMLFormElement
-    const { password, role } = Object.fromEntries(new FormData(form))
-    if (isKnown) await ask('PUT', `${pathOf(name)}/password`, { body: { password } })
-    else await ask('POST', '/users', { body: { name, password, role } })
+    const { password, role } = Object.fromEntries(new FormData(form)) as { password: string; role: Role }
+    if (isKnown) await ask('PUT /users/:name/password', { params: { name }, body: { password } })
+    else await ask('POST /users', { body: { name, password, role } })
     if (isKnown) setNotice(w.accounts.passwordChanged(name))
     form.reset()
     setName('')
     await refresh()
   }
   const remove = (user: string): void => {
-    if (confirm(w.sure(w.accounts.remove(user)))) attempt(ask('DELETE', pathOf(user)).then(refresh))
+    if (confirm(w.sure(w.accounts.remove(user))))
+      attempt(ask('DELETE /users/:name', { params: { name: user } }).then(refresh))
   }
   return (
     <details class="accounts">
@@ -95,8 +92,4 @@ export function Accounts() {
       </form>
     </details>
   )
-}
-
-function pathOf(name: string): string {
-  return `/users/${encodeURIComponent(name)}`
 }

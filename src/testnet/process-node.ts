@@ -9,24 +9,6 @@ import { join } from 'node:path'
 import { pipeline } from 'node:stream'
 import { openClient } from '../client/client.ts'
 import { startArguments } from '../daemon/start-arguments.ts'
-import type {
-  AggregateAnswer,
-  Download,
-  GetEvent,
-  HandOverEvent,
-  LinkView,
-  NamedValue,
-  Peer,
-  PutEvent,
-  Replicas,
-  SearchEvent,
-  Share,
-  Stats,
-  Status,
-  Upload,
-  Want
-} from '../node/api/api.ts'
-import type { Entry } from '../wire/entry.ts'
 import type { StartOptions } from './memory-node.ts'
 import { type Printed, ProgramRun } from './program-run.ts'
 import { collectGet, collectSearch, lastOf, type TestApi, type TestNode } from './test-node.ts'
@@ -97,10 +79,6 @@ function argumentsOf({ index, folder, node, prefix = [] }: ProcessOptions): stri
   })
 }
 
-interface ValueList {
-  values: NamedValue[]
-}
-
 interface Ready {
   type: 'ready'
   peerId: string
@@ -121,41 +99,43 @@ export async function remoteApi(
   const own = await openClient(data, new AbortController().signal)
   const client = prefix.length === 0 ? own : own.at(await relay(run, own.url, data, prefix))
   return {
-    status: () => client.ask<Status>('GET', '/status'),
-    stats: () => client.ask<Stats>('GET', '/stats'),
-    peers: async () => (await client.ask<{ peers: Peer[] }>('GET', '/peers')).peers,
-    shares: async () => (await client.ask<{ shares: Share[] }>('GET', '/shares')).shares,
-    share: (path, options = {}) => client.ask<Share>('POST', '/shares', { body: { path, ...options } }),
-    unshare: async target => void (await client.ask('DELETE', `/shares/${encodeURIComponent(target)}`)),
-    link: target => client.ask<LinkView>('GET', '/link', { query: { target } }),
+    status: () => client.ask('GET /status'),
+    stats: () => client.ask('GET /stats'),
+    peers: async () => (await client.ask('GET /peers')).peers,
+    shares: async () => (await client.ask('GET /shares')).shares,
+    share: (path, options = {}) => client.ask('POST /shares', { body: { path, ...options } }),
+    unshare: async target => void (await client.ask('DELETE /shares/:id', { params: { id: target } })),
+    link: target => client.ask('GET /link', { query: { target } }),
     search: request => {
       const query = typeof request === 'string' ? { text: request } : { ...request }
-      return collectSearch(client.events<SearchEvent>('GET', '/search', { query }))
+      return collectSearch(client.events('GET /search', { query }))
     },
-    browse: async peer =>
-      (await client.ask<{ entries: Entry[] }>('GET', `/browse/${encodeURIComponent(peer)}`)).entries,
+    browse: async peer => (await client.ask('GET /browse/:peer', { params: { peer } })).entries,
     get: (request, { onProgress } = {}) =>
-      collectGet(client.events<GetEvent>('POST', '/downloads', { body: request }), onProgress),
-    pause: id => client.ask<Download>('POST', `/downloads/${id}/pause`),
-    resume: id => client.ask<Download>('POST', `/downloads/${id}/resume`),
-    cancel: id => client.ask<Download>('DELETE', `/downloads/${id}`),
-    wants: async () => (await client.ask<{ wants: Want[] }>('GET', '/wants')).wants,
-    addWant: (text, options = {}) => client.ask<Want>('POST', '/wants', { body: { text, ...options } }),
-    downloads: async () => (await client.ask<{ downloads: Download[] }>('GET', '/downloads')).downloads,
-    uploads: async () => (await client.ask<{ uploads: Upload[] }>('GET', '/uploads')).uploads,
-    values: async name => (await client.ask<ValueList>('GET', '/values', { query: { name } })).values,
+      collectGet(client.events('POST /downloads', { body: request }), onProgress),
+    pause: id => client.ask('POST /downloads/:id/pause', { params: { id } }),
+    resume: id => client.ask('POST /downloads/:id/resume', { params: { id } }),
+    cancel: id => client.ask('DELETE /downloads/:id', { params: { id } }),
+    wants: async () => (await client.ask('GET /wants')).wants,
+    addWant: (text, options = {}) => client.ask('POST /wants', { body: { text, ...options } }),
+    downloads: async () => (await client.ask('GET /downloads')).downloads,
+    uploads: async () => (await client.ask('GET /uploads')).uploads,
+    values: async name => (await client.ask('GET /values', { query: { name } })).values,
     addValues: async (name, values) =>
-      (await client.ask<ValueList>('POST', '/values', { body: { name, values } })).values,
+      (await client.ask('POST /values', { body: { name, values: [...values] } })).values,
     removeValues: async (name, values) =>
-      (await client.ask<ValueList>('DELETE', '/values', { body: { name, values } })).values,
-    aggregate: request => client.ask<AggregateAnswer>('GET', '/aggregate', { query: { ...request } }),
-    put: (request, onProgress) =>
-      lastOf(client.events<PutEvent>('POST', '/replicas', { body: request }), onProgress),
-    replicas: () => client.ask<Replicas>('GET', '/replicas'),
+      (
+        await client.ask('DELETE /values', {
+          body: { name, values: values === 'all' ? values : [...values] }
+        })
+      ).values,
+    aggregate: request => client.ask('GET /aggregate', { query: { ...request } }),
+    put: (request, onProgress) => lastOf(client.events('POST /replicas', { body: request }), onProgress),
+    replicas: () => client.ask('GET /replicas'),
     handOver: (request, onProgress) =>
-      lastOf(client.events<HandOverEvent>('POST', '/hand-over', { body: request }), onProgress),
-    connect: async address => void (await client.ask('POST', '/peers', { body: { address } })),
-    disconnect: async peer => void (await client.ask('DELETE', `/peers/${encodeURIComponent(peer)}`))
+      lastOf(client.events('POST /hand-over', { body: request }), onProgress),
+    connect: async address => void (await client.ask('POST /peers', { body: { address } })),
+    disconnect: async peer => void (await client.ask('DELETE /peers/:peer', { params: { peer } }))
   }
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import type { z } from 'zod'
-import { searchEventSchema } from '../../src/adapters/http/search-schemas.ts'
+import { searchEventSchema } from '../../src/node/api/search-shapes.ts'
 import * as shapes from '../../src/node/api/shapes.ts'
 import { Testnet } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'

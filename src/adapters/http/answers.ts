@@ -57,6 +57,15 @@ export class Answers {
       .send(body)
   }
 
+  /** Streams the events of a call that runs for as long as the client listens. */
+  stream(
+    reply: FastifyReply,
+    call: (signal: AbortSignal) => AsyncIterable<{ type: string }>
+  ): Promise<FastifyReply> {
+    const signal = this.signal(reply)
+    return this.events(reply, signal, asEvents(call(signal)))
+  }
+
   async list<T>(reply: FastifyReply, name: string, items: AsyncIterable<T>): Promise<FastifyReply> {
     const body = listStream(name, await begun(items))
     return reply.code(200).header('content-type', 'application/json; charset=utf-8').send(body)
@@ -97,9 +106,7 @@ export async function startDownload(events: AsyncIterable<GetEvent>): Promise<Do
   return download
 }
 
-export async function* asEvents<T extends { type: string }>(
-  events: AsyncIterable<T>
-): AsyncGenerator<SentEvent> {
+async function* asEvents<T extends { type: string }>(events: AsyncIterable<T>): AsyncGenerator<SentEvent> {
   for await (const data of events) yield { data }
 }
 

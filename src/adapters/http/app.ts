@@ -10,12 +10,13 @@ import {
   validatorCompiler,
   type ZodTypeProvider
 } from 'fastify-type-provider-zod'
+import type { Role } from '../../node/api/account-shapes.ts'
 import type { GuestApi, NodeApi } from '../../node/api/api.ts'
 import { MAX_BODY_BYTES, MAX_PARAM_LENGTH } from '../../node/api/limits.ts'
-import { addAccessRoutes } from './access/access-routes.ts'
+import { accessHandlers } from './access/access-routes.ts'
 import { type Account, Accounts } from './accounts/accounts.ts'
-import { checkDownload, checkRole, leastRole, type Role } from './accounts/rights.ts'
-import { accountKey, addUserRoutes } from './accounts/user-routes.ts'
+import { checkDownload, checkRole, leastRole } from './accounts/rights.ts'
+import { accountKey, userHandlers } from './accounts/user-routes.ts'
 import { Answers } from './answers.ts'
 import { limitBodies } from './body-timeout.ts'
 import { HEARTBEAT_MS } from './constants.ts'
@@ -23,18 +24,19 @@ import { answerError, answerNoRequest } from './error-answers.ts'
 import { HttpError } from './errors.ts'
 import { checkSite, contentTicket, pageAddress, type Site, sessionOf, ticketKey } from './guard.ts'
 import { addAliases } from './lessons/aliases.ts'
-import { addDhtRoutes } from './lessons/dht-routes.ts'
+import { dhtHandlers } from './lessons/dht-routes.ts'
 import { isLoopback } from './loopback.ts'
 import { METRICS_TYPE, metricsText } from './monitoring/metrics.ts'
-import { addFileRoutes, FILES_ROUTE } from './page/file-routes.ts'
+import { type Api, addOperations } from './operations.ts'
+import { fileHandlers } from './page/file-routes.ts'
 import { OpenRequests } from './page/open-requests.ts'
 import { addPage, PAGE_PATHS } from './page/page-files.ts'
-import { addSessionRoutes, type Callers, LOGIN_ROUTE } from './page/session-routes.ts'
+import { type Callers, sessionHandlers } from './page/session-routes.ts'
 import { type SavedSession, Sessions } from './page/sessions.ts'
-import { addReplicaRoutes } from './replicas/replica-routes.ts'
+import { replicaHandlers } from './replicas/replica-routes.ts'
 import { withOptionalBodies } from './route-docs.ts'
 import { RouteMethods } from './route-methods.ts'
-import { type Api, addRoutes, CONTENT_ROUTE } from './routes.ts'
+import { nodeHandlers } from './routes.ts'
 import type { Certificate } from './tls-files.ts'
 
 export interface ApiOptions {
@@ -57,6 +59,9 @@ export interface ApiOptions {
 }
 
 const API_PATH = '/api/v1'
+const LOGIN_ROUTE = '/login'
+/** The only route that a ticket opens. */
+const CONTENT_ROUTE = '/content/:cid'
 const METRICS_PATH = '/metrics'
 const DESCRIPTION =
   'Local control of a node. When a stream of events fails, its last two events are `failed` and `error`, with the same data: ' +
@@ -140,7 +145,7 @@ export function buildApi(options: ApiOptions): Api {
       checkDownload(roleOf(request), request.body as object)
     done()
   })
-  limitBodies(app, ({ routeOptions }) => routeOptions.url?.endsWith(FILES_ROUTE) === true)
+  limitBodies(app, ({ routeOptions }) => routeOptions.schema?.consumes !== undefined)
   app.addHook('onSend', (_request, reply, _payload, done) => {
     reply.header('x-content-type-options', 'nosniff')
     // A connection kept alive would keep a closing server waiting.
@@ -211,15 +216,17 @@ export function buildApi(options: ApiOptions): Api {
   }
   app.register(async scope => addAliases(scope as Api, node, answers, callers))
   app.register(
-    async scope => {
-      addRoutes(scope as Api, node, answers, callers)
-      addFileRoutes(scope as Api, node, answers, callers)
-      addAccessRoutes(scope as Api, node.access)
-      addReplicaRoutes(scope as Api, node, answers, roleOf)
-      addDhtRoutes(scope as Api, node, answers)
-      addSessionRoutes(scope as Api, callers)
-      addUserRoutes(scope as Api, accounts, node.drops, name => sessions.endAllOf(name))
-    },
+    async scope =>
+      addOperations(scope as Api, {
+        ...nodeHandlers(node, answers, callers),
+        ...fileHandlers(node, answers, callers),
+        ...accessHandlers(node.access),
+        ...replicaHandlers(node, answers, roleOf),
+        ...dhtHandlers(node, answers),
+        ...sessionHandlers(callers),
+        ...userHandlers(accounts, node.drops, name => sessions.endAllOf(name)),
+        'GET /openapi.json': () => app.swagger()
+      }),
     { prefix: API_PATH }
   )
   addPage(app)

@@ -4,7 +4,7 @@
 import type { FastifyRequest } from 'fastify'
 import { REQUEST_TIMEOUT_MS } from './constants.ts'
 import { answerNoRequest } from './error-answers.ts'
-import type { Api } from './routes.ts'
+import type { Api } from './operations.ts'
 
 /** @param isFree - routes that may take as long as they like */
 export function limitBodies(app: Api, isFree: (request: FastifyRequest) => boolean): void {

@@ -5,8 +5,7 @@ import type { Socket } from 'node:net'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { z } from 'zod'
 import { REQUEST_TIMEOUT_MS } from './constants.ts'
-import { type ErrorBody, errorBody, STATUS_BY_CODE } from './errors.ts'
-import type { problemSchema } from './search-schemas.ts'
+import { type ErrorBody, errorBody, type problemSchema, STATUS_BY_CODE } from './errors.ts'
 
 /** An `import` would load `fetch` with it, and delay every start. */
 const { STATUS_CODES } = process.getBuiltinModule('node:http')

@@ -45,6 +45,19 @@ const CODE_BY_STATUS: Readonly<Record<number, ErrorCode>> = {
   503: 'stopping'
 }
 
+/** What RFC 9457 adds to an answer; an error in a stream has none of it. */
+export const problemSchema = z.object({ title: z.string(), status: z.number(), detail: z.string() })
+
+export const errorSchema = z
+  .object({
+    type: z.literal('error'),
+    code: z.string(),
+    message: z.string(),
+    field: z.string().optional(),
+    ...problemSchema.partial().shape
+  })
+  .meta({ id: 'Error' })
+
 export interface ErrorBody {
   type: 'error'
   code: ErrorCode

@@ -1,31 +1,33 @@
 /**
  * What a route says about itself in OpenAPI.
  */
-import type { z } from 'zod'
-import { idParamsSchema } from '../../node/api/requests.ts'
-import { downloadSchema } from '../../node/api/shapes.ts'
-import { errorSchema } from './search-schemas.ts'
+import * as z from 'zod'
+import type { Operation } from '../../node/api/operations.ts'
+import { errorSchema } from './errors.ts'
 
-export function says<Status extends number, S extends z.ZodType>(status: Status, summary: string, schema: S) {
-  return { summary, response: { [status]: schema, default: errorSchema } as Record<Status, S> }
+const BYTES = { 'application/octet-stream': { schema: z.string() } }
+
+export function routeSchema(operation: Operation): object {
+  const { summary, params, query, body, isUpload, isHidden } = operation
+  if (isHidden) return { hide: true }
+  return {
+    summary,
+    ...(params && { params }),
+    ...(query && { querystring: query }),
+    ...(body && { body }),
+    ...(isUpload && { consumes: Object.keys(BYTES) }),
+    response: { ...responses(operation), default: errorSchema }
+  }
 }
 
-export function gives<S extends z.ZodType>(summary: string, schema: S) {
-  return says(200, summary, schema)
-}
-
-export function streams(summary: string, event: z.ZodType) {
-  const content = { 'text/event-stream': { schema: event } }
-  return { summary, response: { 200: { description: summary, content }, default: errorSchema } }
-}
-
-export function either(summary: string, json: z.ZodType, event: z.ZodType) {
-  const content = { 'application/json': { schema: json }, 'text/event-stream': { schema: event } }
-  return { summary, response: { 200: { description: summary, content }, default: errorSchema } }
-}
-
-export function changes(summary: string) {
-  return { params: idParamsSchema, ...gives(summary, downloadSchema) }
+function responses({ summary, status = 200, output, events }: Operation): object {
+  if (events === undefined)
+    return output === undefined
+      ? { 200: { description: 'all', content: BYTES }, 206: { description: 'a range', content: BYTES } }
+      : { [status]: output }
+  const json = output && status === 200 && { 'application/json': { schema: output } }
+  const content = { ...json, 'text/event-stream': { schema: events } }
+  return { [status]: output, 200: { description: summary, content } }
 }
 
 interface Body {

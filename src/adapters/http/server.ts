@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net'
 import { NodeError } from '../../node/api/errors.ts'
 import { type ApiOptions, buildApi } from './app.ts'
 import { CLOSE_GRACE_MS, PORTS_TO_TRY } from './constants.ts'
-import type { Api } from './routes.ts'
+import type { Api } from './operations.ts'
 
 export interface ApiServerOptions extends ApiOptions {
   host: string

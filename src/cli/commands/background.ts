@@ -12,12 +12,11 @@ import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import { startArguments } from '../../daemon/start-arguments.ts'
 import type { DaemonOptions } from '../../daemon.ts'
-import type { Lan, Share, Status } from '../../node/api/api.ts'
 import type { Context } from '../context.ts'
 import { HEAP_FLAG, PROGRAM } from '../invocation.ts'
 import { type ReadyNode, readyText } from '../render/ready-text.ts'
 import { safe } from '../render/safe-text.ts'
-import { askIfAvailable } from '../still-public.ts'
+import { ifAvailable } from '../still-public.ts'
 import { explainLan } from './lan.ts'
 
 const LOOK_EVERY_MS = 100
@@ -63,16 +62,16 @@ export async function startInBackground(context: Context, options: DaemonOptions
 /** What a node in another process would print when it is ready. */
 export async function readyNode({ client, dataFolder }: Context): Promise<ReadyNode> {
   const node = await client()
-  const { peerId, nickname, addresses } = await node.ask<Status>('GET', '/status')
-  const { shares } = await node.ask<{ shares: Share[] }>('GET', '/shares')
+  const { peerId, nickname, addresses } = await node.ask('GET /status')
+  const { shares } = await node.ask('GET /shares')
   return { ready: { peerId, nickname, addresses, api: node.url, data: dataFolder }, shares }
 }
 
 /** The warnings of a node that logs elsewhere, except those that `explainLan` prints. */
 export async function startWarnings({ client }: Context): Promise<string[]> {
   const node = await client()
-  const { warnings } = await node.ask<Status>('GET', '/status')
-  const lan = await askIfAvailable<Lan>(node, '/lan')
+  const { warnings } = await node.ask('GET /status')
+  const lan = await ifAvailable(node.ask('GET /lan'))
   return warnings.filter(warning => lan?.warnings.includes(warning) !== true)
 }
 

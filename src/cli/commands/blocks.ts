@@ -18,7 +18,7 @@ export function addBlockCommands(program: Command, run: Runner): void {
 }
 
 async function block({ client, out }: Context, target: string): Promise<number> {
-  const added = await (await client()).ask<Block>('POST', '/blocks', { body: { target } })
+  const added = await (await client()).ask('POST /blocks', { body: { target } })
   out.result(added, () => `blocked ${describe(added)}\n`)
   out.note(
     added.kind === 'cid'
@@ -29,13 +29,13 @@ async function block({ client, out }: Context, target: string): Promise<number> 
 }
 
 async function unblock({ client, out }: Context, target: string): Promise<number> {
-  const removed = await (await client()).ask<Block>('DELETE', `/blocks/${encodeURIComponent(target)}`)
+  const removed = await (await client()).ask('DELETE /blocks/:target', { params: { target } })
   out.result(removed, () => `unblocked ${describe(removed)}\n`)
   return EXIT.done
 }
 
 async function list({ client, out, world }: Context): Promise<number> {
-  const all = await (await client()).ask<{ blocks: Block[] }>('GET', '/blocks')
+  const all = await (await client()).ask('GET /blocks')
   out.result(all, () =>
     table(
       all.blocks,

@@ -1,10 +1,12 @@
 /**
  * cat: prints a file while it downloads.
  */
-import type { ApiClient, Query } from '../../client/client.ts'
+
+import type { ApiClient } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import { MAX_GET_MS } from '../../node/api/limits.ts'
+import type { Parsed } from '../../node/api/operations.ts'
 import type { Context } from '../context.ts'
 import { parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
@@ -43,7 +45,7 @@ export async function cat(
         at += bytes.length
         silence = noteSilence()
       }
-      await node.ask('POST', `/content/${encodeURIComponent(target)}/receipt`)
+      await node.ask('POST /content/:cid/receipt', { params: { cid: target } })
     } finally {
       clearTimeout(silence)
     }
@@ -54,7 +56,7 @@ export async function cat(
 async function* bytesOf(
   node: ApiClient,
   target: string,
-  query: Query,
+  query: Parsed<'GET /content/:cid', 'query'>,
   start: number
 ): AsyncGenerator<Uint8Array> {
   let named = target
@@ -64,7 +66,7 @@ async function* bytesOf(
   }
   for (let at = start, before = -1; ; ) {
     try {
-      for await (const bytes of node.bytes(`/content/${encodeURIComponent(named)}`, { query }, at, onTag)) {
+      for await (const bytes of node.bytes({ params: { cid: named }, query }, at, onTag)) {
         at += bytes.length
         yield bytes
       }

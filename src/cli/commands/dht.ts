@@ -1,10 +1,12 @@
 /**
  * dht, ring: how this node and others are placed in the key space of the DHT.
  */
+
 import type { Command } from 'commander'
+import type { ApiClient } from '../../client/client.ts'
 import { nicknames } from '../../client/client.ts'
 import { EXIT } from '../../client/exit-codes.ts'
-import type { DhtPeer, DhtTable, Ring } from '../../node/api/api.ts'
+import type { DhtPeer } from '../../node/api/api.ts'
 import type { Context, Runner } from '../context.ts'
 import { peerName } from '../render/peer-name.ts'
 import { table } from '../render/table.ts'
@@ -21,11 +23,19 @@ export function addDhtCommands(program: Command, run: Runner): void {
   dht
     .command('closest <key>')
     .description('ask others who is nearest to a PeerId, a cid or any text')
-    .action(run((context, key: string) => askPeers(context, '/dht/closest', { key })))
+    .action(
+      run((context, key: string) =>
+        askPeers(context, node => node.ask('GET /dht/closest', { query: { key } }))
+      )
+    )
   dht
     .command('providers <cid>')
     .description('ask others who is said to have a cid')
-    .action(run((context, cid: string) => askPeers(context, '/dht/providers', { cid })))
+    .action(
+      run((context, cid: string) =>
+        askPeers(context, node => node.ask('GET /dht/providers', { query: { cid } }))
+      )
+    )
   program
     .command('ring')
     .description('known peers in the order of their ids, with predecessor and successor')
@@ -33,19 +43,19 @@ export function addDhtCommands(program: Command, run: Runner): void {
 }
 
 async function showTable(context: Context) {
-  const found = await (await context.client()).ask<DhtTable>('GET', '/dht/table')
+  const found = await (await context.client()).ask('GET /dht/table')
   context.out.note(`this node: ${found.id.slice(0, ID_DIGITS)}…, ${found.mode}`)
   return await show(context, found, found.peers)
 }
 
-async function askPeers(context: Context, path: string, query: Record<string, string>) {
-  const found = await (await context.client()).ask<{ peers: DhtPeer[] }>('GET', path, { query })
+async function askPeers(context: Context, ask: (node: ApiClient) => Promise<{ peers: DhtPeer[] }>) {
+  const found = await ask(await context.client())
   await show(context, found, found.peers)
   return found.peers.length === 0 ? EXIT.nothingFound : EXIT.done
 }
 
 async function ring(context: Context) {
-  const found = await (await context.client()).ask<Ring>('GET', '/dht/ring')
+  const found = await (await context.client()).ask('GET /dht/ring')
   const { predecessor, successor } = found
   return await show(context, found, found.peers, ({ peerId }) =>
     [peerId === successor?.peerId && 'successor', peerId === predecessor?.peerId && 'predecessor']

@@ -16,9 +16,7 @@ export function addLanCommands(program: Command, run: Runner): void {
     .command('ls', { isDefault: true })
     .alias('list')
     .description('list present and trusted networks')
-    .action(
-      run(async (context: Context) => print(context, await (await context.client()).ask<Lan>('GET', '/lan')))
-    )
+    .action(run(async (context: Context) => print(context, await (await context.client()).ask('GET /lan'))))
   lan
     .command('trust [subnet]')
     .description('trust a network (default: the private networks that this machine is on)')
@@ -32,7 +30,7 @@ export function addLanCommands(program: Command, run: Runner): void {
 /** For commands that depend on the LAN: names the networks trusted since `startedAt`, and what is withheld. */
 export async function explainLan({ client, out }: Context, startedAt: number): Promise<void> {
   try {
-    const { networks, warnings } = await (await client()).ask<Lan>('GET', '/lan')
+    const { networks, warnings } = await (await client()).ask('GET /lan')
     for (const { subnet, since = 0 } of networks)
       if (since >= startedAt)
         out.note(`the network ${subnet} is now trusted; to undo this: p2pnode lan forget ${subnet}`)
@@ -54,10 +52,7 @@ async function change(
       'any is not a subnet, such as 192.168.1.0/24; to trust every network, start with --trust-lan any',
       { field: 'subnet' }
     )
-  return print(
-    context,
-    await (await context.client()).ask<Lan>('POST', `/lan/${action}`, { body: { subnet } })
-  )
+  return print(context, await (await context.client()).ask(`POST /lan/${action}`, { body: { subnet } }))
 }
 
 function print({ out, world }: Context, lan: Lan): number {

@@ -55,7 +55,7 @@ async function leave(context: Context, flags: LeaveFlags) {
     throw new CliError('no-room', message)
   }
   const node = await client()
-  await node.ask('POST', '/leave')
+  await node.ask('POST /leave')
   await untilGone(node, signal)
   if (missing.length > 0) out.note(`no other node has confirmed a copy of ${safe(namesOf(missing))}`)
   out.result({ left: true, ...named }, () => 'the node has left the network and stopped\n')
@@ -73,7 +73,7 @@ async function handOver({ client, out, world }: Context, body: HandOverRequest):
     out.json || out.quiet ? SILENT : await openProgressOf<Shown>(world.stderr, ({ text }) => text)
   let last: HandOverEvent | undefined
   try {
-    const events = node.events<HandOverEvent>('POST', '/hand-over', { body })
+    const events = node.events('POST /hand-over', { body })
     for await (const event of explainSlowStart(events, () =>
       out.note('hashing the shares, and checking which of them other nodes have')
     )) {

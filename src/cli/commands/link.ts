@@ -5,13 +5,12 @@ import type { Command } from 'commander'
 import type { ApiClient } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
-import type { Block, LinkView } from '../../node/api/api.ts'
-import type { Entry } from '../../wire/entry.ts'
+import type { LinkView } from '../../node/api/api.ts'
 import type { Context, Runner } from '../context.ts'
 import { noteOnlyLan } from '../reach-notes.ts'
 import { qrCode } from '../render/qr-code.ts'
 import { safe } from '../render/safe-text.ts'
-import { askIfAvailable } from '../still-public.ts'
+import { ifAvailable } from '../still-public.ts'
 import { pathOf } from './shares.ts'
 
 /** Files of one name that are listed to choose from. */
@@ -31,7 +30,7 @@ async function link({ client, out, world }: Context, target: string) {
   // A node that has run since before an update knows the old form only.
   const { plainLink = view.link } = view
   out.result(view, () => `${safe(plainLink)}\n`)
-  const { blocks = [] } = (await askIfAvailable<{ blocks: Block[] }>(node, '/blocks')) ?? {}
+  const { blocks = [] } = (await ifAvailable(node.ask('GET /blocks'))) ?? {}
   if (blocks.some(block => block.target === view.cid))
     out.warn(
       `this content is blocked, so this node does not serve it; to undo that: p2pnode unblock ${view.cid}`
@@ -62,13 +61,13 @@ async function shorterLinks(text: string): Promise<string[]> {
 }
 
 async function linkTo(node: ApiClient, target: string): Promise<LinkView> {
-  return await node.ask<LinkView>('GET', '/link', { query: { target } })
+  return await node.ask('GET /link', { query: { target } })
 }
 
 /** A file that lies somewhere in the shares, by its name alone. @throws `error` when there is none */
 async function linkToNamed(node: ApiClient, name: string, error: unknown): Promise<LinkView> {
   if (!(error instanceof CliError) || error.code !== 'not-found') throw error
-  const { entries } = await node.ask<{ entries: Entry[] }>('GET', '/entries')
+  const { entries } = await node.ask('GET /entries')
   const named = entries.filter(entry => entry.name === name || entry.path === name)
   const [cid, another] = new Set(named.map(entry => entry.cid))
   if (cid === undefined) throw error

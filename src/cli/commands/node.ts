@@ -8,7 +8,7 @@ import { formatBytes } from '../../base/format-bytes.ts'
 import type { ApiClient } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
-import type { DoctorCheck, NodeEvent, Stats, Status } from '../../node/api/api.ts'
+import type { Status } from '../../node/api/api.ts'
 import type { Context, Runner } from '../context.ts'
 import { t } from '../language/language.ts'
 import { eventLine } from '../render/event-line.ts'
@@ -34,7 +34,7 @@ export function addNodeCommands(program: Command, run: Runner): void {
 }
 
 async function id({ client, out }: Context) {
-  const { peerId, nickname, addresses } = await (await client()).ask<Status>('GET', '/status')
+  const { peerId, nickname, addresses } = await (await client()).ask('GET /status')
   const rows = addresses.map(address => ['address', address] as const)
   out.result({ peerId, nickname, addresses }, () =>
     pairs([['name', peerName({ peerId, nickname })], ['id', peerId], ...rows])
@@ -43,7 +43,7 @@ async function id({ client, out }: Context) {
 }
 
 async function status({ client, out }: Context) {
-  const it = await (await client()).ask<Status>('GET', '/status')
+  const it = await (await client()).ask('GET /status')
   out.result(it, () => statusText(it, Date.now()))
   return EXIT.done
 }
@@ -82,7 +82,7 @@ function statusText(it: Status, now: number): string {
 }
 
 async function stats({ client, out }: Context) {
-  const all = await (await client()).ask<Stats>('GET', '/stats')
+  const all = await (await client()).ask('GET /stats')
   const rows = Object.entries(all).flatMap(([part, counts]) =>
     Object.entries(counts).map(([what, value]) => ({ part, what, value }))
   )
@@ -97,7 +97,7 @@ async function stats({ client, out }: Context) {
 }
 
 async function events({ client, out, world }: Context) {
-  for await (const event of (await client()).events<NodeEvent & { at: number }>('GET', '/events')) {
+  for await (const event of (await client()).events('GET /events')) {
     out.event(event)
     if (!out.json) world.stdout.write(`${new Date(event.at).toISOString()}  ${eventLine(event)}\n`)
   }
@@ -106,7 +106,7 @@ async function events({ client, out, world }: Context) {
 }
 
 async function doctor({ client, out }: Context) {
-  const { checks } = await (await client()).ask<{ checks: DoctorCheck[] }>('GET', '/doctor')
+  const { checks } = await (await client()).ask('GET /doctor')
   out.result({ checks }, () =>
     checks.map(({ name, ok, detail }) => `${ok ? 'ok  ' : 'BAD '}  ${safe(name)}: ${safe(detail)}\n`).join('')
   )
@@ -115,7 +115,7 @@ async function doctor({ client, out }: Context) {
 
 async function stop({ client, out, signal }: Context) {
   const node = await client()
-  await node.ask('POST', '/leave')
+  await node.ask('POST /leave')
   await untilGone(node, signal)
   out.result({ left: true }, () => 'the node has left the network and stopped\n')
   return EXIT.done
@@ -124,7 +124,7 @@ async function stop({ client, out, signal }: Context) {
 export async function untilGone(node: ApiClient, signal: AbortSignal): Promise<void> {
   for (const end = Date.now() + STOP_WITHIN_MS; Date.now() < end; ) {
     try {
-      await node.ask('GET', '/status')
+      await node.ask('GET /status')
     } catch (error) {
       signal.throwIfAborted()
       // Any other answer comes from a node that is half way out.

@@ -30,7 +30,7 @@ export function addOpenCommand(program: Command, run: Runner): void {
 async function open({ client, out, dataFolder, world }: Context, flags: { print?: boolean }) {
   const node = await client()
   // A node that has run since before an update says the code alone.
-  const given = await node.ask<{ code: string; url?: string }>('POST', '/login/codes')
+  const given = await node.ask('POST /login/codes')
   const url = `${given.url ?? node.url}/#${given.code}`
   const isOpen = flags.print !== true && (await showsFile(await pageTo(url, dataFolder), world))
   out.result({ url, opened: isOpen }, () => `${safe(url)}\n`)

@@ -6,7 +6,7 @@ import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
-import type { Contact, Peer } from '../../node/api/api.ts'
+import type { Peer } from '../../node/api/api.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Context, Runner } from '../context.ts'
 import { checkMultiaddr } from '../input/values.ts'
@@ -22,7 +22,6 @@ const CID_COLUMNS = 59
 const LEAST_PATH_COLUMNS = 16
 
 type EntryCells = readonly [row: string, size: string, modified: string, cid: string, path: string]
-type BrowseEvent = ({ type: 'entry' } & Entry) | { type: 'done'; entries: number }
 
 export function addPeerCommands(program: Command, run: Runner): void {
   program.command('peers').description('list peers with open connections').action(run(peers))
@@ -41,7 +40,7 @@ export function addPeerCommands(program: Command, run: Runner): void {
 }
 
 async function peers({ client, out, world }: Context) {
-  const list = await (await client()).ask<{ peers: Peer[] }>('GET', '/peers')
+  const list = await (await client()).ask('GET /peers')
   const now = Date.now()
   out.result(list, () =>
     table(
@@ -71,13 +70,13 @@ function addressText({ direction, address, peerId }: Peer): string {
 
 async function connect({ client, out }: Context, address: string) {
   const body = { address: checkMultiaddr('address', address, '192.168.1.5:4801') }
-  const contact = await (await client()).ask<Contact>('POST', '/peers', { body })
+  const contact = await (await client()).ask('POST /peers', { body })
   out.result(contact, () => `connected to ${safe(contact.peerId)}\n`)
   return EXIT.done
 }
 
 async function disconnect({ client, out }: Context, peer: string) {
-  const contact = await (await client()).ask<Contact>('DELETE', `/peers/${encodeURIComponent(peer)}`)
+  const contact = await (await client()).ask('DELETE /peers/:peer', { params: { peer } })
   const id = safe(contact.peerId)
   out.result(contact, () => `disconnected from ${id}\n`)
   out.note('it stays disconnected until this node restarts, or until you connect again:')
@@ -89,8 +88,7 @@ async function disconnect({ client, out }: Context, peer: string) {
 async function browse({ client, out, world }: Context, peer: string) {
   const entries: Entry[] = []
   let row = 0
-  const path = `/browse/${encodeURIComponent(peer)}`
-  for await (const event of (await client()).events<BrowseEvent>('GET', path)) {
+  for await (const event of (await client()).events('GET /browse/:peer', { params: { peer } })) {
     if (event.type === 'done') {
       if (out.json) out.result({ entries }, () => '')
       out.note(event.entries === 0 ? 'this peer shares no files with you' : 'fetch one with: p2pnode get ROW')

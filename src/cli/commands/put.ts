@@ -7,7 +7,7 @@ import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
-import type { PutEvent, Replica } from '../../node/api/api.ts'
+import type { Replica } from '../../node/api/api.ts'
 import { MAX_COPIES } from '../../wire/limits.ts'
 import type { Context, Runner } from '../context.ts'
 import { confirmHome } from '../home-question.ts'
@@ -62,7 +62,7 @@ async function put(
     )
   const progress: Progress<Shown> =
     out.json || out.quiet ? SILENT : await openProgressOf<Shown>(world.stderr, ({ text }) => text)
-  const events = node.events<PutEvent>('POST', '/replicas', { body })
+  const events = node.events('POST /replicas', { body })
   const preparing = `${flags.encrypt === true ? 'encrypting' : 'hashing'} ${safe(path)}; see: p2pnode shares`
   const plainName = flags.encrypt === true ? { name: basename(path) } : {}
   let hasPrintedLink = out.json

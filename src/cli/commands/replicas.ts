@@ -44,10 +44,7 @@ async function replicas(
   }
   const node = await client()
   if (flags.drop !== undefined) {
-    const dropped = await node.ask<{ replicas: Replica[] }>(
-      'DELETE',
-      `/replicas/${encodeURIComponent(flags.drop)}`
-    )
+    const dropped = await node.ask('DELETE /replicas/:target', { params: { target: flags.drop } })
     const size = dropped.replicas.reduce((sum, each) => sum + each.size, 0)
     out.result(dropped, () => `dropped ${count(dropped.replicas.length, 'file')}, ${formatBytes(size)}\n`)
     const away = dropped.replicas.flatMap(({ isOwn, holders }) =>
@@ -59,7 +56,7 @@ async function replicas(
       out.note(`${safe(peerName(holder))} is away; it deletes its copy when it is back`)
     return EXIT.done
   }
-  const all = await node.ask<Replicas>('GET', '/replicas', { query: { cid } })
+  const all = await node.ask('GET /replicas', { query: { cid } })
   const isOne = cid !== undefined
   out.result(all, () => (isOne ? holderLines(all.replicas, Date.now()) : fileLines(all, world.stdout)))
   if (all.replicas.length === 0)

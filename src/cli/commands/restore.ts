@@ -19,7 +19,7 @@ export async function restore(context: Context, typed: string): Promise<number> 
   const { client, out, world } = context
   out.streaming = true
   const body = { folder: typedPath('--restore', typed, world) }
-  const events = (await client()).events<RestoreEvent>('POST', '/replicas/restore', { body })
+  const events = (await client()).events('POST /replicas/restore', { body })
   const progress: Progress<Of<'progress'>> =
     out.json || out.quiet ? SILENT : await openProgressOf(world.stderr, progressText)
   try {

@@ -8,7 +8,7 @@ import { formatBytes } from '../../base/format-bytes.ts'
 import { nicknames } from '../../client/client.ts'
 import { badValue, CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
-import type { Hit, SearchEvent, SearchRequest, Status } from '../../node/api/api.ts'
+import type { Hit, SearchEvent, SearchRequest } from '../../node/api/api.ts'
 import { MAX_SEARCH_LIMIT, MAX_SEARCH_MS } from '../../node/api/limits.ts'
 import { confirmedFirst, isDenied } from '../../node/search/hit-order.ts'
 import { MAX_QUERY_REACH, MAX_TYPED_QUERY_BYTES } from '../../wire/limits.ts'
@@ -92,7 +92,7 @@ export function searchRequest(text: string, flags: SearchFlags): SearchRequest {
 async function search({ client, out, world }: Context, words: string[], flags: SearchFlags) {
   const request = searchRequest(queryText(words), flags)
   const svg = flags.svg === undefined ? undefined : typedPath('--svg', flags.svg, world)
-  const events = (await client()).events<SearchEvent>('GET', '/search', { query: { ...request } })
+  const events = (await client()).events('GET /search', { query: { ...request } })
   const found = new Map<string, string | null>()
   for await (const event of out.json ? events : shown(events, world.stdout)) {
     out.event(event)
@@ -112,7 +112,7 @@ async function search({ client, out, world }: Context, words: string[], flags: S
       out.note('\ufffd stands for letters that were not UTF-8: type them again')
     if (svg !== undefined) {
       const node = await client()
-      const { peerId, nickname } = await node.ask<Status>('GET', '/status')
+      const { peerId, nickname } = await node.ask('GET /status')
       const names = new Map([...found, ...(await nicknames(node)), [peerId, nickname]])
       await draw(svg, peerId, names, request.text, event)
     }

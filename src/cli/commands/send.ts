@@ -66,7 +66,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
   using slowScan = setTimeout(() => out.note(t`listing the files`), SLOW_SCAN_MS)
   let hasSentAll = false
   try {
-    for await (const event of node.client.events<SendEvent>('POST', '/sends', {
+    for await (const event of node.client.events('POST /sends', {
       body: { paths, keep, ...(web && { web }), ...(withSecrets && { secrets: true }) }
     })) {
       out.event(event)

@@ -25,7 +25,7 @@ import { safe } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
 import { count } from '../render/units.ts'
 import { remarkOnSecret } from '../secret-remark.ts'
-import { askIfAvailable, warnOfCopies, warnStillShared } from '../still-public.ts'
+import { ifAvailable, warnOfCopies, warnStillShared } from '../still-public.ts'
 import type { Screen, World } from '../world.ts'
 import { explainLan } from './lan.ts'
 
@@ -155,7 +155,7 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
       if (isHome && flags.yes !== true) await askAboutHome(context, node, { path, ...included })
       const body = { path, ...included, ...(to && { to }), ...((isHome || flags.yes) && { yes: true }) }
       requested.push(path)
-      const share = await node.ask<Share>('POST', '/shares', { body })
+      const share = await node.ask('POST /shares', { body })
       shared.push(flags.wait === true ? await hashed(context, node, share) : share)
       if (flags.withSecrets !== true) await remarkOnSecret(context, path)
     })
@@ -182,7 +182,7 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
 async function hashed({ signal }: Context, node: ApiClient, share: Share): Promise<Share> {
   try {
     const body = { id: share.id }
-    const { shares } = await node.ask<{ shares: Share[] }>('POST', '/shares/scan', { body })
+    const { shares } = await node.ask('POST /shares/scan', { body })
     return shares.find(({ id }) => id === share.id) ?? share
   } catch (error) {
     if (signal.aborted) return share
@@ -196,7 +196,7 @@ async function preview(context: Context, node: ApiClient, paths: string[], inclu
   out.streaming = true
   return await forEachOf(context, paths, async typed => {
     const path = typedPath('path', typed, world)
-    for await (const event of node.events<SharePreview>('POST', '/shares/preview', {
+    for await (const event of node.events('POST /shares/preview', {
       body: { path, ...included }
     })) {
       out.event(event)
@@ -248,7 +248,7 @@ async function unshare(context: Context, targets: string[]) {
   const node = await client()
   return await forEachOf(context, targets, async target => {
     const path = await pathOf(node, target, world)
-    const share = await node.ask<Share>('DELETE', `/shares/${encodeURIComponent(path)}`)
+    const share = await node.ask('DELETE /shares/:id', { params: { id: path } })
     out.result(share, () => `no longer shared: ${safe(share.path)}\n`)
     if (share.configured)
       out.warn(
@@ -260,7 +260,7 @@ async function unshare(context: Context, targets: string[]) {
 
 /** Where the share with this id or name lies; anything else is a path, and so is what lies in a share. */
 export async function pathOf(node: ApiClient, target: string, world: World): Promise<string> {
-  const { shares } = await node.ask<{ shares: Share[] }>('GET', '/shares')
+  const { shares } = await node.ask('GET /shares')
   const byId = shares.find(({ id }) => id === target)
   if (byId !== undefined) return byId.path
   const path = typedPath('path', target, world)
@@ -276,7 +276,7 @@ export async function pathOf(node: ApiClient, target: string, world: World): Pro
 
 async function shares({ client, out, world, dataFolder }: Context) {
   const node = await client()
-  const list = await node.ask<{ shares: Share[] }>('GET', '/shares')
+  const list = await node.ask('GET /shares')
   const served = await alsoServed(node)
   const known = await nicknames(node)
   const tables = (): string[] => [
@@ -292,7 +292,7 @@ async function shares({ client, out, world, dataFolder }: Context) {
 
 /** The lists that are not empty. None from a node of an earlier version, or for an account that may not see them. */
 async function alsoServed(node: ApiClient): Promise<Partial<Served>> {
-  const served = (await askIfAvailable<Served>(node, '/served')) ?? {}
+  const served = (await ifAvailable(node.ask('GET /served'))) ?? {}
   return Object.fromEntries(Object.entries<unknown[]>(served).filter(([, list]) => list.length > 0))
 }
 
@@ -321,7 +321,7 @@ async function scan(context: Context, target: string | undefined, flags: ScanFla
   const known = await nicknames(node)
   if (flags.pause === true || flags.resume === true) {
     const how = flags.pause === true ? 'pause' : 'resume'
-    const list = await node.ask<{ shares: Share[] }>('POST', `/shares/${how}`)
+    const list = await node.ask(`POST /shares/${how}`)
     out.result({ type: 'done', ...list }, () => shareTable(list.shares, world.stdout, known))
     out.note(
       flags.pause === true ? 'hashing is paused; resume it with: p2pnode scan --resume' : 'hashing continues'
@@ -331,7 +331,7 @@ async function scan(context: Context, target: string | undefined, flags: ScanFla
   const body = target === undefined ? {} : { id: await pathOf(node, target, world) }
   const over = new AbortController()
   const told = tellScan(context, node, over.signal)
-  const asked = node.ask<{ shares: Share[] }>('POST', '/shares/scan', { body })
+  const asked = node.ask('POST /shares/scan', { body })
   const list = await asked.finally(async () => {
     over.abort()
     await told
@@ -346,7 +346,7 @@ async function tellScan({ out }: Context, node: ApiClient, over: AbortSignal): P
   try {
     for (;;) {
       await delay(LOOK_EVERY_MS, undefined, { signal: over })
-      const { shares } = await node.ask<{ shares: Share[] }>('GET', '/shares')
+      const { shares } = await node.ask('GET /shares')
       const state = JSON.stringify(shares)
       if (over.aborted || state === before) continue
       before = state

@@ -7,7 +7,7 @@ import { formatBytes } from '../../base/format-bytes.ts'
 import { type ApiClient, nicknames } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
-import type { Download, GetEvent, GetRequest, Status, TransferRates, Upload } from '../../node/api/api.ts'
+import type { Download, GetEvent, GetRequest, TransferRates, Upload } from '../../node/api/api.ts'
 import { MAX_GET_MS } from '../../node/api/limits.ts'
 import type { Context, Runner } from '../context.ts'
 import { nextLine } from '../input/next-line.ts'
@@ -64,15 +64,15 @@ export function addTransferCommands(program: Command, run: Runner): void {
   program
     .command('pause <id-or-name>')
     .description('pause a download')
-    .action(run(change('POST', '/pause')))
+    .action(run(change('POST /downloads/:id/pause')))
   program
     .command('resume <id-or-name>')
     .description('resume a download')
-    .action(run(change('POST', '/resume')))
+    .action(run(change('POST /downloads/:id/resume')))
   program
     .command('cancel <id-or-name>')
     .description('cancel a download, or remove a finished one from the list')
-    .action(run(change('DELETE', '')))
+    .action(run(change('DELETE /downloads/:id')))
   program.command('uploads').description('list what others are downloading from you').action(run(uploads))
 }
 
@@ -139,7 +139,7 @@ async function download(
   let told: string | null = null
   let isWayKnown = out.json || out.quiet
   try {
-    for await (const event of node.events<GetEvent>('POST', '/downloads', { body })) {
+    for await (const event of node.events('POST /downloads', { body })) {
       clearTimeout(silence)
       out.event(event)
       if (event.type === 'progress') {
@@ -195,7 +195,7 @@ async function hiddenCode(world: World): Promise<string> {
 /** Whether a download whose `get` has given up is still on its way. */
 async function goesOn(node: ApiClient, id: string): Promise<boolean> {
   try {
-    const { downloads } = await node.ask<{ downloads: Download[] }>('GET', '/downloads')
+    const { downloads } = await node.ask('GET /downloads')
     return downloads.some(download => download.id === id && !['done', 'failed'].includes(download.state))
   } catch {
     // The node cannot be asked any more: what went wrong is told all the same.
@@ -204,7 +204,7 @@ async function goesOn(node: ApiClient, id: string): Promise<boolean> {
 }
 
 async function downloads({ client, out, world }: Context) {
-  const list = await (await client()).ask<{ downloads: Download[] }>('GET', '/downloads')
+  const list = await (await client()).ask('GET /downloads')
   out.result(list, () => downloadTable(list.downloads, world.stdout))
   if (list.downloads.length === 0) out.note(t`no downloads`)
   await noteLimits(await client(), out, ({ download }) => ({ download }))
@@ -237,23 +237,23 @@ function downloadTable(downloads: readonly Download[], screen: Screen): string {
 }
 
 const change =
-  (method: 'POST' | 'DELETE', verb: string) =>
+  (operation: `POST /downloads/:id/${'pause' | 'resume'}` | 'DELETE /downloads/:id') =>
   async ({ client, out }: Context, named: string) => {
     const node = await client()
-    const id = encodeURIComponent(await downloadCalled(node, named))
-    const download = await node.ask<Download>(method, `/downloads/${id}${verb}`)
+    const id = await downloadCalled(node, named)
+    const download = await node.ask(operation, { params: { id } })
     const { state } = download
     const removed = state === 'done' ? 'removed from the list; the file stays where it is' : 'cancelled'
     out.result(
       download,
-      () => `${safe(download.name)}: ${method === 'DELETE' ? removed : progressText(download)}\n`
+      () => `${safe(download.name)}: ${operation.startsWith('DELETE') ? removed : progressText(download)}\n`
     )
     return EXIT.done
   }
 
 /** Id of the download with this id or name. What is neither goes to the node, which says so. */
 async function downloadCalled(node: ApiClient, text: string): Promise<string> {
-  const { downloads } = await node.ask<{ downloads: Download[] }>('GET', '/downloads')
+  const { downloads } = await node.ask('GET /downloads')
   if (downloads.some(({ id }) => id === text)) return text
   const [found, ...others] = downloads.filter(({ name }) => name === text)
   if (others.length === 0) return found?.id ?? text
@@ -263,7 +263,7 @@ async function downloadCalled(node: ApiClient, text: string): Promise<string> {
 
 async function uploads({ client, out, world }: Context) {
   const node = await client()
-  const list = await node.ask<{ uploads: Upload[] }>('GET', '/uploads')
+  const list = await node.ask('GET /uploads')
   const names = await nicknames(node)
   const isOver = ({ state }: Upload) => state === 'sent' || state === 'arrived'
   const over = list.uploads.filter(isOver)
@@ -310,6 +310,6 @@ async function noteLimits(
   of: (rates: TransferRates) => Partial<TransferRates>
 ): Promise<void> {
   if (out.json || out.quiet) return
-  const limits = ratesText(of((await client.ask<Status>('GET', '/status')).rates))
+  const limits = ratesText(of((await client.ask('GET /status')).rates))
   if (limits !== '') out.note(t`limited: ${limits}`)
 }

@@ -1,9 +1,10 @@
 /**
  * user: accounts with which people use this node from another machine or its page.
  */
+
 import type { Command } from 'commander'
-import type { RemovedUser, User } from '../../adapters/http/accounts/user-routes.ts'
 import { EXIT } from '../../client/exit-codes.ts'
+import type { Role } from '../../node/api/account-shapes.ts'
 import type { Context, Runner } from '../context.ts'
 import { readNewPassword } from '../input/secret.ts'
 import { safe } from '../render/safe-text.ts'
@@ -30,16 +31,16 @@ export function addUserCommands(program: Command, run: Runner): void {
     .action(run(setPassword))
 }
 
-async function add({ client, out, world }: Context, name: string, { role }: { role: string }) {
+async function add({ client, out, world }: Context, name: string, { role }: { role: Role }) {
   const node = await client()
   const password = await readNewPassword(world)
-  const user = await node.ask<User>('POST', '/users', { body: { name, password, role } })
+  const user = await node.ask('POST /users', { body: { name, password, role } })
   out.result(user, () => `added ${safe(user.name)} as ${user.role}\n`)
   return EXIT.done
 }
 
 async function list({ client, out }: Context) {
-  const all = await (await client()).ask<{ users: User[] }>('GET', '/users')
+  const all = await (await client()).ask('GET /users')
   out.result(all, () =>
     table(all.users, [
       { title: 'NAME', of: ({ name }) => name },
@@ -52,7 +53,7 @@ async function list({ client, out }: Context) {
 }
 
 async function remove({ client, out }: Context, name: string) {
-  const user = await (await client()).ask<RemovedUser>('DELETE', `/users/${encodeURIComponent(name)}`)
+  const user = await (await client()).ask('DELETE /users/:name', { params: { name } })
   out.result(user, () => `removed ${safe(user.name)}\n`)
   // An older node omits the list.
   const { stillShared = [] } = user
@@ -67,7 +68,7 @@ async function remove({ client, out }: Context, name: string) {
 async function setPassword({ client, out, world }: Context, name: string) {
   const node = await client()
   const body = { password: await readNewPassword(world) }
-  const user = await node.ask<User>('PUT', `/users/${encodeURIComponent(name)}/password`, { body })
+  const user = await node.ask('PUT /users/:name/password', { params: { name }, body })
   out.result(user, () => `${safe(user.name)} has a new password\n`)
   return EXIT.done
 }

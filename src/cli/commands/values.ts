@@ -86,13 +86,13 @@ async function add(
   if (fault) throw new CliError('usage', `${fault}\nhelp: p2pnode value add --help`, { field: 'values' })
   const values = file === undefined ? given : await numbersIn(typedPath('--file', file, world))
   const body = { values, ...(name === undefined ? {} : { name }) }
-  const added = await (await client()).ask<ValueList>('POST', '/values', { body })
+  const added = await (await client()).ask('POST /values', { body })
   out.result(added, () => valueTable(added))
   return EXIT.done
 }
 
 async function list({ client, out }: Context, { as: name }: NameFlags) {
-  const all = await (await client()).ask<ValueList>('GET', '/values', { query: { name } })
+  const all = await (await client()).ask('GET /values', { query: { name } })
   out.result(all, () => valueTable(all))
   if (all.values.length === 0) out.note(t`no values; add some with: p2pnode value add 12 -3.5`)
   return EXIT.done
@@ -107,7 +107,7 @@ async function remove(
     throw new CliError('usage', 'give the values to remove, or --all', { field: 'values' })
   }
   const body = { values: all ? ('all' as const) : values, ...(name === undefined ? {} : { name }) }
-  const removed = await (await client()).ask<ValueList>('DELETE', '/values', { body })
+  const removed = await (await client()).ask('DELETE /values', { body })
   out.result(removed, () => valueTable(removed))
   out.note(`removed ${count(removed.values.length, 'value')}`)
   return EXIT.done
@@ -139,9 +139,7 @@ async function askNetwork(
 ): Promise<AggregateAnswer[]> {
   const query = { op, audit: audit ? true : undefined, timeoutMs }
   const asked = names.length === 0 ? [undefined] : names
-  return await Promise.all(
-    asked.map(name => node.ask<AggregateAnswer>('GET', '/aggregate', { query: { ...query, name } }))
-  )
+  return await Promise.all(asked.map(name => node.ask('GET /aggregate', { query: { ...query, name } })))
 }
 
 /** Whom an answer is about and what it lacks, in lines of safe text. */

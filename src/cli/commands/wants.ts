@@ -35,7 +35,7 @@ export function addWantCommands(program: Command, run: Runner): void {
 async function add({ client, out, world }: Context, words: string[], flags: { get?: boolean }) {
   const body = { text: queryText(words), ...(flags.get === true ? { get: true } : {}) }
   const node = await client()
-  const want = await node.ask<Want>('POST', '/wants', { body })
+  const want = await node.ask('POST /wants', { body })
   const names = await nicknames(node)
   out.result(want, () => wantLines([want], names, world.stdout))
   return EXIT.done
@@ -43,7 +43,7 @@ async function add({ client, out, world }: Context, words: string[], flags: { ge
 
 async function list({ client, out, world }: Context) {
   const node = await client()
-  const all = await node.ask<{ wants: Want[] }>('GET', '/wants')
+  const all = await node.ask('GET /wants')
   const names = await nicknames(node)
   out.result(all, () => wantLines(all.wants, names, world.stdout))
   if (all.wants.length === 0) out.note('no saved searches; save one with: p2pnode want add WORDS')
@@ -51,7 +51,7 @@ async function list({ client, out, world }: Context) {
 }
 
 async function remove({ client, out }: Context, id: string) {
-  const want = await (await client()).ask<Want>('DELETE', `/wants/${encodeURIComponent(id)}`)
+  const want = await (await client()).ask('DELETE /wants/:id', { params: { id } })
   out.result(want, () => `deleted the saved search: ${safe(want.text)}\n`)
   return EXIT.done
 }

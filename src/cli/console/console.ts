@@ -5,7 +5,7 @@ import { Readable } from 'node:stream'
 import { aborted } from '../../base/abort.ts'
 import { errorReport } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
-import type { NamedValue, Status } from '../../node/api/api.ts'
+import type { Status } from '../../node/api/api.ts'
 import { FACT_NAMES } from '../../node/values/values.ts'
 import type { Context } from '../context.ts'
 import { inLanguage, type Language, languageOf, t } from '../language/language.ts'
@@ -46,7 +46,7 @@ export async function runConsole(
 ): Promise<number> {
   const language = languageOf(lang, context.world.env)
   return await inLanguage(language, async () => {
-    const status = await (await context.client()).ask<Status>('GET', '/status')
+    const status = await (await context.client()).ask('GET /status')
     using input = new LineInput(context.world)
     const signal = AbortSignal.any([context.world.signal, input.interrupted])
     const talk: Talk = { context, language, shell, input, signal, rows: [] }
@@ -161,7 +161,7 @@ function knownOf({ context, rows }: Talk) {
     typist: context.world,
     rows,
     names: async () => {
-      const { values } = await (await context.client()).ask<{ values: NamedValue[] }>('GET', '/values')
+      const { values } = await (await context.client()).ask('GET /values')
       return [...FACT_NAMES, ...values.map(({ name }) => name)]
     }
   }

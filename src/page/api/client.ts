@@ -3,6 +3,8 @@
  */
 import { computed, signal } from '@preact/signals'
 import { EventParser } from '../../base/event-parser.ts'
+import { operationUrl, splitOperation, type UrlParts } from '../../base/operation-url.ts'
+import type { Arguments, EventOf, Input, OperationName, Output, With } from '../../node/api/operations.ts'
 
 const TOKEN_KEY = 'p2pnode-token'
 const ROLE_KEY = 'p2pnode-role'
@@ -34,12 +36,13 @@ export class ApiError extends Error {
   }
 }
 
-export interface Call {
-  query?: Record<string, string | number | undefined>
-  body?: object | Blob
-  signal?: AbortSignal
+interface Options {
+  signal?: AbortSignal | undefined
   headers?: Record<string, string>
 }
+
+type Call<Name extends OperationName> = Input<Name> & Options
+type AnyCall = UrlParts & Options & { body?: unknown }
 
 /** Trades the code in the address for a session, if there is one, and clears the address. */
 export async function openSession(): Promise<void> {
@@ -58,34 +61,37 @@ export async function openSession(): Promise<void> {
 
 /** @throws ApiError when the node does not know them */
 export async function logIn(proof: { code: string } | { user: string; password: string }): Promise<void> {
-  const given = await ask<{ token: string; role: string }>('POST', '/login', { body: proof })
+  const given = await ask('POST /login', { body: proof })
   localStorage.setItem(TOKEN_KEY, given.token)
   localStorage.setItem(ROLE_KEY, given.role)
   role.value = given.role
 }
 
 /** @throws ApiError as the node says; TypeError when it does not answer */
-export async function ask<T>(method: string, path: string, call: Call = {}): Promise<T> {
-  return (await (await send(method, path, call)).json()) as T
+export async function ask<Name extends With<'output'>>(
+  name: Name,
+  ...[call]: Arguments<Call<Name>>
+): Promise<Output<Name>> {
+  return await (await send(name, call)).json()
 }
 
 /** Bytes of an answer, for what is shown as text. @throws as `ask` */
-export async function read(path: string, call: Call = {}): Promise<ArrayBuffer> {
-  return await (await send('GET', path, call)).arrayBuffer()
+export async function read(call: Call<'GET /content/:cid'>): Promise<ArrayBuffer> {
+  return await (await send('GET /content/:cid', call)).arrayBuffer()
 }
 
 /** @throws as `ask`, also in the middle */
-export async function* stream<T extends { type: string }>(
-  method: string,
-  path: string,
-  call: Call = {}
-): AsyncGenerator<{ id?: number; data: T }> {
+export async function* stream<Name extends With<'events'>>(
+  name: Name,
+  ...[given]: Arguments<Call<Name>>
+): AsyncGenerator<{ id?: number; data: EventOf<Name> }> {
+  const call: AnyCall = given ?? {}
   const quiet = new AbortController()
   let timer = setTimeout(() => quiet.abort(), SILENCE_MS)
   const signal = call.signal ? AbortSignal.any([call.signal, quiet.signal]) : quiet.signal
   try {
     const headers = { accept: 'text/event-stream', ...call.headers }
-    const response = await send(method, path, { ...call, headers, signal })
+    const response = await send(name, { ...call, headers, signal })
     const events = new EventParser()
     const decoder = new TextDecoder()
     const reader = (response.body as ReadableStream<Uint8Array>).getReader()
@@ -100,7 +106,7 @@ export async function* stream<T extends { type: string }>(
       clearTimeout(timer)
       timer = setTimeout(() => quiet.abort(), SILENCE_MS)
       for (const { id, data } of events.add(decoder.decode(value, { stream: true }))) {
-        const event = JSON.parse(data) as T & { code?: string; message?: string }
+        const event = JSON.parse(data)
         if (event.type === 'error') throw new ApiError(event.code ?? '', event.message ?? '')
         if (event.type !== 'failed') yield { ...(id === undefined ? {} : { id }), data: event }
       }
@@ -118,38 +124,31 @@ export function authorization(): string {
 
 /** An address that a picture or a player can load. Loading it neither keeps nor shares the file. */
 export async function ticket(target: string): Promise<string> {
-  const { path } = await ask<{ path: string }>('POST', '/tickets', { body: { target } })
+  const { path } = await ask('POST /tickets', { body: { target } })
   return `${path}&preview=true`
 }
 
 export async function logout(): Promise<void> {
-  await ask('POST', '/logout').catch(() => undefined)
+  await ask('POST /logout').catch(() => undefined)
   localStorage.removeItem(TOKEN_KEY)
   session.value = 'closed'
 }
 
 async function send(
-  method: string,
-  path: string,
-  { query = {}, body, signal, headers }: Call
+  name: OperationName,
+  { body, signal, headers, ...parts }: AnyCall = {}
 ): Promise<Response> {
-  const url = new URL(`/api/v1${path}`, location.origin)
-  for (const [name, value] of Object.entries(query))
-    if (value !== undefined) url.searchParams.set(name, String(value))
-  const isBlob = body instanceof Blob
-  const response = await fetch(url, {
-    method,
+  const response = await fetch(`/api/v1${operationUrl(name, parts)}`, {
+    method: splitOperation(name)[0],
     credentials: 'omit',
     cache: 'no-store',
     headers: {
       accept: 'application/json',
       authorization: authorization(),
-      ...(body === undefined
-        ? {}
-        : { 'content-type': isBlob ? 'application/octet-stream' : 'application/json' }),
+      ...(body === undefined ? {} : { 'content-type': 'application/json' }),
       ...headers
     },
-    ...(body === undefined ? {} : { body: isBlob ? body : JSON.stringify(body) }),
+    ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     ...(signal === undefined ? {} : { signal })
   })
   if (response.ok) return response
@@ -158,6 +157,6 @@ async function send(
     message = response.statusText,
     field
   } = await response.json().catch(() => ({}))
-  if (response.status === 401 && path !== '/login') session.value = 'closed'
+  if (response.status === 401 && name !== 'POST /login') session.value = 'closed'
   throw new ApiError(code, message, field)
 }

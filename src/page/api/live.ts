@@ -70,7 +70,7 @@ export async function follow(): Promise<void> {
 /** Goes on where the last stream ended. */
 async function listen(signal: AbortSignal): Promise<void> {
   const headers: Record<string, string> = lastId === undefined ? {} : { 'last-event-id': `${lastId}` }
-  for await (const { id, data } of stream<NodeEvent>('GET', '/events', { headers, signal })) {
+  for await (const { id, data } of stream('GET /events', { headers, signal })) {
     lastId = id
     onNews(data)
   }
@@ -79,11 +79,11 @@ async function listen(signal: AbortSignal): Promise<void> {
 /** Reads all that events only tell changes of. */
 async function refresh(): Promise<void> {
   const [newStatus, newPeers, newShares, newDownloads, newUploads] = await Promise.all([
-    ask<Status>('GET', '/status'),
-    ask<{ peers: Peer[] }>('GET', '/peers'),
-    ask<{ shares: Share[] }>('GET', '/shares'),
-    ask<{ downloads: Download[] }>('GET', '/downloads'),
-    ask<{ uploads: Upload[] }>('GET', '/uploads')
+    ask('GET /status'),
+    ask('GET /peers'),
+    ask('GET /shares'),
+    ask('GET /downloads'),
+    ask('GET /uploads')
   ])
   batch(() => {
     status.value = newStatus
@@ -141,10 +141,7 @@ function refreshNetworkSoon(): void {
 }
 
 async function refreshNetwork(): Promise<void> {
-  const [newStatus, newPeers] = await Promise.all([
-    ask<Status>('GET', '/status'),
-    ask<{ peers: Peer[] }>('GET', '/peers')
-  ])
+  const [newStatus, newPeers] = await Promise.all([ask('GET /status'), ask('GET /peers')])
   status.value = newStatus
   peers.value = newPeers.peers
 }
@@ -158,7 +155,7 @@ function watchUploads(begins = false): void {
     if (link.value !== 'there') return
     if (document.hidden)
       return document.addEventListener('visibilitychange', () => watchUploads(true), { once: true })
-    const answer = await ask<{ uploads: Upload[] }>('GET', '/uploads').catch(() => undefined)
+    const answer = await ask('GET /uploads').catch(() => undefined)
     if (answer === undefined) return
     uploads.value = answer.uploads
     watchUploads()
@@ -182,7 +179,7 @@ export function nameOf(peer: string): string {
 }
 
 export async function pauseOrResume(id: string, verb: 'pause' | 'resume'): Promise<void> {
-  tell(await ask<Download>('POST', `/downloads/${id}/${verb}`))
+  tell(await ask(`POST /downloads/:id/${verb}`, { params: { id } }))
 }
 
 /** Adds or updates a download. */

@@ -144,9 +144,11 @@ function Part({ branch, choice, isMine, onToggle }: PartsProps) {
  */
 async function treeIn(folder: string, peer: string | undefined, signal: AbortSignal): Promise<Branch> {
   const root = emptyTree(folder)
-  const path = peer === undefined ? '/entries' : `/browse/${encodeURIComponent(peer)}`
-  type Told = (Pick<Hit, 'path' | 'size'> & { type: 'entry' }) | { type: 'done' }
-  for await (const { data } of stream<Told>('GET', path, { signal })) {
+  const entries =
+    peer === undefined
+      ? stream('GET /entries', { signal })
+      : stream('GET /browse/:peer', { params: { peer }, signal })
+  for await (const { data } of entries) {
     if (data.type === 'done') break
     // Those of a peer come in the order of their paths, so reading ends behind the folder.
     if (!grow(root, data) && root.files > 0 && peer !== undefined) break

@@ -18,7 +18,7 @@ export function Invite({ onClose }: { onClose(): void }) {
     event.preventDefault()
     const typed = new FormData(event.target as HTMLFormElement).get('address')
     try {
-      await ask('POST', '/peers', { body: { address: multiaddr(String(typed)) } })
+      await ask('POST /peers', { body: { address: multiaddr(String(typed)) } })
       setSaid(w.joined)
     } catch (error) {
       setSaid((error as Error).message)

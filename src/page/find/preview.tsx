@@ -135,7 +135,7 @@ function Text({ hit }: { hit: Hit }) {
     const headers = { range: `bytes=0-${TEXT_BYTES - 1}` }
     if (hit.size === 0) setText('')
     else
-      read(`/content/${hit.cid}`, { query: { preview: 'true' }, headers, signal: over.signal }).then(
+      read({ params: { cid: hit.cid }, query: { preview: true }, headers, signal: over.signal }).then(
         bytes => setText(new TextDecoder().decode(bytes)),
         error => !over.signal.aborted && setText((error as Error).message)
       )

@@ -2,7 +2,7 @@
  * The search that runs, or ran last. It goes on while somebody looks at another place.
  */
 import { signal } from '@preact/signals'
-import type { Download, Hit, SearchEvent } from '../../node/api/api.ts'
+import type { Hit } from '../../node/api/api.ts'
 import { ApiError, ask, stream } from '../api/client.ts'
 import { tell } from '../api/live.ts'
 import { FAR, isWatched, keepFlood } from '../network/map/floods.ts'
@@ -62,10 +62,10 @@ export async function search(words: string, wantsMore = false): Promise<void> {
     const query = {
       text: words,
       ttl: FAR,
-      trace: isWatched.value ? 'true' : undefined,
-      ...(wantsMore ? { limit: MOST, wide: 'true' } : {})
+      trace: isWatched.value || undefined,
+      ...(wantsMore ? { limit: MOST, wide: true } : {})
     }
-    for await (const { data } of stream<SearchEvent>('GET', '/search', { query, signal })) {
+    for await (const { data } of stream('GET /search', { query, signal })) {
       if (data.type === 'done') {
         hasMore.value = data.truncated && !wantsMore
         keepFlood({ text: words, ttl: FAR }, byRow.values(), data)
@@ -109,7 +109,7 @@ export async function get(
   failure.value = ''
   try {
     const body = { target, ...(only === undefined ? {} : { only }) }
-    tell(await ask<Download>('POST', '/downloads', { body, ...(signal === undefined ? {} : { signal }) }))
+    tell(await ask('POST /downloads', { body, ...(signal === undefined ? {} : { signal }) }))
     return true
   } catch (error) {
     if (!signal?.aborted) failure.value = (error as Error).message

@@ -9,7 +9,7 @@ export function WantLine({ text }: { text: string }) {
   const w = words.value
   const [isSaved, setSaved] = useState(false)
   const save = async (): Promise<void> => {
-    await ask('POST', '/wants', { body: { text } })
+    await ask('POST /wants', { body: { text } })
     setSaved(true)
   }
   return (

@@ -15,13 +15,13 @@ export function WantList() {
   const isThere = link.value === 'there'
   useEffect(() => {
     if (isThere)
-      ask<{ wants: Want[] }>('GET', '/wants').then(
+      ask('GET /wants').then(
         news => setWants(news.wants),
         () => undefined
       )
   }, [isThere])
   const end = async (id: string): Promise<void> => {
-    await ask('DELETE', `/wants/${id}`)
+    await ask('DELETE /wants/:id', { params: { id } })
     setWants(wants.filter(want => want.id !== id))
   }
   return wants.slice(0, SHOWN).map(({ id, text, count }) => (

@@ -22,8 +22,8 @@ export function Numbers() {
     setTrouble('')
     try {
       setAnswer(
-        await ask<AggregateAnswer>('GET', '/aggregate', {
-          query: { op, name: name || USUAL_NAME, audit: 'true' }
+        await ask('GET /aggregate', {
+          query: { op, name: name || USUAL_NAME, audit: true }
         })
       )
     } catch (error) {
@@ -97,14 +97,13 @@ function Own({ name }: { name: string }) {
   const w = words.value
   const [values, setValues] = useState<readonly NamedValue[]>([])
   const [trouble, setTrouble] = useState('')
-  const load = async (): Promise<void> =>
-    setValues((await ask<{ values: NamedValue[] }>('GET', '/values', { query: { name } })).values)
+  const load = async (): Promise<void> => setValues((await ask('GET /values', { query: { name } })).values)
   useEffect(() => {
     void load().catch(() => undefined)
   }, [name])
   const change = async (method: 'POST' | 'DELETE', numbers: string[]): Promise<void> => {
     try {
-      await ask(method, '/values', { body: { name, values: numbers } })
+      await ask(`${method} /values`, { body: { name, values: numbers } })
       setTrouble('')
       await load()
     } catch (error) {

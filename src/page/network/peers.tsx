@@ -61,7 +61,11 @@ export function Peers() {
                       type="button"
                       class="link"
                       aria-label={`${w.disconnect}: ${shownName(peer)}`}
-                      onClick={() => void ask('DELETE', `/peers/${peer.peerId}`).catch(() => undefined)}
+                      onClick={() =>
+                        void ask('DELETE /peers/:peer', { params: { peer: peer.peerId } }).catch(
+                          () => undefined
+                        )
+                      }
                     >
                       {w.disconnect}
                     </button>

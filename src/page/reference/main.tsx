@@ -107,7 +107,7 @@ async function start(): Promise<void> {
     await openSession()
     if (session.value === 'closed')
       throw new Error('This browser is not logged in: run p2pnode open, and come back.')
-    render(<Reference description={await ask<OpenApi>('GET', '/openapi.json')} />, place)
+    render(<Reference description={(await ask('GET /openapi.json')) as OpenApi} />, place)
   } catch (error) {
     render(<p>{(error as Error).message}</p>, place)
   }

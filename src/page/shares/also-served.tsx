@@ -18,7 +18,7 @@ export function AlsoServed() {
   useEffect(() => {
     const over = new AbortController()
     // A lost connection is shown elsewhere, and reconnecting counts as a change.
-    ask<Served>('GET', '/served', { signal: over.signal }).then(setServed, () => undefined)
+    ask('GET /served', { signal: over.signal }).then(setServed, () => undefined)
     return () => over.abort()
   }, [sendChanges.value, running])
   const rows = [

@@ -44,7 +44,7 @@ export async function filesOf(items: DataTransferItemList): Promise<Dropped[]> {
 
 export function shareDropped(files: readonly Dropped[], to: Audience): void {
   enqueue(files, async ({ id, close }) => {
-    const shared = await ask<SharedDrop>('POST', `/drops/${id}/share`, { body: { to } }).finally(close)
+    const shared = await ask('POST /drops/:id/share', { params: { id }, body: { to } }).finally(close)
     copying.value = { state: 'shared', ...shared }
   })
 }
@@ -89,7 +89,7 @@ function enqueue(files: readonly Dropped[], use: (drop: Drop) => Promise<void>):
 /** All or nothing: a missing file could be the `.p2pignore` of the others. */
 async function uploadAll(files: readonly Dropped[], signal: AbortSignal): Promise<Drop> {
   const open = new AbortController()
-  const events = stream<DropEvent>('POST', '/drops', { signal: open.signal })
+  const events = stream('POST /drops', { signal: open.signal })
   try {
     const { id }: DropEvent = (await events.next()).value.data
     // Reading keeps the drop open. If it breaks, the next request reports that.

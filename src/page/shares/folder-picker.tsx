@@ -31,7 +31,7 @@ export function FolderPicker() {
   const list = useRef<HTMLUListElement>(null)
   useEffect(() => {
     const over = new AbortController()
-    ask<Listing>('GET', '/folders', { query: { path }, signal: over.signal }).then(
+    ask('GET /folders', { query: { path }, signal: over.signal }).then(
       news => {
         setListing(news)
         setTrouble('')
@@ -54,7 +54,7 @@ export function FolderPicker() {
   }
   if (chosen !== undefined) {
     const share = async (to: Audience): Promise<void> => {
-      await ask('POST', '/shares', { body: { path: chosen.path, to, yes: chosen.holdsHome } })
+      await ask('POST /shares', { body: { path: chosen.path, to, yes: chosen.holdsHome } })
       finish()
     }
     return <AudienceDialog name={chosen.name} holdsHome={chosen.holdsHome} onShare={share} onClose={close} />

@@ -2,7 +2,7 @@
  * Copies that others keep for this node, and this node for others.
  */
 import { effect, signal } from '@preact/signals'
-import type { LeftOut, PutEvent, Replicas } from '../../node/api/api.ts'
+import type { LeftOut, Replicas } from '../../node/api/api.ts'
 import { ask, stream } from '../api/client.ts'
 import { replicaChanges } from '../api/live.ts'
 
@@ -17,7 +17,7 @@ let changesRead: number | undefined
 let isReading = false
 
 async function refresh(): Promise<void> {
-  replicas.value = await ask<Replicas>('GET', '/replicas')
+  replicas.value = await ask('GET /replicas')
 }
 
 /** Reads the list now and after each change, until the returned function is called. */
@@ -41,7 +41,7 @@ async function catchUp(): Promise<void> {
 
 /** Resolves when the copies are ordered; the node goes on without the page. */
 export async function orderCopies(path: string): Promise<void> {
-  for await (const { data } of stream<PutEvent>('POST', '/replicas', { body: { path } })) {
+  for await (const { data } of stream('POST /replicas', { body: { path } })) {
     leftOut.value = { ...leftOut.value, [data.cid]: data.leftOut ?? [] }
     break
   }
@@ -50,6 +50,6 @@ export async function orderCopies(path: string): Promise<void> {
 
 /** @param target - a cid, an author, or `all` that is kept for others */
 export async function dropCopies(target: string): Promise<void> {
-  await ask('DELETE', `/replicas/${target}`)
+  await ask('DELETE /replicas/:target', { params: { target } })
   await refresh()
 }

@@ -2,7 +2,7 @@
  * What this page hands over with a code. The node sends for as long as somebody listens, so it ends with the page.
  */
 import { signal } from '@preact/signals'
-import type { SendEvent, SendProgress, ShareError } from '../../node/api/api.ts'
+import type { SendProgress, ShareError } from '../../node/api/api.ts'
 import { ApiError, stream } from '../api/client.ts'
 import { words } from '../words/words.ts'
 
@@ -30,9 +30,9 @@ export async function send(paths: readonly string[]): Promise<void> {
     if (!signal.aborted && sent.value !== undefined) sent.value = { ...sent.value, ...news }
   }
   sent.value = { name: words.value.items(paths.map(path => path.replace(/^.*[\\/](?=.)/, ''))) }
-  const body = { paths, web: true }
+  const body = { paths: [...paths], web: true }
   try {
-    for await (const { data } of stream<SendEvent>('POST', '/sends', { body, signal })) {
+    for await (const { data } of stream('POST /sends', { body, signal })) {
       if (data.type === 'code') add({ code: data.code, command: data.command, leftOut: data.errors })
       else if (data.type === 'web') add(/\/\/127\./.test(data.url) ? {} : { url: data.url })
       else add({ progress: data, isOver: data.type === 'done' })

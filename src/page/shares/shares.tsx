@@ -2,7 +2,7 @@
  * My shares: what do I give, and to whom?
  */
 import { useState } from 'preact/hooks'
-import type { LinkView, Share } from '../../node/api/api.ts'
+import type { Share } from '../../node/api/api.ts'
 import { ask, isAdmin, isViewer } from '../api/client.ts'
 import { nameOf, shares } from '../api/live.ts'
 import { copyText } from '../ui/copy.tsx'
@@ -68,7 +68,7 @@ export function MyShares() {
                     <button
                       type="button"
                       class="link"
-                      onClick={() => void ask('POST', '/shares/scan', { body: { id } })}
+                      onClick={() => void ask('POST /shares/scan', { body: { id } })}
                     >
                       {w.tryNow}
                     </button>
@@ -104,10 +104,10 @@ function ShareRow({ share }: { share: Share }) {
     !replicas.value.replicas.some(each => each.isOwn && each.cid === cid)
   const stop = (): void => {
     const question = DROPPED.test(path) ? w.unshareDropSure(name, path) : w.unshareSure(name)
-    if (confirm(withCopiesNote(question, share))) attempt(ask('DELETE', `/shares/${id}`))
+    if (confirm(withCopiesNote(question, share))) attempt(ask('DELETE /shares/:id', { params: { id } }))
   }
   const copyLink = async (): Promise<void> => {
-    const { plainLink } = await ask<LinkView>('GET', '/link', { query: { target: path } })
+    const { plainLink } = await ask('GET /link', { query: { target: path } })
     await copyText(plainLink)
     setSaid(w.linkCopied)
   }
@@ -152,12 +152,12 @@ function ShareRow({ share }: { share: Share }) {
             </button>
           )}
           {isAdmin.value && state !== 'ready' && progress !== null && (
-            <button type="button" class="link" onClick={() => attempt(ask('POST', '/shares/pause'))}>
+            <button type="button" class="link" onClick={() => attempt(ask('POST /shares/pause'))}>
               {w.pause}
             </button>
           )}
           {isAdmin.value && state === 'paused' && share.pending > 0 && (
-            <button type="button" class="link" onClick={() => attempt(ask('POST', '/shares/resume'))}>
+            <button type="button" class="link" onClick={() => attempt(ask('POST /shares/resume'))}>
               {w.resume}
             </button>
           )}
@@ -221,7 +221,7 @@ function Audience({ share, onError }: { share: Share; onError(message: string): 
     const isWanted = (to === 'all' && !hasPublicCopies(share)) || confirm(question)
     // The node's event shows the new audience once it applies.
     select.value = current
-    if (isWanted) await ask('PATCH', `/shares/${id}`, { body })
+    if (isWanted) await ask('PATCH /shares/:id', { params: { id }, body })
   }
   return (
     <select

@@ -79,7 +79,7 @@ function DownloadRow({ download }: { download: Download }) {
   const w = words.value
   const { id, name, state, readOnly } = download
   const end = async (): Promise<void> => {
-    await ask('DELETE', `/downloads/${id}`)
+    await ask('DELETE /downloads/:id', { params: { id } })
     forget(id)
   }
   // A browser shows what it may, and saves the rest where it runs.

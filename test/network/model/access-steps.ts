@@ -1,9 +1,11 @@
 /**
  * The steps of the model-based test that change who may read what, and the check that the observer gets nothing else.
  */
+
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { Arguments, Input, With } from '../../../src/node/api/operations.ts'
 import { writeTree } from '../../support/file-tree.ts'
 import { dagOf } from '../../support/independent-peer.ts'
 import { FILE, FOLDERS, type Model } from './steps.ts'
@@ -44,7 +46,7 @@ export class AccessSteps {
     const path = this.#world.path(name)
     await writeTree(path, { [`${name}.txt`]: name })
     await author.share(path, { to: [friend.peerId] })
-    await this.#ask('POST', '/shares/scan', {})
+    await this.#ask('POST /shares/scan', {})
     const { cid, link } = await author.link(path)
     await friend.get({ target: link })
     this.#secrets.push({ name, to: 'friend', cids: [cid, dagOf(Buffer.from(name)).cid] })
@@ -59,23 +61,23 @@ export class AccessSteps {
     const to = audience === 'lan' ? audience : peers
     if (audience === 'nobody') await author.unshare(path)
     else if (secret.to === 'nobody') await author.share(path, { to })
-    else await this.#ask('PATCH', `/shares/${encodeURIComponent(path)}`, { to })
+    else await this.#ask('PATCH /shares/:id', { params: { id: path }, body: { to } })
     secret.to = audience
   }
 
   /** Blocks the observer or the cids of a secret, or unblocks them if they are blocked. */
   async block(which: number | null): Promise<void> {
     for (const target of which === null ? this.#world.observer.peerIds : this.#pick(which).cids)
-      if (this.#blocked.delete(target)) await this.#ask('DELETE', `/blocks/${target}`)
+      if (this.#blocked.delete(target)) await this.#ask('DELETE /blocks/:target', { params: { target } })
       else {
-        await this.#ask('POST', '/blocks', { target })
+        await this.#ask('POST /blocks', { body: { target } })
         this.#blocked.add(target)
       }
   }
 
   async assertNothingExposed(): Promise<void> {
     const { observer } = this.#world
-    await this.#ask('POST', '/shares/scan', {})
+    await this.#ask('POST /shares/scan', {})
     const isBlocked = this.#blocked.has(observer.peerIds[0]!)
     const nodes = [...(isBlocked ? [] : [AUTHOR]), ...HOLDERS, RECEIVER].map(i => this.#world.node(i))
     const granted = this.#secrets.filter(
@@ -124,7 +126,7 @@ export class AccessSteps {
     return this.#secrets[which % this.#secrets.length]!
   }
 
-  async #ask(method: 'POST' | 'PATCH' | 'DELETE', path: string, body?: object): Promise<void> {
-    await (await this.#world.client(AUTHOR)).ask(method, path, { body })
+  async #ask<Name extends With<'output'>>(name: Name, ...call: Arguments<Input<Name>>): Promise<void> {
+    await (await this.#world.client(AUTHOR)).ask(name, ...call)
   }
 }

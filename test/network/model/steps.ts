@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
-import type { Download, Replica, SendEvent } from '../../../src/node/api/api.ts'
+import type { Download, Replica } from '../../../src/node/api/api.ts'
 import { eventually } from '../../../src/testnet/index.ts'
 import { writeTree } from '../../support/file-tree.ts'
 import {
@@ -73,7 +73,7 @@ export class Steps {
     const client = await this.#world.client(AUTHOR, signal)
     let expected = snapshot(root)
     let getting: Promise<void> | undefined
-    for await (const event of client.events<SendEvent>('POST', '/sends', { body: { paths: [root] } })) {
+    for await (const event of client.events('POST /sends', { body: { paths: [root] } })) {
       if (event.type === 'code') {
         for (const { path } of event.errors ?? []) assert.match(path, /\.env$/)
         expected = without(expected, root, event.errors)
@@ -110,7 +110,8 @@ export class Steps {
 
   async drop(which: number, offlineHolder: number | null): Promise<void> {
     const cid = this.#pick(which)
-    const drop = async () => (await this.#world.client(AUTHOR)).ask('DELETE', `/replicas/${cid}`)
+    const drop = async () =>
+      (await this.#world.client(AUTHOR)).ask('DELETE /replicas/:target', { params: { target: cid } })
     this.#model.puts.delete(cid)
     await (offlineHolder === null ? drop() : this.#world.offline(offlineHolder, 'kill', drop))
     await eventually(() => !this.#isStored(cid), { ...SOON, what: 'the dropped copies are gone' })
@@ -191,7 +192,7 @@ export class Steps {
 
   async #published(item: string) {
     const path = this.#world.path(item)
-    await (await this.#world.client(AUTHOR)).ask('POST', '/shares/scan', { body: {} })
+    await (await this.#world.client(AUTHOR)).ask('POST /shares/scan', { body: {} })
     return { link: (await this.#world.node(AUTHOR).link(path)).link, content: sharedPart(snapshot(path)) }
   }
 

@@ -4,10 +4,10 @@
 import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 import { isIPv6 } from 'node:net'
 import { PeerBuckets } from '../../../base/peer-buckets.ts'
+import type { Role } from '../../../node/api/account-shapes.ts'
 import { NodeError } from '../../../node/api/errors.ts'
 import { HttpError } from '../errors.ts'
 import { Passwords } from './passwords.ts'
-import type { Role } from './rights.ts'
 
 /** Wrong passwords in a minute: for one account, and from one address. */
 export const MAX_TRIES = 5

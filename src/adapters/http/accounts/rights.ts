@@ -1,56 +1,11 @@
 /**
- * Who may do what: the least role for each route. What is not listed is for administrators, so a new route is closed until
- * somebody opens it.
+ * The least role for each route. A route without one is for administrators, so a new route is closed until it is opened.
  *
- * A user works with files of the network, never with paths of this machine: those would open all of it.
+ * The role `user` works with files of the network, never with paths of this machine: those would expose all of it.
  */
+import { ROLES, type Role } from '../../../node/api/account-shapes.ts'
+import { OPERATIONS, type Operation } from '../../../node/api/operations.ts'
 import { HttpError } from '../errors.ts'
-
-/** From least to most. */
-export const ROLES = ['viewer', 'user', 'admin'] as const
-export type Role = (typeof ROLES)[number]
-
-const VIEWED = new Set([
-  'GET /status',
-  'GET /stats',
-  'GET /doctor',
-  'GET /events',
-  'GET /shares',
-  'GET /entries',
-  'GET /wants',
-  'GET /downloads',
-  'GET /uploads',
-  'GET /replicas',
-  'GET /values',
-  'GET /peers',
-  'GET /openapi.json',
-  'GET /dht/table',
-  'GET /dht/ring',
-  'POST /logout'
-])
-const USED = new Set([
-  'GET /search',
-  'GET /browse/:peer',
-  'GET /aggregate',
-  'GET /link',
-  'GET /dht/closest',
-  'GET /dht/providers',
-  'GET /content/:cid',
-  'GET /content/:cid/ticket',
-  'POST /tickets',
-  'POST /wants',
-  'DELETE /wants/:id',
-  'POST /downloads',
-  'POST /downloads/:id/pause',
-  'POST /downloads/:id/resume',
-  'DELETE /downloads/:id',
-  'POST /values',
-  'DELETE /values',
-  'PUT /files',
-  'POST /drops',
-  'PUT /drops/:id/files',
-  'POST /drops/:id/share'
-])
 
 /** Outside of the API, where each address takes all methods alike. */
 const ELSEWHERE: Readonly<Record<string, Role>> = {
@@ -72,10 +27,8 @@ const ELSEWHERE: Readonly<Record<string, Role>> = {
 /** @param url - of the route; @param prefix - of the API */
 export function leastRole(method: string, url: string, prefix: string): Role {
   if (!url.startsWith(`${prefix}/`)) return ELSEWHERE[url] ?? 'admin'
-  const path = url.slice(prefix.length)
-  const route = `${method === 'HEAD' ? 'GET' : method} ${path}`
-  if (VIEWED.has(route)) return 'viewer'
-  return USED.has(route) ? 'user' : 'admin'
+  const operations: Partial<Record<string, Operation>> = OPERATIONS
+  return operations[`${method === 'HEAD' ? 'GET' : method} ${url.slice(prefix.length)}`]?.role ?? 'admin'
 }
 
 export function isAtLeast(role: Role, least: Role): boolean {

@@ -5,6 +5,7 @@
 import { basename } from 'node:path'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import * as z from 'zod'
+import { credentialsSchema } from '../../../node/api/account-shapes.ts'
 import type { GuestApi, NodeApi } from '../../../node/api/api.ts'
 import { NodeError } from '../../../node/api/errors.ts'
 import { MAX_BODY_BYTES } from '../../../node/api/limits.ts'
@@ -16,13 +17,13 @@ import {
   shareBodySchema
 } from '../../../node/api/requests.ts'
 import { isInside } from '../../../node/share/share-refusals.ts'
-import { credentialsSchema } from '../accounts/user-routes.ts'
 import { type Answers, collectSearch, startDownload } from '../answers.ts'
 import { HttpError } from '../errors.ts'
+import type { Api } from '../operations.ts'
 import { type Callers, logout } from '../page/session-routes.ts'
 import { checkHome, refuseAudience } from '../publishing.ts'
-import { gives, says } from '../route-docs.ts'
-import { type Api, leave } from '../routes.ts'
+import { routeSchema } from '../route-docs.ts'
+import { leave } from '../routes.ts'
 
 /** How long a file is looked for by its name, and then a source of it, ms. */
 const SEARCH_MS = 10_000
@@ -61,9 +62,9 @@ export function addAliases(app: Api, node: NodeApi, answers: Answers, callers: C
     summary: string,
     params: S,
     run: (given: z.output<S>, signal: AbortSignal, request: FastifyRequest, reply: FastifyReply) => unknown,
-    status = 200
+    status: 200 | 202 = 200
   ): void => {
-    const schema = says(status, summary, anything)
+    const schema = routeSchema({ summary, status, output: anything })
     const isEmpty = Object.keys(params.shape).length === 0
     app.get(
       `/${name}`,
@@ -81,8 +82,14 @@ export function addAliases(app: Api, node: NodeApi, answers: Answers, callers: C
   // A password in an address would stay in logs and histories.
   app.post(
     '/login',
-    { schema: { body: credentialsSchema, ...gives('a token for a name and password', anything) } },
-    request => callers.loginWithPassword(request, request.body)
+    {
+      schema: routeSchema({
+        summary: 'a token for a name and password',
+        body: credentialsSchema,
+        output: anything
+      })
+    },
+    request => callers.loginWithPassword(request, request.body as z.infer<typeof credentialsSchema>)
   )
   alias('logout', 'ends the session that asks', nothing, (_given, _signal, request) =>
     logout(callers, request)

@@ -6,7 +6,7 @@ import { findPackageJSON } from 'node:module'
 import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { HttpError } from '../errors.ts'
-import type { Api } from '../routes.ts'
+import type { Api } from '../operations.ts'
 
 /** What `scripts/page.mjs` makes: path in the address, file, type. */
 const FILES = [

@@ -4,7 +4,7 @@
 import { readFile, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
-import { ROLES } from '../accounts/rights.ts'
+import { ROLES } from '../../../node/api/account-shapes.ts'
 import { MAX_ALL_SESSIONS, type SavedSession, type SessionStore } from './sessions.ts'
 
 const sessionsSchema = z

@@ -4,8 +4,8 @@
  * No cookie: a browser sends it to every port of the host. Of a token only the hash is kept.
  */
 import { createHash, randomBytes } from 'node:crypto'
+import type { Role } from '../../../node/api/account-shapes.ts'
 import { type Accounts, MAX_ACCOUNTS } from '../accounts/accounts.ts'
-import type { Role } from '../accounts/rights.ts'
 import { TOKEN_BYTES } from '../constants.ts'
 import { HttpError } from '../errors.ts'
 

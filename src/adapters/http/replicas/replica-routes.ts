@@ -1,98 +1,29 @@
 /**
- * Files that nodes keep for one another, and what a node does before it leaves for good.
+ * Replicas, and the hand-over before a node leaves.
  */
 import type { FastifyRequest } from 'fastify'
-import * as z from 'zod'
+import type { Role } from '../../../node/api/account-shapes.ts'
 import type { NodeApi } from '../../../node/api/api.ts'
-import {
-  handOverEventSchema,
-  putEventSchema,
-  replicaSchema,
-  replicasSchema,
-  restoreBodySchema,
-  restoreEventSchema
-} from '../../../node/api/replica-shapes.ts'
-import {
-  dropParamsSchema,
-  handOverBodySchema,
-  homeConfirmation,
-  putBodySchema,
-  replicasQuerySchema
-} from '../../../node/api/requests.ts'
-import type { Role } from '../accounts/rights.ts'
-import { type Answers, asEvents } from '../answers.ts'
-import { checkHome, refuseAudience } from '../publishing.ts'
-import { gives, streams } from '../route-docs.ts'
-import type { Api } from '../routes.ts'
+import type { Answers } from '../answers.ts'
+import { handlers } from '../operations.ts'
+import { checkHome } from '../publishing.ts'
 
-const droppedList = z.object({ replicas: z.array(replicaSchema) })
-
-export function addReplicaRoutes(
-  app: Api,
-  node: NodeApi,
+export function replicaHandlers(
+  { replicas }: NodeApi,
   answers: Answers,
   roleOf: (request: FastifyRequest) => Role
-): void {
-  app.get(
-    '/replicas',
-    {
-      schema: {
-        querystring: replicasQuerySchema,
-        ...gives('files that other nodes keep for this one, and it for them', replicasSchema)
-      }
-    },
-    request => node.replicas.list(request.query.cid, { isOwner: roleOf(request) === 'admin' })
-  )
-  app.post(
-    '/replicas',
-    {
-      preValidation: refuseAudience,
-      schema: {
-        body: putBodySchema.extend(homeConfirmation),
-        ...streams('shares something, and has other nodes keep copies', putEventSchema)
-      }
-    },
-    async (request, reply) => {
-      const signal = answers.signal(reply)
-      const { yes, ...put } = request.body
-      await checkHome({ path: put.path, yes })
-      return await answers.events(reply, signal, asEvents(node.replicas.put(put, { signal })))
-    }
-  )
-  app.post(
-    '/replicas/restore',
-    {
-      schema: {
-        body: restoreBodySchema,
-        ...streams('downloads everything that this node has put from its holders', restoreEventSchema)
-      }
-    },
-    (request, reply) => {
-      const signal = answers.signal(reply)
-      return answers.events(reply, signal, asEvents(node.replicas.restore(request.body, { signal })))
-    }
-  )
-  app.delete(
-    '/replicas/:target',
-    {
-      schema: {
-        params: dropParamsSchema,
-        ...gives('ends copies: of a cid, of an author, or all that are kept for others', droppedList)
-      }
-    },
-    async request => ({ replicas: await node.replicas.drop(request.params.target) })
-  )
-  app.post(
-    '/hand-over',
-    {
-      schema: {
-        body: handOverBodySchema.nullish(),
-        ...streams('gives others copies of what would go with this node', handOverEventSchema)
-      }
-    },
-    (request, reply) => {
-      const signal = answers.signal(reply)
-      return answers.events(reply, signal, asEvents(node.replicas.handOver(request.body ?? {}, { signal })))
-    }
-  )
+) {
+  return handlers({
+    'GET /replicas': request => replicas.list(request.query.cid, { isOwner: roleOf(request) === 'admin' }),
+    'POST /replicas': ({ body: { yes, ...put } }, reply) =>
+      answers.stream(reply, async function* (signal) {
+        await checkHome({ path: put.path, yes })
+        yield* replicas.put(put, { signal })
+      }),
+    'POST /replicas/restore': ({ body }, reply) =>
+      answers.stream(reply, signal => replicas.restore(body, { signal })),
+    'DELETE /replicas/:target': async ({ params }) => ({ replicas: await replicas.drop(params.target) }),
+    'POST /hand-over': ({ body }, reply) =>
+      answers.stream(reply, signal => replicas.handOver(body ?? {}, { signal }))
+  })
 }

@@ -4,7 +4,7 @@
  */
 import { signal } from '@preact/signals'
 import { useEffect, useMemo } from 'preact/hooks'
-import type { SearchEvent, Visit } from '../../../node/api/api.ts'
+import type { Visit } from '../../../node/api/api.ts'
 import { isViewer, stream } from '../../api/client.ts'
 import { peers, status } from '../../api/live.ts'
 
@@ -44,8 +44,8 @@ export function useAround(isShown: boolean): readonly Visit[] {
 
 /** @param self - also what is asked for: no file is called like that */
 async function visits(self: string, signal: AbortSignal): Promise<readonly Visit[]> {
-  const query = { text: self, ttl: HOPS, strategy: 'flood', trace: 'true' }
-  for await (const { data } of stream<SearchEvent>('GET', '/search', { query, signal }))
+  const query = { text: self, ttl: HOPS, strategy: 'flood', trace: true } as const
+  for await (const { data } of stream('GET /search', { query, signal }))
     if (data.type === 'done') return data.stages.find(({ stage }) => stage === 'flood')?.visits ?? []
   return []
 }

@@ -2,7 +2,7 @@
  * Asks the whole network, so that something can be seen.
  */
 import { signal } from '@preact/signals'
-import type { Hit, SearchEvent } from '../../../node/api/api.ts'
+import type { Hit } from '../../../node/api/api.ts'
 import { stream } from '../../api/client.ts'
 import { FAR, keepFlood } from './floods.ts'
 
@@ -16,9 +16,9 @@ export async function askAll(text: string, ttl: number): Promise<void> {
   isAsking.value = true
   trouble.value = ''
   const hits = new Map<number, Hit>()
-  const query = { text, ttl: Math.min(FAR, ttl), strategy: 'flood', trace: 'true', limit: ALL }
+  const query = { text, ttl: Math.min(FAR, ttl), strategy: 'flood', trace: true, limit: ALL } as const
   try {
-    for await (const { data } of stream<SearchEvent>('GET', '/search', { query })) {
+    for await (const { data } of stream('GET /search', { query })) {
       if (data.type !== 'done') hits.set(data.row, data)
       else keepFlood({ text, ttl }, hits.values(), data)
     }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import type { InjectOptions } from 'fastify'
 import { buildApi } from '../../../../src/adapters/http/index.ts'
-import type { Api } from '../../../../src/adapters/http/routes.ts'
+import type { Api } from '../../../../src/adapters/http/operations.ts'
 import { aDownload, aHit, anEntry, CID, hitsToOrder, PEER } from '../../../support/api-samples.ts'
 import { FakeNode } from '../../../support/fake-node.ts'
 

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buildApi } from '../../../../src/adapters/http/index.ts'
-import type { Api } from '../../../../src/adapters/http/routes.ts'
+import type { Api } from '../../../../src/adapters/http/operations.ts'
 import { FakeNode } from '../../../support/fake-node.ts'
 
 const headers = { authorization: 'Bearer a-token' }

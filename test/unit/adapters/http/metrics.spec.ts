@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { Passwords } from '../../../../src/adapters/http/accounts/passwords.ts'
 import { Accounts, buildApi } from '../../../../src/adapters/http/index.ts'
-import type { Api } from '../../../../src/adapters/http/routes.ts'
+import type { Api } from '../../../../src/adapters/http/operations.ts'
 import { aDownload } from '../../../support/api-samples.ts'
 import { FakeNode } from '../../../support/fake-node.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { buildApi, Sessions } from '../../../../src/adapters/http/index.ts'
-import type { Api } from '../../../../src/adapters/http/routes.ts'
+import type { Api } from '../../../../src/adapters/http/operations.ts'
 import { CID } from '../../../support/api-samples.ts'
 import { FakeNode } from '../../../support/fake-node.ts'
 

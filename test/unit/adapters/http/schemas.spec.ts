@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import type { z } from 'zod'
-import type * as searches from '../../../../src/adapters/http/search-schemas.ts'
 import type * as api from '../../../../src/node/api/api.ts'
 import * as requests from '../../../../src/node/api/requests.ts'
+import type * as searches from '../../../../src/node/api/search-shapes.ts'
 import type { ListedEntry } from '../../../../src/wire/entry.ts'
 
 type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : never

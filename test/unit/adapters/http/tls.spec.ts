@@ -43,9 +43,9 @@ describe('the API over TLS', () => {
     const signal = new AbortController().signal
     const client = (trusted: string) =>
       new ApiClient({ url: server.url, token, pid: 1, certificate: trusted }, '', signal)
-    assert.ok(await client(certificate).ask('GET', '/status'))
+    assert.ok(await client(certificate).ask('GET /status'))
     const other = await readCertificate(await selfSigned(folder, 'other.example'))
-    await assert.rejects(client(other.own).ask('GET', '/status'), /certificate/)
+    await assert.rejects(client(other.own).ask('GET /status'), /certificate/)
   })
 
   it('is shown to browsers under a name for which its certificate is', async () => {
@@ -54,7 +54,7 @@ describe('the API over TLS', () => {
       '',
       new AbortController().signal
     )
-    const { url } = await client.ask<{ url: string }>('POST', '/login/codes')
+    const { url } = await client.ask('POST /login/codes')
     assert.equal(url, `https://files.example:${new URL(server.url).port}`)
   })
 

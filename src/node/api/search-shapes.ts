@@ -1,23 +1,10 @@
 /**
- * The JSON of a search and of an error, for the types of the routes and for OpenAPI. Their types belong to code that knows
- * no schemas; `satisfies` and a type test hold them together. All other shapes are in `node/api`.
+ * The JSON of entries and searches. Their types belong to pure code that has no schemas; `satisfies` and a type test keep
+ * both in step.
  */
 import * as z from 'zod'
-import type { Hit, Provider, SearchEvent, StageReport } from '../../node/api/api.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
-
-/** What RFC 9457 adds to an answer; an error in a stream has none of it. */
-export const problemSchema = z.object({ title: z.string(), status: z.number(), detail: z.string() })
-
-export const errorSchema = z
-  .object({
-    type: z.literal('error'),
-    code: z.string(),
-    message: z.string(),
-    field: z.string().optional(),
-    ...problemSchema.partial().shape
-  })
-  .meta({ id: 'Error' })
+import type { Hit, Provider, SearchEvent, StageReport } from './api.ts'
 
 export const entrySchema = z
   .object({

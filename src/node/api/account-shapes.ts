@@ -1,0 +1,64 @@
+/**
+ * The JSON of accounts and sessions.
+ */
+import * as z from 'zod'
+
+/** From least to most. */
+export const ROLES = ['viewer', 'user', 'admin'] as const
+export type Role = (typeof ROLES)[number]
+
+const name = z
+  .string()
+  .normalize()
+  .regex(
+    /^[\p{L}\p{N}][\p{L}\p{M}\p{N}._-]{0,31}$/u,
+    'must be 1 to 32 letters, digits, and . _ - between them'
+  )
+  .meta({ description: 'name of the account', examples: ['ana'] })
+const newPassword = z
+  .string()
+  .min(8, 'must have at least 8 characters')
+  .max(1_024)
+  .meta({ description: 'at least 8 characters', examples: ['correct horse battery staple'] })
+const role = z.enum(ROLES).meta({
+  description: 'viewer: sees the node; user: also searches, downloads and adds files; admin: everything',
+  examples: ['user']
+})
+
+export const userSchema = z.object({ name: z.string(), role, createdAt: z.number() }).meta({ id: 'User' })
+export type User = z.infer<typeof userSchema>
+export const removedUserSchema = userSchema.extend({
+  /** Paths of its uploads that remain shared. */
+  stillShared: z.array(z.string())
+})
+export type RemovedUser = z.infer<typeof removedUserSchema>
+export const addUserBodySchema = z.object({ name, password: newPassword, role: role.default('user') })
+export const passwordBodySchema = addUserBodySchema.pick({ password: true })
+export const userParamsSchema = addUserBodySchema.pick({ name: true })
+
+/** What `POST /login` takes from people. */
+export const credentialsSchema = z.object({
+  user: z
+    .string()
+    .normalize()
+    .min(1)
+    .max(64)
+    .meta({ description: 'name of an account', examples: ['ana'] }),
+  password: z
+    .string()
+    .min(1)
+    .max(1_024)
+    .meta({ examples: ['correct horse battery staple'] })
+})
+
+const codeBodySchema = z.object({
+  code: z
+    .string()
+    .min(1)
+    .max(64)
+    .meta({ description: 'what `p2pnode open` gave to the page', examples: ['p5v6Xb0cV3hQ2m1sT8yR9w'] })
+})
+export const loginBodySchema = z.union([codeBodySchema, credentialsSchema], {
+  error: 'give a code, or user and password'
+})
+export const sessionSchema = z.object({ token: z.string(), endsAt: z.number(), role: z.enum(ROLES) })

@@ -1,0 +1,55 @@
+/**
+ * The JSON of uploads and of the folder picker.
+ */
+import { isAbsolute } from 'node:path'
+import * as z from 'zod'
+import { MAX_COPIES } from '../../wire/limits.ts'
+import { MAX_PARAM_LENGTH } from './limits.ts'
+import { replicaSchema } from './replica-shapes.ts'
+
+export const addedFileSchema = z
+  .object({
+    path: z.string(),
+    size: z.number(),
+    /** When copies were ordered; they are on their way. */
+    replica: replicaSchema.optional()
+  })
+  .meta({ id: 'AddedFile' })
+export const droppedFileSchema = z.object({ path: z.string(), size: z.number(), item: z.string() })
+export const addFileQuerySchema = z.object({
+  path: z
+    .string()
+    .min(1)
+    .max(MAX_PARAM_LENGTH)
+    .meta({ description: 'its name, with folders before it', examples: ['Iceland/lake.jpg'] }),
+  replicas: z.coerce
+    .number()
+    .int()
+    .min(1)
+    .max(MAX_COPIES)
+    .optional()
+    .meta({ description: 'copies that other nodes are to keep; none without it', examples: [3] })
+})
+export const folderQuerySchema = z.object({
+  path: z
+    .string()
+    .max(MAX_PARAM_LENGTH)
+    .refine(isAbsolute, 'must be an absolute path')
+    .optional()
+    .meta({ description: 'the home folder without it', examples: ['/home/ana'] })
+})
+export const folderSchema = z
+  .object({
+    path: z.string(),
+    name: z.string(),
+    parent: z.string().nullable(),
+    /** Sharing it needs a confirmation. */
+    holdsHome: z.boolean(),
+    entries: z.array(
+      z.object({ name: z.string(), path: z.string(), isFolder: z.boolean(), size: z.number() })
+    ),
+    /** That are not in `entries`. */
+    more: z.number()
+  })
+  .meta({ id: 'Folder' })
+export type Folder = z.infer<typeof folderSchema>

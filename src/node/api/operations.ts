@@ -1,0 +1,418 @@
+/**
+ * Every operation of the HTTP API. Routes, rights, OpenAPI and the types of all clients derive from this table.
+ */
+import * as z from 'zod'
+import { blockSchema, lanSchema } from './access-shapes.ts'
+import * as accounts from './account-shapes.ts'
+import * as files from './file-shapes.ts'
+import { MAX_PARAM_LENGTH, MAX_SEND_BODY_BYTES, MAX_VALUES_BYTES } from './limits.ts'
+import * as replicas from './replica-shapes.ts'
+import * as requests from './requests.ts'
+import { entrySchema, searchEventSchema, searchResultSchema } from './search-shapes.ts'
+import * as shapes from './shapes.ts'
+
+export interface Operation {
+  summary: string
+  /** The least role that may call it; `admin` by default. */
+  role?: accounts.Role
+  params?: z.ZodType
+  query?: z.ZodType
+  body?: z.ZodType
+  /** The JSON response. An operation with neither `output` nor `events` responds with the bytes of a file. */
+  output?: z.ZodType
+  /** Status of the JSON response; 200 by default. */
+  status?: 200 | 201 | 202
+  /** One event of the response to `Accept: text/event-stream`. */
+  events?: z.ZodType
+  maxBodyBytes?: number
+  /** The request body is the bytes of a file. */
+  isUpload?: true
+  /** It publishes to everyone, so a request that names an audience is refused. */
+  isAlwaysPublic?: true
+  /** Left out of the OpenAPI description. */
+  isHidden?: true
+}
+
+const { downloadSchema: download, shareSchema: share } = shapes
+const { idParamsSchema: id, peerParamsSchema: peer } = requests
+const shareList = z.object({ shares: z.array(share) })
+const valueList = z.object({ values: z.array(shapes.valueSchema) })
+const dhtPeerList = z.object({ peers: z.array(shapes.dhtPeerSchema) })
+const blockTarget = z.strictObject({ target: z.string().min(1).max(MAX_PARAM_LENGTH) })
+const subnet = z.strictObject({ subnet: z.string().max(64).optional() }).nullish()
+const entries = {
+  output: z.object({ entries: z.array(entrySchema) }),
+  events: z.discriminatedUnion('type', [
+    entrySchema.extend({ type: z.literal('entry') }),
+    z.object({ type: z.literal('done'), entries: z.number() })
+  ])
+}
+
+export const OPERATIONS = {
+  // The node
+  'GET /status': { summary: 'a summary of the node', role: 'viewer', output: shapes.statusSchema },
+  'GET /stats': {
+    summary: 'counters of sent and dropped messages',
+    role: 'viewer',
+    output: shapes.statsSchema
+  },
+  'GET /doctor': {
+    summary: 'checks for problems',
+    role: 'viewer',
+    output: z.object({ checks: z.array(shapes.checkSchema) })
+  },
+  'GET /events': {
+    summary: 'events, live',
+    role: 'viewer',
+    query: requests.eventsQuerySchema,
+    events: z.intersection(shapes.nodeEventSchema, z.object({ at: z.number() }))
+  },
+  'POST /leave': {
+    summary: 'withdraws the announcements of the node and stops it',
+    status: 202,
+    output: z.object({ leaving: z.literal(true) })
+  },
+  'GET /openapi.json': { summary: 'this API', role: 'viewer', output: z.custom<object>(), isHidden: true },
+
+  // Shares
+  'GET /shares': { summary: 'shares of this node', role: 'viewer', output: shareList },
+  'POST /shares': {
+    summary: 'shares a folder or file',
+    body: requests.shareBodySchema.extend(requests.homeConfirmation),
+    status: 201,
+    output: share
+  },
+  'GET /served': { summary: 'what this node serves besides its shares', output: shapes.servedSchema },
+  'PATCH /shares/:id': {
+    summary: 'changes the audience of a share',
+    params: id,
+    body: requests.audienceBodySchema,
+    output: share
+  },
+  'DELETE /shares/:id': { summary: 'stops sharing, by id or path', params: id, output: share },
+  'POST /shares/scan': {
+    summary: 'rescans shares; responds when everything is hashed',
+    body: requests.scanBodySchema,
+    output: shareList
+  },
+  'POST /shares/preview': {
+    summary: 'lists what would be shared or left out, and shares nothing',
+    body: requests.previewBodySchema,
+    events: shapes.previewSchema
+  },
+  'POST /shares/pause': { summary: 'pauses hashing', output: shareList },
+  'POST /shares/resume': { summary: 'resumes hashing', output: shareList },
+  'GET /link': {
+    summary: 'a link to a shared file or folder',
+    role: 'user',
+    query: requests.linkQuerySchema,
+    output: shapes.linkSchema
+  },
+  'GET /entries': { summary: 'files and folders that this node shares', role: 'viewer', ...entries },
+
+  // Search
+  'GET /search': {
+    summary: 'searches',
+    role: 'user',
+    query: requests.searchQuerySchema,
+    output: searchResultSchema,
+    events: searchEventSchema
+  },
+  'GET /browse/:peer': { summary: 'files that a peer shares', role: 'user', params: peer, ...entries },
+  'GET /wants': {
+    summary: 'saved searches and their latest matches',
+    role: 'viewer',
+    output: z.object({ wants: z.array(shapes.wantSchema) })
+  },
+  'POST /wants': {
+    summary: 'saves a search',
+    role: 'user',
+    body: requests.wantBodySchema,
+    status: 201,
+    output: shapes.wantSchema
+  },
+  'DELETE /wants/:id': {
+    summary: 'deletes a saved search',
+    role: 'user',
+    params: id,
+    output: shapes.wantSchema
+  },
+
+  // Transfers
+  'GET /downloads': {
+    summary: 'downloads, including finished ones',
+    role: 'viewer',
+    output: z.object({ downloads: z.array(download) })
+  },
+  'POST /downloads': {
+    summary: 'downloads a file: progress as events, or 202 while the download continues in the background',
+    role: 'user',
+    body: requests.getBodySchema,
+    status: 202,
+    output: download,
+    events: shapes.getEventSchema
+  },
+  'POST /downloads/:id/pause': { summary: 'pauses a download', role: 'user', params: id, output: download },
+  'POST /downloads/:id/resume': { summary: 'resumes a download', role: 'user', params: id, output: download },
+  'DELETE /downloads/:id': {
+    summary: 'cancels a download, or removes a finished one from the list',
+    role: 'user',
+    params: id,
+    output: download
+  },
+  'POST /sends': {
+    summary: 'sends files to the holder of a code, for as long as the client listens',
+    body: requests.sendBodySchema,
+    maxBodyBytes: MAX_SEND_BODY_BYTES,
+    events: shapes.sendEventSchema
+  },
+  'GET /uploads': {
+    summary: 'what peers are downloading from this node',
+    role: 'viewer',
+    output: z.object({ uploads: z.array(shapes.uploadSchema) })
+  },
+  'GET /content/:cid': {
+    summary: 'the bytes of a file, or a range of them, downloaded as needed',
+    role: 'user',
+    params: requests.contentParamsSchema,
+    query: requests.contentQuerySchema
+  },
+  'POST /content/:cid/receipt': {
+    summary: 'reports to the sender of a code that the file was read and saved',
+    params: requests.contentParamsSchema,
+    query: requests.contentQuerySchema.pick({ timeoutMs: true }),
+    output: z.object({ confirmed: z.literal(true) })
+  },
+  'GET /content/:cid/ticket': {
+    summary: 'a path to the content that needs no token, for players',
+    role: 'user',
+    params: requests.ticketParamsSchema,
+    output: requests.contentPathSchema
+  },
+
+  // Values
+  'GET /values': {
+    summary: 'numbers of this node',
+    role: 'viewer',
+    query: requests.valuesQuerySchema,
+    output: valueList
+  },
+  'POST /values': {
+    summary: 'adds values, all or none',
+    role: 'user',
+    body: requests.addValuesBodySchema,
+    maxBodyBytes: MAX_VALUES_BYTES,
+    status: 201,
+    output: valueList
+  },
+  'DELETE /values': {
+    summary: 'removes the values in the body or the query, all or none',
+    role: 'user',
+    query: requests.removeValuesQuerySchema,
+    body: requests.removeValuesBodySchema.nullish(),
+    output: valueList
+  },
+  'GET /aggregate': {
+    summary: 'computes an aggregate over the whole network',
+    role: 'user',
+    query: requests.aggregateQuerySchema,
+    output: shapes.aggregateSchema
+  },
+
+  // Peers
+  'GET /peers': {
+    summary: 'connected peers',
+    role: 'viewer',
+    output: z.object({ peers: z.array(shapes.peerSchema) })
+  },
+  'POST /peers': {
+    summary: 'connects to an address',
+    body: requests.connectBodySchema,
+    output: shapes.contactSchema
+  },
+  'DELETE /peers/:peer': {
+    summary: 'closes the connections to a peer',
+    params: peer,
+    output: shapes.contactSchema
+  },
+
+  // Uploads from a browser or script
+  'GET /folders': {
+    summary: 'lists a folder of this machine',
+    query: files.folderQuerySchema,
+    output: files.folderSchema
+  },
+  'POST /drops': {
+    summary: 'opens a private upload area, for as long as the client listens',
+    role: 'user',
+    events: shapes.dropEventSchema
+  },
+  'POST /drops/:id/share': {
+    summary: 'shares each file or folder of a drop',
+    role: 'user',
+    params: id,
+    body: requests.audienceBodySchema,
+    output: shapes.sharedDropSchema
+  },
+  'PUT /drops/:id/files': {
+    summary: 'adds the body to a drop as a file, and shares nothing',
+    role: 'user',
+    params: id,
+    query: files.addFileQuerySchema.pick({ path: true }),
+    isUpload: true,
+    status: 201,
+    output: files.droppedFileSchema
+  },
+  'PUT /files': {
+    summary: 'saves the body as a file among the downloads, and shares it',
+    role: 'user',
+    query: files.addFileQuerySchema,
+    isUpload: true,
+    isAlwaysPublic: true,
+    status: 201,
+    output: files.addedFileSchema
+  },
+
+  // Access
+  'GET /blocks': {
+    summary: 'blocked peers, subnets and cids',
+    output: z.object({ blocks: z.array(blockSchema) })
+  },
+  'POST /blocks': { summary: 'blocks a peer, a subnet or a cid', body: blockTarget, output: blockSchema },
+  'DELETE /blocks/:target': { summary: 'removes a block', params: blockTarget, output: blockSchema },
+  'GET /lan': { summary: 'present and trusted local networks', output: lanSchema },
+  'POST /lan/trust': { summary: 'trusts a network that this machine is on', body: subnet, output: lanSchema },
+  'POST /lan/forget': { summary: 'stops trusting a network', body: subnet, output: lanSchema },
+
+  // Replicas
+  'GET /replicas': {
+    summary: 'replicas of this node on peers, and of peers on this node',
+    role: 'viewer',
+    query: requests.replicasQuerySchema,
+    output: replicas.replicasSchema
+  },
+  'POST /replicas': {
+    summary: 'shares a file or folder, and stores copies on peers',
+    body: requests.putBodySchema.extend(requests.homeConfirmation),
+    isAlwaysPublic: true,
+    events: replicas.putEventSchema
+  },
+  'POST /replicas/restore': {
+    summary: 'downloads everything that this node has put from its holders',
+    body: replicas.restoreBodySchema,
+    events: replicas.restoreEventSchema
+  },
+  'DELETE /replicas/:target': {
+    summary: 'drops the copies of a cid, of an author, or all that are held for others',
+    params: requests.dropParamsSchema,
+    output: z.object({ replicas: z.array(replicas.replicaSchema) })
+  },
+  'POST /hand-over': {
+    summary: 'copies to peers what only this node holds',
+    body: requests.handOverBodySchema.nullish(),
+    events: replicas.handOverEventSchema
+  },
+
+  // DHT
+  'GET /dht/table': {
+    summary: 'the routing table of this node',
+    role: 'viewer',
+    output: shapes.dhtTableSchema
+  },
+  'GET /dht/ring': {
+    summary: 'known peers in the order of their ids',
+    role: 'viewer',
+    output: shapes.ringSchema
+  },
+  'GET /dht/closest': {
+    summary: 'looks up the peers closest to a key',
+    role: 'user',
+    query: requests.keyQuerySchema,
+    output: dhtPeerList
+  },
+  'GET /dht/providers': {
+    summary: 'looks up the providers of a cid',
+    role: 'user',
+    query: requests.cidQuerySchema,
+    output: dhtPeerList
+  },
+
+  // Sessions and accounts
+  'POST /login/codes': {
+    summary: 'a single-use code that signs in a browser within a minute, and the URL of the page',
+    status: 201,
+    output: z.object({ code: z.string(), url: z.string() })
+  },
+  'POST /login': {
+    summary: 'exchanges a code, or a name and password, for a session token',
+    body: accounts.loginBodySchema,
+    output: accounts.sessionSchema
+  },
+  'POST /logout': {
+    summary: 'ends the calling session and its tickets',
+    role: 'viewer',
+    output: z.object({ ended: z.boolean() })
+  },
+  'POST /tickets': {
+    summary: 'a path to content that needs no token, for players and pictures',
+    role: 'user',
+    body: z.object({ target: requests.ticketParamsSchema.shape.cid }),
+    output: requests.contentPathSchema
+  },
+  'GET /users': {
+    summary: 'accounts of this node',
+    output: z.object({ users: z.array(accounts.userSchema) })
+  },
+  'POST /users': {
+    summary: 'adds an account',
+    body: accounts.addUserBodySchema,
+    status: 201,
+    output: accounts.userSchema
+  },
+  'DELETE /users/:name': {
+    summary: 'removes an account, and ends its sessions',
+    params: accounts.userParamsSchema,
+    output: accounts.removedUserSchema
+  },
+  'PUT /users/:name/password': {
+    summary: 'changes a password, and ends the sessions of the account',
+    params: accounts.userParamsSchema,
+    body: accounts.passwordBodySchema,
+    output: accounts.userSchema
+  }
+} as const satisfies Record<`${'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'} /${string}`, Operation>
+
+type Table = typeof OPERATIONS
+type Part = 'params' | 'query' | 'body' | 'output' | 'events'
+
+export type OperationName = keyof Table
+
+/** The operations that have a part. */
+export type With<P extends Part | 'isUpload'> = {
+  [Name in OperationName]: P extends keyof Table[Name] ? Name : never
+}[OperationName]
+
+/** A part of an operation after validation; `never` when it has none. */
+export type Parsed<Name extends OperationName, P extends Part> = Name extends unknown
+  ? Table[Name] extends Record<P, infer Schema>
+    ? z.output<Schema>
+    : never
+  : never
+
+export type Output<Name extends OperationName> = Parsed<Name, 'output'>
+export type EventOf<Name extends OperationName> = Parsed<Name, 'events'>
+
+/** One field of a call: absent when the operation has no such part, and optional when an empty one is valid. */
+type Field<Key extends string, Value> = [Value] extends [never]
+  ? { [K in Key]?: undefined }
+  : Record<never, never> extends Value
+    ? { [K in Key]?: Value | undefined }
+    : { [K in Key]: Value }
+
+/** What a client passes to an operation. */
+export type Input<Name extends OperationName> = Field<'params', Parsed<Name, 'params'>> &
+  Field<'query', Parsed<Name, 'query'>> &
+  Field<'body', Table[Name] extends { body: infer Schema } ? z.input<Schema> : never>
+
+/** The arguments after the name of an operation: `Call` may be omitted when it requires nothing. */
+export type Arguments<Call> = Record<never, never> extends Call ? [call?: Call] : [call: Call]
