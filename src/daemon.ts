@@ -25,14 +25,15 @@ import type { Clock, Random } from './base/ports.ts'
 import { openCatalog } from './daemon/catalog.ts'
 import { ConfiguredShares } from './daemon/configured-shares.ts'
 import { type Feature, startFeatures } from './daemon/feature.ts'
+import { type NodeOptions, parseOptions } from './daemon/library-options.ts'
 import { checkAddresses } from './daemon/listening.ts'
 import { createNetwork } from './daemon/network.ts'
 import type { NodeContext } from './daemon/node-context.ts'
 import {
   type DaemonOptions,
   type Log,
-  type NodeOptions,
   nicknameOf,
+  type ParsedOptions,
   type RunningDaemon,
   type RunningNode
 } from './daemon/options.ts'
@@ -49,7 +50,8 @@ import { P2pNode } from './node/node.ts'
 import { fetchWanted } from './node/search/want-fetches.ts'
 import { withoutSecrets } from './node/secrets.ts'
 
-export type { DaemonOptions, Log, NodeOptions, RunningDaemon, RunningNode } from './daemon/options.ts'
+export type { NodeOptions } from './daemon/library-options.ts'
+export type { DaemonOptions, Log, RunningDaemon, RunningNode } from './daemon/options.ts'
 
 const systemClock: Clock = { now: () => Date.now() }
 const systemRandom: Random = {
@@ -113,10 +115,10 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
 
 /** Starts a node without a local API. Resolves when it listens; scanning and finding peers go on. @throws NodeError */
 export async function createNode(options: NodeOptions): Promise<RunningNode> {
-  return (await startNode(options)).running
+  return (await startNode(parseOptions(options))).running
 }
 
-async function startNode(options: NodeOptions): Promise<Parts & { running: RunningNode }> {
+async function startNode(options: ParsedOptions): Promise<Parts & { running: RunningNode }> {
   checkAddresses('bootstrap', options.bootstrap ?? [])
   checkAddresses('listen', options.listen ?? [])
   checkAddresses('announce', options.announce ?? [])
@@ -152,7 +154,7 @@ interface Parts {
 
 /** Each feature is built on earlier ones, and registers itself with their hooks. */
 async function makeParts(
-  options: NodeOptions,
+  options: ParsedOptions,
   folder: DataFolder,
   closing: AsyncDisposableStack,
   running: { signal: AbortSignal; stop(): Promise<void> }

@@ -4,15 +4,16 @@
 import { unwatchFile, watchFile } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import pino from 'pino'
+import { SETTING_ROWS } from '../daemon/settings.ts'
 import type { DaemonOptions, RunningDaemon } from '../daemon.ts'
-import { readConfig, settingNames, variableOf } from './config-file.ts'
+import { readConfig } from './config/config-file.ts'
 import type { Context } from './context.ts'
 import { typedPath } from './input/paths.ts'
-import { daemonOptions, type StartFlags } from './input/start-options.ts'
+import { daemonOptions, type StartFlags, variableOf } from './input/start-options.ts'
 import { remarkOnSecrets } from './secret-remark.ts'
 
 const LOOK_MS = 1_000
-const LIVE = new Set(['share', 'bootstrap', 'log-level', 'upload-rate', 'peer-upload-rate', 'download-rate'])
+const NEED_RESTART = ['data', ...SETTING_ROWS.filter(({ isLive }) => !isLive).map(({ name }) => name)]
 
 export function followConfig(
   file: string,
@@ -30,7 +31,7 @@ export function followConfig(
     applied = options
     const isChanged = (variable: string): boolean =>
       !isDeepStrictEqual(config.get(variable)?.value, world.config?.get(variable)?.value)
-    const waiting = settingNames().filter(name => !LIVE.has(name) && isChanged(variableOf(name)))
+    const waiting = NEED_RESTART.filter(name => isChanged(variableOf(name)))
     log(
       out,
       'info',

@@ -4,9 +4,9 @@
 import type { Command } from 'commander'
 import { type ApiClient, openClient } from '../client/client.ts'
 import { EXIT } from '../client/exit-codes.ts'
+import { parseYesNo } from '../node/api/typed-values.ts'
 import { defaultDataFolder, typedPath } from './input/paths.ts'
 import { settingOf } from './input/start-options.ts'
-import { parseYesNo } from './input/values.ts'
 import { commandFor } from './invocation.ts'
 import { Output } from './output.ts'
 import type { World } from './world.ts'
@@ -70,7 +70,9 @@ export function runnerFor(
       const flags = command.optsWithGlobals<CommonFlags>()
       const file = flags.config ?? world.env.P2PNODE_CONFIG
       // Only here: few commands have one, and it takes a parser.
-      world.config = file ? await (await import('./config-file.ts')).readConfig(file, world) : undefined
+      world.config = file
+        ? await (await import('./config/config-file.ts')).readConfig(file, world)
+        : undefined
       const context = { ...contextOf(world, flags), configFile: file || undefined }
       context.out.streaming = options.stream === true
       opened(context.out)

@@ -48,7 +48,7 @@ export function buildProgram(world: World, run: Runner): Command {
     .description('Share, find and fetch files with nobody in the middle.')
     .version(packageVersion())
     .option('--data <dir>', 'data folder of the node (P2PNODE_DATA)')
-    .option('--config <file>', 'YAML file with the flags of start (P2PNODE_CONFIG)')
+    .option('--config <file>', 'file with the settings of start: YAML, JSON or NAME = VALUE (P2PNODE_CONFIG)')
     .option('--json', 'print JSON, one object a line')
     .option('--quiet', 'print results and errors only')
     .option('--verbose', 'print more, with stack traces of errors')

@@ -23,12 +23,6 @@ export class CliError extends Error {
   }
 }
 
-/** A wrong value, with the field, the value that came and a right one. */
-export function badValue(field: string, value: string, expected: string, example: string): CliError {
-  const message = `${field} must be ${expected}, got ${JSON.stringify(value)}; for example: ${example}`
-  return new CliError('bad-input', message, { field: field.replace(/^--/, '') })
-}
-
 const DISK_ERRORS = new Set(['EACCES', 'EPERM', 'ENOSPC', 'EROFS', 'EDQUOT', 'EIO'])
 
 export function errorReport(error: unknown): ErrorReport {

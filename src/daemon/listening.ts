@@ -4,7 +4,7 @@
 import { parseAddress } from '../adapters/libp2p/host/addresses.ts'
 import type { Host } from '../adapters/libp2p/host/host.ts'
 import { NodeError } from '../node/api/errors.ts'
-import { DEFAULT_PORT } from './options.ts'
+import { DEFAULT_PORT } from '../node/api/typed-values.ts'
 
 const EXAMPLES = {
   announce: `/ip4/5.6.7.8/tcp/${DEFAULT_PORT}`,

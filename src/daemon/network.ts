@@ -32,7 +32,7 @@ import { createAccess } from './access.ts'
 import type { Feature } from './feature.ts'
 import { defaultListen, startHost } from './listening.ts'
 import type { HostContext } from './node-context.ts'
-import { DEFAULT_RELAY_BYTES } from './options.ts'
+import { DEFAULT_RELAY_BYTES } from './settings.ts'
 
 export interface Network extends Feature<'host' | 'reach' | 'dht' | 'links' | 'supervisor' | 'peerOf'> {
   host: Host

@@ -4,11 +4,11 @@
 import type { PrivateKey } from '@libp2p/interface'
 import type { Clock, PeerKey, Random } from '../base/ports.ts'
 import type { EventLog } from '../node/api/event-log.ts'
-import type { Log, NodeOptions } from './options.ts'
+import type { Log, ParsedOptions } from './options.ts'
 
 /** What the network is made of, too. */
 export interface HostContext {
-  options: NodeOptions
+  options: ParsedOptions
   nickname: string
   privateKey: PrivateKey
   events: EventLog

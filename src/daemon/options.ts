@@ -1,70 +1,56 @@
 /**
- * What a node is told when it starts, and what whoever started it gets.
+ * The options of a node, and what its starter gets back.
  */
 import { hostname } from 'node:os'
 import type pino from 'pino'
 import type { Clock, Random } from '../base/ports.ts'
 import type { NodeApi, TransferRates } from '../node/api/api.ts'
-import type { Pledge, ReplicaOptions } from '../replicas/index.ts'
+import { badInput } from '../node/api/errors.ts'
+import type { Pledge } from '../replicas/index.ts'
 import { MAX_NICKNAME_BYTES } from '../wire/limits.ts'
-
-/** Where a node listens unless told otherwise, so that a firewall can be opened for it, and so that its host is enough to call it. */
-export const DEFAULT_PORT = 4801
-
-/** What a node with a public address passes on for others who cannot call one another, a day. */
-export const DEFAULT_RELAY_BYTES = 1024 ** 3
+import type { Settings } from './settings.ts'
 
 export type Log = Pick<pino.Logger, 'debug' | 'info' | 'warn' | 'error'>
 
-export interface NodeOptions {
-  /** Folder for identity and bookkeeping; made when it is not there. One node at a time. */
+/** Settings that the options name or group differently. Every other setting is an option of the same name. */
+export type PlainSettings = Omit<
+  Settings,
+  'share' | 'pledge' | 'pledgeFor' | 'api' | `api${string}` | `${string}Rate` | 'logLevel'
+>
+
+export interface GroupedOptions {
+  /** Paths to share from the start, besides those shared in earlier runs. */
+  shares: string[]
+  /** Limits in bytes/s; null is unlimited. */
+  rates: Partial<TransferRates>
+  /** Space for replicas of peers on the LAN, of `peers`, and with `forAll` of everyone. */
+  pledge?: (Pledge & { peers: string[] }) | undefined
+}
+
+/** Options that are no settings: only a program sets them. */
+export interface ProgramOptions {
+  /** Folder for the identity and databases; created if needed. One node uses it at a time. */
   data: string
   /** The user's data folder, when `data` is a throwaway one. It is never sent either. */
   mainData?: string | undefined
-  /** Folder for downloads without a path of their own. */
-  downloads: string
-  /** Multiaddrs that are dialled for ever. */
-  bootstrap?: string[]
-  /** Absolute paths to share from the start, besides those shared in earlier runs. */
-  shares?: string[]
   /** `shares` comes from a config file: a share that such a file listed earlier, and no longer lists, is withdrawn. */
   sharesFromFile?: boolean
   /** The user's home folder. A path in `shares` that contains it is skipped with a warning. Empty: no such check. */
   protectedHome?: string | undefined
   /** The node ends with the command that started it, and serves nothing but sends. */
   temporary?: boolean
-  /** Multiaddrs; undefined: TCP 4801, or a free port if that is taken, on IPv4 and IPv6. */
-  listen?: string[] | undefined
-  /** Multiaddrs at which others reach this node besides: of a forwarded port, or outside of a container. */
-  announce?: string[]
-  /** Bytes a day that it passes on for others who cannot call one another; 0: none. */
-  relay?: number
-  /** Offer to others what was downloaded. */
-  reshare?: boolean
-  /** Nickname; the host's name when undefined. */
-  name?: string | undefined
-  /** Find nodes on the LAN, and ask its router for a port from outside. */
-  lan?: boolean
-  dht?: boolean
-  /** False: dials only `bootstrap` and what `connect` says. */
-  dial?: boolean
-  /** Neighbours at most, chosen or not; for networks of a given shape. Undefined: 12 by own choice, 32 in all. */
+  /** The most neighbours, chosen or not; for networks of a given shape. By default 12 are chosen, and 32 accepted. */
   maxNeighbours?: number | undefined
-  /** Known peers below which a network with complete catalogues uses no word index. Undefined: 200. */
+  /** Known peers below which a network with complete catalogs uses no word index; 200 by default. */
   smallNetwork?: number | undefined
-  /** False: takes no part in questions to the whole network, and cannot ask any. */
-  aggregate?: boolean
-  /** Limits of what goes over the line; none when undefined. */
-  rates?: Partial<TransferRates>
-  /** Room for files of others: of peers on the LAN, of `peers`, and with `forAll` of everybody. None when undefined. */
-  pledge?: (Pledge & { peers: string[] }) | undefined
-  /** Local networks that are trusted in this run, whatever their gateway: subnets, or `any`. */
-  trustLan?: string[] | undefined
-  /** When copies are asked for, checked and replaced; as usual when undefined. */
-  replicaTimes?: Partial<ReplicaOptions> | undefined
   clock?: Clock
   random?: Random
   log?: Log
+}
+
+/** Parsed options, as the features of a node read them. */
+export interface ParsedOptions extends ProgramOptions, Partial<PlainSettings>, Partial<GroupedOptions> {
+  downloads: string
 }
 
 /** A node that runs, until `stop` or its own `leave`. */
@@ -77,32 +63,8 @@ export interface RunningNode extends AsyncDisposable {
   stop(): Promise<void>
 }
 
-export interface DaemonOptions
-  extends Required<
-      Omit<
-        NodeOptions,
-        | 'mainData'
-        | 'sharesFromFile'
-        | 'protectedHome'
-        | 'temporary'
-        | 'clock'
-        | 'random'
-        | 'log'
-        | 'listen'
-        | 'name'
-        | 'maxNeighbours'
-        | 'smallNetwork'
-        | 'pledge'
-        | 'trustLan'
-        | 'replicaTimes'
-      >
-    >,
-    Pick<NodeOptions, 'mainData' | 'sharesFromFile' | 'protectedHome' | 'temporary'> {
-  pledge?: NodeOptions['pledge']
-  trustLan?: NodeOptions['trustLan']
-  replicaTimes?: NodeOptions['replicaTimes']
-  listen: string[] | undefined
-  name: string | undefined
+export interface DaemonOptions extends ProgramOptions, PlainSettings, GroupedOptions {
+  downloads: string
   api: {
     host: string
     port: number
@@ -127,6 +89,57 @@ export interface RunningDaemon {
   setShares(paths: readonly string[]): Promise<void>
   /** Says goodbye, then stops. Safe to call twice. */
   stop(): Promise<void>
+}
+
+const DEFAULT_API = { host: '127.0.0.1', port: 4800 }
+
+/** @throws NodeError `bad-input` for a setting that needs another one */
+export function optionsOf(settings: Settings): Omit<DaemonOptions, 'data' | 'downloads'> & PlainSettings {
+  const { share, pledge, pledgeFor, api, apiCert: cert, apiKey: key, apiOrigin: origin, ...rest } = settings
+  const { uploadRate: upload, peerUploadRate: peerUpload, downloadRate: download, ...plain } = rest
+  if (pledge === undefined && pledgeFor.length > 0) throw missing('pledge-for', 'pledge')
+  if (cert !== undefined && key === undefined) throw missing('api-cert', 'api-key')
+  if (key !== undefined && cert === undefined) throw missing('api-key', 'api-cert')
+  const peers = pledgeFor.filter(who => who !== 'all' && who !== 'lan')
+  return {
+    ...plain,
+    shares: share,
+    rates: { upload, peerUpload, download },
+    ...(pledge ? { pledge: { size: pledge, forAll: pledgeFor.includes('all'), peers } } : {}),
+    api: {
+      ...(api ?? DEFAULT_API),
+      explicit: api !== undefined,
+      ...(cert && key ? { tls: { cert, key } } : {}),
+      ...(origin ? { origin } : {})
+    }
+  }
+}
+
+/** The inverse of `optionsOf`. Options that are no settings come along unchanged. */
+export function settingsOf({
+  shares,
+  rates,
+  pledge,
+  api,
+  ...plain
+}: Partial<DaemonOptions>): Partial<Settings> {
+  return {
+    ...plain,
+    share: shares,
+    uploadRate: rates?.upload,
+    peerUploadRate: rates?.peerUpload,
+    downloadRate: rates?.download,
+    pledge: pledge?.size,
+    pledgeFor: pledge && [pledge.forAll ? 'all' : 'lan', ...pledge.peers],
+    api: api?.explicit ? api : undefined,
+    apiCert: api?.tls?.cert,
+    apiKey: api?.tls?.key,
+    apiOrigin: api?.origin
+  }
+}
+
+function missing(given: string, needed: string): Error {
+  return badInput(given, `--${given} needs --${needed}, too`)
 }
 
 /** The given nickname, or the host's name; never longer than a peer may send. */

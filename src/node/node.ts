@@ -40,6 +40,7 @@ import type {
 } from './api/api.ts'
 import { NodeError } from './api/errors.ts'
 import type { ReadRequest } from './api/requests.ts'
+import { checkMultiaddr, EXAMPLE_ADDRESS } from './api/typed-values.ts'
 import { openContent } from './download/content-reader.ts'
 import { GuestNode } from './guests/guest-node.ts'
 import type { NodeParts } from './node-parts.ts'
@@ -296,7 +297,8 @@ export class P2pNode implements NodeApi {
     }))
   }
 
-  async connect(address: string, { signal }: { signal: AbortSignal }): Promise<Contact> {
+  async connect(typed: string, { signal }: { signal: AbortSignal }): Promise<Contact> {
+    const address = checkMultiaddr('address', typed, EXAMPLE_ADDRESS)
     this.#checkAddress(address)
     try {
       const peerId = await this.#parts.supervisor.connect(address, signal)

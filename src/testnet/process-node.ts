@@ -8,6 +8,7 @@ import { type AddressInfo, connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream'
 import { openClient } from '../client/client.ts'
+import { parseOptions } from '../daemon/library-options.ts'
 import { startArguments } from '../daemon/start-arguments.ts'
 import type { StartOptions } from './memory-node.ts'
 import { type Printed, ProgramRun } from './program-run.ts'
@@ -69,13 +70,12 @@ export async function runCli(prefix: readonly string[], args: readonly string[])
 }
 
 function argumentsOf({ index, folder, node, prefix = [] }: ProcessOptions): string[] {
+  const parsed = parseOptions({ ...node, data: join(folder, 'data'), downloads: join(folder, 'downloads') })
   return startArguments({
-    ...node,
-    data: join(folder, 'data'),
-    downloads: join(folder, 'downloads'),
+    ...parsed,
     name: node.name ?? `node${index}`,
     api: { host: '127.0.0.1', port: 0, explicit: true },
-    listen: node.listen ?? (prefix.length > 0 ? undefined : ['/ip4/127.0.0.1/tcp/0'])
+    listen: parsed.listen ?? (prefix.length > 0 ? undefined : ['/ip4/127.0.0.1/tcp/0'])
   })
 }
 

@@ -2,8 +2,8 @@
  * completion: a script for the user's shell, made of the same definitions as the help.
  */
 import type { Command } from 'commander'
+import { parseChoice } from '../../node/api/typed-values.ts'
 import type { Context, Runner } from '../context.ts'
-import { parseChoice } from '../input/values.ts'
 import { completionScript, SHELLS } from '../reference/completion.ts'
 import { wordsOf } from '../reference/words.ts'
 

@@ -13,7 +13,7 @@ import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import { startArguments } from '../../daemon/start-arguments.ts'
 import type { Context, Runner } from '../context.ts'
-import { daemonOptions, type StartFlags } from '../input/start-options.ts'
+import { addStartOptions, daemonOptions, type StartFlags } from '../input/start-options.ts'
 import { commandFor } from '../invocation.ts'
 import { type ReadyNode, readyText } from '../render/ready-text.ts'
 import { safe } from '../render/safe-text.ts'
@@ -22,7 +22,6 @@ import { remarkOnSecrets } from '../secret-remark.ts'
 import { UNIT, unitPath, unitText } from '../systemd-unit.ts'
 import { readyNode, startWarnings } from './background.ts'
 import { explainLan } from './lan.ts'
-import { addStartOptions } from './start.ts'
 
 const LOOK_EVERY_MS = 200
 const LOG = `journalctl --user -u ${UNIT}`

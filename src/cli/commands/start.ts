@@ -9,8 +9,7 @@ import { EXIT } from '../../client/exit-codes.ts'
 import type { DaemonOptions, RunningDaemon } from '../../daemon.ts'
 import { boundedLog } from '../bounded-log.ts'
 import type { Context, Runner } from '../context.ts'
-import { daemonOptions, type StartFlags } from '../input/start-options.ts'
-import { collect } from '../input/values.ts'
+import { addStartOptions, daemonOptions, type StartFlags } from '../input/start-options.ts'
 import { eventLine } from '../render/event-line.ts'
 import { readyText } from '../render/ready-text.ts'
 import { remarkOnSecrets } from '../secret-remark.ts'
@@ -43,58 +42,6 @@ export function addStartCommand(program: Command, run: Runner): void {
     .addOption(new Option('--log-file <file>').hideHelp())
     .addOption(new Option('--shares-from-file').hideHelp())
   addStartOptions(command).action(run(start, { stream: true }))
-}
-
-/** The flags that say what kind of node it is. */
-export function addStartOptions(command: Command): Command {
-  return (
-    command
-      .option(
-        '--bootstrap <addr>',
-        'a node to join: HOST:PORT, or an address as id prints it (repeatable)',
-        collect
-      )
-      .option('--share <path>', 'a folder or file to share with everyone (repeatable)', collect)
-      .option(
-        '--listen <addr>',
-        'where to listen, as a multiaddr (repeatable); replaces the defaults',
-        collect
-      )
-      .option(
-        '--announce <addr>',
-        'another address of this node, such as that of a forwarded port (repeatable)',
-        collect
-      )
-      .option('--relay <size|off>', 'how much to pass on each day for others behind routers (1GiB)')
-      .option('--pledge <size>', 'room on this disk for files that others want to keep: 10GB (none)')
-      .option('--pledge-for <who>', 'for whom: lan, all, or the PeerId of a node (repeatable; lan)', collect)
-      .option(
-        '--trust-lan <subnet|any>',
-        'trust this local network for this run; for servers and containers (repeatable)',
-        collect
-      )
-      // Pairs such as pollMs=500, for tests and lessons: nobody waits a day to see a copy move.
-      .addOption(new Option('--replica-times <times>').hideHelp())
-      .option('--downloads <dir>', 'where downloads go (p2pnode in your downloads folder)')
-      .option('--no-reshare', 'do not share downloaded files')
-      .option('--name <nick>', 'nickname (the name of this machine)')
-      .option('--api <host:port>', 'where local control listens (127.0.0.1:4800, or a free port near it)')
-      .option('--api-cert <file>', 'TLS certificate of the API (PEM)')
-      .option('--api-key <file>', 'private key of that certificate (PEM)')
-      .option('--api-origin <url>', 'https:// address of a proxy in front of the API')
-      .option('--no-lan', 'do not look for nodes on the LAN')
-      .option('--no-dht', 'take no part in the DHT')
-      .option('--no-dial', 'connect only to nodes that you name (--bootstrap, connect, a link)')
-      .option('--aggregate <on|off>', 'take part in questions to the whole network (on)')
-      .option('--upload-rate <rate>', 'upload limit for all peers together, per second: 500KB, 2MiB')
-      .option('--peer-upload-rate <rate>', 'upload limit for each peer')
-      .option('--download-rate <rate>', 'download limit')
-      .option('--log-level <level>', 'silent, fatal, error, warn, info, debug or trace (info)')
-      .addHelpText(
-        'after',
-        '\nEach flag is a variable, too:\n  P2PNODE_NAME=ana, P2PNODE_BOOTSTRAP=A,B, P2PNODE_NO_LAN=1'
-      )
-  )
 }
 
 async function start(context: Context, flags: RunFlags) {

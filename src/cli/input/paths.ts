@@ -5,7 +5,8 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { badValue, CliError } from '../../client/errors.ts'
+import { CliError } from '../../client/errors.ts'
+import { badValue } from '../../node/api/errors.ts'
 
 export interface Home {
   env: Readonly<Record<string, string | undefined>>

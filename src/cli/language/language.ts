@@ -3,7 +3,7 @@
  * of other languages are found by these English sentences.
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { parseChoice } from '../input/values.ts'
+import { parseChoice } from '../../node/api/typed-values.ts'
 import { SPANISH } from './spanish.ts'
 
 export const LANGUAGES = ['en', 'es'] as const

@@ -18,6 +18,9 @@ export type NodeFault =
   | { code: 'unreachable'; message: string }
   | { code: 'stopping'; message: string }
 
+/** Characters of a wrong value that an error repeats. */
+const MAX_SHOWN = 200
+
 export class NodeError extends Error {
   override readonly name = 'NodeError'
   readonly fault: NodeFault
@@ -26,11 +29,29 @@ export class NodeError extends Error {
     super(fault.message, options)
     this.fault = fault
   }
+
+  get code(): NodeFault['code'] {
+    return this.fault.code
+  }
+
+  /** The input that was refused. */
+  get field(): string | undefined {
+    return 'field' in this.fault ? this.fault.field : undefined
+  }
 }
 
 /** @param message - says what would do instead */
 export function badInput(field: string, message: string, cause?: Error): NodeError {
   return new NodeError({ code: 'bad-input', field, message }, cause === undefined ? undefined : { cause })
+}
+
+/** Names the field, the value that was given and a valid one. */
+export function badValue(field: string, value: string, expected: string, example: string): NodeError {
+  const shown = JSON.stringify(value.length > MAX_SHOWN ? `${value.slice(0, MAX_SHOWN)}…` : value)
+  return badInput(
+    field.replace(/^--/, ''),
+    `${field} must be ${expected}, got ${shown}; for example: ${example}`
+  )
 }
 
 export function hasFault(error: unknown, code: NodeFault['code']): error is NodeError {

@@ -328,7 +328,7 @@ export const connectBodySchema = z.object({
     .string()
     .min(1)
     .max(MAX_PARAM_LENGTH)
-    .meta({ description: 'a multiaddr', examples: [`/ip4/192.168.1.5/tcp/4801/p2p/${EXAMPLE_PEER}`] })
+    .meta({ description: 'HOST:PORT, a multiaddr or a PeerId', examples: ['192.168.1.5:4801'] })
 })
 
 export const keyQuerySchema = z.object({

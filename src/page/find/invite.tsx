@@ -18,7 +18,7 @@ export function Invite({ onClose }: { onClose(): void }) {
     event.preventDefault()
     const typed = new FormData(event.target as HTMLFormElement).get('address')
     try {
-      await ask('POST /peers', { body: { address: multiaddr(String(typed)) } })
+      await ask('POST /peers', { body: { address: addressIn(String(typed)) } })
       setSaid(w.joined)
     } catch (error) {
       setSaid((error as Error).message)
@@ -45,9 +45,7 @@ export function Invite({ onClose }: { onClose(): void }) {
   )
 }
 
-/** `host:port`, as people say it, or an address of libp2p. */
-function multiaddr(typed: string): string {
-  const [, host, port] = /^([^/\s:]+):(\d+)$/.exec(typed.replace(/^.*--bootstrap\s+/, '').trim()) ?? []
-  if (host === undefined) return typed.trim()
-  return `/${/^[\d.]+$/.test(host) ? 'ip4' : 'dns'}/${host}/tcp/${port}`
+/** People paste the whole command of an invitation, too. */
+function addressIn(typed: string): string {
+  return typed.replace(/^.*--bootstrap\s+/, '').trim()
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { run } from '../../../src/cli/main.ts'
@@ -82,6 +82,74 @@ describe('a config file', () => {
     assert.deepEqual((await show('node.yaml', '', [], { P2PNODE_SHARE: path })).row('share')?.[0], [path])
   })
 
+  const read: [file: string, text: string, setting: string, value: unknown][] = [
+    ['.config', 'name = ana # me', 'name', 'ana'],
+    ['.config', 'name = ana ; me', 'name', 'ana'],
+    ['.config', 'name = team #1', 'name', 'team #1'],
+    ['.config', 'name = C#', 'name', 'C#'],
+    ['.config', 'name = "ana # b" # me', 'name', 'ana # b'],
+    ['.config', "name = '$USER'", 'name', '$USER'],
+    ['.config', 'name = $USER-laptop', 'name', 'ana-laptop'],
+    ['.config', 'name = $money', 'name', '$money'],
+    ['.config', 'name = ana, ben', 'name', 'ana, ben'],
+    ['.config', 'name = ana\nname = ana', 'name', 'ana'],
+    ['.config', '[node] ; mine\nname: ana', 'name', 'ana'],
+    ['.env', 'export P2PNODE_UPLOAD_RATE="2MB"', 'upload-rate', 2_000_000],
+    ['.config', 'no_lan = true', 'lan', false],
+    ['.config', 'pledge = none', 'pledge', null],
+    ['.config', 'seed = None\nshare = null\nshare =', 'share', []],
+    [
+      '.config',
+      'bootstrap = ["1.2.3.4:5", "[::1]:6"] # two',
+      'bootstrap',
+      ['/ip4/1.2.3.4/tcp/5', '/ip6/::1/tcp/6']
+    ],
+    ['.config', 'seeds = [1.2.3.4:5, 1.2.3.4:6]', 'bootstrap', ['/ip4/1.2.3.4/tcp/5', '/ip4/1.2.3.4/tcp/6']],
+    ['.config', 'seed_url = http://localhost:5000/', 'bootstrap', ['/dns/localhost/tcp/5000']],
+    ['.config', 'ip = localhost\nport = 5001', 'listen', ['/ip4/127.0.0.1/tcp/5001']],
+    [
+      '.config',
+      'port = 5001\n[SuperPeer]\nip = 10.0.0.1\nport = 5000',
+      'bootstrap',
+      ['/ip4/10.0.0.1/tcp/5000']
+    ],
+    ['.config', 'port = 5001\n[SuperPeer]\nip = 10.0.0.1\nport = 5000', 'listen', ['/ip4/0.0.0.0/tcp/5001']],
+    ['.config', '{"port": 1, "superpeer": {"ip": "::1", "port": 2}}', 'bootstrap', ['/ip6/::1/tcp/2']],
+    ['.config', 'seed:\n  - 1.2.3.4:5', 'bootstrap', ['/ip4/1.2.3.4/tcp/5']],
+    ['.config', 'api_port = 8001', 'api', '127.0.0.1:8001'],
+    ['node.json', '{"uploadRate": "2MB", "name": null}', 'upload-rate', 2_000_000],
+    ['node.yaml', 'announce: &a [1.2.3.4:5]\nbootstrap: [*a]', 'bootstrap', ['/ip4/1.2.3.4/tcp/5']]
+  ]
+  for (const [file, text, setting, value] of read) {
+    it(`reads ${setting} of ${JSON.stringify(text)}`, async () => {
+      const { row, message } = await show(file, text, [], { USER: 'ana' })
+      assert.deepEqual(row(setting)?.[0], value, message)
+    })
+  }
+
+  it('prefers an existing path to a comment, a variable or a list', async () => {
+    for (const name of ['Track', 'Track #1', 'a ; b', '$BIN', 'none', 'x', 'y', 'x,y'])
+      await mkdir(join(folder, name))
+    for (const file of ['.config', 'node.yaml'])
+      for (const name of ['Track #1', 'a ; b', '$BIN', 'none', 'x,y'])
+        assert.deepEqual((await show(file, `share: ${name}`)).row('share')?.[0], [join(folder, name)], name)
+    const split = await show('.config', 'directory = x, y # both')
+    assert.deepEqual(split.row('share')?.[0], [join(folder, 'x'), join(folder, 'y')])
+    const expanded = await show('.config', 'downloads = %BASE%/got', [], { BASE: folder })
+    assert.equal(expanded.row('downloads')?.[0], join(folder, 'got'))
+  })
+
+  it('gives each port its own data folder', async () => {
+    const dataOf = async (text: string) => (await show('.config', text)).row('data')?.[0]
+    assert.equal(await dataOf('port = 5001'), `${await dataOf('')}-5001`)
+    assert.equal(await dataOf('port = 5001\ndata = mine'), join(folder, 'mine'))
+  })
+
+  it('is refused when it is too large or too deep to be one', async () => {
+    assert.match((await show('.config', '#'.repeat(300_000))).message, /larger than the limit of 256 KiB/)
+    assert.match((await show('node.yaml', `share:\n${'- '.repeat(20_000)}x`)).message, /nested too deeply/)
+  })
+
   const wrong: [file: string, text: string, message: RegExp][] = [
     [
       'node.yaml',
@@ -89,9 +157,22 @@ describe('a config file', () => {
       /^node.yaml, line 2: there is no setting "colour"; there are data, /
     ],
     ['node.yaml', 'name: ana\napi: nowhere\n', /^node.yaml, line 2: api must be HOST:PORT, got "nowhere"/],
-    ['node.yaml', 'name: ana\nname: bob\n', /^node.yaml, line 2: .*unique/],
+    ['node.yaml', 'name: ana\nname: bob\n', /^node.yaml, line 2: name is set twice.*line 1/],
     ['node.yaml', 'name: [ana\n', /^node.yaml, line \d: /],
-    ['node.yaml', 'name:\n  first: ana\n', /^node.yaml, line 2: expected a text/],
+    ['node.yaml', 'node:\n  name:\n    first: ana\n', /^node.yaml, line 3: expected a text/],
+    ['.config', 'port = 5001\n\nport = 5002\n', /^.config, line 3: port is set twice.*line 1/],
+    ['.config', 'port = 50o1\n', /^.config, line 1: port must be a port number/],
+    ['node.yaml', 'name: [ana, ben]\n', /^node.yaml, line 1: name takes one value/],
+    ['.config', 'share = $MUSIC/old\n', /^.config, line 1: share: the variable \$MUSIC is not set/],
+    ['.config', 'name = "ana\n', /^.config, line 1: the closing quote is missing/],
+    ['.config', 'share = [\n"a"]\n', /^.config, line 1: expected a list on one line/],
+    ['.config', 'share = .., public\n', /^.config, line 1: share: neither .* unclear whether the comma/],
+    ['node.yaml', 'share: "C:\\new\\temp"\n', /^node.yaml, line 1: share: .* single quotes/],
+    ['node.yaml', 'share: "C:\\Users"\n', /^node.yaml, line 1: .* single quotes/],
+    ['node.yaml', 'share: *.mp3\n', /^node.yaml, line 1: .*not defined/],
+    ['node.yaml', 'name: a\n---\nname: b\n', /^node.yaml, line 2: a second YAML document/],
+    ['node.yaml', 'share: &a [*a]\n', /^node.yaml, line 1: .*contain themselves/],
+    ['node.yaml', `share: ${'['.repeat(100)}`, /^node.yaml, line 1: .*nested too deeply/],
     ['node.yaml', 'ana\n', /^node.yaml, line 1: expected lines such as/],
     ['.config', '[node]\nname ana\n', /^.config, line 2: expected NAME = VALUE/],
     ['.config', '[node]\nlan = maybe\n', /^.config, line 2: lan must be on or off, got "maybe"/]

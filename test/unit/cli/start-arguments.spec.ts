@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { Command } from 'commander'
-import { addStartOptions } from '../../../src/cli/commands/start.ts'
-import { daemonOptions, type StartFlags } from '../../../src/cli/input/start-options.ts'
+import { addStartOptions, daemonOptions, type StartFlags } from '../../../src/cli/input/start-options.ts'
 import { startArguments } from '../../../src/daemon/start-arguments.ts'
 import type { DaemonOptions } from '../../../src/daemon.ts'
 import { aWorld } from '../../support/cli-world.ts'

@@ -14,13 +14,11 @@ describe('daemonOptions', () => {
     assert.deepEqual(daemonOptions({}, '/data', aWorld()), {
       bootstrap: [],
       shares: [],
-      listen: undefined,
       announce: [],
       relay: 1_073_741_824,
       data: '/data',
       downloads: '/home/ana/Downloads/p2pnode',
       reshare: true,
-      name: undefined,
       api: { host: '127.0.0.1', port: 4_800, explicit: false },
       lan: true,
       dht: true,

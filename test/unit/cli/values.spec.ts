@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict'
+import { parseDurationMs, parseWhole } from '../../../src/cli/input/values.ts'
+import type { CliError } from '../../../src/client/errors.ts'
 import {
   checkMultiaddr,
   parseChoice,
-  parseDurationMs,
   parseHostPort,
   parseSizeBytes,
-  parseWhole,
   parseYesNo
-} from '../../../src/cli/input/values.ts'
-import type { CliError } from '../../../src/client/errors.ts'
+} from '../../../src/node/api/typed-values.ts'
 
 const HOUR = 3_600_000
 
@@ -92,9 +91,16 @@ describe('values', () => {
     ['localhost', '/dns/localhost/tcp/4801'],
     ['ana:80', '/dns/ana/tcp/80'],
     [ID, `/p2p/${ID}`],
-    ...['ana', '4801', '1.2.3', '1.2.3.4:65536', '1.2.3.4:', 'ana~vzBHj', '[ana]:80', 'http://ana:80'].map(
-      text => [text, undefined] as [string, undefined]
-    ),
+    ...[
+      'ana',
+      '4801',
+      '1.2.3',
+      '1.2.3.4:65536',
+      '1.2.3.4:',
+      'ana~vzBHj',
+      '[ana]:80',
+      'http://ana:80/files'
+    ].map(text => [text, undefined] as [string, undefined]),
     ...['', '/', '/ip4', 'x/ip4/1'].map(text => [text, undefined] as [string, undefined])
   ]
   for (const [text, address] of nodes) {

@@ -1,0 +1,115 @@
+/**
+ * The settings of `start` in a file: YAML, JSON, or `NAME = VALUE` lines.
+ */
+import { isIP } from 'node:net'
+import { basename, dirname } from 'node:path'
+import { CliError } from '../../client/errors.ts'
+import { SETTING_ROWS, type SettingRow } from '../../daemon/settings.ts'
+import { badValue } from '../../node/api/errors.ts'
+import { parseYesNo } from '../../node/api/typed-values.ts'
+import { defaultDataFolder, typedPath } from '../input/paths.ts'
+import { variableOf } from '../input/start-options.ts'
+import { readText } from '../input/text-file.ts'
+import type { Setting, World } from '../world.ts'
+import { pathsOf, type Reader, textsOf } from './config-values.ts'
+import { canonicalName, joinedAddress, SPLIT_ADDRESSES } from './course-names.ts'
+import { type Entry, type Place, wrong } from './entries.ts'
+import { iniEntries } from './ini-entries.ts'
+import { yamlEntries } from './yaml-entries.ts'
+
+/** Enough for about 2,000 shared paths. */
+const MAX_BYTES = 256 * 1024
+
+type Kind = Pick<SettingRow, 'isList' | 'isPath'>
+
+const NAMES = ['data', ...SETTING_ROWS.map(({ name }) => name)]
+const KINDS = new Map<string, Kind>([
+  ['data', { isPath: true }],
+  ...SETTING_ROWS.map(row => [row.name, row] as const),
+  ...SPLIT_ADDRESSES.flatMap(({ host, port }) => [host, port].map(name => [name, {}] as const))
+])
+const SWITCHES = new Set(SETTING_ROWS.filter(row => row.default === true).map(({ name }) => name))
+
+/** @returns the settings by their variable. @throws CliError with the file and the line that is wrong */
+export async function readConfig(file: string, world: World): Promise<Map<string, Setting>> {
+  const path = typedPath('--config', file, world)
+  const text = await readText(path, MAX_BYTES).catch(cause => {
+    throw new CliError('usage', `${path} cannot be read: ${(cause as Error).message}`, {
+      field: 'config',
+      cause
+    })
+  })
+  const place: Place = line => `${basename(path)}, line ${line}`
+  const typist = { cwd: dirname(path), home: world.home, platform: world.platform }
+  const settings = new Map<string, Setting>()
+  const entries = isYaml(path, text) ? yamlEntries(text, place) : iniEntries(text, place)
+  // Several lines for shares are a list, whose items may contain commas.
+  const isShareList =
+    entries.filter(({ section, name }) => canonicalName(section, name) === 'share').length > 1
+  for (const entry of entries) {
+    const reader = { field: `${place(entry.line)}: ${entry.name}`, env: world.env, typist }
+    const [name, values] = interpreted({ ...entry, isList: entry.isList || isShareList }, reader, place)
+    add(settings, name, reader.field, values)
+  }
+  joinAddresses(settings, world)
+  return new Map([...settings].map(([name, setting]) => [variableOf(name), setting]))
+}
+
+/** Without a telling extension, a file is YAML when it starts like JSON or has lists or maps of several lines. */
+function isYaml(path: string, text: string): boolean {
+  return /\.(ya?ml|json)$/i.test(path) || /^\s*\{/.test(text) || /^(?:---|[\w-]+:[ \t]*\n[ \t-])/m.test(text)
+}
+
+function interpreted(entry: Entry, reader: Reader, place: Place): [name: string, values: string[]] {
+  const { field } = reader
+  const name = canonicalName(entry.section, entry.name)
+  if (name.startsWith('no-') && SWITCHES.has(name.slice(3)))
+    return [name.slice(3), textsOf(entry, reader).map(text => (parseYesNo(field, text) ? 'off' : 'on'))]
+  const kind = KINDS.get(name)
+  if (kind === undefined)
+    throw wrong(
+      `${place(entry.line)}: there is no setting ${JSON.stringify(entry.name.slice(0, 80))}; there are ${NAMES.join(', ')}, and ip, port, directory and seed`
+    )
+  if (kind.isPath) return [name, pathsOf(entry, reader, kind.isList === true)]
+  const texts = textsOf(entry, reader)
+  return [name, kind.isList ? texts.flatMap(items) : texts]
+}
+
+/** Of `a, b` and of `[a, b]`. The brackets of an IPv6 address stay. */
+function items(text: string): string[] {
+  const isBracketed = /^\[.*\]$/s.test(text) && isIP(text.slice(1, -1)) === 0
+  return (isBracketed ? text.slice(1, -1) : text).split(',').flatMap(part => part.trim() || [])
+}
+
+function add(settings: Map<string, Setting>, name: string, field: string, values: readonly string[]): void {
+  const [first] = values
+  if (first === undefined) return
+  const before = settings.get(name)
+  if (KINDS.get(name)?.isList) {
+    if (Array.isArray(before?.value)) before.value.push(...values)
+    else settings.set(name, { field, value: [...values] })
+    return
+  }
+  if (values.length > 1) throw wrong(`${field} takes one value, not a list`)
+  if (before !== undefined && before.value !== first)
+    throw wrong(`${field} is set twice, with different values; it was first set at ${before.field}`)
+  settings.set(name, { field, value: first })
+}
+
+/** Each `port` has its own default data folder, so that several nodes on one machine need nothing but their files. */
+function joinAddresses(settings: Map<string, Setting>, world: World): void {
+  for (const { name, anyHost, ...halves } of SPLIT_ADDRESSES) {
+    const [host, port] = [settings.get(halves.host), settings.get(halves.port)]
+    settings.delete(halves.host)
+    settings.delete(halves.port)
+    if (port !== undefined && !(/^\d+$/.test(String(port.value)) && Number(port.value) <= 65_535))
+      throw badValue(port.field, String(port.value), 'a port number', '5001')
+    if (name === 'api' && host !== undefined && port === undefined)
+      throw wrong(`${host.field} needs api-port, too`)
+    const field = (host ?? port)?.field
+    if (field === undefined) continue
+    add(settings, name, field, [joinedAddress(String(host?.value ?? anyHost), port?.value.toString())])
+    if (name === 'listen' && port !== undefined && world.home !== '' && !settings.has('data'))
+      settings.set('data', { field: port.field, value: `${defaultDataFolder(world)}-${Number(port.value)}` })
+  }
+}

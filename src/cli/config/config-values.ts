@@ -1,0 +1,59 @@
+/**
+ * What a value in a config file means: comments, "none", environment variables and paths.
+ */
+import { existsSync } from 'node:fs'
+import { splitPaths } from '../input/path-list.ts'
+import { type Typist, typedPath } from '../input/paths.ts'
+import type { World } from '../world.ts'
+import { type Entry, type Value, wrong } from './entries.ts'
+
+/** `${NAME}`, `${NAME:-default}`, `$NAME`, `$env:NAME` and `%NAME%`. Without braces, only upper case names count. */
+const VARIABLE = /\$\{(\w+)(?::-([^{}]*))?\}|\$env:(\w+)|\$([A-Z_][A-Z0-9_]*)\b|%([A-Z_][A-Z0-9_]*)%/g
+const NONE = /^(?:null|nil|none)$/i
+
+export interface Reader {
+  /** The file, the line and the name, for errors. */
+  field: string
+  env: World['env']
+  /** Relative paths start at the folder of the file, because a service may be started anywhere. */
+  typist: Typist
+}
+
+export function textsOf({ values }: Entry, reader: Reader): string[] {
+  return values.flatMap(value => {
+    const text = isUnset(value) ? '' : expanded(value, reader)
+    return text === '' ? [] : text
+  })
+}
+
+/** Absolute paths. A file that has exactly the written name wins over every other reading. */
+export function pathsOf({ values, isList }: Entry, reader: Reader, maySplit: boolean): string[] {
+  const { field, typist } = reader
+  const exists = (path: string): boolean => path.trim() !== '' && existsSync(typedPath(field, path, typist))
+  return values.flatMap(value => {
+    const literal = [value.withComment, value.text].find(path => path !== undefined && exists(path))
+    if (literal === undefined && (value.text === '' || isUnset(value))) return []
+    const text = literal ?? expanded(value, reader)
+    if (literal === undefined && /\p{Cc}/u.test(text))
+      throw wrong(
+        `${field}: ${JSON.stringify(text)} contains a control character; write a Windows path in single quotes`
+      )
+    const parts = maySplit && !isList && value.quote === undefined ? splitPaths(field, text, typist) : [text]
+    return parts.map(part => typedPath(field, part, typist))
+  })
+}
+
+function isUnset({ text, quote }: Value): boolean {
+  return quote === undefined && NONE.test(text)
+}
+
+function expanded({ text, quote }: Value, { field, env }: Reader): string {
+  if (quote === "'") return text
+  return text.replace(VARIABLE, (all, braced, fallback, powerShell, bare, windows) => {
+    const value = env[braced ?? powerShell ?? bare ?? windows] || fallback
+    if (value !== undefined) return value
+    throw wrong(
+      `${field}: the variable ${all} is not set; write the value in single quotes if it is no variable`
+    )
+  })
+}

@@ -1,0 +1,39 @@
+/**
+ * What a config file says, before its names and values are interpreted.
+ */
+import { CliError } from '../../client/errors.ts'
+
+export interface Value {
+  /** Without quotes, and without the comment. */
+  text: string
+  quote?: '"' | "'" | undefined
+  /** The same with what looked like a comment after it; a path may really contain ` #`. */
+  withComment?: string | undefined
+}
+
+export interface Entry {
+  /** The INI section or YAML map that contains it; empty at the top level. */
+  section: string
+  name: string
+  values: Value[]
+  /** Written as a list, so a comma in a value separates nothing. */
+  isList: boolean
+  line: number
+}
+
+/** Names a line of the file, for errors. */
+export type Place = (line: number) => string
+
+export function wrong(message: string): CliError {
+  return new CliError('usage', message, { field: 'config' })
+}
+
+/** `uploadRate`, `upload_rate` and `P2PNODE_UPLOAD_RATE` are all `upload-rate`. */
+export function normalName(name: string): string {
+  return name
+    .trim()
+    .replace(/([a-z])([A-Z])/g, '$1-$2')
+    .toLowerCase()
+    .replace(/[\s_.]+/g, '-')
+    .replace(/^(--|p2pnode-)/, '')
+}

@@ -1,0 +1,53 @@
+/**
+ * Reads `NAME = VALUE` lines below optional sections: INI, `.env`, Java properties and simple TOML.
+ */
+import { type Entry, normalName, type Place, type Value, wrong } from './entries.ts'
+
+const QUOTED = /\s*(?:"([^"]*)"|'([^']*)')\s*(?:,|$|(?=[#;\]]))/y
+
+export function iniEntries(text: string, place: Place): Entry[] {
+  let section = ''
+  return text.split('\n').flatMap((raw, i) => {
+    const line = raw.trim()
+    if (line === '' || /^(#|;|\/\/)/.test(line)) return []
+    const header = /^\[([^\]]*)\]\s*(?:[#;].*)?$/.exec(line)
+    if (header !== null) {
+      section = normalName(header[1] as string)
+      return []
+    }
+    const [, name, value] = /^(?:export\s+)?([\w.-]+)\s*[=:](.*)$/s.exec(line) ?? []
+    if (name === undefined || value === undefined)
+      throw wrong(
+        `${place(i + 1)}: expected NAME = VALUE or [SECTION], got ${JSON.stringify(line.slice(0, 80))}`
+      )
+    return { section, name: normalName(name), line: i + 1, ...valuesOf(value, place(i + 1)) }
+  })
+}
+
+function valuesOf(raw: string, place: string): Pick<Entry, 'values' | 'isList'> {
+  const text = raw.trim()
+  const isBracketed = /^\[\s*(["']|\]|$)/.test(text)
+  if (isBracketed || /^["']/.test(text)) {
+    const { values, rest } = quotedValues(isBracketed ? text.slice(1) : text)
+    const isComplete = isBracketed ? /^\]\s*([#;]|$)/.test(rest) : /^([#;]|$)/.test(rest)
+    if (isComplete) return { values, isList: isBracketed || values.length > 1 }
+    if (isBracketed) throw wrong(`${place}: expected a list on one line, such as ["a", "b"]`)
+    if (!text.includes(text[0] as string, 1)) throw wrong(`${place}: the closing quote is missing`)
+  }
+  // `team #1` and `C#` are no comments, and neither is the `#` of `name=#ana`.
+  const comment = raw.search(/\s(#(?!\d)|;|\/\/(\s|$))/)
+  const value = comment < 0 ? { text } : { text: raw.slice(0, comment).trim(), withComment: text }
+  return { values: [value], isList: false }
+}
+
+function quotedValues(text: string): { values: Value[]; rest: string } {
+  const values: Value[] = []
+  let at = 0
+  for (;;) {
+    QUOTED.lastIndex = at
+    const [all, double, single] = QUOTED.exec(text) ?? []
+    if (all === undefined) return { values, rest: text.slice(at).trim() }
+    values.push(double === undefined ? { text: single as string, quote: "'" } : { text: double, quote: '"' })
+    at += all.length
+  }
+}

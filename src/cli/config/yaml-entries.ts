@@ -1,0 +1,87 @@
+/**
+ * Reads a config file in YAML or JSON. Every value is text, as on a command line.
+ */
+import {
+  isAlias,
+  isMap,
+  isScalar,
+  isSeq,
+  LineCounter,
+  type Node,
+  parseDocument,
+  type Scalar,
+  type YAMLMap
+} from 'yaml'
+import { type Entry, normalName, type Place, type Value, wrong } from './entries.ts'
+
+/** A list may contain aliases of lists, and no more. */
+const MAX_LIST_DEPTH = 2
+const MAX_ALIASES = 100
+/** Of brackets; the parser is recursive. */
+const MAX_NESTING = 64
+const QUOTES: Partial<Record<Scalar.Type, Value['quote']>> = { QUOTE_DOUBLE: '"', QUOTE_SINGLE: "'" }
+/** YAML 1.2, section 10.3.2. So `~` without quotes is not the home folder. */
+const NULL = /^(?:~|null|Null|NULL|)$/
+
+export function yamlEntries(text: string, place: Place): Entry[] {
+  checkNesting(text, place)
+  const counter = new LineCounter()
+  const lineOf = (node: Node | null): number => counter.linePos(node?.range?.[0] ?? 0).line
+  const options = { schema: 'failsafe', lineCounter: counter, prettyErrors: false, uniqueKeys: false }
+  const document = parseDocument(text, options)
+  const [error] = document.errors
+  if (error !== undefined) throw wrong(`${place(counter.linePos(error.pos[0]).line)}: ${explained(error)}`)
+  const { contents } = document
+  if (contents === null || (isScalar(contents) && contents.value === '')) return []
+  if (!isMap<Node, Node | null>(contents)) throw wrong(`${place(1)}: expected lines such as name: ana`)
+
+  let aliases = 0
+  const resolved = (node: Node | null): Node | null => {
+    if (!isAlias(node)) return node
+    if (++aliases > MAX_ALIASES) throw wrong(`${place(lineOf(node))}: more than ${MAX_ALIASES} aliases`)
+    const found = node.resolve(document)
+    if (found === undefined)
+      throw wrong(`${place(lineOf(node))}: *${node.source} is not defined; quote it if it is text`)
+    return found
+  }
+  const valuesOf = (node: Node | null, depth: number): Value[] => {
+    if (node === null) return []
+    if (isScalar(node)) return scalarValues(node)
+    if (!isSeq<Node>(node)) throw wrong(`${place(lineOf(node))}: expected a text, or a list of texts`)
+    if (depth >= MAX_LIST_DEPTH)
+      throw wrong(`${place(lineOf(node))}: lists are nested too deeply, or contain themselves`)
+    return node.items.flatMap(item => valuesOf(resolved(item), depth + 1))
+  }
+  const entriesOf = (map: YAMLMap<Node, Node | null>, section: string): Entry[] =>
+    map.items.flatMap(({ key, value }) => {
+      if (!isScalar(key)) throw wrong(`${place(lineOf(key))}: expected the name of a setting`)
+      const name = normalName(String(key.value))
+      const node = resolved(value)
+      if (section === '' && name !== '' && isMap<Node, Node | null>(node)) return entriesOf(node, name)
+      return { section, name, values: valuesOf(node, 0), isList: isSeq(node), line: lineOf(key) }
+    })
+  return entriesOf(contents, '')
+}
+
+function scalarValues({ value, type, comment }: Scalar): Value[] {
+  const text = String(value ?? '')
+  if (type !== 'PLAIN')
+    return [{ text: type?.startsWith('BLOCK') ? text.trim() : text, quote: (type && QUOTES[type]) ?? '"' }]
+  return NULL.test(text) ? [] : [{ text, withComment: comment == null ? undefined : `${text} #${comment}` }]
+}
+
+function explained({ code, message }: { code: string; message: string }): string {
+  if (code === 'BAD_DQ_ESCAPE') return `${message}; write a Windows path in single quotes`
+  if (code === 'MULTIPLE_DOCS') return 'a second YAML document starts here; a config file describes one node'
+  if (code === 'RESOURCE_EXHAUSTION') return 'the file is nested too deeply'
+  return message
+}
+
+function checkNesting(text: string, place: Place): void {
+  let depth = 0
+  for (const { 0: bracket, index } of text.matchAll(/[[\]{}]/g)) {
+    depth = '[{'.includes(bracket) ? depth + 1 : Math.max(0, depth - 1)
+    if (depth > MAX_NESTING)
+      throw wrong(`${place(text.slice(0, index).split('\n').length)}: the file is nested too deeply`)
+  }
+}

@@ -1,0 +1,24 @@
+/**
+ * Decides whether the commas in a text separate paths or belong to one. Splitting "Photos, public" would share "Photos".
+ */
+import { existsSync } from 'node:fs'
+import { isAbsolute } from 'node:path'
+import { badInput } from '../../node/api/errors.ts'
+import { type Typist, typedPath } from './paths.ts'
+
+/** @throws NodeError `bad-input` when only some of the parts exist, so that both readings are possible */
+export function splitPaths(field: string, text: string, typist: Typist): string[] {
+  const exists = (path: string): boolean => existsSync(typedPath(field, path, typist))
+  const parts = text
+    .split(',')
+    .map(part => part.trim())
+    .filter(part => part !== '')
+  if (parts.length === 0) return []
+  if (exists(text.trim())) return [text.trim()]
+  const missing = parts.find(part => !exists(part) && !isAbsolute(part) && !/^(~|\.\.?)[/\\]/.test(part))
+  if (parts.length === 1 || missing === undefined || !parts.some(exists)) return parts
+  throw badInput(
+    field,
+    `${field}: neither ${JSON.stringify(text)} nor ${JSON.stringify(missing)} exists, so it is unclear whether the comma separates two paths; start each path with ./ or / if it does`
+  )
+}

@@ -1,0 +1,231 @@
+/**
+ * Every setting of a node. Flags, variables, config files, `config show`, the options of the library and the command line of
+ * a service all derive from this table.
+ */
+import { badValue } from '../node/api/errors.ts'
+import {
+  checkMultiaddr,
+  DEFAULT_PORT,
+  EXAMPLE_ADDRESS,
+  PEER_ID,
+  parseChoice,
+  parseHostPort,
+  parseOrigin,
+  parseRate,
+  parseSizeBytes,
+  parseYesNo
+} from '../node/api/typed-values.ts'
+import { parseSubnet } from '../node/peers/subnet.ts'
+import { REPLICA_DEFAULTS, type ReplicaOptions } from '../replicas/options.ts'
+import { MAX_NICKNAME_BYTES } from '../wire/limits.ts'
+
+/** Bytes that a node with a public address relays each day. */
+export const DEFAULT_RELAY_BYTES = 1024 ** 3
+
+const LOG_LEVELS = ['info', 'silent', 'fatal', 'error', 'warn', 'debug', 'trace'] as const
+
+export interface SettingRow<Item = unknown> {
+  /** Empty for a setting that the help omits. */
+  help: string
+  /** Placeholder of the flag's value. A setting without one is on until `--no-NAME` turns it off. */
+  argument?: string
+  /** Parses one value. @param field - where the text came from, for errors */
+  parse(field: string, text: string): Item
+  /** The inverse of `parse`; `String` by default. */
+  format?(value: Item): string
+  default: unknown
+  /** The flag may be repeated, and a variable separates its values with commas. */
+  isList?: true
+  /** The text is made an absolute path before it is parsed. */
+  isPath?: true
+  /** A change in the config file applies without a restart. */
+  isLive?: true
+}
+
+const PATH = { isPath: true, parse: (_: string, path: string): string => path, default: undefined } as const
+const SWITCH = {
+  parse: (field: string, text: string): boolean => parseYesNo(field, text) ?? true,
+  default: true
+} as const
+const RATE = { argument: '<rate>', parse: parseRate, default: null, isLive: true } as const
+const LIST = { isList: true, default: [] as never[] } as const
+
+export const SETTINGS = {
+  bootstrap: {
+    ...LIST,
+    argument: '<addr>',
+    help: 'a node to join: HOST:PORT, or a multiaddr as id prints it',
+    parse: (field, text) => checkMultiaddr(field, text, EXAMPLE_ADDRESS),
+    isLive: true
+  },
+  share: {
+    ...PATH,
+    ...LIST,
+    argument: '<path>',
+    help: 'a folder or file to share with everyone',
+    isLive: true
+  },
+  listen: {
+    argument: '<addr>',
+    help: `where to listen for peers, instead of TCP port ${DEFAULT_PORT}: HOST:PORT or a multiaddr`,
+    parse: parseListen,
+    isList: true,
+    default: undefined
+  },
+  announce: {
+    ...LIST,
+    argument: '<addr>',
+    help: 'an additional address of this node, such as that of a forwarded port',
+    parse: (field, text) => checkMultiaddr(field, text, `5.6.7.8:${DEFAULT_PORT}`)
+  },
+  relay: {
+    argument: '<size|off>',
+    help: 'how much to relay each day for peers behind routers (1GiB)',
+    parse: (field, text) => (/^off$/i.test(text.trim()) ? 0 : parseSizeBytes(field, text)),
+    format: (bytes: number) => (bytes === 0 ? 'off' : `${bytes}`),
+    default: DEFAULT_RELAY_BYTES
+  },
+  pledge: {
+    argument: '<size>',
+    help: 'disk space for replicas of other nodes, such as 10GB (none)',
+    parse: parseSizeBytes,
+    default: undefined
+  },
+  pledgeFor: {
+    ...LIST,
+    argument: '<who>',
+    help: 'who may use that space: lan (the default), all, or a PeerId',
+    parse: parsePledgeAudience
+  },
+  trustLan: {
+    argument: '<subnet|any>',
+    help: 'trust this local network for this run; for servers and containers',
+    parse: parseTrusted,
+    isList: true,
+    default: undefined
+  },
+  // For tests and lessons, which cannot wait a day for a replica to move.
+  replicaTimes: { argument: '<times>', help: '', parse: parseTimes, format: timesText, default: undefined },
+  downloads: {
+    ...PATH,
+    argument: '<dir>',
+    help: 'where downloads are saved (p2pnode in your downloads folder)'
+  },
+  reshare: { ...SWITCH, help: 'do not share downloaded files' },
+  name: {
+    argument: '<nick>',
+    help: 'nickname (the name of this machine)',
+    parse: parseName,
+    default: undefined
+  },
+  api: {
+    argument: '<host:port>',
+    help: 'where the HTTP API listens (127.0.0.1:4800, or a free port near it)',
+    parse: parseHostPort,
+    format: hostPort,
+    default: undefined
+  },
+  apiCert: { ...PATH, argument: '<file>', help: 'TLS certificate of the API (PEM)' },
+  apiKey: { ...PATH, argument: '<file>', help: 'private key of that certificate (PEM)' },
+  apiOrigin: {
+    argument: '<url>',
+    help: 'https:// address of a proxy in front of the API',
+    parse: parseOrigin,
+    default: undefined
+  },
+  lan: { ...SWITCH, help: 'do not discover nodes on the LAN' },
+  dht: { ...SWITCH, help: 'do not join the DHT' },
+  dial: { ...SWITCH, help: 'connect only to nodes that you name (--bootstrap, connect, a link)' },
+  aggregate: {
+    ...SWITCH,
+    argument: '<on|off>',
+    help: 'take part in network-wide sums (on)',
+    format: (isOn: boolean) => (isOn ? 'on' : 'off')
+  },
+  uploadRate: { ...RATE, help: 'upload limit for all peers together, per second: 500KB, 2MiB' },
+  peerUploadRate: { ...RATE, help: 'upload limit for each peer' },
+  downloadRate: { ...RATE, help: 'download limit' },
+  logLevel: {
+    argument: '<level>',
+    help: 'silent, fatal, error, warn, info, debug or trace (info)',
+    parse: (field, text): string => parseChoice(field, text, LOG_LEVELS),
+    default: 'info',
+    isLive: true
+  }
+} satisfies Record<string, SettingRow>
+
+type Table = typeof SETTINGS
+export type SettingKey = keyof Table
+
+type Parsed<Row extends SettingRow> = Row extends { isList: true }
+  ? ReturnType<Row['parse']>[]
+  : ReturnType<Row['parse']>
+type Unset = { [Key in SettingKey]: undefined extends Table[Key]['default'] ? Key : never }[SettingKey]
+
+/** A setting whose default is undefined is optional. */
+export type Settings = {
+  [Key in Exclude<SettingKey, Unset>]: Parsed<Table[Key]> | Extract<Table[Key]['default'], null>
+} & { [Key in Unset]?: Parsed<Table[Key]> | undefined }
+
+export interface NamedSetting extends SettingRow {
+  key: SettingKey
+  /** As in its flag and in a config file: `upload-rate`. */
+  name: string
+}
+
+export const SETTING_ROWS: readonly NamedSetting[] = Object.entries<SettingRow>(SETTINGS).map(
+  ([key, row]) => ({
+    ...row,
+    key: key as SettingKey,
+    name: key.replace(/[A-Z]/g, letter => `-${letter.toLowerCase()}`)
+  })
+)
+
+/** @param read - the parsed value of a setting, or undefined for its default */
+export function settingsFrom(read: (row: NamedSetting) => unknown): Settings {
+  const entries = SETTING_ROWS.map(row => [row.key, read(row) ?? structuredClone(row.default)])
+  return Object.fromEntries(entries.filter(([, value]) => value !== undefined))
+}
+
+/** As `--api` takes it. */
+export function hostPort({ host, port }: { host: string; port: number }): string {
+  return `${host.includes(':') ? `[${host}]` : host}:${port}`
+}
+
+function parseListen(field: string, text: string): string {
+  const address = checkMultiaddr(field, text, `/ip4/0.0.0.0/tcp/${DEFAULT_PORT}`)
+  return address.replace(/^\/dns\/localhost\//i, '/ip4/127.0.0.1/')
+}
+
+function parsePledgeAudience(field: string, who: string): string {
+  if (who === 'all' || who === 'lan' || PEER_ID.test(who)) return who
+  throw badValue(field, who, 'lan, all or a PeerId', 'all')
+}
+
+function parseTrusted(field: string, subnet: string): string {
+  if (subnet === 'any' || parseSubnet(subnet) !== undefined) return subnet
+  throw badValue(field, subnet, 'a subnet or any', '192.168.1.0/24')
+}
+
+function parseName(field: string, name: string): string {
+  if (name.trim() !== '' && Buffer.byteLength(name) <= MAX_NICKNAME_BYTES && !/\p{Cc}/u.test(name))
+    return name
+  throw badValue(field, name, `1 to ${MAX_NICKNAME_BYTES} bytes without control characters`, 'ana')
+}
+
+function parseTimes(field: string, text: string): Partial<ReplicaOptions> {
+  const names = Object.keys(REPLICA_DEFAULTS)
+  const times = text.split(',').map(pair => {
+    const [name = '', ms = ''] = pair.trim().split('=')
+    if (!names.includes(name) || !/^[1-9]\d*$/.test(ms))
+      throw badValue(field, pair, `a time in ms of ${names.join(', ')}`, 'pollMs=500')
+    return [name, Number(ms)] as const
+  })
+  return Object.fromEntries(times)
+}
+
+function timesText(times: Partial<ReplicaOptions>): string {
+  return Object.entries(times)
+    .map(pair => pair.join('='))
+    .join(',')
+}

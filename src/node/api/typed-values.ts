@@ -1,0 +1,91 @@
+/**
+ * Parses values as people type them. Flags, variables, config files, the HTTP API and the library all use these parsers.
+ *
+ * Every error names the field, the value and a valid example.
+ */
+import { isIP } from 'node:net'
+import { badValue } from './errors.ts'
+
+/** Fixed, so that a firewall can be opened for it, and a host name is enough to dial a node. */
+export const DEFAULT_PORT = 4801
+export const EXAMPLE_ADDRESS = `192.168.1.5:${DEFAULT_PORT}`
+
+/** As base58 writes it. */
+export const PEER_ID = /^[1-9A-HJ-NP-Za-km-z]{40,64}$/
+
+const EXPONENT_BY_PREFIX: Readonly<Record<string, number>> = { '': 0, k: 1, m: 2, g: 3, t: 4, p: 5 }
+
+/** Bytes of `10MB` (powers of 1,000), `10MiB` (powers of 1,024), or a bare number. */
+export function parseSizeBytes(field: string, text: string): number {
+  const [, number = '', prefix = '', binary] = /^(\d+(?:\.\d+)?)\s*([kmgtp]?)(i)?b?$/i.exec(text.trim()) ?? []
+  const exponent = EXPONENT_BY_PREFIX[prefix.toLowerCase()] as number
+  const bytes = Math.round(Number(number) * (binary === undefined ? 1_000 : 1_024) ** exponent)
+  if (number === '' || (binary !== undefined && prefix === '') || !Number.isSafeInteger(bytes)) {
+    throw badValue(field, text, 'a size', '10MB or 1.5GiB')
+  }
+  return bytes
+}
+
+/** Shared among all upload slots, a lower rate would leave each peer without a byte for longer than it waits, bytes/s. */
+const MIN_RATE = 8 * 1_024
+
+/** Bytes per second of `500KB`, `2MiB/s`. */
+export function parseRate(field: string, text: string): number {
+  const rate = parseSizeBytes(field, text.trim().replace(/\/s$/i, ''))
+  if (rate < MIN_RATE)
+    throw badValue(field, text, `a rate of at least ${MIN_RATE / 1_024} KiB/s`, '500KB or 2MiB')
+  return rate
+}
+
+export function parseChoice<const T extends string>(field: string, text: string, choices: readonly T[]): T {
+  const found = choices.find(choice => choice === text)
+  if (found === undefined) throw badValue(field, text, `one of ${choices.join(', ')}`, choices[0] as string)
+  return found
+}
+
+/** `host:port`, `[::1]:port`, or a bare port of loopback. */
+export function parseHostPort(field: string, text: string): { host: string; port: number } {
+  const bare = /^\d+$/.test(text) ? `127.0.0.1:${text}` : text
+  const [, bracketed, plain, digits] = /^(?:\[([0-9a-f:.]+)\]|([^:[\]/\s]+)):(\d{1,5})$/i.exec(bare) ?? []
+  const host = bracketed ?? plain
+  const port = Number(digits)
+  if (host === undefined || !(port <= 65_535)) throw badValue(field, text, 'HOST:PORT', '127.0.0.1:4800')
+  return { host, port }
+}
+
+/** `https://name` or `https://name:port`, as browsers write it. */
+export function parseOrigin(field: string, text: string): string {
+  const url = URL.canParse(text) ? new URL(text) : undefined
+  if (url?.protocol !== 'https:' || url.href !== `${url.origin}/`)
+    throw badValue(field, text, 'https:// and a name', 'https://files.example.org')
+  return url.origin
+}
+
+/**
+ * The multiaddr of a node that people name by `192.168.1.20`, `HOST:PORT`, its PeerId, or a multiaddr. Who is there shows when
+ * it is connected. Only the form is looked at; the node knows the protocols.
+ */
+export function checkMultiaddr(field: string, text: string, example: string): string {
+  const given = text.trim()
+  if (/^\/[a-z0-9-]+(\/[^/\s]+)+\/?$/i.test(given) || given === '/p2p-circuit') return given
+  if (PEER_ID.test(given)) return `/p2p/${given}`
+  const place = isIP(given) === 6 ? `[${given}]` : given.replace(/^(?:https?|tcp):\/\/([^/]+)\/?$/i, '$1')
+  const [, bracketed, plain, digits] =
+    /^(?:\[([0-9a-f:.]+)\]|([a-z0-9.-]+))(?::(\d{1,5}))?$/i.exec(place) ?? []
+  const host = bracketed ?? plain ?? ''
+  const port = Number(digits ?? DEFAULT_PORT)
+  // A word alone is rather a nickname, and digits with points are no name.
+  const isName = /[a-z]/i.test(host) && (digits !== undefined || host.includes('.') || host === 'localhost')
+  const protocol = { 0: isName ? 'dns' : undefined, 4: 'ip4', 6: 'ip6' }[isIP(host)]
+  if (protocol === undefined || port > 65_535)
+    throw badValue(field, text, 'HOST:PORT, or an address as `p2pnode id` prints it', example)
+  return `/${protocol}/${host}/tcp/${port}`
+}
+
+/** Yes or no of an environment variable; unset or empty is undefined. */
+export function parseYesNo(field: string, text: string | undefined): boolean | undefined {
+  if (text === undefined || text === '') return undefined
+  if (/^(1|true|yes|on)$/i.test(text)) return true
+  if (/^(0|false|no|off)$/i.test(text)) return false
+  throw badValue(field, text, 'on or off', 'off')
+}

@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict'
+import { homedir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { parseOptions } from '../../src/daemon/library-options.ts'
+
+const FOLDERS = { data: 'data', downloads: 'got' }
+
+describe('the options of the library', () => {
+  it('accept the same text as the flags', () => {
+    const options = parseOptions({
+      ...FOLDERS,
+      bootstrap: ['127.0.0.1:7000'],
+      listen: 'localhost:0',
+      shares: ['./music', '~/films'],
+      relay: 'off',
+      pledge: '1GB',
+      pledgeFor: 'all',
+      uploadRate: '2MB/s'
+    })
+    assert.deepEqual(options.bootstrap, ['/ip4/127.0.0.1/tcp/7000'])
+    assert.deepEqual(options.listen, ['/ip4/127.0.0.1/tcp/0'])
+    assert.deepEqual(options.shares, [resolve('music'), join(homedir(), 'films')])
+    assert.deepEqual([options.relay, options.rates?.upload, options.downloads], [0, 2e6, resolve('got')])
+    assert.deepEqual(options.pledge, { size: 1e9, forAll: true, peers: [] })
+  })
+
+  it('keep parsed values, including those that no flag accepts', () => {
+    const pledge = { size: 5, forAll: false, peers: ['12D3KooWSahP5pFRCEfaziPEba7urXGeif6T1y8jmodzdFUvzBHj'] }
+    const options = parseOptions({
+      ...FOLDERS,
+      pledge,
+      rates: { download: 100 },
+      listen: [],
+      lan: false,
+      maxNeighbours: 2
+    })
+    assert.deepEqual(options.pledge, pledge)
+    assert.deepEqual(
+      [options.rates?.download, options.listen, options.lan, options.maxNeighbours],
+      [100, [], false, 2]
+    )
+  })
+
+  it('name the one that is wrong', () => {
+    assert.throws(() => parseOptions({ ...FOLDERS, bootstrap: ['ana'] }), {
+      field: 'bootstrap',
+      message: /HOST:PORT/
+    })
+    assert.throws(() => parseOptions({ data: 'data' } as typeof FOLDERS), {
+      field: 'downloads',
+      message: /must be a path/
+    })
+  })
+})
