@@ -19,7 +19,7 @@ const ROUTERS: Record<string, [RouterKind, RouterKind]> = {
   relay: ['random-ports', 'random-ports']
 }
 /** SCTP stays far below a fast line with a long round trip. The file is sized for this rate there, bytes/s. */
-const FAR_WEBRTC_RATE = 0.4e6
+const FAR_WEBRTC_RATE = 0.1e6
 const FAR_MS = 200
 /** Slower links take so little CPU time that all their cases run at once. */
 const PARALLEL_KBIT = 2_000
