@@ -81,9 +81,20 @@ export async function nodeForSend(context: Context, flags: OwnNodeFlags): Promis
   return node
 }
 
-async function nodeOfDataFolder(context: Context, flags: OwnNodeFlags): Promise<CommandNode> {
+/** The running node, or else an ordinary one with all its shares and values, which ends with the command. */
+export async function fullNode(context: Context, flags: StartFlags): Promise<CommandNode> {
+  const node = await nodeOfDataFolder(context, flags, {})
+  if (node.owner === 'user') await applyFlags(context, flags, node.client)
+  return node
+}
+
+async function nodeOfDataFolder(
+  context: Context,
+  flags: StartFlags,
+  overrides = TEMPORARY
+): Promise<CommandNode> {
   const { dataFolder, world, signal } = context
-  const options = daemonOptions(flags, dataFolder, world)
+  const options = { protectedHome: world.home, ...daemonOptions(flags, dataFolder, world), ...overrides }
   for (let waitedMs = 0; ; waitedMs += RETRY_MS) {
     const client = await runningNode(context)
     const access = client && (await readApiFile(dataFolder))
@@ -126,7 +137,7 @@ async function start(
   const { runDaemon } = await import('../daemon.ts')
   const logTo = { write: (line: string) => out.log(line) }
   const logLevel = out.verbose ? options.logLevel : 'error'
-  const daemon = await interruptible(runDaemon({ ...options, ...TEMPORARY, logLevel, logTo }), signal)
+  const daemon = await interruptible(runDaemon({ ...options, logLevel, logTo }), signal)
   if (daemon === undefined) throw new CliError('interrupted', 'interrupted')
   starting.use(survivingBugs(out))
   starting.defer(async () => void (await stopInTime(daemon)))
@@ -145,6 +156,7 @@ async function startBeside(context: Context, flags: OwnNodeFlags, first: ApiClie
   const folder = await scratchFolder()
   const beside: DaemonOptions = {
     ...options,
+    ...TEMPORARY,
     data: folder.path,
     mainData: dataFolder,
     bootstrap: [...new Set([...options.bootstrap, ...own.slice(0, 1), ...dialed])],

@@ -293,9 +293,13 @@ describe(`p2pnode console at a terminal${why}`, function () {
     assert.equal(out, 'NAME   VALUE\nvalue      1\nvalue      2\n103.25\n34.4166666666666666666667\n')
   })
 
-  it('ends with 7 where no node runs', async () => {
-    const { code, stderr } = await runCli([], ['console', '--data', join(net.folder, 'none')])
-    assert.equal(code, 7)
-    assert.match(stderr, /^p2pnode: no node is running with the data folder/)
+  it('starts a node where none runs, which keeps its values and ends with it', async () => {
+    const flags = ['--data', join(net.folder, 'own'), '--no-lan', '--listen=127.0.0.1:0', '--api=127.0.0.1:0']
+    const type = (input: string) =>
+      spawnSync(process.execPath, [BIN, 'console', '--lang=en', ...flags], { input, encoding: 'utf8' })
+    assert.match(type('value add 5 7\n').stderr, /this console started one/)
+    const { status, stdout } = type('sum\n')
+    assert.deepEqual([status, stdout], [0, '12\n'])
+    assert.equal((await runCli([], ['status', ...flags.slice(0, 2)])).code, 7)
   })
 })

@@ -106,6 +106,110 @@ describe('calls of course projects', function () {
     assert.equal((await call(0, '/api/v1/dht/providers?cid=lake')).status, 400)
   })
 
+  /** As `curl -F` sends it. `cut` drops bytes from the end. */
+  const postForm = async (name: string, parts: [string, string | File][], cut = 0, token = 'ana') => {
+    const form = new FormData()
+    for (const [field, value] of parts) form.append(field, value)
+    const request = new Request('http://localhost', { method: 'POST', body: form })
+    const bytes = Buffer.from(await request.arrayBuffer())
+    const headers = { authorization: `Bearer ${token}`, 'content-type': request.headers.get('content-type')! }
+    const answer = await apis[0]!.inject({
+      method: 'POST',
+      url: name,
+      headers,
+      payload: bytes.subarray(0, bytes.length - cut)
+    })
+    return { status: answer.statusCode, body: answer.json() }
+  }
+  const namesAt = async (at: number): Promise<string[]> =>
+    (await call(at, '/index')).body.files.map(({ name }: { name: string }) => name)
+
+  it('shares the files of a multipart form, and lists them at a neighbour', async () => {
+    const name = 'año nuevo, día 1 - a b c d e f g h i j k.txt'
+    const files = [new File(['feliz'], name), new File([new Uint8Array(3e6)], 'zeros.bin')]
+    const { status, body } = await postForm('/upload_file', [
+      ['file', files[0]!],
+      ['peer_id', '7'],
+      ['file', files[1]!]
+    ])
+    assert.equal(status, 200, JSON.stringify(body))
+    assert.deepEqual(
+      body.files.map(({ name, size }: File) => [name, size]),
+      [
+        [name, 5],
+        ['zeros.bin', 3e6]
+      ]
+    )
+    assert.deepEqual(body.ignored, ['peer_id'])
+    const isListed = async () => {
+      const { neighbors } = (await call(1, '/update_neighbors')).body
+      const { entries } = neighbors.find(({ nickname }: { nickname: string }) => nickname === 'ana')
+      return entries.some((entry: File) => entry.name === name)
+    }
+    await eventually(isListed, { within: WITHIN, what: 'the file in the list of neighbours' })
+    assert.equal((await call(1, '/get', { filename: name })).body.content, 'feliz')
+  })
+
+  it('shares nothing of a form that breaks off, or names an audience after its file', async () => {
+    const file = new File(['private'.repeat(100)], 'passport.txt')
+    assert.equal((await postForm('/upload_file', [['file', file]], 200)).status, 400)
+    assert.equal(
+      (
+        await postForm('/put', [
+          ['file', file],
+          ['to', 'lan']
+        ])
+      ).body.field,
+      'to'
+    )
+    assert.deepEqual((await postForm('/index', [['file', file]])).body.ignored, ['file'])
+    assert.ok(!(await namesAt(0)).includes('passport.txt'))
+  })
+
+  it('lets a user upload a file, but not share a path', async () => {
+    const account = { name: 'uma', password: 'blue danube' }
+    await apis[0]!.inject({
+      method: 'POST',
+      url: '/api/v1/users',
+      headers: { authorization: 'Bearer ana' },
+      payload: account
+    })
+    const { token } = (await call(0, '/login', { username: 'uma', password: account.password })).body
+    assert.equal((await postForm('/upload_file', [['path', folder]], 0, token)).status, 403)
+    assert.equal(
+      (await postForm('/upload_file', [['file', new File(['x'], 'uma.txt')]], 0, token)).status,
+      200
+    )
+  })
+
+  it('connects by HOST:PORT, and by ip and port', async () => {
+    const port = running[1]!.node.status().addresses[0]!.split('/')[4]!
+    const forms: Record<string, string>[] = [{ address: `127.0.0.1:${port}` }, { ip: '127.0.0.1', port }]
+    for (const fields of forms)
+      assert.equal((await call(0, '/register_peer', fields)).body.peerId, running[1]!.peerId)
+  })
+
+  it('looks up every different file of a name, and keeps the rows of the last search', async () => {
+    for (const at of [0, 1]) await call(at, '/put', { filename: 'Twin.txt', content: `of node ${at}` })
+    const { row, cid } = (await call(2, '/search_file?filename=lake.txt')).body.hits[0]
+    const hasBoth = async () => (await call(2, '/api/v1/lookup?name=twin.txt')).body.files.length === 2
+    await eventually(hasBoth, { within: WITHIN, what: 'both files' })
+    assert.deepEqual((await call(2, '/api/v1/lookup?name=win.txt')).body.files, [])
+    const content = await running[2]!.node.openContent(
+      { target: `${row}` },
+      { signal: AbortSignal.timeout(WITHIN) }
+    )
+    content.close()
+    assert.equal(content.cid, cid)
+  })
+
+  it('refuses a deeply nested body', async () => {
+    const headers = { authorization: 'Bearer ana', 'content-type': 'application/json' }
+    const payload = `{"path":${'['.repeat(20_000)}${']'.repeat(20_000)}}`
+    const answer = await apis[0]!.inject({ method: 'POST', url: '/api/v1/shares', headers, payload })
+    assert.deepEqual([answer.statusCode, /nested/.test(answer.body)], [400, true])
+  })
+
   it('takes passwords by POST only', async () => {
     assert.equal((await call(0, '/login?user=ana&password=blue')).status, 405)
     assert.equal((await call(0, '/login', { user: 'ana', password: 'blue' })).status, 401)

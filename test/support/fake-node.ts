@@ -250,10 +250,12 @@ export class FakeNode implements NodeApi {
 
   async *get(request: GetRequest, { signal }: { signal: AbortSignal }): AsyncGenerator<GetEvent> {
     this.asked.push(['get', request])
-    if (request.target === 'nobody') throw new NodeError({ code: 'no-source', message: 'nobody has it' })
+    if (request.target.endsWith('nobody'))
+      throw new NodeError({ code: 'no-source', message: 'nobody has it' })
     const download = aDownload({ path: request.output ?? '/downloads/a.txt' })
     yield { type: 'progress', ...download }
-    if (request.target === 'broken') throw new NodeError({ code: 'bad-content', message: 'wrong bytes' })
+    if (request.target.endsWith('broken'))
+      throw new NodeError({ code: 'bad-content', message: 'wrong bytes' })
     if (this.endless) return await this.#untilAborted(signal)
     yield { type: 'done', ...download, bytesDone: 12, state: 'done' }
   }
@@ -297,7 +299,7 @@ export class FakeNode implements NodeApi {
 
   async openContent({ target }: ContentRequest, { signal }: { signal: AbortSignal }): Promise<Content> {
     this.asked.push(['openContent', target])
-    if (target === 'nobody') throw new NodeError({ code: 'no-source', message: 'nobody has it' })
+    if (target.endsWith('nobody')) throw new NodeError({ code: 'no-source', message: 'nobody has it' })
     const { bytes, ...facts } = this.readable
     const read = async function* (this: FakeNode, { start = 0, end = bytes.length } = {}) {
       for (let at = start; at < end; at += 5) {

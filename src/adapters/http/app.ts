@@ -23,6 +23,7 @@ import { HEARTBEAT_MS } from './constants.ts'
 import { answerError, answerNoRequest } from './error-answers.ts'
 import { HttpError } from './errors.ts'
 import { checkSite, contentTicket, pageAddress, type Site, sessionOf, ticketKey } from './guard.ts'
+import { limitNesting } from './json-nesting.ts'
 import { addAliases } from './lessons/aliases.ts'
 import { dhtHandlers } from './lessons/dht-routes.ts'
 import { isLoopback } from './loopback.ts'
@@ -118,6 +119,7 @@ export function buildApi(options: ApiOptions): Api {
   }
   const methods = new RouteMethods()
   app.addHook('onRoute', route => methods.add(route))
+  limitNesting(app)
   app.setValidatorCompiler(validatorCompiler)
   // What the node says is typed already; parsing a list of 100,000 entries once more would hold up everything else.
   app.setSerializerCompiler(() => data => JSON.stringify(data))

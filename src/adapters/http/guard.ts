@@ -95,7 +95,11 @@ export function sessionOf(
   if (given != null && sameToken(given, token)) return undefined
   const session = given && sessions.find(given)
   if (session) return session
-  throw new HttpError('not-authorised', 'send the token of api.json: Authorization: Bearer TOKEN')
+  const advice = 'send the token of api.json or of POST /login: Authorization: Bearer TOKEN'
+  throw new HttpError(
+    'not-authorised',
+    given ? `this token is wrong, or its session has ended; ${advice}` : advice
+  )
 }
 
 /**

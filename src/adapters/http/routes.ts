@@ -5,6 +5,7 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { NodeApi } from '../../node/api/api.ts'
 import { badInput } from '../../node/api/errors.ts'
+import { filesNamed } from '../../node/named-files.ts'
 import { isSentContent } from '../../node/send/receiving.ts'
 import { isCode } from '../../send/index.ts'
 import {
@@ -66,6 +67,9 @@ export function nodeHandlers(node: NodeApi, answers: Answers, { contentPath, nod
         ? answers.stream(reply, search)
         : collectSearch(search(answers.signal(reply)))
     },
+    'GET /lookup': async (request, reply) => ({
+      files: await filesNamed(nodeFor(request), request.query.name, answers.signal(reply))
+    }),
     'GET /browse/:peer': (request, reply) => {
       const signal = answers.signal(reply)
       const entries = nodeFor(request).browse(request.params.peer, { signal, terminal: terminalOf(request) })
@@ -132,10 +136,11 @@ export function nodeHandlers(node: NodeApi, answers: Answers, { contentPath, nod
   })
 }
 
-/** Leaving stops this server, too, so the answer has to be out before. */
-export function leave(node: NodeApi, request: FastifyRequest, reply: FastifyReply): FastifyReply {
+/** Leaving stops this server too, so it starts after the response is sent. */
+export function leave(node: NodeApi, request: FastifyRequest, reply: FastifyReply): { leaving: true } {
   reply.raw.once('close', () => node.leave().catch(error => request.log.error(error)))
-  return reply.code(202).header('connection', 'close').send({ leaving: true })
+  reply.header('connection', 'close')
+  return { leaving: true }
 }
 
 function lastEventId(request: FastifyRequest): number | undefined {

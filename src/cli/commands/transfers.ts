@@ -15,6 +15,7 @@ import { nextLine } from '../input/next-line.ts'
 import { type Typist, typedOutput } from '../input/paths.ts'
 import { collect, parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
+import { namedTarget } from '../named-target.ts'
 import type { Output } from '../output.ts'
 import { addOwnNodeOptions, type CommandNode, type OwnNodeFlags, withNode } from '../own-node.ts'
 import { noteRelayed } from '../reach-notes.ts'
@@ -43,8 +44,8 @@ export interface GetFlags extends OwnNodeFlags {
 
 export function addTransferCommands(program: Command, run: Runner): void {
   const getting = program
-    .command('get <cid-link-or-row...>')
-    .description('download from everyone who has it; with a code, from the one who sends it')
+    .command('get <target...>')
+    .description('download by code, link, cid, search row or file name')
     .option('-o, --output <path>', 'destination path, or a folder to save into')
     .option('--on-exists <how>', 'rename, skip, overwrite or fail (rename)')
     .option(
@@ -57,8 +58,8 @@ export function addTransferCommands(program: Command, run: Runner): void {
     .option('--timeout <t>', 'how long to look for a source: 30s, 5m (30s)')
   addOwnNodeOptions(getting).action(run(get, { stream: true }))
   const printing = program
-    .command('cat <cid-link-or-row...>')
-    .description('print a file while it downloads; also one that is sent with a code')
+    .command('cat <target...>')
+    .description('print a file while it downloads; takes the same targets as get')
     .option('--timeout <t>', 'how long to wait for a source: 30s, 5m (30s)')
   addOwnNodeOptions(printing).action(run(print))
   program.command('downloads').description('list downloads, with finished ones').action(run(downloads))
@@ -94,10 +95,15 @@ export function getRequest(target: string, flags: GetFlags, typist: Typist): Get
   return request
 }
 
-/** A code may be typed as several words. */
-async function targetOf(words: string[], world: World): Promise<{ target: string; isSent: boolean }> {
-  const target = words.join(' ') === '-' ? await hiddenCode(world) : words.join(' ')
-  const { isCode } = await import('../../send/index.ts')
+/** A code or a file name may be typed as several words. */
+async function targetOf(words: string[], context: Context): Promise<{ target: string; isSent: boolean }> {
+  const target = words.join(' ') === '-' ? await hiddenCode(context.world) : words.join(' ')
+  const [{ isCode }, { isFileName }] = await Promise.all([
+    import('../../send/index.ts'),
+    import('../../node/named-files.ts')
+  ])
+  const isRowFirst = /^[1-9]\d*$/.test(words[0] ?? '') && words.length === 2
+  if (isFileName(target) && !isRowFirst) return { target: await namedTarget(context, target), isSent: false }
   const isSent = isCode(target)
   if (words.length > 1 && !isSent)
     throw new CliError('usage', `unexpected argument '${words.slice(1).join(' ')}'`)
@@ -105,11 +111,11 @@ async function targetOf(words: string[], world: World): Promise<{ target: string
 }
 
 async function print(context: Context, words: string[], flags: GetFlags): Promise<number> {
-  return await cat(context, await targetOf(words, context.world), flags)
+  return await cat(context, await targetOf(words, context), flags)
 }
 
 async function get(context: Context, words: string[], flags: GetFlags): Promise<number> {
-  const { target, isSent } = await targetOf(words, context.world)
+  const { target, isSent } = await targetOf(words, context)
   if (isSent && flags.output === '-') {
     // Errors must not be mixed into the file.
     context.out.streaming = false

@@ -4,13 +4,14 @@
 import type { Command } from 'commander'
 import { CliError } from '../../client/errors.ts'
 import type { Context, Runner } from '../context.ts'
+import { addStartOptions, type StartFlags } from '../input/start-options.ts'
 
-interface ConsoleFlags {
+interface ConsoleFlags extends StartFlags {
   lang?: string
 }
 
 export function addConsoleCommand(program: Command, run: Runner): void {
-  const converse = async (context: Context, { lang }: ConsoleFlags) => {
+  const converse = async (context: Context, flags: ConsoleFlags) => {
     if (context.out.json) {
       throw new CliError('usage', 'the console is for people; with --json use the other commands', {
         field: 'json'
@@ -19,11 +20,11 @@ export function addConsoleCommand(program: Command, run: Runner): void {
     // Only here: the other commands need none of it.
     const { runConsole } = await import('./console.ts')
     const shell = program.commands.flatMap(command => [command.name(), ...command.aliases()])
-    return await runConsole(context, lang, [...shell, '--help'])
+    return await runConsole(context, flags, [...shell, '--help'])
   }
-  program
+  const command = program
     .command('console')
-    .description('a menu, and a prompt with completion')
-    .option('--lang <language>', 'en or es (as the locale says)')
-    .action(run(converse))
+    .description('a menu and a prompt; starts a node if none is running')
+    .option('--lang <language>', 'en or es (from the locale)')
+  addStartOptions(command).action(run(converse))
 }

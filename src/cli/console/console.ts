@@ -8,8 +8,10 @@ import { EXIT } from '../../client/exit-codes.ts'
 import type { Status } from '../../node/api/api.ts'
 import { FACT_NAMES } from '../../node/values/values.ts'
 import type { Context } from '../context.ts'
+import type { StartFlags } from '../input/start-options.ts'
 import { inLanguage, type Language, languageOf, t } from '../language/language.ts'
 import { perform } from '../main.ts'
+import { fullNode } from '../own-node.ts'
 import { peerName } from '../render/peer-name.ts'
 import { safe, shorten } from '../render/safe-text.ts'
 import { count } from '../render/units.ts'
@@ -36,17 +38,22 @@ interface Talk {
 /**
  * Talks until the user has enough. Gives the exit code.
  *
- * @param lang - the language that was asked for
- * @throws CliError `not-running`, or when there is no such language
+ * @throws CliError when no node can be started, or there is no such language
  */
 export async function runConsole(
   context: Context,
-  lang: string | undefined,
+  flags: StartFlags & { lang?: string },
   shell: readonly string[]
 ): Promise<number> {
-  const language = languageOf(lang, context.world.env)
+  const language = languageOf(flags.lang, context.world.env)
   return await inLanguage(language, async () => {
-    const status = await (await context.client()).ask('GET /status')
+    await using node = await fullNode(context, flags)
+    const status = await node.client.ask('GET /status')
+    if (node.owner === 'this-command') {
+      context.out.note(t`No node was running, so this console started one. It stops when you quit.`)
+      for (const address of status.addresses) context.out.note(`  ${address}`)
+      for (const warning of status.warnings) context.out.warn(safe(warning))
+    }
     using input = new LineInput(context.world)
     const signal = AbortSignal.any([context.world.signal, input.interrupted])
     const talk: Talk = { context, language, shell, input, signal, rows: [] }

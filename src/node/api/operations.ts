@@ -8,7 +8,7 @@ import * as files from './file-shapes.ts'
 import { MAX_PARAM_LENGTH, MAX_SEND_BODY_BYTES, MAX_VALUES_BYTES } from './limits.ts'
 import * as replicas from './replica-shapes.ts'
 import * as requests from './requests.ts'
-import { entrySchema, searchEventSchema, searchResultSchema } from './search-shapes.ts'
+import { entrySchema, namedFileSchema, searchEventSchema, searchResultSchema } from './search-shapes.ts'
 import * as shapes from './shapes.ts'
 
 export interface Operation {
@@ -117,6 +117,12 @@ export const OPERATIONS = {
     query: requests.searchQuerySchema,
     output: searchResultSchema,
     events: searchEventSchema
+  },
+  'GET /lookup': {
+    summary: 'the different files that have a name',
+    role: 'user',
+    query: requests.lookupQuerySchema,
+    output: z.object({ files: z.array(namedFileSchema) })
   },
   'GET /browse/:peer': { summary: 'files that a peer shares', role: 'user', params: peer, ...entries },
   'GET /wants': {

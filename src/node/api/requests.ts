@@ -263,6 +263,14 @@ export const linkQuerySchema = z.object({
     .meta({ description: 'a cid, or the absolute path of something shared', examples: [EXAMPLE_CID] })
 })
 
+export const lookupQuerySchema = z.object({
+  name: z
+    .string()
+    .min(1)
+    .max(MAX_PARAM_LENGTH)
+    .meta({ description: 'a file name, or the end of a path', examples: ['lake.txt'] })
+})
+
 export const wantBodySchema = z.object({
   text: searchQuerySchema.shape.text,
   get: z

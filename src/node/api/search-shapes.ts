@@ -45,6 +45,12 @@ export const hitSchema = z
   })
   .meta({ id: 'Hit' }) satisfies z.ZodType<Hit>
 
+export const namedFileSchema = hitSchema
+  .pick({ cid: true, name: true, path: true, size: true, providers: true })
+  .extend({ link: z.string() })
+/** `link` downloads it under this name. */
+export type NamedFile = z.infer<typeof namedFileSchema>
+
 const HIT_DROPS = [
   'unasked-hits',
   'hit-limit',

@@ -10,6 +10,9 @@ const MAX_TERMINALS = 64
 /** Rows of one list: about a megabyte where they are saved. */
 export const MAX_LISTED_ROWS = 10_000
 
+/** In place of a terminal: a list that nobody sees, and that replaces no other. No header can contain it. */
+export const UNLISTED = '\0'
+
 export class ListedRows {
   readonly #store: RowStore
   readonly #onError: (error: unknown) => void
@@ -33,7 +36,7 @@ export class ListedRows {
   begin(terminal = ''): { set(row: number, item: SavedRow): void; saveSoon(): void } {
     const rows: SavedRow[] = []
     const set = (row: number, { cid, name, size, restricted }: SavedRow): void => {
-      if (row > MAX_LISTED_ROWS) return
+      if (row > MAX_LISTED_ROWS || terminal === UNLISTED) return
       if (rows.length === 0) this.#show(rows, terminal)
       rows[row - 1] = {
         cid,

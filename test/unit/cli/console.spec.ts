@@ -87,7 +87,7 @@ describe('p2pnode console', () => {
   })
 
   it('gives the reason for a refusal in the language of the user', async () => {
-    const lines = ['get nobody', 'add as rain', 'peers x']
+    const lines = ['get bafknobody', 'add as rain', 'peers x']
     const english = await piped(lines)
     assert.match(english.err, /p2pnode: nobody has it\np2pnode: missing required argument 'values'\n/)
     const spanish = await piped(lines, ['--lang', 'es'])
@@ -147,7 +147,7 @@ describe('p2pnode console', () => {
   })
 
   it('says what the node refuses, and goes on', async () => {
-    const { code, out, err } = await piped(['search refused', 'get nobody', 'get broken', 'sum'])
+    const { code, out, err } = await piped(['search refused', 'get bafknobody', 'get bafkbroken', 'sum'])
     assert.equal(code, 0)
     assert.match(err, /p2pnode: .*refused\np2pnode: nobody has it\n/)
     assert.match(err, /p2pnode: wrong bytes\n/)
@@ -296,12 +296,6 @@ describe('p2pnode console', () => {
     talk.close()
     assert.equal(await talk.ended, 0)
     assert.match(talk.world.printed.err, /p2pnode> \n$/)
-  })
-
-  it('ends with 7 and the usual words when no node runs', async () => {
-    const { code, err } = await piped(['sum'], ['--data', join(data, 'none')])
-    assert.equal(code, 7)
-    assert.match(err, /^p2pnode: no node is running with the data folder .*\nstart one with: .*p2pnode start/)
   })
 
   it('ends with 2 for a language that there is not, and for --json', async () => {

@@ -33,7 +33,11 @@ describe('commands for lessons', () => {
     const cases: [string, string[]][] = [
       ['12\n-3.5\r\n\n7\n', ['12', '-3.5', '7']],
       ['12-7-30', ['12', '7', '30']],
-      ['-3 - 5--2', ['-3', '5', '-2']]
+      ['-3 - 5--2', ['-3', '5', '-2']],
+      ['12 -3.5', ['12', '-3.5']],
+      ['5\t-3\t\u22121', ['5', '-3', '-1']],
+      ['5-7-30-', ['5', '7', '30']],
+      ['# mine\n1, -2,\n3;4 # more\n"5","6"\n7,8,9', ['1', '-2', '3', '4', '5', '6', '7', '8', '9']]
     ]
     const path = join(folder, 'numbers.txt')
     for (const [text, numbers] of cases) {
@@ -41,10 +45,25 @@ describe('commands for lessons', () => {
       assert.equal((await cli.command(`value add --file ${path}`)).code, 0, text)
       assert.deepEqual(cli.node.asked.at(-1), ['addValues', numbers])
     }
-    await writeFile(path, '12\n7\nabc\n')
-    const { code, err } = await cli.command(`value add --file ${path}`)
-    assert.equal(code, 2)
-    assert.match(err, /numbers.txt, line 3: "abc" is no number/)
+    const refused = {
+      abc: /"abc" is no number/,
+      '1,5': /decimal comma/,
+      '1,5;2,5': /decimal comma/,
+      '1,5 2,5': /decimal comma/,
+      '"1,5","2"': /decimal comma/,
+      '1,234,567': /thousands/,
+      '12 345': /thousands/,
+      '2024-01-05': /date/,
+      '- 5': /"-" is no number/,
+      '1e-3': /is no number/
+    }
+    for (const [text, reason] of Object.entries(refused)) {
+      await writeFile(path, `12\n7\n${text}\n`)
+      const { code, err } = await cli.command(`value add --file ${path}`)
+      assert.equal(code, 2, text)
+      assert.match(err, /numbers.txt, line 3: /)
+      assert.match(err, reason)
+    }
   })
 
   it('add as many numbers as a node holds', async () => {

@@ -70,7 +70,7 @@ describe('a command', () => {
   })
 
   it('cat says so when nobody has it, before it prints anything', async () => {
-    const { code, out, err } = await command('cat nobody')
+    const { code, out, err } = await command('cat bafknobody')
     assert.deepEqual([code, out], [4, ''])
     assert.match(err, /nobody has it/)
   })
@@ -116,8 +116,8 @@ describe('a command', () => {
   })
 
   const failures: [line: string, code: number, fault: string][] = [
-    ['get nobody --json', 4, 'no-source'],
-    ['get broken --json', 5, 'bad-content'],
+    ['get bafknobody --json', 4, 'no-source'],
+    ['get bafkbroken --json', 5, 'bad-content'],
     ['search refused --json', 2, 'bad-input']
   ]
   for (const [line, code, fault] of failures) {

@@ -20,6 +20,8 @@ const ELSEWHERE: Readonly<Record<string, Role>> = {
   '/search': 'user',
   '/search_file': 'user',
   '/put': 'user',
+  // With a path of this machine, its handler demands `admin`.
+  '/upload_file': 'user',
   '/get': 'user',
   '/download_file': 'user'
 }

@@ -1,13 +1,14 @@
 /**
- * Calls at the root of the address, under the names that they have in many course projects. Each does the real thing, and answers
- * with JSON to GET and POST.
+ * Routes at the root of the API, with the names that many course projects use. Each calls the real node, and responds with JSON
+ * to GET and POST.
  */
 import { basename } from 'node:path'
+import { Readable } from 'node:stream'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import * as z from 'zod'
 import { credentialsSchema } from '../../../node/api/account-shapes.ts'
-import type { GuestApi, NodeApi } from '../../../node/api/api.ts'
-import { NodeError } from '../../../node/api/errors.ts'
+import type { FileToAdd, GuestApi, NodeApi, Peer } from '../../../node/api/api.ts'
+import { badInput, NodeError } from '../../../node/api/errors.ts'
 import { MAX_BODY_BYTES } from '../../../node/api/limits.ts'
 import {
   connectBodySchema,
@@ -16,7 +17,11 @@ import {
   searchQuerySchema,
   shareBodySchema
 } from '../../../node/api/requests.ts'
+import { filesNamed, isFileName } from '../../../node/named-files.ts'
+import { UNLISTED } from '../../../node/search/listed-rows.ts'
 import { isInside } from '../../../node/share/share-refusals.ts'
+import type { ListedEntry } from '../../../wire/entry.ts'
+import { checkRole, isAtLeast } from '../accounts/rights.ts'
 import { type Answers, collectSearch, startDownload } from '../answers.ts'
 import { HttpError } from '../errors.ts'
 import type { Api } from '../operations.ts'
@@ -24,11 +29,33 @@ import { type Callers, logout } from '../page/session-routes.ts'
 import { checkHome, refuseAudience } from '../publishing.ts'
 import { routeSchema } from '../route-docs.ts'
 import { leave } from '../routes.ts'
+import { matchFields } from './alias-fields.ts'
+import { FormUpload } from './form-upload.ts'
+import { readMultipart } from './multipart.ts'
 
-/** How long a file is looked for by its name, and then a source of it, ms. */
-const SEARCH_MS = 10_000
+/** How long to look for a source of a file, and to wait for the files of a neighbour, ms. */
+const WAIT_MS = 10_000
+/** Files of one neighbour that `update_neighbors` lists. */
+const MAX_LISTED = 1_000
 
-const anything = z.unknown()
+interface Call {
+  signal: AbortSignal
+  request: FastifyRequest
+  reply: FastifyReply
+  /** The node as the caller may see it. */
+  caller: GuestApi
+  /** Files of a multipart form. They are private until they are shared. */
+  upload: FormUpload | undefined
+  /** Fields that were sent and have no effect. */
+  ignored: string[]
+}
+
+interface AliasOptions {
+  status?: 202
+  isPostOnly?: true
+  takesFiles?: true
+}
+
 const nothing = z.object({})
 const query = z.object({ query: searchQuerySchema.shape.text })
 const file = z.object({
@@ -45,85 +72,139 @@ const named = z.object({
     .max(MAX_BODY_BYTES)
     .meta({ examples: ['cold and clear'] })
 })
-const path = shareBodySchema.pick({ path: true }).extend(homeConfirmation)
+const uploadFields = shareBodySchema
+  .pick({ path: true })
+  .extend(named.shape)
+  .partial()
+  .extend(homeConfirmation)
 
 export function addAliases(app: Api, node: NodeApi, answers: Answers, callers: Callers): void {
-  const { nodeFor } = callers
-  app.addHook('preValidation', refuseAudience)
-  // What curl sends with -d.
+  // What curl sends with -d, and with -F.
   app.addContentTypeParser(
     'application/x-www-form-urlencoded',
     { parseAs: 'string' },
-    (_request: unknown, body: string | Buffer, done: (error: null, value: object) => void) =>
-      done(null, Object.fromEntries(new URLSearchParams(String(body))))
+    async (_: unknown, body: string) => Object.fromEntries(new URLSearchParams(body))
   )
+  app.addContentTypeParser('multipart/form-data', async (_: unknown, body: Readable) => body)
+
   const alias = <S extends z.ZodObject>(
     name: string,
     summary: string,
     params: S,
-    run: (given: z.output<S>, signal: AbortSignal, request: FastifyRequest, reply: FastifyReply) => unknown,
-    status: 200 | 202 = 200
+    run: (given: z.output<S>, call: Call) => object | Promise<object>,
+    { status, isPostOnly, takesFiles }: AliasOptions = {}
   ): void => {
-    const schema = routeSchema({ summary, status, output: anything })
-    const isEmpty = Object.keys(params.shape).length === 0
-    app.get(
-      `/${name}`,
-      { schema: { ...(!isEmpty && { querystring: params }), ...schema } },
-      (request, reply) => run(request.query as z.output<S>, answers.signal(reply), request, reply)
-    )
-    app.post(`/${name}`, { schema: { ...(!isEmpty && { body: params }), ...schema } }, (request, reply) =>
-      run(request.body as z.output<S>, answers.signal(reply), request, reply)
-    )
+    const known = Object.keys(params.shape)
+    const extras = new WeakMap<FastifyRequest, { ignored: string[]; upload: FormUpload | undefined }>()
+    for (const method of isPostOnly ? ['POST'] : ['GET', 'POST']) {
+      const part = method === 'GET' ? 'query' : 'body'
+      app.route({
+        method,
+        url: `/${name}`,
+        schema: routeSchema({
+          summary,
+          status,
+          output: z.unknown(),
+          ...(known.length > 0 && { [part]: params })
+        }),
+        preValidation: async (request, reply) => {
+          const upload = takesFiles && new FormUpload(node.drops, answers.signal(reply))
+          const body = await postedFields(request, upload && (file => upload.add(file)))
+          await refuseAudience({ query: request.query, body })
+          // A password in a URL would stay in logs and histories.
+          const { fields, ignored } = matchFields(
+            { ...(!isPostOnly && (request.query as object)), ...body },
+            known
+          )
+          request[part] = fields
+          extras.set(request, { ignored, upload: upload?.hasFiles ? upload : undefined })
+        },
+        handler: async (request, reply) => {
+          const { ignored = [], upload } = extras.get(request) ?? {}
+          const given = request[part] as z.output<S>
+          const call = {
+            signal: answers.signal(reply),
+            request,
+            reply,
+            // Lazy, because `login` has no caller yet.
+            get caller() {
+              return callers.nodeFor(request)
+            },
+            upload,
+            ignored
+          }
+          const result = await run(given, call)
+          if (upload !== undefined) ignored.push(...Object.keys(given))
+          reply.code(status ?? 200)
+          return ignored.length === 0 ? result : { ...result, ignored }
+        }
+      })
+    }
   }
   const files = (): object => ({ files: node.entries() })
-  const search = ({ query: text }: { query: string }, signal: AbortSignal, request: FastifyRequest) =>
-    collectSearch(nodeFor(request).search({ text }, { signal, terminal: '' }))
+  const search = ({ query: text }: { query: string }, { caller, signal }: Call): Promise<object> =>
+    collectSearch(caller.search({ text }, { signal, terminal: '' }))
+  const putOrUpload = async (given: Partial<z.infer<typeof named>>, call: Call): Promise<object> => {
+    const { upload, request, caller, signal } = call
+    if (upload !== undefined) return { files: await upload.share(node, callers.accountOf(request)) }
+    const { name, content } = given
+    if (name !== undefined && content !== undefined) return await put(node, caller, { name, content }, signal)
+    const field = name === undefined ? 'name' : 'content'
+    throw badInput(
+      field,
+      `${field} is missing: send name and content, or a file, as with curl -F file=@lake.txt`
+    )
+  }
 
-  // A password in an address would stay in logs and histories.
-  app.post(
-    '/login',
-    {
-      schema: routeSchema({
-        summary: 'a token for a name and password',
-        body: credentialsSchema,
-        output: anything
-      })
-    },
-    request => callers.loginWithPassword(request, request.body as z.infer<typeof credentialsSchema>)
-  )
-  alias('logout', 'ends the session that asks', nothing, (_given, _signal, request) =>
-    logout(callers, request)
-  )
   alias(
-    'shutdown',
-    'stops the node',
-    nothing,
-    (_given, _signal, request, reply) => leave(node, request, reply),
-    202
+    'login',
+    'a token for a name and password',
+    credentialsSchema,
+    (given, { request }) => callers.loginWithPassword(request, given),
+    { isPostOnly: true }
   )
-  alias('index', 'files that this node offers', nothing, files)
-  alias('show_files', 'files that this node offers', nothing, files)
+  alias('logout', 'ends the calling session', nothing, (_, { request }) => logout(callers, request))
+  alias('shutdown', 'stops the node', nothing, (_, { request, reply }) => leave(node, request, reply), {
+    status: 202
+  })
+  alias('index', 'files that this node shares', nothing, files)
+  alias('show_files', 'files that this node shares', nothing, files)
   alias('search', 'searches all nodes', query, search)
   alias('search_file', 'searches all nodes', query, search)
-  alias('register_peer', 'connects to a node', connectBodySchema, ({ address }, signal) =>
+  alias('register_peer', 'connects to a node', connectBodySchema, ({ address }, { signal }) =>
     node.connect(address, { signal })
   )
-  alias('update_neighbors', 'neighbours as they are now', nothing, () => ({
-    neighbors: node.peers().filter(({ neighbour }) => neighbour)
-  }))
-  alias('put', 'keeps a text as a file, and shares it', named, (given, signal, request) =>
-    put(node, nodeFor(request), given, signal)
-  )
-  alias('get', 'the text of a file', file, (given, signal, request) =>
-    read(nodeFor(request), given.file, signal)
-  )
-  alias('upload_file', 'shares a file or folder of this machine', path, async given => {
-    await checkHome(given)
-    return await node.share(given.path)
+  alias('update_neighbors', 'the current neighbours and their files', nothing, async (_, call) => {
+    const neighbors = node.peers().filter(({ neighbour }) => neighbour)
+    if (!isAtLeast(callers.roleOf(call.request), 'user')) return { neighbors }
+    return { neighbors: await Promise.all(neighbors.map(peer => withEntries(peer, call))) }
   })
-  alias('download_file', 'downloads a file in the background', file, async (given, signal, request) => {
-    const target = await cidOf(nodeFor(request), given.file, signal)
-    return await startDownload(nodeFor(request).get({ target }, { signal: answers.closing, terminal: '' }))
+  alias('put', 'saves a text or an uploaded file, and shares it', named.partial(), putOrUpload, {
+    takesFiles: true
+  })
+  alias('get', 'the text of a file', file, (given, { caller, signal }) => read(caller, given.file, signal))
+  alias(
+    'upload_file',
+    'shares an uploaded file, or a path of this machine',
+    uploadFields,
+    async ({ path, yes, ...text }, call) => {
+      if (call.upload !== undefined || (path === undefined && text.content !== undefined))
+        return await putOrUpload(text, call)
+      if (path === undefined)
+        throw badInput(
+          'path',
+          'send a file, as with curl -F file=@lake.txt, or path, an absolute path of this machine'
+        )
+      checkRole(callers.roleOf(call.request), 'admin')
+      await checkHome({ path, yes })
+      call.ignored.push(...Object.keys(text))
+      return await node.share(path)
+    },
+    { takesFiles: true }
+  )
+  alias('download_file', 'downloads a file in the background', file, async (given, { caller, signal }) => {
+    const target = await targetOf(caller, given.file, signal)
+    return await startDownload(caller.get({ target }, { signal: answers.closing, terminal: '' }))
   })
   alias('finger_table', 'the routing table of the DHT', nothing, () => node.dht.table())
   alias('get_predecessor', 'the known peer before this node, by id', nothing, () => ({
@@ -132,6 +213,32 @@ export function addAliases(app: Api, node: NodeApi, answers: Answers, callers: C
   alias('get_successor', 'the known peer after this node, by id', nothing, () => ({
     successor: node.dht.ring().successor
   }))
+}
+
+/** A body that is no object, such as a JSON list, counts as one field named `body`. */
+async function postedFields(
+  request: FastifyRequest,
+  onFile?: (file: FileToAdd) => Promise<void>
+): Promise<object> {
+  const { body } = request
+  if (body instanceof Readable) return await readMultipart(request, onFile)
+  if (body == null || body === '') return {}
+  return typeof body === 'object' && !Array.isArray(body) ? body : { body }
+}
+
+/** A neighbour that does not respond gets an `error`, and fails no other. */
+async function withEntries(peer: Peer, { caller, signal }: Call): Promise<object> {
+  const entries: ListedEntry[] = []
+  const options = { signal: AbortSignal.any([signal, AbortSignal.timeout(WAIT_MS)]), terminal: UNLISTED }
+  try {
+    for await (const entry of caller.browse(peer.peerId, options)) {
+      if (entries.length === MAX_LISTED) return { ...peer, entries, truncated: true }
+      entries.push(entry)
+    }
+    return { ...peer, entries }
+  } catch (error) {
+    return { ...peer, entries, error: (error as Error).message }
+  }
 }
 
 /** Answers when others can find it. */
@@ -154,8 +261,8 @@ async function* each(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
 }
 
 async function read(node: GuestApi, wanted: string, signal: AbortSignal): Promise<object> {
-  const target = await cidOf(node, wanted, signal)
-  const content = await node.openContent({ target, timeoutMs: SEARCH_MS }, { signal, terminal: '' })
+  const target = await targetOf(node, wanted, signal)
+  const content = await node.openContent({ target, timeoutMs: WAIT_MS }, { signal, terminal: '' })
   try {
     const { cid, name, size } = content
     if (size > MAX_BODY_BYTES)
@@ -170,12 +277,10 @@ async function read(node: GuestApi, wanted: string, signal: AbortSignal): Promis
   }
 }
 
-/** A cid or a link as it is; of a name, the first file that is called so. */
-async function cidOf(node: GuestApi, wanted: string, signal: AbortSignal): Promise<string> {
-  if (/^(baf|Qm|p2p)/.test(wanted)) return wanted
-  const text = `"${wanted.replaceAll('"', ' ')}"`
-  const { hits } = await collectSearch(node.search({ text, timeoutMs: SEARCH_MS }, { signal, terminal: '' }))
-  const found = hits.find(({ name }) => name === wanted)
-  if (found !== undefined) return found.cid
-  throw new NodeError({ code: 'not-found', message: `nobody who could be asked has a file ${wanted}` })
+/** A cid or a link as it is; for a name, the first file that has it. */
+async function targetOf(node: GuestApi, wanted: string, signal: AbortSignal): Promise<string> {
+  if (/^(baf|Qm|p2p)/.test(wanted) && !isFileName(wanted)) return wanted
+  const [found] = await filesNamed(node, wanted, signal)
+  if (found !== undefined) return found.link
+  throw new NodeError({ code: 'not-found', message: `no reachable node has a file named ${wanted}` })
 }

@@ -44,6 +44,7 @@ const LEAST: Record<string, (typeof ROLES)[number] | 'all'> = {
   'POST /api/v1/content/:cid/receipt': 'admin',
   'GET /api/v1/search': 'user',
   'GET /api/v1/browse/:peer': 'user',
+  'GET /api/v1/lookup': 'user',
   'GET /api/v1/wants': 'viewer',
   'POST /api/v1/wants': 'user',
   'DELETE /api/v1/wants/:id': 'user',
@@ -94,7 +95,7 @@ const ALIASES: Record<string, (typeof ROLES)[number]> = {
   put: 'user',
   get: 'user',
   download_file: 'user',
-  upload_file: 'admin',
+  upload_file: 'user',
   register_peer: 'admin',
   shutdown: 'admin'
 }

@@ -1,0 +1,47 @@
+/**
+ * The files of one multipart form. They wait in a drop, so that a form that is refused or breaks off publishes nothing.
+ */
+import { basename } from 'node:path'
+import type { DropsApi, FileToAdd, NodeApi } from '../../../node/api/api.ts'
+import { listed, NodeError } from '../../../node/api/errors.ts'
+import { isInside } from '../../../node/share/share-refusals.ts'
+
+export class FormUpload {
+  readonly #drops: DropsApi
+  readonly #signal: AbortSignal
+  #id: string | undefined
+
+  /** @param signal - deletes what was not shared */
+  constructor(drops: DropsApi, signal: AbortSignal) {
+    this.#drops = drops
+    this.#signal = signal
+  }
+
+  get hasFiles(): boolean {
+    return this.#id !== undefined
+  }
+
+  async add(file: FileToAdd): Promise<void> {
+    this.#id ??= await this.#open()
+    await this.#drops.add(this.#id, file, { signal: this.#signal })
+  }
+
+  /** Resolves when peers can find the files. @throws NodeError `incomplete` when one was not shared */
+  async share(node: NodeApi, account: string | undefined): Promise<object[]> {
+    const signal = this.#signal
+    const { paths, leftOut } = await this.#drops.share(this.#id as string, { to: 'all', account, signal })
+    if (leftOut.length > 0) {
+      const reasons = leftOut.map(({ path, message }) => `${basename(path)} (${message})`)
+      throw new NodeError({ code: 'incomplete', message: `not shared: ${listed(reasons)}` })
+    }
+    for (const { id, path } of node.shares())
+      if (paths.some(each => isInside(path, each))) await node.scan(id, { signal })
+    const links = await Promise.all(paths.map(path => node.link(path)))
+    return links.map(({ name, size, cid }) => ({ name, size, cid }))
+  }
+
+  async #open(): Promise<string> {
+    for await (const { id } of this.#drops.open({ signal: this.#signal })) return id
+    throw new Error('the drop did not open')
+  }
+}

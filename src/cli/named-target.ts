@@ -1,0 +1,27 @@
+/**
+ * `get FILENAME` and `cat FILENAME`.
+ */
+import { formatBytes } from '../base/format-bytes.ts'
+import { CliError } from '../client/errors.ts'
+import type { Context } from './context.ts'
+import { t } from './language/language.ts'
+import { peerName } from './render/peer-name.ts'
+import { safe } from './render/safe-text.ts'
+
+const MAX_LISTED = 10
+
+/** @returns a link to the only file with this name. @throws CliError `bad-input` when there is none, or several */
+export async function namedTarget({ client }: Context, name: string): Promise<string> {
+  const { files } = await (await client()).ask('GET /lookup', { query: { name } })
+  const [first] = files
+  if (first !== undefined && files.length === 1) return first.link
+  const choices = files.slice(0, MAX_LISTED).map(({ cid, path, size, providers }) => {
+    const owners = providers.slice(0, 3).map(peerName).join(', ')
+    return `\n  ${cid}  ${formatBytes(size)}  ${safe(path)}  ${safe(owners)}`
+  })
+  const message =
+    first === undefined
+      ? t`${safe(name)} is not a cid, a link, a code or a row, and no file with this name was found; try: p2pnode search WORDS`
+      : t`${files.length} different files are named ${safe(name)}; choose one by its cid:` + choices.join('')
+  throw new CliError('bad-input', message, { field: 'target' })
+}
