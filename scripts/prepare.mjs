@@ -1,18 +1,48 @@
 /**
- * After an install: a package from git is built whole; a checkout, which runs its source, gets the page. npm runs this twice for a
- * package from git, at first as for a checkout.
+ * Runs after an install. A package from git is built completely; a checkout runs its source, and needs only the page. For a
+ * package from git, npm runs this twice: first as for a checkout.
  */
-import { existsSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { existsSync, lstatSync, mkdirSync, unlinkSync } from 'node:fs'
+import { basename, join } from 'node:path'
 
-const isFromGit = Boolean(process.env.npm_package_resolved) && !existsSync('dist/program')
-try {
-  await import(isFromGit ? './build.mjs' : './page.mjs')
-} catch (error) {
-  if (isFromGit && error.code === 'ERR_MODULE_NOT_FOUND' && process.env.npm_config_global === 'true') {
-    console.error('npm install -g does not fetch the tools that build a package from git. Run instead:')
-    console.error('  npm pack git+URL && npm install -g ./p2pnode-*.tgz')
+const { env } = process
+const isFromGit = Boolean(env.npm_package_resolved) && !existsSync('dist/program')
+const isGlobalClone = env.npm_config_global === 'true' && basename(process.cwd()).startsWith('git-clone')
+
+if (isGlobalClone && !existsSync('node_modules/esbuild')) {
+  if (env._PACOTE_NO_PREPARE_ === undefined) buildForGlobalInstall()
+} else {
+  try {
+    await import(isFromGit ? './build.mjs' : './page.mjs')
+  } catch (error) {
+    // Without the development packages the node runs, and reports that its page is not built.
+    if (isFromGit || error.code !== 'ERR_MODULE_NOT_FOUND') throw error
+  }
+}
+
+/**
+ * With `npm install -g git+URL`, npm's install inside its clone inherits `--global`. It fetches no build tools, and links the
+ * target folder to the temporary clone. This undoes the link and builds the package. `bundleDependencies` in package.json
+ * makes npm unpack the package before its dependencies, which would otherwise be written through that link.
+ */
+function buildForGlobalInstall() {
+  const npm = (...args) =>
+    execFileSync(process.execPath, [env.npm_execpath, ...args, '--global=false', '--prefix=.'], {
+      stdio: 'inherit'
+    })
+  try {
+    const modules = process.platform === 'win32' ? 'node_modules' : 'lib/node_modules'
+    const target = join(env.npm_config_global_prefix, modules, 'p2pnode')
+    if (lstatSync(target, { throwIfNoEntry: false })?.isSymbolicLink()) {
+      unlinkSync(target)
+      mkdirSync(target)
+    }
+    npm('ci', '--ignore-scripts', '--include=dev')
+    npm('run', 'build')
+  } catch (error) {
+    console.error(`${error.message}\nThis npm cannot build a global package from git. Run instead:`)
+    console.error('  npm pack git+URL\n  npm install -g ./p2pnode-*.tgz')
     process.exit(1)
   }
-  // Without the development packages the node runs, and says that its page is not built.
-  if (isFromGit || error.code !== 'ERR_MODULE_NOT_FOUND') throw error
 }

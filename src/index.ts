@@ -1,6 +1,8 @@
 /**
  * p2pnode as a library: `createNode(options)` starts a node in this process.
  */
+import './daemon/node-version.ts'
+
 export type { Clock, PeerKey, Random } from './base/ports.ts'
 export { createNode, type Log, type NodeOptions, type RunningNode } from './daemon.ts'
 export type * from './node/api/api.ts'

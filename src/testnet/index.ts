@@ -1,3 +1,5 @@
+import '../daemon/node-version.ts'
+
 export { eventually } from './eventually.ts'
 export {
   Internet,

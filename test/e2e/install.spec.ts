@@ -2,16 +2,24 @@
  * p2pnode as a package: built from a clean clone as npm does it for a package from git, packed by npm, and run with nothing but what it
  * says it depends on. test/long has npm fetch all that from its registry.
  */
+import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises'
-import { dirname, join, resolve } from 'node:path'
+import { delimiter, dirname, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { InstalledPackage } from '../support/installed-package.ts'
 import { perTest } from '../support/per-test.ts'
 
 const run = promisify(execFile)
 const ROOT = resolve(import.meta.dirname, '../..')
+
+/** One on the PATH from version 20 to 23. */
+async function oldNode(): Promise<string | undefined> {
+  for (const node of process.env.PATH!.split(delimiter).map(folder => join(folder, 'node')))
+    if (existsSync(node) && /^v2[0-3]\./.test((await run(node, ['--version'])).stdout)) return node
+  return undefined
+}
 
 describe('the package', () => {
   const test = perTest()
@@ -48,5 +56,11 @@ describe('the package', () => {
     await installed.works()
     await writeFile(join(folder, 'library.js'), "await import('p2pnode'); await import('p2pnode/testnet')")
     await run(process.execPath, ['library.js'], { cwd: folder })
+    // A real old Node also lacks modules and exports, which must not fail first.
+    const old = [(await oldNode()) ?? [process.execPath, '--require', './old.cjs']].flat()
+    for (const entry of ['p2pnode', 'p2pnode/testnet']) {
+      const args = [...old.slice(1), '--input-type=module', '-e', `import '${entry}'`]
+      await assert.rejects(run(old[0]!, args, { cwd: folder }), /library needs Node 24\.15 or newer/)
+    }
   }).timeout(5 * 60_000)
 })

@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process'
-import { resolve } from 'node:path'
+import { symlink } from 'node:fs/promises'
+import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { InstalledPackage } from '../support/installed-package.ts'
 
@@ -13,6 +14,15 @@ describe('the package', () => {
     const { stdout } = await npm('pack', `git+file://${ROOT}`)
     // What the scripts of the package print comes first.
     await npm('install', '--omit=dev', `./${stdout.trimEnd().split('\n').at(-1)}`)
+    await installed.works()
+  })
+
+  it('from git, installed globally and then again, works', async () => {
+    await using installed = await InstalledPackage.create()
+    const prefix = join(installed.folder, 'global')
+    const args = ['install', '-g', '--prefer-offline', `--prefix=${prefix}`, `git+file://${ROOT}`]
+    for (let i = 0; i < 2; i++) await promisify(execFile)('npm', args, { cwd: installed.folder })
+    await symlink(join(prefix, 'lib/node_modules'), join(installed.folder, 'node_modules'))
     await installed.works()
   })
 })

@@ -12,8 +12,9 @@ import {
   rmSync
 } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { DatabaseSync } from 'node:sqlite'
+import type { DatabaseSync } from 'node:sqlite'
 import { NodeError } from '../../node/api/errors.ts'
+import { connect } from './connection.ts'
 import { rowWords } from './row-words.ts'
 
 const MIGRATIONS = join(import.meta.dirname, 'migrations')
@@ -48,7 +49,7 @@ const OLD_PAGES = `
 /** Opens the file, or makes it. */
 export function openDatabase(path: string, { durable, onNetwork = false }: OpenOptions): DatabaseSync {
   makeFile(path)
-  const database = new DatabaseSync(path, { timeout: BUSY_MS })
+  const database = connect(path, { timeout: BUSY_MS })
   try {
     database.exec(`
       ${onNetwork ? OLD_PAGES : LOG}

@@ -8,7 +8,7 @@
  */
 import { randomUUID } from 'node:crypto'
 import { renameSync, rmSync } from 'node:fs'
-import { DatabaseSync } from 'node:sqlite'
+import type { DatabaseSync } from 'node:sqlite'
 import type { PeerKey } from '../../base/ports.ts'
 import {
   type EntryStore,
@@ -22,6 +22,7 @@ import {
 import type { Entry } from '../../wire/entry.ts'
 import { cidToBytes } from '../../wire/ids.ts'
 import { candidates, rowsOf } from './candidates.ts'
+import { connect } from './connection.ts'
 import {
   cannotOpen,
   deleteDatabase,
@@ -244,7 +245,7 @@ export class SqliteEntryStore implements EntryStore {
     const memory = `file:${randomUUID()}?mode=memory&cache=shared`
     try {
       // A database in memory is there for as long as somebody has it open.
-      using _copy = new DatabaseSync(memory)
+      using _copy = connect(memory)
       disk.prepare(COPY).run(memory)
       this.#load(memory)
     } catch (cause) {

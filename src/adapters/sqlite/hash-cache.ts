@@ -2,12 +2,13 @@
  * Remembers what files were hashed to, so that a restart or a rename hashes nothing again. A SQLite database of its
  * own: it can be thrown away, and is when it is damaged.
  */
-import { DatabaseSync, type StatementSync } from 'node:sqlite'
+import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import { parseCid } from '../../content/index.ts'
 import type { BlockPlace } from '../../node/holdings/ports.ts'
 import type { FileFacts, HashCache, HashedFile } from '../../node/share/share-ports.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
 import { BlockIndex } from './block-index.ts'
+import { connect } from './connection.ts'
 import { inTransaction, isUnusable, makeFile, setAside } from './database.ts'
 
 /** Files of one answer of `sharedAfter`. */
@@ -145,7 +146,7 @@ export class SqliteHashCache implements HashCache {
     makeFile(this.#path)
     // One that could not be prepared, as on a full disk, would keep its lock.
     this.close()
-    const database = new DatabaseSync(this.#path)
+    const database = connect(this.#path)
     this.#database = database
     // Who is alone with the file needs no shared memory for the log, which a network disk may not have.
     if (this.#options.onNetwork === true) database.exec('pragma locking_mode = exclusive')

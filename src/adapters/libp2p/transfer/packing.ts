@@ -2,7 +2,7 @@
  * Compresses answers of the file protocol with zstd, on Node's thread pool.
  */
 import { promisify } from 'node:util'
-import { constants, zstdCompress, zstdCompressSync, zstdDecompress } from 'node:zlib'
+import zlib from 'node:zlib'
 import { encodeFileMessage } from '../../../wire/file-message.ts'
 import { MAX_UNPACKED_BYTES } from '../../../wire/limits.ts'
 import { frame } from '../streams.ts'
@@ -24,10 +24,10 @@ export async function pack(id: number, parts: readonly Uint8Array[]): Promise<Ui
   if (unpacked < MIN_BYTES || unpacked > MAX_UNPACKED_BYTES) return undefined
   const answers = parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts)
   if (!mayShrink(answers)) return undefined
-  const packed = await promisify(zstdCompress)(answers, {
+  const packed = await promisify(zlib.zstdCompress)(answers, {
     pledgedSrcSize: unpacked,
     chunkSize: unpacked,
-    params: { [constants.ZSTD_c_compressionLevel]: LEVEL }
+    params: { [zlib.constants.ZSTD_c_compressionLevel]: LEVEL }
   })
   if (packed.length > MAX_RATIO * unpacked) return undefined
   return [frame(encodeFileMessage({ type: 'packed', id, length: packed.length, unpacked })), packed]
@@ -35,10 +35,10 @@ export async function pack(id: number, parts: readonly Uint8Array[]): Promise<Ui
 
 /** @throws unless the result has exactly `unpacked` bytes; it never takes more memory than that */
 export async function unpack(packed: Uint8Array, unpacked: number): Promise<Uint8Array> {
-  const answers = await promisify(zstdDecompress)(packed, {
+  const answers = await promisify(zlib.zstdDecompress)(packed, {
     maxOutputLength: unpacked,
-    chunkSize: Math.max(constants.Z_MIN_CHUNK, unpacked + 1),
-    params: { [constants.ZSTD_d_windowLogMax]: MAX_WINDOW_LOG }
+    chunkSize: Math.max(zlib.constants.Z_MIN_CHUNK, unpacked + 1),
+    params: { [zlib.constants.ZSTD_d_windowLogMax]: MAX_WINDOW_LOG }
   })
   if (answers.length !== unpacked) throw new RangeError(`${answers.length} bytes instead of ${unpacked}`)
   return answers
@@ -49,8 +49,9 @@ function mayShrink(bytes: Uint8Array): boolean {
   if (step <= SAMPLE_BYTES) return true
   const slices = Array.from({ length: SAMPLES }, (_, i) => bytes.subarray(i * step, i * step + SAMPLE_BYTES))
   const sample = Buffer.concat(slices)
-  const params = { [constants.ZSTD_c_compressionLevel]: 1 }
+  const params = { [zlib.constants.ZSTD_c_compressionLevel]: 1 }
   return (
-    zstdCompressSync(sample, { params, pledgedSrcSize: sample.length }).length < MAX_RATIO * sample.length
+    zlib.zstdCompressSync(sample, { params, pledgedSrcSize: sample.length }).length <
+    MAX_RATIO * sample.length
   )
 }
