@@ -72,21 +72,21 @@ describe('the README', () => {
     return shell.child.exitCode as number
   }
 
-  it('has five blocks to type, each of which is typed here', async () => {
-    const [run, test, send, share, fetch, ...more] = await blocks('sh')
+  it('has six blocks to type, each of which is typed here', async () => {
+    const [run, join, test, send, share, fetch, ...more] = await blocks('sh')
     assert.deepEqual(more, [])
-    assert.equal(run, 'npm ci && npm start')
-    assert.equal(test, 'npm ci && npm test')
-    for (const block of [send, share, fetch]) assert.match(block ?? '', /^bin\/p2pnode/)
+    // Windows PowerShell 5.1 has no `&&`.
+    assert.deepEqual([run, test], ['npm ci\nnpm start', 'npm ci\nnpm test'])
+    for (const block of [join, send, share, fetch]) assert.match(block ?? '', /^bin\/p2pnode/)
   })
 
   it('has its second command run by the gate', async () => {
     const gate = await readFile(join(ROOT, '.ci/run'), 'utf8')
-    assert.ok(gate.includes((await blocks('sh'))[1] as string))
+    assert.ok(gate.includes((await blocks('sh'))[2]!.replace('\n', ' && ')))
   })
 
   it('shows how to hand a file to somebody, with no node running', async () => {
-    const [, , send] = (await blocks('sh')) as [string, string, string]
+    const send = (await blocks('sh'))[3]!
     const port = await freePort()
     const sending = paste(send, {
       P2PNODE_DATA: join(folder, 'ana'),
@@ -103,16 +103,16 @@ describe('the README', () => {
   }).timeout(120_000)
 
   it('shows how to share a folder on one machine and fetch from it on another', async () => {
-    const [run, , , share, fetch] = (await blocks('sh')) as [string, string, string, string, string]
+    const [run = '', joining = '', , , share = '', fetch = ''] = await blocks('sh')
     // `npm ci` would take the floor away from under this test; the gate runs it on a clean checkout.
-    const start = run.replace('npm ci && ', '')
+    const start = run.replace('npm ci\n', '')
     const machine = (name: string) => ({
       P2PNODE_NAME: name,
       P2PNODE_DATA: join(folder, name),
       P2PNODE_DOWNLOADS: join(folder, `${name}-got`)
     })
     const address = await says(paste(start, machine('ana')), /join it\s+\S+ --bootstrap (\S+)/)
-    const second = paste(start, { ...machine('bob'), P2PNODE_BOOTSTRAP: address })
+    const second = paste(joining.replace('203.0.113.5:4801', address), machine('bob'))
     await says(second, /new neighbour ana~/)
     const shared = paste(share, machine('ana'))
     assert.equal(await ends(shared), 0, shared.output())

@@ -2,7 +2,7 @@
  * The page that people use in a browser. It holds nothing of this node and nothing secret, so whoever may knock gets it.
  */
 import { readFile } from 'node:fs/promises'
-import { findPackageJSON } from 'node:module'
+import nodeModule from 'node:module'
 import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { HttpError } from '../errors.ts'
@@ -58,5 +58,5 @@ export function addPage(app: Api, folder = join(dirname(packageJson()), 'dist', 
 }
 
 function packageJson(): string {
-  return findPackageJSON(import.meta.url) as string
+  return nodeModule.findPackageJSON(import.meta.url) as string
 }
