@@ -72,6 +72,7 @@ function scalarValues({ value, type, comment }: Scalar): Value[] {
 
 function explained({ code, message }: { code: string; message: string }): string {
   if (code === 'BAD_DQ_ESCAPE') return `${message}; write a Windows path in single quotes`
+  if (code === 'MULTILINE_IMPLICIT_KEY') return 'expected NAME: VALUE, with an ordinary space after the colon'
   if (code === 'MULTIPLE_DOCS') return 'a second YAML document starts here; a config file describes one node'
   if (code === 'RESOURCE_EXHAUSTION') return 'the file is nested too deeply'
   return message

@@ -6,8 +6,11 @@ import { CliError } from '../../client/errors.ts'
 import { MAX_VALUES_BYTES } from '../../node/api/limits.ts'
 import { readText } from './text-file.ts'
 
+type Form = [pattern: RegExp, reason: string]
+
 /** Forms that would read as several numbers, but may mean one, or none. */
-const AMBIGUOUS: readonly [pattern: RegExp, reason: string][] = [
+const AMBIGUOUS: readonly Form[] = [
+  [/^[+-]?[\d.]+e[+-]?\d+$/i, 'has an exponent; write out its digits'],
   [
     /^[+-]?\d{1,3}([ ,\u00a0\u202f]\d{3})+([.,]\d+)?$/,
     'may be one number with thousands separators; remove them, or separate numbers with ;'
@@ -19,6 +22,11 @@ const AMBIGUOUS: readonly [pattern: RegExp, reason: string][] = [
   ]
 ]
 
+const TRAILING_MINUS: Form = [
+  /(^|,)[\d.]+-(,|$)/,
+  'may have a trailing minus; write it first, or remove the dash'
+]
+
 /** @throws CliError with the line that is wrong */
 export async function numbersIn(path: string): Promise<string[]> {
   const text = await readText(path, MAX_VALUES_BYTES).catch(cause => {
@@ -27,12 +35,24 @@ export async function numbersIn(path: string): Promise<string[]> {
       cause
     })
   })
-  const numbers = text.split('\n').flatMap((line, i) => numbersOf(line, `${path}, line ${i + 1}`))
+  // `#N/A` and `#DIV/0!` are cells of a spreadsheet, not comments.
+  const lines = text.split('\n').map(line =>
+    line
+      .replace(/(^|\s)#(?![A-Z]).*/, '')
+      .replaceAll('\u2212', '-')
+      .trim()
+  )
+  const filled = lines.filter(line => line !== '')
+  const hasOnlyDashes = filled.every(
+    (line, i) => !/[;,\t]/.test(line) && (line.endsWith('-') || i === filled.length - 1)
+  )
+  const forms = hasOnlyDashes ? AMBIGUOUS : [...AMBIGUOUS, TRAILING_MINUS]
+  const numbers = lines.flatMap((line, i) => numbersOf(line, forms, `${path}, line ${i + 1}`))
   if (numbers.length === 0) throw new CliError('bad-input', `${path} contains no numbers`, { field: 'file' })
   return numbers
 }
 
-function numbersOf(line: string, place: string): string[] {
+function numbersOf(text: string, forms: readonly Form[], place: string): string[] {
   const refuse = (text: string, reason: string, cause?: unknown): never => {
     throw new CliError('bad-input', `${place}: ${JSON.stringify(text.slice(0, 80))} ${reason}`, {
       field: 'file',
@@ -40,17 +60,18 @@ function numbersOf(line: string, place: string): string[] {
     })
   }
   const check = (text: string): string => {
-    const [, reason] = AMBIGUOUS.find(([pattern]) => pattern.test(text)) ?? []
+    const [, reason] = forms.find(([pattern]) => pattern.test(text)) ?? []
     return reason === undefined ? text : refuse(text, reason)
   }
-  const text = line.replace(/#.*/, '').replaceAll('\u2212', '-').trim()
   // Commas inside quotes separate nothing.
   for (const [, quoted = ''] of text.matchAll(/"([^"]*)"/g)) check(quoted)
   const cells = text
     .replace(/"\s*,?/g, ';')
     .split(/[;\t]|,(?=\s|$)/)
     .map(cell => check(cell.trim()))
-  const words = cells.flatMap(cell => cell.split(/\s+/).map(check)).flatMap(word => word.split(','))
+  const words = cells
+    .flatMap(cell => cell.split(/\s+/).map(word => (word.endsWith('-') ? word : check(word))))
+    .flatMap(word => word.split(','))
   // A dash right after a digit is a separator. So is a lone one between two numbers, as in `12 - 7`.
   const isSeparator = (word: string, i: number): boolean =>
     word === '-' && cells.length === 1 && /[\d.]$/.test(words[i - 1] ?? '')

@@ -37,6 +37,8 @@ describe('commands for lessons', () => {
       ['12 -3.5', ['12', '-3.5']],
       ['5\t-3\t\u22121', ['5', '-3', '-1']],
       ['5-7-30-', ['5', '7', '30']],
+      ['5-\n7-\n', ['5', '7']],
+      ['1- 2\n3- 4', ['1', '2', '3', '4']],
       ['# mine\n1, -2,\n3;4 # more\n"5","6"\n7,8,9', ['1', '-2', '3', '4', '5', '6', '7', '8', '9']]
     ]
     const path = join(folder, 'numbers.txt')
@@ -55,7 +57,9 @@ describe('commands for lessons', () => {
       '12 345': /thousands/,
       '2024-01-05': /date/,
       '- 5': /"-" is no number/,
-      '1e-3': /is no number/
+      '1e-3': /exponent/,
+      '3.5-': /trailing minus/,
+      '1;#N/A;2': /"#N\/A" is no number/
     }
     for (const [text, reason] of Object.entries(refused)) {
       await writeFile(path, `12\n7\n${text}\n`)
