@@ -42,7 +42,7 @@ export function followConfig(
   const onChange = (): void => {
     last = last
       .then(reload)
-      .catch(error => log(out, 'warn', `the settings stay as they were: ${(error as Error).message}`))
+      .catch(error => log(out, 'warn', `the settings are unchanged: ${(error as Error).message}`))
   }
   // By its path, because editors replace the file.
   watchFile(path, { interval: LOOK_MS, persistent: false }, onChange)

@@ -40,14 +40,11 @@ export function addOwnNodeOptions(command: Command): Command {
     .option('--bootstrap <addr>', 'a node that both sides can reach: HOST:PORT (repeatable)', collect)
     .option(
       '--listen <addr>',
-      'for a code without a running node: where to listen, as a multiaddr (repeatable)',
+      'without a running node: where to listen, as HOST:PORT or a multiaddr (repeatable)',
       collect
     )
-    .option('--no-lan', 'for a code without a running node: do not look for nodes on the LAN')
-    .option(
-      '--relay <size|off>',
-      'for a code without a running node: how much to pass on for others behind routers'
-    )
+    .option('--no-lan', 'without a running node: do not discover nodes on the LAN')
+    .option('--relay <size|off>', 'without a running node: how much to relay for peers behind routers')
 }
 
 /**
@@ -119,7 +116,7 @@ async function applyFlags(
   client: ApiClient
 ): Promise<void> {
   if (flags.lan === false || flags.listen !== undefined || flags.relay !== undefined)
-    out.note(t`a node is running already: --listen, --no-lan and --relay change nothing`)
+    out.note(t`a node is already running, so --listen, --no-lan and --relay have no effect`)
   if (flags.bootstrap === undefined) return
   const { peerId } = await client.ask('GET /status')
   for (const address of daemonOptions(flags, dataFolder, world).bootstrap)

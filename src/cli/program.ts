@@ -33,7 +33,7 @@ import type { Runner } from './context.ts'
 import type { World } from './world.ts'
 
 const FIRST_STEPS = `
-Hand a file to somebody:
+Send a file:
   p2pnode send photo.jpg   and the other person types what it prints
 
 First steps:
@@ -49,7 +49,7 @@ export function buildProgram(world: World, run: Runner): Command {
     .version(packageVersion())
     .option('--data <dir>', 'data folder of the node (P2PNODE_DATA)')
     .option('--config <file>', 'file with the settings of start: YAML, JSON or NAME = VALUE (P2PNODE_CONFIG)')
-    .option('--json', 'print JSON, one object a line')
+    .option('--json', 'print JSON, one object per line')
     .option('--quiet', 'print results and errors only')
     .option('--verbose', 'print more, with stack traces of errors')
     .configureHelp({ showGlobalOptions: true })
@@ -74,9 +74,10 @@ export function buildProgram(world: World, run: Runner): Command {
     ['Share files:', addSendCommand, addShareCommands, addLinkCommand, addPutCommand, addReplicasCommand],
     ['Find and download files:', addSearchCommands, addTransferCommands, addWantCommands],
     ['Other nodes:', addPeerCommands, addBlockCommands, addLanCommands],
-    ['Other people at this node:', addUserCommands],
-    ['Numbers of the whole network:', addValueCommands],
-    ['Learn how it works:', addDemoCommand, addDhtCommands, addSimulateCommand, addCompletionCommand]
+    ['Accounts:', addUserCommands],
+    ['Network-wide aggregates:', addValueCommands],
+    ['Learn how it works:', addDemoCommand, addDhtCommands, addSimulateCommand],
+    ['Shell:', addCompletionCommand]
   ]
   for (const [heading, ...added] of groups) {
     program.commandsGroup(heading)

@@ -78,7 +78,7 @@ function workingFolder(): string {
   try {
     return process.cwd()
   } catch (cause) {
-    throw new CliError('usage', 'the folder you are in was deleted: go to another one', { cause })
+    throw new CliError('usage', 'the current folder was deleted; change to another one', { cause })
   }
 }
 

@@ -101,7 +101,7 @@ export async function openCatalog(
     clock,
     lastSeq: temporary ? 0 : await seqFile.load(),
     onSeq: seq =>
-      void seqFile.save(seq).catch(err => log.warn({ err }, 'the number of the head was not saved')),
+      void seqFile.save(seq).catch(err => log.warn({ err }, 'the catalog sequence number was not saved')),
     onChange: (provider, entries) => events.emit({ type: 'catalogue:changed', provider, entries }),
     onEntries: (provider, entries) => {
       const shown = entries.filter(({ cid }) => !access.isHidden({ provider, cid }))

@@ -106,7 +106,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     nickname,
     referrals: asker => contacts.referrals(3, asker),
     ...(maxNeighbours === undefined ? {} : { maxNeighbours }),
-    onStruckOut: peer => contacts.cut(peer, 'it broke the rules three times'),
+    onStruckOut: peer => contacts.cut(peer, 'it violated the protocol three times'),
     strikes: access.strikes,
     now,
     log: message => log.debug(message)

@@ -153,7 +153,7 @@ export function isSource({ awayMs, verdict, hasAll, bytes }: Holder, { size }: O
   return awayMs === 0 && verdict !== 'failed' && (hasAll || bytes >= size)
 }
 
-/** Verified copies at other nodes. */
+/** Verified copies on other nodes. */
 export function copiesElsewhere({ holders }: KeptFile): number {
   return holders.filter(isVerified).length
 }

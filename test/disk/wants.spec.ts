@@ -252,7 +252,7 @@ describe('Wants', () => {
     const [want] = wants.list()
     assert.deepEqual([want!.count, want!.matches[0]!.name], [MAX_MATCHES, 'word 10'])
     for (let i = 1; i < MAX_WANTS; i++) await wants.add(`query${i}`)
-    await assert.rejects(wants.add('one more'), /256 saved searches already/)
+    await assert.rejects(wants.add('one more'), /256 saved searches/)
     await wants.stop()
   })
 
@@ -260,7 +260,7 @@ describe('Wants', () => {
     const { wants } = await start()
     const { id } = await wants.add('summer')
     await assert.rejects(wants.add('size:big'), { name: 'NodeError' })
-    await assert.rejects(wants.add('summer'), /saved already/)
+    await assert.rejects(wants.add('summer'), /already saved/)
     await assert.rejects(wants.remove('nothing'), /no saved search nothing/)
     await wants.remove(id)
     wants.onEntries('ann', [entry('summer')])

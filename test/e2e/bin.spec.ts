@@ -51,7 +51,7 @@ describe('bin/p2pnode', () => {
       {},
       'sh'
     )
-    assert.deepEqual([code, err], [2, 'p2pnode: the folder you are in was deleted: go to another one\n'])
+    assert.deepEqual([code, err], [2, 'p2pnode: the current folder was deleted; change to another one\n'])
   })
 
   it('says in one line what a user id without a name and a home must say', async function () {

@@ -174,7 +174,7 @@ describe('a code', function () {
       return last.type === 'progress' && last.state === 'sending'
     }
     await eventually(async () => isSending(), { within: 10_000, what: 'the first bytes' })
-    await assert.rejects(getSent(carl, sent.code), /somebody else has used this code: ask for a new one/)
+    await assert.rejects(getSent(carl, sent.code), /someone else has used this code: ask for a new one/)
     assert.equal((await getting).type, 'done')
   })
 
@@ -201,7 +201,7 @@ describe('a code', function () {
     const ann = await nodes.start('ann', [], { clock })
     const sent = await send(ann, [await nodes.write('letter.txt', 'dear bob')])
     later = 24 * 60 * 60_000
-    await assert.rejects(sent.ended, /its 24 hours are over; send again to get a new one/)
+    await assert.rejects(sent.ended, /it expired after 24 hours; send again to get a new one/)
   })
 
   it('is found over a node that both know, from which its sender is reached', async () => {

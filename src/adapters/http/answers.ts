@@ -85,7 +85,7 @@ export async function collectSearch(events: AsyncIterable<SearchEvent>): Promise
     const { type: _, ...hit } = event
     hits.set(hit.row, hit)
   }
-  throw new Error('the search broke off')
+  throw new Error('the search ended unexpectedly')
 }
 
 /**
@@ -96,7 +96,7 @@ export async function collectSearch(events: AsyncIterable<SearchEvent>): Promise
 export async function startDownload(events: AsyncIterable<GetEvent>): Promise<Download> {
   const iterator = events[Symbol.asyncIterator]()
   const first = await iterator.next()
-  if (first.done === true) throw new Error('the download broke off')
+  if (first.done === true) throw new Error('the download ended unexpectedly')
   const { type: _, ...download } = first.value
   const drain = async () => {
     while ((await iterator.next()).done !== true);

@@ -66,8 +66,8 @@ const CONTENT_ROUTE = '/content/:cid'
 const METRICS_PATH = '/metrics'
 const DESCRIPTION =
   'Local control of a node. When a stream of events fails, its last two events are `failed` and `error`, with the same data: ' +
-  'the EventSource of browsers has an event `error` of its own. Ids of the events of `/events` grow by one; where they jump, some ' +
-  'were missed or are hidden from the account, or the node was started again.'
+  'the EventSource of browsers has an event `error` of its own. The ids of `/events` increase by one; where they jump, some ' +
+  'were missed or are hidden from the account, or the node was restarted.'
 const OPEN_PATHS = new Set(['/healthz', '/readyz', LOGIN_ROUTE, `${API_PATH}${LOGIN_ROUTE}`, ...PAGE_PATHS])
 /** Routes that may end the caller's own session, and still have to answer. */
 const ENDS_SESSIONS = /\/logout$|\/users\/:name/

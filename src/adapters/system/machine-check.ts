@@ -58,6 +58,6 @@ async function checkFolder(
 function notWritable(path: string, { code, message }: NodeJS.ErrnoException): string {
   const user = process.getuid?.()
   const isDenied = (code === 'EACCES' || code === 'EPERM') && user !== undefined
-  const reason = isDenied ? `it has to belong to the user with the id ${user}` : message
+  const reason = isDenied ? `it must be owned by the user with id ${user}` : message
   return `${path} cannot be written: ${reason}`
 }

@@ -42,18 +42,18 @@ export async function peerOfCertificate(
   certificate: X509Certificate | undefined,
   expected: PeerId | undefined
 ): Promise<PeerId> {
-  if (certificate === undefined) refuse('the other side shows no certificate')
+  if (certificate === undefined) refuse('the peer presented no certificate')
   // Whatever else the other side has sent, related or not.
-  if (certificate.issuerCertificate !== undefined) refuse('the other side shows more than one certificate')
+  if (certificate.issuerCertificate !== undefined) refuse('the peer presented more than one certificate')
   const now = Date.now()
-  if (certificate.validFromDate.getTime() > now) refuse('the certificate of the other side is not valid yet')
-  if (certificate.validToDate.getTime() < now) refuse('the certificate of the other side has expired')
+  if (certificate.validFromDate.getTime() > now) refuse('the certificate of the peer is not valid yet')
+  if (certificate.validToDate.getTime() < now) refuse('the certificate of the peer has expired')
   if (!certificate.verify(certificate.publicKey))
-    refuse('the certificate of the other side is not signed by itself')
+    refuse('the certificate of the peer is not signed by itself')
   const { certificateKey, peerKey, signature } = proofIn(certificate.raw)
   const key = readKey(peerKey)
   if (!(await key.verify(Buffer.concat([Buffer.from(SIGNED_PREFIX), certificateKey]), signature)))
-    refuse('the certificate of the other side is not signed by its peer')
+    refuse('the certificate of the peer is not signed by its peer')
   const peer = peerIdFromPublicKey(key)
   if (expected?.equals(peer) === false) throw new UnexpectedPeerError()
   return peer
@@ -71,13 +71,13 @@ function proofIn(raw: Uint8Array): PeerProof {
     // A third field says `critical`, and false is never written.
     if (id === PEER_EXTENSION) proof = fields.find(({ tag }) => tag === TAG.octets)?.content
     else if (fields.length > 2)
-      refuse('the certificate of the other side has a critical extension that is not known here')
+      refuse('the certificate of the peer has a critical extension that is not known here')
   }
   const [sequence] = readDer(proof ?? new Uint8Array())
   const [peerKey, signature] = readDer(sequence?.content ?? new Uint8Array())
   const certificateKey = parts[KEY_PLACE]
   if (peerKey === undefined || signature === undefined || certificateKey?.tag !== TAG.sequence)
-    refuse('the certificate of the other side names no peer')
+    refuse('the certificate of the peer names no peer')
   return { certificateKey: certificateKey.whole, peerKey: peerKey.content, signature: signature.content }
 }
 

@@ -90,5 +90,5 @@ function complaint(path: string, from: number, code: number | null): CliError {
   const said = readFileSync(path).subarray(from).toString()
   const [, reason = ''] = /^p2pnode: ([\s\S]+)$/m.exec(said.replace(/^[\d-]{10} [\d:]{8} /gm, '')) ?? []
   const kind = { [EXIT.usage]: 'conflict', [EXIT.disk]: 'disk' }[code ?? EXIT.unexpected] ?? 'unexpected'
-  return new CliError(kind, reason.trim() || `the node ended at once; see its log: ${path}`)
+  return new CliError(kind, reason.trim() || `the node exited at startup; see its log: ${path}`)
 }

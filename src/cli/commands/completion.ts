@@ -10,10 +10,10 @@ import { wordsOf } from '../reference/words.ts'
 export function addCompletionCommand(program: Command, run: Runner): void {
   program
     .command('completion <shell>')
-    .description('print a script with which your shell completes commands and flags')
+    .description('print a shell completion script')
     .addHelpText(
       'after',
-      `\nShells: ${SHELLS.join(', ')}.\nThe first line of the script says where it belongs.`
+      `\nShells: ${SHELLS.join(', ')}.\nThe first line of the script says where to install it.`
     )
     .action(
       run(async ({ world }: Context, shell: string) => {

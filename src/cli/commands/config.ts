@@ -33,8 +33,8 @@ export function addConfigCommand(program: Command, run: Runner): void {
   addStartOptions(
     config
       .command('show', { isDefault: true })
-      .description('show the settings with which a node would start here')
-      .option('--origin', 'say where each value comes from')
+      .description('show the settings that a node would start with')
+      .option('--origin', 'show where each value comes from')
   ).action(run(show))
 }
 

@@ -15,14 +15,14 @@ import { table } from '../render/table.ts'
 const ID_DIGITS = 16
 
 export function addDhtCommands(program: Command, run: Runner): void {
-  const dht = program.command('dht').description('look into the distributed hash table')
+  const dht = program.command('dht').description('inspect the distributed hash table')
   dht
     .command('table', { isDefault: true })
     .description('the routing table of this node, nearest peers first')
     .action(run(showTable))
   dht
     .command('closest <key>')
-    .description('ask others who is nearest to a PeerId, a cid or any text')
+    .description('look up the peers closest to a PeerId, a cid or any text')
     .action(
       run((context, key: string) =>
         askPeers(context, node => node.ask('GET /dht/closest', { query: { key } }))
@@ -30,7 +30,7 @@ export function addDhtCommands(program: Command, run: Runner): void {
     )
   dht
     .command('providers <cid>')
-    .description('ask others who is said to have a cid')
+    .description('look up the providers of a cid')
     .action(
       run((context, cid: string) =>
         askPeers(context, node => node.ask('GET /dht/providers', { query: { cid } }))
@@ -80,6 +80,6 @@ async function show(
       { title: 'PEER ID', of: ({ peerId }) => peerId }
     ])
   )
-  if (peers.length === 0) out.note('no peers known here yet')
+  if (peers.length === 0) out.note('no peers are known yet')
   return EXIT.done
 }

@@ -30,8 +30,8 @@ interface LeaveFlags {
 export function addLeaveCommand(program: Command, run: Runner): void {
   program
     .command('leave')
-    .description('hand over what you have put, then stop the node for good')
-    .option('--all-shares', 'also every public share that no other node proves to have')
+    .description('hand over what you have put, then stop the node')
+    .option('--all-shares', 'also hand over public shares that no other node has a verified copy of')
     .option('--within <time>', 'stop after this time at the latest, such as 10m; the rarest files go first')
     .option('--now', 'hand over nothing, as stop does')
     .addHelpText(
@@ -51,7 +51,7 @@ async function leave(context: Context, flags: LeaveFlags) {
   if (!out.json) world.stderr.write(leftOutLines('not handed over:', leftOut))
   if (missing.length > 0 && withinMs === undefined) {
     out.result({ left: false, ...named }, () => '')
-    const message = `no other node has confirmed a copy of ${namesOf(missing)}; nodes offer room with: p2pnode start --pledge SIZE\nthe node keeps running; to stop it anyway: p2pnode leave --now`
+    const message = `no other node has confirmed a copy of ${namesOf(missing)}; nodes offer space with: p2pnode start --pledge SIZE\nthe node keeps running; to stop it anyway: p2pnode leave --now`
     throw new CliError('no-room', message)
   }
   const node = await client()

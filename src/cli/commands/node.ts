@@ -30,7 +30,7 @@ export function addNodeCommands(program: Command, run: Runner): void {
     .description('show events live')
     .action(run(events, { stream: true }))
   program.command('doctor').description('check this node for problems').action(run(doctor))
-  program.command('stop').description('say goodbye to the network and stop the node').action(run(stop))
+  program.command('stop').description("withdraw this node's announcements and stop it").action(run(stop))
 }
 
 async function id({ client, out }: Context) {

@@ -23,7 +23,7 @@ export function addOpenCommand(program: Command, run: Runner): void {
   program
     .command('open')
     .description('show this node in your browser')
-    .option('--print', 'print the address, and open no browser')
+    .option('--print', 'print the address without opening a browser')
     .action(run(open))
 }
 
@@ -36,8 +36,8 @@ async function open({ client, out, dataFolder, world }: Context, flags: { print?
   out.result({ url, opened: isOpen }, () => `${safe(url)}\n`)
   out.note(
     isOpen
-      ? 'your browser opens it; if not, go to this address: it works once, within a minute'
-      : 'go to this address with your browser: it works once, within a minute'
+      ? 'if your browser does not open, go to this address; it works once, within a minute'
+      : 'open this address in your browser; it works once, within a minute'
   )
   return EXIT.done
 }

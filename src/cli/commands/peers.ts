@@ -103,7 +103,7 @@ async function browse({ client, out, world }: Context, peer: string) {
     const cells = [String(row), formatBytes(entry.size), day(entry.modified), entry.cid, entry.path] as const
     world.stdout.write(entryRow(cells, world.stdout))
   }
-  throw new CliError('not-running', 'the node stopped in the middle of the list')
+  throw new CliError('not-running', 'the node stopped before the list was complete')
 }
 
 /** On a terminal without the cid, for which the row's number will do, and in one line. */

@@ -24,13 +24,13 @@ import { warnStillShared } from '../still-public.ts'
 import { explainLan } from './lan.ts'
 
 /** For nodes that report no reason. */
-const NO_ROOM = 'no other connected node has room (see: p2pnode start --pledge)'
+const NO_ROOM = 'no other connected node has space (see: p2pnode start --pledge)'
 
 export function addPutCommand(program: Command, run: Runner): void {
   program
     .command('put <path>')
     .description('share a file or folder with everyone, and have other nodes keep public copies')
-    .option('--replicas <n>', 'copies at other nodes', '3')
+    .option('--replicas <n>', 'copies on other nodes', '3')
     .option('--encrypt', 'encrypt the copies; the link holds the key, so keep it')
     .option('--yes', 'allow your entire home folder without asking')
     .addHelpText(

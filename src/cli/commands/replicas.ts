@@ -60,7 +60,7 @@ async function replicas(
   const isOne = cid !== undefined
   out.result(all, () => (isOne ? holderLines(all.replicas, Date.now()) : fileLines(all, world.stdout)))
   if (all.replicas.length === 0)
-    out.note(isOne ? 'there are no copies of it' : 'no copies; have some made with: p2pnode put PATH')
+    out.note(isOne ? 'there are no copies of it' : 'no copies; create some with: p2pnode put PATH')
   if (!isOne) for (const hint of new Set(all.replicas.flatMap(hintsFor))) out.note(hint)
   return EXIT.done
 }
@@ -69,7 +69,7 @@ function fileLines({ replicas, pledge }: Replicas, screen: Screen): string {
   const room =
     pledge === null
       ? ''
-      : `room for others: ${formatBytes(pledge.used)} of ${formatBytes(pledge.size)} used, ${formatBytes(Math.max(0, pledge.size - pledge.used))} free, for ${pledge.forAll ? 'everybody' : 'trusted LANs and named nodes'}\n`
+      : `space for others: ${formatBytes(pledge.used)} of ${formatBytes(pledge.size)} used, ${formatBytes(Math.max(0, pledge.size - pledge.used))} free, for ${pledge.forAll ? 'everybody' : 'trusted LANs and named nodes'}\n`
   const columns = [
     { title: 'COPIES', of: (each: Replica) => `${each.copies} of ${each.wanted}`, right: true },
     { title: 'STATE', of: ({ state }: Replica) => state },
@@ -119,7 +119,7 @@ function detailLines(replica: Replica): string {
 function hintsFor({ isOwn, state, reason, isOld, hasChanged, isEncrypted }: Replica): string[] {
   const hints = [
     reason !== undefined && state !== 'copying' && `${state}: ${safe(reason)}`,
-    isOld && 'old: a newer version was put; free the room with: p2pnode replicas --drop CID',
+    isOld && 'old: a newer version was put; free the space with: p2pnode replicas --drop CID',
     hasChanged && !isOld && 'outdated: the original has changed since; put it again',
     isEncrypted &&
       'encrypted puts need their links; if this node has one, it is shown by: p2pnode replicas CID'

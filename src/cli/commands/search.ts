@@ -61,7 +61,7 @@ export function addSearchCommands(program: Command, run: Runner): void {
   program
     .command('search <words...>')
     .description('find files in the whole network by words of their names')
-    .option('--ttl <n>', `how many hops a flood goes, 1 to ${MAX_QUERY_REACH}`)
+    .option('--ttl <n>', `hop limit of a flood, 1 to ${MAX_QUERY_REACH}`)
     .option('--strategy <s>', 'auto, flood or index')
     .option('--wide', 'flood even when there are results')
     .option('--limit <n>', 'stop after this many results (50)')
@@ -107,7 +107,7 @@ async function search({ client, out, world }: Context, words: string[], flags: S
     }
     out.note(summary(event))
     if (isCatalogueCut(event))
-      out.note(t`too many files match to look at them all: add a word, size: or newer:`)
+      out.note(t`too many files match to check them all: add a word, size: or newer:`)
     if (event.wholeWordsOnly && (event.hits === 0 || BEGINNING.test(request.text)))
       out.note(t`most of this network finds whole words only: write them in full`)
     if (request.text.includes('\ufffd'))
@@ -120,7 +120,7 @@ async function search({ client, out, world }: Context, words: string[], flags: S
     }
     return event.hits === 0 ? EXIT.nothingFound : EXIT.done
   }
-  throw new CliError('not-running', 'the node stopped in the middle of the search')
+  throw new CliError('not-running', 'the node stopped during the search')
 }
 
 /** The same events, while their hits are shown: as they come, where that can be corrected, and at the end as they stay. */

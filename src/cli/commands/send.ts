@@ -38,9 +38,9 @@ interface SendFlags extends OwnNodeFlags {
 export function addSendCommand(program: Command, run: Runner): void {
   const command = program
     .command('send [path...]')
-    .description('hand files, folders or piped text to somebody with a short code')
+    .description('send files, folders or piped text with a short code')
     .option('--keep', 'let several people get it, until Ctrl-C')
-    .option('--web', 'for a phone in this network that has no p2pnode; not encrypted')
+    .option('--web', 'for a phone on this network without p2pnode; not encrypted')
     .option('--with-secrets', 'also send private keys, .env, .ssh and the like from inside folders')
     .option('--yes', 'allow sending your entire home folder')
   addOwnNodeOptions(command)

@@ -133,7 +133,7 @@ async function systemctl({ world, dataFolder, signal }: Context, ...args: string
       throw new CliError('unexpected', `systemctl ${args.join(' ')}: ${reason}`, { cause })
     const why = code === 'ENOENT' ? 'systemctl is not installed' : reason
     const instead = commandFor(world, dataFolder, 'start --background')
-    const advice = `systemd runs no services for you here: ${why}\nto run a node without a terminal: ${instead}`
+    const advice = `systemd user services are not available: ${why}\nto run a node without a terminal: ${instead}`
     throw new CliError('no-systemd', advice, { cause })
   }
 }

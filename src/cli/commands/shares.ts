@@ -56,7 +56,7 @@ interface ScanFlags {
 export function addShareCommands(program: Command, run: Runner): void {
   program
     .command('share <path...>')
-    .description('share folders or files from where they are')
+    .description('share folders or files in place')
     .option(
       '--to <who>',
       'who can find and download it (default: all): all, lan, a PeerId or nick~7f3k (repeatable)',

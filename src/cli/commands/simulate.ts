@@ -47,9 +47,9 @@ export function addSimulateCommand(program: Command, run: Runner): void {
     .command('simulate')
     .description('compare ways of searching in a network of virtual nodes')
     .option('--nodes <n>', `virtual nodes (default ${WORLD_DEFAULTS.nodes})`)
-    .option('--seed <n>', 'equal seeds give equal results (default 1)')
+    .option('--seed <n>', 'the same seed gives the same results (default 1)')
     .option('--topology <name>', `${TOPOLOGIES.join(', ')} (default ${WORLD_DEFAULTS.topology})`)
-    .option('--churn <duration>', 'average time that a node stays online (default: for ever)')
+    .option('--churn <duration>', 'average time that a node stays online (default: forever)')
     .option('--strategies <list>', 'auto, index, flood-1 to flood-7, or all', 'auto')
     .option('--queries <n>', `queries of each class (default ${DEFAULT_QUERIES})`)
     .option('--flood-queries <n>', 'fewer for floods, which cost more (default: a few)')
@@ -60,7 +60,10 @@ export function addSimulateCommand(program: Command, run: Runner): void {
     .option('--droppers <percent>', 'nodes that accept everything and answer nothing')
     .option('--spammers <percent>', 'nodes that answer everything with fake results')
     .option('--gang', 'spammers send the same fakes and vouch for one another')
-    .option('--replicas <list>', 'instead: how long files last for a month, with so many copies: 2,3,5')
+    .option(
+      '--replicas <list>',
+      'simulate a month of replication instead, with these numbers of copies: 2,3,5'
+    )
     .option('--out <dir>', 'write the results to this folder, as JSON and SVG')
     .action(run(simulateCommand))
 }

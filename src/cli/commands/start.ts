@@ -77,7 +77,7 @@ export async function runNode(
   )
   if (!isLoopback(options.api.host.toLowerCase()) && options.api.tls === undefined)
     out.note(
-      'warning: the API sends its token unencrypted: anybody who reads it can control this node; --api-cert encrypts'
+      'warning: the API sends its token unencrypted: anyone who intercepts it can control this node; use --api-cert'
     )
   using _bugs = survivingBugs(out)
   const over = new AbortController()

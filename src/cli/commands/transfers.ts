@@ -55,7 +55,10 @@ export function addTransferCommands(program: Command, run: Runner): void {
     .option('--yes', 'confirm an update that removes more than half of the files or exceeds the trash limit')
     .option('--only <pattern>', 'only matching files of a folder: *.jpg, docs/** (repeatable)', collect)
     .option('--sequential', 'download from beginning to end')
-    .option('--timeout <t>', 'how long to look for a source: 30s, 5m (30s)')
+    .option(
+      '--timeout <t>',
+      'how long to look for a source: 30s, 5m (30s; with a code, 5m once it has begun)'
+    )
   addOwnNodeOptions(getting).action(run(get, { stream: true }))
   const printing = program
     .command('cat <target...>')
@@ -160,7 +163,7 @@ async function download(
         if (event.state !== 'paused' || event.error === null || event.error === told) continue
         told = event.error
         progress.stop()
-        out.note(t`paused: ${safe(told)}; it continues as soon as that is solved`)
+        out.note(t`paused: ${safe(told)}; it resumes when that is fixed`)
       } else {
         progress.stop()
         if (!out.json) for (const line of savedNotes(event)) world.stderr.write(`${line}\n`)

@@ -15,7 +15,7 @@ The password is asked for, or is the first line of standard input:
   p2pnode user add ana < password.txt`
 
 export function addUserCommands(program: Command, run: Runner): void {
-  const user = program.command('user').description('accounts for people who use this node from elsewhere')
+  const user = program.command('user').description('manage accounts for remote users of this node')
   user
     .command('add <name>')
     .description('add an account')
@@ -26,7 +26,7 @@ export function addUserCommands(program: Command, run: Runner): void {
   user.command('rm <name>').description('remove an account, and end its sessions').action(run(remove))
   user
     .command('passwd <name>')
-    .description('set another password, and end the sessions of the account')
+    .description('change the password, and end the sessions of the account')
     .addHelpText('after', PASSWORD_HELP)
     .action(run(setPassword))
 }

@@ -49,7 +49,7 @@ export function addValueCommands(program: Command, run: Runner): void {
     .command('add [values...]')
     .description('add numbers, such as: 12 -3.5')
     .option('--as <name>', 'a name for them')
-    .option('--file <file>', 'a text file with numbers: one a line, or separated by dashes, as in 12-7-30')
+    .option('--file <file>', 'a text file with numbers, separated by lines, spaces, semicolons or dashes')
     .action(run(add))
   value
     .command('ls', { isDefault: true })
@@ -59,8 +59,8 @@ export function addValueCommands(program: Command, run: Runner): void {
     .action(run(list))
   value
     .command('rm [values...]')
-    .description('remove numbers, each of them once')
-    .option('--as <name>', 'the name they have')
+    .description('remove one occurrence of each number')
+    .option('--as <name>', 'the name of the numbers')
     .option('--all', 'remove all with that name')
     .action(run(remove))
   for (const [operation, description] of Object.entries(OPERATIONS)) {
@@ -148,7 +148,7 @@ function remarks(answer: AggregateAnswer): string[] {
   const parts = [
     t`${count(nodes, 'node')} in ${formatDuration(elapsedMs)}`,
     ...(ageMs > 0 ? [t`${formatDuration(ageMs)} ago`] : []),
-    ...(trusted > 0 ? [t`${count(trusted, 'node')} only as added up by others`] : []),
+    ...(trusted > 0 ? [t`${count(trusted, 'node')} reported only in subtotals of other nodes`] : []),
     ...(exact ? [] : [t`rounded`])
   ]
   if (complete) return [parts.join(', ')]

@@ -13,7 +13,7 @@ interface ConsoleFlags extends StartFlags {
 export function addConsoleCommand(program: Command, run: Runner): void {
   const converse = async (context: Context, flags: ConsoleFlags) => {
     if (context.out.json) {
-      throw new CliError('usage', 'the console is for people; with --json use the other commands', {
+      throw new CliError('usage', 'the console is interactive; use the other commands with --json', {
         field: 'json'
       })
     }

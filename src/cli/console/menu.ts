@@ -73,7 +73,7 @@ export const MENU = {
   share: {
     takes: 'path',
     shell: ['share', '--wait'],
-    en: { words: ['share'], takes: 'PATH', about: 'share a folder or file from where it is' },
+    en: { words: ['share'], takes: 'PATH', about: 'share a folder or file in place' },
     es: { words: ['compartir'], takes: 'RUTA', about: 'compartir carpetas o archivos sin moverlos' }
   },
   search: {
@@ -103,8 +103,8 @@ export const MENU = {
     es: { words: ['ayuda', 'menú'], about: 'este menú; --help: todas las órdenes' }
   },
   quit: {
-    en: { words: ['quit', 'exit', 'bye', 'q'], about: 'leave the console; the node keeps running' },
-    es: { words: ['salir', 'adiós', 'fin'], about: 'salir; el nodo sigue en marcha' }
+    en: { words: ['quit', 'exit', 'bye', 'q'], about: 'leave the console' },
+    es: { words: ['salir', 'adiós', 'fin'], about: 'salir de la consola' }
   }
 } satisfies Record<string, Item>
 

@@ -66,7 +66,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   none: 'ninguno',
   '{} in {}': '{} en {}',
   '{} ago': 'hace {}',
-  '{} only as added up by others': '{} solo según la suma de otros',
+  '{} reported only in subtotals of other nodes': '{} solo según la suma de otros',
   rounded: 'redondeado',
   '{}; not complete: {} failed': '{}; incompleto: {} con fallos',
   '{}: {}, asked by {}': '{}: {}, a quien preguntó {}',
@@ -118,7 +118,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'more than {}': 'más de {}',
 
   // Codes
-  'a node is running already: --listen, --no-lan and --relay change nothing':
+  'a node is already running, so --listen, --no-lan and --relay have no effect':
     'ya hay un nodo en marcha: --listen, --no-lan y --relay no cambian nada',
   'code: ': 'código: ',
   'looking for the sender': 'buscando a quien lo envía',
@@ -156,7 +156,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'nothing found in {}{}': 'nada encontrado en {}{}',
   '{} in {}{}; fetch one with: p2pnode get ROW': '{} en {}{}; descarga uno con: bajar FILA',
   ', only part of the network was asked': ', solo en una parte de la red',
-  'too many files match to look at them all: add a word, size: or newer:':
+  'too many files match to check them all: add a word, size: or newer:':
     'coinciden demasiados archivos para verlos todos: añade una palabra, size: o newer:',
   'most of this network finds whole words only: write them in full':
     'casi toda esta red solo encuentra palabras enteras: escríbelas completas',
@@ -204,7 +204,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'waiting for a browser': 'esperando a un navegador',
   'reading standard input; the code follows when it ends':
     'leyendo la entrada estándar; el código aparecerá cuando termine',
-  'paused: {}; it continues as soon as that is solved': 'en pausa: {}; continúa en cuanto eso se resuelva',
+  'paused: {}; it resumes when that is fixed': 'en pausa: {}; continúa en cuanto eso se resuelva',
   'the download continues in the background; see: p2pnode downloads':
     'la descarga continúa en segundo plano; mírala con: descargas',
   'cancel it with: p2pnode cancel {}': 'cancélala con: cancel {}',

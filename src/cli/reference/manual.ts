@@ -6,12 +6,12 @@ import { type Flag, placesOf, type Word } from './words.ts'
 
 const EXIT_MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
   done: 'done',
-  unexpected: 'an error that is no other of these',
-  usage: 'wrong use: the message names the flag or argument',
+  unexpected: 'unexpected error',
+  usage: 'usage error: the message names the flag or argument',
   nothingFound: 'nothing found',
   noSource: 'no source could be reached',
-  badContent: 'the content is not what its id says',
-  disk: 'the disk is full, or a right is missing',
+  badContent: 'the content does not match its cid',
+  disk: 'the disk is full, or permission was denied',
   notRunning: 'no node is running',
   notAuthorised: 'not authorised',
   partlyDone: 'partly done',

@@ -50,10 +50,7 @@ export function readyText({ ready, shares, log }: ReadyNode, options: DaemonOpti
     ],
     [
       'downloads',
-      [
-        options.downloads,
-        options.reshare ? 'offered to others, too (--no-reshare turns it off)' : 'not offered to others'
-      ]
+      [options.downloads, options.reshare ? 'reshared (--no-reshare turns it off)' : 'not reshared']
     ],
     ...(options.pledge === undefined ? [] : [roomRow(options.pledge)]),
     ['join it', joinText(addresses, world)],

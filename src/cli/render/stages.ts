@@ -44,11 +44,13 @@ function notesOf(report: StageReport): string[] {
   if (droppedHits !== undefined) notes.push(`hits dropped: ${dropsText(droppedHits)}`)
   // Reports say that copies were dropped farther on, and neither how many nor why.
   if (droppedCopies !== undefined) {
-    notes.push(`copies dropped: ${dropsText(droppedCopies)}${truncated ? ', and maybe more farther on' : ''}`)
+    notes.push(
+      `copies dropped: ${dropsText(droppedCopies)}${truncated ? ', and possibly more at later hops' : ''}`
+    )
   } else if (truncated && stage === 'catalogue') {
-    notes.push('too many files match to look at them all')
+    notes.push('too many files match to check them all')
   } else if (truncated) {
-    notes.push('some copies dropped farther on')
+    notes.push('some copies were dropped at later hops')
   }
   return notes
 }

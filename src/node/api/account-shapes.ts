@@ -56,7 +56,7 @@ const codeBodySchema = z.object({
     .string()
     .min(1)
     .max(64)
-    .meta({ description: 'what `p2pnode open` gave to the page', examples: ['p5v6Xb0cV3hQ2m1sT8yR9w'] })
+    .meta({ description: 'the code from `p2pnode open`', examples: ['p5v6Xb0cV3hQ2m1sT8yR9w'] })
 })
 export const loginBodySchema = z.union([codeBodySchema, credentialsSchema], {
   error: 'give a code, or user and password'

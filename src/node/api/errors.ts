@@ -65,7 +65,7 @@ export function isDiskPause(error: unknown): boolean {
 
 /** Why everything under way ends when the node does. */
 export function nodeStops(): NodeError {
-  return new NodeError({ code: 'stopping', message: 'the node stops' })
+  return new NodeError({ code: 'stopping', message: 'the node is stopping' })
 }
 
 /**
@@ -91,9 +91,9 @@ export function noSource(name: string, trouble: SourceTrouble, who = 'somebody')
     return new NodeError({ code: 'bad-content', message: `every source of ${name} sent wrong bytes` })
   const messages = {
     refused: `${name} has changed or is not shared with you; search for it again`,
-    'not-dialled': `this node does not dial those who have ${name}, as with --no-dial; \`p2pnode connect ADDRESS\` dials one`,
-    'behind-router': `${who} has ${name}, but is behind a router that lets nobody in, and so is this node; a node with a public address that both know would connect you (see: p2pnode doctor)`,
-    'relay-used-up': `${who} has ${name}, but the node that connects you passes on no more files today; a direct connection has no limit (see: p2pnode doctor)`,
+    'not-dialled': `this node does not dial the peers that have ${name}, as with --no-dial; \`p2pnode connect ADDRESS\` dials one`,
+    'behind-router': `${who} has ${name}, but both nodes are behind routers that block inbound connections; you need a node with a public address that both know (see: p2pnode doctor)`,
+    'relay-used-up': `${who} has ${name}, but the relay between you has used up its daily quota; a direct connection has no limit (see: p2pnode doctor)`,
     unreachable: `no source of ${name} could be reached`
   }
   return new NodeError({ code: 'no-source', message: messages[trouble] })

@@ -28,7 +28,7 @@ export const addFileQuerySchema = z.object({
     .min(1)
     .max(MAX_COPIES)
     .optional()
-    .meta({ description: 'copies that other nodes are to keep; none without it', examples: [3] })
+    .meta({ description: 'copies to store on other nodes; none by default', examples: [3] })
 })
 export const folderQuerySchema = z.object({
   path: z
@@ -36,7 +36,7 @@ export const folderQuerySchema = z.object({
     .max(MAX_PARAM_LENGTH)
     .refine(isAbsolute, 'must be an absolute path')
     .optional()
-    .meta({ description: 'the home folder without it', examples: ['/home/ana'] })
+    .meta({ description: 'the home folder by default', examples: ['/home/ana'] })
 })
 export const folderSchema = z
   .object({

@@ -215,11 +215,11 @@ export const putBodySchema = z.object({
     .min(1)
     .max(MAX_COPIES)
     .optional()
-    .meta({ description: 'copies at other nodes; 3 without it', examples: [3] }),
+    .meta({ description: 'copies on other nodes; 3 by default', examples: [3] }),
   encrypt: z
     .boolean()
     .optional()
-    .meta({ description: 'only who has the link can read it; of files, not of folders', examples: [true] })
+    .meta({ description: 'only holders of the link can read it; for files, not folders', examples: [true] })
 })
 export type PutRequest = z.infer<typeof putBodySchema>
 
@@ -244,7 +244,10 @@ export const handOverBodySchema = z.object({
   allShares: z
     .boolean()
     .optional()
-    .meta({ description: 'also every public share that no other node proves to have', examples: [true] }),
+    .meta({
+      description: 'also hand over public shares that no other node has a verified copy of',
+      examples: [true]
+    }),
   withinMs: z
     .int()
     .min(1)
@@ -284,7 +287,7 @@ const valueName = z
   .min(1)
   .max(MAX_PARAM_LENGTH)
   .optional()
-  .meta({ description: 'name of the values; `value` without it', examples: ['temperature'] })
+  .meta({ description: 'name of the values; `value` by default', examples: ['temperature'] })
 /** Text, because a number of JSON would lose digits. */
 const decimals = z
   .array(z.string().max(MAX_BODY_BYTES))
@@ -328,7 +331,7 @@ export const aggregateQuerySchema = z.object({
 export type AggregateRequest = z.infer<typeof aggregateQuerySchema>
 
 export const scanBodySchema = z
-  .object({ id: peerName.optional().meta({ description: 'one share; all without it', examples: ['s1'] }) })
+  .object({ id: peerName.optional().meta({ description: 'one share; all by default', examples: ['s1'] }) })
   .nullish()
 
 export const connectBodySchema = z.object({
@@ -370,7 +373,7 @@ export const eventsQuerySchema = z.object({
     .min(0)
     .optional()
     .meta({
-      description: 'replays the events after this id; the header Last-Event-ID goes before it',
+      description: 'replays the events after this id; the Last-Event-ID header takes precedence',
       examples: [1_767_225_600_017]
     })
 })

@@ -126,7 +126,7 @@ export class DownloadReading implements BlockReader {
     if (trouble?.fault.code === 'bad-content') return trouble
     if (!isQueued)
       return new NodeError({ code: 'no-source', message: `no source for ${what} of ${this.#cid}` })
-    const message = `${record.name} has to wait for files that others read: try again when one of them has ended`
+    const message = `${record.name} is queued behind files that are being streamed; retry when one of them ends`
     return new NodeError({ code: 'busy', message })
   }
 

@@ -120,7 +120,9 @@ export class Supervisor {
     await this.#link(peer, signal)
     // Whoever does not want us says so by hanging up, once it knows who we are.
     if (!this.#options.contacts.list().some(contact => contact.peer === peer)) {
-      throw new Error('it closed the connection at once; has its user disconnected this node, or blocked it?')
+      throw new Error(
+        'it closed the connection immediately; its user may have disconnected or blocked this node'
+      )
     }
     this.#book.add({ peer, source: 'user' }, this.#options.clock.now())
     return peer
@@ -207,7 +209,7 @@ export class Supervisor {
   #warnOfFirstFailure({ address, failures }: Candidate, reason: string): void {
     if (this.#signal?.aborted !== false || failures > 0 || address === undefined) return
     if (this.#options.bootstrap.includes(address))
-      this.#options.warn(`cannot connect to ${address} yet, trying again: ${reason}`)
+      this.#options.warn(`cannot connect to ${address} yet, retrying: ${reason}`)
   }
 
   #openLinks(contacts: ReadonlyMap<PeerKey, Contact>): void {

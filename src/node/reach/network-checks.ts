@@ -16,7 +16,7 @@ export function networkChecks({ addresses, neighbours, reach, warnings }: Status
     {
       name: 'reachable',
       ok: reach.test?.succeeded !== false || reach.by === 'relay',
-      detail: reach.advice === null ? reach.detail : `${reach.detail}. To make it better, ${reach.advice}`
+      detail: reach.advice === null ? reach.detail : `${reach.detail}. To improve this, ${reach.advice}`
     },
     ...warnings.map(detail => ({ name: 'warning', ok: false, detail }))
   ]

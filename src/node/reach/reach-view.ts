@@ -29,13 +29,11 @@ export function reachView(facts: ReachFacts, nameOf: (peer: PeerKey) => string, 
   const [who, when] = test === undefined ? ['', ''] : [nameOf(test.by), ago(now - test.at)]
   const failed =
     hasAddress && test?.succeeded === false
-      ? `; ${who} called its public address ${when}, and nobody answered`
+      ? `; ${who} dialled its public address ${when}, and could not connect`
       : ''
   const details = {
     address:
-      test === undefined
-        ? 'from anywhere, though nobody has tried yet'
-        : `from anywhere: ${who} called it ${when}`,
+      test === undefined ? 'from anywhere (not tested yet)' : `from anywhere: ${who} dialled it ${when}`,
     relay: `from anywhere, ${findsPaths ? 'directly or ' : ''}over ${relays.map(nameOf).join(' and ')}, within a daily quota${failed}`,
     lan: `from this LAN only${failed}`
   }
@@ -45,7 +43,7 @@ export function reachView(facts: ReachFacts, nameOf: (peer: PeerKey) => string, 
   return { by, detail: details[by], test: tried ?? null, advice: by === 'address' ? null : better }
 }
 
-const JOIN = 'for friends elsewhere: start with --bootstrap and the address of a node that anybody can call'
+const JOIN = 'for friends elsewhere: start with --bootstrap and the address of a publicly reachable node'
 
 function ago(ms: number): string {
   const minutes = Math.floor(ms / 60_000)

@@ -1,5 +1,5 @@
 /**
- * Takes the audits of copies at other nodes from the holder's rehash to a verdict. See ../../replicas/audit.ts.
+ * Takes the audits of copies on other nodes from the holder's rehash to a verdict. See ../../replicas/audit.ts.
  *
  *   request-rehash ──▶ await-rehash ──▶ prove ──▶ passed, or failed
  *          ▲──holder restarted──┘ ▲──unsure──┘

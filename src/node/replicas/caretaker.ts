@@ -1,5 +1,5 @@
 /**
- * Keeps the ordered number of verified copies at other nodes: polls and audits the holders, and replaces those that fail.
+ * Keeps the ordered number of verified copies on other nodes: polls and audits the holders, and replaces those that fail.
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import type { PeerKey } from '../../base/ports.ts'
@@ -73,7 +73,7 @@ export class Caretaker {
     if (underWay.some(({ bytes }) => bytes < file.order.size)) return 'holders are fetching it'
     if (underWay.length > 0) return 'verifying the copies'
     if (this.#placer.isPlacing(file)) return 'looking for holders'
-    const noRoom = 'no other connected node has room (nodes offer room with: p2pnode start --pledge SIZE)'
+    const noRoom = 'no other connected node has space (nodes offer space with: p2pnode start --pledge SIZE)'
     if (this.#placer.wasGivenUp(file) || file.holders.some(({ verdict }) => verdict === 'failed'))
       return `a holder could not store an intact copy, and ${noRoom}`
     return file.holders.some(({ awayMs }) => awayMs > 0) ? `a holder does not answer, and ${noRoom}` : noRoom

@@ -232,7 +232,7 @@ export class Replicas implements ReplicaServer {
           order.cid === target || (copy !== undefined && (target === 'all' || order.author === target))
       )
     if (dropped.length === 0 && target !== 'all') {
-      const message = `nothing is kept here under ${target}; see: p2pnode replicas`
+      const message = `this node has no replica for ${target}; see: p2pnode replicas`
       throw new NodeError({ code: 'not-found', message })
     }
     const views: Replica[] = []

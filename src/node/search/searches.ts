@@ -220,7 +220,7 @@ export class Searches {
 
   #checkRoom(): void {
     if (this.#running.size < MAX_RUNNING_SEARCHES) return
-    const message = `${MAX_RUNNING_SEARCHES} searches are running already: wait for one of them to end`
+    const message = `${MAX_RUNNING_SEARCHES} searches are already running; wait for one to finish`
     throw new NodeError({ code: 'conflict', message })
   }
 

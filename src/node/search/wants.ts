@@ -108,9 +108,9 @@ export class Wants {
     const same = [...this.#items.values()].find(
       ({ saved }) => saved.text === text && saved.account === account
     )
-    if (same !== undefined) throw conflict(`this search is saved already, as ${same.saved.id}: ${text}`)
+    if (same !== undefined) throw conflict(`this search is already saved, as ${same.saved.id}: ${text}`)
     if (this.#items.size >= MAX_WANTS)
-      throw conflict(`there are ${MAX_WANTS} saved searches already; remove one first`)
+      throw conflict(`there are ${MAX_WANTS} saved searches; remove one first`)
     const id = Buffer.from(this.#ports.random.bytes(4)).toString('hex')
     const createdAt = this.#ports.clock.now()
     const saved = {

@@ -144,11 +144,11 @@ function whyNot(refusal: SendRefusal | undefined, contacts: number): string {
     case 'wrong':
       return 'the code is wrong: check its last two words'
     case 'used':
-      return 'somebody else has used this code: ask for a new one'
+      return 'someone else has used this code: ask for a new one'
     case 'over':
       return 'this code no longer works: ask for a new one'
     case 'busy':
-      return 'others are trying this code just now: try again'
+      return 'others are trying this code right now; try again'
     default:
       return contacts === 0
         ? 'no other node was found: is the sender on the same network? If not, name one that both know with --bootstrap'

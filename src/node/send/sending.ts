@@ -182,7 +182,7 @@ export class Sending {
     if (clock.now() < endsAt && !isGuessed) return false
     const why = isGuessed
       ? `${MAX_WRONG_TAGS} wrong codes were tried: somebody may be guessing`
-      : 'its 24 hours are over'
+      : 'it expired after 24 hours'
     throw new NodeError({
       code: 'unreachable',
       message: `the code no longer works, because ${why}; send again to get a new one`

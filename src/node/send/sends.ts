@@ -105,7 +105,7 @@ export class Sends {
     const files = new SentFiles(await select(request, this.#ports, ended.signal), this.#ports, ended)
     ended.signal.throwIfAborted()
     if (this.#open.size >= MAX_SENDS)
-      throw new NodeError({ code: 'busy', message: `${MAX_SENDS} codes are open already` })
+      throw new NodeError({ code: 'busy', message: `${MAX_SENDS} codes are already open` })
     const code = this.#newCode()
     const endsAt = clock.now() + CODE_MS
     const guard = new CodeGuard({ secret: code.secret, self, keep, endsAt, random }, clock.now())

@@ -77,7 +77,7 @@ export class Drops implements DropsApi {
     const id = Buffer.from(random.bytes(ID_BYTES)).toString('hex')
     await this.#turns.run(staging, async () => {
       if (this.#open.size >= MAX_OPEN_DROPS)
-        throw new NodeError({ code: 'busy', message: `${MAX_OPEN_DROPS} drops are open already` })
+        throw new NodeError({ code: 'busy', message: `${MAX_OPEN_DROPS} drops are already open` })
       this.#open.set(id, join(await folders.createPrivate(staging), id))
     })
     const closed = aborted(signal).then(() => this.#close(id))

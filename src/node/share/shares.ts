@@ -421,7 +421,7 @@ export class Shares {
   /**
    * Looks for changes. Resolves when they are hashed and reported.
    *
-   * @param target - id or path of one share; all without it
+   * @param target - id or path of one share; all by default
    * @throws NodeError `not-found`
    */
   async scan(target: string | undefined, options: { signal: AbortSignal }): Promise<Share[]> {

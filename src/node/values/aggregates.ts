@@ -130,8 +130,7 @@ export class Aggregates {
     signal.throwIfAborted()
     this.#ended.signal.throwIfAborted()
     if (this.#options.links === undefined) {
-      const message =
-        'this node takes no part in questions to the whole network: it was started with --aggregate off'
+      const message = 'this node does not take part in aggregates: it was started with --aggregate off'
       throw new NodeError({ code: 'conflict', message })
     }
     const answered = this.#recall(asked.name) ?? (await abortable(this.#ask(asked), signal))
@@ -190,12 +189,12 @@ export class Aggregates {
 
   #refusal(): NodeError | undefined {
     if (this.#running.size >= MAX_RUNNING_QUESTIONS) {
-      const message = `${MAX_RUNNING_QUESTIONS} questions are running already: wait for one of them to end`
+      const message = `${MAX_RUNNING_QUESTIONS} aggregate queries are already running; wait for one to finish`
       return new NodeError({ code: 'conflict', message })
     }
     const waitMs = this.#engine.waitMs(this.#now())
     if (waitMs === 0) return undefined
-    const message = `too many questions: neighbours answer one a second; try again in ${Math.ceil(waitMs / 1_000)} s`
+    const message = `too many aggregate queries: neighbours answer one per second; try again in ${Math.ceil(waitMs / 1_000)} s`
     return new NodeError({ code: 'conflict', message })
   }
 

@@ -162,7 +162,7 @@ export class WordIndex {
     this.#stopTicking?.()
     this.#stopWalking?.()
     this.#stopWalking = undefined
-    this.#stopping.abort(new Error('the node stops'))
+    this.#stopping.abort(new Error('the node is stopping'))
     await this.#options.links.serve(undefined)
   }
 

@@ -53,14 +53,14 @@ describe('a file that comes as a stream', () => {
 
   it('is not there in part: the line breaks, or less comes than was said', async () => {
     await assert.rejects(write(['a.txt'], ['half', 'broken']), /the line broke/)
-    await assert.rejects(write(['a.txt'], ['half'], 8), /4 of 8 bytes came/)
+    await assert.rejects(write(['a.txt'], ['half'], 8), /4 of 8 bytes arrived/)
     assert.deepEqual(await files(), [])
   })
 
   it('is refused before its first byte when the disk has no room for it', async () => {
     await assert.rejects(write(['a.txt'], ['broken'], 1e18), error => {
       assert.ok(error instanceof NodeError)
-      assert.match(error.message, /not enough room/)
+      assert.match(error.message, /not enough space/)
       return true
     })
   })

@@ -54,10 +54,10 @@ describe('what start prints', () => {
   it('says that downloads are offered, and how to turn it off', () => {
     assert.deepEqual(row('downloads'), [
       '/home/ana/Downloads/p2pnode',
-      'offered to others, too (--no-reshare turns it off)'
+      'reshared (--no-reshare turns it off)'
     ])
     assert.deepEqual(row('downloads', { env: { P2PNODE_RESHARE: 'off' } }), [
-      '/home/ana/Downloads/p2pnode, not offered to others'
+      '/home/ana/Downloads/p2pnode, not reshared'
     ])
   })
 

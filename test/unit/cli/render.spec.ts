@@ -194,17 +194,17 @@ describe('rendering', () => {
     {
       name: 'copies that were dropped here, and that there may be more',
       report: { ...bare, stage: 'flood', droppedCopies: { 'no-budget': 4, 'no-report': 1 }, truncated: true },
-      expect: ['flood       copies dropped: 5 (no-budget 4, no-report 1), and maybe more farther on']
+      expect: ['flood       copies dropped: 5 (no-budget 4, no-report 1), and possibly more at later hops']
     },
     {
       name: 'that copies were dropped elsewhere',
       report: { ...bare, stage: 'flood', truncated: true },
-      expect: ['flood       some copies dropped farther on']
+      expect: ['flood       some copies were dropped at later hops']
     },
     {
       name: 'that too many may fit',
       report: { ...bare, stage: 'catalogue', truncated: true },
-      expect: ['catalogue   too many files match to look at them all']
+      expect: ['catalogue   too many files match to check them all']
     }
   ]
   for (const { name, report, expect } of notes) {

@@ -85,7 +85,7 @@ describe('the command', () => {
     const { out } = await command('search a --explain --trace')
     assert.match(out, /^flood +peers by hop: 1: 1, 2: 2, hop unknown: 1$/m)
     assert.match(out, /^flood +hits dropped: 2 \(unasked-hits 2\)$/m)
-    assert.match(out, /^flood +copies dropped: 1 \(no-report 1\), and maybe more farther on$/m)
+    assert.match(out, /^flood +copies dropped: 1 \(no-report 1\), and possibly more at later hops$/m)
     assert.deepEqual(node.asked, [['search', { text: 'a', trace: true }]])
     const { objects } = await command('search a --json')
     assert.deepEqual(objects().at(-1)?.stages.at(-1), node.asking[0])
@@ -115,7 +115,7 @@ describe('the command', () => {
   it('search says when too many may fit to look at them all, and what to do', async () => {
     node.asking = [{ stage: 'catalogue', messages: 0, bytes: 0, hits: 1, elapsedMs: 1, truncated: true }]
     const { err } = await command('search img')
-    assert.match(err, /^too many files match to look at them all: add a word, size: or newer:$/m)
+    assert.match(err, /^too many files match to check them all: add a word, size: or newer:$/m)
     assert.doesNotMatch(err, /network/)
   })
 })

@@ -54,7 +54,7 @@ describe('service', () => {
       assert.equal(await run(command, world), 1)
       assert.equal(
         world.printed.err,
-        'p2pnode: systemd runs no services for you here: systemctl is not installed\n' +
+        'p2pnode: systemd user services are not available: systemctl is not installed\n' +
           'to run a node without a terminal: bin/p2pnode start --background\n'
       )
     })

@@ -52,9 +52,7 @@ describe('commands that move files', () => {
     }
     const { code, err } = await cli.command('get 1')
     assert.equal(code, 0)
-    assert.deepEqual(err.match(/^paused: .*$/gm), [
-      `paused: ${error}; it continues as soon as that is solved`
-    ])
+    assert.deepEqual(err.match(/^paused: .*$/gm), [`paused: ${error}; it resumes when that is fixed`])
   })
 
   it('pause, resume and cancel take the name of a download as well as its id', async () => {

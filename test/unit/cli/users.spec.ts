@@ -33,7 +33,7 @@ describe('user', () => {
     assert.equal(short.code, 2)
     assert.match(short.err, /password/)
     assert.ok(!short.err.includes('short'), short.err)
-    assert.match((await cli.command('user add ana', typed(''))).err, /no password came/)
+    assert.match((await cli.command('user add ana', typed(''))).err, /no password was given/)
     assert.equal((await cli.command('user add ana --role root', typed('blue danube\n'))).code, 2)
     assert.equal((await cli.command('user rm bob')).code, 2)
   })

@@ -42,7 +42,7 @@ describe('virtual topologies', () => {
     assert.ok(all.filter(degree => degree <= 8).length > 2_500)
   })
 
-  it('are complete while a node has room for all', () => {
+  it('are complete while a node has space for all', () => {
     assert.deepEqual(
       degrees(buildTopology('random', 10, seededRandom(1))),
       Array.from({ length: 10 }, () => 9)

@@ -6,7 +6,7 @@ import { parentPort, Worker } from 'node:worker_threads'
 
 /** A thread without work ends after this, ms. */
 const IDLE_MS = 3_000
-const STOPS = new Error('the node stops')
+const STOPS = new Error('the node is stopping')
 
 interface Open<Answer> {
   resolve(answer: Answer): void

@@ -32,7 +32,7 @@ export function addedFileWriter(self: string, disks?: MountedDisks): FileWriter 
         await checkRoom(folder, size ?? 0)
         const written = await writeAll(part, file)
         if (size !== undefined && written !== size)
-          throw badInput('size', `${written} of ${size} bytes came: send the file again`)
+          throw badInput('size', `${written} of ${size} bytes arrived; send the file again`)
         const { path } = placeFile(part, target, 'rename')
         return { path, size: written }
       } catch (error) {

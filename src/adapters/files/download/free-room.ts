@@ -21,7 +21,7 @@ export function roomFault(
   const free = bavail * bsize
   const needed = bytes + FREE_MARGIN_BYTES
   if (needed <= free) return undefined
-  const message = `not enough room on the disk of ${folder}: ${formatBytes(needed)} needed, ${formatBytes(free)} free`
+  const message = `not enough space on the disk of ${folder}: ${formatBytes(needed)} needed, ${formatBytes(free)} free`
   return { code: 'disk', message }
 }
 

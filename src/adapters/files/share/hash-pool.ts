@@ -24,7 +24,7 @@ const GIVE_WAY_MS = 500
 const PAUSE_FACTOR = 9
 /** Smaller batches cause no pause, so that a file that was just saved is found at once. */
 const MIN_PAUSING_BYTES = 8 * BLOCK_BYTES
-const STOPS = new Error('the node stops')
+const STOPS = new Error('the node is stopping')
 
 /** A range of blocks of a file in one state. */
 export interface HashUnit {

@@ -47,7 +47,7 @@ export class Passwords {
     if (this.#running < MAX_RUNNING) this.#running++
     else {
       if (this.#waiting.length >= MAX_WAITING)
-        throw new HttpError('too-many-tries', 'too many people log in at once: try again in a few seconds')
+        throw new HttpError('too-many-tries', 'too many logins at once: try again in a few seconds')
       // Whoever ends hands its place on.
       await new Promise<void>(resolve => this.#waiting.push(resolve))
     }

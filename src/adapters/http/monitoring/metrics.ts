@@ -46,11 +46,11 @@ export function metricsText(node: NodeApi): string {
     gauge('p2pnode_info', 'Version of the node.', [[{ version: status.version }, 1]]),
     gauge('p2pnode_peers', 'Peers with an open connection.', status.peers),
     gauge('p2pnode_neighbours', 'Peers with an accepted search link.', status.neighbours),
-    gauge('p2pnode_warnings', 'Things that its owner should look at.', status.warnings.length),
-    gauge('p2pnode_shared_files', 'Files that this node offers.', status.shares.files),
-    gauge('p2pnode_shared_bytes', 'Size of the files that this node offers.', status.shares.bytes),
-    gauge('p2pnode_files_to_hash', 'Files that are not offered yet.', status.shares.pending),
-    gauge('p2pnode_catalogue_entries', 'Files and folders known of all nodes.', status.catalogue.entries),
+    gauge('p2pnode_warnings', 'Current warnings.', status.warnings.length),
+    gauge('p2pnode_shared_files', 'Files that this node shares.', status.shares.files),
+    gauge('p2pnode_shared_bytes', 'Size of the files that this node shares.', status.shares.bytes),
+    gauge('p2pnode_files_to_hash', 'Files that are not hashed yet.', status.shares.pending),
+    gauge('p2pnode_catalogue_entries', 'Files and folders in the catalog.', status.catalogue.entries),
     gauge('p2pnode_catalogue_providers', 'Nodes whose files are known.', status.catalogue.providers),
     gauge(
       'p2pnode_downloads',
@@ -70,14 +70,18 @@ export function metricsText(node: NodeApi): string {
     ),
     counter(
       'p2pnode_events_total',
-      'What the parts of the node counted, most of all why they dropped something.',
+      'Internal counters, mostly of dropped messages by reason.',
       COUNTING.flatMap(part =>
         Object.entries(stats[part] ?? {}).map(([event, value]) => [{ part, event }, value] as const)
       )
     ),
-    counter('process_cpu_seconds_total', 'Time of the processor.', [[{}, (user + system) / 1e6]]),
+    counter('process_cpu_seconds_total', 'CPU time.', [[{}, (user + system) / 1e6]]),
     gauge('process_resident_memory_bytes', 'Memory in use.', process.memoryUsage.rss()),
-    gauge('process_start_time_seconds', 'Start, since the epoch.', performance.timeOrigin / 1_000)
+    gauge(
+      'process_start_time_seconds',
+      'Start time, in seconds since the epoch.',
+      performance.timeOrigin / 1_000
+    )
   ].join('')
 }
 

@@ -67,7 +67,7 @@ async function ordered(
 
 /** @throws HttpError when the sender has gone silent */
 export async function* whileMoving(body: Readable): AsyncGenerator<Uint8Array> {
-  const still = new HttpError('bad-input', `nothing came for ${STILL_MS / 1_000} s`)
+  const still = new HttpError('bad-input', `no data arrived for ${STILL_MS / 1_000} s`)
   const timer = setTimeout(() => body.destroy(still), STILL_MS)
   try {
     for await (const chunk of body) {

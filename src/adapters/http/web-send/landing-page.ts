@@ -24,7 +24,7 @@ const WORDS = {
   es: {
     sends: 'te envía',
     save: 'Guardar',
-    open: 'Esta conexión no está cifrada: otros en esta red podrían leer lo que se envía.'
+    open: 'Esta conexión no está cifrada: cualquier persona en esta red puede interceptarla.'
   }
 }
 

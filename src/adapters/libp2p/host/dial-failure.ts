@@ -11,7 +11,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   [/blocked by gater\.denyOutbound/, 'it is blocked, or banned for protocol errors; see: p2pnode blocks'],
   [
     /closed connection/i,
-    'it closed the connection at once; has its user disconnected this node, or blocked it?'
+    'it closed the connection immediately; its user may have disconnected or blocked this node'
   ],
   [/dial self/i, 'this is the address of the node itself'],
   [/Unexpected Peer/i, 'a node with another PeerId answers there'],

@@ -33,7 +33,7 @@ export async function loadIdentity(path: string): Promise<PrivateKey> {
 async function checked(key: PrivateKey): Promise<PrivateKey> {
   const message = new TextEncoder().encode('p2pnode')
   if (await key.publicKey.verify(message, await key.sign(message))) return key
-  throw new Error('its two halves do not belong together')
+  throw new Error('its public and private keys do not match')
 }
 
 /** The name comes when all is on the disk, so that a power cut leaves either the whole key or none. */

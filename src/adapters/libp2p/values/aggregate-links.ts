@@ -67,7 +67,7 @@ export class AggregateLinks implements AggregateLinksPort {
 
   async stop(): Promise<void> {
     clearInterval(this.#timer)
-    this.#stopping.abort(new Error('the node stops'))
+    this.#stopping.abort(new Error('the node is stopping'))
     await this.#init.protocols.unhandle(AGGREGATE)
     for (const link of this.#links.values()) link.end()
     this.#links.clear()

@@ -76,7 +76,7 @@ export class DhtView implements DhtApi {
   #dht(): SingleKadDHT {
     const { dht } = this.#host.services
     if (dht !== undefined) return dht
-    throw new NodeError({ code: 'conflict', message: 'this node takes no part in the DHT (--no-dht)' })
+    throw new NodeError({ code: 'conflict', message: 'this node has not joined the DHT (--no-dht)' })
   }
 }
 

@@ -73,7 +73,7 @@ export class IndexExchange implements IndexLinks {
 
   async stop(): Promise<void> {
     clearInterval(this.#timer)
-    this.#stopping.abort(new Error('the node stops'))
+    this.#stopping.abort(new Error('the node is stopping'))
     this.#init.host.removeEventListener('peer:update', this.#onUpdate)
     this.#init.host.removeEventListener('peer:identify', this.#onIdentify)
     await this.serve(undefined)

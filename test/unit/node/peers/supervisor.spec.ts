@@ -104,7 +104,7 @@ describe('Supervisor', () => {
     await world.start()
     await world.pass(60_000)
     assert.deepEqual(world.warnings, [
-      'cannot connect to /dns4/seed/tcp/1/p2p/seed yet, trying again: nobody there'
+      'cannot connect to /dns4/seed/tcp/1/p2p/seed yet, retrying: nobody there'
     ])
   })
 

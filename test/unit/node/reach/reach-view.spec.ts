@@ -8,8 +8,8 @@ const none: ReachFacts = { hasAddress: false, relays: [], findsPaths: true, isOn
 const CASES: Array<[facts: Partial<ReachFacts>, by: string, detail: string, advice: RegExp | null]> = [
   [{}, 'lan', 'from this LAN only', /--bootstrap/],
   [{ isOnline: true }, 'lan', 'from this LAN only', /UPnP/],
-  [{ hasAddress: true }, 'address', 'from anywhere, though nobody has tried yet', null],
-  [{ hasAddress: true, test }, 'address', 'from anywhere: BEN called it 5 minutes ago', null],
+  [{ hasAddress: true }, 'address', 'from anywhere (not tested yet)', null],
+  [{ hasAddress: true, test }, 'address', 'from anywhere: BEN dialled it 5 minutes ago', null],
   [
     { relays: ['cy', 'di'] },
     'relay',
@@ -25,7 +25,7 @@ const CASES: Array<[facts: Partial<ReachFacts>, by: string, detail: string, advi
   [
     { hasAddress: true, relays: ['cy'], test: { ...test, at: NOW, succeeded: false } },
     'relay',
-    'from anywhere, directly or over CY, within a daily quota; BEN called its public address just now, and nobody answered',
+    'from anywhere, directly or over CY, within a daily quota; BEN dialled its public address just now, and could not connect',
     /firewall/
   ]
 ]

@@ -327,7 +327,7 @@ describe('Searches', () => {
     const running = Array.from({ length: MAX_RUNNING_SEARCHES }, () =>
       search()[Symbol.asyncIterator]().next()
     )
-    assert.throws(search, /64 searches are running/)
+    assert.throws(search, /64 searches are already running/)
     control.abort()
     await Promise.allSettled(running)
     assert.doesNotThrow(search)

@@ -289,7 +289,7 @@ describe('questions of a node', () => {
       await Promise.resolve()
       if (i >= 40) row.now += 1_250
     }
-    await assert.rejects(row.ask(0), refused('conflict', /64 questions are running already/))
+    await assert.rejects(row.ask(0), refused('conflict', /64 aggregate queries are already running/))
     row.turn(120_000)
     await Promise.all(asks)
   })

@@ -39,7 +39,7 @@ async function ask(home: Home, request: Buffer, bytes: number, signal: AbortSign
     if (message.length < HEADER_BYTES || message[0] !== 0 || message[1] !== (request[1] as number) + ANSWER)
       return undefined
     const result = message.readUInt16BE(RESULT_OFFSET)
-    if (result !== 0) throw new Error(`the router gives no port: NAT-PMP result ${result}`)
+    if (result !== 0) throw new Error(`the router refused the port mapping: NAT-PMP result ${result}`)
     return message.length < HEADER_BYTES + bytes ? undefined : message.subarray(HEADER_BYTES)
   }
   return await askRouter(home, { request, port: PORT, read }, signal)

@@ -52,7 +52,7 @@ export async function mapByUpnp(home: Home, leaseS: number, signal: AbortSignal)
     const error = element(said, 'errorCode')
     if (error === ONLY_PERMANENT && lease !== 0) lease = 0
     else if (error === TAKEN && tries < MAX_PORTS) port = randomInt(FIRST_FREE_PORT, 65_536)
-    else throw new Error(`the router gives no port: UPnP error ${error}`)
+    else throw new Error(`the router refused the port mapping: UPnP error ${error}`)
   }
   return {
     ip: element(answer, 'NewExternalIPAddress') ?? '',
@@ -91,7 +91,7 @@ async function findService(home: Home, signal: AbortSignal): Promise<Service> {
     if (/^urn:schemas-upnp-org:service:WAN(IP|PPP)Connection:\d$/.test(type) && url !== undefined)
       return { type, url }
   }
-  throw new Error('the router maps no ports')
+  throw new Error('the router does not support port mapping')
 }
 
 /** Undefined when it does not lead to the router itself. */
@@ -121,7 +121,7 @@ async function fetchText(url: URL, options: RequestInit, signal: AbortSignal): P
   let bytes = 0
   for await (const part of response.body ?? []) {
     bytes += part.length
-    if (bytes > MAX_TEXT_BYTES) throw new Error('the router says too much')
+    if (bytes > MAX_TEXT_BYTES) throw new Error('the response of the router is too long')
     parts.push(part)
   }
   return Buffer.concat(parts).toString()
