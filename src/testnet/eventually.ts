@@ -1,36 +1,70 @@
 /**
- * Waits for something to become true in a network of real nodes.
+ * Waits for a condition in a network of real nodes.
  */
+import { setTimeout as delay } from 'node:timers/promises'
+import { inspect } from 'node:util'
+import { abortable } from '../base/abort.ts'
 
-/** Between two checks: longer the longer it takes, since each may be a request that a busy machine answers. */
+export interface WaitOptions {
+  /** Timeout, ms; 30,000 by default. */
+  within?: number | undefined
+  /** Ends the wait, which then rejects with the signal's reason. */
+  signal?: AbortSignal | undefined
+}
+
+export interface EventuallyOptions extends WaitOptions {
+  /** What is expected, for the error message; the source text of the check by default. */
+  what?: string | undefined
+}
+
+const DEFAULT_WITHIN_MS = 30_000
+/** The least time that one check gets, ms. */
+const MIN_CHECK_MS = 1_000
+/** The polling interval grows with the time waited, since each check may be a request to a busy machine. */
 const POLL_MS = { least: 20, most: 200, partOfWaited: 0.05 }
 
 /**
- * Calls `check` until it does not throw and does not answer false.
+ * Calls `check` until it neither throws nor returns false. A check that is running at the timeout may finish, unless it
+ * takes longer than `within` itself.
  *
- * @returns the answer of `check`
- * @throws what `check` threw last, with the time that was given
+ * @returns the result of `check`
+ * @throws Error that states what was expected and what the last check saw; `cause` is the error of that check
  */
 export async function eventually<T>(
   check: () => T | Promise<T>,
-  options: { within: number; what?: string }
+  options: EventuallyOptions = {}
 ): Promise<T> {
+  const { within = DEFAULT_WITHIN_MS, signal } = options
   const start = performance.now()
   for (;;) {
+    signal?.throwIfAborted()
     let failure: unknown
     try {
-      const answer = await check()
+      const answer = await settled(check, Math.max(within, MIN_CHECK_MS), signal)
       if (answer !== false) return answer
-      failure = new Error('it stayed false')
+      failure = new Error('the check returned false')
     } catch (err) {
+      signal?.throwIfAborted()
       failure = err
     }
     const waited = performance.now() - start
-    if (waited > options.within) {
-      const message = `${options.what ?? 'condition'} not met within ${options.within} ms: ${(failure as Error).message}`
-      throw new Error(message, { cause: failure })
+    if (waited >= within) {
+      const what = options.what ?? String(check).replace(/\s+/g, ' ')
+      const seen = failure instanceof Error ? failure.message : inspect(failure)
+      throw new Error(`expected ${what} within ${within} ms; last result: ${seen}`, { cause: failure })
     }
     const pause = Math.min(Math.max(POLL_MS.least, waited * POLL_MS.partOfWaited), POLL_MS.most)
-    await new Promise(resolve => setTimeout(resolve, pause))
+    await abortable(delay(pause), signal)
+  }
+}
+
+/** The timer keeps the process alive, so that a check that never settles is reported. */
+async function settled<T>(check: () => T | Promise<T>, ms: number, signal?: AbortSignal): Promise<T> {
+  const late = Promise.withResolvers<never>()
+  const timer = setTimeout(() => late.reject(new Error(`the check did not finish in ${ms} ms`)), ms)
+  try {
+    return await abortable(Promise.race([check(), late.promise]), signal)
+  } finally {
+    clearTimeout(timer)
   }
 }

@@ -1,6 +1,6 @@
 import '../daemon/node-version.ts'
 
-export { eventually } from './eventually.ts'
+export { type EventuallyOptions, eventually, type WaitOptions } from './eventually.ts'
 export {
   Internet,
   type InternetOptions,
@@ -13,5 +13,5 @@ export { Lan, type LanHost, type LanOptions, whyNoNamespaces } from './namespace
 export { type CliOutcome, type ProcessNode, runCli, startProcessNode } from './process-node.ts'
 export { BIN, type Ending, type Printed, ProgramRun, type RunOptions } from './program-run.ts'
 export type { SearchOutcome, TestApi, TestNode } from './test-node.ts'
-export { type Isolation, Testnet, type TestnetOptions } from './testnet.ts'
+export { type Isolation, type SharedFile, Testnet, type TestnetOptions } from './testnet.ts'
 export { complete, type Edge, line, random, ring, star, type Topology } from './topology.ts'

@@ -7,9 +7,13 @@ import { rm } from 'node:fs/promises'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream'
-import { openClient } from '../client/client.ts'
+import { abortable } from '../base/abort.ts'
+import { type ApiClient, openClient } from '../client/client.ts'
 import { parseOptions } from '../daemon/library-options.ts'
+import type { ProgramOptions } from '../daemon/options.ts'
+import { SETTING_ROWS } from '../daemon/settings.ts'
 import { startArguments } from '../daemon/start-arguments.ts'
+import { badInput } from '../node/api/errors.ts'
 import type { StartOptions } from './memory-node.ts'
 import { type Printed, ProgramRun } from './program-run.ts'
 import { collectGet, collectSearch, lastOf, type TestApi, type TestNode } from './test-node.ts'
@@ -17,13 +21,37 @@ import { collectGet, collectSearch, lastOf, type TestApi, type TestNode } from '
 /** From spawn to `ready`. Generous: a busy machine starts twenty at once. */
 const START_TIMEOUT_MS = 180_000
 
+/** Options of `createNode` that have no flag. */
+const MEMORY_ONLY = [
+  'maxNeighbours',
+  'smallNetwork',
+  'clock',
+  'random',
+  'log',
+  'temporary',
+  'mainData'
+] as const satisfies readonly (keyof ProgramOptions)[]
+
+/** Unsets the variables that configure the user's own node: a test node must not share its files or dial its peers. */
+const WITHOUT_SETTINGS: Record<string, undefined> = Object.fromEntries(
+  ['config', ...SETTING_ROWS.flatMap(({ name }) => (name === 'log-level' ? [] : [name, `no-${name}`]))].map(
+    name => [`P2PNODE_${name.toUpperCase().replaceAll('-', '_')}`, undefined]
+  )
+)
+
 export interface ProcessOptions extends StartOptions {
   /** Put before the command: `ip netns exec NAME`. The node then listens where it does by default. */
   prefix?: readonly string[]
+  /** Ends the start early, and kills the process. */
+  signal?: AbortSignal | undefined
 }
 
 export interface ProcessNode extends TestNode {
   readonly pid: number
+  /** URL of its HTTP API, without a path. */
+  readonly api: string
+  /** Its data folder; `api.json` in it contains the token. */
+  readonly data: string
   /** What `start` prints, and its end. */
   readonly run: ProgramRun
   /** Runs the CLI against this node, in the same namespace. */
@@ -41,8 +69,12 @@ export async function startProcessNode(options: ProcessOptions): Promise<Process
   const { index, folder, prefix = [] } = options
   const data = join(folder, 'data')
   await using starting = new AsyncDisposableStack()
-  const run = starting.use(new ProgramRun(['start', '--json', ...argumentsOf(options)], { prefix }))
-  const ready = await run.line<Ready>(({ type }) => type === 'ready', START_TIMEOUT_MS)
+  const args = ['start', '--json', ...argumentsOf(options)]
+  const run = starting.use(new ProgramRun(args, { prefix, env: WITHOUT_SETTINGS }))
+  const ready = await abortable(
+    run.line<Ready>(({ type }) => type === 'ready', START_TIMEOUT_MS),
+    options.signal
+  )
   const ofNode = ['--data', data, '--json']
   const api = await remoteApi(run, data, prefix)
   starting.move()
@@ -53,6 +85,8 @@ export async function startProcessNode(options: ProcessOptions): Promise<Process
     address: ready.addresses.find(isForOthers) ?? ready.addresses[0] ?? '',
     folder,
     pid: run.pid,
+    api: ready.api,
+    data,
     run,
     cli: (...args) => runCli(prefix, [...args, ...ofNode]),
     stop: async () => void (await run.end('SIGTERM')),
@@ -70,6 +104,9 @@ export async function runCli(prefix: readonly string[], args: readonly string[])
 }
 
 function argumentsOf({ index, folder, node, prefix = [] }: ProcessOptions): string[] {
+  const unsupported = MEMORY_ONLY.find(key => node[key] !== undefined)
+  if (unsupported !== undefined)
+    throw badInput(unsupported, `a process node does not support ${unsupported}; use isolation: 'memory'`)
   const parsed = parseOptions({ ...node, data: join(folder, 'data'), downloads: join(folder, 'downloads') })
   return startArguments({
     ...parsed,
@@ -83,6 +120,7 @@ interface Ready {
   type: 'ready'
   peerId: string
   addresses: string[]
+  api: string
 }
 
 /** Another machine can dial it. */
@@ -98,6 +136,8 @@ export async function remoteApi(
 ): Promise<TestApi> {
   const own = await openClient(data, new AbortController().signal)
   const client = prefix.length === 0 ? own : own.at(await relay(run, own.url, data, prefix))
+  const clientFor = async (signal: AbortSignal | undefined): Promise<ApiClient> =>
+    signal === undefined ? client : (await openClient(data, signal)).at(client.url)
   return {
     status: () => client.ask('GET /status'),
     stats: () => client.ask('GET /stats'),
@@ -111,8 +151,8 @@ export async function remoteApi(
       return collectSearch(client.events('GET /search', { query }))
     },
     browse: async peer => (await client.ask('GET /browse/:peer', { params: { peer } })).entries,
-    get: (request, { onProgress } = {}) =>
-      collectGet(client.events('POST /downloads', { body: request }), onProgress),
+    get: async (request, { onProgress, signal } = {}) =>
+      await collectGet((await clientFor(signal)).events('POST /downloads', { body: request }), onProgress),
     pause: id => client.ask('POST /downloads/:id/pause', { params: { id } }),
     resume: id => client.ask('POST /downloads/:id/resume', { params: { id } }),
     cancel: id => client.ask('DELETE /downloads/:id', { params: { id } }),
@@ -135,7 +175,9 @@ export async function remoteApi(
     handOver: (request, onProgress) =>
       lastOf(client.events('POST /hand-over', { body: request }), onProgress),
     connect: async address => void (await client.ask('POST /peers', { body: { address } })),
-    disconnect: async peer => void (await client.ask('DELETE /peers/:peer', { params: { peer } }))
+    disconnect: async peer => void (await client.ask('DELETE /peers/:peer', { params: { peer } })),
+    block: async target => void (await client.ask('POST /blocks', { body: { target } })),
+    unblock: async target => void (await client.ask('DELETE /blocks/:target', { params: { target } }))
   }
 }
 

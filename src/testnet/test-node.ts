@@ -70,6 +70,9 @@ export interface TestApi {
   handOver(request: HandOverRequest, onProgress?: (event: HandOverEvent) => void): Promise<HandOverEvent>
   connect(address: string): Promise<void>
   disconnect(peer: string): Promise<void>
+  /** @param target - a PeerId, a subnet or a cid */
+  block(target: string): Promise<void>
+  unblock(target: string): Promise<void>
 }
 
 export interface TestNode extends TestApi, AsyncDisposable {
@@ -150,6 +153,8 @@ export function localApi(node: NodeApi): TestApi {
     replicas: () => node.replicas.list(),
     handOver: (request, onProgress) => lastOf(node.replicas.handOver(request, { signal: never }), onProgress),
     connect: async address => void (await node.connect(address, { signal: never })),
-    disconnect: async peer => void (await node.disconnect(peer))
+    disconnect: async peer => void (await node.disconnect(peer)),
+    block: async target => void (await node.access.block(target)),
+    unblock: async target => void (await node.access.unblock(target))
   }
 }

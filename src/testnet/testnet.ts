@@ -1,13 +1,16 @@
 /**
  * A network of real nodes with a given shape, for tests, lessons and demonstrations.
  */
-import { mkdir, mkdtemp, rm } from 'node:fs/promises'
+import { randomUUID } from 'node:crypto'
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
+import { debuglog, inspect } from 'node:util'
 import { seededRandom } from '../base/random.ts'
-import { eventually } from './eventually.ts'
+import { eventually, type WaitOptions } from './eventually.ts'
 import { type StartOptions, startMemoryNode } from './memory-node.ts'
-import { startProcessNode } from './process-node.ts'
+import { Partition } from './partition.ts'
+import { type ProcessOptions, startProcessNode } from './process-node.ts'
 import type { TestNode } from './test-node.ts'
 import { complete, type Edge, type Topology } from './topology.ts'
 
@@ -22,33 +25,50 @@ export interface TestnetOptions {
   isolation?: Isolation
   /** For every node. Default: no LAN discovery, no DHT, and dialling only along the topology. */
   node?: StartOptions['node']
+  /** Folder for the nodes, which is kept afterwards. By default a temporary one, which is deleted. */
+  folder?: string
   /** Ends a start early: what runs by then is stopped again. */
   signal?: AbortSignal
 }
+
+export interface SharedFile {
+  cid: string
+  name: string
+  /** Absolute. */
+  path: string
+  size: number
+}
+
+const debug = debuglog('p2pnode')
 
 /** For a link of the topology to stand: a time, and what each link costs a busy machine. */
 const LINK_TIMEOUT_MS = 30_000
 const LINK_MS = 300
 
-/** For what all share to be known to all: where gossip passes a node by, a head needs 2 s for each hop. */
-const CATCH_UP_TIMEOUT_MS = 30_000
-
-const STARTERS: Record<Isolation, (options: StartOptions) => Promise<TestNode>> = {
+const STARTERS: Record<Isolation, (options: ProcessOptions) => Promise<TestNode>> = {
   memory: startMemoryNode,
   process: startProcessNode
 }
 
 export class Testnet implements AsyncDisposable {
   readonly nodes: TestNode[] = []
-  readonly edges: readonly Edge[]
   readonly folder: string
   readonly #options: TestnetOptions
+  readonly #edges: Edge[]
+  readonly #partition = new Partition()
+  /** Nodes that the test has stopped or killed. */
+  readonly #stopped = new Set<number>()
 
   private constructor(options: TestnetOptions, folder: string) {
     const { nodes, topology = complete, seed = 1 } = options
     this.#options = options
     this.folder = folder
-    this.edges = topology(nodes, seededRandom(seed))
+    this.#edges = [...topology(nodes, seededRandom(seed))]
+  }
+
+  /** The links of the topology and of added nodes. */
+  get edges(): readonly Edge[] {
+    return this.#edges
   }
 
   /**
@@ -60,13 +80,14 @@ export class Testnet implements AsyncDisposable {
     options: TestnetOptions,
     prepare: (net: Testnet) => Promise<void> = async () => {}
   ): Promise<Testnet> {
-    const net = new Testnet(options, await mkdtemp(join(tmpdir(), 'p2pnode-net-')))
+    const folder = options.folder ?? (await mkdtemp(join(tmpdir(), 'p2pnode-net-')))
+    const net = new Testnet(options, resolve(folder))
     try {
       for (let index = 0; index < options.nodes; index++) {
         options.signal?.throwIfAborted()
-        net.nodes.push(await net.#launch(index))
+        net.nodes.push(await net.#launch(index, {}, options.signal))
       }
-      await net.linked()
+      await net.linked({ signal: options.signal })
       await prepare(net)
       return net
     } catch (cause) {
@@ -83,51 +104,180 @@ export class Testnet implements AsyncDisposable {
     return node
   }
 
-  /** Starts a node again that was stopped or killed, with the data it had. */
+  /**
+   * Starts a node again with its data and its address, so that its neighbours can redial it. A running node is killed first.
+   *
+   * @param node - options for this run, besides those of the network
+   */
   async restart(index: number, node: StartOptions['node'] = {}): Promise<TestNode> {
-    const restarted = await this.#launch(index, node)
+    const before = this.node(index)
+    await before.kill()
+    const listen = sameListen(before.address, this.#options.node?.listen)
+    const restarted = await this.#launch(index, { listen, ...node }).catch((error: Error) => {
+      if (node.listen !== undefined || !/EADDRINUSE|in use/.test(error.message)) throw error
+      debug('node %d gets a new port, because another program took its own: %s', index, error.message)
+      return this.#launch(index, node)
+    })
     this.nodes[index] = restarted
+    await this.#applyPartition([restarted])
     return restarted
   }
 
-  /** Adds a node that knows `neighbours`. */
+  /** Adds a node that dials `neighbours`, including those that are stopped. Does not wait for the links. */
   async add(neighbours: readonly number[], node: StartOptions['node'] = {}): Promise<TestNode> {
+    if (this.#partition.isActive) throw new Error('cannot add a node during a partition; call heal() first')
     const bootstrap = neighbours.map(index => this.node(index).address)
     const added = await this.#launch(this.nodes.length, { bootstrap, ...node })
     this.nodes.push(added)
+    if (node.bootstrap === undefined && node.maxNeighbours !== 0)
+      this.#edges.push(...neighbours.map((index): Edge => [index, added.index]))
     return added
   }
 
-  /** Waits until every link of the topology stands. */
-  async linked(): Promise<void> {
-    const within = LINK_TIMEOUT_MS + LINK_MS * this.edges.length
+  /** Writes a file into a node's folder and shares it. Resolves when it is hashed. */
+  async shareFile(
+    index: number,
+    name: string,
+    content: string | Uint8Array = name,
+    options: WaitOptions = {}
+  ): Promise<SharedFile> {
+    const node = this.node(index)
+    const path = join(node.folder, 'files', name)
+    await mkdir(dirname(path), { recursive: true })
+    await writeFile(path, content, { flag: 'wx' })
+    const { id } = await node.share(path)
+    const hashed = async (): Promise<SharedFile> => {
+      const share = (await node.shares()).find(each => each.id === id)
+      if (share?.cid == null) throw new Error(`the share is ${inspect(share)}`)
+      return { cid: share.cid, name: share.name, path, size: share.bytes }
+    }
+    return await eventually(hashed, { ...options, what: `node ${index} to hash ${name}` })
+  }
+
+  /**
+   * Splits the network into groups that cannot connect to one another, until `heal`. The nodes that are not listed form one
+   * more group. Replaces an earlier partition. Resolves when no connection between groups is left.
+   */
+  async partition(...groups: readonly (readonly number[])[]): Promise<void> {
+    for (const index of groups.flat()) this.node(index)
+    this.#partition.set(groups)
+    await this.#applyPartition(this.#running)
+    await this.#onEach(this.#running, 'to have no connection to another group', {}, async node => {
+      const peers = new Set((await node.peers()).map(({ peerId }) => peerId))
+      const across = this.nodes.filter(
+        ({ index, peerId }) => peers.has(peerId) && this.#partition.separates(node.index, index)
+      )
+      if (across.length > 0) throw new Error(`it is connected to ${across.map(nameOf).join(', ')}`)
+    })
+  }
+
+  /** Ends the partition, and waits until the links are established again. */
+  async heal(options: WaitOptions = {}): Promise<void> {
+    await this.partition()
+    await this.linked(options)
+  }
+
+  /** Waits until both ends of every link are neighbours. Skips the links of stopped nodes, and those that a partition cuts. */
+  async linked(options: WaitOptions = {}): Promise<void> {
+    const { within = LINK_TIMEOUT_MS + LINK_MS * this.edges.length, signal } = options
+    const isLinked = async (from: number, to: number): Promise<void> => {
+      const neighbours = (await this.node(from).peers()).filter(({ neighbour }) => neighbour)
+      if (neighbours.some(({ peerId }) => peerId === this.node(to).peerId)) return
+      const names = neighbours.map(({ nickname, peerId }) => nickname ?? peerId).join(', ')
+      throw new Error(`the neighbours of node ${from} are: ${names || 'none'}`)
+    }
     for (const [a, b] of this.edges) {
-      const { peerId } = this.node(a)
-      const isLinked = async (): Promise<boolean> =>
-        (await this.node(b).peers()).some(peer => peer.peerId === peerId && peer.neighbour)
-      await eventually(isLinked, { within, what: `link between ${a} and ${b}` })
+      if (this.#stopped.has(a) || this.#stopped.has(b) || this.#partition.separates(a, b)) continue
+      const what = `a link between nodes ${a} and ${b}`
+      await eventually(() => Promise.all([isLinked(b, a), isLinked(a, b)]), { within, signal, what })
     }
   }
 
-  /** Waits until every node knows `entries` entries, its own included. */
-  async caughtUp(entries: number, within = CATCH_UP_TIMEOUT_MS): Promise<void> {
-    for (const node of this.nodes) {
-      const knows = async (): Promise<boolean> => (await node.status()).catalogue.entries === entries
-      await eventually(knows, { within, what: `${entries} entries at node ${node.index}` })
-    }
+  /** Waits until the catalog of every running node has `entries` entries, its own included. */
+  async caughtUp(entries: number, within: number | WaitOptions = {}): Promise<void> {
+    const options = typeof within === 'number' ? { within } : within
+    await this.#onEach(this.#running, `to know ${entries} entries`, options, async node => {
+      const { catalogue } = await node.status()
+      if (catalogue.entries !== entries) throw new Error(`it knows ${catalogue.entries}`)
+    })
+  }
+
+  /** Waits until a cid is in the catalog of `nodes`; by default, of every running node. */
+  async known(cid: string, options: WaitOptions & { nodes?: readonly number[] } = {}): Promise<void> {
+    const nodes = options.nodes?.map(index => this.node(index)) ?? this.#running
+    await this.#onEach(nodes, `to know ${cid}`, options, async node => {
+      // This strategy sends no query to the neighbours.
+      const { hits } = await node.search({ text: `cid:${cid}`, strategy: 'index', limit: 1, timeoutMs: 1 })
+      if (hits.some(({ stage }) => stage === 'catalogue')) return
+      const { catalogue, neighbours } = await node.status()
+      throw new Error(`not in its catalog (entries: ${catalogue.entries}, neighbours: ${neighbours})`)
+    })
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.allSettled(this.nodes.map(node => node[Symbol.asyncDispose]()))
-    await rm(this.folder, { recursive: true, force: true, maxRetries: 5 })
+    for (const result of await Promise.allSettled(this.nodes.map(node => node[Symbol.asyncDispose]())))
+      if (result.status === 'rejected') debug('a node did not stop cleanly: %O', result.reason)
+    if (this.#options.folder === undefined)
+      await rm(this.folder, { recursive: true, force: true, maxRetries: 5 })
   }
 
-  async #launch(index: number, more: StartOptions['node'] = {}): Promise<TestNode> {
+  get #running(): TestNode[] {
+    return this.nodes.filter(({ index }) => !this.#stopped.has(index))
+  }
+
+  async #applyPartition(nodes: readonly TestNode[]): Promise<void> {
+    const unblocked = (await Promise.all(nodes.map(node => this.#partition.apply(node, this.nodes)))).flat()
+    const providers = this.#running.filter(({ index }) => unblocked.includes(index))
+    await Promise.all(providers.map(node => this.#announceAgain(node)))
+  }
+
+  /** A node that has blocked a peer ignores its entries until its next head. A short-lived share makes it publish one. */
+  async #announceAgain(node: TestNode): Promise<void> {
+    const { shares, catalogue } = await node.status()
+    if (shares.files === 0 && catalogue.entries === 0) return
+    const { cid, path } = await this.shareFile(node.index, `heal-${randomUUID()}`)
+    await this.known(cid, { nodes: [node.index] })
+    await node.unshare(path)
+    await rm(path)
+  }
+
+  async #onEach(
+    nodes: readonly TestNode[],
+    expected: string,
+    options: WaitOptions,
+    check: (node: TestNode) => Promise<void>
+  ): Promise<void> {
+    for (const node of nodes)
+      await eventually(() => check(node), { ...options, what: `${nameOf(node)} ${expected}` })
+  }
+
+  async #launch(index: number, more: StartOptions['node'] = {}, signal?: AbortSignal): Promise<TestNode> {
     const folder = join(this.folder, `node${index}`)
     await mkdir(folder, { recursive: true })
     const dialled = this.edges.filter(([, dialler]) => dialler === index)
     const bootstrap = dialled.flatMap(([listener]) => this.nodes[listener]?.address ?? [])
     const node = { lan: false, dht: false, dial: false, bootstrap, ...this.#options.node, ...more }
-    return await STARTERS[this.#options.isolation ?? 'memory']({ index, folder, node })
+    const started = await STARTERS[this.#options.isolation ?? 'memory']({ index, folder, node, signal })
+    this.#stopped.delete(index)
+    // A node that crashes is not marked as stopped, so waits fail on it.
+    const marking = (end: () => Promise<void>) => async (): Promise<void> => {
+      if (this.nodes[index] === marked) this.#stopped.add(index)
+      await end()
+    }
+    const marked: TestNode = { ...started, stop: marking(started.stop), kill: marking(started.kill) }
+    return marked
   }
+}
+
+function nameOf({ index }: TestNode): string {
+  return `node ${index}`
+}
+
+/** The `listen` option that gives a node its earlier address again. Several configured addresses stay as they are. */
+function sameListen(address: string, configured: string | readonly string[] | undefined): string[] {
+  if (configured === undefined) return [address.replace(/\/p2p\/\w+$/, '')]
+  const listen = [configured].flat()
+  const port = /\/tcp\/(\d+)/.exec(address)?.[1]
+  if (listen.length > 1 || port === undefined) return listen
+  return listen.map(each => each.replace(/(?<=\/tcp\/|:)0$/, port))
 }

@@ -1,0 +1,51 @@
+/**
+ * Splits a test network into groups. Each node blocks the peers of the other groups, which closes their connections and
+ * refuses new ones in both directions, on every transport.
+ */
+import type { TestNode } from './test-node.ts'
+
+export class Partition {
+  /** Group of each node. The nodes without one form a group together. */
+  #groups = new Map<number, number>()
+  /** The blocks that each node has stored. They survive its restart. */
+  readonly #blocks = new Map<number, Set<string>>()
+
+  get isActive(): boolean {
+    return this.#groups.size > 0
+  }
+
+  /** @throws RangeError for a node that is listed twice */
+  set(groups: readonly (readonly number[])[]): void {
+    const next = new Map<number, number>()
+    for (const [group, members] of groups.entries()) {
+      for (const index of members) {
+        if (next.has(index)) throw new RangeError(`node ${index} is listed twice in the partition`)
+        next.set(index, group)
+      }
+    }
+    this.#groups = next
+  }
+
+  separates(a: number, b: number): boolean {
+    return this.#groups.get(a) !== this.#groups.get(b)
+  }
+
+  /** Adds and removes blocks on a running node until they match the groups. @returns the nodes that it unblocked */
+  async apply(node: TestNode, all: readonly TestNode[]): Promise<number[]> {
+    const unblocked: number[] = []
+    const blocks = this.#blocks.get(node.index) ?? new Set()
+    this.#blocks.set(node.index, blocks)
+    for (const { index, peerId } of all) {
+      const isCut = this.separates(node.index, index)
+      if (isCut && !blocks.has(peerId)) {
+        await node.block(peerId)
+        blocks.add(peerId)
+      } else if (!isCut && blocks.has(peerId)) {
+        await node.unblock(peerId)
+        blocks.delete(peerId)
+        unblocked.push(index)
+      }
+    }
+    return unblocked
+  }
+}
