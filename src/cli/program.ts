@@ -24,6 +24,7 @@ import { addServiceCommands } from './commands/service.ts'
 import { addShareCommands } from './commands/shares.ts'
 import { addSimulateCommand } from './commands/simulate.ts'
 import { addStartCommand } from './commands/start.ts'
+import { addTestnetCommand } from './commands/testnet.ts'
 import { addTransferCommands } from './commands/transfers.ts'
 import { addUserCommands } from './commands/users.ts'
 import { addValueCommands } from './commands/values.ts'
@@ -76,7 +77,7 @@ export function buildProgram(world: World, run: Runner): Command {
     ['Other nodes:', addPeerCommands, addBlockCommands, addLanCommands],
     ['Accounts:', addUserCommands],
     ['Network-wide aggregates:', addValueCommands],
-    ['Learn how it works:', addDemoCommand, addDhtCommands, addSimulateCommand],
+    ['Learn how it works:', addDemoCommand, addTestnetCommand, addDhtCommands, addSimulateCommand],
     ['Shell:', addCompletionCommand]
   ]
   for (const [heading, ...added] of groups) {

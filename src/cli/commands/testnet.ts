@@ -1,0 +1,106 @@
+/**
+ * testnet: keeps a network of real nodes running on this machine, for shell scripts and HTTP clients.
+ */
+import type { Command } from 'commander'
+import { readApiFile } from '../../adapters/http/api-file.ts'
+import { aborted } from '../../base/abort.ts'
+import { CliError } from '../../client/errors.ts'
+import { EXIT } from '../../client/exit-codes.ts'
+import { parseChoice } from '../../node/api/typed-values.ts'
+import { MAX_CHOSEN_NEIGHBOURS } from '../../node/peers/supervisor.ts'
+import type { ProcessNode } from '../../testnet/process-node.ts'
+import { complete, line, ring, star } from '../../testnet/topology.ts'
+import type { Context, Runner } from '../context.ts'
+import { parseWhole } from '../input/values.ts'
+import { commandFor } from '../invocation.ts'
+import { table } from '../render/table.ts'
+
+const TOPOLOGIES = { ring, line, star, complete }
+const SHAPES = Object.keys(TOPOLOGIES) as (keyof typeof TOPOLOGIES)[]
+/** A node takes about 130 MB, and the centre of a star accepts 32 neighbours. */
+const MAX_NODES = 32
+/** In a complete network, the last node opens a link to every other one. */
+const MAX_COMPLETE = MAX_CHOSEN_NEIGHBOURS + 1
+
+interface ListedNode {
+  name: string
+  peerId: string
+  address: string
+  api: string
+  data: string
+}
+
+export function addTestnetCommand(program: Command, run: Runner): void {
+  program
+    .command('testnet <nodes>')
+    .description('run a network of local nodes until Ctrl-C')
+    .option('--topology <shape>', `${SHAPES.join(', ')} (complete)`)
+    .action(run(testnet, { stream: true }))
+}
+
+async function testnet(context: Context, given: string, flags: { topology?: string }): Promise<number> {
+  const { out, world, signal } = context
+  const count = parseWhole('nodes', given, { min: 1, max: MAX_NODES })
+  const shape = parseChoice('--topology', flags.topology ?? 'complete', SHAPES)
+  if (shape === 'complete' && count > MAX_COMPLETE) {
+    const message = `a complete network has at most ${MAX_COMPLETE} nodes; for ${count}, add --topology ring, line or star`
+    throw new CliError('usage', message, { field: 'nodes' })
+  }
+  const { scratchFolder } = await import('../../adapters/system/scratch-folder.ts')
+  const { Testnet } = await import('../../testnet/testnet.ts')
+  // A script may close the pipe after the first line.
+  world.outlivesOutput = true
+  out.note(`Starting ${count} ${count === 1 ? 'node' : 'nodes'} (${shape}) …`)
+  {
+    // Deleted even if this process is killed.
+    await using folder = await scratchFolder()
+    await using net = await Testnet.start({
+      nodes: count,
+      topology: TOPOLOGIES[shape],
+      isolation: 'process',
+      folder: folder.path,
+      signal
+    })
+    const running = net.nodes as ProcessNode[]
+    const nodes = running.map(listed)
+    const text = await readyText(context, nodes)
+    out.result({ type: 'ready', nodes }, () => text)
+    const reports = running.map(node => reportExit(context, node))
+    await Promise.race([aborted(signal), Promise.all(reports).then(() => aborted(signal))])
+  }
+  out.event({ type: 'done' })
+  return EXIT.done
+}
+
+function listed({ index, peerId, address, api, data }: ProcessNode): ListedNode {
+  return { name: `node${index}`, peerId, address, api, data }
+}
+
+/** The other nodes keep running when one is stopped or killed. */
+async function reportExit({ out, signal }: Context, node: ProcessNode): Promise<void> {
+  const ending = await node.run.ended
+  if (signal.aborted) return
+  const event = { type: 'exited', name: listed(node).name, ...ending }
+  out.event(event)
+  out.note(`${event.name} exited (${ending.signal ?? `code ${ending.code}`})`)
+}
+
+async function readyText({ world }: Context, nodes: readonly ListedNode[]): Promise<string> {
+  const [first, last] = [nodes[0], nodes.at(-1)] as [ListedNode, ListedNode]
+  const token = (await readApiFile(first.data))?.token
+  const rows = table(nodes, [
+    { title: 'NAME', of: ({ name }) => name },
+    { title: 'API', of: ({ api }) => api },
+    { title: 'DATA', of: ({ data }) => data },
+    { title: 'ADDRESS', of: ({ address }) => address }
+  ])
+  return `${rows}
+In another terminal:
+  ${commandFor(world, first.data, 'share FILE')}
+  ${commandFor(world, last.data, 'search WORD')}
+  curl -H "authorization: Bearer ${token}" ${first.api}/api/v1/peers
+
+Each node has its own token, in api.json in its data folder.
+Ctrl-C stops all nodes and deletes their folders, including downloads.
+`
+}

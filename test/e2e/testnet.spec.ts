@@ -1,0 +1,76 @@
+import assert from 'node:assert/strict'
+import { mkdtempDisposable, readdir } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { readApiFile } from '../../src/adapters/http/api-file.ts'
+import { openClient } from '../../src/client/client.ts'
+import { eventually, ProgramRun, runCli } from '../../src/testnet/index.ts'
+import { perTest } from '../support/per-test.ts'
+
+type Listed = Record<'name' | 'peerId' | 'address' | 'api' | 'data', string>
+
+describe('p2pnode testnet', () => {
+  const test = perTest()
+
+  async function start(args: string[], env = {}): Promise<{ run: ProgramRun; temp: string }> {
+    const temp = test.use(await mkdtempDisposable(join(tmpdir(), 'p2pnode-cli-'))).path
+    const run = test.use(new ProgramRun(['testnet', ...args], { env: { TMPDIR: temp, ...env } }))
+    return { run, temp }
+  }
+
+  it('lists linked nodes first, reports one that exits, and cleans up on SIGTERM', async () => {
+    const { run, temp } = await start(['2', '--topology', 'line', '--json'], {
+      P2PNODE_SHARE: import.meta.filename
+    })
+    const ready = await run.line<{ type: string; nodes: [Listed, Listed] }>(() => true, 50_000)
+    const [first, second] = ready.nodes
+    assert.deepEqual(Object.keys(ready), ['type', 'nodes'])
+    assert.equal(ready.type, 'ready')
+    assert.deepEqual(Object.keys(first), ['name', 'peerId', 'address', 'api', 'data'])
+
+    const client = await openClient(first.data, AbortSignal.timeout(30_000))
+    assert.equal(client.url, first.api)
+    assert.equal((await client.ask('GET /peers')).peers[0]?.peerId, second.peerId)
+    assert.deepEqual((await client.ask('GET /shares')).shares, [], "the user's settings are ignored")
+
+    await client.ask('POST /leave')
+    const exited = await run.line(({ type }) => type === 'exited', 30_000)
+    assert.deepEqual(exited, { type: 'exited', name: 'node0', code: 0, signal: null })
+
+    const pid = (await readApiFile(second.data))?.pid as number
+    assert.deepEqual(await run.end('SIGTERM'), { code: 0, signal: null })
+    assert.deepEqual(run.lines.slice(2), ['{"type":"done"}'])
+    assert.throws(() => process.kill(pid, 0), { code: 'ESRCH' })
+    assert.deepEqual(await readdir(temp), [])
+  })
+
+  it('prints a working request for people, and leaves no node or folder after SIGKILL', async () => {
+    const { run, temp } = await start(['1'])
+    const [, token, url] = await eventually(
+      () => /curl -H "authorization: (.*)" (\S+)/.exec(run.lines.join('\n')) ?? assert.fail(run.stderr),
+      { within: 50_000 }
+    )
+    const ask = (): Promise<Response> =>
+      fetch(url as string, {
+        headers: { authorization: token as string },
+        signal: AbortSignal.timeout(10_000)
+      })
+    assert.deepEqual(await (await ask()).json(), { peers: [] })
+    assert.match(run.lines[0] as string, /^NAME +API +DATA +ADDRESS$/)
+
+    await run.end('SIGKILL')
+    await eventually(() => assert.rejects(ask(), TypeError))
+    await eventually(async () => assert.deepEqual(await readdir(temp), []))
+  })
+
+  it('refuses too many nodes, and names the limit', async () => {
+    for (const [count, limit] of [
+      ['33', /32/],
+      ['14', /at most 13 nodes.*--topology/]
+    ] as const) {
+      const { code, stderr } = await runCli([], ['testnet', count])
+      assert.equal(code, 2)
+      assert.match(stderr, limit)
+    }
+  })
+})
