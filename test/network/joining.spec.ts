@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { createNode } from '../../src/index.ts'
 import { Testnet } from '../../src/testnet/index.ts'
 
 describe('a search on a node without neighbours', () => {
@@ -17,6 +18,28 @@ describe('a search on a node without neighbours', () => {
   it('ends at its timeout when the bootstrap peer never answers', async () => {
     await using net = await Testnet.start({ nodes: 1, node: { bootstrap: ['/memory/nobody'] } })
     assert.deepEqual((await net.node(0).search({ text: 'danube', timeoutMs: 50 })).hits, [])
+  })
+
+  it('waits for a bootstrap peer that starts after the search', async () => {
+    await using net = await Testnet.start({ nodes: 1 })
+    await net.shareFile(0, 'blue danube.txt')
+    await net.node(0).kill()
+    const searching = (await net.add([0])).search({ text: 'danube', timeoutMs: 30_000 })
+    await net.restart(0)
+    assert.equal((await searching).hits[0]?.name, 'blue danube.txt')
+  })
+
+  it('stops waiting when its signal aborts', async () => {
+    await using net = await Testnet.start({ nodes: 0 })
+    const folders = { data: join(net.folder, 'data'), downloads: join(net.folder, 'downloads') }
+    await using running = await createNode({
+      ...folders,
+      lan: false,
+      listen: '127.0.0.1:0',
+      bootstrap: '/memory/nobody'
+    })
+    const events = running.node.search({ text: 'danube' }, { signal: AbortSignal.timeout(50) })
+    await assert.rejects(Array.fromAsync(events), { name: 'TimeoutError' })
   })
 
   it('lets timers run when it is repeated in a loop', async () => {
