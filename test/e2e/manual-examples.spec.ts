@@ -1,0 +1,78 @@
+/**
+ * Runs the code blocks of docs/testnet.md and docs/library.md as printed, in a project that has this package installed.
+ */
+import assert from 'node:assert/strict'
+import { execFile, spawnSync } from 'node:child_process'
+import { mkdir, mkdtempDisposable, readFile, symlink, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { delimiter, dirname, join, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { promisify } from 'node:util'
+
+const ROOT = resolve(import.meta.dirname, '../..')
+const IS_BUILT = Boolean(process.env.P2PNODE_BUILT)
+const run = promisify(execFile)
+
+async function blocks(page: string, language: string): Promise<string[]> {
+  const text = await readFile(join(ROOT, 'docs', page), 'utf8')
+  const found = [...text.matchAll(/^```(\w+)\n([\s\S]*?)^```$/gm)].filter(match => match[1] === language)
+  assert.notEqual(found.length, 0, `${page} has no ${language} block`)
+  return found.map(match => match[2] as string)
+}
+
+/** A temporary project with one file for each source. */
+async function project(sources: string[]): Promise<AsyncDisposable & { path: string; files: string[] }> {
+  const folder = await mkdtempDisposable(join(tmpdir(), 'p2pnode-manual-'))
+  const modules = join(folder.path, 'node_modules')
+  await mkdir(modules)
+  await symlink(ROOT, join(modules, 'p2pnode'), 'junction')
+  await symlink(join(ROOT, 'node_modules/@types'), join(modules, '@types'), 'junction')
+  await writeFile(join(folder.path, 'package.json'), '{"type":"module"}')
+  const files = sources.map((_, i) => join(folder.path, `example-${i}.ts`))
+  await Promise.all(files.map((file, i) => writeFile(file, sources[i] as string)))
+  return { path: folder.path, files, [Symbol.asyncDispose]: () => folder.remove() }
+}
+
+const tests = await blocks('testnet.md', 'ts')
+const programs = await blocks('library.md', 'ts')
+
+// The examples are mocha tests: importing them adds them to this run.
+{
+  await using examples = await project(tests)
+  for (const file of examples.files) await import(pathToFileURL(file).href)
+}
+
+describe('the manuals of the library and of test networks', () => {
+  it('show programs that print the documented output', async () => {
+    await using examples = await project(programs)
+    const outputs = await blocks('library.md', 'text')
+    const flags = IS_BUILT ? [] : ['--conditions=p2pnode-source']
+    for (const [i, file] of examples.files.entries()) {
+      const { stdout } = await run(process.execPath, [...flags, file], {
+        cwd: examples.path,
+        timeout: 50_000
+      })
+      assert.equal(stdout, outputs[i])
+    }
+  })
+
+  it(`pass a type check with the documented tsconfig${IS_BUILT ? '' : ' (skipped: needs the build)'}`, async function () {
+    if (!IS_BUILT) this.skip()
+    await using examples = await project([...tests, ...programs])
+    const config = JSON.parse((await blocks('library.md', 'json'))[0] as string)
+    config.compilerOptions.types.push('mocha')
+    await writeFile(join(examples.path, 'tsconfig.json'), JSON.stringify(config))
+    const tsc = [join(ROOT, 'node_modules/typescript/bin/tsc'), '-p', examples.path]
+    await run(process.execPath, tsc, { timeout: 50_000 }).catch(error => assert.fail(error.stdout || error))
+  })
+
+  const hasTools = spawnSync('sh', ['-c', 'command -v curl && command -v jq']).status === 0
+  it(`show a shell script that sums over a network${hasTools ? '' : ' (skipped: needs sh, curl and jq)'}`, async function () {
+    if (!hasTools) this.skip()
+    await using folder = await project([])
+    const [script] = (await blocks('testnet.md', 'sh')) as [string]
+    const PATH = [join(ROOT, 'bin'), dirname(process.execPath), process.env.PATH].join(delimiter)
+    const options = { cwd: folder.path, env: { ...process.env, PATH }, timeout: 50_000 }
+    assert.match((await run('sh', ['-ec', script], options)).stdout, /^42\n$/m)
+  })
+})
