@@ -253,9 +253,9 @@ export class KnownCatalog {
     this.#pages.reset()
   }
 
-  /** Forgets a provider until it publishes a later head; returns how many entries went. */
-  drop(provider: PeerKey, now: number): number {
-    this.#heads.drop(provider, now)
+  /** Forgets a provider until it publishes a later head; returns how many entries went. @param mayReturn - or until it is told again */
+  drop(provider: PeerKey, now: number, mayReturn = false): number {
+    this.#heads.drop(provider, now, mayReturn)
     return this.#pages.drop(provider)
   }
 

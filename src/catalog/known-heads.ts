@@ -142,11 +142,11 @@ export class KnownHeads {
     return { kind: 'learned', isNew: known == null, evicted }
   }
 
-  /** Forgets a provider until it publishes a later head. */
-  drop(provider: PeerKey, now: number): void {
+  /** Forgets a provider until it publishes a later head. @param mayReturn - the same head is accepted again, too */
+  drop(provider: PeerKey, now: number, mayReturn = false): void {
     const known = this.#heads.get(provider)
     if (known == null) return
-    this.#gone.set(provider, known.signed.head.seq, now)
+    this.#gone.set(provider, known.signed.head.seq - (mayReturn ? 1 : 0), now)
     this.#heads.delete(provider)
     this.#countIntroduced(known.introducedBy, -1)
   }

@@ -112,7 +112,9 @@ export async function openCatalog(
   })
   links.onJoin(peer => catalog.onNeighbourJoined(peer))
   links.onLeave(peer => catalog.onNeighbourLeft(peer))
-  access.blocks.onChange(() => catalog.dropBlocked())
+  access.blocks.onChange(({ kind, target, peers = [] }) =>
+    catalog.onBlocksChanged(kind === 'peer' ? [target] : peers)
+  )
   const requests = new AccessRequests({
     self,
     access,

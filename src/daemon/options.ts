@@ -39,10 +39,6 @@ export interface ProgramOptions {
   protectedHome?: string | undefined
   /** The node ends with the command that started it, and serves nothing but sends. */
   temporary?: boolean
-  /** The most neighbours, chosen or not; for networks of a given shape. By default 12 are chosen, and 32 accepted. */
-  maxNeighbours?: number | undefined
-  /** Known peers below which a network with complete catalogs uses no word index; 200 by default. */
-  smallNetwork?: number | undefined
   clock?: Clock
   random?: Random
   log?: Log

@@ -48,6 +48,7 @@ const SWITCH = {
   default: true
 } as const
 const RATE = { argument: '<rate>', parse: parseRate, default: null, isLive: true } as const
+const COUNT = { argument: '<n>', help: '', parse: parseCount, default: undefined } as const
 const LIST = { isList: true, default: [] as never[] } as const
 
 export const SETTINGS = {
@@ -106,6 +107,10 @@ export const SETTINGS = {
   },
   // For tests and lessons, which cannot wait a day for a replica to move.
   replicaTimes: { argument: '<times>', help: '', parse: parseTimes, format: timesText, default: undefined },
+  // For test networks of a given shape. By default a node chooses 12 neighbours, and accepts more.
+  maxNeighbours: COUNT,
+  // Below this number of known peers, a network with complete catalogs uses no word index; 200 by default.
+  smallNetwork: COUNT,
   downloads: {
     ...PATH,
     argument: '<dir>',
@@ -211,6 +216,11 @@ function parseName(field: string, name: string): string {
   if (name.trim() !== '' && Buffer.byteLength(name) <= MAX_NICKNAME_BYTES && !/\p{Cc}/u.test(name))
     return name
   throw badValue(field, name, `1 to ${MAX_NICKNAME_BYTES} bytes without control characters`, 'ana')
+}
+
+function parseCount(field: string, text: string): number {
+  if (/^\d{1,9}$/.test(text)) return Number(text)
+  throw badValue(field, text, 'a whole number', '12')
 }
 
 function parseTimes(field: string, text: string): Partial<ReplicaOptions> {

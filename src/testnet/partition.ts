@@ -30,9 +30,8 @@ export class Partition {
     return this.#groups.get(a) !== this.#groups.get(b)
   }
 
-  /** Adds and removes blocks on a running node until they match the groups. @returns the nodes that it unblocked */
-  async apply(node: TestNode, all: readonly TestNode[]): Promise<number[]> {
-    const unblocked: number[] = []
+  /** Adds and removes blocks on a running node until they match the groups. */
+  async apply(node: TestNode, all: readonly TestNode[]): Promise<void> {
     const blocks = this.#blocks.get(node.index) ?? new Set()
     this.#blocks.set(node.index, blocks)
     for (const { index, peerId } of all) {
@@ -43,9 +42,7 @@ export class Partition {
       } else if (!isCut && blocks.has(peerId)) {
         await node.unblock(peerId)
         blocks.delete(peerId)
-        unblocked.push(index)
       }
     }
-    return unblocked
   }
 }

@@ -10,27 +10,14 @@ import { pipeline } from 'node:stream'
 import { abortable } from '../base/abort.ts'
 import { type ApiClient, openClient } from '../client/client.ts'
 import { parseOptions } from '../daemon/library-options.ts'
-import type { ProgramOptions } from '../daemon/options.ts'
 import { SETTING_ROWS } from '../daemon/settings.ts'
 import { startArguments } from '../daemon/start-arguments.ts'
-import { badInput } from '../node/api/errors.ts'
 import type { StartOptions } from './memory-node.ts'
 import { type Printed, ProgramRun } from './program-run.ts'
 import { collectGet, collectSearch, lastOf, type TestApi, type TestNode } from './test-node.ts'
 
 /** From spawn to `ready`. Generous: a busy machine starts twenty at once. */
 const START_TIMEOUT_MS = 180_000
-
-/** Options of `createNode` that have no flag. */
-const MEMORY_ONLY = [
-  'maxNeighbours',
-  'smallNetwork',
-  'clock',
-  'random',
-  'log',
-  'temporary',
-  'mainData'
-] as const satisfies readonly (keyof ProgramOptions)[]
 
 /** Unsets the variables that configure the user's own node: a test node must not share its files or dial its peers. */
 const WITHOUT_SETTINGS: Record<string, undefined> = Object.fromEntries(
@@ -104,9 +91,6 @@ export async function runCli(prefix: readonly string[], args: readonly string[])
 }
 
 function argumentsOf({ index, folder, node, prefix = [] }: ProcessOptions): string[] {
-  const unsupported = MEMORY_ONLY.find(key => node[key] !== undefined)
-  if (unsupported !== undefined)
-    throw badInput(unsupported, `a process node does not support ${unsupported}; use isolation: 'memory'`)
   const parsed = parseOptions({ ...node, data: join(folder, 'data'), downloads: join(folder, 'downloads') })
   return startArguments({
     ...parsed,

@@ -1,7 +1,6 @@
 /**
  * A network of real nodes with a given shape, for tests, lessons and demonstrations.
  */
-import { randomUUID } from 'node:crypto'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
@@ -226,19 +225,7 @@ export class Testnet implements AsyncDisposable {
   }
 
   async #applyPartition(nodes: readonly TestNode[]): Promise<void> {
-    const unblocked = (await Promise.all(nodes.map(node => this.#partition.apply(node, this.nodes)))).flat()
-    const providers = this.#running.filter(({ index }) => unblocked.includes(index))
-    await Promise.all(providers.map(node => this.#announceAgain(node)))
-  }
-
-  /** A node that has blocked a peer ignores its entries until its next head. A short-lived share makes it publish one. */
-  async #announceAgain(node: TestNode): Promise<void> {
-    const { shares, catalogue } = await node.status()
-    if (shares.files === 0 && catalogue.entries === 0) return
-    const { cid, path } = await this.shareFile(node.index, `heal-${randomUUID()}`)
-    await this.known(cid, { nodes: [node.index] })
-    await node.unshare(path)
-    await rm(path)
+    await Promise.all(nodes.map(node => this.#partition.apply(node, this.nodes)))
   }
 
   async #onEach(

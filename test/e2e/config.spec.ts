@@ -29,7 +29,7 @@ describe('a .config, as Notepad saves it', () => {
     const node = await remoteApi(run, join(net.folder, 'data'))
 
     await save('upload_rate = fast')
-    await eventually(() => assert.match(run.stderr, /stay as they were: \.config, line 8/), WITHIN)
+    await eventually(() => assert.match(run.stderr, /are unchanged: \.config, line 8/), WITHIN)
     assert.equal((await node.status()).rates.upload, 100_000)
 
     await writeNoise(join(net.folder, 'film.mov'), 20_000_000)

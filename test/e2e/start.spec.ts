@@ -219,10 +219,7 @@ describe('p2pnode start', function () {
     it('an address that is none with 2, naming field, value and a right one', async () => {
       const { code, error } = await refused(launch('ann', [...LOOPBACK, '--bootstrap', 'somewhere']))
       assert.deepEqual([code, error.field], [2, 'bootstrap'])
-      assert.match(
-        error.message as string,
-        /somewhere.*\/ip4\/192\.168\.1\.5\/tcp\/4801\/p2p\/12D3KooW\w{44}/
-      )
+      assert.match(error.message as string, /somewhere.*192\.168\.1\.5:4801/)
     })
 
     it('a flag that there is not with 2', async () => {

@@ -167,7 +167,7 @@ describe('a question to a network in trouble', () => {
       .aggregate({ op: 'sum', timeoutMs: AMPLE_MS })
     assert.deepEqual([nodes, complete, missing], [2, false, [off.peerId]])
     assert.ok(elapsedMs < AMPLE_MS / 4)
-    await assert.rejects(off.aggregate({ op: 'sum' }), /takes no part/)
+    await assert.rejects(off.aggregate({ op: 'sum' }), /does not take part/)
   })
 })
 

@@ -114,7 +114,7 @@ describe('leave', () => {
     await ana.api.scan(undefined, { signal: new AbortController().signal })
     await assert.rejects(
       ana.handOver({ allShares: true }, () => void ana.kill()),
-      /the node stops/
+      /the node is stopping/
     )
   })
 })

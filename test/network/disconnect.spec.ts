@@ -36,7 +36,7 @@ describe('a peer that the user disconnected', () => {
     await eventually(async () => assert.deepEqual(await peersOf(bob), []), { within: 10_000 })
     await assert.rejects(
       bob.node.connect(addressOf(ann), { signal }),
-      /cannot connect to .*closed the connection at once/
+      /cannot connect to .*closed the connection immediately/
     )
     assert.deepEqual(await peersOf(ann), [])
 

@@ -108,7 +108,7 @@ describe(`homes behind routers${ifRouters}`, function () {
   })
 
   for (const [relay, reason] of [
-    [0, /ana has garden.mov, but is behind a router that lets nobody in/],
+    [0, /ana has garden.mov, but both nodes are behind routers/],
     [2_000_000, /ana has garden.mov, but the relay between you has used up its daily quota/]
   ] as const) {
     it(`are told at once what is in the way when a relay gives ${relay} bytes, and searches go on`, async () => {

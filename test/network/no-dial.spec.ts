@@ -18,7 +18,7 @@ describe('A node that dials nobody', () => {
       },
       { within: 10_000 }
     )
-    await assert.rejects(cid.get({ target: hit.cid }), /does not dial those who have .*--no-dial/)
+    await assert.rejects(cid.get({ target: hit.cid }), /does not dial the peers that have .*--no-dial/)
     const { link } = await ann.link(path)
     assert.equal((await cid.get({ target: link })).name, 'recipe.txt')
   })

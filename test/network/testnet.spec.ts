@@ -65,12 +65,24 @@ describe('Testnet', () => {
     assert.notEqual((await net.restart(0)).address, address)
   })
 
-  it('refuses an option that a process node cannot apply', async () => {
-    const starting = Testnet.start({ nodes: 1, isolation: 'process', node: { maxNeighbours: 1 } })
-    await assert.rejects(
-      starting.then(net => test.use(net)),
-      /a process node does not support maxNeighbours/
+  it('applies maxNeighbours to a process node', async () => {
+    const net = test.use(await Testnet.start({ nodes: 1, isolation: 'process', node: { maxNeighbours: 0 } }))
+    const added = await net.add([], { maxNeighbours: 1 })
+    await added.connect(net.node(0).address)
+    assert.deepEqual(
+      (await added.peers()).map(({ neighbour }) => neighbour),
+      [false]
     )
+  })
+
+  it('knows the files of a distant peer again after it is unblocked', async () => {
+    const net = test.use(await Testnet.start({ nodes: 3, topology: line }))
+    const { cid } = await net.shareFile(0, 'note.txt')
+    await net.known(cid)
+    await net.node(2).block(net.node(0).peerId)
+    assert.equal((await net.node(2).status()).catalogue.entries, 0)
+    await net.node(2).unblock(net.node(0).peerId)
+    await net.known(cid)
   })
 
   it('reports what a failed wait expected and saw', async () => {

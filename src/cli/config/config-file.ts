@@ -22,7 +22,7 @@ const MAX_BYTES = 256 * 1024
 
 type Kind = Pick<SettingRow, 'isList' | 'isPath'>
 
-const NAMES = ['data', ...SETTING_ROWS.map(({ name }) => name)]
+const NAMES = ['data', ...SETTING_ROWS.flatMap(({ name, help }) => (help === '' ? [] : name))]
 const KINDS = new Map<string, Kind>([
   ['data', { isPath: true }],
   ...SETTING_ROWS.map(row => [row.name, row] as const),

@@ -55,6 +55,9 @@ const START_GRACE_MS = 1_000
 /** For goodbye to reach the neighbours, ms: stopping must not hang on a dead link. */
 const GOODBYE_MS = 2_000
 
+const MAX_ASKED_FOR_HEAD = 12
+const HEAD_REQUEST_MS = 10_000
+
 export interface CatalogSyncInit {
   self: PeerKey
   /** At most MAX_NICKNAME_BYTES. */
@@ -250,10 +253,29 @@ export class CatalogSync {
     return this.#known.providers()
   }
 
-  dropBlocked(): void {
-    const { isBlocked, clock } = this.#init
+  /** Forgets blocked providers, and asks the neighbours for the heads of those in `changed` that are no longer blocked. */
+  onBlocksChanged(changed: readonly PeerKey[]): void {
+    const { isBlocked, clock, links, onError } = this.#init
     for (const provider of this.providers())
-      if (isBlocked?.(provider) && this.#known.drop(provider, clock.now()) > 0) this.#tellChange(provider)
+      if (isBlocked?.(provider) && this.#known.drop(provider, clock.now(), true) > 0)
+        this.#tellChange(provider)
+    for (const provider of changed.filter(peer => !isBlocked?.(peer)))
+      for (const neighbour of links.neighbours().slice(0, MAX_ASKED_FOR_HEAD))
+        this.#askForHead(neighbour, provider).catch(error => onError?.(error))
+  }
+
+  async #askForHead(neighbour: PeerKey, provider: PeerKey): Promise<void> {
+    using limit = timeLimit(HEAD_REQUEST_MS, this.#running)
+    for await (const answer of this.#init.links.request(
+      neighbour,
+      { type: 'get-page-list', provider },
+      limit.signal
+    )) {
+      // The answer does not say how far away the provider is.
+      if (answer.type === 'page-list')
+        await this.#receiver.onHeads(neighbour, [{ envelope: answer.envelope, hops: 1 }])
+      return
+    }
   }
 
   /** Own entries. */
