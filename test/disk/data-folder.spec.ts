@@ -1,11 +1,13 @@
 /**
  * The data folder and the store of peers in it, as LevelDB leaves them.
  */
+
 import assert from 'node:assert/strict'
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Key } from 'interface-datastore'
 import { explained, openDataFolder } from '../../src/adapters/system/data-folder.ts'
+import { IS_WINDOWS } from '../support/platform.ts'
 import { type TemporaryFolder, temporaryFolder } from './files/temporary.ts'
 
 const KEY = new Key('/peers/ann')
@@ -67,7 +69,9 @@ describe('A data folder', () => {
     const store = await filled(folder)
     await rm(join(store, 'LOCK'))
     await mkdir(join(store, 'LOCK'))
-    await assert.rejects(openDataFolder(folder.path), /cannot be used: .*LOCK: Is a directory/)
+    // On Windows, LevelDB reports every failure to open its lock file as a held lock.
+    const reason = IS_WINDOWS ? /another node uses/ : /cannot be used: .*LOCK: Is a directory/
+    await assert.rejects(openDataFolder(folder.path), reason)
     assert.deepEqual(await readdir(folder.path), ['datastore'])
   })
   it('on a network disk that locks no files is refused with that reason, not as if another node had it', async () => {

@@ -13,6 +13,7 @@ import { Holdings, type HoldTerms } from '../../src/node/holdings/holdings.ts'
 import type { FileFacts } from '../../src/node/share/share-ports.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { perTest } from '../support/per-test.ts'
+import { requires } from '../support/platform.ts'
 import { factsNow, temporaryFolder } from './files/temporary.ts'
 
 function hold(files: Holdings, cid: string, file: FileFacts, audience: HoldTerms['audience'] = 'all') {
@@ -157,7 +158,8 @@ describe('Holdings', () => {
     )
   })
 
-  it('does not wait for a pipe that stands in the place of a file', async () => {
+  it('does not wait for a pipe that stands in the place of a file', async function () {
+    requires(this, 'POSIX tools')
     await using folder = await temporaryFolder()
     const [small, large] = [await folder.write('small'), await folder.write('large', MEDIUM)]
     const files = holdings()
@@ -171,7 +173,8 @@ describe('Holdings', () => {
     for (const root of roots) assert.equal(await files.find(root, 'ann'), undefined)
   })
 
-  it('does not wait for a pipe that took the place of a file between two blocks', async () => {
+  it('does not wait for a pipe that took the place of a file between two blocks', async function () {
+    requires(this, 'POSIX tools')
     await using folder = await temporaryFolder()
     const path = await folder.write('large', MEDIUM)
     const files = holdings()

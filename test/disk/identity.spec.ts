@@ -4,6 +4,7 @@ import { readdir, readFile, stat } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { loadIdentity } from '../../src/adapters/libp2p/host/identity.ts'
+import { IS_WINDOWS, requires } from '../support/platform.ts'
 import { temporaryFolder } from './files/temporary.ts'
 
 describe('The identity key', () => {
@@ -12,7 +13,7 @@ describe('The identity key', () => {
     const key = await loadIdentity(folder.join('key'))
     assert.ok(key.equals(await loadIdentity(folder.join('key'))))
     assert.deepEqual(await readdir(folder.path), ['key'])
-    assert.equal((await stat(folder.join('key'))).mode & 0o777, 0o600)
+    if (!IS_WINDOWS) assert.equal((await stat(folder.join('key'))).mode & 0o777, 0o600)
   })
 
   it('with one wrong bit never makes another node, and stays as it is', async () => {
@@ -33,7 +34,7 @@ describe('The identity key', () => {
   })
 
   it('that was cut off while it was written is none, and the next start makes a whole one', async function () {
-    if (process.platform === 'win32') this.skip()
+    requires(this, 'a POSIX shell')
     await using folder = await temporaryFolder()
     const module = fileURLToPath(new URL('../../src/adapters/libp2p/host/identity.ts', import.meta.url))
     const script = `const { loadIdentity } = await import(${JSON.stringify(module)}); await loadIdentity('key')`

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { stat, unlink, utimes, writeFile } from 'node:fs/promises'
+import { requires } from '../support/platform.ts'
 import { cidOf, ShareFixture } from './share-fixture.ts'
 
 /** What tools that copy or unpack put back. */
@@ -11,7 +12,8 @@ async function unpack(path: string, content: string): Promise<void> {
 }
 
 describe('Files of shares that are replaced by others of the same size and time', () => {
-  it('are hashed again when the new ones get the old inodes', async () => {
+  it('are hashed again when the new ones get the old inodes', async function () {
+    requires(this, 'file creation times')
     await using net = await ShareFixture.start()
     const [a, b] = [await net.folder.write('s/a', ''), net.folder.join('s/b')]
     await unpack(a, 'old')

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { utimesSync } from 'node:fs'
-import { mkdir, rename, rm, symlink, unlink } from 'node:fs/promises'
+import { mkdir, rename, rm, rmdir, symlink, unlink } from 'node:fs/promises'
 import { JsonShareStore, Scanner } from '../../src/adapters/files/index.ts'
 import { MISSING_GRACE_MS } from '../../src/node/share/scan/share-root.ts'
 import type { ShareScanner } from '../../src/node/share/share-ports.ts'
+import { requires } from '../support/platform.ts'
 import { zeroManifest } from '../unit/content/files.ts'
 import { cidOf, only, ShareFixture } from './share-fixture.ts'
 
@@ -108,7 +109,8 @@ describe('Shares whose disk goes or fails', () => {
     assert.ok((await net.served.find(cidOf('x'), 'ann')) != null)
   })
 
-  it('are found by any path that leads to them, and by the one that was given when their folder is away', async () => {
+  it('are found by any path that leads to them, and by the one that was given when their folder is away', async function () {
+    requires(this, 'symbolic links')
     await using net = await ShareFixture.start()
     const { shares, folder } = net
     await folder.write('disk/Music/a', 'x')
@@ -167,6 +169,7 @@ describe('Shares whose disk goes or fails', () => {
     await mkdir(net.folder.join('d'))
     await net.scan()
     assert.deepEqual([only(net).state, net.paths], ['paused', ['a']])
+    await rmdir(net.folder.join('d'))
     await rename(net.folder.join('away'), net.folder.join('d'))
     await net.scan()
     assert.deepEqual([only(net).state, only(net).errors], ['ready', []])

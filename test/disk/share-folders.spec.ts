@@ -4,6 +4,7 @@ import { Watcher } from '../../src/adapters/files/index.ts'
 import { DirectoryVerifier } from '../../src/content/index.ts'
 import type { FileFacts, FileHasher, HashOptions, ShareWatcher } from '../../src/node/share/share-ports.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
+import { requires } from '../support/platform.ts'
 import { zeroManifest } from '../unit/content/files.ts'
 import { importTree } from '../unit/content/importer.ts'
 import { only, ShareFixture } from './share-fixture.ts'
@@ -97,7 +98,8 @@ describe('Shares as folders', () => {
     assert.deepEqual(net.shares.openRoots(), [file])
   })
 
-  it('become another folder when something in them changes, and the same one when it is undone', async () => {
+  it('become another folder when something in them changes, and the same one when it is undone', async function () {
+    requires(this, 'change events from subfolders')
     await using net = await ShareFixture.start()
     await net.folder.write('s/a', '1')
     await net.folder.write('s/x/b', '2')
@@ -137,7 +139,8 @@ describe('Shares as folders', () => {
     await assert.rejects(net.shares.locate(net.folder.join('elsewhere')), /not shared/)
   })
 
-  it('tell of a folder that was fetched only what is wrong with what was fetched', async () => {
+  it('tell of a folder that was fetched only what is wrong with what was fetched', async function () {
+    requires(this, 'symbolic links')
     await using net = await ShareFixture.start()
     const placed = await net.folder.write('f/sub/a', Buffer.alloc(5))
     await symlink('/', net.folder.join('f/mine'))

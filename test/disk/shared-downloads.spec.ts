@@ -5,6 +5,7 @@ import type { PlacedFile } from '../../src/node/share/finished-downloads.ts'
 import type { SavedShare } from '../../src/node/share/share-ports.ts'
 import { troublesOf } from '../../src/node/share/share-summary.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
+import { requires } from '../support/platform.ts'
 import { zeroManifest } from '../unit/content/files.ts'
 import { only, ShareFixture } from './share-fixture.ts'
 
@@ -107,7 +108,8 @@ describe('Shares with a finished download', () => {
     assert.deepEqual([net.paths, net.shares.list().length], [['f/a', 'f/c', 'f/in/b'], 1])
   })
 
-  it('shares a folder that was fetched through a symlink', async () => {
+  it('shares a folder that was fetched through a symlink', async function () {
+    requires(this, 'symbolic links')
     await using net = await ShareFixture.start()
     await net.folder.write('disk/f/in/a', Buffer.alloc(5))
     await symlink('disk', net.folder.join('downloads'))

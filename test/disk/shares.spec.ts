@@ -6,6 +6,7 @@ import { NodeError } from '../../src/node/api/errors.ts'
 import { FOLDER_MIME } from '../../src/node/share/entries/share-entries.ts'
 import type { SavedShare, ScanOptions, SharePorts, ShareStore } from '../../src/node/share/share-ports.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
+import { requires } from '../support/platform.ts'
 import { itUnprivileged } from '../support/unprivileged.ts'
 import { zeroManifest } from '../unit/content/files.ts'
 import { cidOf, only, ShareFixture } from './share-fixture.ts'
@@ -73,7 +74,8 @@ describe('Shares', () => {
     assert.deepEqual(net.paths, ['s/a'])
   })
 
-  it('notices through symlinks what is changed and removed where they lead', async () => {
+  it('notices through symlinks what is changed and removed where they lead', async function () {
+    requires(this, 'symbolic links')
     await using net = await ShareFixture.start()
     await net.folder.write('s/a', '1')
     await net.folder.write('s/sub/b', '1')
@@ -90,7 +92,8 @@ describe('Shares', () => {
     await net.until(() => net.paths.join() === 's/folder/b,s/sub/b')
   })
 
-  it('shares a folder through one link, the same one whether it looks at a part or at everything', async () => {
+  it('shares a folder through one link, the same one whether it looks at a part or at everything', async function () {
+    requires(this, 'symbolic links')
     await using net = await ShareFixture.start()
     await net.folder.write('s/real/a', '1')
     await net.shares.share(net.folder.join('s'))
@@ -122,7 +125,8 @@ describe('Shares', () => {
     await net.until(() => net.announced.get('s/b')?.cid === cidOf(`${large}2`))
   })
 
-  it('withdraws what a link led to when a file takes the place of the link', async () => {
+  it('withdraws what a link led to when a file takes the place of the link', async function () {
+    requires(this, 'symbolic links')
     await using net = await ShareFixture.start()
     await net.folder.write('s/real/a', '1')
     await net.folder.write('s/file', '2')
@@ -242,10 +246,11 @@ describe('Shares', () => {
       { name: 'what contains a share', path: 'out', message: /contains the share .*; unshare .* first/ }
     ]
     for (const { name, path, message } of refused) {
-      it(name, async () => {
+      it(name, async function () {
+        if (path === 'link') requires(this, 'symbolic links')
         await using net = await ShareFixture.start()
         await net.folder.write('out/s/a', 'x')
-        await symlink(net.folder.join('out/s'), net.folder.join('link'))
+        if (path === 'link') await symlink(net.folder.join('out/s'), net.folder.join('link'))
         await net.shares.share(net.folder.join('out/s'))
         await assert.rejects(net.shares.share(net.folder.join(path)), isFault('bad-input', message))
         assert.equal(net.shares.list().length, 1)

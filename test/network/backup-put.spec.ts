@@ -3,6 +3,7 @@ import { appendFileSync } from 'node:fs'
 import { mkdir, readdir, readFile, rm, stat, symlink } from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
+import { requires } from '../support/platform.ts'
 import { type BackupNode, BackupNodes, HOLDER, type PutDone, WITHIN } from './backup-nodes.ts'
 
 describe('put', () => {
@@ -21,7 +22,8 @@ describe('put', () => {
   const leftOutOf = ({ leftOut }: PutDone, folder: string): string[] | undefined =>
     leftOut?.map(({ path }) => relative(net.path(folder), path)).sort()
 
-  it('copies awkward names, names all that it leaves out, and says who can read it', async () => {
+  it('copies awkward names, names all that it leaves out, and says who can read it', async function () {
+    requires(this, 'symbolic links')
     for (const name of ['Why?.mp3', 'a', 'A', '.git/config', 'x.part', 'sub/b', 'sub/c.log', 'dots/.only'])
       await net.write(`music/${name}`)
     await net.write('music/.p2pignore', '*.log')

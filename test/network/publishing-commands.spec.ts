@@ -1,6 +1,7 @@
 /**
  * Commands and settings that can publish, run in this process with real nodes on loopback.
  */
+
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
 import { copyFile, readFile, rename, symlink, truncate, writeFile } from 'node:fs/promises'
@@ -11,6 +12,7 @@ import type { RunningNode } from '../../src/daemon.ts'
 import type { Share } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { aWorld } from '../support/cli-world.ts'
+import { requires } from '../support/platform.ts'
 import { getSent, SendNodes, send } from './send-nodes.ts'
 
 const LOOPBACK = '/ip4/127.0.0.1/tcp/0'
@@ -80,7 +82,8 @@ describe('Publishing from the command line', function () {
       .sort()
   }
 
-  it('needs --yes for the home folder in settings, put and send', async () => {
+  it('needs --yes for the home folder in settings, put and send', async function () {
+    requires(this, 'symbolic links')
     const link = join(nodes.folder, 'link')
     await symlink(home, link)
     {

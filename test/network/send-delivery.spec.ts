@@ -1,6 +1,7 @@
 /**
  * A send delivers what was named, and reports arrival only for what the receiver saved.
  */
+
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
@@ -10,6 +11,7 @@ import type { RunningNode } from '../../src/daemon.ts'
 import type { Download, GetRequest } from '../../src/node/api/api.ts'
 import { IDLE_MS } from '../../src/node/send/sending.ts'
 import { collectGet } from '../../src/testnet/test-node.ts'
+import { requires } from '../support/platform.ts'
 import { getSent, receiverOf, SendNodes, type Sent, send } from './send-nodes.ts'
 
 const MIB = 1024 * 1024
@@ -55,7 +57,8 @@ describe('the delivery of a send', () => {
     await empty.ended
   })
 
-  it('names everything that is left out together with the code', async () => {
+  it('names everything that is left out together with the code', async function () {
+    requires(this, 'symbolic links')
     const logs = Array.from({ length: 150 }, (_, i) => `${i}.log`)
     const deep = `${'d/'.repeat(31)}x`
     const folder = await tree('odd', ['.env', '.ssh/config', '\u00e9', 'e\u0301', deep, ...logs])

@@ -1,11 +1,13 @@
 /**
  * `get --update`, and the reuse of what is here already.
  */
+
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { chmod, mkdir, readFile, rename, rm, stat, symlink } from 'node:fs/promises'
 import { eventually } from '../../src/testnet/index.ts'
 import { perTest } from '../support/per-test.ts'
+import { requires } from '../support/platform.ts'
 import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
 
 const MIB = 1024 * 1024
@@ -95,7 +97,8 @@ describe('a new version of a download', () => {
     assert.deepEqual((await saved()).files, next)
   })
 
-  it('does not write through a symlink, and says so', async () => {
+  it('does not write through a symlink, and says so', async function () {
+    requires(this, 'symbolic links')
     await ben.get({ target: await publish('album', { 'sub/a': 'a1', 'sub/b': 'b1', c: 'c' }) })
     await net.write('elsewhere/a', 'a1')
     await net.write('elsewhere/b', 'b1')

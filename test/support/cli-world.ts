@@ -1,6 +1,7 @@
 /**
  * A world for commands: no process, and everything they print is kept.
  */
+import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import type { World } from '../../src/cli/world.ts'
 
@@ -19,9 +20,9 @@ export function aWorld(given: Partial<World> = {}): KeptWorld {
   })
   return {
     env: {},
-    cwd: '/here',
+    cwd: resolve('/here'),
     platform: 'linux',
-    home: '/home/ana',
+    home: resolve('/home/ana'),
     stdout: screen('out'),
     stderr: screen('err'),
     stdin: Readable.from([]),

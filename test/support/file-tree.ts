@@ -2,7 +2,7 @@
  * Folders as plain objects: content by path.
  */
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
-import { dirname, join, relative } from 'node:path'
+import { dirname, join, relative, sep } from 'node:path'
 
 /** A path that ends with a slash is an empty folder. @returns `root` */
 export async function writeTree(root: string, tree: Record<string, string | Uint8Array>): Promise<string> {
@@ -18,7 +18,7 @@ export async function readTree(root: string): Promise<Record<string, string>> {
   const tree: Record<string, string> = {}
   for (const entry of await readdir(root, { recursive: true, withFileTypes: true })) {
     const path = join(entry.parentPath, entry.name)
-    if (entry.isFile()) tree[relative(root, path)] = await readFile(path, 'latin1')
+    if (entry.isFile()) tree[relative(root, path).replaceAll(sep, '/')] = await readFile(path, 'latin1')
   }
   return tree
 }

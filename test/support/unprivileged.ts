@@ -1,9 +1,11 @@
 /**
  * Tests of file permissions, which root normally overrides.
  */
+
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { resolve } from 'node:path'
+import { requires } from './platform.ts'
 
 const ROOT = resolve(import.meta.dirname, '../..')
 const CAPABILITIES = '-dac_override,-dac_read_search'
@@ -12,6 +14,7 @@ const DROP = [`--bounding-set=${CAPABILITIES}`, `--inh-caps=${CAPABILITIES}`]
 /** As `it`. Under root, the test runs in a child process that may not override permissions. */
 export function itUnprivileged(title: string, body: () => Promise<void>): void {
   it(title, async function () {
+    requires(this, 'POSIX file modes')
     if (process.getuid?.() !== 0 || process.env.UNPRIVILEGED_TEST === '1') return await body()
     const test = this.test as Mocha.Test
     if (spawnSync('setpriv', [...DROP, 'true']).status !== 0) {

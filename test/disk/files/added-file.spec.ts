@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict'
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join, relative } from 'node:path'
+import { join, relative, sep } from 'node:path'
 import { addedFileWriter } from '../../../src/adapters/files/index.ts'
 import { NodeError } from '../../../src/node/api/errors.ts'
 import { SmallDisk, whyNoDisks } from '../../network/torture-disk.ts'
+import { requires } from '../../support/platform.ts'
 
 const SELF = '12D3KooWSahP5pFRCEfaziPEba7urXGeif6T1y8jmodzdFUvzBHj'
 
@@ -33,7 +34,7 @@ describe('a file that comes as a stream', () => {
     const found = await readdir(downloads, { recursive: true, withFileTypes: true })
     return found
       .filter(entry => entry.isFile())
-      .map(({ parentPath, name }) => relative(folder, join(parentPath, name)))
+      .map(({ parentPath, name }) => relative(folder, join(parentPath, name)).replaceAll(sep, '/'))
       .sort()
   }
 
@@ -66,6 +67,7 @@ describe('a file that comes as a stream', () => {
   })
 
   it('may fill the room that there is', async function () {
+    requires(this, 'Linux')
     if ((await whyNoDisks()) !== undefined) this.skip()
     const mib = 1024 * 1024
     await using _disk = await SmallDisk.mount(downloads, 70 * mib)

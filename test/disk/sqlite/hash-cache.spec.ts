@@ -4,6 +4,7 @@ import { DatabaseSync } from 'node:sqlite'
 import { SqliteHashCache } from '../../../src/adapters/sqlite/index.ts'
 import type { FileFacts } from '../../../src/node/share/share-ports.ts'
 import { BLOCK_BYTES } from '../../../src/wire/limits.ts'
+import { requires } from '../../support/platform.ts'
 import { zeroManifest } from '../../unit/content/files.ts'
 import { type TemporaryFolder, temporaryFolder } from '../files/temporary.ts'
 
@@ -35,7 +36,8 @@ function filled(folder: TemporaryFolder): SqliteHashCache {
 }
 
 describe('SqliteHashCache', () => {
-  it('is for its user alone', async () => {
+  it('is for its user alone', async function () {
+    requires(this, 'POSIX file modes')
     await using folder = await temporaryFolder()
     const cache = filled(folder)
     const names = await readdir(folder.join('data'))

@@ -3,6 +3,7 @@ import { mkdtemp, readFile, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { boundedLog } from '../../../src/cli/bounded-log.ts'
+import { IS_WINDOWS } from '../../support/platform.ts'
 
 describe('boundedLog', () => {
   let folder: string
@@ -24,7 +25,7 @@ describe('boundedLog', () => {
     const at = '2026-01-31 18:05:00'
     const lines = [`${at} node  ana`, '', `${at} id    12D3`, `${at} warning: no space`, '']
     assert.equal(await readFile(path, 'utf8'), lines.join('\n'))
-    assert.equal((await stat(path)).mode & 0o777, 0o600)
+    if (!IS_WINDOWS) assert.equal((await stat(path)).mode & 0o777, 0o600)
   })
 
   it('keeps the latest lines in two files of at most the given size, also after a restart', async () => {

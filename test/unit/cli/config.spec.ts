@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { run } from '../../../src/cli/main.ts'
 import { aWorld } from '../../support/cli-world.ts'
 
@@ -50,7 +50,7 @@ describe('a config file', () => {
   })
 
   it('has lists, with paths from its own folder', async () => {
-    const both = [join(folder, 'music, old'), '/srv/films']
+    const both = [join(folder, 'music, old'), resolve(folder, '/srv/films')]
     const yaml = await show(
       'node.yml',
       'share:\n  - music, old\n  - /srv/films\nbootstrap: a.example:1, b.example:2\n'

@@ -8,6 +8,7 @@ import { type Known, offersFor } from '../../../src/cli/console/complete.ts'
 import { COMMANDS, fold, MENU, menuText, parseLine, shellArgs } from '../../../src/cli/console/menu.ts'
 import { inLanguage, LANGUAGES, languageOf, t } from '../../../src/cli/language/language.ts'
 import { SPANISH } from '../../../src/cli/language/spanish.ts'
+import { IS_WINDOWS } from '../../support/platform.ts'
 
 const CLI = join(import.meta.dirname, '../../../src/cli')
 
@@ -171,7 +172,13 @@ describe('completion in the console', () => {
   before(async () => {
     folder = await mkdtemp(join(tmpdir(), 'p2pnode-complete-'))
     await mkdir(join(folder, 'my files'))
-    for (const name of ['mine.txt', '.hidden', 'ugly\x1b[2J.txt', 'my files/one', 'my files/on\u202etwo'])
+    for (const name of [
+      'mine.txt',
+      '.hidden',
+      IS_WINDOWS ? 'ugly\u202e.txt' : 'ugly\x1b[2J.txt',
+      'my files/one',
+      'my files/on\u202etwo'
+    ])
       await writeFile(join(folder, name), '')
     known = {
       typist: { cwd: folder, home: folder, platform: 'linux' },

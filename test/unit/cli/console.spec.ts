@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { PassThrough, Readable } from 'node:stream'
 import { LANGUAGES } from '../../../src/cli/language/language.ts'
 import { run } from '../../../src/cli/main.ts'
@@ -105,11 +105,11 @@ describe('p2pnode console', () => {
       return node.offered
     }
     const { out, err } = await piped(['share ~/my files', 'share relative', 'share missing'])
-    assert.match(out, /12 B +ready +all +.*\/my files\n.*\n.* ready +all +\/here\/relative\n$/)
-    assert.match(err, /p2pnode: \/here\/missing does not exist\n$/)
+    assert.match(out, /12 B +ready +all +.*[/\\]my files\n.*\n.* ready +all +(\w:)?[/\\]here[/\\]relative\n$/)
+    assert.ok(err.endsWith(`p2pnode: ${resolve('/here/missing')} does not exist\n`), err)
     assert.deepEqual(
       node.offered.map(({ path }) => path),
-      [join(data, 'my files'), '/here/relative']
+      [join(data, 'my files'), resolve('/here/relative')]
     )
     assert.deepEqual(node.asked[1], ['scan', 's1'])
   })

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { commandFor, invocation, PROGRAM } from '../../../src/cli/invocation.ts'
 import { aWorld } from '../../support/cli-world.ts'
+import { requires } from '../../support/platform.ts'
 
 describe('invocation', () => {
   let home: string
@@ -18,14 +19,16 @@ describe('invocation', () => {
   const words = (cwd: string, path: string, env: Record<string, string> = {}) =>
     invocation({ env, cwd: join(home, cwd), platform: 'linux', home }, join(home, path))
 
-  it('is the path of a checkout, from where it was called', () => {
+  it('is the path of a checkout, from where it was called', function () {
+    requires(this, 'POSIX paths')
     assert.equal(words('p2pnode', 'p2pnode/bin/p2pnode'), 'bin/p2pnode')
     assert.equal(words('p2pnode/bin', 'p2pnode/bin/p2pnode'), './p2pnode')
     assert.equal(words('elsewhere', 'p2pnode/bin/p2pnode'), join(home, 'p2pnode/bin/p2pnode'))
     assert.equal(words('p2pnode', "p2pnode/ana's own/bin/p2pnode"), "'ana'\\''s own/bin/p2pnode'")
   })
 
-  it('is the bare name where the shell finds it, which is not where npm alone does', async () => {
+  it('is the bare name where the shell finds it, which is not where npm alone does', async function () {
+    requires(this, 'symbolic links')
     for (const folder of ['usr/bin', 'checkout/node_modules/.bin']) {
       await mkdir(join(home, folder), { recursive: true })
       await symlink(PROGRAM, join(home, folder, 'p2pnode'))
@@ -36,7 +39,8 @@ describe('invocation', () => {
     assert.equal(words('checkout', program, ofNpm), 'bin/p2pnode')
   })
 
-  it('goes through npx in a project that has it installed, and nowhere else', () => {
+  it('goes through npx in a project that has it installed, and nowhere else', function () {
+    requires(this, 'POSIX paths')
     const program = 'project/node_modules/p2pnode/bin/p2pnode'
     assert.equal(words('project', program), 'npx p2pnode')
     assert.equal(words('project/src', program), 'npx p2pnode')
@@ -57,7 +61,8 @@ describe('invocation', () => {
     assert.equal(commandFor(world, '/data', 'stop'), 'docker exec 4f1c bin/p2pnode stop')
   })
 
-  it('names the data folder unless it is the usual one', () => {
+  it('names the data folder unless it is the usual one', function () {
+    requires(this, 'POSIX paths')
     const world = aWorld({ cwd: join(PROGRAM, '../..') })
     assert.equal(commandFor(world, '/home/ana/.local/share/p2pnode', 'stop'), 'bin/p2pnode stop')
     assert.equal(commandFor(world, '/my data', 'stop'), "bin/p2pnode stop --data '/my data'")

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { eventually } from '../../../src/testnet/index.ts'
 import { startCliNode } from '../../support/cli-node.ts'
+import { requires } from '../../support/platform.ts'
 
 const codeIn = (text: string): string | undefined => /#([\w-]{22})/.exec(text)?.[1]
 
@@ -15,7 +16,8 @@ describe('open', () => {
     assert.match(out, /^http:\/\/127\.0\.0\.1:\d+\/#[\w-]{22}\n$/)
   })
 
-  it('gives the browser a file that only its owner can read, and no address', async () => {
+  it('gives the browser a file that only its owner can read, and no address', async function () {
+    requires(this, 'a POSIX shell')
     await using cli = await startCliNode()
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-open-'))
     try {

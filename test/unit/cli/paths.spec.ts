@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve, sep } from 'node:path'
 import { typedOutput, typedPath } from '../../../src/cli/input/paths.ts'
+import { requires } from '../../support/platform.ts'
 
 describe('a typed path', () => {
   let cwd: string
@@ -37,12 +38,13 @@ describe('a typed path', () => {
   ]
   for (const [text, path] of cases) {
     it(`${JSON.stringify(text)} means ${path}`, () => {
-      assert.equal(typedPath('path', text, typist()), path.startsWith('/') ? path : join(cwd, path))
+      assert.equal(typedPath('path', text, typist()), resolve(cwd, path))
     })
   }
 
   for (const name of ['~', 'a\r', '"a b"', 'a\\ b']) {
-    it(`means a file that is really called ${JSON.stringify(name)}`, () => {
+    it(`means a file that is really called ${JSON.stringify(name)}`, function () {
+      if (name !== '~') requires(this, 'POSIX file names')
       mkdirSync(join(cwd, name))
       assert.equal(typedPath('path', name, typist()), join(cwd, name))
       rmSync(join(cwd, name), { recursive: true })
@@ -66,8 +68,8 @@ describe('a typed path', () => {
 
   it('keeps the slash that makes it a folder', () => {
     assert.equal(typedOutput('--output', 'music/', typist()), join(cwd, 'music/'))
-    assert.equal(typedOutput('--output', '"~/My Music/"', typist()), '/home/$&/My Music/')
+    assert.equal(typedOutput('--output', '"~/My Music/"', typist()), resolve(cwd, '/home/$&/My Music') + sep)
     assert.equal(typedOutput('--output', '../a.txt', typist()), join(tmpdir(), 'a.txt'))
-    assert.equal(typedOutput('--output', '/', typist()), '/')
+    assert.equal(typedOutput('--output', '/', typist()), resolve(cwd, '/'))
   })
 })

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { daemonOptions } from '../../../src/cli/input/start-options.ts'
 import { PROGRAM } from '../../../src/cli/invocation.ts'
 import { readyText } from '../../../src/cli/render/ready-text.ts'
@@ -7,7 +7,8 @@ import type { Share } from '../../../src/node/api/api.ts'
 import { PEER } from '../../support/api-samples.ts'
 import { aWorld } from '../../support/cli-world.ts'
 
-const DATA = '/home/ana/.local/share/p2pnode'
+const DATA = resolve('/home/ana/.local/share/p2pnode')
+const DOWNLOADS = resolve('/home/ana/Downloads/p2pnode')
 const LAN = `/ip4/192.168.1.20/tcp/4801/p2p/${PEER}`
 
 interface Given {
@@ -52,12 +53,9 @@ describe('what start prints', () => {
   })
 
   it('says that downloads are offered, and how to turn it off', () => {
-    assert.deepEqual(row('downloads'), [
-      '/home/ana/Downloads/p2pnode',
-      'reshared (--no-reshare turns it off)'
-    ])
+    assert.deepEqual(row('downloads'), [DOWNLOADS, 'reshared (--no-reshare turns it off)'])
     assert.deepEqual(row('downloads', { env: { P2PNODE_RESHARE: 'off' } }), [
-      '/home/ana/Downloads/p2pnode, not reshared'
+      `${DOWNLOADS}, not reshared`
     ])
   })
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { rm, stat } from 'node:fs/promises'
-import { join } from 'node:path'
+import { join, resolve, sep } from 'node:path'
 import { writeApiFile } from '../../../src/adapters/http/index.ts'
 import { run } from '../../../src/cli/main.ts'
 import type { AskOptions } from '../../../src/node/api/api.ts'
@@ -8,6 +8,7 @@ import { aDownload, anEntry, CID, PEER } from '../../support/api-samples.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
 import { aWorld } from '../../support/cli-world.ts'
 import type { FakeNode } from '../../support/fake-node.ts'
+import { IS_WINDOWS } from '../../support/platform.ts'
 
 describe('a command', () => {
   let cli: CliNode
@@ -24,7 +25,7 @@ describe('a command', () => {
   const command: CliNode['command'] = (...asked) => cli.command(...asked)
 
   it('keeps the way to the node from others', async () => {
-    assert.equal((await stat(join(data, 'api.json'))).mode & 0o777, 0o600)
+    if (!IS_WINDOWS) assert.equal((await stat(join(data, 'api.json'))).mode & 0o777, 0o600)
   })
 
   it('cat prints the bytes and nothing else', async () => {
@@ -99,10 +100,10 @@ describe('a command', () => {
   it('get resolves the output here and prints where the file is', async () => {
     const { code, out } = await command(`get ${CID} -o music/ --on-exists skip --timeout 1m --sequential`)
     assert.equal(code, 0)
-    assert.equal(out, '/here/music/\n')
+    assert.equal(out, `${resolve('/here/music')}${sep}\n`)
     const asked = {
       target: CID,
-      output: '/here/music/',
+      output: resolve('/here/music') + sep,
       onExists: 'skip',
       sequential: true,
       timeoutMs: 60_000
@@ -192,7 +193,7 @@ describe('a command', () => {
     assert.equal(code, 9)
     assert.deepEqual(
       objects()[0].shares.map((share: { path: string }) => share.path),
-      ['/here/music']
+      [resolve('/here/music')]
     )
     assert.match(errors()[0].message, /missing does not exist/)
     assert.equal((await command('share missing')).code, 2)
@@ -201,7 +202,7 @@ describe('a command', () => {
   it('unshare takes an id, or a path from here', async () => {
     await command('share music')
     await command('unshare music')
-    assert.deepEqual(node.asked.at(-1), ['unshare', '/here/music'])
+    assert.deepEqual(node.asked.at(-1), ['unshare', resolve('/here/music')])
     await command('share music')
     assert.equal((await command('unshare s1 --json')).objects()[0].id, 's1')
     assert.equal((await command('unshare s1')).code, 2)

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { EXIT } from '../../../src/client/exit-codes.ts'
 import { EXAMPLE_CODE } from '../../../src/send/index.ts'
@@ -15,7 +16,9 @@ describe('send', () => {
   it('prints one line for the other person, and says on stderr how it goes', async () => {
     const { code, out, err } = await cli.command('send photo.jpg notes')
     assert.deepEqual([code, out], [EXIT.done, `p2pnode get ${EXAMPLE_CODE}\n`])
-    assert.deepEqual(cli.node.asked, [['send', { paths: ['/here/photo.jpg', '/here/notes'], keep: false }]])
+    assert.deepEqual(cli.node.asked, [
+      ['send', { paths: [resolve('/here/photo.jpg'), resolve('/here/notes')], keep: false }]
+    ])
     assert.match(err, /^photo\.jpg: waiting for somebody with the code$/m)
     assert.match(err, /^photo\.jpg: 50%, 6 B of 12 B, 3 B\/s, to bob~/m)
     assert.match(err, /^wrong codes tried: 1; the code expires after 5 wrong attempts$/m)
@@ -100,8 +103,8 @@ describe('send', () => {
     assert.equal((await cli.command('send', { stdin: Readable.from(['a wórd']) })).code, EXIT.done)
     await cli.command('send -', { stdin: Readable.from([Buffer.of(0xff, 0xfe, 0)]) })
     const [text, words, data, bytes] = seen as [string, string, string, string]
-    assert.match(text, /\/text\.txt$/)
-    assert.match(data, /\/piped$/)
+    assert.match(text, /[/\\]text\.txt$/)
+    assert.match(data, /[/\\]piped$/)
     assert.deepEqual([words, bytes], [Buffer.from('a wórd').toString('latin1'), '\u00ff\u00fe\u0000'])
     assert.deepEqual([text, data].map(existsSync), [false, false])
   })

@@ -6,8 +6,10 @@ import { PROGRAM } from '../../../src/cli/invocation.ts'
 import { run } from '../../../src/cli/main.ts'
 import { unitPath, unitText } from '../../../src/cli/systemd-unit.ts'
 import { aWorld } from '../../support/cli-world.ts'
+import { requires } from '../../support/platform.ts'
 
-describe('service', () => {
+describe('service', function () {
+  requires(this, 'Linux')
   let folder: string
 
   before(async () => {

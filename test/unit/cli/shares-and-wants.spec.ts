@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { isAbsolute, join, resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { NodeError } from '../../../src/node/api/errors.ts'
 import { anEntry, aPeer, CID, PEER } from '../../support/api-samples.ts'
@@ -78,10 +78,11 @@ describe('commands for shares and wants', () => {
   })
 
   it('unshare takes many, and goes on behind one that is not shared', async () => {
-    await node.share('/music')
-    await node.share('/films')
+    const [music, films] = [resolve('/music'), resolve('/films')]
+    await node.share(music)
+    await node.share(films)
     const { code, out } = await command('unshare /music /none /films')
-    assert.deepEqual([code, out], [9, 'no longer shared: /music\nno longer shared: /films\n'])
+    assert.deepEqual([code, out], [9, `no longer shared: ${music}\nno longer shared: ${films}\n`])
   })
 
   it('share says that there is more to come than its table shows', async () => {
@@ -103,7 +104,7 @@ describe('commands for shares and wants', () => {
   it('share --dry-run lists what would be shared and what not, and shares nothing', async () => {
     const { code, out, err } = await command('share music --dry-run')
     assert.equal(code, 0)
-    assert.deepEqual(node.asked, [['previewShare', '/here/music']])
+    assert.deepEqual(node.asked, [['previewShare', resolve('/here/music')]])
     assert.deepEqual(out.split('\n').slice(0, 4), [
       'share   a.txt  12 B',
       'ignore  .git  hidden',
@@ -149,7 +150,7 @@ describe('commands for shares and wants', () => {
   })
 
   const typed = (text: string) => Object.assign(Readable.from([text]), { isTTY: true })
-  for (const path of ['/home/ana', '/home', '/']) {
+  for (const path of ['/home/ana', '/home', '/'].map(each => resolve(each))) {
     it(`share ${path} asks first, as the home folder is in it, and says how much it is`, async () => {
       const no = await command(`share ${path}`, { stdin: typed('\n') })
       assert.equal(no.code, 130)
@@ -244,12 +245,12 @@ describe('commands for shares and wants', () => {
   })
 
   it('scan and link take the id of a share, or a path from here', async () => {
-    await node.share('/here/music')
+    await node.share(resolve('/here/music'))
     for (const target of ['music', 's1']) {
       assert.equal((await command(`scan ${target}`)).code, 0)
       assert.equal((await command(`link ${target}`)).code, 0)
     }
-    const path = '/here/music'
+    const path = resolve('/here/music')
     assert.deepEqual(node.asked.slice(1), [
       ['scan', path],
       ['link', path],
@@ -264,8 +265,7 @@ describe('commands for shares and wants', () => {
     assert.deepEqual(node.asked.at(-1), ['link', '/far/music'])
     const link = node.link.bind(node)
     node.link = async target => {
-      if (target.startsWith('/'))
-        throw new NodeError({ code: 'not-found', message: `${target} is in no share` })
+      if (isAbsolute(target)) throw new NodeError({ code: 'not-found', message: `${target} is in no share` })
       return await link(target)
     }
     for (const name of [anEntry().name, anEntry().path]) {
@@ -280,7 +280,7 @@ describe('commands for shares and wants', () => {
   it('link prints a link, of a path or a cid, and a QR code on a terminal only', async () => {
     const plain = await command('link music')
     assert.match(plain.out, /^p2p:bafkrei\w+\+p=ip4\/[\w:/.+=-]+\n$/)
-    assert.deepEqual(node.asked, [['link', '/here/music']])
+    assert.deepEqual(node.asked, [['link', resolve('/here/music')]])
     const terminal = await command(`link ${CID}`, {}, { isTTY: true, columns: 120, rows: 40 })
     assert.deepEqual(node.asked.at(-1), ['link', CID])
     const [link, ...code] = terminal.out.trimEnd().split('\n')

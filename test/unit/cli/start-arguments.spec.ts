@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { resolve } from 'node:path'
 import { Command } from 'commander'
 import { addStartOptions, daemonOptions, type StartFlags } from '../../../src/cli/input/start-options.ts'
 import { startArguments } from '../../../src/daemon/start-arguments.ts'
@@ -41,7 +42,7 @@ describe('startArguments', () => {
     'all that can be set': { ...env, ...off }
   })) {
     it(`start the same node anywhere: ${what}`, () => {
-      const options = daemonOptions({}, '/data', aWorld({ env: given, cwd: '/here' }))
+      const options = daemonOptions({}, resolve('/data'), aWorld({ env: given, cwd: resolve('/here') }))
       assert.deepEqual(understood(startArguments(options)), options)
     })
   }

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { contextOf } from '../../../src/cli/context.ts'
 import { defaultDataFolder, defaultDownloadsFolder } from '../../../src/cli/input/paths.ts'
 import { daemonOptions } from '../../../src/cli/input/start-options.ts'
 import { aWorld } from '../../support/cli-world.ts'
+import { requires } from '../../support/platform.ts'
 
 const ADDRESS = '/ip4/10.0.0.1/tcp/4801'
 
@@ -17,7 +18,7 @@ describe('daemonOptions', () => {
       announce: [],
       relay: 1_073_741_824,
       data: '/data',
-      downloads: '/home/ana/Downloads/p2pnode',
+      downloads: resolve('/home/ana/Downloads/p2pnode'),
       reshare: true,
       api: { host: '127.0.0.1', port: 4_800, explicit: false },
       lan: true,
@@ -41,7 +42,7 @@ describe('daemonOptions', () => {
     }
     const options = daemonOptions({ name: 'bea' }, '/data', aWorld({ env }))
     assert.deepEqual(options.bootstrap, [ADDRESS, ADDRESS])
-    assert.deepEqual(options.shares, ['/here/music'])
+    assert.deepEqual(options.shares, [resolve('/here/music')])
     assert.equal(options.name, 'bea')
     assert.deepEqual(options.api, { host: '127.0.0.1', port: 0, explicit: true })
     assert.deepEqual([options.lan, options.dht, options.dial], [false, false, true])
@@ -111,18 +112,19 @@ it('a --data that a script left empty does not mean the default', () => {
 describe('paths', () => {
   const home = { env: {}, home: '/home/ana' }
   it('finds the data folder of each system', () => {
-    assert.equal(defaultDataFolder({ ...home, platform: 'linux' }), '/home/ana/.local/share/p2pnode')
+    assert.equal(defaultDataFolder({ ...home, platform: 'linux' }), join('/home/ana/.local/share/p2pnode'))
     assert.equal(
       defaultDataFolder({ ...home, platform: 'linux', env: { XDG_DATA_HOME: '/x' } }),
-      '/x/p2pnode'
+      join('/x/p2pnode')
     )
     assert.equal(
       defaultDataFolder({ ...home, platform: 'darwin' }),
-      '/home/ana/Library/Application Support/p2pnode'
+      join('/home/ana/Library/Application Support/p2pnode')
     )
   })
 
-  it('finds the folder for downloads that the desktop has, in whatever language', async () => {
+  it('finds the folder for downloads that the desktop has, in whatever language', async function () {
+    requires(this, 'POSIX paths')
     // Written as in user-dirs.dirs(5).
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-home-'))
     const at = (env = {}) => defaultDownloadsFolder({ env, platform: 'linux', home: folder })
@@ -150,12 +152,12 @@ describe('paths', () => {
       code: 'usage',
       message: /no home folder: set HOME, or use --data/
     })
-    assert.equal(contextOf(nobody, { data: '/data' }).dataFolder, '/data')
+    assert.equal(contextOf(nobody, { data: '/data' }).dataFolder, resolve('/data'))
   })
 
   it('reads paths that no shell has read', () => {
     const env = { P2PNODE_SHARE: '~/music', P2PNODE_DOWNLOADS: "'~/my files'" }
     const { shares, downloads } = daemonOptions({}, '/data', aWorld({ env }))
-    assert.deepEqual([shares, downloads], [['/home/ana/music'], '/home/ana/my files'])
+    assert.deepEqual([shares, downloads], [[resolve('/home/ana/music')], resolve('/home/ana/my files')])
   })
 })

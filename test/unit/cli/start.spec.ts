@@ -104,7 +104,7 @@ describe('start', () => {
     }
     assert.equal(await start(false), 0)
     assert.match(world.printed.out, /^LAN +discovery off \(--no-lan\)$/m)
-    assert.match(world.printed.out, /^downloads +\/got, not reshared$/m)
+    assert.match(world.printed.out, /^downloads +(\w:)?[/\\]got, not reshared$/m)
   })
 
   it('tells of a neighbour that came before it was ready', async () => {

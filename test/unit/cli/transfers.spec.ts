@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { resolve, sep } from 'node:path'
 import type { Upload } from '../../../src/node/api/api.ts'
 import { NodeError } from '../../../src/node/api/errors.ts'
 import { aDownload } from '../../support/api-samples.ts'
@@ -83,7 +84,7 @@ describe('commands that move files', () => {
   it('get writes to the place that people mean by ~', async () => {
     await using cli = await startCliNode()
     await cli.command('get 1 -o ~/Music/')
-    assert.deepEqual(cli.node.asked, [['get', { target: '1', output: '/home/ana/Music/' }]])
+    assert.deepEqual(cli.node.asked, [['get', { target: '1', output: resolve('/home/ana/Music') + sep }]])
   })
 
   it('get writes to no file called -, and says what prints', async () => {

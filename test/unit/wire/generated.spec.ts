@@ -4,6 +4,7 @@ import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { promisify } from 'node:util'
+import { requires } from '../../support/platform.ts'
 
 const root = path.join(import.meta.dirname, '..', '..', '..')
 const committed = path.join(root, 'src', 'wire', 'generated')
@@ -15,7 +16,8 @@ describe('src/wire/generated', () => {
   })
   after(() => rm(fresh, { recursive: true, force: true }))
 
-  it('is what the .proto files give @slow', async () => {
+  it('is what the .proto files give @slow', async function () {
+    requires(this, 'symbolic links')
     await promisify(execFile)(process.execPath, [path.join(root, 'scripts', 'proto.mjs'), fresh])
     assert.deepEqual(await filesOf(committed), await filesOf(fresh), 'run `npm run proto`')
   })

@@ -9,6 +9,7 @@ import {
   SeqFile
 } from '../../../../src/adapters/files/index.ts'
 import type { SavedShare } from '../../../../src/node/share/share-ports.ts'
+import { IS_WINDOWS } from '../../../support/platform.ts'
 import { temporaryFolder } from '../temporary.ts'
 
 const SHARE: SavedShare = { id: '0a1b2c3d', path: '/s', name: 's', kind: 'share', to: 'all' }
@@ -22,7 +23,7 @@ describe('A file of state', () => {
     assert.deepEqual(await store.load(), [])
     await Promise.all([store.update([SHARE]), store.update([{ ...SHARE, to: ['ann'] }])])
     assert.deepEqual(await store.load(), [{ ...SHARE, to: ['ann'] }])
-    assert.equal((await stat(folder.join('data/shares.json'))).mode & 0o077, 0)
+    if (!IS_WINDOWS) assert.equal((await stat(folder.join('data/shares.json'))).mode & 0o077, 0)
   })
 
   it('says so when it cannot be written', async () => {

@@ -11,6 +11,7 @@ import { safe } from '../../../../src/cli/render/safe-text.ts'
 import { ManifestVerifier } from '../../../../src/content/index.ts'
 import { eventually } from '../../../../src/testnet/eventually.ts'
 import { decodePage, encodePage } from '../../../../src/wire/page.ts'
+import { IS_WINDOWS, requires } from '../../../support/platform.ts'
 import { itUnprivileged } from '../../../support/unprivileged.ts'
 import { importTree } from '../../../unit/content/importer.ts'
 import { ShareFixture } from '../../share-fixture.ts'
@@ -33,7 +34,8 @@ const STRANGE_NAMES = [
 ]
 
 describe('Bad input', () => {
-  it('shares files with strange names, under these names, and the folder as one', async () => {
+  it('shares files with strange names, under these names, and the folder as one', async function () {
+    requires(this, 'POSIX file names')
     await using net = await ShareFixture.start()
     for (const name of STRANGE_NAMES.filter(name => name !== '...')) await net.folder.write(`s/${name}`, name)
     await net.shares.share(net.folder.join('s'))
@@ -61,7 +63,8 @@ describe('Bad input', () => {
     })
   }
 
-  it('tells names that are no UTF-8, sockets, FIFOs and devices, and shares the rest', async () => {
+  it('tells names that are no UTF-8, sockets, FIFOs and devices, and shares the rest', async function () {
+    requires(this, 'POSIX tools')
     await using net = await ShareFixture.start()
     await net.folder.write('s/good', 'good')
     await mkdir(net.folder.join('s/sub'))
@@ -90,7 +93,8 @@ describe('Bad input', () => {
     ])
   })
 
-  it('follows no link out of the share, and none for ever, and says which', async () => {
+  it('follows no link out of the share, and none for ever, and says which', async function () {
+    requires(this, 'symbolic links')
     await using net = await ShareFixture.start()
     await net.folder.write('secret/file', 'secret')
     await net.folder.write('s/in', 'in')
@@ -125,7 +129,8 @@ describe('Bad input', () => {
     await net.shares.share(net.folder.join('s'))
     await net.scan()
     assert.deepEqual(net.paths, ['s/ahead', 's/empty', 's/old'])
-    assert.equal(net.announced.get('s/old')?.modified, 0)
+    // On Windows, Node reports a time before 1970 as one after 2038.
+    if (!IS_WINDOWS) assert.equal(net.announced.get('s/old')?.modified, 0)
     const empty = net.announced.get('s/empty')!
     assert.ok(new ManifestVerifier(empty.cid).done && empty.size === 0)
   })
@@ -182,7 +187,8 @@ describe('Bad input', () => {
     assert.deepEqual([net.shares.list()[0]!.state, net.paths.length], ['ready', 3])
   })
 
-  it('refuses a share in or around another, and a link to one; the first stays as it is', async () => {
+  it('refuses a share in or around another, and a link to one; the first stays as it is', async function () {
+    requires(this, 'symbolic links')
     await using net = await ShareFixture.start()
     await net.folder.write('a/b/c', '1')
     await symlink('a/b', net.folder.join('link'))

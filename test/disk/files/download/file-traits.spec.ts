@@ -3,6 +3,7 @@ import { stat } from 'node:fs/promises'
 import { diskPartFiles } from '../../../../src/adapters/files/index.ts'
 import { sha256 } from '../../../../src/content/index.ts'
 import type { FileTraits } from '../../../../src/wire/file-message.ts'
+import { requires } from '../../../support/platform.ts'
 import { temporaryFolder } from '../temporary.ts'
 
 const ID = '0123456789abcdef'
@@ -62,7 +63,8 @@ describe('the date of a file, and the right to run it', () => {
         assert.equal(mode & 0o7000, 0)
       })
 
-  it('give no more rights than the file has here', async () => {
+  it('give no more rights than the file has here', async function () {
+    requires(this, 'POSIX file modes')
     await using folder = await temporaryFolder()
     const before = process.umask(0o077)
     try {

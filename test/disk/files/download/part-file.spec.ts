@@ -8,6 +8,7 @@ import { sha256 } from '../../../../src/content/index.ts'
 import type { OnExists } from '../../../../src/node/api/api.ts'
 import { NodeError } from '../../../../src/node/api/errors.ts'
 import { BLOCK_BYTES } from '../../../../src/wire/limits.ts'
+import { requires } from '../../../support/platform.ts'
 import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'
 
 const ID = '0123456789abcdef'
@@ -57,6 +58,7 @@ describe('PartFile', () => {
   after(() => thread.stop())
 
   it('survives a power cut with the folders that were made for it', async function () {
+    requires(this, 'Linux')
     if (process.platform !== 'linux') this.skip()
     await using folder = await temporaryFolder()
     const probe = await open(folder.path, 'r')

@@ -7,6 +7,7 @@ import { HashPool } from '../../../../src/adapters/files/index.ts'
 import { ContentError, sha256 } from '../../../../src/content/index.ts'
 import { NodeError } from '../../../../src/node/api/errors.ts'
 import { BLOCK_BYTES } from '../../../../src/wire/limits.ts'
+import { requires } from '../../../support/platform.ts'
 import { factsNow, temporaryFolder } from '../temporary.ts'
 
 const signal = new AbortController().signal
@@ -67,7 +68,8 @@ describe('HashPool', () => {
     await assert.rejects(pool.hash(file, { signal }), isContentFault('vanished'))
   })
 
-  it('does not wait for a pipe that stands in the place of a file', async () => {
+  it('does not wait for a pipe that stands in the place of a file', async function () {
+    requires(this, 'POSIX tools')
     await using folder = await temporaryFolder()
     const file = await factsNow(await folder.write('a'))
     await unlink(file.absolute)

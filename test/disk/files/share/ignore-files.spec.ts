@@ -1,9 +1,11 @@
 /**
  * What people write into `.p2pignore`, how their programs save it, and where they put it: what it names is not shared.
  */
+
 import assert from 'node:assert/strict'
 import { rename, rm, symlink } from 'node:fs/promises'
 import { Scanner } from '../../../../src/adapters/files/index.ts'
+import { requires } from '../../../support/platform.ts'
 import { ShareFixture } from '../../share-fixture.ts'
 import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'
 
@@ -268,7 +270,8 @@ describe('Links to what is ignored', () => {
     }
   ]
   for (const { name, links, ignored, hidden } of cases) {
-    it(`hide as it does: ${name}`, async () => {
+    it(`hide as it does: ${name}`, async function () {
+      requires(this, 'symbolic links')
       await using folder = await temporaryFolder()
       for (const path of ['secret.txt', 'keys/a', 'keys/b', 'sub/open']) await folder.write(path)
       for (const [target, path] of links) await symlink(target, folder.join(path))
@@ -286,7 +289,8 @@ describe('Links to what is ignored', () => {
     })
   }
 
-  it('hide also when the rule lies beside what they lead to', async () => {
+  it('hide also when the rule lies beside what they lead to', async function () {
+    requires(this, 'symbolic links')
     await using folder = await temporaryFolder()
     await folder.write('keys/a')
     await symlink('keys/a', folder.join('link'))

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { chmod, mkdir, symlink, writeFile } from 'node:fs/promises'
 import { Scanner } from '../../../../src/adapters/files/index.ts'
+import { requires } from '../../../support/platform.ts'
 import { itUnprivileged } from '../../../support/unprivileged.ts'
 import { temporaryFolder } from '../temporary.ts'
 
@@ -37,7 +38,8 @@ describe('Scanner', () => {
     })
   })
 
-  it('with `everything`, leaves out only .p2pignore matches and secrets, and reports each', async () => {
+  it('with `everything`, leaves out only .p2pignore matches and secrets, and reports each', async function () {
+    requires(this, 'symbolic links')
     await using folder = await temporaryFolder()
     const kept = ['.env.example', '.git/HEAD', 'Thumbs.db', 'gear.part', 'venv/.env/python']
     const secrets = ['.env', '.env.local', '.netrc', 'app/.env~', 'id_rsa~']
@@ -99,7 +101,8 @@ describe('Scanner', () => {
     assert.deepEqual((await scan(folder.path, 'private/c.txt')).files, [])
   })
 
-  it('shares nothing while a pipe stands in the place of .p2pignore', async () => {
+  it('shares nothing while a pipe stands in the place of .p2pignore', async function () {
+    requires(this, 'POSIX tools')
     await using folder = await temporaryFolder()
     await folder.write('a')
     execFileSync('mkfifo', [folder.join('.p2pignore')])
@@ -107,7 +110,8 @@ describe('Scanner', () => {
     assert.deepEqual(await scan(folder.path), { files: [], errors })
   })
 
-  it('looks at one path inside when asked to, never outside', async () => {
+  it('looks at one path inside when asked to, never outside', async function () {
+    requires(this, 'symbolic links')
     await using folder = await temporaryFolder()
     for (const name of ['share/a', 'share/sub/b', 'share/sub/c', 'outside']) await folder.write(name)
     const root = folder.join('share')
@@ -124,7 +128,8 @@ describe('Scanner', () => {
     assert.deepEqual((await scan(await folder.write('.secret.tmp'))).files, [''])
   })
 
-  it('follows links inside the share only, not into what is ignored, and never for ever', async () => {
+  it('follows links inside the share only, not into what is ignored, and never for ever', async function () {
+    requires(this, 'symbolic links')
     await using folder = await temporaryFolder()
     await folder.write('outside/secret')
     await folder.write('share/real/file')
@@ -150,7 +155,8 @@ describe('Scanner', () => {
     )
   })
 
-  it('enters a folder through the first link by name only, and tells the others', async () => {
+  it('enters a folder through the first link by name only, and tells the others', async function () {
+    requires(this, 'symbolic links')
     await using folder = await temporaryFolder()
     await folder.write('real/file')
     const names = Array.from({ length: 20 }, (_, i) => `v${i + 10}`)
@@ -164,14 +170,16 @@ describe('Scanner', () => {
     )
   })
 
-  it('tells what is neither a file nor a folder', async () => {
+  it('tells what is neither a file nor a folder', async function () {
+    requires(this, 'POSIX tools')
     await using folder = await temporaryFolder()
     execFileSync('mkfifo', [folder.join('pipe')])
     assert.deepEqual(await scan(folder.path), { files: [], errors: ['pipe: neither a file nor a folder'] })
     assert.equal(await new Scanner().inspect(folder.join('pipe')), 'special')
   })
 
-  it('tells names that peers would not take', async () => {
+  it('tells names that peers would not take', async function () {
+    requires(this, 'POSIX file names')
     await using folder = await temporaryFolder()
     await writeFile(Buffer.concat([Buffer.from(`${folder.path}/bad`), Buffer.from([0xff])]), 'x')
     await mkdir(folder.join(...Array.from({ length: 31 }, () => 'd')), { recursive: true })
@@ -201,7 +209,8 @@ describe('Scanner', () => {
     await chmod(folder.join('closed'), 0o700)
   })
 
-  it('says what lies at a path', async () => {
+  it('says what lies at a path', async function () {
+    requires(this, 'symbolic links')
     await using folder = await temporaryFolder()
     const scanner = new Scanner()
     await symlink(await folder.write('a'), folder.join('link'))

@@ -1,10 +1,12 @@
 /**
  * What people share by mistake is left out, and what only looks like it by its name is not.
  */
+
 import assert from 'node:assert/strict'
 import { generateKeyPairSync } from 'node:crypto'
 import { rm, symlink } from 'node:fs/promises'
 import { Scanner } from '../../../../src/adapters/files/index.ts'
+import { requires } from '../../../support/platform.ts'
 import { ShareFixture } from '../../share-fixture.ts'
 import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'
 
@@ -78,7 +80,8 @@ describe('Secrets in a share', () => {
     assert.deepEqual((await look(folder, 'github')).shared, [])
   })
 
-  it('are left out also where a link with a harmless name leads to them', async () => {
+  it('are left out also where a link with a harmless name leads to them', async function () {
+    requires(this, 'symbolic links')
     await using folder = await temporaryFolder()
     await folder.write('id_rsa')
     await symlink('id_rsa', folder.join('notes'))

@@ -3,6 +3,7 @@ import { closeSync, openSync, writeSync } from 'node:fs'
 import { appendFile, mkdir, rename, rm } from 'node:fs/promises'
 import { Watcher } from '../../../../src/adapters/files/index.ts'
 import { networkDisk } from '../../../../src/adapters/files/share/network-disk.ts'
+import { requires } from '../../../support/platform.ts'
 import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'
 
 /** Paths told so far, and a wait for one that fits. */
@@ -41,7 +42,8 @@ async function watched(
 }
 
 describe('Watcher', () => {
-  it('tells files that come, change and go', async () => {
+  it('tells files that come, change and go', async function () {
+    requires(this, 'change events from subfolders')
     await using folder = await temporaryFolder()
     await folder.write('sub/old')
     await watched(folder, async told => {
@@ -54,7 +56,8 @@ describe('Watcher', () => {
     })
   })
 
-  it('goes on in folders that are new, renamed, or replaced', async () => {
+  it('goes on in folders that are new, renamed, or replaced', async function () {
+    requires(this, 'change events from subfolders')
     await using folder = await temporaryFolder()
     await folder.write('one/a')
     await watched(folder, async told => {
@@ -75,7 +78,8 @@ describe('Watcher', () => {
     })
   })
 
-  it('says that anything may have changed when more happened at once than the system remembers', async () => {
+  it('says that anything may have changed when more happened at once than the system remembers', async function () {
+    requires(this, 'Linux')
     await using busy = await temporaryFolder()
     await using folder = await temporaryFolder()
     const files = [await busy.write('a'), await busy.write('b')].map(path => openSync(path, 'w'))

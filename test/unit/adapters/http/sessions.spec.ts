@@ -7,6 +7,7 @@ import type { Api } from '../../../../src/adapters/http/operations.ts'
 import { CODE_MS, MAX_SESSIONS, SESSION_MS } from '../../../../src/adapters/http/page/sessions.ts'
 import { CID } from '../../../support/api-samples.ts'
 import { FakeNode } from '../../../support/fake-node.ts'
+import { IS_WINDOWS } from '../../../support/platform.ts'
 
 const TOKEN = 'a-token'
 
@@ -81,7 +82,7 @@ describe('sessions of the page', () => {
       const earlier = await Sessions.open(new SessionsFile(folder))
       const { token } = await earlier.login(earlier.newCode())
       const path = join(folder, 'sessions.json')
-      assert.equal((await stat(path)).mode & 0o777, 0o600)
+      if (!IS_WINDOWS) assert.equal((await stat(path)).mode & 0o777, 0o600)
       assert.ok(!(await readFile(path, 'utf8')).includes(token))
       const later = await Sessions.open(new SessionsFile(folder))
       assert.ok(later.find(token))

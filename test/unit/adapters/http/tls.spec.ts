@@ -8,11 +8,13 @@ import { join } from 'node:path'
 import { type ApiServer, readCertificate, startApi } from '../../../../src/adapters/http/index.ts'
 import { ApiClient } from '../../../../src/client/client.ts'
 import { FakeNode } from '../../../support/fake-node.ts'
+import { requires } from '../../../support/platform.ts'
 import { selfSigned } from '../../../support/tls-files.ts'
 
 const token = 'a-token'
 
-describe('the API over TLS', () => {
+describe('the API over TLS', function () {
+  requires(this, 'openssl')
   let folder: string
   let server: ApiServer
   let certificate: string

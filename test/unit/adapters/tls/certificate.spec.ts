@@ -4,6 +4,7 @@ import { generateKeyPair } from '@libp2p/crypto/keys'
 import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id'
 import { peerOfCertificate } from '../../../../src/adapters/tls/certificate.ts'
 import { certificateWith, type Extension } from '../../../support/certificates.ts'
+import { requires } from '../../../support/platform.ts'
 
 /** The specification's own, section Test vectors. */
 const VECTORS = {
@@ -75,13 +76,15 @@ describe('certificate of a libp2p peer', () => {
 
   const other = (critical: boolean): Extension => ({ id: '1.3.6.1.4.1.53594.9', critical, der: '0500' })
 
-  it('may have the extension anywhere among others (section libp2p Public Key Extension)', async () => {
+  it('may have the extension anywhere among others (section libp2p Public Key Extension)', async function () {
+    requires(this, 'openssl')
     const key = await generateKeyPair('Ed25519')
     const { cert } = await certificateWith(key, { before: [other(false)], after: [other(false)] })
     assert.equal(await peerOf(new X509Certificate(cert)), String(peerIdFromPrivateKey(key)))
   })
 
-  it('is refused with a critical extension that is not known (section Peer Authentication)', async () => {
+  it('is refused with a critical extension that is not known (section Peer Authentication)', async function () {
+    requires(this, 'openssl')
     const key = await generateKeyPair('Ed25519')
     for (const extensions of [{ before: [other(true)] }, { after: [other(true)] }]) {
       const { cert } = await certificateWith(key, extensions)

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import type { Interface } from '../../../../../src/adapters/libp2p/host/addresses.ts'
+import { type Interface, zoneOf } from '../../../../../src/adapters/libp2p/host/addresses.ts'
 import { isOnLink } from '../../../../../src/adapters/libp2p/host/lan-discovery.ts'
 
 const common = { name: 'eth0', mac: '02:00:00:00:00:01', netmask: '', internal: false }
@@ -12,7 +12,7 @@ describe('a packet of multicast DNS (RFC 6762)', () => {
     { address: '10.1.1.77', port: 40_000, own: V4, counts: false, who: 'another port (section 6)' },
     { address: '10.1.2.77', own: V4, counts: false, who: 'another network (section 11)' },
     { address: '8.8.8.8', own: V4, counts: false, who: 'the Internet (section 11)' },
-    { address: 'fe80::77%eth0', own: V6, counts: true, who: 'a machine on the link, by IPv6' },
+    { address: `fe80::77%${zoneOf(V6)}`, own: V6, counts: true, who: 'a machine on the link, by IPv6' },
     { address: 'fe80::77%eth1', own: V6, counts: false, who: 'another link, by IPv6 (section 11)' }
   ]
   for (const { address, port = 5353, own, counts, who } of senders) {
