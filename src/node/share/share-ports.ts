@@ -66,6 +66,8 @@ export interface ScanOptions {
    * unreadable files are reported as errors.
    */
   everything?: boolean
+  /** Scans of one share that pass the same object may reuse each other's folder listings. */
+  batch?: object
 }
 
 export interface ShareScanner {

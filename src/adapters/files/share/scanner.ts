@@ -1,6 +1,7 @@
 /**
  * Looks at what is to be shared: what lies at a path, and what is in a share.
  */
+
 import { access, constants, lstat, realpath, stat } from 'node:fs/promises'
 import type {
   FileFacts,
@@ -15,9 +16,17 @@ import type {
 } from '../../../node/share/share-ports.ts'
 import { isMissing } from '../common/disk-error.ts'
 import { factsOf, metadataOf } from './file-facts.ts'
+import { HiddenFiles, type ListHidden, listHidden } from './hidden-files.ts'
 import { ShareWalk } from './share-walk.ts'
 
 export class Scanner implements ShareScanner {
+  readonly #listHidden: ListHidden | undefined
+  readonly #hidden = new WeakMap<object, HiddenFiles>()
+
+  constructor(list: ListHidden | undefined = listHidden) {
+    this.#listHidden = list
+  }
+
   async inspect(path: string): Promise<RootFacts | 'missing' | 'unreadable' | 'special'> {
     try {
       const real = await realpath(path)
@@ -63,8 +72,16 @@ export class Scanner implements ShareScanner {
     options: ScanOptions & { inside?: string }
   ): AsyncGenerator<InventoryItem | FoundError | Ignored | Remark> {
     let stats = await lstat(root, { bigint: true }).catch(() => undefined)
-    if (stats?.isDirectory()) return yield* new ShareWalk(root, options).from(options.inside ?? '')
+    if (stats?.isDirectory())
+      return yield* new ShareWalk(root, options, this.#hiddenIn(root, options)).from(options.inside ?? '')
     if (stats?.isSymbolicLink()) stats = await stat(root, { bigint: true }).catch(() => undefined)
     if (stats?.isFile()) yield { kind: 'file', path: '', file: factsOf(root, stats), ...metadataOf(stats) }
+  }
+
+  #hiddenIn(root: string, { everything, signal, batch = {} }: ScanOptions): HiddenFiles | undefined {
+    if (this.#listHidden === undefined || everything === true) return undefined
+    const hidden = this.#hidden.get(batch) ?? new HiddenFiles(root, this.#listHidden, signal)
+    this.#hidden.set(batch, hidden)
+    return hidden
   }
 }

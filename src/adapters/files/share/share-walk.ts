@@ -1,6 +1,7 @@
 /**
  * A walk through a share that is a folder: what is in it, as far as it is to be shared.
  */
+
 import { isUtf8 } from 'node:buffer'
 import type { BigIntStats, Dirent } from 'node:fs'
 import { access, constants, lstat, readdir, realpath, stat } from 'node:fs/promises'
@@ -15,6 +16,7 @@ import type {
 import { MAX_NAME_BYTES, MAX_PATH_BYTES, MAX_PATH_DEPTH } from '../../../wire/limits.ts'
 import { isMissing, isPassing, meaning } from '../common/disk-error.ts'
 import { factsOf, metadataOf } from './file-facts.ts'
+import type { HiddenFiles } from './hidden-files.ts'
 import { IGNORE_FILE, IgnoreRules, isIgnoreFile, readIgnoreFiles } from './ignore-rules.ts'
 import { pathsAlong } from './link-paths.ts'
 import { holdsCredentials, secretIn } from './secrets.ts'
@@ -49,6 +51,7 @@ interface FoundFolder {
 export class ShareWalk {
   readonly #root: string
   readonly #options: ScanOptions
+  readonly #hidden: HiddenFiles | undefined
   /** Folders entered through a symlink, each only once so that a walk ends: real path, and path inside. */
   readonly #linked = new Map<string, string>()
   /** Rules for what lies in folders that a link or a change is in, by path inside. */
@@ -57,17 +60,25 @@ export class ShareWalk {
   #isWhole = true
 
   /** @param root - real path of the share */
-  constructor(root: string, options: ScanOptions) {
+  constructor(root: string, options: ScanOptions, hidden?: HiddenFiles) {
     this.#root = root
     this.#options = options
+    this.#hidden = hidden
   }
 
   /** What is at and below a path inside. `..` and the like lead nowhere. */
   async *from(inside: string): AsyncGenerator<Found | Remark> {
     if (inside !== '') return yield* this.#at(inside)
+    this.#hidden?.listTree()
     const ways = [{ path: '', rules: new IgnoreRules() }]
     yield* this.#folder({ kind: 'unvisited', path: '', absolute: this.#root, ways })
     for (const message of this.#unmet.remarks()) yield { kind: 'remark', message }
+    const failure = this.#hidden?.failure
+    if (failure !== undefined)
+      yield {
+        kind: 'remark',
+        message: `files with the hidden attribute are shared, because they cannot be listed: ${meaning(failure)}`
+      }
   }
 
   async *#at(inside: string): AsyncGenerator<Found> {
@@ -164,7 +175,8 @@ export class ShareWalk {
       const ways = folder.ways.map(way => ({ path: below(way.path, name), rules: way.rules }))
       const isPaired = folder.paired?.has(name) === true
       this.#unmet.meet(path, stats.isDirectory())
-      const reason = this.#whyIgnored(ways, stats.isDirectory())
+      const reason =
+        this.#whyIgnored(ways, stats.isDirectory()) ?? (this.#hidden && (await whyHidden(ways, this.#hidden)))
       if (reason != null) return { kind: 'ignored', path, reason }
       const flaw = pathFlaw(path)
       if (flaw != null) return { kind: 'error', path: path.slice(0, MAX_INSIDE_BYTES), message: flaw }
@@ -201,7 +213,8 @@ export class ShareWalk {
     this.#unmet.meet(path, stats.isDirectory())
     const along = await this.#ways(dirname(link), basename(link), path => this.#rulesIn(folderOf(path)))
     const ways = [...itself, ...along]
-    const reason = this.#whyIgnored(ways, stats.isDirectory())
+    const reason =
+      this.#whyIgnored(ways, stats.isDirectory()) ?? (this.#hidden && (await whyHidden(ways, this.#hidden)))
     if (reason != null) return { kind: 'ignored', path, reason: `its target is ignored: ${reason}` }
     if (stats.isFile()) return await this.#file(path, real, stats, ways, isPaired)
     if (!stats.isDirectory()) return { kind: 'error', path, message: 'neither a file nor a folder' }
@@ -272,6 +285,11 @@ export class ShareWalk {
     const files = await readIgnoreFiles(join(this.#root, folder), folder)
     return files.length === 0 ? above : new IgnoreRules(above, folder, files)
   }
+}
+
+async function whyHidden(ways: readonly Way[], hidden: HiddenFiles): Promise<string | undefined> {
+  for (const { path } of ways) if (await hidden.has(path)) return 'hidden'
+  return undefined
 }
 
 async function isThere(path: string): Promise<boolean> {

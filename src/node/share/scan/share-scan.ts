@@ -164,7 +164,7 @@ export class ShareScan {
     const scope = new Set([...changed, ...links])
     files.clearErrors(scope)
     for (const inside of new Set([...paths, ...links])) {
-      const options = { ...this.#options(), inside }
+      const options = { ...this.#options(), inside, batch: paths }
       for await (const found of this.#ports.scanner.scan(root.real, options))
         if (found.kind !== 'remark') this.#take(found, scan)
     }

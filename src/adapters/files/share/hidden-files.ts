@@ -1,0 +1,94 @@
+/**
+ * Files with the hidden attribute of Windows. Node does not expose the attribute, so `dir` lists them.
+ */
+import { execFile } from 'node:child_process'
+import { join, relative, sep } from 'node:path'
+import { promisify } from 'node:util'
+
+/** Folders that are listed separately before one listing of the whole tree replaces them. */
+const MAX_SEPARATE_LISTINGS = 8
+const MAX_LISTING_BYTES = 256 * 1024 ** 2
+
+/** Returns the absolute paths of the hidden entries of a folder. */
+export type ListHidden = (
+  folder: string,
+  options: { recursive: boolean; signal: AbortSignal }
+) => Promise<string[]>
+
+/** The hidden files of one share during one scan. Starts a bounded number of processes. */
+export class HiddenFiles {
+  readonly #root: string
+  readonly #list: ListHidden
+  readonly #signal: AbortSignal
+  readonly #folders = new Map<string, Promise<Set<string>>>()
+  #tree: Promise<Set<string>> | undefined
+  /** Set when a listing failed. The affected files count as visible. */
+  failure: Error | undefined
+
+  constructor(root: string, list: ListHidden, signal: AbortSignal) {
+    this.#root = root
+    this.#list = list
+    this.#signal = signal
+  }
+
+  /** Prepares for a scan of the whole share. */
+  listTree(): void {
+    this.#tree ??= this.#read('', true)
+  }
+
+  /** Whether a path inside the share, or a folder above it, is hidden. The root itself does not count. */
+  async has(path: string): Promise<boolean> {
+    const names = path.split('/')
+    for (let depth = 0; depth < names.length; depth++) {
+      const hidden = await this.#in(names.slice(0, depth).join('/'))
+      if (hidden.has(keyOf(names.slice(0, depth + 1).join('/')))) return true
+    }
+    return false
+  }
+
+  #in(folder: string): Promise<Set<string>> {
+    if (this.#folders.size >= MAX_SEPARATE_LISTINGS) this.listTree()
+    if (this.#tree !== undefined) return this.#tree
+    const listing = this.#folders.get(folder) ?? this.#read(folder, false)
+    this.#folders.set(folder, listing)
+    return listing
+  }
+
+  async #read(folder: string, recursive: boolean): Promise<Set<string>> {
+    try {
+      const paths = await this.#list(join(this.#root, folder), { recursive, signal: this.#signal })
+      return new Set(paths.map(path => keyOf(relative(this.#root, path).replaceAll(sep, '/'))))
+    } catch (error) {
+      this.failure = error as Error
+      return new Set()
+    }
+  }
+}
+
+function keyOf(path: string): string {
+  return path.normalize('NFC').toLowerCase()
+}
+
+const listWithDir: ListHidden = async (folder, { recursive, signal }) => {
+  const SystemRoot = process.env.SystemRoot ?? 'C:\\Windows'
+  // The folder is passed in a variable, so cmd does not interpret its name. `dir` fails when it finds nothing; `echo` succeeds.
+  const command = `dir /a:h /b ${recursive ? '/s ' : ''}"%FOLDER%" 2>nul & echo.`
+  const { stdout } = await promisify(execFile)(
+    join(SystemRoot, 'System32', 'cmd.exe'),
+    ['/d', '/u', '/v:off', '/c', command],
+    {
+      cwd: SystemRoot,
+      env: { SystemRoot, FOLDER: folder },
+      encoding: 'utf16le',
+      maxBuffer: MAX_LISTING_BYTES,
+      windowsHide: true,
+      windowsVerbatimArguments: true,
+      signal
+    }
+  )
+  const lines = stdout.split('\r\n').filter(line => line.trim() !== '')
+  return recursive ? lines : lines.map(name => join(folder, name))
+}
+
+/** Undefined on systems where only a leading dot hides a file. */
+export const listHidden: ListHidden | undefined = process.platform === 'win32' ? listWithDir : undefined

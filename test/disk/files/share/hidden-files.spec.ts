@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { dirname } from 'node:path'
+import { Scanner } from '../../../../src/adapters/files/index.ts'
+import type { ListHidden } from '../../../../src/adapters/files/share/hidden-files.ts'
+import type { ScanOptions } from '../../../../src/node/share/share-ports.ts'
+import { IS_WINDOWS } from '../../../support/platform.ts'
+import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'
+
+const { signal } = new AbortController()
+
+/** Windows sets and lists the real attribute. Other systems get a substitute for the listing. */
+function hide(folder: TemporaryFolder, names: string[]): Scanner {
+  const paths = names.map(name => folder.join(name))
+  if (!IS_WINDOWS)
+    return new Scanner(async (at, { recursive }) => paths.filter(path => recursive || dirname(path) === at))
+  for (const name of names) execFileSync('attrib', ['+h', name], { cwd: folder.path })
+  return new Scanner()
+}
+
+async function files(
+  scanner: Scanner,
+  root: string,
+  options: Partial<ScanOptions> & { inside?: string } = {}
+): Promise<string[]> {
+  const found = await Array.fromAsync(scanner.scan(root, { signal, ...options }))
+  return found.map(one => (one.kind === 'file' ? one.path : one.message))
+}
+
+describe('files with the hidden attribute', () => {
+  it('are skipped like dotfiles, in full and in partial scans', async () => {
+    await using folder = await temporaryFolder()
+    for (const name of ['open', 'Año 日.txt', 'closed/deep/a']) await folder.write(name)
+    const scanner = hide(folder, ['Año 日.txt', 'closed'])
+    assert.deepEqual(await files(scanner, folder.path), ['open'])
+    assert.deepEqual(await files(scanner, folder.path, { inside: 'open' }), ['open'])
+    for (const inside of ['Año 日.txt', 'closed', 'closed/deep/a'])
+      assert.deepEqual(await files(scanner, folder.path, { inside }), [], inside)
+    assert.equal((await files(scanner, folder.path, { everything: true })).length, 3)
+    assert.deepEqual(await files(scanner, folder.join('closed')), ['deep/a'])
+  })
+
+  it('are listed by a bounded number of processes', async () => {
+    await using folder = await temporaryFolder()
+    const names = Array.from({ length: 30 }, (_, i) => `${i}/file`)
+    for (const name of names) await folder.write(name)
+    let listings = 0
+    const list: ListHidden = async () => {
+      listings++
+      return []
+    }
+    const scanner = new Scanner(list)
+    await files(scanner, folder.path)
+    assert.equal(listings, 1)
+    const batch = {}
+    for (const inside of names) await files(scanner, folder.path, { inside, batch })
+    assert.equal(listings, 1 + 9)
+  })
+
+  it('are shared, with a remark, when the listing fails', async () => {
+    await using folder = await temporaryFolder()
+    await folder.write('a')
+    const found = await files(new Scanner(() => Promise.reject(new Error('no cmd'))), folder.path)
+    assert.match(found.join(), /^a,files with the hidden attribute are shared, .*no cmd$/)
+  })
+})
