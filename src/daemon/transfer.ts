@@ -140,7 +140,7 @@ export function createTransfer(
   const onError = (err: unknown): void => log.debug({ err }, 'downloads')
   const disks = new MountedDisks(inData('disks.json'), { onCorrupt, onError })
   const downloadStore = new DownloadStore(inData('downloads'), onCorrupt)
-  const partFiles = diskPartFiles(disks)
+  const partFiles = diskPartFiles(disks, onError)
   const downloads = new Downloads({
     client,
     files: partFiles,

@@ -19,8 +19,11 @@ import { diskTrash } from './trash.ts'
 import { WriteThread } from './write-thread.ts'
 
 /** `stop` ends the thread that writes; what it is doing is done. */
-export function diskPartFiles(disks?: MountedDisks): PartFiles & { stop(): Promise<void> } {
-  const thread = new WriteThread()
+export function diskPartFiles(
+  disks?: MountedDisks,
+  onError?: (error: unknown) => void
+): PartFiles & { stop(): Promise<void> } {
+  const thread = new WriteThread(onError)
   const checkMounted = async (path: string): Promise<void> => await disks?.check(path)
   return {
     ...FILES,

@@ -6,16 +6,22 @@ import type { Placed } from '../../../node/download/download-ports.ts'
 import { AnsweringThread, workerScript } from '../common/answering-thread.ts'
 import { diskError } from '../common/disk-error.ts'
 import type {
+  BatchAnswer,
   BlockToWrite,
   Fault,
   FileToPlace,
-  PlaceAnswer,
   WriteAnswer,
   WriteRequest
 } from './write-worker.ts'
 
 export class WriteThread {
   readonly #thread = new AnsweringThread<WriteRequest, WriteAnswer>(workerScript('write-worker', import.meta))
+  readonly #onError: ((error: unknown) => void) | undefined
+
+  /** @param onError - receives errors that do not fail a download */
+  constructor(onError?: (error: unknown) => void) {
+    this.#onError = onError
+  }
 
   /** Work is coming: to start takes as long as placing a hundred files. */
   start(): void {
@@ -37,7 +43,9 @@ export class WriteThread {
   async place(files: FileToPlace[]): Promise<Array<Placed | NodeError>> {
     if (files.length === 0) return []
     try {
-      const answers = (await this.#thread.ask(files)) as PlaceAnswer[]
+      const { answers, unmarked } = (await this.#thread.ask(files)) as BatchAnswer
+      for (const reason of new Set(unmarked))
+        this.#onError?.(new Error(`cannot mark a file as downloaded: ${reason}`))
       return answers.map(answer => ('fault' in answer ? new NodeError(answer.fault) : answer))
     } catch (error) {
       return files.map(({ target }) => diskError(error, 'write', target))

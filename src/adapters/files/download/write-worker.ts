@@ -30,6 +30,7 @@ import { diskError, isMissing } from '../common/disk-error.ts'
 import { applyKey } from './apply-key.ts'
 import { HEAD_BYTES, PRIVATE_FILE_MODE, traitsToSet } from './file-traits.ts'
 import { roomFault } from './free-room.ts'
+import { OriginMarks } from './origin-marks.ts'
 import { placeFile } from './place-file.ts'
 
 /** A block that came. It is written when its sha2-256 is `digest`. */
@@ -61,8 +62,15 @@ export interface Fault {
   fault: NodeFault
 }
 export type PlaceAnswer = Placed | Fault
+export interface BatchAnswer {
+  answers: PlaceAnswer[]
+  /** Reasons why files were not marked as downloaded. */
+  unmarked: string[]
+}
 /** Of a block: whether it is right. */
-export type WriteAnswer = boolean | Fault | PlaceAnswer[]
+export type WriteAnswer = boolean | Fault | BatchAnswer
+
+const marks = new OriginMarks()
 
 answerRequests(
   async (request: WriteRequest): Promise<WriteAnswer> =>
@@ -84,16 +92,21 @@ function writeBlock({ fd, path, position, bytes, digest, key }: BlockToWrite): b
 }
 
 /** All are written before the first one is synced: then the file system does it together. */
-async function placeAll(files: readonly FileToPlace[]): Promise<PlaceAnswer[]> {
+async function placeAll(files: readonly FileToPlace[]): Promise<BatchAnswer> {
   const fault = noRoomFor(files)
-  if (fault !== undefined) return files.map(() => ({ fault }))
+  if (fault !== undefined) return { answers: files.map(() => ({ fault })), unmarked: [] }
   const written = files.map(file => attempt(file, () => prepare(file)))
+  // A mark can change the modification time, so it comes before the traits.
+  const unmarked = marks.mark(files.filter((_, i) => 'value' in written[i]!).map(({ part }) => part))
+  for (const [i, step] of written.entries())
+    if ('value' in step) setTraits(step.value, files[i]!.traits ?? {})
   const failures = await Promise.all(written.map(step => ('fault' in step ? undefined : sync(step.value))))
-  return files.map((file, i): PlaceAnswer => {
+  const answers = files.map((file, i): PlaceAnswer => {
     const step = written[i] as Step<number>
     const placed = 'fault' in step ? step : attempt(file, () => place(file, failures[i]))
     return 'fault' in placed ? placed : placed.value
   })
+  return { answers, unmarked }
 }
 
 function place({ part, target, onExists }: FileToPlace, failure: Error | undefined): Placed {
@@ -135,7 +148,6 @@ function prepare({ part, bytes, size, traits = {} }: FileToPlace): number {
     for (let at = 0; bytes !== undefined && at < size; ) at += writeSync(fd, bytes, at, size - at, at)
     // An earlier run may have left more behind it.
     if (fstatSync(fd).size !== size) ftruncateSync(fd, size)
-    setTraits(fd, traits)
     return fd
   } catch (error) {
     closeSync(fd)

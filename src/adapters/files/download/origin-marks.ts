@@ -1,0 +1,71 @@
+/**
+ * Marks files as downloaded from the network, so that the system warns before it runs them: the Mark of the Web on Windows, and
+ * the quarantine attribute on macOS.
+ */
+import { execFileSync } from 'node:child_process'
+import { readdirSync, unlinkSync, writeFileSync } from 'node:fs'
+import { basename, dirname, parse } from 'node:path'
+
+/** Zone 3 is the Internet. No URL is recorded: a link may contain a key. */
+const ZONE = '[ZoneTransfer]\r\nZoneId=3\r\n'
+/** The flags that browsers set for a download that has not been opened yet. */
+const QUARANTINE_FLAGS = '0081'
+const XATTR_TIMEOUT_MS = 10_000
+
+export interface MarkSystem {
+  platform: NodeJS.Platform
+  list(folder: string): string[]
+  run(program: string, args: string[]): void
+}
+
+const SYSTEM: MarkSystem = {
+  platform: process.platform,
+  list: folder => readdirSync(folder),
+  run: (program, args) => void execFileSync(program, args, { stdio: 'pipe', timeout: XATTR_TIMEOUT_MS })
+}
+
+export class OriginMarks {
+  readonly #system: MarkSystem
+  /** By drive: whether it has alternate data streams. */
+  readonly #hasStreams = new Map<string, boolean>()
+
+  constructor(system: Partial<MarkSystem> = {}) {
+    this.#system = { ...SYSTEM, ...system }
+  }
+
+  /** Never throws. On Windows it changes the modification time. @returns the reasons for marks that were not set */
+  mark(paths: readonly string[]): string[] {
+    const { platform, run } = this.#system
+    if (platform === 'win32') return paths.flatMap(path => failureOf(() => this.#writeZone(path)))
+    if (platform !== 'darwin' || paths.length === 0) return []
+    const value = `${QUARANTINE_FLAGS};${Math.floor(Date.now() / 1_000).toString(16)};p2pnode;`
+    return failureOf(() => run('/usr/bin/xattr', ['-w', 'com.apple.quarantine', value, ...paths]))
+  }
+
+  #writeZone(path: string): void {
+    const { root } = parse(path)
+    const stream = `${path}:Zone.Identifier`
+    if (this.#hasStreams.get(root) !== false) writeFileSync(stream, ZONE)
+    if (!this.#hasStreams.has(root)) {
+      // Some file systems, such as those of WSL and Wine, create a visible file with this name instead of a stream.
+      const isFile = this.#system.list(dirname(path)).some(name => isStreamName(name, basename(path)))
+      if (isFile) unlinkSync(stream)
+      this.#hasStreams.set(root, !isFile)
+    }
+    if (!this.#hasStreams.get(root)) throw new Error(`${root} has no alternate data streams`)
+  }
+}
+
+/** The colon may be listed as another character. */
+function isStreamName(name: string, file: string): boolean {
+  return name.startsWith(file) && name.slice(file.length + 1) === 'Zone.Identifier'
+}
+
+function failureOf(work: () => void): string[] {
+  try {
+    work()
+    return []
+  } catch (error) {
+    return [(error as Error).message]
+  }
+}
