@@ -1,7 +1,7 @@
 /**
  * Looks at the machine for `doctor`: folders, room on the disks.
  */
-import { constants } from 'node:fs'
+import { constants, statSync } from 'node:fs'
 import { access, mkdir, statfs } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type { DoctorCheck } from '../../node/api/api.ts'
@@ -32,7 +32,9 @@ export async function whyNotWritable(path: string): Promise<string | undefined> 
     return undefined
   } catch (error) {
     const isThere = (error as NodeJS.ErrnoException).code !== 'ENOENT' || dirname(path) === path
-    return isThere ? notWritable(path, error as Error) : await whyNotWritable(dirname(path))
+    // Windows reports ENOENT, not ENOTDIR, for a path below a file.
+    const isBelowFile = !isThere && statSync(dirname(path), { throwIfNoEntry: false })?.isFile() === true
+    return isThere || isBelowFile ? notWritable(path, error as Error) : await whyNotWritable(dirname(path))
   }
 }
 
@@ -43,7 +45,8 @@ async function checkFolder(
 ): Promise<DoctorCheck> {
   try {
     await checkMounted?.(path)
-    await mkdir(path, { recursive: true })
+    // On Windows, mkdir fails for the root of a drive.
+    if (dirname(path) !== path) await mkdir(path, { recursive: true })
     await access(path, constants.W_OK)
     const { bavail, bsize } = await statfs(path)
     const free = bavail * bsize

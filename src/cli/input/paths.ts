@@ -3,7 +3,7 @@
  * one starts at the caller's folder, never at the node's.
  */
 import { existsSync, readFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { join, resolve, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { CliError } from '../../client/errors.ts'
 import { badValue } from '../../node/api/errors.ts'
@@ -77,7 +77,7 @@ export function typedPath(field: string, text: string, typist: Typist): string {
 /** As `typedPath`, and still with its trailing slash: `get -o music/` puts the result into the folder. */
 export function typedOutput(field: string, text: string, typist: Typist): string {
   const absolute = typedPath(field, text, typist)
-  return /[/\\]["']?\s*$/.test(text) && !absolute.endsWith('/') ? `${absolute}/` : absolute
+  return /[/\\]["']?\s*$/.test(text) && !absolute.endsWith(sep) ? absolute + sep : absolute
 }
 
 function fromUrl(field: string, url: string, platform: NodeJS.Platform): string {

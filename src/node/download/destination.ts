@@ -1,10 +1,12 @@
 /**
  * Where the result of a download is to be saved.
  */
+
 import type { OnExists } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
 import type { DownloadsOptions, PartFiles, TargetFacts } from './download-ports.ts'
 import type { Destination, DownloadRequest } from './download-record.ts'
+import { nativePath } from './native-path.ts'
 
 /** When `output` is a folder or ends with a slash, the result keeps its own name inside it. */
 export async function destinationOf(
@@ -15,9 +17,9 @@ export async function destinationOf(
   const name = files.safeName(sourceName)
   const isExact =
     output !== undefined && !/[/\\]$/.test(output) && (await files.stat(output))?.isFolder !== true
-  if (isExact) return { name, target: output }
+  if (isExact) return { name, target: nativePath(output) }
   const parent = output?.replace(/[/\\]+$/, '') ?? folder
-  return { name, target: `${parent}/${name}`, ...(name !== sourceName && { sourceName }) }
+  return { name, target: nativePath(`${parent}/${name}`), ...(name !== sourceName && { sourceName }) }
 }
 
 /** A file that is there and is to stay, instead of what was asked for. @throws NodeError `conflict` with policy `fail` */

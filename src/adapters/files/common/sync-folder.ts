@@ -1,7 +1,7 @@
 /**
  * Makes the names in a folder as durable as the files behind them.
  */
-import { mkdir, open } from 'node:fs/promises'
+import { access, mkdir, open } from 'node:fs/promises'
 import { dirname } from 'node:path'
 
 export async function syncFolder(path: string): Promise<void> {
@@ -13,9 +13,16 @@ export async function syncFolder(path: string): Promise<void> {
   }
 }
 
+/** As a recursive `mkdir`, which on Windows fails with EPERM for the root of a drive. */
+export async function ensureFolder(path: string): Promise<string | undefined> {
+  if (dirname(path) !== path) return await mkdir(path, { recursive: true })
+  await access(path)
+  return undefined
+}
+
 /** Makes a folder that is missing, so that its name and those around it survive a power cut. @returns as `mkdir` */
 export async function makeFolder(path: string): Promise<string | undefined> {
-  const made = await mkdir(path, { recursive: true })
+  const made = await ensureFolder(path)
   for (let at = path; made !== undefined && at.length >= made.length; at = dirname(at))
     await syncFolder(dirname(at))
   return made

@@ -3,11 +3,12 @@
  */
 
 import { randomBytes } from 'node:crypto'
-import { mkdir, open, statfs, unlink } from 'node:fs/promises'
+import { open, statfs, unlink } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { badInput, NodeError } from '../../../node/api/errors.ts'
 import type { FileWriter } from '../../../node/share/added-files.ts'
 import { diskError } from '../common/disk-error.ts'
+import { ensureFolder } from '../common/sync-folder.ts'
 import { roomFault } from './free-room.ts'
 import type { MountedDisks } from './mounted-disks.ts'
 import { partPath } from './part-file.ts'
@@ -28,7 +29,7 @@ export function addedFileWriter(self: string, disks?: MountedDisks): FileWriter 
       const part = partPath(join(dirname(folder), safeName(names.at(-1) as string)), id)
       try {
         await disks?.check(folder)
-        await mkdir(dirname(target), { recursive: true })
+        await ensureFolder(dirname(target))
         await checkRoom(folder, size ?? 0)
         const written = await writeAll(part, file)
         if (size !== undefined && written !== size)

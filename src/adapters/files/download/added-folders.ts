@@ -7,6 +7,7 @@ import { lstat, mkdir, open, readdir, realpath, rm, writeFile } from 'node:fs/pr
 import { basename, dirname, join } from 'node:path'
 import type { AddedFolders } from '../../../node/share/added-files.ts'
 import { diskError, errorCode } from '../common/disk-error.ts'
+import { ensureFolder } from '../common/sync-folder.ts'
 import type { MountedDisks } from './mounted-disks.ts'
 import { numberedName } from './safe-name.ts'
 
@@ -17,7 +18,7 @@ export function addedFolders(disks: MountedDisks): AddedFolders {
   const writingIn = async <T>(folder: string, work: () => Promise<T>): Promise<T> => {
     try {
       await disks.check(folder)
-      await mkdir(folder, { recursive: true })
+      await ensureFolder(folder)
       return await work()
     } catch (error) {
       throw diskError(error, 'write', folder)

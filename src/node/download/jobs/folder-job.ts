@@ -22,6 +22,7 @@ import type { FileResult, FolderResult, JobPorts, SmallFile } from '../download-
 import type { DownloadRecord, FileTask } from '../download-record.ts'
 import { withoutNumber } from '../earlier-versions.ts'
 import { appendFetched, loadFetched } from '../fetched-journal.ts'
+import { nativePath } from '../native-path.ts'
 import { type FetchedFile, servedFrom } from '../sources/fetched-file.ts'
 import { PieceLog } from '../sources/piece-log.ts'
 import { withTraits } from '../sources/source-answers.ts'
@@ -321,7 +322,10 @@ export class FolderJob {
     for (const folder of folders.filter(({ isEmpty }) => isEmpty)) {
       if (this.#ports.update?.isProtected(join(path, folder.path))) continue
       this.#signal.throwIfAborted()
-      made.push({ ...folder, placed: (await this.#ports.files.openFolder(`${path}/${folder.path}`)).path })
+      made.push({
+        ...folder,
+        placed: (await this.#ports.files.openFolder(nativePath(`${path}/${folder.path}`))).path
+      })
     }
     return made
   }
@@ -335,7 +339,7 @@ export class FolderJob {
     return {
       path: tree.path,
       files,
-      emptyFolders: emptyFolders.map(({ placed }) => placed.slice(tree.path.length + 1)),
+      emptyFolders: emptyFolders.map(({ placed }) => placed.slice(tree.path.length + 1).replaceAll(sep, '/')),
       nodes: tree.nodes,
       renamed: [...renamed.values()],
       skipped: [...this.#skipped].map(({ target }) => target)
@@ -377,7 +381,7 @@ export class FolderJob {
       ...listing,
       ...folder,
       targets: new Set(folder.isNew ? [] : wanted.map(({ path }) => join(folder.path, path))),
-      files: wanted.map(file => ({ ...file, target: `${folder.path}/${file.path}` }))
+      files: wanted.map(file => ({ ...file, target: nativePath(`${folder.path}/${file.path}`) }))
     }
     this.#tree = tree
     this.#small = new SmallFiles(listing.allFiles.filter(({ isLarge }) => !isLarge))

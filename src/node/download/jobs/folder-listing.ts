@@ -9,6 +9,7 @@ import { NodeError } from '../../api/errors.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { PartFiles } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
+import { nativePath } from '../native-path.ts'
 import type { FolderOrFile } from './folder-reader.ts'
 import { wantedBy } from './only-patterns.ts'
 
@@ -132,7 +133,7 @@ export function renamedIn({ files, folders }: Listing, root: string): RenamedFil
   return [...folders, ...files].flatMap(({ path, shown }) => {
     const parent = sourcePaths.get(path.slice(0, Math.max(0, path.lastIndexOf('/'))))
     const isSame = shown === (parent === undefined ? path : `${parent}/${lastPart(path)}`)
-    return isSame ? [] : { name: shown, path: `${root}/${path}`, reason: 'not-portable' }
+    return isSame ? [] : { name: shown, path: nativePath(`${root}/${path}`), reason: 'not-portable' }
   })
 }
 
