@@ -3,7 +3,7 @@
  *
  * The lock is that of the LevelDB inside: the operating system drops it with the process, however that ends.
  */
-import { existsSync, renameSync } from 'node:fs'
+import { existsSync, readFileSync, renameSync } from 'node:fs'
 import { mkdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { LevelDatastore } from 'datastore-level'
@@ -43,7 +43,7 @@ export async function openDataFolder(path: string): Promise<DataFolder> {
   try {
     return folderOf(path, await openStore(store))
   } catch (error) {
-    if (!isDamage(error)) throw await explained(path, error as Error)
+    if (!isDamage(error) && !isWindowsDamage(error, store)) throw await explained(path, error as Error)
     try {
       const damage = { path: setAside(store), error }
       return { ...folderOf(path, await openStore(store)), damage }
@@ -76,6 +76,15 @@ async function openStore(path: string): Promise<LevelDatastore> {
 function isDamage(error: unknown): boolean {
   const { code, message } = reasonOf(error as Error)
   return code === 'LEVEL_CORRUPTION' || (code === 'LEVEL_IO_ERROR' && DAMAGE.test(message))
+}
+
+/** On Windows, LevelDB's messages are in the user's language, and a short table is reported without a reason. */
+function isWindowsDamage(error: unknown, store: string): boolean {
+  const { code, message } = reasonOf(error as Error)
+  if (process.platform !== 'win32' || code !== 'LEVEL_IO_ERROR') return false
+  if (/\.(ldb|sst)$/.test(message)) return true
+  const current = join(store, 'CURRENT')
+  return existsSync(current) && !existsSync(join(store, readFileSync(current, 'utf8').trim()))
 }
 
 function reasonOf(error: Error): NodeJS.ErrnoException {
