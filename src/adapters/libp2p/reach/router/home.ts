@@ -45,7 +45,9 @@ export async function defaultGateway(): Promise<string | undefined> {
   const table =
     process.platform === 'linux'
       ? readFile('/proc/net/route', 'utf8')
-      : promisify(execFile)('netstat', ['-rn'], { timeout: ANSWER_MS }).then(({ stdout }) => stdout)
+      : promisify(execFile)('netstat', ['-rn'], { timeout: ANSWER_MS, windowsHide: true }).then(
+          ({ stdout }) => stdout
+        )
   return gatewayIn(await table.catch(() => ''))
 }
 
