@@ -9,6 +9,7 @@ import { CliError } from '../client/errors.ts'
 import type { Parsed } from '../node/api/operations.ts'
 import type { Context } from './context.ts'
 import { nextLine } from './input/next-line.ts'
+import { suggestedPath, withInvocation } from './invocation.ts'
 import { t } from './language/language.ts'
 import { safe } from './render/safe-text.ts'
 import { count } from './render/units.ts'
@@ -30,9 +31,13 @@ export async function askAboutHome(
   const path = safe(body.path)
   const size = await sizeOf(node, body)
   const what = t`${path} contains your entire home folder (${size})`
-  const list = `p2pnode share --dry-run ${path}`
+  const list = `p2pnode share --dry-run ${suggestedPath(path, context.world)}`
   const refusal = t`${what}. To share it, add --yes. To list the files, run: ${list}`
-  await confirm(context, `${what}\nto list the files, run: ${list}\nshare all of it?`, refusal)
+  await confirm(
+    context,
+    withInvocation(`${what}\nto list the files, run: ${list}\nshare all of it?`, context.world),
+    refusal
+  )
 }
 
 /**

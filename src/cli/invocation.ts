@@ -2,7 +2,7 @@
  * How this program is called where it was started: what it prints for people to type must work as it stands.
  */
 import { existsSync, readFileSync } from 'node:fs'
-import { delimiter, isAbsolute, join, relative } from 'node:path'
+import { delimiter, isAbsolute, join, relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { isInside } from '../node/share/share-refusals.ts'
 import { defaultDataFolder } from './input/paths.ts'
@@ -14,10 +14,13 @@ export const PROGRAM = fileURLToPath(new URL('../../bin/p2pnode', import.meta.ur
 /** For nodes that run for days: without it, V8's young generation takes 50 MiB more after long downloads (decision 19). */
 export const HEAP_FLAG = '--max-semi-space-size=8'
 
+const SUGGESTED_COMMAND = /(?<=[:,] |[`(]|^ +|\b(?:or|then|run) )p2pnode(?= [a-z-])/gm
+
 type Place = Pick<World, 'env' | 'cwd' | 'platform' | 'home'>
 
 /** `p2pnode` where the shell finds it, `npx p2pnode` in a project that has it installed, else its path. */
-export function invocation({ env, cwd, platform }: Place, program = PROGRAM): string {
+export function invocation(place: Place, program = PROGRAM): string {
+  const { env, cwd, platform } = place
   // The Dockerfile sets the name of its image, and Docker the host name.
   if (env.P2PNODE_IMAGE) return `docker exec ${env.HOSTNAME} bin/p2pnode`
   const isWindows = platform === 'win32'
@@ -26,12 +29,25 @@ export function invocation({ env, cwd, platform }: Place, program = PROGRAM): st
   const project = /^(.*)[\\/]node_modules[\\/]/.exec(program)?.[1]
   if (project !== undefined) {
     const fetched = npxPackage(project)
-    if (fetched !== undefined) return `npx ${quoted(fetched)}`
+    if (fetched !== undefined) return `npx ${quoted(fetched, place)}`
     if (isInside(project, cwd)) return 'npx p2pnode'
   }
   const path = isInside(cwd, program) ? relative(cwd, program) : program
-  if (isWindows) return `node ${quoted(path)}`
-  return quoted(path.includes('/') ? path : `./${path}`)
+  const separator = isWindows ? '\\' : '/'
+  const word = quoted((path.includes(sep) ? path : `.${sep}${path}`).replaceAll(sep, separator), place)
+  // PowerShell treats a quoted first word as a string, not as a command.
+  return isWindows && /^["']/.test(word) ? `node ${word}` : word
+}
+
+/** On Windows, replaces `p2pnode` in the commands that a message suggests with the name that works in this shell. */
+export function withInvocation(text: string, place: Place): string {
+  if (place.platform !== 'win32') return text
+  return text.replace(SUGGESTED_COMMAND, () => invocation(place))
+}
+
+/** A path as an argument of a suggested command: quoted on Windows, where spaces in paths are common. */
+export function suggestedPath(path: string, place: Place): string {
+  return place.platform === 'win32' ? quoted(path, place) : path
 }
 
 /** A command for the node of a data folder, which is named unless it is the usual one. */
@@ -40,7 +56,7 @@ export function commandFor(world: Place, dataFolder: string, words: string): str
   const isUsual = env.P2PNODE_IMAGE
     ? dataFolder === env.P2PNODE_DATA
     : home !== '' && dataFolder === defaultDataFolder(world)
-  return `${invocation(world)} ${words}${isUsual ? '' : ` --data ${quoted(dataFolder)}`}`
+  return `${invocation(world)} ${words}${isUsual ? '' : ` --data ${quoted(dataFolder, world)}`}`
 }
 
 /** The PATH of the user's shell: npm adds folders of its own to that of what it runs. */
@@ -60,6 +76,11 @@ function npxPackage(project: string): string | undefined {
   }
 }
 
-export function quoted(path: string): string {
-  return /^[\w./~+@:\\-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`
+function quoted(path: string, { platform, env }: Place): string {
+  if (/^[\w./~+@:\\-]+$/.test(path)) return path
+  if (platform !== 'win32') return `'${path.replaceAll("'", "'\\''")}'`
+  // Double quotes work in both shells, except that PowerShell expands $ and ` in them. It adds this folder to its module path.
+  const isPowerShell = /\\Documents\\(Windows)?PowerShell\\Modules/i.test(env.PSModulePath ?? '')
+  if (isPowerShell && /[$`]/.test(path)) return `'${path.replaceAll("'", "''")}'`
+  return `"${path.replace(/\\+$/, '$&$&')}"`
 }

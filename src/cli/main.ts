@@ -5,7 +5,7 @@ import { CommanderError } from 'commander'
 import { CliError, errorReport } from '../client/errors.ts'
 import { EXIT, exitCodeOf } from '../client/exit-codes.ts'
 import { runnerFor } from './context.ts'
-import { asksForJson, normaliseArgv } from './input/argv.ts'
+import { asksForJson, normaliseArgv, restoreTrailingBackslashes } from './input/argv.ts'
 import { Output } from './output.ts'
 import { buildProgram } from './program.ts'
 import { processWorld, type World } from './world.ts'
@@ -35,7 +35,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   })
   // What is said beside the results may go unheard.
   process.stderr.on('error', () => undefined)
-  return await run(argv, world)
+  return await run(world.platform === 'win32' ? restoreTrailingBackslashes(argv) : argv, world)
 }
 
 /** The program in a given world, which it leaves as it was. */

@@ -1,7 +1,9 @@
 /**
  * Where a command's words go: results on stdout, everything else on stderr; JSON or for people.
  */
+
 import type { ErrorReport } from '../client/errors.ts'
+import { withInvocation } from './invocation.ts'
 import { t } from './language/language.ts'
 import { logLine } from './render/log-line.ts'
 import { jsonLine, safe } from './render/safe-text.ts'
@@ -40,17 +42,18 @@ export class Output {
 
   /** A remark for people that is no result. Safe text, without its line end. */
   note(text: string): void {
-    if (!this.json && !this.quiet) this.#world.stderr.write(`${text}\n`)
+    if (!this.json && !this.quiet) this.#say(`${text}\n`)
   }
 
   /** Like `note`, but also printed with `--quiet`. */
   warn(text: string): void {
-    if (!this.json) this.#world.stderr.write(`${t('warning')}: ${text}\n`)
+    if (!this.json) this.#say(`${t('warning')}: ${text}\n`)
   }
 
   /** A line of the node's log, which is JSON. */
   log(line: string): void {
-    this.#world.stderr.write(this.json ? line : logLine(line, this.verbose))
+    if (this.json) this.#world.stderr.write(line)
+    else this.#say(logLine(line, this.verbose))
   }
 
   /** @param error - what `report` was made from, for its stack */
@@ -63,7 +66,11 @@ export class Output {
     // Messages of the node are English; in another language the reason stands before them.
     const reason = t(report.code)
     const message = reason === report.code ? report.message : `${reason}: ${report.message}`
-    this.#world.stderr.write(`p2pnode: ${message.split('\n').map(safe).join('\n')}\n`)
+    this.#say(`p2pnode: ${message.split('\n').map(safe).join('\n')}\n`)
     if (this.verbose && error instanceof Error) this.#world.stderr.write(`${error.stack}\n`)
+  }
+
+  #say(text: string): void {
+    this.#world.stderr.write(withInvocation(text, this.#world))
   }
 }

@@ -1,11 +1,13 @@
 /**
  * A file or folder that is named by itself is shared even if it looks like a secret, so its owner gets a warning.
  */
+
 import { stat } from 'node:fs/promises'
 import { basename, sep } from 'node:path'
 import { holdsCredentials, secretIn } from '../adapters/files/share/secrets.ts'
 import { realOrGiven } from '../adapters/system/home-folder.ts'
 import type { Context } from './context.ts'
+import { suggestedPath } from './invocation.ts'
 import { t } from './language/language.ts'
 import { safe } from './render/safe-text.ts'
 
@@ -24,10 +26,12 @@ export async function secretAt(path: string): Promise<string | undefined> {
   return secret ?? (isCredential ? 'a file of credentials' : undefined)
 }
 
-export async function remarkOnSecret({ out }: Context, path: string): Promise<void> {
+export async function remarkOnSecret({ out, world }: Context, path: string): Promise<void> {
   const secret = await secretAt(path)
   if (secret !== undefined)
-    out.note(t`${safe(path)} looks like ${secret}; to stop sharing it: p2pnode unshare ${safe(path)}`)
+    out.note(
+      t`${safe(path)} looks like ${secret}; to stop sharing it: p2pnode unshare ${suggestedPath(safe(path), world)}`
+    )
 }
 
 export async function remarkOnSecrets(context: Context, paths: readonly string[]): Promise<void> {

@@ -10,6 +10,7 @@ import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import type { Status } from '../../node/api/api.ts'
 import type { Context, Runner } from '../context.ts'
+import { withInvocation } from '../invocation.ts'
 import { t } from '../language/language.ts'
 import { eventLine } from '../render/event-line.ts'
 import { peerName } from '../render/peer-name.ts'
@@ -42,9 +43,9 @@ async function id({ client, out }: Context) {
   return EXIT.done
 }
 
-async function status({ client, out }: Context) {
+async function status({ client, out, world }: Context) {
   const it = await (await client()).ask('GET /status')
-  out.result(it, () => statusText(it, Date.now()))
+  out.result(it, () => withInvocation(statusText(it, Date.now()), world))
   return EXIT.done
 }
 
@@ -105,10 +106,15 @@ async function events({ client, out, world }: Context) {
   return EXIT.done
 }
 
-async function doctor({ client, out }: Context) {
+async function doctor({ client, out, world }: Context) {
   const { checks } = await (await client()).ask('GET /doctor')
   out.result({ checks }, () =>
-    checks.map(({ name, ok, detail }) => `${ok ? 'ok  ' : 'BAD '}  ${safe(name)}: ${safe(detail)}\n`).join('')
+    checks
+      .map(
+        ({ name, ok, detail }) =>
+          `${ok ? 'ok  ' : 'BAD '}  ${safe(name)}: ${withInvocation(safe(detail), world)}\n`
+      )
+      .join('')
   )
   return checks.every(check => check.ok) ? EXIT.done : EXIT.unexpected
 }

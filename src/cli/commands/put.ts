@@ -13,6 +13,7 @@ import type { Context, Runner } from '../context.ts'
 import { confirmHome } from '../home-question.ts'
 import { typedPath } from '../input/paths.ts'
 import { parseWhole } from '../input/values.ts'
+import { suggestedPath } from '../invocation.ts'
 import { leftOutLines } from '../render/left-out.ts'
 import { peerName } from '../render/peer-name.ts'
 import { openProgressOf, type Progress, SILENT } from '../render/progress.ts'
@@ -58,7 +59,7 @@ async function put(
   const secret = flags.encrypt === true ? undefined : await secretAt(path)
   if (secret !== undefined)
     out.warn(
-      `${safe(path)} looks like ${secret}, and its copies will be public; to withdraw it: p2pnode replicas --drop CID, then p2pnode unshare ${safe(path)}`
+      `${safe(path)} looks like ${secret}, and its copies will be public; to withdraw it: p2pnode replicas --drop CID, then p2pnode unshare ${suggestedPath(safe(path), world)}`
     )
   const progress: Progress<Shown> =
     out.json || out.quiet ? SILENT : await openProgressOf<Shown>(world.stderr, ({ text }) => text)

@@ -1,6 +1,7 @@
 /**
  * send: hands files, folders or text to whoever gets them with a code.
  */
+
 import { isUtf8 } from 'node:buffer'
 import { createWriteStream } from 'node:fs'
 import { readFile, rename, stat } from 'node:fs/promises'
@@ -15,6 +16,7 @@ import type { SendEvent, SendProgress } from '../../node/api/api.ts'
 import type { Context, Runner } from '../context.ts'
 import { confirmHome } from '../home-question.ts'
 import { typedPath } from '../input/paths.ts'
+import { expandWildcards } from '../input/wildcards.ts'
 import { t } from '../language/language.ts'
 import { addOwnNodeOptions, nodeForSend, type OwnNodeFlags } from '../own-node.ts'
 import { peerName } from '../render/peer-name.ts'
@@ -53,7 +55,10 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
   if (typed.length > 1 && typed[0] === '-')
     throw new CliError('usage', 'standard input cannot be sent together with paths', { field: 'path' })
   await using piped = typed.length === 0 || typed[0] === '-' ? await pipedFile(context) : undefined
-  const paths = piped === undefined ? typed.map(path => typedPath('path', path, world)) : [piped.path]
+  const paths =
+    piped === undefined
+      ? (await expandWildcards(typed, world)).map(path => typedPath('path', path, world))
+      : [piped.path]
   if (flags.yes !== true) await confirmHome(context, 'send', paths)
   await using node = await nodeForSend(context, flags)
   const progress: Progress<Shown> =

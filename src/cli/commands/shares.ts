@@ -20,6 +20,8 @@ import type { Context, Runner } from '../context.ts'
 import { askAboutHome, holdsHome } from '../home-question.ts'
 import { typedPath } from '../input/paths.ts'
 import { collect } from '../input/values.ts'
+import { expandWildcards } from '../input/wildcards.ts'
+import { withInvocation } from '../invocation.ts'
 import { number, t } from '../language/language.ts'
 import { peerName } from '../render/peer-name.ts'
 import { hashProgressText } from '../render/progress.ts'
@@ -211,9 +213,10 @@ async function preview(context: Context, node: ApiClient, paths: string[], inclu
 /** Each by itself: one with which it cannot be done does not keep the others from it. */
 async function forEachOf(
   { out, world }: Context,
-  typed: string[],
+  given: string[],
   work: (one: string) => Promise<void>
 ): Promise<number> {
+  const typed = await expandWildcards(given, world)
   let failed = 0
   let code: number = EXIT.done
   for (const one of typed) {
@@ -285,7 +288,7 @@ async function shares({ client, out, world, dataFolder }: Context) {
     shareTable(list.shares, world.stdout, known),
     servedTable(served, world.stdout)
   ]
-  out.result({ ...list, ...served }, () => tables().filter(Boolean).join('\n'))
+  out.result({ ...list, ...served }, () => withInvocation(tables().filter(Boolean).join('\n'), world))
   if ((await readApiFile(dataFolder))?.temporary) out.note(`note: ${TEMPORARY_NOTICE}`)
   else if (list.shares.length + Object.keys(served).length === 0)
     out.note('nothing is shared; share a folder with: p2pnode share PATH')

@@ -37,6 +37,26 @@ export function normaliseArgv(argv: readonly string[]): string[] {
   return [...argv.slice(0, words), ...flagsFirst(argv.slice(words), SEARCH_VALUE_FLAGS, isSearchWord)]
 }
 
+/**
+ * Restores quoted paths that end with a backslash. Windows reads the `\"` of `"C:\My Music\" --to lan` as a literal quote, and
+ * passes the single argument `C:\My Music" --to lan`. From there on, quoted and unquoted text are swapped.
+ */
+export function restoreTrailingBackslashes(argv: readonly string[]): string[] {
+  const words: string[] = []
+  let isSwapped = false
+  for (const arg of argv) {
+    const [, path, rest = ''] = /^([^"]+)"(\s.*)?$/s.exec(arg) ?? []
+    const split = (text: string): string[] => text.replaceAll('"', '\\').split(/\s+/)
+    if (isSwapped) {
+      const [first, ...others] = split(arg)
+      words.push(`${words.pop()} ${first}`, ...others.filter(Boolean))
+    } else if (path === undefined) words.push(arg)
+    else words.push(`${path}\\`, ...split(rest).filter(Boolean))
+    isSwapped = (isSwapped || path !== undefined) && !arg.endsWith('"')
+  }
+  return words
+}
+
 /** Says whether `--json` is there, for errors that come before the flags are read. */
 export function asksForJson(argv: readonly string[]): boolean {
   const end = argv.indexOf('--')

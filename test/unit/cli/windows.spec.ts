@@ -1,0 +1,106 @@
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { restoreTrailingBackslashes } from '../../../src/cli/input/argv.ts'
+import { expandWildcards } from '../../../src/cli/input/wildcards.ts'
+import { commandFor, invocation, PROGRAM, withInvocation } from '../../../src/cli/invocation.ts'
+import { temporaryFolder } from '../../disk/files/temporary.ts'
+import { startCliNode } from '../../support/cli-node.ts'
+import { aWorld } from '../../support/cli-world.ts'
+
+const CHECKOUT = join(PROGRAM, '../..')
+const windows = (env: Record<string, string> = {}) => aWorld({ platform: 'win32', cwd: CHECKOUT, env })
+
+describe('the command line on Windows', () => {
+  describe('suggested commands', () => {
+    it('name the program in a form that cmd and PowerShell run', () => {
+      assert.equal(invocation(windows()), 'bin\\p2pnode')
+      assert.equal(invocation({ ...windows(), cwd: join(CHECKOUT, 'bin') }), '.\\p2pnode')
+      assert.equal(invocation(windows(), join(CHECKOUT, 'a b/p2pnode')), 'node "a b\\p2pnode"')
+    })
+
+    it('use double quotes, except where PowerShell would expand the text', () => {
+      const powerShell = windows({ PSModulePath: 'C:\\Users\\ana\\Documents\\WindowsPowerShell\\Modules' })
+      assert.equal(commandFor(windows(), "C:\\ana's $", 'stop'), `bin\\p2pnode stop --data "C:\\ana's $"`)
+      assert.equal(commandFor(powerShell, 'C:\\a b', 'stop'), 'bin\\p2pnode stop --data "C:\\a b"')
+      assert.equal(commandFor(powerShell, "C:\\ana's $", 'stop'), "bin\\p2pnode stop --data 'C:\\ana''s $'")
+    })
+
+    it('are rewritten in messages, on Windows only', async () => {
+      await using cli = await startCliNode()
+      assert.match(
+        (await cli.command('shares', { platform: 'win32', cwd: CHECKOUT })).err,
+        /: bin\\p2pnode share/
+      )
+      assert.match((await cli.command('shares', { cwd: CHECKOUT })).err, /: p2pnode share/)
+    })
+
+    it('leave other uses of the name unchanged', () => {
+      for (const text of [
+        'p2pnode: failed',
+        'p2pnode has arrived',
+        'its older p2pnode drops',
+        'in: C:\\p2pnode is'
+      ])
+        assert.equal(withInvocation(text, windows()), text)
+    })
+  })
+
+  describe('a quoted path with a trailing backslash', () => {
+    const cases: [typed: string, received: string[], restored: string[]][] = [
+      ['"A B\\"', ['A B"'], ['A B\\']],
+      ['"A B\\" --to lan', ['A B" --to lan'], ['A B\\', '--to', 'lan']],
+      ['"A B\\" "C D\\" --yes', ['A B" C', 'D"', '--yes'], ['A B\\', 'C D\\', '--yes']],
+      ['"A B\\" "C D E" --yes', ['A B" C', 'D', 'E --yes'], ['A B\\', 'C D E', '--yes']]
+    ]
+    for (const [typed, received, restored] of cases)
+      it(`is restored in ${typed}`, () => assert.deepEqual(restoreTrailingBackslashes(received), restored))
+
+    it('is not confused with a phrase in a query', () => {
+      const argv = ['search', '"blue danube" waltz', 'waltz "blue danube"', '']
+      assert.deepEqual(restoreTrailingBackslashes(argv), argv)
+    })
+  })
+
+  describe('wildcards', () => {
+    it('match names in any case, but no dotfiles, and only on Windows', async () => {
+      await using folder = await temporaryFolder()
+      for (const name of ['d/a.md', 'd/B.MD', 'd/.c.md', 'd/[x].txt', 'e/a.md', 'e/bare'])
+        await folder.write(name)
+      const world = aWorld({ platform: 'win32', cwd: folder.path })
+      const check = async (pattern: string, names: string[]): Promise<void> =>
+        assert.deepEqual(
+          await expandWildcards([pattern], world),
+          names.map(name => folder.join(name))
+        )
+      await check('d/*.md', ['d/B.MD', 'd/a.md'])
+      await check('?/a.md', ['d/a.md', 'e/a.md'])
+      await check('d/[x].*', ['d/[x].txt'])
+      await check('d/.*', ['d/.c.md'])
+      await check('e/*.*', ['e/a.md', 'e/bare'])
+      assert.deepEqual(await expandWildcards(['none/*', '-'], world), ['none/*', '-'])
+      assert.deepEqual(await expandWildcards(['d/*'], { ...world, platform: 'linux' }), ['d/*'])
+    })
+
+    it('are expanded by send, share and unshare', async () => {
+      await using folder = await temporaryFolder()
+      await using cli = await startCliNode()
+      const paths = [await folder.write('a.md'), await folder.write('b.md')]
+      const world = { platform: 'win32' as const, cwd: folder.path }
+      await cli.command('send *.md', world)
+      assert.deepEqual(cli.node.asked, [['send', { paths, keep: false }]])
+      await cli.command('share *.md', world)
+      assert.deepEqual(
+        cli.node.offered.map(({ path }) => path),
+        paths
+      )
+      await cli.command('unshare *.md', world)
+      assert.deepEqual(cli.node.offered, [])
+    })
+  })
+
+  it('has npm scripts without POSIX shell syntax', () => {
+    const { scripts } = JSON.parse(readFileSync(join(CHECKOUT, 'package.json'), 'utf8'))
+    for (const script of Object.values<string>(scripts)) assert.doesNotMatch(script, /(^|&& )\w+=|['$;`]/)
+  })
+})
