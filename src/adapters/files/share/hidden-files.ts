@@ -71,9 +71,9 @@ function keyOf(path: string): string {
 
 const listWithDir: ListHidden = async (folder, { recursive, signal }) => {
   const SystemRoot = process.env.SystemRoot ?? 'C:\\Windows'
-  // The folder is passed in a variable, so cmd does not interpret its name. `dir` fails when it finds nothing; `echo` succeeds.
-  const command = `dir /a:h /b ${recursive ? '/s ' : ''}"%FOLDER%" 2>nul & echo.`
-  const { stdout } = await promisify(execFile)(
+  // The folder is passed in a variable, so cmd does not interpret its name. `dir` fails when it finds nothing.
+  const command = `dir /a:h /b ${recursive ? '/s ' : ''}"%FOLDER%" 2>nul & exit 0`
+  const listing = promisify(execFile)(
     join(SystemRoot, 'System32', 'cmd.exe'),
     ['/d', '/u', '/v:off', '/c', command],
     {
@@ -86,7 +86,9 @@ const listWithDir: ListHidden = async (folder, { recursive, signal }) => {
       signal
     }
   )
-  const lines = stdout.split('\r\n').filter(line => line.trim() !== '')
+  // A cmd that is disabled by policy waits for a key.
+  listing.child.stdin?.end()
+  const lines = (await listing).stdout.split('\r\n').filter(line => line.trim() !== '')
   return recursive ? lines : lines.map(name => join(folder, name))
 }
 
