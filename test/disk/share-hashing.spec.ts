@@ -34,7 +34,7 @@ describe('Shares, while files are hashed', () => {
         return await super.facts(absolute)
       }
     }
-    await using net = await ShareFixture.start({ ports: { scanner: new Writing() } })
+    await using net = await ShareFixture.start({ ports: { scanner: new Writing(async () => []) } })
     await net.folder.write('s/slow', 'x')
     await net.shares.share(net.folder.join('s'))
     await net.scan()

@@ -1,6 +1,7 @@
 /**
  * The HTTP API as its documentation has people use it, on a real node.
  */
+
 import assert from 'node:assert/strict'
 import { execFile, spawnSync } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
@@ -9,6 +10,7 @@ import { promisify } from 'node:util'
 import { type ProcessNode, Testnet } from '../../src/testnet/index.ts'
 import { findChromium, launchChromium } from '../support/chromium.ts'
 import { perTest } from '../support/per-test.ts'
+import { requires } from '../support/platform.ts'
 
 const WITHIN_MS = 30_000
 
@@ -20,6 +22,7 @@ describe('the HTTP API', () => {
       .nodes[0] as ProcessNode
 
   it('does what docs/api.md says', async function () {
+    requires(this, 'a POSIX shell')
     if (spawnSync('curl', ['--version']).status !== 0) {
       ;(this.test as { title: string }).title += ' [skipped: no curl]'
       this.skip()

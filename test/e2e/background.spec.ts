@@ -1,6 +1,7 @@
 /**
  * `start --background` and `stop`, as processes.
  */
+
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
@@ -10,6 +11,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { type CliOutcome, runCli } from '../../src/testnet/index.ts'
+import { requires } from '../support/platform.ts'
 
 describe('p2pnode start --background', function () {
   this.timeout(60_000)
@@ -36,7 +38,8 @@ describe('p2pnode start --background', function () {
 
   const pid = async (): Promise<number> => JSON.parse(await readFile(join(data, 'api.json'), 'utf8')).pid
 
-  it('ends when the node is ready, which goes on in a session of its own, with a log', async () => {
+  it('ends when the node is ready, which goes on in a session of its own, with a log', async function () {
+    requires(this, 'POSIX tools')
     const { code, objects } = await start('--share', import.meta.filename, '--share', join(folder, 'missing'))
     assert.equal(code, 0)
     assert.match(String(objects[0]?.warnings), /missing does not exist/)
@@ -81,7 +84,7 @@ describe('p2pnode start --background', function () {
     data = join(folder, 'file/ann')
     const { code, stderr } = await start()
     assert.equal(code, 6)
-    assert.match(JSON.parse(stderr).message, /^the data folder .*\/file\/ann cannot be used: ENOTDIR/)
+    assert.match(JSON.parse(stderr).message, /^the data folder .*[/\\]file[/\\]ann cannot be used: ENOTDIR/)
   })
 
   describe('stop', () => {

@@ -8,6 +8,7 @@ import { newToken, startApi, writeApiFile } from '../../src/adapters/http/index.
 import { eventually } from '../../src/testnet/eventually.ts'
 import { PEER } from '../support/api-samples.ts'
 import { FakeNode } from '../support/fake-node.ts'
+import { requires } from '../support/platform.ts'
 
 const ROOT = resolve(import.meta.dirname, '../..')
 const BIN = join(ROOT, 'bin', 'p2pnode')
@@ -43,7 +44,8 @@ describe('bin/p2pnode', () => {
     assert.match((await run([BIN, '--version'])).out, /^\d+\.\d+\.\d+\n$/)
   })
 
-  it('says in one line that the folder it was called in was deleted', async () => {
+  it('says in one line that the folder it was called in was deleted', async function () {
+    requires(this, 'a POSIX shell')
     const gone = join(folder, 'gone')
     await mkdir(gone)
     const { code, err } = await run(
@@ -89,13 +91,15 @@ describe('bin/p2pnode', () => {
     assert.equal(JSON.parse(err).code, 'not-running')
   })
 
-  it('finds its sources through a symbolic link', async () => {
+  it('finds its sources through a symbolic link', async function () {
+    requires(this, 'symbolic links')
     const link = join(folder, 'link')
     await symlink(BIN, link)
     assert.equal((await run([link, 'peers'])).code, 7)
   })
 
-  describe('whose Node is too old, with the packaged one for another libc', () => {
+  describe('whose Node is too old, with the packaged one for another libc', function () {
+    requires(this, 'a POSIX shell')
     let copy: string
 
     before(async () => {
@@ -153,7 +157,8 @@ describe('bin/p2pnode', () => {
       }
     }
 
-    it('passes on a signal, and the exit code back', async () => {
+    it('passes on a signal, and the exit code back', async function () {
+      requires(this, 'POSIX signals')
       assert.equal(await signalled('SIGINT'), 130)
     })
 

@@ -6,6 +6,7 @@ import { seededRandom } from '../../src/base/random.ts'
 import { DEMO_SHAPE, holdersOf } from '../../src/testnet/demo.ts'
 import { ProgramRun } from '../../src/testnet/index.ts'
 import { perTest } from '../support/per-test.ts'
+import { requires } from '../support/platform.ts'
 
 describe('p2pnode demo', () => {
   // First, so that the run has ended when its folder goes.
@@ -46,14 +47,16 @@ describe('p2pnode demo', () => {
     }
   })
 
-  it('leaves nothing behind when it is interrupted either', async () => {
+  it('leaves nothing behind when it is interrupted either', async function () {
+    requires(this, 'POSIX signals')
     const run = test.use(new ProgramRun(['demo', '2', '--json'], { env: { TMPDIR: folder } }))
     await run.line(({ step }) => step === 'link', 120_000)
     assert.deepEqual(await run.end('SIGINT'), { code: 130, signal: null })
     assert.deepEqual(await readdir(folder), [])
   }).timeout(240_000)
 
-  it('starts no more nodes when it is interrupted while it starts some', async () => {
+  it('starts no more nodes when it is interrupted while it starts some', async function () {
+    requires(this, 'POSIX signals')
     const run = test.use(new ProgramRun(['demo', '4', '--json'], { env: { TMPDIR: folder } }))
     await run.line(({ step }) => step === 'start', 120_000)
     assert.deepEqual(await run.end('SIGINT'), { code: 130, signal: null })

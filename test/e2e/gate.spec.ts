@@ -1,17 +1,20 @@
 /**
  * The gate on a machine that lacks what some tests need, with an `npm` and an `apt-get` that only say what they would do.
  */
+
 import assert from 'node:assert/strict'
 import { execFile, execFileSync } from 'node:child_process'
 import { cp, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
+import { requires } from '../support/platform.ts'
 
 const GATE = resolve(import.meta.dirname, '../../.ci/run')
 const TOOLS = ['awk', 'bash', 'dirname', 'grep', 'mktemp', 'rm', 'tee', 'timeout']
 
-describe('the gate', () => {
+describe('the gate', function () {
+  requires(this, 'a POSIX shell')
   let folder: string
   let tools: string
 

@@ -1,6 +1,7 @@
 /**
  * What a node remembers, after the program was replaced by a newer one.
  */
+
 import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -8,12 +9,14 @@ import { join } from 'node:path'
 import { eventually, ProgramRun, type TestApi } from '../../src/testnet/index.ts'
 import { remoteApi } from '../../src/testnet/process-node.ts'
 import { unpackOldData } from '../support/old-data.ts'
+import { requires } from '../support/platform.ts'
 
 const MIB = 1024 * 1024
 const BOB = '12D3KooWHx7ccYtXcMqBMQv38DbjM7ayPXq99BpA2kE8Yq1XyXqk'
 const ANN = '12D3KooWFCnCeKfs1jQjtyMKjynh6jrbT4z1W4K6m8aV4RGzoY4r'
 
 describe('A data folder that version 0.1.0 left when it was killed', function () {
+  requires(this, 'POSIX paths')
   this.timeout(60_000)
   let folder: string
   let resources: AsyncDisposableStack

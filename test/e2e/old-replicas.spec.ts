@@ -1,6 +1,7 @@
 /**
  * Opens test/fixtures/data-2.
  */
+
 import assert from 'node:assert/strict'
 import { mkdtemp, readFile, realpath, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -8,12 +9,14 @@ import { join } from 'node:path'
 import { eventually, ProgramRun, type TestApi } from '../../src/testnet/index.ts'
 import { remoteApi } from '../../src/testnet/process-node.ts'
 import { unpackFixture } from '../support/old-data.ts'
+import { requires } from '../support/platform.ts'
 
 const WITHIN = { within: 30_000 }
 
 type Started = TestApi & { address: string; url: string }
 
-describe('Data folders of an author and a holder, written by the previous release', () => {
+describe('Data folders of an author and a holder, written by the previous release', function () {
+  requires(this, 'POSIX paths')
   let resources: AsyncDisposableStack
   let folder: string
   let author: Started

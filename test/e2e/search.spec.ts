@@ -63,6 +63,6 @@ describe('p2pnode search --svg', function () {
     const file = join(asker.folder, 'missing', 'flood.svg')
     const { code, stderr } = await asker.cli('search', 'poem', '--strategy', 'flood', '--svg', file)
     assert.equal(code, 6)
-    assert.ok(stderr.includes(file))
+    assert.ok(JSON.parse(stderr).message.includes(file))
   })
 })

@@ -6,6 +6,7 @@ import { formatEncryptedLink } from '../../src/encryption/index.ts'
 import { addressCid } from '../../src/send/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { send } from '../network/send-nodes.ts'
+import { requires } from '../support/platform.ts'
 import { codeOf, type SendCommands, SOON_MS, sendCommands } from '../support/send-commands.ts'
 
 const { signal } = new AbortController()
@@ -49,7 +50,8 @@ describe('Secrets', function () {
       if (event.type === 'search:started') return assert.equal(event.text, text)
   })
 
-  it('leave no piped text on disk when the sender is killed', async () => {
+  it('leave no piped text on disk when the sender is killed', async function () {
+    requires(this, 'a POSIX shell')
     const TMPDIR = join(commands.nodes.folder, 'tmp')
     await mkdir(TMPDIR)
     const prefix = ['bash', '-c', 'exec "$@" < <(echo my password)', '-']
@@ -60,7 +62,8 @@ describe('Secrets', function () {
     await untilFiles(TMPDIR, /text\.txt/, false)
   })
 
-  it('leave no buffered content on disk when the receiver is killed', async () => {
+  it('leave no buffered content on disk when the receiver is killed', async function () {
+    requires(this, 'a POSIX shell')
     const { nodes, hub, run } = commands
     const { code } = await send(hub, [await nodes.write('film', randomBytes(8 * 1024 * 1024))])
     const printing = run('bob', ['cat', code], { env: { P2PNODE_DOWNLOAD_RATE: '100KB' } })

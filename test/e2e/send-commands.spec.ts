@@ -1,12 +1,14 @@
 /**
  * Commands with codes that share a data folder or write to a pipe, with no node running.
  */
+
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { EXIT } from '../../src/client/exit-codes.ts'
 import { getSent, receiverOf, send } from '../network/send-nodes.ts'
+import { requires } from '../support/platform.ts'
 import { codeOf, type SendCommands, SOON_MS, sendCommands } from '../support/send-commands.ts'
 
 describe('commands with codes and no running node', function () {
@@ -17,7 +19,8 @@ describe('commands with codes and no running node', function () {
   })
   after(() => commands[Symbol.asyncDispose]())
 
-  it('outlive the command that started first', async () => {
+  it('outlive the command that started first', async function () {
+    requires(this, 'POSIX file names')
     const { nodes, hub, run } = commands
     const photos = await Promise.all(
       Array.from({ length: 300 }, (_, i) => nodes.write(`${'x'.repeat(240)}${i}.jpg`, `${i}`))
@@ -39,7 +42,8 @@ describe('commands with codes and no running node', function () {
     await incoming.ended
   })
 
-  it('confirm a printed file only when the pipe took it, and keep no copy', async () => {
+  it('confirm a printed file only when the pipe took it, and keep no copy', async function () {
+    requires(this, 'a POSIX shell')
     const { nodes, hub, run } = commands
     const sent = await send(hub, [await nodes.write('note', 'dear bob')])
     await run('bob', ['cat', sent.code], { prefix: ['bash', '-c', 'exec "$@" > >(true)', '-'] }).ended

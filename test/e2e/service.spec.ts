@@ -1,11 +1,13 @@
 /**
  * `service`, with a systemd of its own.
  */
+
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { requires } from '../support/platform.ts'
 
 const ROOT = resolve(import.meta.dirname, '../..')
 
@@ -38,6 +40,7 @@ describe('p2pnode service', function () {
   this.timeout(180_000)
 
   it('installs a node that comes back after a crash, and not after stop or a wrong flag', async function () {
+    requires(this, 'Linux')
     const home = await mkdtemp(join(tmpdir(), 'p2pnode-service-'))
     try {
       await writeFile(join(home, 'script.sh'), SCRIPT)

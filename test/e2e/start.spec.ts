@@ -1,6 +1,7 @@
 /**
  * `p2pnode start` and how it ends, as a process.
  */
+
 import assert from 'node:assert/strict'
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -19,6 +20,7 @@ import {
 } from '../../src/testnet/index.ts'
 import { remoteApi } from '../../src/testnet/process-node.ts'
 import { writeNoise } from '../support/noise-file.ts'
+import { requires } from '../support/platform.ts'
 
 const MIB = 1024 * 1024
 /** From the command to `ready`; promised is 1 s, on a machine that does nothing else. */
@@ -111,7 +113,8 @@ describe('p2pnode start', function () {
       assert.deepEqual(objects, [{ peerId: ready.peerId, nickname: 'ann', addresses: ready.addresses }])
     })
 
-    it('prints one JSON object a line, and nothing else, until the last, which is done', async () => {
+    it('prints one JSON object a line, and nothing else, until the last, which is done', async function () {
+      requires(this, 'POSIX signals')
       const path = join(folder, 'poem.txt')
       await writeFile(path, 'roses are red')
       const { run, cli } = await start('ann')
@@ -176,10 +179,11 @@ describe('p2pnode start', function () {
       await writeFile(join(folder, 'file'), '')
       const { code, error } = await refused(launch('file/data', LOOPBACK))
       assert.deepEqual([code, error.code], [6, 'disk'])
-      assert.match(error.message as string, /file\/data/)
+      assert.match(error.message as string, /file[/\\]data/)
     })
 
-    describe('without the rights for it', () => {
+    describe('without the rights for it', function () {
+      requires(this, 'POSIX file modes')
       let bound: readonly string[]
 
       before(async function () {
@@ -267,11 +271,12 @@ describe('p2pnode start', function () {
       )
       const [{ warnings }] = (await cli('status')).objects as [{ warnings: string[] }]
       assert.equal(warnings.filter(warning => warning.includes(missing)).length, 1, warnings.join('\n'))
-      assert.match(run.stderr, new RegExp(missing))
+      assert.ok(run.stderr.includes(JSON.stringify(missing).slice(1, -1)), run.stderr)
     })
   })
 
-  describe('goes on', () => {
+  describe('goes on', function () {
+    requires(this, 'POSIX signals')
     it('under nohup when its window is closed', async () => {
       const { run, cli } = await start('ann')
       process.kill(run.pid, 'SIGHUP')
@@ -305,7 +310,8 @@ describe('p2pnode start', function () {
   })
 
   describe('ends', () => {
-    it('with 0 within 5 s of a SIGTERM in the middle of a download, on both sides of it', async () => {
+    it('with 0 within 5 s of a SIGTERM in the middle of a download, on both sides of it', async function () {
+      requires(this, 'POSIX signals')
       const path = join(folder, 'large.bin')
       await writeNoise(path, 64 * MIB)
       const ann = await start('ann', [...LOOPBACK, '--share', path, '--upload-rate', '8MiB'])

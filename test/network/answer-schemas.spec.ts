@@ -5,9 +5,11 @@ import { searchEventSchema } from '../../src/node/api/search-shapes.ts'
 import * as shapes from '../../src/node/api/shapes.ts'
 import { Testnet } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
+import { requires } from '../support/platform.ts'
 
 describe('the response schemas', () => {
-  it('describe every field that a real node returns', async () => {
+  it('describe every field that a real node returns', async function () {
+    requires(this, 'POSIX file names')
     await using net = await Testnet.start({ nodes: 2 })
     await net.node(0).share(await writeTree(join(net.folder, 'album'), { 'Why?.mp3': 'song' }))
     await net.caughtUp(2)

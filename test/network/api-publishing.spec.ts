@@ -1,12 +1,14 @@
 /**
  * The HTTP API publishes only what a call names, and only to the audience that it names.
  */
+
 import assert from 'node:assert/strict'
 import { readdir, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { Audience } from '../../src/node/api/api.ts'
 import { writeTree } from '../support/file-tree.ts'
+import { IS_WINDOWS } from '../support/platform.ts'
 import { type Caller, serve, until } from './api-nodes.ts'
 import { getSent, SendNodes, send } from './send-nodes.ts'
 
@@ -166,8 +168,9 @@ describe('publishing through the API', () => {
   it('needs a confirmation for the home folder on every route', async () => {
     const path = dirname(await nodes.write('home/letter.txt', 'letter'))
     using restore = new DisposableStack()
-    restore.adopt(process.env.HOME, HOME => void Object.assign(process.env, { HOME }))
-    process.env.HOME = path
+    const name = IS_WINDOWS ? 'USERPROFILE' : 'HOME'
+    restore.adopt(process.env[name], home => void Object.assign(process.env, { [name]: home }))
+    process.env[name] = path
     for (const route of ['shares', 'replicas', '/upload_file'])
       assert.match((await api.call('POST', route, { path })).text, /entire home folder/)
     assert.deepEqual(ana.node.shares(), [])

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFile, rm } from 'node:fs/promises'
 import { eventually } from '../../src/testnet/index.ts'
+import { requires } from '../support/platform.ts'
 import { BackupNodes, FAST, HOLDER, nextAudit, WITHIN } from './backup-nodes.ts'
 
 describe('audits of copies', () => {
@@ -12,7 +13,8 @@ describe('audits of copies', () => {
 
   afterEach(async () => await net[Symbol.asyncDispose]())
 
-  it('repair one rotten block and one deleted file in a folder, without the original', async () => {
+  it('repair one rotten block and one deleted file in a folder, without the original', async function () {
+    requires(this, 'POSIX tools')
     const ben = await net.start('ben', { ...HOLDER, ...FAST })
     const cem = await net.start('cem', { ...HOLDER, ...FAST })
     const ana = await net.start('ana', FAST)
@@ -28,7 +30,8 @@ describe('audits of copies', () => {
     assert.deepEqual([ben.held().length, cem.held().length], [31, 31])
   })
 
-  it('are run by the holder itself when nobody asks for them', async () => {
+  it('are run by the holder itself when nobody asks for them', async function () {
+    requires(this, 'POSIX tools')
     const ben = await net.start('ben', { ...HOLDER, ...FAST })
     const ana = await net.start('ana')
     await ana.backUp(await net.write('thesis.txt'))
@@ -37,7 +40,8 @@ describe('audits of copies', () => {
     await eventually(async () => (await readFile(copy, 'utf8')) === 'thesis.txt', WITHIN)
   })
 
-  it('keep a damaged last copy, and count it again once it is repaired', async () => {
+  it('keep a damaged last copy, and count it again once it is repaired', async function () {
+    requires(this, 'POSIX tools')
     const replicaTimes = { ...FAST.replicaTimes, reserveMs: 100 }
     let ben = await net.start('ben', HOLDER)
     const ana = await net.start('ana', FAST)

@@ -26,6 +26,7 @@ import type { ReplicaMessage } from '../../src/wire/replica-message.ts'
 import { encodeOrder, encodeRevocation } from '../../src/wire/replica-order.ts'
 import { openProtocols } from '../support/open-protocols.ts'
 import { perTest } from '../support/per-test.ts'
+import { requires } from '../support/platform.ts'
 import { type BackupNode, BackupNodes, FAST, HOLDER, nextAudit, WITHIN } from './backup-nodes.ts'
 import { HomeNodes, ifRouters, skipWithoutRouters } from './home-nodes.ts'
 import { content, served } from './transfer-hosts.ts'
@@ -108,7 +109,8 @@ describe('replica guards', () => {
     assert.equal(ben.held().length, 1)
   })
 
-  it('have a holder that cannot rehash fetch again, but only while an intact copy exists', async () => {
+  it('have a holder that cannot rehash fetch again, but only while an intact copy exists', async function () {
+    requires(this, 'POSIX tools')
     const ana = await net.start('ana', FAST)
     const file = content(1_100_000)
     const copy = { ...file, bytes: file.bytes.slice() }

@@ -3,6 +3,7 @@ import { mkdir, readFile, rename, rm } from 'node:fs/promises'
 import { basename } from 'node:path'
 import type { LeftOut } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { requires } from '../support/platform.ts'
 import { BackupNodes, HOLDER, WITHIN } from './backup-nodes.ts'
 
 describe('leave', () => {
@@ -17,7 +18,8 @@ describe('leave', () => {
   const namesIn = (out: string): string[] =>
     (JSON.parse(out) as { leftOut: LeftOut[] }).leftOut.map(({ path }) => basename(path)).sort()
 
-  it('counts neither a dead holder nor a rotten copy, and hands over what it keeps for others', async () => {
+  it('counts neither a dead holder nor a rotten copy, and hands over what it keeps for others', async function () {
+    requires(this, 'POSIX tools')
     const ben = await net.start('ben', HOLDER)
     const ana = await net.start('ana')
     await ana.backUp(await net.write('thesis.txt'))
@@ -63,7 +65,8 @@ describe('leave', () => {
     ])
   })
 
-  it('trusts another provider only with a proof, and saves single files of a folder that fits nowhere', async () => {
+  it('trusts another provider only with a proof, and saves single files of a folder that fits nowhere', async function () {
+    requires(this, 'POSIX tools')
     const ben = await net.start('ben', { pledge: { ...HOLDER.pledge, size: 100 } })
     const ana = await net.start('ana')
     const song = 'la'.repeat(100)

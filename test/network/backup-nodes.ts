@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process'
 import { closeSync, openSync, readdirSync, writeSync } from 'node:fs'
 import { mkdir, mkdtemp, readdir, readFile, realpath, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { dirname, join, relative } from 'node:path'
+import { dirname, join, relative, sep } from 'node:path'
 import { newToken, startApi, writeApiFile } from '../../src/adapters/http/index.ts'
 import { run } from '../../src/cli/main.ts'
 import { createNode, type NodeOptions } from '../../src/daemon.ts'
@@ -62,7 +62,8 @@ export class BackupNodes implements AsyncDisposable {
     const texts: Record<string, string> = {}
     for (const entry of await readdir(this.path(name), { recursive: true, withFileTypes: true })) {
       const path = join(entry.parentPath, entry.name)
-      if (entry.isFile()) texts[relative(this.path(name), path)] = await readFile(path, 'utf8')
+      if (entry.isFile())
+        texts[relative(this.path(name), path).replaceAll(sep, '/')] = await readFile(path, 'utf8')
     }
     return texts
   }

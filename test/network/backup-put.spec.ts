@@ -3,7 +3,7 @@ import { appendFileSync } from 'node:fs'
 import { mkdir, readdir, readFile, rm, stat, symlink } from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
-import { requires } from '../support/platform.ts'
+import { IS_WINDOWS, requires } from '../support/platform.ts'
 import { type BackupNode, BackupNodes, HOLDER, type PutDone, WITHIN } from './backup-nodes.ts'
 
 describe('put', () => {
@@ -23,6 +23,7 @@ describe('put', () => {
     leftOut?.map(({ path }) => relative(net.path(folder), path)).sort()
 
   it('copies awkward names, names all that it leaves out, and says who can read it', async function () {
+    requires(this, 'POSIX file names')
     requires(this, 'symbolic links')
     for (const name of ['Why?.mp3', 'a', 'A', '.git/config', 'x.part', 'sub/b', 'sub/c.log', 'dots/.only'])
       await net.write(`music/${name}`)
@@ -87,7 +88,8 @@ describe('put', () => {
     assert.deepEqual(await versions(monday, tuesday), [false, false])
   })
 
-  it('verifies an existing copy again before it reports safe', async () => {
+  it('verifies an existing copy again before it reports safe', async function () {
+    requires(this, 'POSIX tools')
     const path = await net.write('again.txt')
     await ana.backUp(path)
     net.rot(ben.held('again.txt')[0])
@@ -131,6 +133,7 @@ describe('put', () => {
     const [target = ''] = /p2pe:\S+/.exec((await ana.cli('replicas', cid)).out) ?? []
     assert.equal(await readFile((await ben.get({ target })).path, 'utf8'), 'dear diary')
     const keys = join(ana.data, 'put-keys')
-    for (const name of await readdir(keys)) assert.equal((await stat(join(keys, name))).mode & 0o777, 0o600)
+    if (!IS_WINDOWS)
+      for (const name of await readdir(keys)) assert.equal((await stat(join(keys, name))).mode & 0o777, 0o600)
   })
 })

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { rm, stat } from 'node:fs/promises'
 import { formatLink } from '../../src/content/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { IS_WINDOWS } from '../support/platform.ts'
 import { BackupNodes, FAST, HOLDER, nextAudit, WITHIN } from './backup-nodes.ts'
 
 describe('restoring and dropping copies', () => {
@@ -116,7 +117,7 @@ describe('restoring and dropping copies', () => {
     const { cid } = await ana.backUp(await net.write('ana/diary.txt', 'one'), { encrypt: true })
     assert.equal((await ana.replica(cid))?.hasChanged, undefined)
     await ana.cli('replicas', '--restore', net.path('back'))
-    assert.equal((await stat(net.path('back/diary.txt'))).mode & 0o777, 0o600)
+    if (!IS_WINDOWS) assert.equal((await stat(net.path('back/diary.txt'))).mode & 0o777, 0o600)
     await net.write('ana/diary.txt', 'two')
     assert.equal((await ana.replica(cid))?.hasChanged, true)
   })

@@ -13,6 +13,7 @@ import { type DirectTlsOptions, directTls } from '../../src/adapters/tls/index.t
 import { eventually } from '../../src/testnet/index.ts'
 import { certificateWith } from '../support/certificates.ts'
 import { garbage } from '../support/hostile-host.ts'
+import { requires } from '../support/platform.ts'
 import {
   agreeOnTls,
   at,
@@ -219,7 +220,8 @@ describe('TLS on the handle of the socket', () => {
     })
   }
 
-  it('says which keys peers need when one has another', async () => {
+  it('says which keys peers need when one has another', async function () {
+    requires(this, 'openssl')
     await using ann = await start('direct')
     const certificate = async () => certificateWith(await generateKeyPair('ECDSA'), {})
     await using bob = await start('direct', { certificate })
@@ -249,7 +251,8 @@ describe('TLS on the handle of the socket', () => {
       ['that is not there', async () => ({})]
     ]
     for (const [name, certificate] of certificates) {
-      it(`${name}, when it dials and when it is dialled`, async () => {
+      it(`${name}, when it dials and when it is dialled`, async function () {
+        if (/libp2p peer|another one|critical/.test(name)) requires(this, 'openssl')
         await using honest = await start('direct')
         await using crook = await start('direct', { certificate })
         await assert.rejects(dial(honest, crook))

@@ -2,12 +2,14 @@ import assert from 'node:assert/strict'
 import { chmod, mkdir, stat, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually, Testnet } from '../../src/testnet/index.ts'
+import { requires } from '../support/platform.ts'
 
 const SUMMER = Date.UTC(2009, 7, 11)
 const MIB = 1024 * 1024
 
 describe('Files that are fetched', () => {
-  it('keep their dates and the right to be run', async () => {
+  it('keep their dates and the right to be run', async function () {
+    requires(this, 'POSIX file modes')
     await using net = await Testnet.start({ nodes: 2 })
     const [ann, bob] = [net.node(0), net.node(1)]
     const folder = join(ann.folder, 'holiday')

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, sep } from 'node:path'
 import type { Download, TransferRates } from '../../src/node/api/api.ts'
 import { eventually, type ProcessNode, startProcessNode } from '../../src/testnet/index.ts'
 import { content } from './transfer-hosts.ts'
@@ -51,7 +51,11 @@ describe('a folder whose getter is killed', function () {
     const { path } = await download(getter)
     const found = (await readdir(path, { recursive: true, withFileTypes: true }))
       .filter(entry => entry.isFile())
-      .map(entry => join(entry.parentPath, entry.name).slice(path.length + 1))
+      .map(entry =>
+        join(entry.parentPath, entry.name)
+          .slice(path.length + 1)
+          .replaceAll(sep, '/')
+      )
     assert.deepEqual(found.sort(), [...files.keys()].sort())
     for (const [name, bytes] of files) assert.ok((await readFile(join(path, name))).equals(bytes), name)
   })

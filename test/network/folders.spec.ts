@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict'
 import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { dirname, join, sep } from 'node:path'
 import { buildDirectory, type DirectoryEntry, sha256, wasSharded } from '../../src/content/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import type { TestNode } from '../../src/testnet/index.ts'
 import { eventually, line, Testnet } from '../../src/testnet/index.ts'
+import { requires } from '../support/platform.ts'
 
 async function write(folder: string, files: Record<string, string | Uint8Array>): Promise<void> {
   for (const [path, content] of Object.entries(files)) {
@@ -18,7 +19,8 @@ async function readTree(folder: string): Promise<Record<string, string>> {
   const tree: Record<string, string> = {}
   for (const entry of await readdir(folder, { recursive: true, withFileTypes: true })) {
     const path = join(entry.parentPath, entry.name)
-    if (entry.isFile()) tree[path.slice(folder.length + 1)] = (await readFile(path)).toString('latin1')
+    if (entry.isFile())
+      tree[path.slice(folder.length + 1).replaceAll(sep, '/')] = (await readFile(path)).toString('latin1')
   }
   return tree
 }
@@ -195,7 +197,8 @@ describe('Folders between nodes', () => {
     )
   }).timeout(60_000)
 
-  it('names files of strangers safely, and keeps apart what some systems take for one', async () => {
+  it('names files of strangers safely, and keeps apart what some systems take for one', async function () {
+    requires(this, 'POSIX file names')
     await using net = await Testnet.start({ nodes: 2, topology: line })
     const [ann, bob] = [net.node(0), net.node(1)]
     await write(join(ann.folder, 't'), { 'a:b': '1', 'A:B': '2', 'nul.txt': '3', 'x\u202ey': '4' })

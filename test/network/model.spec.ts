@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
+import { requires } from '../support/platform.ts'
 import { runSequence } from './model/sequences.ts'
 
 describe('a random sequence of user actions and faults', function () {
   this.timeout(300_000)
 
-  it('never reports false success and neither loses nor exposes anything', async () => {
+  it('never reports false success and neither loses nor exposes anything', async function () {
+    requires(this, 'POSIX file names')
     const counts = await runSequence(fc.readConfigureGlobal().seed!, 12)
     assert.ok(counts.size >= 4, `only these steps ran: ${[...counts.keys()]}`)
   })

@@ -116,7 +116,7 @@ describe('Publishing from the command line', function () {
       assert.deepEqual(await sharedNames(), ['a', 'manual'])
     }
     await using withoutFile = await started(['start'])
-    assert.match(withoutFile.printed.err, /files\/a is still shared/)
+    assert.match(withoutFile.printed.err, /files[/\\]a is still shared/)
   })
 
   it('warns about an unlisted share at the first start with a config file', async () => {
@@ -161,7 +161,8 @@ describe('Publishing from the command line', function () {
     assert.equal(await readFile(printed.out.trim(), 'utf8'), 'dear you')
   })
 
-  it('withholds a private download after a rename, a copy, a new share and a restart', async () => {
+  it('withholds a private download after a rename, a copy, a new share and a restart', async function () {
+    requires(this, 'file creation times')
     const pub = dirname(await nodes.write('pub/mine.txt', 'also mine'))
     const moved = `${pub}2`
     const sent = dirname(await nodes.write('pay/may.txt', 'salary'))
@@ -210,7 +211,7 @@ describe('Publishing from the command line', function () {
       /already shared with other~\w{4} only. To change that, first run/
     )
     const encrypted = await output('put', listed, '--encrypt')
-    assert.match(encrypted, /public share .*downloads\/shared; /)
+    assert.match(encrypted, /public share .*downloads[/\\]shared; /)
 
     // The download knows only the cid of the ciphertext.
     const inbox = dirname(await nodes.write('inbox/readme', 'readme'))

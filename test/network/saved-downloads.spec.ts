@@ -6,12 +6,13 @@ import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { rmSync } from 'node:fs'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
-import { join, relative } from 'node:path'
+import { join, relative, sep } from 'node:path'
 import { ctrFrom, formatEncryptedLink } from '../../src/encryption/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
 import { readTree, writeTree } from '../support/file-tree.ts'
 import { perTest } from '../support/per-test.ts'
+import { requires } from '../support/platform.ts'
 import { SmallDisk, whyNoDisks } from './torture-disk.ts'
 
 const MIB = 1024 * 1024
@@ -27,7 +28,9 @@ async function shared(node: TestNode, name: string, tree: Parameters<typeof writ
 }
 
 function renames({ path: root, renamed = [] }: Download) {
-  return renamed.map(({ name, path, reason }) => `${name} -> ${relative(root, path)}: ${reason}`).sort()
+  return renamed
+    .map(({ name, path, reason }) => `${name} -> ${relative(root, path).replaceAll(sep, '/')}: ${reason}`)
+    .sort()
 }
 
 async function announces(node: TestNode, cid: string) {
@@ -40,7 +43,8 @@ describe('a download', () => {
   const start = async () => test.use(await Testnet.start({ nodes: 2 }))
 
   for (const isInShare of [false, true]) {
-    it(`keeps the cid of a folder with renamed files until one is edited, ${isInShare ? 'inside a share' : 'by itself'}`, async () => {
+    it(`keeps the cid of a folder with renamed files until one is edited, ${isInShare ? 'inside a share' : 'by itself'}`, async function () {
+      requires(this, 'POSIX file names')
       const net = await start()
       const { link, cid } = await shared(net.node(0), 'songs', ODD)
       if (isInShare) await shared(net.node(1), 'downloads', { 'mine.txt': 'mine' })
@@ -164,7 +168,8 @@ describe('a download', () => {
     )
   })
 
-  it('of a replica obeys the rate limit, is not listed, and resumes after a restart', async () => {
+  it('of a replica obeys the rate limit, is not listed, and resumes after a restart', async function () {
+    requires(this, 'POSIX file names')
     const node = { pledge: { size: 100 * MIB, forAll: true, peers: [] }, replicaTimes: { pollMs: 100 } }
     const net = test.use(await Testnet.start({ nodes: 2, node }))
     await net.node(1).stop()

@@ -58,6 +58,7 @@ describe('the delivery of a send', () => {
   })
 
   it('names everything that is left out together with the code', async function () {
+    requires(this, 'POSIX tools')
     requires(this, 'symbolic links')
     const logs = Array.from({ length: 150 }, (_, i) => `${i}.log`)
     const deep = `${'d/'.repeat(31)}x`
@@ -97,7 +98,8 @@ describe('the delivery of a send', () => {
     assert.equal(await readFile(join(path, 'x (3).txt'), 'utf8'), 'twins/b/x.txt')
   })
 
-  it('keeps private files and folders private, also while they are written', async () => {
+  it('keeps private files and folders private, also while they are written', async function () {
+    requires(this, 'POSIX file modes')
     const folder = await tree('modes', ['open', 'diary', 'vault/inside'])
     await nodes.write('modes/a-twin', 'modes/diary')
     await nodes.write('modes/run', '#!/bin/sh')

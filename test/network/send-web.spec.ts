@@ -1,12 +1,14 @@
 /**
  * `send --web` as phones and download managers use it.
  */
+
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { chmod, mkdir, utimes, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import { IDLE_MS } from '../../src/node/send/sending.ts'
+import { requires } from '../support/platform.ts'
 import { zipEntries } from '../support/zip-entries.ts'
 import { receiverOf, SendNodes, type Sent, send } from './send-nodes.ts'
 
@@ -49,7 +51,8 @@ describe('a send to a browser', () => {
     })
   }
 
-  it('keeps modes, dates and empty folders in an archive whose ranges are fetched in any order', async () => {
+  it('keeps modes, dates and empty folders in an archive whose ranges are fetched in any order', async function () {
+    requires(this, 'POSIX tools')
     const folder = dirname(await nodes.write('tool/ñ.bin', randomBytes(1_500_000)))
     await chmod(await nodes.write('tool/run.sh', '#!/bin/sh'), 0o755)
     await chmod(await nodes.write('tool/.diary', 'x'), 0o600)

@@ -159,7 +159,8 @@ describe('a new version of a download', () => {
     assert.deepEqual((await saved()).files, { 'a.jpg': 'a2' })
   })
 
-  it('accepts a conflict that was settled by renaming, and keeps a private mode', async () => {
+  it('accepts a conflict that was settled by renaming, and keeps a private mode', async function () {
+    requires(this, 'POSIX file modes')
     await ben.get({ target: await publish('album', { 'a.txt': 'a1' }) })
     const path = await net.write('ben/downloads/album/a.txt', 'mine')
     await update(await publish('album', { 'a.txt': 'a2' }))

@@ -53,9 +53,8 @@ describe('SqliteEntryStore', () => {
     store.search(parseQuery(text, NOW), 9_000).map(offer => offer.entry.path)
 
   const rows = (sql: string): number => {
-    const database = new DatabaseSync(path)
+    using database = new DatabaseSync(path)
     const row = database.prepare(sql).get() as { n: number }
-    database.close()
     return row.n
   }
 

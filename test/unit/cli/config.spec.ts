@@ -23,7 +23,7 @@ describe('a config file', () => {
   const show = async (name: string, text: string, flags: string[] = [], env = {}) => {
     const path = join(folder, name)
     await writeFile(path, text)
-    const world = aWorld({ env })
+    const world = aWorld({ env, platform: process.platform })
     const code = await run(['--config', path, '--json', 'config', 'show', ...flags], world)
     if (code !== 0) return { code, message: JSON.parse(world.printed.err).message, row: () => undefined }
     const { settings } = JSON.parse(world.printed.out) as { settings: Row[] }

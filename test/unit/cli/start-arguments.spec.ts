@@ -10,7 +10,11 @@ import { aWorld } from '../../support/cli-world.ts'
 function understood(args: readonly string[]): DaemonOptions {
   const command = addStartOptions(new Command().option('--data <dir>'))
   const flags = command.parse([...args], { from: 'user' }).opts<StartFlags & { data: string }>()
-  return daemonOptions(flags, flags.data, aWorld({ cwd: '/', home: '/home/nobody' }))
+  return daemonOptions(
+    flags,
+    flags.data,
+    aWorld({ cwd: '/', home: '/home/nobody', platform: process.platform })
+  )
 }
 
 describe('startArguments', () => {

@@ -92,7 +92,7 @@ async function placedBy(files: FileToPlace[]): Promise<{ calls: string[]; answer
   try {
     worker.postMessage([1, files])
     for await (const [message] of on(worker, 'message')) {
-      if (Array.isArray(message)) return { calls, answers: message[1] }
+      if (Array.isArray(message)) return { calls, answers: message[1].answers }
       calls.push(`${message.call} ${message.path}`)
     }
     throw new Error('it ended')
