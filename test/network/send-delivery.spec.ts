@@ -6,7 +6,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { chmod, mkdir, readdir, readFile, rm, stat, symlink, utimes, writeFile } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { dirname, join, sep } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { Download, GetRequest } from '../../src/node/api/api.ts'
 import { IDLE_MS } from '../../src/node/send/sending.ts'
@@ -17,7 +17,7 @@ import { getSent, receiverOf, SendNodes, type Sent, send } from './send-nodes.ts
 const MIB = 1024 * 1024
 const signal = new AbortController().signal
 const listing = async (folder: string): Promise<string[]> =>
-  (await readdir(folder, { recursive: true })).sort()
+  (await readdir(folder, { recursive: true })).map(path => path.replaceAll(sep, '/')).sort()
 const modeOf = async (...path: string[]): Promise<number> => (await stat(join(...path))).mode & 0o777
 
 describe('the delivery of a send', () => {
