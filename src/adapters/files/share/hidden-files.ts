@@ -22,6 +22,7 @@ export class HiddenFiles {
   readonly #signal: AbortSignal
   readonly #folders = new Map<string, Promise<Set<string>>>()
   #tree: Promise<Set<string>> | undefined
+  #isWhole = false
   /** Set when a listing failed. The affected files count as visible. */
   failure: Error | undefined
 
@@ -31,9 +32,9 @@ export class HiddenFiles {
     this.#signal = signal
   }
 
-  /** Prepares for a scan of the whole share. */
-  listTree(): void {
-    this.#tree ??= this.#read('', true)
+  /** Prepares for a scan of the whole share. The listing starts on first use, so that it never outlives the scan. */
+  expectWholeTree(): void {
+    this.#isWhole = true
   }
 
   /** Whether a path inside the share, or a folder above it, is hidden. The root itself does not count. */
@@ -47,7 +48,7 @@ export class HiddenFiles {
   }
 
   #in(folder: string): Promise<Set<string>> {
-    if (this.#folders.size >= MAX_SEPARATE_LISTINGS) this.listTree()
+    if (this.#isWhole || this.#folders.size >= MAX_SEPARATE_LISTINGS) this.#tree ??= this.#read('', true)
     if (this.#tree !== undefined) return this.#tree
     const listing = this.#folders.get(folder) ?? this.#read(folder, false)
     this.#folders.set(folder, listing)

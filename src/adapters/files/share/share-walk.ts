@@ -69,7 +69,7 @@ export class ShareWalk {
   /** What is at and below a path inside. `..` and the like lead nowhere. */
   async *from(inside: string): AsyncGenerator<Found | Remark> {
     if (inside !== '') return yield* this.#at(inside)
-    this.#hidden?.listTree()
+    this.#hidden?.expectWholeTree()
     const ways = [{ path: '', rules: new IgnoreRules() }]
     yield* this.#folder({ kind: 'unvisited', path: '', absolute: this.#root, ways })
     for (const message of this.#unmet.remarks()) yield { kind: 'remark', message }

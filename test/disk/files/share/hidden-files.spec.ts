@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
+import { mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { Scanner } from '../../../../src/adapters/files/index.ts'
 import type { ListHidden } from '../../../../src/adapters/files/share/hidden-files.ts'
@@ -50,6 +51,9 @@ describe('files with the hidden attribute', () => {
       return []
     }
     const scanner = new Scanner(list)
+    await mkdir(folder.join('empty'))
+    await files(scanner, folder.join('empty'))
+    assert.equal(listings, 0)
     await files(scanner, folder.path)
     assert.equal(listings, 1)
     const batch = {}
