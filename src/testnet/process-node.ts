@@ -76,7 +76,11 @@ export async function startProcessNode(options: ProcessOptions): Promise<Process
     data,
     run,
     cli: (...args) => runCli(prefix, [...args, ...ofNode]),
-    stop: async () => void (await run.end('SIGTERM')),
+    stop: async () => {
+      // On Windows every signal is a hard kill.
+      if (process.platform === 'win32') await runCli(prefix, ['stop', '--data', data])
+      await run.end('SIGTERM')
+    },
     kill: async () => void (await run.end('SIGKILL')),
     [Symbol.asyncDispose]: () => run[Symbol.asyncDispose]()
   }

@@ -41,6 +41,7 @@ export class ProgramRun implements AsyncDisposable {
     const child = spawn(command, rest, {
       // bin/p2pnode ends when the channel breaks: a node goes on without its reader, and must not without this process.
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+      windowsHide: true,
       env: { ...process.env, P2PNODE_TAKEN_OVER: 'child', ...env },
       ...(cwd === undefined ? {} : { cwd })
     })

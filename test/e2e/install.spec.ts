@@ -10,6 +10,7 @@ import { delimiter, dirname, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { InstalledPackage } from '../support/installed-package.ts'
 import { perTest } from '../support/per-test.ts'
+import { requires } from '../support/platform.ts'
 
 const run = promisify(execFile)
 const ROOT = resolve(import.meta.dirname, '../..')
@@ -21,7 +22,8 @@ async function oldNode(): Promise<string | undefined> {
   return undefined
 }
 
-describe('the package', () => {
+describe('the package', function () {
+  requires(this, 'POSIX tools')
   const test = perTest()
 
   it('has all that it needs, and works under Node 20, as a program and as a library', async function () {

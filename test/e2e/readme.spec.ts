@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
 import { freePort } from '../support/free-port.ts'
+import { requires } from '../support/platform.ts'
 
 const ROOT = resolve(import.meta.dirname, '../..')
 
@@ -25,7 +26,8 @@ interface Shell {
   output(): string
 }
 
-describe('the README', () => {
+describe('the README', function () {
+  requires(this, 'a POSIX shell')
   let folder: string
   let shells: Shell[]
 

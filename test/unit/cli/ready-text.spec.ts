@@ -54,9 +54,7 @@ describe('what start prints', () => {
 
   it('says that downloads are offered, and how to turn it off', () => {
     assert.deepEqual(row('downloads'), [DOWNLOADS, 'reshared (--no-reshare turns it off)'])
-    assert.deepEqual(row('downloads', { env: { P2PNODE_RESHARE: 'off' } }), [
-      `${DOWNLOADS}, not reshared`
-    ])
+    assert.deepEqual(row('downloads', { env: { P2PNODE_RESHARE: 'off' } }), [`${DOWNLOADS}, not reshared`])
   })
 
   const joins: [what: string, given: Given, line: string[]][] = [
