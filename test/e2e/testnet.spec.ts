@@ -6,6 +6,7 @@ import { readApiFile } from '../../src/adapters/http/api-file.ts'
 import { openClient } from '../../src/client/client.ts'
 import { eventually, ProgramRun, runCli } from '../../src/testnet/index.ts'
 import { perTest } from '../support/per-test.ts'
+import { requires } from '../support/platform.ts'
 
 type Listed = Record<'name' | 'peerId' | 'address' | 'api' | 'data', string>
 
@@ -18,7 +19,8 @@ describe('p2pnode testnet', () => {
     return { run, temp }
   }
 
-  it('lists linked nodes first, reports one that exits, and cleans up on SIGTERM', async () => {
+  it('lists linked nodes first, reports one that exits, and cleans up on SIGTERM', async function () {
+    requires(this, 'POSIX signals')
     const { run, temp } = await start(['2', '--topology', 'line', '--json'], {
       P2PNODE_SHARE: import.meta.filename
     })
@@ -44,7 +46,8 @@ describe('p2pnode testnet', () => {
     assert.deepEqual(await readdir(temp), [])
   })
 
-  it('prints a working request for people, and leaves no node or folder after SIGKILL', async () => {
+  it('prints a working request for people, and leaves no node or folder after SIGKILL', async function () {
+    requires(this, 'POSIX signals')
     const { run, temp } = await start(['1'])
     const [, token, url] = await eventually(
       () => /curl -H "authorization: (.*)" (\S+)/.exec(run.lines.join('\n')) ?? assert.fail(run.stderr),
