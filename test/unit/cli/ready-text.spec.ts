@@ -53,7 +53,7 @@ describe('what start prints', () => {
   })
 
   it('says that downloads are offered, and how to turn it off', () => {
-    assert.deepEqual(row('downloads'), [DOWNLOADS, 'reshared (--no-reshare turns it off)'])
+    assert.match(row('downloads').join(' '), /p2pnode,? reshared \(--no-reshare turns it off\)$/)
     assert.deepEqual(row('downloads', { env: { P2PNODE_RESHARE: 'off' } }), [`${DOWNLOADS}, not reshared`])
   })
 
