@@ -7,7 +7,7 @@ import { EXIT } from '../client/exit-codes.ts'
 import { parseYesNo } from '../node/api/typed-values.ts'
 import { defaultDataFolder, typedPath } from './input/paths.ts'
 import { settingOf } from './input/start-options.ts'
-import { commandFor } from './invocation.ts'
+import { commandFor, quoted } from './invocation.ts'
 import { Output } from './output.ts'
 import type { World } from './world.ts'
 
@@ -53,7 +53,10 @@ export function contextOf(world: World, flags: CommonFlags): Context {
     flags.data === undefined ? settingOf('P2PNODE_DATA', world) : { field: '--data', value: flags.data }
   const dataFolder =
     data === undefined ? defaultDataFolder(world) : typedPath(data.field, String(data.value), world)
-  const client = () => openClient(dataFolder, signal, world.terminal, commandFor(world, dataFolder, 'start'))
+  // Without its config file, the node would listen and share differently.
+  const start = (): string =>
+    `${commandFor(world, dataFolder, 'start')}${flags.config === undefined ? '' : ` --config ${quoted(flags.config, world)}`}`
+  const client = () => openClient(dataFolder, signal, world.terminal, start())
   return { world, out, dataFolder, signal, client }
 }
 

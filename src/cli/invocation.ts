@@ -76,7 +76,7 @@ function npxPackage(project: string): string | undefined {
   }
 }
 
-function quoted(path: string, { platform, env }: Place): string {
+export function quoted(path: string, { platform, env }: Place): string {
   if (/^[\w./~+@:\\-]+$/.test(path)) return path
   if (platform !== 'win32') return `'${path.replaceAll("'", "'\\''")}'`
   // Double quotes work in both shells, except that PowerShell expands $ and ` in them. It adds this folder to its module path.

@@ -21,7 +21,7 @@ export async function namedTarget({ client }: Context, name: string): Promise<st
   })
   const message =
     first === undefined
-      ? t`${safe(name)} is not a cid, a link, a code or a row, and no file with this name was found; try: p2pnode search WORDS`
+      ? t`no file named ${safe(name)} was found; try: p2pnode search WORDS`
       : t`${files.length} different files are named ${safe(name)}; choose one by its cid:` + choices.join('')
   throw new CliError('bad-input', message, { field: 'target' })
 }

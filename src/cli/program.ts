@@ -35,14 +35,14 @@ import type { World } from './world.ts'
 
 const FIRST_STEPS = `
 Send a file:
-  p2pnode send photo.jpg   and the other person types what it prints
+  p2pnode send photo.jpg   prints a command for the receiver
 
 First steps:
   p2pnode                  run a node, and leave it running
   p2pnode open             in a second terminal: see and use it in your browser
   p2pnode share ~/Music    in a second terminal: share a folder
-  p2pnode search summer    find files of all nodes
-  p2pnode get 1            download the first of them`
+  p2pnode search summer    search all nodes
+  p2pnode get 1            download the first result`
 
 export function buildProgram(world: World, run: Runner): Command {
   const program = new Command('p2pnode')
@@ -52,7 +52,7 @@ export function buildProgram(world: World, run: Runner): Command {
     .option('--config <file>', 'file with the settings of start: YAML, JSON or NAME = VALUE (P2PNODE_CONFIG)')
     .option('--json', 'print JSON, one object per line')
     .option('--quiet', 'print results and errors only')
-    .option('--verbose', 'print more, with stack traces of errors')
+    .option('--verbose', 'print details, including stack traces')
     .configureHelp({ showGlobalOptions: true })
     .configureOutput({
       writeOut: text => world.stdout.write(text),

@@ -28,7 +28,7 @@ export function isFileName(text: string): boolean {
  * matches exactly. The rows of the last search stay as they are.
  */
 export async function filesNamed(
-  node: Pick<GuestApi, 'search'>,
+  node: Pick<GuestApi, 'search' | 'entriesOf'>,
   name: string,
   signal: AbortSignal
 ): Promise<NamedFile[]> {
@@ -43,10 +43,16 @@ export async function filesNamed(
   const request = { text, limit: MAX_SEARCH_LIMIT, timeoutMs: SEARCH_MS }
   for await (const event of node.search(request, { signal, terminal: UNLISTED }))
     if (event.type !== 'done') hits.set(event.cid, event)
+  const ending = `/${name.replaceAll('\\', '/').replace(/^\.\/|\/$/g, '')}`
   const matching = (fold: (text: string) => string): Hit[] =>
-    confirmedFirst(hits.values()).filter(
-      hit => hit.providers.some(({ denied }) => !denied) && fold(`/${hit.path}`).endsWith(fold(`/${name}`))
-    )
+    confirmedFirst(hits.values())
+      .filter(({ providers }) => providers.some(({ denied }) => !denied))
+      .flatMap(hit => {
+        const entry = [hit, ...node.entriesOf(hit.cid)].find(({ path }) =>
+          fold(`/${path}`).endsWith(fold(ending))
+        )
+        return entry === undefined ? [] : { ...hit, name: entry.name, path: entry.path }
+      })
   const exact = matching(text => text.normalize())
   return (exact.length > 0 ? exact : matching(text => text.normalize().toLowerCase())).map(
     ({ cid, name, path, size, providers, restricted }) => {

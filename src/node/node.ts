@@ -147,6 +147,10 @@ export class P2pNode implements NodeApi {
     return this.#targets.link(target)
   }
 
+  entriesOf(cid: string): Entry[] {
+    return this.#targets.entriesOf(cid)
+  }
+
   entries(): Entry[] {
     return this.#parts.catalog.entries().filter(entry => authorOf(entry) === undefined)
   }

@@ -7,6 +7,7 @@ import type { PeerKey } from '../base/ports.ts'
 import type { EntryStore } from '../catalog/index.ts'
 import { ContentError, formatLink, formatPlainLink, type Link, readPasted } from '../content/index.ts'
 import type { BlockSource } from '../swarm/index.ts'
+import type { Entry } from '../wire/entry.ts'
 import type { Download, LinkView } from './api/api.ts'
 import { NodeError } from './api/errors.ts'
 import type { Target } from './download/download-record.ts'
@@ -78,6 +79,10 @@ export class Targets {
     return downloads.list().some(download => download.cid === cid && download.restricted === true)
   }
 
+  entriesOf(cid: string): Entry[] {
+    return this.#ports.store.byCid(cid).map(({ entry }) => entry)
+  }
+
   nickname(peer: PeerKey): string | undefined {
     return this.#ports.links.nickname(peer) ?? this.#ports.catalog.nickname(peer)
   }
@@ -94,7 +99,7 @@ export class Targets {
       return await this.#targetOf(link)
     } catch (cause) {
       if (!(cause instanceof ContentError)) throw cause
-      const message = `${cause.message}; a link or a row of the last search works, too`
+      const message = `${cause.message}; you can also use a link or a search result number`
       throw new NodeError({ code: 'bad-input', field: 'target', message }, { cause })
     }
   }

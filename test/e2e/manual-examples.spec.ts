@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os'
 import { delimiter, dirname, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
+import { IS_WINE, requires } from '../support/platform.ts'
 
 const ROOT = resolve(import.meta.dirname, '../..')
 const IS_BUILT = Boolean(process.env.P2PNODE_BUILT)
@@ -36,13 +37,14 @@ async function project(sources: string[]): Promise<AsyncDisposable & { path: str
 const tests = await blocks('testnet.md', 'ts')
 const programs = await blocks('library.md', 'ts')
 
-// The examples are mocha tests: importing them adds them to this run.
-{
+// The examples are mocha tests: importing them adds them to this run. Wine cannot link the package into their project.
+if (!IS_WINE) {
   await using examples = await project(tests)
   for (const file of examples.files) await import(pathToFileURL(file).href)
 }
 
-describe('the manuals of the library and of test networks', () => {
+describe('the manuals of the library and of test networks', function () {
+  if (IS_WINE) requires(this, 'symbolic links')
   it('show programs that print the documented output', async () => {
     await using examples = await project(programs)
     const outputs = await blocks('library.md', 'text')

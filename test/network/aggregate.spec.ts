@@ -86,13 +86,11 @@ describe('a question to a ring of three', () => {
     await assert.rejects(ask('count', 'files'), /"sum files" adds them up/)
   })
 
-  it('is answered from memory when it was asked a moment ago, unless own values have changed', async () => {
+  it('sees a value that another node added a moment ago', async () => {
     const node = net.node(0)
-    const first = await node.aggregate({ op: 'sum', name: 'fresh' })
-    const before = await sent(net)
+    assert.equal((await node.aggregate({ op: 'sum', name: 'fresh' })).value, '0')
     await net.node(1).addValues('fresh', ['5'])
-    const again = await node.aggregate({ op: 'count', name: 'fresh' })
-    assert.deepEqual([first.value, again.value, await sent(net)], ['0', '0', before])
+    assert.equal((await node.aggregate({ op: 'sum', name: 'fresh' })).value, '5')
     await node.addValues('fresh', ['7'])
     assert.equal((await node.aggregate({ op: 'sum', name: 'fresh' })).value, '12')
   })

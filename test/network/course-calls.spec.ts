@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as wait } from 'node:timers/promises'
 import { buildApi } from '../../src/adapters/http/index.ts'
 import type { Api } from '../../src/adapters/http/operations.ts'
 import { createNode, type RunningNode } from '../../src/daemon.ts'
@@ -203,11 +204,38 @@ describe('calls of course projects', function () {
     assert.equal(content.cid, cid)
   })
 
+  it('finds content under each of its names, and returns bytes that are not UTF-8 intact', async () => {
+    const file = new File([Buffer.from('año', 'latin1')], 'latin.txt')
+    for (const _ of [1, 2]) await postForm('/upload_file', [['file', file]])
+    for (const filename of ['latin.txt', 'latin (2).txt']) {
+      const { name, base64 } = (await call(0, '/get', { filename })).body
+      assert.deepEqual([name, base64], [filename, 'YfFv'])
+    }
+  })
+
   it('refuses a deeply nested body', async () => {
     const headers = { authorization: 'Bearer ana', 'content-type': 'application/json' }
     const payload = `{"path":${'['.repeat(20_000)}${']'.repeat(20_000)}}`
     const answer = await apis[0]!.inject({ method: 'POST', url: '/api/v1/shares', headers, payload })
     assert.deepEqual([answer.statusCode, /nested/.test(answer.body)], [400, true])
+  })
+
+  it('stops during an upload that never ends', async () => {
+    const place = { data: join(folder, 'slow'), downloads: join(folder, 'slow-downloads') }
+    const slow = await createNode({ ...place, lan: false, listen: '127.0.0.1:0' })
+    const { signal } = new AbortController()
+    const { value } = await slow.node.drops.open({ signal })[Symbol.asyncIterator]().next()
+    const begun = Promise.withResolvers<void>()
+    const bytes = (async function* () {
+      for (;;) yield await wait(20, Buffer.alloc(1)).finally(begun.resolve)
+    })()
+    const refused = assert.rejects(
+      slow.node.drops.add(value.id, { path: 'a.bin', bytes }, { signal }),
+      /stopping/
+    )
+    await begun.promise
+    await slow.stop()
+    await refused
   })
 
   it('takes passwords by POST only', async () => {

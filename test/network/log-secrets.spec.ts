@@ -18,7 +18,7 @@ describe('The log of a node', () => {
       logTo: { write: line => messages.push(JSON.parse(line).msg) }
     })
     await daemon.stop()
-    assert.deepEqual(messages.join('\n').match(/(?<=\/here\/)\S+/g), [
+    assert.deepEqual(messages.join('\n').match(/(?<=[/\\]here[/\\])\S+/g), [
       '[hidden]',
       'p2pe:cid+key=[hidden]+size=1',
       share[2]

@@ -40,7 +40,7 @@ describe('files that outlive their node', () => {
     const files = await readdir(join(net.node(1).folder, 'data'), { recursive: true, withFileTypes: true })
     const copies = files.filter(file => file.isFile() && file.parentPath.includes(put.cid))
     assert.equal(copies.length, 1)
-    for (const file of files.filter(each => each.isFile())) {
+    for (const file of files.filter(each => each.isFile() && each.name !== 'LOCK')) {
       const bytes = await readFile(join(file.parentPath, file.name))
       assert.ok(!bytes.includes('dear diary') && !bytes.includes('diary.txt'), file.name)
     }

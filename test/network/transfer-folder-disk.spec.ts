@@ -48,7 +48,7 @@ describe('a folder that is fetched, on the disk', () => {
     const disk = diskPartFiles()
     let [tries, isFull] = [0, true]
     const placeOne = async (file: SmallFile): Promise<Placed | NodeError> => {
-      const isRefused = isFull && file.target.endsWith('/40.bin')
+      const isRefused = isFull && /[/\\]40\.bin$/.test(file.target)
       if (isRefused) return new NodeError({ code: 'disk', message: 'full' })
       return (await disk.place([file]))[0] as Placed
     }

@@ -190,6 +190,10 @@ export class FakeNode implements NodeApi {
     return this.offered
   }
 
+  entriesOf() {
+    return []
+  }
+
   async link(target: string) {
     this.asked.push(['link', target])
     const { cid, name, size } = anEntry()

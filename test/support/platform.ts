@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
 export const IS_WINDOWS = process.platform === 'win32'
-const IS_WINE = IS_WINDOWS && process.env.WINECONFIGDIR !== undefined
+export const IS_WINE = IS_WINDOWS && process.env.WINECONFIGDIR !== undefined
 
 const ON_WINDOWS = {
   'POSIX file modes': () => false,

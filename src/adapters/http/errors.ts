@@ -117,12 +117,24 @@ function invalidInput({ validation, validationContext }: Invalid, request: Fasti
   const field = validation[0]?.instancePath.split('/')[1] ?? ''
   const why = validation[0]?.message ?? 'wrong'
   if (field === '') return { type: 'error', code: 'bad-input', message: `the body of the request: ${why}` }
+  const isMissing = (came as Record<string, unknown> | null | undefined)?.[field] === undefined
   // It would stand on a screen, and in logs.
-  if (field === 'password') return { type: 'error', code: 'bad-input', message: `password: ${why}`, field }
+  if (field === 'password')
+    return {
+      type: 'error',
+      code: 'bad-input',
+      message: `password: ${isMissing ? 'is required' : why}`,
+      field
+    }
   const value = shown((came as Record<string, unknown> | null | undefined)?.[field])
   const example = exampleOf(schema, field)
   const right = example === undefined ? '' : `; for example: ${JSON.stringify(example)}`
-  return { type: 'error', code: 'bad-input', message: `${field}: ${why}, got ${value}${right}`, field }
+  return {
+    type: 'error',
+    code: 'bad-input',
+    message: `${field}: ${isMissing ? 'is required' : why}, got ${value}${right}`,
+    field
+  }
 }
 
 function exampleOf(schema: unknown, field: string): unknown {

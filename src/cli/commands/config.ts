@@ -51,15 +51,17 @@ async function show(
       origin: givenSetting(row, flags, world)?.field ?? 'default'
     }))
   ]
+  const isListed = ({ name, origin }: (typeof rows)[number]): boolean =>
+    origin !== 'default' || SETTING_ROWS.find(row => row.name === name)?.help !== ''
   const text = (value: unknown): string => safe([value].flat().join(', ') || 'none')
   out.result({ settings: rows }, () =>
     flags.origin === true
-      ? table(rows, [
+      ? table(rows.filter(isListed), [
           { title: 'SETTING', of: ({ name }) => name },
           { title: 'VALUE', of: ({ value }) => text(value) },
           { title: 'FROM', of: ({ origin }) => origin }
         ])
-      : pairs(rows.map(({ name, value }) => [name, text(value)]))
+      : pairs(rows.filter(isListed).map(({ name, value }) => [name, text(value)]))
   )
   return EXIT.done
 }

@@ -30,7 +30,7 @@ interface LeaveFlags {
 export function addLeaveCommand(program: Command, run: Runner): void {
   program
     .command('leave')
-    .description('hand over what you have put, then stop the node')
+    .description('hand over your replicated files, then stop the node')
     .option('--all-shares', 'also hand over public shares that no other node has a verified copy of')
     .option('--within <time>', 'stop after this time at the latest, such as 10m; the rarest files go first')
     .option('--now', 'hand over nothing, as stop does')

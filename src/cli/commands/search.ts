@@ -60,7 +60,7 @@ const HELP = `
 export function addSearchCommands(program: Command, run: Runner): void {
   program
     .command('search <words...>')
-    .description('find files in the whole network by words of their names')
+    .description('search the network by file name')
     .option('--ttl <n>', `hop limit of a flood, 1 to ${MAX_QUERY_REACH}`)
     .option('--strategy <s>', 'auto, flood or index')
     .option('--wide', 'flood even when there are results')

@@ -27,9 +27,7 @@ const LOOK_EVERY_MS = 200
 const LOG = `journalctl --user -u ${UNIT}`
 
 export function addServiceCommands(program: Command, run: Runner): void {
-  const service = program
-    .command('service')
-    .description('have systemd run the node whenever you are logged in')
+  const service = program.command('service').description('run the node as a systemd user service')
   addStartOptions(
     service.command('install').description('start the node now and at every login, with these options')
   )

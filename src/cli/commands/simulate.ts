@@ -45,7 +45,7 @@ const REST_EVERY_MS = 50
 export function addSimulateCommand(program: Command, run: Runner): void {
   program
     .command('simulate')
-    .description('compare ways of searching in a network of virtual nodes')
+    .description('compare search strategies in a network of virtual nodes')
     .option('--nodes <n>', `virtual nodes (default ${WORLD_DEFAULTS.nodes})`)
     .option('--seed <n>', 'the same seed gives the same results (default 1)')
     .option('--topology <name>', `${TOPOLOGIES.join(', ')} (default ${WORLD_DEFAULTS.topology})`)

@@ -57,7 +57,7 @@ export function addTransferCommands(program: Command, run: Runner): void {
     .option('--sequential', 'download from beginning to end')
     .option(
       '--timeout <t>',
-      'how long to look for a source: 30s, 5m (30s; with a code, 5m once it has begun)'
+      'how long to look for a source: 30s, 5m (default: 30s; 5m after a transfer by code has started)'
     )
   addOwnNodeOptions(getting).action(run(get, { stream: true }))
   const printing = program
@@ -65,7 +65,7 @@ export function addTransferCommands(program: Command, run: Runner): void {
     .description('print a file while it downloads; takes the same targets as get')
     .option('--timeout <t>', 'how long to wait for a source: 30s, 5m (30s)')
   addOwnNodeOptions(printing).action(run(print))
-  program.command('downloads').description('list downloads, with finished ones').action(run(downloads))
+  program.command('downloads').description('list downloads, including finished ones').action(run(downloads))
   program
     .command('pause <id-or-name>')
     .description('pause a download')
@@ -110,6 +110,12 @@ async function targetOf(words: string[], context: Context): Promise<{ target: st
   const isSent = isCode(target)
   if (words.length > 1 && !isSent)
     throw new CliError('usage', `unexpected argument '${words.slice(1).join(' ')}'`)
+  if (!isSent && /^\p{L}+([ _-]\p{L}+){2,}$/u.test(target))
+    throw new CliError(
+      'bad-input',
+      'a name of three or more words needs a file extension; use search, then get ROW',
+      { field: 'target' }
+    )
   return { target, isSent }
 }
 

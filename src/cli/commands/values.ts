@@ -10,7 +10,7 @@ import { MAX_QUESTION_MS } from '../../wire/limits.ts'
 import type { Context, Runner } from '../context.ts'
 import { numbersIn } from '../input/number-file.ts'
 import { typedPath } from '../input/paths.ts'
-import { parseDurationMs } from '../input/values.ts'
+import { collect, parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
 import { safe } from '../render/safe-text.ts'
 import { pairs, table } from '../render/table.ts'
@@ -48,8 +48,12 @@ export function addValueCommands(program: Command, run: Runner): void {
   value
     .command('add [values...]')
     .description('add numbers, such as: 12 -3.5')
-    .option('--as <name>', 'a name for them')
-    .option('--file <file>', 'a text file with numbers, separated by lines, spaces, semicolons or dashes')
+    .option('--as <name>', 'store the values under this name')
+    .option(
+      '--file <file>',
+      'a text file with numbers, separated by lines, spaces, semicolons or dashes (repeatable)',
+      collect
+    )
     .action(run(add))
   value
     .command('ls', { isDefault: true })
@@ -77,14 +81,17 @@ export function addValueCommands(program: Command, run: Runner): void {
 async function add(
   { client, out, world }: Context,
   given: string[],
-  { as: name, file }: NameFlags & { file?: string }
+  { as: name, file }: NameFlags & { file?: string[] }
 ) {
   const fault =
     file === undefined && given.length === 0
       ? "missing required argument 'values'"
       : file !== undefined && given.length > 0 && 'give either numbers or --file'
   if (fault) throw new CliError('usage', `${fault}\nhelp: p2pnode value add --help`, { field: 'values' })
-  const values = file === undefined ? given : await numbersIn(typedPath('--file', file, world))
+  const values =
+    file === undefined
+      ? given
+      : (await Promise.all(file.map(path => numbersIn(typedPath('--file', path, world))))).flat()
   const body = { values, ...(name === undefined ? {} : { name }) }
   const added = await (await client()).ask('POST /values', { body })
   out.result(added, () => valueTable(added))
@@ -147,7 +154,7 @@ function remarks(answer: AggregateAnswer): string[] {
   const { nodes, trusted, exact, complete, failedLinks, moreFailedLinks, elapsedMs, ageMs } = answer
   const parts = [
     t`${count(nodes, 'node')} in ${formatDuration(elapsedMs)}`,
-    ...(ageMs > 0 ? [t`${formatDuration(ageMs)} ago`] : []),
+    ...(ageMs >= 100 ? [t`${formatDuration(ageMs)} ago`] : []),
     ...(trusted > 0 ? [t`${count(trusted, 'node')} reported only in subtotals of other nodes`] : []),
     ...(exact ? [] : [t`rounded`])
   ]

@@ -7,12 +7,12 @@ import { CliError } from '../../client/errors.ts'
 import { SETTING_ROWS, type SettingRow } from '../../daemon/settings.ts'
 import { badValue } from '../../node/api/errors.ts'
 import { parseYesNo } from '../../node/api/typed-values.ts'
-import { defaultDataFolder, typedPath } from '../input/paths.ts'
+import { defaultDataFolder, defaultDownloadsFolder, typedPath } from '../input/paths.ts'
 import { variableOf } from '../input/start-options.ts'
 import { readText } from '../input/text-file.ts'
 import type { Setting, World } from '../world.ts'
 import { pathsOf, type Reader, textsOf } from './config-values.ts'
-import { canonicalName, joinedAddress, SPLIT_ADDRESSES } from './course-names.ts'
+import { canonicalName, isForThisNode, joinedAddress, SPLIT_ADDRESSES } from './course-names.ts'
 import { type Entry, type Place, wrong } from './entries.ts'
 import { iniEntries } from './ini-entries.ts'
 import { yamlEntries } from './yaml-entries.ts'
@@ -42,7 +42,17 @@ export async function readConfig(file: string, world: World): Promise<Map<string
   const place: Place = line => `${basename(path)}, line ${line}`
   const typist = { cwd: dirname(path), home: world.home, platform: world.platform }
   const settings = new Map<string, Setting>()
-  const entries = isYaml(path, text) ? yamlEntries(text, place) : iniEntries(text, place)
+  const isNested = isYaml(path, text)
+  const entries = isNested ? yamlEntries(text, place) : iniEntries(text, place)
+  for (const { section, name, line } of entries)
+    if (
+      (isNested || !NAMES.includes(name)) &&
+      KINDS.has(canonicalName(section, name)) &&
+      !isForThisNode(section, canonicalName(section, name))
+    )
+      throw wrong(
+        `${place(line)}: it is unclear what ${name} means under "${section}"; remove it, or move it to the top level or under "peer"`
+      )
   // Several lines for shares are a list, whose items may contain commas.
   const isShareList =
     entries.filter(({ section, name }) => canonicalName(section, name) === 'share').length > 1
@@ -68,7 +78,7 @@ function interpreted(entry: Entry, reader: Reader, place: Place): [name: string,
   const kind = KINDS.get(name)
   if (kind === undefined)
     throw wrong(
-      `${place(entry.line)}: there is no setting ${JSON.stringify(entry.name.slice(0, 80))}; there are ${NAMES.join(', ')}, and ip, port, directory and seed`
+      `${place(entry.line)}: unknown setting ${JSON.stringify(entry.name.slice(0, 80))}; valid settings: ${NAMES.join(', ')}, ip, port, api_port, directory, seed, superpeer`
     )
   if (kind.isPath) return [name, pathsOf(entry, reader, kind.isList === true)]
   const texts = textsOf(entry, reader)
@@ -96,7 +106,6 @@ function add(settings: Map<string, Setting>, name: string, field: string, values
   settings.set(name, { field, value: first })
 }
 
-/** Each `port` has its own default data folder, so that several nodes on one machine need nothing but their files. */
 function joinAddresses(settings: Map<string, Setting>, world: World): void {
   for (const { name, anyHost, ...halves } of SPLIT_ADDRESSES) {
     const [host, port] = [settings.get(halves.host), settings.get(halves.port)]
@@ -109,7 +118,22 @@ function joinAddresses(settings: Map<string, Setting>, world: World): void {
     const field = (host ?? port)?.field
     if (field === undefined) continue
     add(settings, name, field, [joinedAddress(String(host?.value ?? anyHost), port?.value.toString())])
-    if (name === 'listen' && port !== undefined && world.home !== '' && !settings.has('data'))
-      settings.set('data', { field: port.field, value: `${defaultDataFolder(world)}-${Number(port.value)}` })
+    if (name === 'listen') addCourseDefaults(settings, host, port, world)
   }
+}
+
+/** Several nodes on one machine need nothing but their `ip` and `port`, and those on loopback stay off the LAN. */
+function addCourseDefaults(
+  settings: Map<string, Setting>,
+  host: Setting | undefined,
+  port: Setting | undefined,
+  world: World
+): void {
+  const byDefault = (name: string, { field }: Setting, value: string): void => {
+    if (!settings.has(name)) settings.set(name, { field, value })
+  }
+  if (host !== undefined && /^(127\.|localhost|::1$)/i.test(String(host.value))) byDefault('lan', host, 'off')
+  if (port === undefined || world.home === '') return
+  byDefault('data', port, `${defaultDataFolder(world)}-${Number(port.value)}`)
+  byDefault('downloads', port, `${defaultDownloadsFolder(world)}-${Number(port.value)}`)
 }

@@ -53,7 +53,7 @@ function expanded({ text, quote }: Value, { field, env }: Reader): string {
     const value = env[braced ?? powerShell ?? bare ?? windows] || fallback
     if (value !== undefined) return value
     throw wrong(
-      `${field}: the variable ${all} is not set; write the value in single quotes if it is no variable`
+      `${field}: the variable ${all} is not set; write the value in single quotes if it is not a variable`
     )
   })
 }

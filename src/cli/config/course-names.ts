@@ -4,10 +4,14 @@
 import { isIP } from 'node:net'
 import { DEFAULT_PORT } from '../../node/api/typed-values.ts'
 
-const PEER = '(?:super-?peer|seed|bootstrap)s?(?:-(?:peer|node)s?)?|peer-seed'
+const PEER = '(?:super-?peer|seed|bootstrap|tracker)s?(?:-(?:peer|node)s?)?|peer-seed'
 const PEER_SECTION = new RegExp(`^(?:${PEER})$`)
 const PEER_NAME = new RegExp(`^(?:${PEER})(?:-(ip|host|port|address|addr|url))?$`)
 const DIRECTORY = /^(?:(?:shared?|files?)-)?(?:directory|dir|folder)$/
+
+/** Sections that describe this node. In any other, `directory` or `port` may mean something else, such as logs or a database. */
+const OWN_SECTION =
+  /^(|(this-|my-)?(peer|node)-?\d*|p2p(node)?|network|config|settings|default|general|main|local|self|client|files?|shared?s?)$/
 
 /** An address that is written as two settings. */
 export const SPLIT_ADDRESSES = [
@@ -31,6 +35,13 @@ export function canonicalName(section: string, name: string): string {
     .replace(/^api-host$/, 'api-ip')
 }
 
-export function joinedAddress(host: string, port: string = `${DEFAULT_PORT}`): string {
-  return `${isIP(host) === 6 ? `[${host}]` : host}:${port}`
+/** Whether a name that `canonicalName` translates, or any name of a YAML map, is meant for this node in its section. */
+export function isForThisNode(section: string, canonical: string): boolean {
+  if (PEER_SECTION.test(section)) return /^(bootstrap|seed-ip|seed-port)$/.test(canonical)
+  return OWN_SECTION.test(section) || (section === 'api' && canonical.startsWith('api'))
+}
+
+export function joinedAddress(host: string, port?: string): string {
+  if (port === undefined && isIP(host) === 0 && host.includes(':')) return host
+  return `${isIP(host) === 6 ? `[${host}]` : host}:${port ?? DEFAULT_PORT}`
 }

@@ -35,7 +35,7 @@ function valuesOf(raw: string, place: string): Pick<Entry, 'values' | 'isList'> 
     if (!text.includes(text[0] as string, 1)) throw wrong(`${place}: the closing quote is missing`)
   }
   // `team #1` and `C#` are no comments, and neither is the `#` of `name=#ana`.
-  const comment = raw.search(/\s(#(?!\d)|;|\/\/(\s|$))/)
+  const comment = raw.search(/\s(#(?!\d)|;|\/\/(\s|$))|;$/)
   const value = comment < 0 ? { text } : { text: raw.slice(0, comment).trim(), withComment: text }
   return { values: [value], isList: false }
 }

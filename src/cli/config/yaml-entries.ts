@@ -47,7 +47,7 @@ export function yamlEntries(text: string, place: Place): Entry[] {
   const valuesOf = (node: Node | null, depth: number): Value[] => {
     if (node === null) return []
     if (isScalar(node)) return scalarValues(node)
-    if (!isSeq<Node>(node)) throw wrong(`${place(lineOf(node))}: expected a text, or a list of texts`)
+    if (!isSeq<Node>(node)) throw wrong(`${place(lineOf(node))}: expected a string or a list of strings`)
     if (depth >= MAX_LIST_DEPTH)
       throw wrong(`${place(lineOf(node))}: lists are nested too deeply, or contain themselves`)
     return node.items.flatMap(item => valuesOf(resolved(item), depth + 1))
@@ -55,6 +55,7 @@ export function yamlEntries(text: string, place: Place): Entry[] {
   const entriesOf = (map: YAMLMap<Node, Node | null>, section: string): Entry[] =>
     map.items.flatMap(({ key, value }) => {
       if (!isScalar(key)) throw wrong(`${place(lineOf(key))}: expected the name of a setting`)
+      if (String(key.value).startsWith('//')) throw wrong(`${place(lineOf(key))}: JSON has no // comments`)
       const name = normalName(String(key.value))
       const node = resolved(value)
       if (section === '' && name !== '' && isMap<Node, Node | null>(node)) return entriesOf(node, name)

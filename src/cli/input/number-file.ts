@@ -10,6 +10,7 @@ type Form = [pattern: RegExp, reason: string]
 
 /** Forms that would read as several numbers, but may mean one, or none. */
 const AMBIGUOUS: readonly Form[] = [
+  [/^\d+[.)]\s+\S/, 'looks like an item of a numbered list; remove its number'],
   [/^[+-]?[\d.]+e[+-]?\d+$/i, 'has an exponent; write out its digits'],
   [
     /^[+-]?\d{1,3}([ ,\u00a0\u202f]\d{3})+([.,]\d+)?$/,
@@ -83,7 +84,11 @@ function numbersOf(text: string, forms: readonly Form[], place: string): string[
         parseDecimal(number)
         return number
       } catch (cause) {
-        return refuse(number, 'is no number; write one on each line, or 12-7-30', cause)
+        return refuse(
+          number,
+          'is not a number; write one number per line, or separate numbers with dashes',
+          cause
+        )
       }
     })
 }

@@ -8,8 +8,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'Escribe un número o una palabra: ayuda muestra el menú, salir termina.',
   'No node was running, so this console started one. It stops when you quit.':
     'No había ningún nodo en marcha, así que esta consola inició uno. Se detiene al salir.',
-  '{} is not a cid, a link, a code or a row, and no file with this name was found; try: p2pnode search WORDS':
-    '{} no es un cid, un enlace, un código ni una fila, y no se encontró ningún archivo con ese nombre; prueba: p2pnode search PALABRAS',
+  'no file named {} was found; try: p2pnode search WORDS':
+    'no se encontró ningún archivo llamado {}; prueba: p2pnode search PALABRAS',
   '{} different files are named {}; choose one by its cid:':
     'hay {} archivos distintos llamados {}; elige uno por su cid:',
   'Tab completes.': 'Tab autocompleta.',

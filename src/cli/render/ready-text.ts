@@ -67,7 +67,7 @@ function roomRow({ size, forAll, peers }: NonNullable<DaemonOptions['pledge']>):
     : peers.length > 0
       ? 'trusted LANs and the peers you named'
       : 'trusted LANs'
-  return ['room', [`${formatBytes(size)} for files of others: ${whom} (--pledge-for)`]]
+  return ['room', [`${formatBytes(size)} for replicas of other nodes: ${whom} (--pledge-for)`]]
 }
 
 /** As few lines as fit. Only a part that is too long itself goes beyond: it may be there to be copied. */

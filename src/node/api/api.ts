@@ -221,6 +221,7 @@ export type GuestApi = Pick<
   | 'events'
   | 'shares'
   | 'link'
+  | 'entriesOf'
   | 'addFile'
   | 'search'
   | 'browse'
@@ -271,6 +272,8 @@ export interface NodeApi {
   resumeHashing(): Share[]
   /** `target`: a cid, or the path of something shared. Throws NodeError `not-found`, or `conflict` when it is not hashed yet. */
   link(target: string): Promise<LinkView>
+  /** Every public entry in the catalog that has this cid. A search reports only one of their names. */
+  entriesOf(cid: string): Entry[]
   /** Own entries. */
   entries(): Entry[]
   /** Keeps a file among the downloads, and shares it. It is there whole, or not at all. */

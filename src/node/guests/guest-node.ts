@@ -75,6 +75,10 @@ export class GuestNode implements GuestApi {
     return this.#node.shares().map(withoutPrivateNames)
   }
 
+  entriesOf(cid: string): Entry[] {
+    return this.#node.entriesOf(cid)
+  }
+
   async link(target: string): Promise<LinkView> {
     if (isAbsolute(target) && !this.shares().some(({ path }) => isInside(path, target))) throw unavailable()
     const link = await this.#node.link(target)

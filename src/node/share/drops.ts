@@ -14,7 +14,7 @@ import type {
   FileToAdd,
   SharedDrop
 } from '../api/api.ts'
-import { badInput, NodeError } from '../api/errors.ts'
+import { badInput, NodeError, nodeStops } from '../api/errors.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import { temporaryNode } from '../temporary-node.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
@@ -56,6 +56,7 @@ export class Drops implements DropsApi {
   readonly #open = new Map<string, string>()
   /** Work on one drop takes turns, and so do changes of the staging folder. */
   readonly #turns = new TaskLanes(1)
+  readonly #stopping = new AbortController()
 
   constructor(ports: DropPorts) {
     this.#ports = ports
@@ -67,6 +68,7 @@ export class Drops implements DropsApi {
   }
 
   async stop(): Promise<void> {
+    this.#stopping.abort(nodeStops())
     this.#open.clear()
     await this.#turns.idle()
     await this.#remove(this.#ports.staging)
@@ -92,7 +94,13 @@ export class Drops implements DropsApi {
   ): Promise<AddedFile & { item: string }> {
     return await this.#turns.run(id, async () => {
       const folder = this.#folderOf(id)
-      const added = await this.#ports.writer.write({ folder, names: namesOf(path), bytes, size, signal })
+      const added = await this.#ports.writer.write({
+        folder,
+        names: namesOf(path),
+        bytes,
+        size,
+        signal: AbortSignal.any([signal, this.#stopping.signal])
+      })
       return { ...added, item: join(folder, itemOf(pathInside(folder, added.path))) }
     })
   }

@@ -120,8 +120,8 @@ export class Aggregates {
   }
 
   /**
-   * Asks every node that can be reached. Who asks the same at the same time gets the same answer, and who asks it again
-   * within REMEMBER_ANSWER_MS as well, when it was complete.
+   * Asks every node that can be reached. Concurrent identical requests share one question. When no further question
+   * may be sent, a complete answer of the last REMEMBER_ANSWER_MS is reused.
    *
    * @throws NodeError `bad-input`, or `conflict` when this node takes no part or has asked too much
    */
@@ -133,7 +133,8 @@ export class Aggregates {
       const message = 'this node does not take part in aggregates: it was started with --aggregate off'
       throw new NodeError({ code: 'conflict', message })
     }
-    const answered = this.#recall(asked.name) ?? (await abortable(this.#ask(asked), signal))
+    const earlier = this.#refusal() === undefined ? undefined : this.#recall(asked.name)
+    const answered = earlier ?? (await abortable(this.#ask(asked), signal))
     return aggregateAnswer(asked, answered, this.#now())
   }
 

@@ -116,6 +116,10 @@ describe('a config file', () => {
     ['.config', 'port = 5001\n[SuperPeer]\nip = 10.0.0.1\nport = 5000', 'listen', ['/ip4/0.0.0.0/tcp/5001']],
     ['.config', '{"port": 1, "superpeer": {"ip": "::1", "port": 2}}', 'bootstrap', ['/ip6/::1/tcp/2']],
     ['.config', 'seed:\n  - 1.2.3.4:5', 'bootstrap', ['/ip4/1.2.3.4/tcp/5']],
+    ['.config', 'ip = 127.0.0.1:5001', 'listen', ['/ip4/127.0.0.1/tcp/5001']],
+    ['.config', 'ip = 127.0.0.1', 'lan', false],
+    ['.config', 'ip = 127.0.0.1\nlan = on', 'lan', true],
+    ['.config', '[anything]\nname = ana;', 'name', 'ana'],
     ['.config', 'api_port = 8001', 'api', '127.0.0.1:8001'],
     ['node.json', '{"uploadRate": "2MB", "name": null}', 'upload-rate', 2_000_000],
     ['node.yaml', 'announce: &a [1.2.3.4:5]\nbootstrap: [*a]', 'bootstrap', ['/ip4/1.2.3.4/tcp/5']]
@@ -139,7 +143,8 @@ describe('a config file', () => {
     assert.equal(expanded.row('downloads')?.[0], join(folder, 'got'))
   })
 
-  it('gives each port its own data folder', async () => {
+  it('gives each port its own data and downloads folders', async () => {
+    assert.match(String((await show('.config', 'port = 5001')).row('downloads')?.[0]), /p2pnode-5001$/)
     const dataOf = async (text: string) => (await show('.config', text)).row('data')?.[0]
     assert.equal(await dataOf('port = 5001'), `${await dataOf('')}-5001`)
     assert.equal(await dataOf('port = 5001\ndata = mine'), join(folder, 'mine'))
@@ -154,13 +159,16 @@ describe('a config file', () => {
     [
       'node.yaml',
       'name: ana\ncolour: red\n',
-      /^node.yaml, line 2: there is no setting "colour"; there are data, /
+      /^node.yaml, line 2: unknown setting "colour"; valid settings: data, /
     ],
     ['node.yaml', 'name: ana\napi: nowhere\n', /^node.yaml, line 2: api must be HOST:PORT, got "nowhere"/],
     ['node.yaml', 'name: ana\nname: bob\n', /^node.yaml, line 2: name is set twice.*line 1/],
     ['node.yaml', 'name: [ana\n', /^node.yaml, line \d: /],
-    ['node.yaml', 'node:\n  name:\n    first: ana\n', /^node.yaml, line 3: expected a text/],
+    ['node.yaml', 'node:\n  name:\n    first: ana\n', /^node.yaml, line 3: expected a string/],
     ['.config', 'port = 5001\n\nport = 5002\n', /^.config, line 3: port is set twice.*line 1/],
+    ['.config', '[logging]\ndirectory = logs', /^.config, line 2: it is unclear what directory means/],
+    ['.config', '[server]\nport = 1', /^.config, line 2: it is unclear what port means/],
+    ['node.yaml', 'database:\n  name: mine', /^node.yaml, line 2: it is unclear what name means/],
     ['.config', 'port = 50o1\n', /^.config, line 1: port must be a port number/],
     ['node.yaml', 'name: [ana, ben]\n', /^node.yaml, line 1: name takes one value/],
     ['.config', 'share = $MUSIC/old\n', /^.config, line 1: share: the variable \$MUSIC is not set/],

@@ -48,18 +48,19 @@ describe('commands for lessons', () => {
       assert.deepEqual(cli.node.asked.at(-1), ['addValues', numbers])
     }
     const refused = {
-      abc: /"abc" is no number/,
+      abc: /"abc" is not a number/,
       '1,5': /decimal comma/,
       '1,5;2,5': /decimal comma/,
       '1,5 2,5': /decimal comma/,
       '"1,5","2"': /decimal comma/,
       '1,234,567': /thousands/,
+      '1. 50': /numbered list/,
       '12 345': /thousands/,
       '2024-01-05': /date/,
-      '- 5': /"-" is no number/,
+      '- 5': /"-" is not a number/,
       '1e-3': /exponent/,
       '3.5-': /trailing minus/,
-      '1;#N/A;2': /"#N\/A" is no number/
+      '1;#N/A;2': /"#N\/A" is not a number/
     }
     for (const [text, reason] of Object.entries(refused)) {
       await writeFile(path, `12\n7\n${text}\n`)

@@ -89,7 +89,7 @@ describe('P2pNode', () => {
     await using net = await ShareFixture.start()
     await assert.rejects(nodeWith(net).get({ target: 'a.txt' }, { signal }).next(), {
       message:
-        '"a.txt" is not a content id: expected one like bafkrei…; a link or a row of the last search works, too'
+        '"a.txt" is not a content id: expected one like bafkrei…; you can also use a link or a search result number'
     })
   })
 

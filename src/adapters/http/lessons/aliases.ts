@@ -2,6 +2,7 @@
  * Routes at the root of the API, with the names that many course projects use. Each calls the real node, and responds with JSON
  * to GET and POST.
  */
+import { isUtf8 } from 'node:buffer'
 import { basename } from 'node:path'
 import { Readable } from 'node:stream'
 import type { FastifyReply, FastifyRequest } from 'fastify'
@@ -17,6 +18,7 @@ import {
   searchQuerySchema,
   shareBodySchema
 } from '../../../node/api/requests.ts'
+import type { NamedFile } from '../../../node/api/search-shapes.ts'
 import { filesNamed, isFileName } from '../../../node/named-files.ts'
 import { UNLISTED } from '../../../node/search/listed-rows.ts'
 import { isInside } from '../../../node/share/share-refusals.ts'
@@ -114,7 +116,7 @@ export function addAliases(app: Api, node: NodeApi, answers: Answers, callers: C
           // A password in a URL would stay in logs and histories.
           const { fields, ignored } = matchFields(
             { ...(!isPostOnly && (request.query as object)), ...body },
-            known
+            upload?.hasFiles ? [] : known
           )
           request[part] = fields
           extras.set(request, { ignored, upload: upload?.hasFiles ? upload : undefined })
@@ -134,7 +136,6 @@ export function addAliases(app: Api, node: NodeApi, answers: Answers, callers: C
             ignored
           }
           const result = await run(given, call)
-          if (upload !== undefined) ignored.push(...Object.keys(given))
           reply.code(status ?? 200)
           return ignored.length === 0 ? result : { ...result, ignored }
         }
@@ -193,7 +194,7 @@ export function addAliases(app: Api, node: NodeApi, answers: Answers, callers: C
       if (path === undefined)
         throw badInput(
           'path',
-          'send a file, as with curl -F file=@lake.txt, or path, an absolute path of this machine'
+          'send a file, as with curl -F file=@lake.txt, or path, an absolute path on this machine'
         )
       checkRole(callers.roleOf(call.request), 'admin')
       await checkHome({ path, yes })
@@ -203,8 +204,11 @@ export function addAliases(app: Api, node: NodeApi, answers: Answers, callers: C
     { takesFiles: true }
   )
   alias('download_file', 'downloads a file in the background', file, async (given, { caller, signal }) => {
-    const target = await targetOf(caller, given.file, signal)
-    return await startDownload(caller.get({ target }, { signal: answers.closing, terminal: '' }))
+    const { target, more } = await targetOf(caller, given.file, signal)
+    return {
+      ...(await startDownload(caller.get({ target }, { signal: answers.closing, terminal: '' }))),
+      ...more
+    }
   })
   alias('finger_table', 'the routing table of the DHT', nothing, () => node.dht.table())
   alias('get_predecessor', 'the known peer before this node, by id', nothing, () => ({
@@ -261,26 +265,49 @@ async function* each(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
 }
 
 async function read(node: GuestApi, wanted: string, signal: AbortSignal): Promise<object> {
-  const target = await targetOf(node, wanted, signal)
+  const { target, first, more } = await targetOf(node, wanted, signal)
+  // Before it is opened, which starts a download.
+  if (first !== undefined) checkTextSize(first)
   const content = await node.openContent({ target, timeoutMs: WAIT_MS }, { signal, terminal: '' })
   try {
-    const { cid, name, size } = content
-    if (size > MAX_BODY_BYTES)
-      throw new HttpError(
-        'too-large',
-        `${name} is longer than ${MAX_BODY_BYTES} bytes: GET /api/v1/content/${cid}`
-      )
+    const { cid, size } = content
+    const { name } = first ?? content
+    checkTextSize(content)
     const bytes = Buffer.concat(await Array.fromAsync(content.read()))
-    return { name, size, cid, content: bytes.toString() }
+    return {
+      name,
+      size,
+      cid,
+      content: bytes.toString(),
+      ...(!isUtf8(bytes) && { base64: bytes.toString('base64') }),
+      ...more
+    }
   } finally {
     content.close()
   }
 }
 
-/** A cid or a link as it is; for a name, the first file that has it. */
-async function targetOf(node: GuestApi, wanted: string, signal: AbortSignal): Promise<string> {
-  if (/^(baf|Qm|p2p)/.test(wanted) && !isFileName(wanted)) return wanted
-  const [found] = await filesNamed(node, wanted, signal)
-  if (found !== undefined) return found.link
-  throw new NodeError({ code: 'not-found', message: `no reachable node has a file named ${wanted}` })
+function checkTextSize({ cid, name, size }: { cid: string; name: string; size: number }): void {
+  if (size > MAX_BODY_BYTES)
+    throw new HttpError(
+      'too-large',
+      `${name} is larger than ${MAX_BODY_BYTES / 1_024} KiB; use GET /api/v1/content/${cid}`
+    )
+}
+
+/** A cid or a link as it is; for a name, the first file that has it, and in `more` the cids of the others. */
+async function targetOf(
+  node: GuestApi,
+  wanted: string,
+  signal: AbortSignal
+): Promise<{ target: string; first?: NamedFile; more?: { sameName: string[] } }> {
+  if (/^(baf|Qm|p2p)/.test(wanted) && !isFileName(wanted)) return { target: wanted }
+  const [first, ...others] = await filesNamed(node, wanted, signal)
+  if (first === undefined)
+    throw new NodeError({ code: 'not-found', message: `no reachable node has a file named ${wanted}` })
+  return {
+    target: first.link,
+    first,
+    ...(others.length > 0 && { more: { sameName: others.map(({ cid }) => cid) } })
+  }
 }

@@ -32,7 +32,10 @@ export class FormUpload {
     const { paths, leftOut } = await this.#drops.share(this.#id as string, { to: 'all', account, signal })
     if (leftOut.length > 0) {
       const reasons = leftOut.map(({ path, message }) => `${basename(path)} (${message})`)
-      throw new NodeError({ code: 'incomplete', message: `not shared: ${listed(reasons)}` })
+      const shared = paths.filter(path => !leftOut.some(left => basename(left.path) === basename(path)))
+      const rest =
+        shared.length > 0 ? `; now shared with everyone: ${listed(shared.map(path => basename(path)))}` : ''
+      throw new NodeError({ code: 'incomplete', message: `not shared: ${listed(reasons)}${rest}` })
     }
     for (const { id, path } of node.shares())
       if (paths.some(each => isInside(path, each))) await node.scan(id, { signal })

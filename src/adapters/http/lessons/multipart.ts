@@ -38,7 +38,8 @@ export async function readMultipart(
       bytes.on('error', fail)
       failure.signal.addEventListener('abort', () => bytes.destroy(failure.signal.reason))
       // A browser sends a nameless file for an input in which none was chosen.
-      if (onFile !== undefined && path !== '') saved = saved.then(() => onFile({ path, bytes })).catch(fail)
+      if (onFile !== undefined && path !== '')
+        saved = saved.then(() => onFile({ path: path.replaceAll('%22', '"'), bytes })).catch(fail)
       else if (bytes.resume() && path !== '') fields.set(name, path)
     })
     await pipeline(Readable.from(whileMoving(request.body as Readable)), form, { signal: failure.signal })

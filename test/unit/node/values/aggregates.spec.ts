@@ -4,12 +4,7 @@ import { parseDecimal } from '../../../../src/base/decimal.ts'
 import { seededRandom } from '../../../../src/base/random.ts'
 import type { AggregateRequest } from '../../../../src/node/api/api.ts'
 import { NodeError } from '../../../../src/node/api/errors.ts'
-import {
-  Aggregates,
-  factFigure,
-  MAX_RUNNING_QUESTIONS,
-  REMEMBER_ANSWER_MS
-} from '../../../../src/node/values/aggregates.ts'
+import { Aggregates, factFigure, MAX_RUNNING_QUESTIONS } from '../../../../src/node/values/aggregates.ts'
 import type { AggregateLinks } from '../../../../src/node/values/ports.ts'
 import {
   type AggregateMessage,
@@ -183,17 +178,16 @@ describe('questions of a node', () => {
     )
   })
 
-  it('are answered from memory for ten seconds, and say how old the answer is', async () => {
+  it('ask the network every time, and reuse an answer only at the rate limit', async () => {
     const row = new Row(2)
     await row.ask(0)
-    const messages = row.sent.length
     row.held[1] = ['100']
-    row.turn(REMEMBER_ANSWER_MS - 1)
+    assert.equal((await row.ask(0, { op: 'max' })).value, '100')
+    for (let i = 0; i < 60; i++) await row.ask(0)
+    const messages = row.sent.length
+    row.turn(5)
     const again = await row.ask(0, { op: 'max' })
-    assert.deepEqual([again.value, again.ageMs, row.sent.length], ['2', REMEMBER_ANSWER_MS - 1, messages])
-    row.turn(1)
-    const fresh = await row.ask(0, { op: 'max' })
-    assert.deepEqual([fresh.value, fresh.ageMs], ['100', 0])
+    assert.deepEqual([again.value, again.ageMs, row.sent.length], ['100', 5, messages])
   })
 
   it('forget what they remembered when own values change, also while an answer is on its way', async () => {
