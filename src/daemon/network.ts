@@ -27,12 +27,12 @@ import { directTls } from '../adapters/tls/index.ts'
 import type { PeerKey } from '../base/ports.ts'
 import type { Access } from '../node/peers/access.ts'
 import { Supervisor } from '../node/peers/supervisor.ts'
+import { DEFAULT_RELAY_BYTES } from '../reach/limits.ts'
 import type { StrikeReason } from '../search/index.ts'
 import { createAccess } from './access.ts'
 import type { Feature } from './feature.ts'
 import { defaultListen, startHost } from './listening.ts'
 import type { HostContext } from './node-context.ts'
-import { DEFAULT_RELAY_BYTES } from './settings.ts'
 
 export interface Network extends Feature<'host' | 'reach' | 'dht' | 'links' | 'supervisor' | 'peerOf'> {
   host: Host

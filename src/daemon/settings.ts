@@ -16,11 +16,9 @@ import {
   parseYesNo
 } from '../node/api/typed-values.ts'
 import { parseSubnet } from '../node/peers/subnet.ts'
+import { DEFAULT_RELAY_BYTES } from '../reach/limits.ts'
 import { REPLICA_DEFAULTS, type ReplicaOptions } from '../replicas/options.ts'
 import { MAX_NICKNAME_BYTES } from '../wire/limits.ts'
-
-/** Bytes that a node with a public address relays each day. */
-export const DEFAULT_RELAY_BYTES = 1024 ** 3
 
 const LOG_LEVELS = ['info', 'silent', 'fatal', 'error', 'warn', 'debug', 'trace'] as const
 

@@ -12,7 +12,7 @@ import { loadIdentity } from '../../src/adapters/libp2p/host/identity.ts'
 import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
 import { RelayServer } from '../../src/adapters/libp2p/reach/relay-server.ts'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
-import { RelayQuota } from '../../src/node/reach/relay-quota.ts'
+import { RelayQuota } from '../../src/reach/relay-quota.ts'
 import { eventually } from '../../src/testnet/eventually.ts'
 
 const policy = new DialPolicy({ dial: true })

@@ -20,8 +20,9 @@ const MAY_IMPORT: Record<string, string[]> = {
   aggregate: ['base', 'wire'],
   send: ['base', 'wire', 'content'],
   replicas: ['base', 'wire'],
+  reach: ['base'],
   encryption: ['base', 'wire', 'content'],
-  sim: ['base', 'wire', 'content', 'catalog', 'search', 'swarm', 'aggregate', 'replicas'],
+  sim: ['base', 'wire', 'content', 'catalog', 'search', 'swarm', 'aggregate', 'replicas', 'reach'],
   node: [
     'base',
     'wire',
@@ -32,6 +33,7 @@ const MAY_IMPORT: Record<string, string[]> = {
     'aggregate',
     'send',
     'replicas',
+    'reach',
     'encryption'
   ],
   adapters: [
@@ -43,10 +45,11 @@ const MAY_IMPORT: Record<string, string[]> = {
     'swarm',
     'send',
     'replicas',
+    'reach',
     'encryption',
     'node'
   ],
-  daemon: ['base', 'wire', 'content', 'catalog', 'search', 'swarm', 'replicas', 'node', 'adapters'],
+  daemon: ['base', 'wire', 'content', 'catalog', 'search', 'swarm', 'replicas', 'reach', 'node', 'adapters'],
   client: ['base', 'wire', 'node', 'adapters'],
   testnet: ['base', 'wire', 'node', 'daemon', 'client'],
   cli: [
@@ -75,6 +78,7 @@ const PURE = [
   'aggregate',
   'send',
   'replicas',
+  'reach',
   'encryption',
   'sim'
 ]

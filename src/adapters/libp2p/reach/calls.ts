@@ -7,8 +7,8 @@ import { isIPv4 } from 'node:net'
 import type { Connection, Libp2p } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
-import { CallLimits } from '../../../node/reach/call-limits.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
+import { CallLimits } from '../../../reach/call-limits.ts'
 import {
   type CallMessage,
   type CallRefusal,

@@ -17,22 +17,19 @@ import { peerIdFromString } from '@libp2p/peer-id'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { TokenBucket } from '../../../base/token-bucket.ts'
+import { RELAYED_STRANGERS, RESERVATIONS_PER_GUEST } from '../../../reach/limits.ts'
 import { isPath, reachOf } from '../host/addresses.ts'
 import type { Host } from '../host/host.ts'
 import { socketOf, tellAddresses } from '../host/own-addresses.ts'
 import { withoutPeer } from '../host/told-addresses.ts'
 import { directTo, HOP_PROTOCOL } from './circuits.ts'
 
-/** With one of them gone nobody has to wait. */
-const MAX_RELAYS = 2
 /** Pause before a relay that refused is asked again, ms. */
 const REFUSED_MS = 10_000
 /** The first refusal mostly means that it has not heard yet what we speak. */
 const FIRST_REFUSED_MS = 500
 /** A router that gets another public address tells nobody: only a packet that we send finds it out. */
 const KEEP_ALIVE_MS = 4_000
-/** Strangers who call over relays. */
-const CALLERS = { perSecond: 6 / 60, burst: 6 }
 
 /** The library looks for relays itself, and would get in the way: to it none is new. */
 const KNOWS_ALL: TopologyFilter = { has: () => true, add: () => {}, remove: () => {} }
@@ -74,7 +71,7 @@ export class RelayReservations {
     this.#onPlace = options.onPlace
     this.#onDebug = options.onDebug
     this.#onError = options.onError
-    this.#callers = new TokenBucket(CALLERS, options.clock.now())
+    this.#callers = new TokenBucket(RELAYED_STRANGERS, options.clock.now())
   }
 
   readonly transport: RelayTransport = components => {
@@ -152,7 +149,7 @@ export class RelayReservations {
   async #reserve(): Promise<void> {
     for (const [peer, at] of this.#offers) {
       const host = this.#host
-      if (host === undefined || this.#places.size >= MAX_RELAYS) return
+      if (host === undefined || this.#places.size >= RESERVATIONS_PER_GUEST) return
       const connection = directTo(host, peer)
       const [place] = connection === undefined ? [] : placeOn(connection)
       if (place === undefined || this.#places.has(peer) || at > this.#clock.now()) continue

@@ -11,15 +11,13 @@ import {
 } from '@libp2p/circuit-relay-v2'
 import type { Connection, ConnectionGater, PeerId, Stream } from '@libp2p/interface'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
-import { type Circuit, roomFor } from '../../../node/reach/relay-circuits.ts'
-import type { RelayQuota } from '../../../node/reach/relay-quota.ts'
+import { fairRoom } from '../../../reach/fair-share.ts'
+import { MAX_RESERVATIONS } from '../../../reach/limits.ts'
+import { type Circuit, roomFor } from '../../../reach/relay-circuits.ts'
+import type { RelayQuota } from '../../../reach/relay-quota.ts'
 import { peerFromBytes } from '../../../wire/ids.ts'
 import { watchBytes } from '../host/traffic.ts'
 import { networkOf } from './circuits.ts'
-
-/** Peers that may be called over us, in all and of one network. */
-const MAX_RESERVATIONS = 64
-const MAX_RESERVATIONS_OF_NETWORK = 16
 
 interface OpenCircuit extends Circuit {
   /** To the called peer, once that has accepted. */
@@ -103,11 +101,17 @@ export class RelayServer {
 
   #mayReserve(source: PeerId): boolean {
     const { connectionManager } = this.#components as CircuitRelayServerComponents
-    const peer = source.toString()
-    const network = networkOf(connectionManager, peer)
-    const others = [...(this.#service?.reservations.keys() ?? [])].map(String).filter(other => other !== peer)
-    const near = others.filter(other => networkOf(connectionManager, other) === network)
-    return this.#options.isOurs(peer) && near.length < MAX_RESERVATIONS_OF_NETWORK
+    if (!this.#options.isOurs(source.toString())) return false
+    const network = (peer: PeerId): string => networkOf(connectionManager, peer.toString())
+    const others = [...(this.#service?.reservations.keys() ?? [])].filter(other => !other.equals(source))
+    const evicted = fairRoom(others, MAX_RESERVATIONS, network, network(source))
+    for (const peer of evicted ?? []) {
+      this.onGone(peer)
+      // The protocol cannot withdraw a reservation, but a guest knows that it ends with the connection.
+      for (const connection of connectionManager.getConnections(peer))
+        connection.abort(new Error('its reservation goes to a network that holds fewer'))
+    }
+    return evicted !== undefined
   }
 
   /** The library asks this right after it has looked up the reservation, from which it then takes the limits of the circuit. */
@@ -139,13 +143,14 @@ export class RelayServer {
     service.stopHop = async (options, ...rest) => {
       const ends = [peerFromBytes(options.request.peer.id), options.connection.remotePeer.toString()] as const
       // Here, since several may have been let through at the same moment.
-      const idle = roomFor(ends, this.#circuits, this.#options.clock.now())
+      const [network = ''] = this.#networks(ends)
+      const idle = roomFor({ ends, network }, this.#circuits, this.#options.clock.now())
       if (idle === undefined) return undefined
       for (const circuit of idle) {
         this.#circuits.delete(circuit)
-        circuit.stream?.abort(new Error('an idle circuit makes room'))
+        circuit.stream?.abort(new Error('closed to make room for another circuit'))
       }
-      const circuit: OpenCircuit = { ends, usedAt: Number.MAX_SAFE_INTEGER }
+      const circuit: OpenCircuit = { ends, network, usedAt: Number.MAX_SAFE_INTEGER }
       this.#circuits.add(circuit)
       const stream = await stopHop(options, ...rest).catch(
         error => void this.#options.onDebug?.(error, `circuit to ${ends[1]}`)

@@ -10,8 +10,8 @@ import { peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
 import type { IceServer } from 'node-datachannel'
 import type { Clock } from '../../../../base/ports.ts'
-import { CallLimits, type Place } from '../../../../node/reach/call-limits.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
+import { CallLimits, type Place } from '../../../../reach/call-limits.ts'
 import {
   type DirectMessage,
   type DirectRefusal,

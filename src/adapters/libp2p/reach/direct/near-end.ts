@@ -3,8 +3,8 @@
  */
 import type { DataChannel, IceServer, PeerConnection } from 'node-datachannel'
 import { abortable } from '../../../../base/abort.ts'
-import type { Place } from '../../../../node/reach/call-limits.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
+import type { Place } from '../../../../reach/call-limits.ts'
 import type { PathEnd } from '../../../../wire/direct-message.ts'
 import { descriptionOf, endOf, MAX_MESSAGE_BYTES } from './session-description.ts'
 

@@ -4,8 +4,8 @@
  * Counted by network, an IPv4 address or an IPv6 /48: a new PeerId costs nothing. A circuit without quota still gets what a
  * search and a few messages take.
  */
-import { PeerRates } from '../../base/peer-buckets.ts'
-import { TokenBucket } from '../../base/token-bucket.ts'
+import { PeerRates } from '../base/peer-buckets.ts'
+import { TokenBucket } from '../base/token-bucket.ts'
 
 const DAY_S = 24 * 60 * 60
 /** One network gets this part of the daily total, and at least the minimum. */

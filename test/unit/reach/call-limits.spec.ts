@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { CallLimits } from '../../../../src/node/reach/call-limits.ts'
+import { CallLimits } from '../../../src/reach/call-limits.ts'
 
 const at = (ip: string, port = 4_801) => ({ ip, port })
 

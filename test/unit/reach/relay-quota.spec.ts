@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { RelayQuota } from '../../../../src/node/reach/relay-quota.ts'
+import { RelayQuota } from '../../../src/reach/relay-quota.ts'
 
 const MIB = 1024 * 1024
 const DAY_MS = 24 * 60 * 60_000

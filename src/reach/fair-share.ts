@@ -1,0 +1,18 @@
+/**
+ * Shares a limited resource among networks: IPv4 addresses, or IPv6 /48s. One network may use whatever is free, because
+ * schools and carriers put many honest nodes behind one address. When nothing is free, the network that holds most gives way.
+ */
+
+/** @param holders - oldest first. @returns the holders to evict, none or one; undefined when the newcomer is refused */
+export function fairRoom<Holder>(
+  holders: readonly Holder[],
+  max: number,
+  networkOf: (holder: Holder) => string,
+  newcomer: string
+): Holder[] | undefined {
+  if (holders.length < max) return []
+  const byNetwork = Map.groupBy(holders, networkOf)
+  const most = byNetwork.values().reduce((a, b) => (b.length > a.length ? b : a), [])
+  // With a lead of one, the two networks would take the slot from each other forever.
+  return most.length > (byNetwork.get(newcomer)?.length ?? 0) + 1 ? most.slice(-1) : undefined
+}

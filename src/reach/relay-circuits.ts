@@ -1,0 +1,59 @@
+/**
+ * Limits the connections that a relay carries at a time. Nobody closes a circuit after use, so idle ones make room for new ones.
+ */
+import type { PeerKey } from '../base/ports.ts'
+import { fairRoom } from './fair-share.ts'
+
+export const MAX_CIRCUITS = 256
+/** A class downloads from one peer. */
+export const MAX_CIRCUITS_TO_PEER = 128
+export const MAX_CIRCUITS_FROM_PEER = 16
+/** Longer than a download waits for a direct path before it uses its circuit. */
+const IDLE_MS = 2_000
+/** Longer than a download waits between two requests in an upload queue. */
+const UNUSED_MS = 20_000
+
+export interface Circuit {
+  /** The dialler, and the peer that it dials. */
+  ends: readonly [PeerKey, PeerKey]
+  /** Of the dialler. */
+  network: string
+  /** When it last carried bytes. */
+  usedAt: number
+}
+
+/** @param open - oldest first. @returns the circuits to close so that one more fits; undefined when it is refused */
+export function roomFor<Open extends Circuit>(
+  { ends: [from, to], network }: Omit<Circuit, 'usedAt'>,
+  open: Iterable<Open>,
+  now: number
+): Open[] | undefined {
+  const limits: [max: number, isRival: (circuit: Open) => boolean][] = [
+    [MAX_CIRCUITS_FROM_PEER, ({ ends }) => ends[0] === from],
+    [MAX_CIRCUITS_TO_PEER, ({ ends }) => ends[1] === to],
+    [MAX_CIRCUITS, () => true]
+  ]
+  const all = [...open]
+  const closed: Open[] = []
+  for (const [max, isRival] of limits) {
+    const rivals = all.filter(circuit => isRival(circuit) && !closed.includes(circuit))
+    if (rivals.length < max) continue
+    const evicted = idlest(rivals, network, now) ?? fairRoom(rivals, max, each => each.network, network)?.[0]
+    if (evicted === undefined) return undefined
+    closed.push(evicted)
+  }
+  return closed
+}
+
+/** A network cannot take the place of a smaller one that merely pauses. */
+function idlest<Open extends Circuit>(
+  rivals: readonly Open[],
+  newcomer: string,
+  now: number
+): Open | undefined {
+  const byNetwork = Map.groupBy(rivals, ({ network }) => network)
+  const held = (network: string): number => byNetwork.get(network)?.length ?? 0
+  return rivals
+    .filter(({ usedAt, network }) => now - usedAt >= (held(network) >= held(newcomer) ? IDLE_MS : UNUSED_MS))
+    .sort((a, b) => a.usedAt - b.usedAt)[0]
+}
