@@ -16,6 +16,7 @@ import { MovedPeers } from '../adapters/libp2p/host/moved-peers.ts'
 import { OwnAddresses } from '../adapters/libp2p/host/own-addresses.ts'
 import { Traffic } from '../adapters/libp2p/host/traffic.ts'
 import { Protocols } from '../adapters/libp2p/protocols.ts'
+import { HOP_PROTOCOL, networkOf } from '../adapters/libp2p/reach/circuits.ts'
 import type { PeerDialer } from '../adapters/libp2p/reach/peer-dialer.ts'
 import { Reach } from '../adapters/libp2p/reach/reach.ts'
 import { SEARCH_PROTOCOL, SearchLinks } from '../adapters/libp2p/search/search-links.ts'
@@ -26,8 +27,9 @@ import { packageVersion } from '../adapters/system/version.ts'
 import { directTls } from '../adapters/tls/index.ts'
 import type { PeerKey } from '../base/ports.ts'
 import type { Access } from '../node/peers/access.ts'
+import { MAX_NEIGHBOURS } from '../node/peers/link-rules.ts'
 import { Supervisor } from '../node/peers/supervisor.ts'
-import { DEFAULT_RELAY_BYTES } from '../reach/limits.ts'
+import { DEFAULT_RELAY_BYTES, MAX_PUBLIC_NEIGHBOURS } from '../reach/limits.ts'
 import type { StrikeReason } from '../search/index.ts'
 import { createAccess } from './access.ts'
 import type { Feature } from './feature.ts'
@@ -105,7 +107,8 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   const links = new SearchLinks({
     nickname,
     referrals: asker => contacts.referrals(3, asker),
-    ...(maxNeighbours === undefined ? {} : { maxNeighbours }),
+    maxNeighbours: () => maxNeighbours ?? (reach.isPublic() ? MAX_PUBLIC_NEIGHBOURS : MAX_NEIGHBOURS),
+    networkOf: peer => networkOf(host, peer),
     onStruckOut: peer => contacts.cut(peer, 'it violated the protocol three times'),
     strikes: access.strikes,
     now,
@@ -115,6 +118,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     host,
     policy,
     protocol: SEARCH_PROTOCOL,
+    relayProtocol: HOP_PROTOCOL,
     events: {
       onConnected: (peerId, address) => {
         events.emit({ type: 'peer:connected', peerId, address })
@@ -215,7 +219,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
       connections: guard.drops.toJSON(),
       links: links.drops.toJSON()
     }),
-    warnings: () => [...view.warnings(), ...access.lan.warnings()]
+    warnings: () => [...view.warnings(), ...supervisor.warnings(), ...access.lan.warnings()]
   }
 }
 

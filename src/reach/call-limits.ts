@@ -8,7 +8,7 @@
 const MAX_CALLS = 6
 const CALLS_MS = 60_000
 /** Pause between two calls to one IP, ms. */
-const SAME_IP_MS = 30_000
+export const SAME_IP_MS = 30_000
 /** Below are the ports of other services. */
 const FIRST_FREE_PORT = 1_024
 const HTTPS_PORT = 443

@@ -109,7 +109,7 @@ export type SearchMessage =
   /** Answer to `hello`. From here on both are neighbours. */
   | { type: 'welcome'; nickname: string }
   /** Answer to `hello`: no room. `addresses`: up to 3 others to try, multiaddrs with PeerId. */
-  | { type: 'refused'; reason: 'full' | 'blocked' | 'unwilling'; addresses: string[] }
+  | { type: 'refused'; reason: 'full' | 'blocked' | 'unwilling'; addresses: string[]; retryAfterS?: number }
   | ({ type: 'query' } & Query)
   | { type: 'hits'; id: string; hits: WireHit[] }
   | ({ type: 'report'; id: string } & FloodReport)
@@ -150,7 +150,13 @@ export function decodeSearchMessage(bytes: Uint8Array): SearchMessage {
   if (wire.welcome != null) return { type: 'welcome', nickname: nicknameFromBytes(wire.welcome.nickname) }
   if (wire.refused != null) {
     const reason = wordFromNumber(REFUSALS, wire.refused.reason, 'reason')
-    return { type: 'refused', reason, addresses: addressesFromBytes(wire.refused.addresses) }
+    const { addresses, retryAfterS } = wire.refused
+    return {
+      type: 'refused',
+      reason,
+      addresses: addressesFromBytes(addresses),
+      ...(retryAfterS != null && { retryAfterS })
+    }
   }
   if (wire.query != null) return { type: 'query', ...queryFromWire(wire.query) }
   if (wire.hits != null) {
@@ -171,7 +177,8 @@ function toWire(message: SearchMessage): Partial<pb.SearchMessage> {
       return { welcome: { nickname: nicknameToBytes(message.nickname) } }
     case 'refused': {
       const reason = wordToNumber(REFUSALS, message.reason, 'reason')
-      return { refused: { reason, addresses: addressesToBytes(message.addresses, MAX_REFERRALS) } }
+      const { addresses, retryAfterS } = message
+      return { refused: { reason, addresses: addressesToBytes(addresses, MAX_REFERRALS), retryAfterS } }
     }
     case 'query':
       return { query: queryToWire(message) }

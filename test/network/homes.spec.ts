@@ -107,11 +107,33 @@ describe(`homes behind routers${ifRouters}`, function () {
     await fetches(ben, 'garden', await shareFilm(ana, 'garden.mov'))
   })
 
+  it('keep trying a download until the source has a reservation', async () => {
+    await using net = await HomeNodes.create({ homes: ['plain', 'plain'], servers: 1 })
+    const server = await net.start({ server: 0 }, 'server')
+    const [ana, ben] = await Promise.all([
+      net.start({ home: 0 }, 'ana', server),
+      net.start({ home: 1 }, 'ben', server)
+    ])
+    const hers = await shareFilm(ana, 'garden.mov')
+    await isRelayed(ana)
+    const target = await finds(ben, 'garden')
+    await ana.kill()
+    const waiting = Promise.withResolvers<string>()
+    const onProgress = (event: object) => 'waiting' in event && waiting.resolve(String(event.waiting))
+    const getting = ben.get({ target, timeoutMs: 120_000 }, { onProgress })
+    assert.match(
+      await Promise.race([waiting.promise, getting.then(String)]),
+      /cannot be reached through your relay/
+    )
+    await net.start({ home: 0 }, 'ana', server)
+    assert.ok((await readFile((await getting).path)).equals(hers))
+  })
+
   for (const [relay, reason] of [
     [0, /ana has garden.mov, but both nodes are behind routers/],
     [2_000_000, /ana has garden.mov, but the relay between you has used up its daily quota/]
   ] as const) {
-    it(`are told at once what is in the way when a relay gives ${relay} bytes, and searches go on`, async () => {
+    it(`are told what is in the way when a relay gives ${relay} bytes, and searches go on`, async () => {
       await using net = await HomeNodes.create({ homes: ['plain', 'random-ports'], servers: 1 })
       const server = await net.start({ server: 0 }, 'server', undefined, { relay })
       const ana = await net.start({ home: 0 }, 'ana', server)
@@ -119,7 +141,7 @@ describe(`homes behind routers${ifRouters}`, function () {
       await shareFilm(ana, 'garden.mov')
       const ben = await net.start({ home: 1 }, 'ben', server)
       const { link } = await ben.link(await finds(ben, 'garden', relay > 1_000_000))
-      await assert.rejects(ben.get({ target: link, timeoutMs: 60_000 }), reason)
+      await assert.rejects(ben.get({ target: link, timeoutMs: relay > 0 ? 60_000 : 3_000 }), reason)
       await shareFilm(ana, 'harbour.mov')
       await finds(ben, 'harbour', relay > 0)
     })

@@ -12,6 +12,7 @@ import { loadIdentity } from '../../src/adapters/libp2p/host/identity.ts'
 import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
 import { RelayServer } from '../../src/adapters/libp2p/reach/relay-server.ts'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
+import { MAX_CIRCUITS_FROM_PEER } from '../../src/reach/relay-circuits.ts'
 import { RelayQuota } from '../../src/reach/relay-quota.ts'
 import { eventually } from '../../src/testnet/eventually.ts'
 
@@ -49,7 +50,7 @@ async function startHost(
   return host
 }
 
-it('a relay connects one peer with four others at most, even when all ask at once, and idle ones make room', async () => {
+it('a relay limits the circuits of one peer, even when all are requested at once, and idle ones make room', async () => {
   await using resources = new AsyncDisposableStack()
   let now = 0
   const clock = { now: () => now }
@@ -63,23 +64,22 @@ it('a relay connects one peer with four others at most, even when all ask at onc
   resources.defer(() => server.turn('off'))
   const place = `${relay.getMultiaddrs()[0]}/p2p-circuit`
   const called = await startHost(resources, CLIENT, place)
-  const callers = await Promise.all(Array.from({ length: 6 }, () => startHost(resources, CLIENT)))
-  await Promise.all(callers.map(caller => caller.dial(relay.getMultiaddrs())))
-  const target = multiaddr(`${place}/p2p/${called.peerId}`)
-  const calls = await Promise.allSettled(callers.map(caller => caller.dial(target)))
-  assert.equal(calls.filter(({ status }) => status === 'fulfilled').length, 4)
-  const late = callers[calls.findIndex(({ status }) => status === 'rejected')] as Host
+  const caller = await startHost(resources, CLIENT)
+  await caller.dial(relay.getMultiaddrs())
+  const others = await Promise.all(
+    Array.from({ length: MAX_CIRCUITS_FROM_PEER + 1 }, () => startHost(resources, CLIENT, place))
+  )
+  const dial = ({ peerId }: Host) => caller.dial(multiaddr(`${place}/p2p/${peerId}`))
+  const calls = await Promise.allSettled(others.map(dial))
+  assert.equal(calls.filter(({ status }) => status === 'fulfilled').length, MAX_CIRCUITS_FROM_PEER)
   // Fresh connections talk for a moment, and are idle only after that.
   const dialLater = async (): Promise<void> => {
     now += 60_000
-    await late.dial(target)
+    await dial(called)
   }
-  await eventually(dialLater, { within: 30_000 })
-  // Four circuits, and the connection with the relay.
-  await eventually(
-    () => called.getConnections(late.peerId).length === 1 && called.getConnections().length === 5,
-    { within: 30_000 }
-  )
+  await eventually(dialLater)
+  // The circuits, and the connection with the relay.
+  await eventually(() => caller.getConnections().length === MAX_CIRCUITS_FROM_PEER + 1)
 })
 
 it('two that call one peer at the same moment have each its own limits', async () => {

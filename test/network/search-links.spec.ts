@@ -120,7 +120,7 @@ describe('links to neighbours', () => {
     await link(ana, full)
     await connect(bob, full)
     const answer = await bob.links.open(full.id, soon())
-    assert.deepEqual(answer, { refused: 'full', addresses: [other, other, other] })
+    assert.deepEqual(answer, { refused: 'full', addresses: [other, other, other], retryAfterS: 30 })
     assert.deepEqual(
       full.links.neighbours().map(({ peer }) => peer),
       [ana.id]

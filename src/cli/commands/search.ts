@@ -105,7 +105,13 @@ async function search({ client, out, world }: Context, words: string[], flags: S
       const notes = stageNotes(event.stages)
       world.stdout.write(`\n${stageTable(event.stages)}${notes === '' ? '' : `\n${notes}`}`)
     }
-    out.note(summary(event))
+    const isAlone =
+      event.hits === 0 && !out.json && (await (await client()).ask('GET /status')).neighbours === 0
+    out.note(
+      isAlone
+        ? t`nothing found here, and this node has no neighbours to ask; see why with: p2pnode status`
+        : summary(event)
+    )
     if (isCatalogueCut(event))
       out.note(t`too many files match to check them all: add a word, size: or newer:`)
     if (event.wholeWordsOnly && (event.hits === 0 || BEGINNING.test(request.text)))

@@ -82,6 +82,8 @@ export async function runNode(
   using _bugs = survivingBugs(out)
   const over = new AbortController()
   const told = tellEvents(context, daemon, over.signal)
+  const { limitHeapOfHub } = await import('../hub-heap.ts')
+  limitHeapOfHub(daemon.node, over.signal).catch(error => out.log(`heap limit: ${error}\n`))
   await Promise.race([daemon.closed, aborted(signal)])
   await stopInTime(daemon)
   over.abort()

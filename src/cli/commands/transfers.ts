@@ -161,7 +161,7 @@ async function download(
       if (event.type === 'progress') {
         if (event.waiting !== undefined && running?.waiting === undefined) {
           progress.stop()
-          out.note(t(event.waiting))
+          out.note(safe(t(event.waiting)))
         }
         running = event
         progress.show(event)

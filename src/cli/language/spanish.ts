@@ -12,6 +12,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'no se encontró ningún archivo llamado {}; prueba: p2pnode search PALABRAS',
   '{} different files are named {}; choose one by its cid:':
     'hay {} archivos distintos llamados {}; elige uno por su cid:',
+  'nothing found here, and this node has no neighbours to ask; see why with: p2pnode status':
+    'no se encontró nada aquí, y este nodo no tiene vecinos a los que preguntar; consulta el motivo con: p2pnode status',
   'Tab completes.': 'Tab autocompleta.',
   'Tab and Enter list what you can type there.': 'Tab e Intro muestran lo que puedes escribir ahí.',
   'There is no command "{}"; help shows the menu.': 'No existe la orden "{}"; ayuda muestra el menú.',

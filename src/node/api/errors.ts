@@ -75,6 +75,7 @@ export function nodeStops(): NodeError {
  * - `refused`: somebody was reached, and does not offer it any more
  * - `not-dialled`: this node is connected with none of them, and may not dial them
  * - `behind-router`: nobody can call any of them, and no relay leads there
+ * - `not-at-relay`: this node has a relay, but none of them has a reservation there
  * - `relay-used-up`: the relay between them and us passes on no more today
  */
 export type SourceTrouble =
@@ -82,6 +83,7 @@ export type SourceTrouble =
   | 'refused'
   | 'not-dialled'
   | 'behind-router'
+  | 'not-at-relay'
   | 'relay-used-up'
   | 'unreachable'
 
@@ -93,6 +95,7 @@ export function noSource(name: string, trouble: SourceTrouble, who = 'somebody')
     refused: `${name} has changed or is not shared with you; search for it again`,
     'not-dialled': `this node does not dial the peers that have ${name}, as with --no-dial; \`p2pnode connect ADDRESS\` dials one`,
     'behind-router': `${who} has ${name}, but both nodes are behind routers that block inbound connections; you need a node with a public address that both know (see: p2pnode doctor)`,
+    'not-at-relay': `${who} has ${name}, but cannot be reached through your relay; that node may be offline or use another relay, or the relay may be full`,
     'relay-used-up': `${who} has ${name}, but the relay between you has used up its daily quota; a direct connection has no limit (see: p2pnode doctor)`,
     unreachable: `no source of ${name} could be reached`
   }

@@ -241,7 +241,7 @@ export type DownloadState = Download['state']
 export type DownloadSource = Download['sources'][number]
 
 export const getEventSchema = z.discriminatedUnion('type', [
-  /** `waiting`: why a download by code makes no progress. */
+  /** `waiting`: why the download makes no progress. */
   downloadSchema.extend({ type: z.literal('progress'), waiting: z.string().optional() }),
   downloadSchema.extend({ type: z.literal('done') })
 ])

@@ -329,7 +329,9 @@ export async function* waitFor(
     if (item.record.state === 'done') break
     if (item.changes.count !== told) {
       told = item.changes.count
-      yield { type: 'progress', ...item.view() }
+      const isWaiting = item.job?.awaitsPath === true && clock.now() - since >= CUT_OFF_MS
+      const waiting = isWaiting ? `${item.job?.trouble.message}; retrying until the timeout` : undefined
+      yield { type: 'progress', ...item.view(), ...(waiting !== undefined && { waiting }) }
       await Promise.race([item.ended, wait(PROGRESS_MS)])
     } else if (timeoutMs === undefined) await item.changes.after(told, signal)
     else {

@@ -37,7 +37,7 @@ export interface Contacts {
   forget(peer: PeerKey): Promise<void>
 }
 
-export type LinkAnswer = 'neighbour' | { refused: string; addresses: string[] }
+export type LinkAnswer = 'neighbour' | { refused: string; addresses: string[]; retryAfterS?: number }
 
 /** Links to neighbours. */
 export interface Links {

@@ -19,6 +19,7 @@ const TICK_MS = 1_000
 /** Pause after a peer refused to be our neighbour, or its link broke, ms. */
 const LINK_RETRY_MS = 5_000
 const REFUSED_RETRY_MS = 60_000
+const LONGEST_REFUSED_MS = 10 * 60_000
 /** A peer that we dialled and that did not say in this time what it speaks is asked all the same, ms: on a busy machine the saying gets lost. */
 const UNTOLD_PATIENCE_MS = 6_000
 /** Whoever dialled opens the link. We open one to a caller who did not, ms after it came. */
@@ -58,6 +59,8 @@ export class Supervisor {
   readonly #linkAt = new Map<PeerKey, number>()
   /** Peers that the user disconnected: neither dialled nor let in until the user connects them. */
   readonly #shunned: Set<PeerKey>
+  /** Connected peers that have no free neighbour slot. */
+  readonly #full = new Set<PeerKey>()
   #signal: AbortSignal | undefined
   #wasRefused = false
   #startedAt = 0
@@ -101,6 +104,13 @@ export class Supervisor {
     return isConnecting ? TICK_MS : Math.min(TICK_MS, this.#startedAt + windowMs - performance.now())
   }
 
+  warnings(): string[] {
+    if (this.#full.size === 0 || this.#options.links.neighbours().length > 0) return []
+    return [
+      'every node that this one has reached is full, so it has no neighbour and cannot search the network; it keeps retrying, or you can add another public node with: p2pnode connect ADDRESS'
+    ]
+  }
+
   /** Somebody was heard on the LAN, or named by the peer `from`. */
   async found(peer: PeerKey, addresses: string[], from: PeerKey | 'lan'): Promise<void> {
     if (!this.#options.dial || peer === this.#options.self) return
@@ -136,6 +146,7 @@ export class Supervisor {
 
   onDisconnected(peer: PeerKey): void {
     this.#linkAt.delete(peer)
+    this.#full.delete(peer)
     this.#book.onDisconnected(peer, this.#options.clock.now())
   }
 
@@ -244,7 +255,9 @@ export class Supervisor {
     try {
       using limit = timeLimit(DIAL_TIMEOUT_MS, signal)
       const answer = await this.#options.links.open(peer, limit.signal)
-      const pause = answer === 'neighbour' ? LINK_RETRY_MS : REFUSED_RETRY_MS
+      const pause = answer === 'neighbour' ? LINK_RETRY_MS : refusalPauseMs(answer.retryAfterS)
+      if (answer !== 'neighbour' && answer.refused === 'full') this.#full.add(peer)
+      else this.#full.delete(peer)
       this.#linkAt.set(peer, this.#options.clock.now() + pause)
       if (answer !== 'neighbour') await this.#onRefused(peer, answer.refused, answer.addresses)
     } catch (err) {
@@ -273,4 +286,9 @@ export class Supervisor {
     this.#work.add(done)
     void done.then(() => this.tick())
   }
+}
+
+function refusalPauseMs(retryAfterS: number | undefined): number {
+  if (retryAfterS === undefined) return REFUSED_RETRY_MS
+  return Math.min(LONGEST_REFUSED_MS, Math.max(LINK_RETRY_MS, retryAfterS * 1_000))
 }

@@ -30,6 +30,10 @@ export declare namespace SearchMessage {
         index: number;
         value: Uint8Array<ArrayBuffer>;
     }
+    interface SearchMessageRefusedRetryAfterSFieldEvent {
+        field: '$.refused.retryAfterS';
+        value: number;
+    }
     interface SearchMessageQueryNonceFieldEvent {
         field: '$.query.nonce';
         value: Uint8Array<ArrayBuffer>;
@@ -173,7 +177,7 @@ export declare namespace SearchMessage {
     }
     function encode(obj: Partial<SearchMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SearchMessage>): SearchMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SearchMessage>): Generator<SearchMessageHelloNicknameFieldEvent | SearchMessageWelcomeNicknameFieldEvent | SearchMessageRefusedReasonFieldEvent | SearchMessageRefusedAddressesFieldEvent | SearchMessageQueryNonceFieldEvent | SearchMessageQueryTextFieldEvent | SearchMessageQueryTtlFieldEvent | SearchMessageQueryHopsFieldEvent | SearchMessageQueryBudgetFieldEvent | SearchMessageQueryOwnOnlyFieldEvent | SearchMessageQueryReportFieldEvent | SearchMessageQueryTraceFieldEvent | SearchMessageHitsIdFieldEvent | SearchMessageHitsHitsEntryCidFieldEvent | SearchMessageHitsHitsEntryPathFieldEvent | SearchMessageHitsHitsEntrySizeFieldEvent | SearchMessageHitsHitsEntryMimeFieldEvent | SearchMessageHitsHitsEntryModifiedFieldEvent | SearchMessageHitsHitsProvidersPeerFieldEvent | SearchMessageHitsHitsProvidersNicknameFieldEvent | SearchMessageHitsHitsProvidersHowFieldEvent | SearchMessageReportIdFieldEvent | SearchMessageReportNodesFieldEvent | SearchMessageReportQueriesFieldEvent | SearchMessageReportAnswersFieldEvent | SearchMessageReportBytesFieldEvent | SearchMessageReportDuplicatesFieldEvent | SearchMessageReportTruncatedFieldEvent | SearchMessageReportVisitsPeerFieldEvent | SearchMessageReportVisitsFromFieldEvent | SearchMessageReportVisitsHopsFieldEvent | SearchMessageReportVisitsHitsFieldEvent | SearchMessageReportVisitsAgainFieldEvent | SearchMessageCancelIdFieldEvent | SearchMessagePingNonceFieldEvent | SearchMessagePongNonceFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SearchMessage>): Generator<SearchMessageHelloNicknameFieldEvent | SearchMessageWelcomeNicknameFieldEvent | SearchMessageRefusedReasonFieldEvent | SearchMessageRefusedAddressesFieldEvent | SearchMessageRefusedRetryAfterSFieldEvent | SearchMessageQueryNonceFieldEvent | SearchMessageQueryTextFieldEvent | SearchMessageQueryTtlFieldEvent | SearchMessageQueryHopsFieldEvent | SearchMessageQueryBudgetFieldEvent | SearchMessageQueryOwnOnlyFieldEvent | SearchMessageQueryReportFieldEvent | SearchMessageQueryTraceFieldEvent | SearchMessageHitsIdFieldEvent | SearchMessageHitsHitsEntryCidFieldEvent | SearchMessageHitsHitsEntryPathFieldEvent | SearchMessageHitsHitsEntrySizeFieldEvent | SearchMessageHitsHitsEntryMimeFieldEvent | SearchMessageHitsHitsEntryModifiedFieldEvent | SearchMessageHitsHitsProvidersPeerFieldEvent | SearchMessageHitsHitsProvidersNicknameFieldEvent | SearchMessageHitsHitsProvidersHowFieldEvent | SearchMessageReportIdFieldEvent | SearchMessageReportNodesFieldEvent | SearchMessageReportQueriesFieldEvent | SearchMessageReportAnswersFieldEvent | SearchMessageReportBytesFieldEvent | SearchMessageReportDuplicatesFieldEvent | SearchMessageReportTruncatedFieldEvent | SearchMessageReportVisitsPeerFieldEvent | SearchMessageReportVisitsFromFieldEvent | SearchMessageReportVisitsHopsFieldEvent | SearchMessageReportVisitsHitsFieldEvent | SearchMessageReportVisitsAgainFieldEvent | SearchMessageCancelIdFieldEvent | SearchMessagePingNonceFieldEvent | SearchMessagePongNonceFieldEvent>;
 }
 export interface Hello {
     nickname: Uint8Array<ArrayBuffer>;
@@ -204,6 +208,7 @@ export declare namespace Welcome {
 export interface Refused {
     reason: number;
     addresses: Uint8Array<ArrayBuffer>[];
+    retryAfterS?: number;
 }
 export declare namespace Refused {
     const codec: () => Codec<Refused>;
@@ -216,9 +221,13 @@ export declare namespace Refused {
         index: number;
         value: Uint8Array<ArrayBuffer>;
     }
+    interface RefusedRetryAfterSFieldEvent {
+        field: '$.retryAfterS';
+        value: number;
+    }
     function encode(obj: Partial<Refused>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Refused>): Refused;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Refused>): Generator<RefusedReasonFieldEvent | RefusedAddressesFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Refused>): Generator<RefusedReasonFieldEvent | RefusedAddressesFieldEvent | RefusedRetryAfterSFieldEvent>;
 }
 export interface Query {
     nonce: Uint8Array<ArrayBuffer>;

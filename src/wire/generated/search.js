@@ -537,6 +537,10 @@ export var Refused;
                         w.bytes(value);
                     }
                 }
+                if (obj.retryAfterS != null) {
+                    w.uint32(24);
+                    w.uint32(obj.retryAfterS);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -558,6 +562,10 @@ export var Refused;
                                 throw new MaxLengthError('Decode error - repeated field "addresses" had too many elements');
                             }
                             obj.addresses.push(reader.bytes());
+                            break;
+                        }
+                        case 3: {
+                            obj.retryAfterS = reader.uint32();
                             break;
                         }
                         default: {
@@ -592,6 +600,13 @@ export var Refused;
                                 value: reader.bytes()
                             };
                             obj.addresses++;
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.retryAfterS`,
+                                value: reader.uint32()
+                            };
                             break;
                         }
                         default: {

@@ -5,12 +5,15 @@
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { Counters } from '../../../base/counters.ts'
 import type { PeerKey } from '../../../base/ports.ts'
-import { ipOf } from './addresses.ts'
+import { fairRoom } from '../../../reach/fair-share.ts'
+import { networkOfAddress } from './networks.ts'
 
 /** Connections from which on idle ones make room. Below what the library takes by a second's worth of one IP. */
-export const MAX_GUARDED_CONNECTIONS = 240
+export const MAX_GUARDED_CONNECTIONS = 300
 /** Connections of one peer. Two that dial each other at once make two; a third may be a relayed one. */
 export const MAX_CONNECTIONS_PER_PEER = 4
+/** Time for a new connection to be put to use, ms. */
+const NEWCOMER_MS = 10_000
 const CLOSE_TIMEOUT_MS = 1_000
 
 export interface ConnectionGuardOptions {
@@ -25,7 +28,7 @@ export class ConnectionGuard {
   readonly #options: ConnectionGuardOptions
   readonly #maxConnections: number
   /** Why connections were closed. */
-  readonly drops = new Counters<'idle' | 'too-many-of-peer'>()
+  readonly drops = new Counters<'idle' | 'gave-way' | 'too-many-of-peer'>()
 
   constructor(options: ConnectionGuardOptions) {
     this.#options = options
@@ -50,7 +53,15 @@ export class ConnectionGuard {
     const all = host.getConnections().filter(isOpen)
     if (all.length <= this.#maxConnections) return
     const idle = this.#mostDispensable(all)
-    if (idle !== undefined) this.#close(idle, 'idle')
+    // A newcomer is idle at first. It must not lose against an address that keeps all its connections in use.
+    const inbound = all
+      .filter(({ direction }) => direction === 'inbound')
+      .sort((a, b) => a.timeline.open - b.timeline.open)
+    const addressOf = ({ remoteAddr }: Connection): string => networkOfAddress(remoteAddr)
+    const [busy] = fairRoom(inbound, 0, addressOf, addressOf(idle ?? connection)) ?? []
+    const isNewcomer = idle === undefined || Date.now() - idle.timeline.open < NEWCOMER_MS
+    if (busy !== undefined && isNewcomer) this.#close(busy, 'gave-way')
+    else if (idle !== undefined) this.#close(idle, 'idle')
   }
 
   /** Of the IP that holds most of the idle ones, the oldest: it had time to become of use. */
@@ -58,7 +69,7 @@ export class ConnectionGuard {
     const byIp = new Map<string, Connection[]>()
     for (const connection of connections) {
       if (connection.direction !== 'inbound' || this.isInUse(connection)) continue
-      const ip = ipOf(connection.remoteAddr) ?? ''
+      const ip = networkOfAddress(connection.remoteAddr)
       byIp.set(ip, [...(byIp.get(ip) ?? []), connection])
     }
     const [most = []] = [...byIp.values()].sort((a, b) => b.length - a.length)
@@ -71,7 +82,7 @@ export class ConnectionGuard {
     return isNeighbour(remotePeer.toString()) || streams.some(({ protocol }) => protocols.includes(protocol))
   }
 
-  #close(connection: Connection, reason: 'idle' | 'too-many-of-peer'): void {
+  #close(connection: Connection, reason: 'idle' | 'gave-way' | 'too-many-of-peer'): void {
     this.drops.add(reason)
     connection
       .close({ signal: AbortSignal.timeout(CLOSE_TIMEOUT_MS) })

@@ -5,11 +5,12 @@ import type { Connection, IdentifyResult, PeerId } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { PeerKey } from '../../../base/ports.ts'
+import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { ContactView } from '../../../node/node-ports.ts'
 import type { Reach } from '../../../node/peers/nearness.ts'
 import type { Contacts } from '../../../node/peers/ports.ts'
 import { MAX_SOURCE_ADDRESSES } from '../../../wire/limits.ts'
-import { hasZone, isCircuit, isNear, isPath, reachOf } from './addresses.ts'
+import { hasZone, ipOf, isCircuit, isNear, isPath, isPublicPlace, reachOf } from './addresses.ts'
 import { dialFailure } from './dial-failure.ts'
 import { type DialPolicy, peerAtEnd } from './dial-policy.ts'
 import type { Host } from './host.ts'
@@ -35,10 +36,20 @@ export class HostContacts implements Contacts {
   /** A peer that speaks it is one of us. */
   readonly #protocol: string
   readonly #events: ContactEvents
+  readonly #relayProtocol: string | undefined
   readonly #speakers = new Set<PeerKey>()
+  /** The public addresses of connected relays. */
+  readonly #relays = new Map<PeerKey, string>()
   #timer: NodeJS.Timeout | undefined
 
-  constructor(options: { host: Host; policy: DialPolicy; protocol: string; events: ContactEvents }) {
+  constructor(options: {
+    host: Host
+    policy: DialPolicy
+    protocol: string
+    relayProtocol?: string
+    events: ContactEvents
+  }) {
+    this.#relayProtocol = options.relayProtocol
     this.#host = options.host
     this.#policy = options.policy
     this.#protocol = options.protocol
@@ -131,12 +142,18 @@ export class HostContacts implements Contacts {
     await forgetStranger(this.#host, peerIdFromString(peer))
   }
 
-  /** Up to `count` addresses of others for `asker` to try, with PeerId; addresses of our LAN only to one who is on it. */
+  /**
+   * Up to `count` addresses of others for `asker` to try, with PeerId. Public relays come first, in turn, so that newcomers
+   * spread over them. Addresses of our LAN go only to a peer on it.
+   */
   referrals(count: number, asker: PeerKey): string[] {
     const reaches = reachesFor(this.#host, asker)
-    return this.list()
-      .filter(({ peer, direction }) => peer !== asker && direction === 'outbound')
+    const relays = [...this.#relays].filter(([peer]) => peer !== asker).slice(0, count)
+    for (const [peer, address] of relays) setMostRecent(this.#relays, peer, address, Number.POSITIVE_INFINITY)
+    const dialled = this.list()
+      .filter(({ peer, direction }) => peer !== asker && direction === 'outbound' && !this.#relays.has(peer))
       .map(({ address }) => address)
+    return [...relays.map(([, address]) => address), ...dialled]
       .filter(address => mayTell(multiaddr(address), reaches))
       .slice(0, count)
   }
@@ -185,6 +202,7 @@ export class HostContacts implements Contacts {
 
   readonly #onDisconnect = ({ detail }: CustomEvent<PeerId>): void => {
     this.#speakers.delete(detail.toString())
+    this.#relays.delete(detail.toString())
     this.#events.onDisconnected(detail.toString())
   }
 
@@ -197,7 +215,13 @@ export class HostContacts implements Contacts {
     const said = (detail.signedPeerRecord?.addresses ?? detail.listenAddrs).map(String)
     const isPlace = connection.direction === 'outbound' && !isPath(connection.remoteAddr)
     const reached = isPlace ? [connection.remoteAddr] : []
-    this.#met(peerId, [...reached, ...believed(this.#host, { peer, addresses: said }, peer)])
+    const addresses = [...reached, ...believed(this.#host, { peer, addresses: said }, peer)]
+    this.#met(peerId, addresses)
+    // Only at the IP that it connects from: otherwise a peer could send every newcomer to a third machine.
+    const relay = addresses.find(each => isPublicPlace(each) && ipOf(each) === ipOf(connection.remoteAddr))
+    if (relay !== undefined && detail.protocols.some(each => each === this.#relayProtocol))
+      this.#relays.set(peer, withPeer(relay, peer))
+    else if (!isCircuit(connection.remoteAddr)) this.#relays.delete(peer)
     if (!detail.protocols.includes(this.#protocol)) return
     this.#speakers.add(peer)
     this.#events.onIdentified(peer)

@@ -41,8 +41,8 @@ export const DHT_PROTOCOL = '/p2pnode/kad/1.0.0'
 const STREAM_WINDOW_BYTES = 2 * 1025 * 1024
 /** A paused stream must fit the read buffer, or the library resets it. */
 const STREAM_READ_BUFFER_BYTES = 4 * 1024 * 1024
-/** Connections in all. Each takes a socket and about 100 KiB; a node chooses 12 neighbours and accepts 32. */
-const MAX_CONNECTIONS = 300
+/** Connections in all. Each takes a socket and about 100 KiB; a public node accepts 256 neighbours. */
+const MAX_CONNECTIONS = 360
 /** New connections per second from one IP: a class room behind one NAT starts at the same time. */
 const INBOUND_PER_SECOND_AND_IP = 50
 /**

@@ -108,14 +108,12 @@ export class Calls {
   }
 }
 
-/**
- * Addresses of ours at which strangers may call, with one IP: an IPv4 address where there is one, since routers let in more
- * to those, and more can call them.
- */
-export function callable(own: readonly Multiaddr[]): Multiaddr[] {
+/** Our public TCP addresses, in one group for an IPv4 address and one for an IPv6 address. */
+export function callable(own: readonly Multiaddr[]): Multiaddr[][] {
   const ips = own.map(publicIpOf).filter(ip => ip !== undefined)
-  const ip = ips.find(isIPv4) ?? ips[0]
-  return ip === undefined ? [] : own.filter(address => publicIpOf(address) === ip)
+  return [ips.find(isIPv4), ips.find(ip => !isIPv4(ip))]
+    .filter(ip => ip !== undefined)
+    .map(ip => own.filter(address => publicIpOf(address) === ip))
 }
 
 function publicIpOf(address: Multiaddr): string | undefined {

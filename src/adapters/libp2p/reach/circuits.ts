@@ -1,11 +1,11 @@
 /**
  * Connections over a relay, and their addresses: `<address of the relay>/p2p/<relay>/p2p-circuit/p2p/<peer>`.
  */
-import { isIPv4 } from 'node:net'
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { PeerKey } from '../../../base/ports.ts'
-import { groupOfIp, ipOf, isCircuit, isPublicPlace } from '../host/addresses.ts'
+import { isCircuit, isPublicPlace } from '../host/addresses.ts'
+import { networkOfAddress } from '../host/networks.ts'
 
 /** What a relay serves. */
 export const HOP_PROTOCOL = '/libp2p/circuit/relay/0.2.0/hop'
@@ -25,6 +25,5 @@ export function directTo(host: Pick<Libp2p, 'getConnections'>, peer: PeerKey): C
 /** Where somebody is, as far as it cannot be had for nothing: an IPv4 address, or an IPv6 /48. */
 export function networkOf(host: Pick<Libp2p, 'getConnections'>, peer: PeerKey): string {
   const address = directTo(host, peer)?.remoteAddr
-  const ip = address === undefined ? undefined : ipOf(address)
-  return ip === undefined ? '' : isIPv4(ip) ? ip : groupOfIp(ip)
+  return address === undefined ? '' : networkOfAddress(address)
 }

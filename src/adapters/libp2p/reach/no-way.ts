@@ -2,11 +2,12 @@
  * Why a peer cannot be used though others hear of it.
  *
  * - `behind-router`: nobody can call it, and no relay leads to it
+ * - `not-at-relay`: this node has a relay, but the peer has no reservation there
  * - `relay-used-up`: the relay between us passes on no more files today
  */
 export class NoWayError extends Error {
   override readonly name = 'NoWayError'
-  readonly code: 'behind-router' | 'relay-used-up'
+  readonly code: 'behind-router' | 'not-at-relay' | 'relay-used-up'
 
   constructor(code: NoWayError['code'], options?: ErrorOptions) {
     super(code, options)

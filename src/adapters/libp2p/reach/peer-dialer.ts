@@ -13,7 +13,7 @@ import { directConnection } from '../connected.ts'
 import { isCircuit, isDialable, isPath } from '../host/addresses.ts'
 import type { DialPolicy } from '../host/dial-policy.ts'
 import { endIfSilent } from '../host/moved-peers.ts'
-import { type Calls, callable } from './calls.ts'
+import type { Calls } from './calls.ts'
 import { isOnline } from './circuits.ts'
 import { isIdlePath } from './direct/channel-connection.ts'
 import type { DirectPaths } from './direct/direct-paths.ts'
@@ -32,12 +32,14 @@ const RETRY_MS = 1_000
 const RESERVE_MS = 3_000
 
 export interface PeerDialerOptions {
-  host: Pick<Libp2p, 'dial' | 'getConnections' | 'getMultiaddrs' | 'peerStore'>
+  host: Pick<Libp2p, 'dial' | 'getConnections' | 'peerStore'>
   policy: Pick<DialPolicy, 'allowRelay'>
   calls: Pick<Calls, 'ask'>
   paths: Pick<DirectPaths, 'open'>
   /** Addresses of relays that we are connected with, up to `/p2p-circuit`. */
   relays(): readonly Multiaddr[]
+  /** Our addresses that may be reachable, grouped by IP. */
+  callable(): Multiaddr[][]
   /** The protocol that needs more than a relay gives to those without quota. */
   bulk: string
   onDebug(error: unknown, what: string): void
@@ -132,11 +134,16 @@ export class PeerDialer {
 
   /** The connection with which it has called us back. */
   async #called(peer: PeerKey, relayed: Connection, signal: AbortSignal): Promise<Connection | undefined> {
-    const own = callable(this.#options.host.getMultiaddrs())
-    if (own.length === 0) return undefined
-    const answer = await this.#options.calls.ask(relayed, own, signal).catch(() => 'unreachable')
-    const direct = answer === 'called' ? directConnection(this.#options.host, peer) : undefined
-    return direct === undefined || isCircuit(direct.remoteAddr) ? undefined : direct
+    const { host, calls, callable, onDebug } = this.#options
+    // The circuit does not show which address family the peer has.
+    for (const own of callable()) {
+      const answer = await calls
+        .ask(relayed, own, signal)
+        .catch(error => onDebug(error, `dial-back by ${peer}`))
+      const direct = answer === 'called' ? directConnection(host, peer) : undefined
+      if (direct !== undefined && !isCircuit(direct.remoteAddr)) return direct
+    }
+    return undefined
   }
 
   /** A relay that is full, or a peer that takes no more calls this minute, may agree a moment later. */
@@ -175,7 +182,8 @@ export class PeerDialer {
       return await host.dial(id, { signal })
     } catch (cause) {
       if ((cause as Error).name === 'DialDeniedError' || isBusy(cause)) throw cause
-      throw (await hasOwnPlace()) || !isOnline(host) ? cause : new NoWayError('behind-router', { cause })
+      if ((await hasOwnPlace()) || !isOnline(host)) throw cause
+      throw new NoWayError(places.length > 0 ? 'not-at-relay' : 'behind-router', { cause })
     }
   }
 }

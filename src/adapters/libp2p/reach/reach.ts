@@ -1,19 +1,20 @@
 /**
- * How others reach this node: whether it can be called, by the word of a peer that has tried; else over relays. A node that
- * can be called is a relay for others.
+ * How peers reach this node: at a public address, or through relays. A node with a public address is a relay for others.
  */
 
-import type { Connection, PeerId } from '@libp2p/interface'
+import type { Connection, IdentifyResult, PeerId } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import type { ReachFacts } from '../../../node/reach/reach-view.ts'
+import type { Observation } from '../../../reach/reachability.ts'
 import { RelayQuota } from '../../../reach/relay-quota.ts'
-import { isPublicPlace } from '../host/addresses.ts'
+import { ipOf, isPublicPlace } from '../host/addresses.ts'
 import type { DialPolicy } from '../host/dial-policy.ts'
 import { composeGaters } from '../host/gaters.ts'
 import { type Host, listenAddresses, type ReachComponents, type RelayParts } from '../host/host.ts'
 import type { Protocols } from '../protocols.ts'
-import { CALL_PROTOCOL, Calls, callable } from './calls.ts'
+import { AddressTests, type OwnAddress } from './address-tests.ts'
+import { Calls } from './calls.ts'
 import { isOnline } from './circuits.ts'
 import { canFindPaths, DirectPaths } from './direct/direct-paths.ts'
 import { StunServer } from './direct/stun.ts'
@@ -23,19 +24,7 @@ import { RelayReservations } from './relay-reservations.ts'
 import { RelayServer } from './relay-server.ts'
 
 const LOOK_MS = 5_000
-/** How long the word of a peer is taken, ms. */
-const TESTED_MS = 30 * 60_000
-/** Pause after a test that said nothing. */
-const RETRY_MS = 60_000
 const FINDS_PATHS = canFindPaths()
-
-/** Somebody has tried to call us at these addresses. */
-export interface ReachTest {
-  by: PeerKey
-  at: number
-  succeeded: boolean
-  addresses: string
-}
 
 export interface ReachOptions {
   clock: Clock
@@ -65,8 +54,9 @@ export class Reach {
   #paths: DirectPaths | undefined
   #dialer: PeerDialer | undefined
   #timer: NodeJS.Timeout | undefined
-  #test: ReachTest | undefined
-  #testAt = 0
+  #tests: AddressTests | undefined
+  #testing: Promise<void> | undefined
+  readonly #stopping = new AbortController()
   #looking = false
 
   constructor(options: ReachOptions) {
@@ -103,7 +93,12 @@ export class Reach {
     const components = this.#components as ReachComponents
     this.#paths = new DirectPaths({ host, components, clock, dial, protocols })
     const [calls, paths, relays] = [this.#calls, this.#paths, () => this.#reservations.relays()]
-    this.#dialer = new PeerDialer({ host, policy, calls, paths, relays, bulk, onDebug })
+    this.#tests = new AddressTests({ host, calls, clock, onDebug })
+    const callable = (): Multiaddr[][] =>
+      this.#own().flatMap(({ addresses, reachability }) =>
+        reachability.verdict === 'unreachable' ? [] : [addresses]
+      )
+    this.#dialer = new PeerDialer({ host, policy, callable, calls, paths, relays, bulk, onDebug })
     return this.#dialer
   }
 
@@ -114,7 +109,8 @@ export class Reach {
     await this.#paths?.start()
     this.#reservations.start(host)
     host.addEventListener('peer:disconnect', this.#onDisconnect)
-    host.addEventListener('peer:identify', this.#onNews)
+    host.addEventListener('peer:identify', this.#onIdentify)
+    host.addEventListener('connection:open', this.#onOpen)
     this.#timer = setInterval(this.#onNews, LOOK_MS)
     this.#timer.unref()
   }
@@ -122,7 +118,10 @@ export class Reach {
   async stop(): Promise<void> {
     clearInterval(this.#timer)
     this.#host?.removeEventListener('peer:disconnect', this.#onDisconnect)
-    this.#host?.removeEventListener('peer:identify', this.#onNews)
+    this.#host?.removeEventListener('peer:identify', this.#onIdentify)
+    this.#host?.removeEventListener('connection:open', this.#onOpen)
+    this.#stopping.abort()
+    await this.#testing
     this.#reservations.stop()
     await this.#mapping.stop()
     this.#stun.stop()
@@ -135,25 +134,41 @@ export class Reach {
     const host = this.#host as Host
     return {
       hasAddress: host.getMultiaddrs().some(isPublicPlace),
-      test: this.test(),
+      test: this.#test(),
       relays: this.#reservations.places(),
       findsPaths: FINDS_PATHS,
       isOnline: isOnline(host)
     }
   }
 
-  /** The last test, if it was of the addresses that we have now. */
-  test(): ReachTest | undefined {
-    return this.#test?.addresses === this.#own().join() ? this.#test : undefined
-  }
-
-  /** Strangers can call, as far as we know. A name that was announced is not tried. */
+  /** Whether peers can dial this node, as far as it knows. A DNS name that was announced is not tested. */
   isPublic(): boolean {
-    return this.facts().hasAddress && this.test()?.succeeded !== false
+    return this.#host?.getMultiaddrs().some(isPublicPlace) === true && this.#test()?.succeeded !== false
   }
 
-  #own(): Multiaddr[] {
-    return callable(this.#host?.getMultiaddrs() ?? [])
+  /** The latest success; or a failure, when every address is known to be unreachable. */
+  #test(): Observation | undefined {
+    const all = this.#own().map(({ reachability }) => reachability)
+    const proven = all.find(({ verdict }) => verdict === 'reachable')
+    return (proven ?? (all.every(({ verdict }) => verdict === 'unreachable') ? all[0] : undefined))?.last
+  }
+
+  /** Many peers have no IPv6, so only an IPv4 address or a name makes reservations unnecessary. */
+  #needsRelay(): boolean {
+    const verdict = this.#own().find(({ isIPv4 }) => isIPv4)?.reachability.verdict
+    if (verdict !== undefined) return verdict === 'doubtful' || verdict === 'unreachable'
+    return this.#host?.getMultiaddrs().some(each => isPublicPlace(each) && ipOf(each) === undefined) !== true
+  }
+
+  #own(): OwnAddress[] {
+    return this.#tests?.own() ?? []
+  }
+
+  readonly #onOpen = ({ detail }: CustomEvent<Connection>): void => this.#tests?.onConnection(detail)
+
+  readonly #onIdentify = ({ detail }: CustomEvent<IdentifyResult>): void => {
+    this.#tests?.onIdentify(detail)
+    this.#onNews()
   }
 
   readonly #onNews = (): void => {
@@ -173,11 +188,17 @@ export class Reach {
   async #look(): Promise<void> {
     if (this.#host?.status !== 'started') return
     if (this.#options.mapPorts) this.#mapping.follow(this.#host, this.#options.clock.now())
-    await this.#ask()
+    // Not awaited: a test takes seconds, and guests must be served meanwhile.
+    this.#testing ??= this.#tests
+      ?.run(this.#stopping.signal)
+      .catch(this.#options.onError)
+      .finally(() => {
+        this.#testing = undefined
+      })
     const isPublic = this.isPublic()
     await this.#server.turn(isPublic ? 'on' : 'off')
     await this.#answerStun(isPublic && this.#options.relayBytes > 0)
-    await this.#reservations.follow(isPublic)
+    await this.#reservations.follow(!this.#needsRelay())
   }
 
   /** Those whom we connect find a path of their own with it. */
@@ -186,31 +207,5 @@ export class Reach {
     if (!isWanted || tcp?.name !== 'tcp') this.#stun.stop()
     // Where another program has the port, they go on over us.
     else await this.#stun.start(Number(tcp.value)).catch(error => this.#options.onDebug(error, 'STUN server'))
-  }
-
-  /** Lets somebody on the Internet try whether we can be called. */
-  async #ask(): Promise<void> {
-    const now = this.#options.clock.now()
-    const own = this.#own()
-    const test = this.test()
-    const isFresh = test !== undefined && now - test.at < TESTED_MS
-    if (own.length === 0 || isFresh || now < this.#testAt) return
-    const tester = await this.#tester()
-    if (tester === undefined) return
-    this.#testAt = now + RETRY_MS
-    const answer = await this.#calls?.ask(tester, own, AbortSignal.timeout(RETRY_MS)).catch(() => undefined)
-    if (answer !== 'called' && answer !== 'unreachable') return
-    const by = tester.remotePeer.toString()
-    this.#test = { by, at: now, succeeded: answer === 'called', addresses: own.join() }
-  }
-
-  async #tester(): Promise<Connection | undefined> {
-    const host = this.#host as Host
-    for (const connection of host.getConnections()) {
-      if (!isPublicPlace(connection.remoteAddr)) continue
-      const peer = await host.peerStore.get(connection.remotePeer).catch(() => undefined)
-      if (peer?.protocols.includes(CALL_PROTOCOL) === true) return connection
-    }
-    return undefined
   }
 }

@@ -9,6 +9,8 @@ import type { PeerKey } from '../../../base/ports.ts'
 import { CROSSING_MS, MAX_NEIGHBOURS, ownLinkStays, refusalOf } from '../../../node/peers/link-rules.ts'
 import { StrikeList } from '../../../node/peers/strike-list.ts'
 import type { SearchLinks as SearchLinksPort } from '../../../node/search/ports.ts'
+import { fairRoom } from '../../../reach/fair-share.ts'
+import { RETRY_AFTER_S } from '../../../reach/limits.ts'
 import type { NeighbourView } from '../../../search/index.ts'
 import { MAX_CONTROL_FRAME_BYTES, MAX_REFERRALS } from '../../../wire/limits.ts'
 import { decodeSearchMessage, encodeSearchMessage, type SearchMessage } from '../../../wire/search-message.ts'
@@ -35,7 +37,7 @@ const SEARCH: Protocol = {
 }
 
 export type LinkRefusal = Extract<SearchMessage, { type: 'refused' }>['reason']
-export type LinkAnswer = 'neighbour' | { refused: LinkRefusal; addresses: string[] }
+export type LinkAnswer = 'neighbour' | { refused: LinkRefusal; addresses: string[]; retryAfterS?: number }
 
 export interface SearchLinksOptions {
   /** This node's own, at most MAX_NICKNAME_BYTES. */
@@ -46,7 +48,9 @@ export interface SearchLinksOptions {
   onStruckOut?: (peer: PeerKey) => void
   /** Those of the access policy. */
   strikes?: StrikeList
-  maxNeighbours?: number
+  maxNeighbours?: number | (() => number)
+  /** The address that a peer connects from. When all slots are taken, the address that holds most gives way. */
+  networkOf?: (peer: PeerKey) => string
   pingMs?: number
   silenceMs?: number
   tickMs?: number
@@ -85,6 +89,7 @@ export class SearchLinks implements SearchLinksPort {
       referrals: () => [],
       onStruckOut: () => {},
       maxNeighbours: MAX_NEIGHBOURS,
+      networkOf: () => '',
       pingMs: PING_MS,
       silenceMs: SILENCE_MS,
       tickMs: TICK_MS,
@@ -236,7 +241,8 @@ export class SearchLinks implements SearchLinksPort {
     const answer = decodeSearchMessage(bytes)
     if (answer.type === 'refused') {
       frames.abort('refused')
-      return { refused: answer.reason, addresses: answer.addresses }
+      const { type: _, reason, ...rest } = answer
+      return { refused: reason, ...rest }
     }
     if (answer.type !== 'welcome') {
       this.strike(peer, 'malformed')
@@ -273,13 +279,22 @@ export class SearchLinks implements SearchLinksPort {
       // A plain end, no refusal: the peer then waits for our stream.
       return frames.close()
     }
+    if (this.#refusal(peer) === 'full') this.#makeRoomFor(peer)
     const reason = this.#refusal(peer)
     if (reason !== undefined) {
       this.drops.add(`refused-${reason}`)
       const addresses = reason === 'full' ? this.#options.referrals(peer).slice(0, MAX_REFERRALS) : []
-      await frames.write(encodeSearchMessage({ type: 'refused', reason, addresses }), {
-        timeoutMs: HELLO_TIMEOUT_MS
-      })
+      await frames.write(
+        encodeSearchMessage({
+          type: 'refused',
+          reason,
+          addresses,
+          ...(reason === 'full' && { retryAfterS: RETRY_AFTER_S })
+        }),
+        {
+          timeoutMs: HELLO_TIMEOUT_MS
+        }
+      )
       return frames.close()
     }
     // The peer opens a link although there is one: it has lost the old one.
@@ -297,12 +312,23 @@ export class SearchLinks implements SearchLinksPort {
     return ownLinkStays(this.#self, peer, { isAsked, age })
   }
 
+  /** Links that this node has chosen stay. */
+  #makeRoomFor(peer: PeerKey): void {
+    const { networkOf } = this.#options
+    const guests = [...this.#links.values()].filter(({ isOurs }) => !isOurs)
+    for (const link of fairRoom(guests, 0, each => networkOf(each.peer), networkOf(peer)) ?? []) {
+      this.drops.add('gave-way')
+      link.end('closed')
+    }
+  }
+
   #refusal(peer: PeerKey): LinkRefusal | undefined {
+    const { maxNeighbours } = this.#options
     return refusalOf({
       isStruckOut: this.isStruckOut(peer),
       isNeighbour: this.#links.has(peer),
       neighbours: this.#links.size,
-      maxNeighbours: this.#options.maxNeighbours
+      maxNeighbours: typeof maxNeighbours === 'number' ? maxNeighbours : maxNeighbours()
     })
   }
 

@@ -230,10 +230,9 @@ export class IndexExchange implements IndexLinks {
 
   readonly #onUpdate = ({ detail: { peer } }: CustomEvent<PeerUpdate>): void => {
     if (peer.addresses.length > 0) this.#learnOf(peer)
-    this.#tellServer(peer.id.toString(), peer.protocols)
   }
 
-  /** The store of peers says nothing when one comes back as it was. */
+  /** Not the peer store: libp2p records a protocol there for every peer that uses it, including clients. */
   readonly #onIdentify = ({ detail: { peerId, protocols } }: CustomEvent<IdentifyResult>): void =>
     this.#tellServer(peerId.toString(), protocols)
 

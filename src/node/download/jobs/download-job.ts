@@ -145,6 +145,10 @@ export class DownloadJob {
     return this.#pool.isCutOff
   }
 
+  get awaitsPath(): boolean {
+    return this.#pool.awaitsPath
+  }
+
   /** Why it has none. */
   get trouble(): NodeError {
     return noSource(this.#task.name, this.#pool.trouble, this.#pool.owner)

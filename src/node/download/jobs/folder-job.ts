@@ -184,6 +184,10 @@ export class FolderJob {
     return this.#pool.isCutOff
   }
 
+  get awaitsPath(): boolean {
+    return this.#pool.awaitsPath
+  }
+
   /** Why nothing comes. */
   get trouble(): NodeError {
     const left = (this.#tree?.files ?? []).filter(file => !this.#placed.has(file))

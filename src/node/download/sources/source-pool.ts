@@ -29,6 +29,8 @@ const LOOK_MS = 250
 /** One for all: of a thousand small files a stack each would show. */
 export const DROPPED = new SourceError({ code: 'closed', reason: 'dropped' })
 
+const AWAITED_WAYS = ['behind-router', 'not-at-relay'] as const
+
 export interface Source {
   readonly peer: PeerKey
   readonly ended: AbortController
@@ -179,14 +181,19 @@ export class SourcePool {
       .filter(({ peer }) => !this.#guests.has(peer))
       .map(({ peer, state }) => this.#gone.get(peer)?.state ?? state)
     if (states.some(isRefusal)) return 'refused'
-    const ways = ['not-dialled', 'behind-router', 'relay-used-up'] as const
+    const ways = ['not-dialled', 'relay-used-up', ...AWAITED_WAYS] as const
     const isEach = (way: string): boolean => states.every(state => state === `left: ${way}`)
     return (states.length > 0 && ways.find(isEach)) || 'unreachable'
   }
 
-  /** Sources are known, and there is no way to any of them. */
+  /** Sources are known, but none can be reached until a relay or a reservation appears. */
+  get awaitsPath(): boolean {
+    return this.count === 0 && AWAITED_WAYS.some(way => way === this.trouble)
+  }
+
+  /** Sources are known, and waiting brings no way to any of them. */
   get isCutOff(): boolean {
-    return this.count === 0 && ['not-dialled', 'behind-router', 'relay-used-up'].includes(this.trouble)
+    return this.count === 0 && ['not-dialled', 'relay-used-up'].includes(this.trouble)
   }
 
   /** One who is said to have it. */
@@ -341,7 +348,14 @@ export class SourcePool {
       setMostRecent(this.#gone, peer, { bytes, state }, MAX_REMEMBERED)
     this.#tell(peer, state)
     if (source === undefined) return
-    const how = hasRefused ? 'refused' : state === 'left: timeout' ? 'silent' : 'closed'
+    const hasNoPath = AWAITED_WAYS.some(way => state === `left: ${way}`)
+    const how = hasNoPath
+      ? 'no-path'
+      : hasRefused
+        ? 'refused'
+        : state === 'left: timeout'
+          ? 'silent'
+          : 'closed'
     // A chosen peer may itself still be fetching the file, so it is retried soon.
     this.#retries.onLeft(
       peer,

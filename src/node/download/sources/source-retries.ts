@@ -14,6 +14,9 @@ const REFUSED_PAUSE_MS = 500
 const QUICK_REFUSALS = 4
 /** One that gave nothing, ms. */
 const USELESS_PAUSE_MS = 10_000
+/** For one that lacks a reservation, ms: a node that has just started gets one within seconds. */
+const NO_PATH_PAUSE_MS = 1_000
+const QUICK_PATH_RETRIES = 30
 const MAX_PAUSE_MS = 30_000
 /** Peers remembered; the oldest goes. */
 const MAX_REMEMBERED = 256
@@ -23,6 +26,7 @@ interface Retry {
   leftAt: number
   failures: number
   isUseful: boolean
+  awaitsPath: boolean
   hasRefused: boolean
 }
 
@@ -30,18 +34,31 @@ export class SourceRetries {
   readonly #retries = new Map<PeerKey, Retry>()
 
   /** @param isUseful - it gave something; only such a source is tried again without being found anew */
-  onLeft(peer: PeerKey, how: 'closed' | 'silent' | 'refused', isUseful: boolean, now: number): void {
+  onLeft(
+    peer: PeerKey,
+    how: 'closed' | 'silent' | 'refused' | 'no-path',
+    isUseful: boolean,
+    now: number
+  ): void {
     const known = this.#retries.get(peer)
     // One that comes back and breaks off again before it gave a block is no better than one that stays away.
     const failures = (known?.failures ?? 0) + 1
     const wasUseful = isUseful || known?.isUseful === true
     const useless = how === 'refused' && failures <= QUICK_REFUSALS ? REFUSED_PAUSE_MS : USELESS_PAUSE_MS
     const first = wasUseful ? (how === 'silent' ? SILENT_PAUSE_MS : FIRST_PAUSE_MS) : useless
-    const pauseMs = Math.min(MAX_PAUSE_MS, first * 2 ** (failures - 1))
+    const awaitsPath = how === 'no-path' && failures <= QUICK_PATH_RETRIES
+    const pauseMs = awaitsPath ? NO_PATH_PAUSE_MS : Math.min(MAX_PAUSE_MS, first * 2 ** (failures - 1))
     setMostRecent(
       this.#retries,
       peer,
-      { at: now + pauseMs, leftAt: now, failures, isUseful: wasUseful, hasRefused: how === 'refused' },
+      {
+        at: now + pauseMs,
+        leftAt: now,
+        failures,
+        isUseful: wasUseful,
+        awaitsPath,
+        hasRefused: how === 'refused'
+      },
       MAX_REMEMBERED
     )
   }
@@ -67,8 +84,10 @@ export class SourceRetries {
         Object.assign(retry, { at: 0, failures: 0 })
   }
 
-  /** Those that were of use and whose pause is over. */
+  /** Those that were of use or await a path, and whose pause is over. */
   due(now: number): PeerKey[] {
-    return [...this.#retries].filter(([, { at, isUseful }]) => isUseful && at <= now).map(([peer]) => peer)
+    return [...this.#retries]
+      .filter(([, { at, isUseful, awaitsPath }]) => (isUseful || awaitsPath) && at <= now)
+      .map(([peer]) => peer)
   }
 }

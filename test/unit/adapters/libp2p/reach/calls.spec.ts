@@ -12,7 +12,7 @@ it('strangers are asked to call an IPv4 address rather than one of IPv6, and nev
     ReturnType<typeof multiaddr>,
     ReturnType<typeof multiaddr>
   ]
-  assert.deepEqual(callable([lan, six, four]), [four])
-  assert.deepEqual(callable([lan, six]), [six])
+  assert.deepEqual(callable([lan, six, four]), [[four], [six]])
+  assert.deepEqual(callable([lan, six]), [[six]])
   assert.deepEqual(callable([lan]), [])
 })

@@ -1,0 +1,99 @@
+/**
+ * Tests each public address of this node, one for IPv4 and one for IPv6, with peers that are connected over the same family.
+ */
+import { isIPv4 } from 'node:net'
+import type { Connection, IdentifyResult } from '@libp2p/interface'
+import type { Multiaddr } from '@multiformats/multiaddr'
+import type { Clock } from '../../../base/ports.ts'
+import { Reachability, type Tester } from '../../../reach/reachability.ts'
+import { ipOf, isNear, isPath, isPublicPlace } from '../host/addresses.ts'
+import type { Host } from '../host/host.ts'
+import { CALL_PROTOCOL, type Calls, callable } from './calls.ts'
+import { networkOf } from './circuits.ts'
+
+/** The TCP addresses of one public IP. */
+export interface OwnAddress {
+  addresses: Multiaddr[]
+  isIPv4: boolean
+  reachability: Reachability
+}
+
+export interface AddressTestsOptions {
+  host: Host
+  calls: Pick<Calls, 'ask'>
+  clock: Clock
+  onDebug(error: unknown, what: string): void
+}
+
+export class AddressTests {
+  readonly #options: AddressTestsOptions
+  /** Connections of peers that support dial-backs. */
+  readonly #willing = new WeakSet<Connection>()
+  #known = new Map<string, Reachability>()
+
+  constructor(options: AddressTestsOptions) {
+    this.#options = options
+  }
+
+  /** IPv4 first. An address that has changed is untested. */
+  own(): OwnAddress[] {
+    const own = callable(this.#options.host.getMultiaddrs()).map(addresses => ({
+      addresses,
+      isIPv4: hasIPv4(addresses[0] as Multiaddr),
+      reachability: this.#known.get(addresses.join()) ?? new Reachability()
+    }))
+    this.#known = new Map(own.map(({ addresses, reachability }) => [addresses.join(), reachability]))
+    return own
+  }
+
+  onConnection({ direction, remoteAddr, remotePeer }: Connection): void {
+    if (direction !== 'inbound' || !isPublicPlace(remoteAddr) || isPath(remoteAddr) || isNear(remoteAddr))
+      return
+    const own = this.own().find(({ isIPv4 }) => isIPv4 === hasIPv4(remoteAddr))
+    // From our own address, it has merely turned around at the router.
+    if (own !== undefined && ipOf(own.addresses[0] as Multiaddr) !== ipOf(remoteAddr))
+      own.reachability.onDialled(remotePeer.toString(), this.#options.clock.now())
+  }
+
+  onIdentify({ connection, protocols }: IdentifyResult): void {
+    if (protocols.includes(CALL_PROTOCOL)) this.#willing.add(connection)
+  }
+
+  /** Runs the tests that are due. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { calls, clock, onDebug } = this.#options
+    for (const own of this.own()) {
+      const testers = this.#testers(own)
+      const askedAt = clock.now()
+      const tester = own.reachability.nextTester(testers, askedAt)
+      if (tester === undefined) continue
+      const answer = await calls
+        .ask(tester.connection, own.addresses, signal)
+        .catch(error => onDebug(error, `dial-back by ${tester.peer}`))
+      if (answer === 'called') own.reachability.onDialled(tester.peer, clock.now())
+      else if (answer === 'unreachable') own.reachability.onFailed(tester.peer, askedAt)
+    }
+  }
+
+  #testers(own: OwnAddress): (Tester & { connection: Connection })[] {
+    const { host } = this.#options
+    const testers = []
+    for (const connection of host.getConnections()) {
+      const { remoteAddr, remotePeer } = connection
+      if (!isPublicPlace(remoteAddr) || hasIPv4(remoteAddr) !== own.isIPv4) continue
+      // Machines of one home have public IPv6 addresses too, and no firewall between them.
+      if (!own.isIPv4 && isNear(remoteAddr)) continue
+      if (!this.#willing.has(connection)) continue
+      testers.push({
+        peer: remotePeer.toString(),
+        network: networkOf(host, remotePeer.toString()),
+        connection
+      })
+    }
+    return testers
+  }
+}
+
+function hasIPv4(address: Multiaddr): boolean {
+  return isIPv4(ipOf(address) ?? '')
+}

@@ -1,0 +1,48 @@
+/**
+ * Several nodes in one process, for test/long/class.spec.ts. Starts them, then runs one step for each message from its parent.
+ */
+import { mkdir, readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { createNode, type NodeApi } from '../../src/index.ts'
+
+export interface Classroom {
+  folder: string
+  bootstrap: string
+  nodes: number
+  shares: boolean
+}
+
+const { folder, bootstrap, nodes, shares }: Classroom = JSON.parse(process.argv[2]!)
+const all: NodeApi[] = []
+for (let i = 0; i < nodes; i++) {
+  const at = join(folder, `${process.pid}-${i}`)
+  await mkdir(join(at, 'shared'), { recursive: true })
+  await writeFile(join(at, 'shared/essay.txt'), at)
+  const place = {
+    data: join(at, 'data'),
+    downloads: join(at, 'got'),
+    shares: shares ? [join(at, 'shared')] : []
+  }
+  all.push((await createNode({ ...place, bootstrap, lan: false, listen: '0.0.0.0:0' })).node)
+}
+
+const STEPS: Record<string, (node: NodeApi, signal: AbortSignal) => Promise<unknown>> = {
+  status: async node => {
+    const { neighbours, reach, warnings, dht } = node.status()
+    return { dht, neighbours, by: reach.by, warnings }
+  },
+  fetch: async (node, signal) => {
+    const events = await Array.fromAsync(node.search({ text: 'worksheet' }, { signal }))
+    const hit = events.find(event => event.type === 'hit')
+    if (hit?.type !== 'hit') throw new Error('not found')
+    const done = (await Array.fromAsync(node.get({ target: hit.cid }, { signal }))).at(-1)!
+    return (await readFile(done.path)).length
+  }
+}
+
+process.on('disconnect', () => process.exit())
+process.on('message', async (step: string) => {
+  const signal = AbortSignal.timeout(180_000)
+  process.send!(await Promise.all(all.map(node => STEPS[step]!(node, signal).catch(error => error.message))))
+})
+process.send!('ready')

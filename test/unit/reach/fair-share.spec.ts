@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict'
+import { fairRoom } from '../../../src/reach/fair-share.ts'
+import {
+  type Circuit,
+  MAX_CIRCUITS,
+  MAX_CIRCUITS_TO_PEER,
+  roomFor
+} from '../../../src/reach/relay-circuits.ts'
+
+const networkOf = (holder: string) => holder[0]!
+
+describe('a fair share', () => {
+  it('lets one network use whatever is free', () => {
+    assert.deepEqual(fairRoom(['a1', 'a2'], 3, networkOf, 'a'), [])
+  })
+
+  it('takes the newest slot of the network that holds most', () => {
+    assert.deepEqual(fairRoom(['a1', 'b1', 'a2', 'a3'], 4, networkOf, 'b'), ['a3'])
+  })
+
+  it('refuses the largest network, and one that would only swap places', () => {
+    for (const newcomer of ['a', 'b'])
+      assert.equal(fairRoom(['a1', 'b1', 'a2'], 3, networkOf, newcomer), undefined)
+  })
+})
+
+describe('the circuits of a relay', () => {
+  const circuits = (count: number, to: (i: number) => string): Circuit[] =>
+    Array.from({ length: count }, (_, i) => ({ ends: [`hog${i}`, to(i)], network: 'hog', usedAt: 10_000 }))
+
+  it('give way to another network while they are all busy, in total and to one peer', () => {
+    for (const open of [circuits(MAX_CIRCUITS, i => `to${i}`), circuits(MAX_CIRCUITS_TO_PEER, () => 'ana')]) {
+      assert.equal(roomFor({ ends: ['hog', 'ana'], network: 'hog' }, open, 10_000), undefined)
+      assert.deepEqual(roomFor({ ends: ['ben', 'ana'], network: 'home' }, open, 10_000), [open.at(-1)])
+    }
+  })
+
+  it('of a small network survive a pause, but not disuse', () => {
+    const paused: Circuit = { ends: ['ben', 'ana'], network: 'home', usedAt: 5_000 }
+    const open = [paused, ...circuits(MAX_CIRCUITS - 1, i => `to${i}`)]
+    const next = { ends: ['hog', 'eve'], network: 'hog' } as const
+    assert.equal(roomFor(next, open, 10_000), undefined)
+    assert.deepEqual(roomFor(next, open, 25_000), [paused])
+  })
+})

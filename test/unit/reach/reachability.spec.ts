@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict'
+import { Reachability } from '../../../src/reach/reachability.ts'
+
+const [ANA, AMY, BEN] = [
+  { peer: 'ana', network: 'a' },
+  { peer: 'amy', network: 'a' },
+  { peer: 'ben', network: 'b' }
+] as const
+
+describe('reachability', () => {
+  it('asks another network at once after a failure, and needs two', () => {
+    const own = new Reachability()
+    assert.equal(own.nextTester([ANA, AMY, BEN], 0), ANA)
+    own.onFailed('ana', 0)
+    assert.equal(own.verdict, 'doubtful')
+    assert.equal(own.nextTester([ANA, AMY, BEN], 1), BEN)
+    own.onFailed('ben', 1)
+    assert.equal(own.verdict, 'unreachable')
+  })
+
+  it('retries a lone tester as soon as its limit allows, and then ever more rarely', () => {
+    const own = new Reachability()
+    const asked: number[] = []
+    for (let s = 0; s < 1_000; s++)
+      if (own.nextTester([ANA], s * 1_000) !== undefined) {
+        asked.push(s)
+        own.onFailed('ana', s * 1_000)
+      }
+    assert.deepEqual(asked, [0, 31, 62, 93, 124, 164, 244, 404, 704])
+  })
+
+  it('takes an inbound connection as proof, even during a test that fails', () => {
+    const own = new Reachability()
+    own.onDialled('ben', 5)
+    own.onFailed('ana', 0)
+    assert.deepEqual([own.verdict, own.nextTester([ANA], 60_000)], ['reachable', undefined])
+    assert.equal(own.nextTester([ANA], 31 * 60_000), ANA)
+  })
+})
