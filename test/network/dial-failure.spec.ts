@@ -12,6 +12,7 @@ import { generateKeyPair } from '@libp2p/crypto/keys'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
 import { HostContacts } from '../../src/adapters/libp2p/host/contacts.ts'
+import { dialFailure } from '../../src/adapters/libp2p/host/dial-failure.ts'
 import { DialPolicy } from '../../src/adapters/libp2p/host/dial-policy.ts'
 import { createHost } from '../../src/adapters/libp2p/host/host.ts'
 import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
@@ -103,4 +104,8 @@ describe('connect', () => {
     assert.equal(await failure(named), `cannot connect to ${named}: a node with another PeerId answers there`)
     assert.match(await failure(`/p2p/${PEER}`), /: its address is not known$/)
   })
+})
+
+it('a certificate that is rejected for its dates is explained by the clock', () => {
+  assert.match(dialFailure(new Error('the certificate of the peer has expired')).message, /check the clock/)
 })

@@ -1,15 +1,17 @@
 import assert from 'node:assert/strict'
+import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import { generateKeyPair } from '@libp2p/crypto/keys'
 import type { Connection, PrivateKey } from '@libp2p/interface'
 import { noise } from '@libp2p/noise'
-import { generateCertificate } from '@libp2p/tls/utils'
+import { generateCertificate, verifyPeerCertificate } from '@libp2p/tls/utils'
 import { multiaddr } from '@multiformats/multiaddr'
 import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
 import { FrameStream } from '../../src/adapters/libp2p/streams.ts'
 import { type DirectTlsOptions, directTls } from '../../src/adapters/tls/index.ts'
+import { ownCertificate } from '../../src/adapters/tls/own-certificate.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { certificateWith } from '../support/certificates.ts'
 import { garbage } from '../support/hostile-host.ts'
@@ -105,7 +107,7 @@ describe('TLS on the handle of the socket', () => {
     }
   })
 
-  it('leaves to the library what is not plain TCP', async () => {
+  it('takes no socket from a connection that is not plain TCP', async () => {
     await using ann = await start('direct', { inMemory: true })
     await using bob = await start('direct', { inMemory: true })
     const connection = await dial(ann, bob)
@@ -115,7 +117,7 @@ describe('TLS on the handle of the socket', () => {
   })
 
   for (const other of ['direct', 'stock'] as const) {
-    it(`steps back to the library's own where bytes are in hand already, and speaks with ${other}`, async () => {
+    it(`runs over a stream when bytes are already buffered, and speaks with ${other}`, async () => {
       for (const isDialled of [false, true]) {
         await using ann = await start('direct', { hasBytesInHand: true })
         await using bob = await start(other)
@@ -241,7 +243,6 @@ describe('TLS on the handle of the socket', () => {
   describe('refuses a certificate', () => {
     const certificates: Array<[name: string, make: NonNullable<DirectTlsOptions['certificate']>]> = [
       ['that has expired', key => at(Date.now() - 101 * 365 * DAY_MS, () => generateCertificate(key))],
-      ['that is not valid yet', key => at(Date.now() + DAY_MS, () => generateCertificate(key))],
       ['whose key somebody else has signed', forged],
       ['whose signature is noise', key => generateCertificate(signing(key, async () => garbage(64)))],
       ['of no libp2p peer', plainCertificate],
@@ -345,6 +346,25 @@ describe('TLS on the handle of the socket', () => {
       await using other = await start(kind)
       assert.ok(Buffer.from(garbage(9)).equals(await echo(await dial(other, bob), garbage(9))))
       assert.ok(Buffer.from(garbage(9)).equals(await echo(await dial(ann, other), garbage(9))))
+    }
+  })
+
+  for (const inMemory of [false, true]) {
+    const over = inMemory ? 'over a stream, as through a relay' : 'over TCP'
+    it(`accepts the certificate of a peer whose clock is a day ahead, ${over}`, async () => {
+      await using ann = await start('direct', { inMemory })
+      const certificate = (key: PrivateKey) => at(Date.now() + DAY_MS, () => generateCertificate(key))
+      await using bob = await start('direct', { inMemory, certificate })
+      assert.equal((await echo(await dial(ann, bob), garbage(9))).length, 9)
+    })
+  }
+
+  it('presents a certificate that the library accepts when its clock is hours or years behind', async () => {
+    const key = await generateKeyPair('Ed25519')
+    const { raw } = new X509Certificate((await ownCertificate(key)).cert)
+    for (const now of [Date.now() - DAY_MS / 12, Date.now() - DAY_MS, 60_000]) {
+      const peer = await at(now, () => verifyPeerCertificate(raw))
+      assert.ok(peer.publicKey?.equals(key.publicKey))
     }
   })
 

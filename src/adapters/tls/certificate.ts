@@ -45,9 +45,9 @@ export async function peerOfCertificate(
   if (certificate === undefined) refuse('the peer presented no certificate')
   // Whatever else the other side has sent, related or not.
   if (certificate.issuerCertificate !== undefined) refuse('the peer presented more than one certificate')
-  const now = Date.now()
-  if (certificate.validFromDate.getTime() > now) refuse('the certificate of the peer is not valid yet')
-  if (certificate.validToDate.getTime() < now) refuse('the certificate of the peer has expired')
+  // The start date is not checked. Other implementations set it to an hour before their own time, so it would only reject
+  // peers whose clock is ahead of ours; the signatures below prove the identity.
+  if (certificate.validToDate.getTime() < Date.now()) refuse('the certificate of the peer has expired')
   if (!certificate.verify(certificate.publicKey))
     refuse('the certificate of the peer is not signed by itself')
   const { certificateKey, peerKey, signature } = proofIn(certificate.raw)

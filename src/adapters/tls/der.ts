@@ -3,7 +3,14 @@
  */
 import { InvalidCryptoExchangeError } from '@libp2p/interface'
 
-export const TAG = { octets: 0x04, object: 0x06, sequence: 0x30 } as const
+export const TAG = {
+  bits: 0x03,
+  octets: 0x04,
+  object: 0x06,
+  utcTime: 0x17,
+  generalizedTime: 0x18,
+  sequence: 0x30
+} as const
 
 export interface DerValue {
   tag: number
@@ -26,4 +33,12 @@ export function readDer(bytes: Uint8Array): DerValue[] {
     at = end
   }
   return values
+}
+
+/** Encodes one value of less than 64 KiB. */
+export function writeDer(tag: number, ...parts: Uint8Array[]): Buffer {
+  const content = Buffer.concat(parts)
+  const { length } = content
+  const size = length < 0x80 ? [length] : length < 0x100 ? [0x81, length] : [0x82, length >> 8, length & 0xff]
+  return Buffer.concat([Buffer.of(tag, ...size), content])
 }

@@ -3,11 +3,11 @@
  *
  * The library runs TLS over a stream of JavaScript, through which every record passes twice. Where a connection is plain
  * TCP, `node:tls` can have the socket itself, so that bytes are encrypted on their way out of the process and reach us
- * decrypted. What this side shows is the library's own, so a peer cannot tell which of the two it talks to. What is not
- * plain TCP is left to the library.
+ * decrypted. Other connections, such as relayed ones, are wrapped in a stream, and use the same certificate and checks.
  */
 import { constants } from 'node:crypto'
 import type { Socket } from 'node:net'
+import type { Duplex } from 'node:stream'
 import { setImmediate } from 'node:timers/promises'
 import { connect, createSecureContext, type SecureContext, TLSSocket, type TLSSocketOptions } from 'node:tls'
 import {
@@ -20,11 +20,12 @@ import {
   type StreamMuxerFactory,
   serviceCapabilities
 } from '@libp2p/interface'
-import { PROTOCOL, type TLSComponents, tls } from '@libp2p/tls'
-import { generateCertificate, toMessageStream } from '@libp2p/tls/utils'
+import { PROTOCOL, type TLSComponents } from '@libp2p/tls'
+import { toMessageStream, toNodeDuplex } from '@libp2p/tls/utils'
 import { abortable } from '../../base/abort.ts'
 import { noteRecord } from '../../base/read-buffers.ts'
 import { peerOfCertificate } from './certificate.ts'
+import { ownCertificate } from './own-certificate.ts'
 import { takeSocket } from './plain-socket.ts'
 
 /** ALPN name of a side that does not choose the muxer within the handshake (spec: ALPN). */
@@ -40,8 +41,7 @@ export interface DirectTlsOptions {
 export function directTls(
   options: DirectTlsOptions = {}
 ): (components: TLSComponents) => ConnectionEncrypter {
-  const stock = tls()
-  return components => new DirectTls(components, stock(components), options)
+  return components => new DirectTls(components, options)
 }
 
 class DirectTls implements ConnectionEncrypter {
@@ -49,38 +49,30 @@ class DirectTls implements ConnectionEncrypter {
   readonly [Symbol.toStringTag] = 'direct-tls'
   readonly [serviceCapabilities] = ['@libp2p/connection-encryption']
   readonly #components: TLSComponents
-  readonly #stock: ConnectionEncrypter
   readonly #options: DirectTlsOptions
   /** The spec allows one certificate for all connections of a host; making it takes longer than the handshake. */
   #context: Promise<SecureContext> | undefined
-  /** By the system's clock, ms. */
-  #madeAt = 0
 
-  constructor(components: TLSComponents, stock: ConnectionEncrypter, options: DirectTlsOptions) {
+  constructor(components: TLSComponents, options: DirectTlsOptions) {
     this.#components = components
-    this.#stock = stock
     this.#options = options
   }
 
   secureInbound(connection: MessageStream, options?: SecureConnectionOptions): Promise<SecuredConnection> {
-    const socket = takeSocket(connection)
-    if (socket === undefined) return this.#stock.secureInbound(connection, options)
-    return this.#secure(connection, socket, true, options)
+    return this.#secure(connection, true, options)
   }
 
   secureOutbound(connection: MessageStream, options?: SecureConnectionOptions): Promise<SecuredConnection> {
-    const socket = takeSocket(connection)
-    if (socket === undefined) return this.#stock.secureOutbound(connection, options)
-    return this.#secure(connection, socket, false, options)
+    return this.#secure(connection, false, options)
   }
 
   async #secure(
     connection: MessageStream,
-    socket: Socket,
     isServer: boolean,
     options: SecureConnectionOptions = {}
   ): Promise<SecuredConnection> {
-    this.#options.onTaken?.(socket)
+    const socket = takeSocket(connection)
+    if (socket !== undefined) this.#options.onTaken?.(socket)
     let secured: TLSSocket | undefined
     try {
       const secureContext = await this.#contextOnce()
@@ -88,15 +80,17 @@ class DirectTls implements ConnectionEncrypter {
       if (connection.status !== 'open') throw new InvalidCryptoExchangeError('the connection has ended')
       const muxers = options.skipStreamMuxerNegotiation === true ? [] : this.#muxers()
       const chosen: { muxer?: StreamMuxerFactory } = {}
-      secured = this.#wrap(socket, secureContext, isServer, muxers, chosen)
+      const transport = socket ?? toNodeDuplex(connection).on('error', error => secured?.emit('error', error))
+      secured = this.#wrap(transport, secureContext, isServer, muxers, chosen)
       // Errors after the handshake end the connection; without a listener they would end the process.
       secured.on('error', error => connection.abort(error))
       await handshake(secured, options.signal)
       const remotePeer = await peerOfCertificate(secured.getPeerX509Certificate(), options.remotePeer)
       const streamMuxer = isServer ? chosen.muxer : this.#muxerOf(secured, muxers)
+      if (socket !== undefined) secured.prependListener('data', noteRecord)
       return {
         remotePeer,
-        connection: toMessageStream(connection, secured.prependListener('data', noteRecord)),
+        connection: toMessageStream(connection, secured),
         ...(streamMuxer === undefined ? {} : { streamMuxer })
       }
     } catch (error) {
@@ -110,14 +104,9 @@ class DirectTls implements ConnectionEncrypter {
     return [...this.#components.upgrader.getStreamMuxers().keys()]
   }
 
-  /**
-   * One that could not be made is tried again with the next connection. One from the future is made again: its
-   * certificate begins an hour before it was made, so after a clock that was ahead is corrected nobody would accept it.
-   */
+  /** After a failure, the next connection retries. */
   #contextOnce(): Promise<SecureContext> {
-    const now = Date.now()
-    if (this.#context === undefined || now < this.#madeAt) {
-      this.#madeAt = now
+    if (this.#context === undefined) {
       this.#context = this.#makeContext()
       this.#context.catch(() => {
         this.#context = undefined
@@ -127,7 +116,7 @@ class DirectTls implements ConnectionEncrypter {
   }
 
   async #makeContext(): Promise<SecureContext> {
-    const make = this.#options.certificate ?? generateCertificate
+    const make = this.#options.certificate ?? ownCertificate
     return createSecureContext({
       ...(await make(this.#components.privateKey)),
       // Spec, Handshake Protocol: TLS 1.3 or later.
@@ -140,7 +129,7 @@ class DirectTls implements ConnectionEncrypter {
   }
 
   #wrap(
-    socket: Socket,
+    socket: Duplex,
     secureContext: SecureContext,
     isServer: boolean,
     muxers: readonly string[],

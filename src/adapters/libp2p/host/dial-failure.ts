@@ -13,6 +13,10 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
     /closed connection/i,
     'it closed the connection immediately; its user may have disconnected or blocked this node'
   ],
+  [
+    /certificate.*(expired|not valid yet)/i,
+    'its certificate is not valid at this time; check the clock of both machines'
+  ],
   [/dial self/i, 'this is the address of the node itself'],
   [/Unexpected Peer/i, 'a node with another PeerId answers there'],
   [/newline|Protocol selection|Unexpected EOF/, 'it does not run p2pnode, or it refused the connection'],
