@@ -1,8 +1,8 @@
 /**
  * Makes a node that nobody can call reachable over relays: keeps a place on up to two of the peers that offer one.
  *
- * The library renews a reservation in time, but makes none again after a relay was lost. And it would announce whatever
- * addresses a relay tells, so ours are made of where we have reached it.
+ * Reservations are requested and renewed here, not by the library (see reserve.ts). The library would also advertise whatever
+ * addresses a relay reports; ours are built from the address at which we reached the relay.
  */
 import { circuitRelayTransport } from '@libp2p/circuit-relay-v2'
 import type {
@@ -13,17 +13,23 @@ import type {
   TopologyFilter,
   Transport
 } from '@libp2p/interface'
-import { peerIdFromString } from '@libp2p/peer-id'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { TokenBucket } from '../../../base/token-bucket.ts'
+import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { RELAYED_STRANGERS, RESERVATIONS_PER_GUEST } from '../../../reach/limits.ts'
 import { isPath, reachOf } from '../host/addresses.ts'
 import type { Host } from '../host/host.ts'
 import { socketOf, tellAddresses } from '../host/own-addresses.ts'
 import { withoutPeer } from '../host/told-addresses.ts'
 import { directTo, HOP_PROTOCOL } from './circuits.ts'
+import { reserve } from './reserve.ts'
 
+/** Renewal interval. Relays grant one or two hours; their expiry time is ignored, because their clock may differ from ours. */
+const RENEW_MS = 10 * 60_000
+const RESERVE_TIMEOUT_MS = 5_000
+/** At its connection limit, the library closes connections to untagged peers first. */
+const RELAY_TAG = { 'relay-reservation': { value: 1, ttl: 2 * RENEW_MS } }
 /** Pause before a relay that refused is asked again, ms. */
 const REFUSED_MS = 10_000
 /** The first refusal mostly means that it has not heard yet what we speak. */
@@ -35,11 +41,12 @@ const KEEP_ALIVE_MS = 4_000
 const KNOWS_ALL: TopologyFilter = { has: () => true, add: () => {}, remove: () => {} }
 
 type RelayTransport = ReturnType<typeof circuitRelayTransport>
-/** As much of the library's transport as it does not say of itself. */
-interface Reservations {
-  addRelay(peer: PeerId, type: 'configured'): Promise<unknown>
-  hasReservation(peer: PeerId): boolean
-  addEventListener(type: 'relay:removed', listener: () => void): void
+
+/** A reservation ends with its connection. */
+interface Reservation {
+  address: Multiaddr
+  connection: Connection
+  renewedAt: number
 }
 
 export class RelayReservations {
@@ -51,9 +58,8 @@ export class RelayReservations {
   readonly #callers: TokenBucket
   /** Connected peers that offer places, and when they may be asked. */
   readonly #offers = new Map<PeerKey, number>()
-  /** Where those are reached on which we have a place. */
-  readonly #places = new Map<PeerKey, Multiaddr>()
-  #store: Reservations | undefined
+  readonly #places = new Map<PeerKey, Reservation>()
+  readonly #stopped = new AbortController()
   #host: Host | undefined
   #isNeeded = false
   #asking = false
@@ -76,10 +82,10 @@ export class RelayReservations {
 
   readonly transport: RelayTransport = components => {
     const transport = circuitRelayTransport({ discoveryFilter: KNOWS_ALL })(components) as Transport & {
-      reservationStore: Reservations
+      reservationStore: { hasReservation(relay: PeerId): boolean }
     }
-    this.#store = transport.reservationStore
-    this.#store.addEventListener('relay:removed', this.#onNews)
+    // The transport checks this for each inbound circuit.
+    transport.reservationStore.hasReservation = relay => this.#places.has(relay.toString())
     // Whoever passes a call on without a place of ours would become our relay.
     transport.listenFilter = () => []
     return transport
@@ -88,7 +94,7 @@ export class RelayReservations {
   gater(): ConnectionGater {
     return {
       denyInboundRelayedConnection: (relay, caller) => {
-        if (this.#store?.hasReservation(relay) !== true) return true
+        if (!this.#places.has(relay.toString())) return true
         return !this.#isKnown(caller.toString()) && !this.#callers.take(1, this.#clock.now())
       }
     }
@@ -97,12 +103,15 @@ export class RelayReservations {
   start(host: Host): void {
     this.#host = host
     host.addEventListener('peer:identify', this.#onIdentify)
+    host.addEventListener('connection:close', this.#onNews)
     host.addEventListener('peer:disconnect', this.#onDisconnect)
   }
 
   stop(): void {
     this.#host?.removeEventListener('peer:identify', this.#onIdentify)
     this.#host?.removeEventListener('peer:disconnect', this.#onDisconnect)
+    this.#host?.removeEventListener('connection:close', this.#onNews)
+    this.#stopped.abort()
     this.#host = undefined
   }
 
@@ -110,7 +119,7 @@ export class RelayReservations {
   addresses(): Multiaddr[] {
     const own = this.#host?.peerId
     if (own === undefined || !this.#isNeeded) return []
-    return [...this.#places.values()].map(place => place.encapsulate(`/p2p/${own}`))
+    return [...this.#places.values()].map(({ address }) => address.encapsulate(`/p2p/${own}`))
   }
 
   /** The relays over which we are reached. */
@@ -135,9 +144,9 @@ export class RelayReservations {
 
   async #look(): Promise<void> {
     const before = this.addresses().join()
-    for (const peer of this.#places.keys())
-      if (this.#store?.hasReservation(peerIdFromString(peer)) !== true) this.#places.delete(peer)
-    if (this.#isNeeded && !this.#asking) {
+    for (const [peer, { connection }] of this.#places)
+      if (connection.status !== 'open') this.#places.delete(peer)
+    if (!this.#asking) {
       this.#asking = true
       await this.#reserve().finally(() => {
         this.#asking = false
@@ -147,23 +156,37 @@ export class RelayReservations {
   }
 
   async #reserve(): Promise<void> {
+    for (const [peer, { address, connection, renewedAt }] of this.#places) {
+      // The local clock may have been set back.
+      if (Math.abs(this.#clock.now() - renewedAt) >= RENEW_MS) await this.#request(peer, address, connection)
+    }
     for (const [peer, at] of this.#offers) {
       const host = this.#host
-      if (host === undefined || this.#places.size >= RESERVATIONS_PER_GUEST) return
+      if (host === undefined || !this.#isNeeded || this.#places.size >= RESERVATIONS_PER_GUEST) return
       const connection = directTo(host, peer)
-      const [place] = connection === undefined ? [] : placeOn(connection)
-      if (place === undefined || this.#places.has(peer) || at > this.#clock.now()) continue
-      try {
-        await this.#store?.addRelay(peerIdFromString(peer), 'configured')
-        this.#places.set(peer, place)
-        socketOf(connection as Connection)?.setKeepAlive(true, KEEP_ALIVE_MS)
-        this.#onPlace()
-      } catch (error) {
-        this.#onDebug(error, `reservation at ${peer}`)
-        if (!this.#offers.has(peer)) continue
+      const [address] = connection === undefined ? [] : placeOn(connection)
+      if (address === undefined || this.#places.has(peer) || at > this.#clock.now()) continue
+      if (await this.#request(peer, address, connection as Connection)) this.#onPlace()
+    }
+  }
+
+  /** @returns whether the relay granted the reservation */
+  async #request(peer: PeerKey, address: Multiaddr, connection: Connection): Promise<boolean> {
+    using limit = timeLimit(RESERVE_TIMEOUT_MS, this.#stopped.signal)
+    try {
+      await reserve(connection, limit.signal)
+      this.#places.set(peer, { address, connection, renewedAt: this.#clock.now() })
+      socketOf(connection)?.setKeepAlive(true, KEEP_ALIVE_MS)
+      await this.#host?.peerStore.merge(connection.remotePeer, { tags: RELAY_TAG }, { signal: limit.signal })
+      return true
+    } catch (error) {
+      this.#onDebug(error, `reservation at ${peer}`)
+      this.#places.delete(peer)
+      const at = this.#offers.get(peer)
+      if (at !== undefined)
         this.#offers.set(peer, this.#clock.now() + (at === 0 ? FIRST_REFUSED_MS : REFUSED_MS))
-        if (at === 0) setTimeout(this.#onNews, 2 * FIRST_REFUSED_MS).unref()
-      }
+      if (at === 0) setTimeout(this.#onNews, 2 * FIRST_REFUSED_MS).unref()
+      return false
     }
   }
 
