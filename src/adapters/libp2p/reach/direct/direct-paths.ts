@@ -5,6 +5,7 @@
  * proved who the other one is, and carries the fingerprint of the certificate that the new one must show.
  */
 
+import { createRequire } from 'node:module'
 import type { ComponentLogger, Connection, Libp2p, Upgrader } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
@@ -50,13 +51,29 @@ export interface DirectPathsOptions {
   protocols: Protocols
 }
 
-/** Whether the optional package is there that finds paths. Its binary is loaded when one is wanted. */
-export function canFindPaths(): boolean {
-  try {
-    return import.meta.resolve('node-datachannel') !== ''
-  } catch {
-    return false
+/**
+ * Whether the optional package node-datachannel is installed with its binary, which is a separate package or a local build.
+ * The binary is loaded only when a path is needed.
+ *
+ * @param from - the module from which the package is resolved
+ */
+export function canFindPaths(from: string = import.meta.url): boolean {
+  const resolve = (name: string, parent: string): string | undefined => {
+    try {
+      return createRequire(parent).resolve(name)
+    } catch {
+      // Not installed, which `status` reports.
+      return undefined
+    }
   }
+  const main = resolve('node-datachannel', from)
+  const binaries = [
+    ...['', '-gnu', '-musl', '-msvc'].map(
+      abi => `@node-datachannel/${process.platform}-${process.arch}${abi}`
+    ),
+    ...['', 'Release/', 'Debug/'].map(folder => `../../../build/${folder}node_datachannel.node`)
+  ]
+  return main !== undefined && binaries.some(name => resolve(name, main) !== undefined)
 }
 
 export class DirectPaths {
