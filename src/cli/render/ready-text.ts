@@ -3,6 +3,7 @@
  */
 import { networkInterfaces } from 'node:os'
 import { formatBytes } from '../../base/format-bytes.ts'
+import { joinAddresses } from '../../base/join-addresses.ts'
 import type { DaemonOptions, RunningDaemon } from '../../daemon.ts'
 import type { Share } from '../../node/api/api.ts'
 import { commandFor, invocation } from '../invocation.ts'
@@ -39,7 +40,7 @@ export function readyText({ ready, shares, log }: ReadyNode, options: DaemonOpti
       ]
     ],
     ['id', [peerId]],
-    ['LAN', options.lan ? lanAddresses() : ['discovery off (--no-lan)']],
+    ['LAN', options.lan ? lanAddresses(addresses) : ['discovery off (--no-lan)']],
     ['page', [command('open'), 'shows this node in your browser']],
     ['API', [api]],
     ['data', [data]],
@@ -53,7 +54,7 @@ export function readyText({ ready, shares, log }: ReadyNode, options: DaemonOpti
       [options.downloads, options.reshare ? 'reshared (--no-reshare turns it off)' : 'not reshared']
     ],
     ...(options.pledge === undefined ? [] : [roomRow(options.pledge)]),
-    ['join it', joinText(addresses, world)],
+    ...joinLines(addresses, world).map((line, i): [string, string[]] => [i === 0 ? 'join it' : '', [line]]),
     ['stop it', [log === undefined && world.stdout.isTTY === true ? 'Ctrl-C' : command('stop')]]
   ]
   return pairs(
@@ -81,24 +82,35 @@ function folded(parts: readonly string[]): string[] {
   return lines
 }
 
-function lanAddresses(): string[] {
-  const found = Object.entries(networkInterfaces()).flatMap(([name, all]) =>
-    (all ?? [])
-      .filter(({ internal, family }) => !internal && family === 'IPv4')
-      .map(it => `${it.address} (${name})`)
-  )
-  return found.length > 0 ? found : ['none']
+/** In the order of the node's addresses, which begin with the interface that has the default route. */
+function lanAddresses(addresses: readonly string[]): string[] {
+  const rankOf = (ip: string): number => {
+    const index = addresses.findIndex(address => address.startsWith(`/ip4/${ip}/`))
+    return index < 0 ? addresses.length : index
+  }
+  const found = Object.entries(networkInterfaces())
+    .flatMap(([name, all = []]) => all.map(it => ({ ...it, name })))
+    .filter(({ internal, family }) => !internal && family === 'IPv4')
+    .sort((a, b) => rankOf(a.address) - rankOf(b.address))
+  return found.length > 0 ? found.map(({ address, name }) => `${address} (${name})`) : ['none']
 }
 
-/** What to type on another machine. An IPv4 address and its port are enough, and can be read aloud. */
-function joinText(addresses: readonly string[], world: World): string[] {
-  const isForOthers = (address: string): boolean => !/^\/(ip4\/127\.|ip6\/::1\/)/.test(address)
-  const short = addresses.map(address => address.replace(/^\/ip4\/([\d.]+)\/tcp\/(\d+)\/p2p\/\w+$/, '$1:$2'))
-  const others = short.filter((_, i) => isForOthers(addresses[i] as string))
-  const address = others.find(one => !one.startsWith('/')) ?? others[0] ?? short[0]
+/** What to type on another machine, and from where it works. */
+function joinLines(addresses: readonly string[], world: World): string[] {
+  const { elsewhere, lan, loopback } = joinAddresses(addresses)
+  // A server's private addresses are usually bridges, and are listed after its public one.
+  const isServer = joinAddresses(addresses.slice(0, 1)).elsewhere !== undefined
+  const address = (isServer ? elsewhere : lan) ?? elsewhere ?? loopback
   if (address === undefined) return ['not possible: it listens on no address']
   const image = world.env.P2PNODE_IMAGE
-  if (!image) return [`${invocation(world)} --bootstrap ${address}`]
+  if (!image) {
+    const command = (to: string): string => `${invocation(world)} --bootstrap ${to}`
+    if (address === elsewhere) return [command(address)]
+    if (address === loopback) return [command(address), 'from this machine only: it listens only on loopback']
+    return elsewhere === undefined
+      ? [command(address), 'from this LAN only; the doctor command explains other networks']
+      : [command(address), `from other networks: ${command(elsewhere)}`]
+  }
   const port = /(?::|\/tcp\/)(\d+)/.exec(address)?.[1]
   return [
     `docker run ${image} --bootstrap ${address}`,

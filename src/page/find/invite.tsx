@@ -2,6 +2,7 @@
  * How somebody in another network joins this node, or this node theirs.
  */
 import { useState } from 'preact/hooks'
+import { joinAddresses } from '../../base/join-addresses.ts'
 import { ask } from '../api/client.ts'
 import { status } from '../api/live.ts'
 import { CopyButton } from '../ui/copy.tsx'
@@ -11,9 +12,12 @@ import { words } from '../words/words.ts'
 export function Invite({ onClose }: { onClose(): void }) {
   const w = words.value
   const [said, setSaid] = useState('')
-  const addresses = status.value?.addresses ?? []
-  const address = addresses.find(one => !/^\/(ip4\/127\.|ip6\/::1\/)/.test(one)) ?? addresses[0] ?? ''
-  const command = `p2pnode --bootstrap ${address.replace(/^\/ip4\/([\d.]+)\/tcp\/(\d+)\/p2p\/\w+$/, '$1:$2')}`
+  const { elsewhere, lan } = joinAddresses(
+    status.value?.addresses ?? [],
+    status.value?.reach.by === 'address'
+  )
+  const address = elsewhere ?? lan
+  const command = `p2pnode --bootstrap ${address}`
   const join = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault()
     const typed = new FormData(event.target as HTMLFormElement).get('address')
@@ -27,9 +31,14 @@ export function Invite({ onClose }: { onClose(): void }) {
   return (
     <Dialog title={w.invite} onClose={onClose}>
       <h2>{w.invite}</h2>
-      <p>{w.inviteHelp}</p>
-      <p class="code">{command}</p>
-      <CopyButton text={command} label={w.copy} class="main" />
+      <p>{elsewhere === undefined ? w.inviteUnreachable : w.inviteHelp}</p>
+      {elsewhere === undefined && lan !== undefined && <p>{w.inviteLan}</p>}
+      {address !== undefined && (
+        <>
+          <p class="code">{command}</p>
+          <CopyButton text={command} label={w.copy} class="main" />
+        </>
+      )}
       <form onSubmit={event => void join(event)}>
         <label>
           {w.joinHelp}

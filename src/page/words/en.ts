@@ -85,6 +85,9 @@ export const en = {
   nobodyYet: 'Nobody else is here yet. On the same Wi-Fi, others appear by themselves within seconds.',
   invite: 'Invite somebody who is elsewhere',
   inviteHelp: 'They install p2pnode and start it with this command:',
+  inviteUnreachable:
+    'This node has no public address, so people elsewhere cannot connect to it. Connect both nodes to one that has a public address, or run “p2pnode doctor” for other options.',
+  inviteLan: 'This command works only on your local network:',
   joinHelp: 'Or type the address that their node prints after “join it”:',
   join: 'Connect',
   joined: 'Connected.',

@@ -84,6 +84,9 @@ export const es: Words = {
   nobodyYet: 'Todavía no hay nadie más. En la misma wifi, los demás aparecen solos en unos segundos.',
   invite: 'Invitar a alguien de fuera',
   inviteHelp: 'La otra persona instala p2pnode y lo inicia con este comando:',
+  inviteUnreachable:
+    'Este nodo no tiene dirección pública, así que nadie puede conectarse a él desde fuera. Conecta ambos nodos a uno con dirección pública, o ejecuta «p2pnode doctor» para ver otras opciones.',
+  inviteLan: 'Este comando solo funciona en tu red local:',
   joinHelp: 'O escribe la dirección que su nodo muestra junto a «join it»:',
   join: 'Conectar',
   joined: 'Conectado.',

@@ -11,6 +11,8 @@ const DATA = resolve('/home/ana/.local/share/p2pnode')
 const DOWNLOADS = resolve('/home/ana/Downloads/p2pnode')
 const LAN = `/ip4/192.168.1.20/tcp/4801/p2p/${PEER}`
 
+const LAN_ONLY = 'from this LAN only; the doctor command explains other networks'
+
 interface Given {
   addresses?: string[]
   paths?: string[]
@@ -58,16 +60,29 @@ describe('what start prints', () => {
   })
 
   const joins: [what: string, given: Given, line: string[]][] = [
-    ['host and port', { addresses: [LAN] }, ['bin/p2pnode --bootstrap 192.168.1.20:4801']],
+    ['host and port', { addresses: [LAN] }, ['bin/p2pnode --bootstrap 192.168.1.20:4801', LAN_ONLY]],
+    [
+      'a public address for other networks',
+      { addresses: [LAN, `/ip4/11.2.0.1/tcp/4801/p2p/${PEER}`] },
+      [
+        'bin/p2pnode --bootstrap 192.168.1.20:4801',
+        'from other networks: bin/p2pnode --bootstrap 11.2.0.1:4801'
+      ]
+    ],
+    [
+      'the public address of a server, not its bridge',
+      { addresses: [`/ip4/11.2.0.1/tcp/4801/p2p/${PEER}`, LAN] },
+      ['bin/p2pnode --bootstrap 11.2.0.1:4801']
+    ],
     [
       'an address for others before one of loopback',
       { addresses: [`/ip4/127.0.0.1/tcp/4801/p2p/${PEER}`, LAN] },
-      ['bin/p2pnode --bootstrap 192.168.1.20:4801']
+      ['bin/p2pnode --bootstrap 192.168.1.20:4801', LAN_ONLY]
     ],
     [
       'the whole address where it has no short form',
       { addresses: [`/ip6/fd00::1/tcp/4801/p2p/${PEER}`] },
-      [`bin/p2pnode --bootstrap /ip6/fd00::1/tcp/4801/p2p/${PEER}`]
+      [`bin/p2pnode --bootstrap /ip6/fd00::1/tcp/4801/p2p/${PEER}`, LAN_ONLY]
     ],
     ['that nobody can', { addresses: [] }, ['not possible: it listens on no address']],
     [

@@ -1,0 +1,41 @@
+/**
+ * Which of a node's addresses to give to somebody who wants to join it.
+ */
+const LOOPBACK = /^\/(ip4\/127\.|ip6\/::1\/|dns[46]?\/localhost\/)/
+/** Private, shared, link-local and other special-purpose ranges that interfaces use (RFC 6890). */
+const PRIVATE_IPV4 =
+  /^\/ip4\/(10|100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])|169\.254|172\.(1[6-9]|2\d|3[01])|192\.(168|0\.[02])|198\.1[89])\./
+const ROUTABLE = /^\/(ip4\/|ip6\/[23][\da-f]{3}:|dns\w*\/[^/]+\.(?!(local|lan|internal)\/)[^./]+\/)/
+
+/** In the form that `--bootstrap` accepts; undefined where the node has no such address. */
+export interface JoinAddresses {
+  /** For other networks: a public address of the node, or that of its relay. */
+  elsewhere: string | undefined
+  lan: string | undefined
+  loopback: string | undefined
+}
+
+/**
+ * @param addresses - multiaddrs, the preferred one first
+ * @param isReachable - false: dialing the node's own public addresses has failed
+ */
+export function joinAddresses(addresses: readonly string[], isReachable = true): JoinAddresses {
+  const relays = addresses.flatMap(address => /^(.+)\/p2p-circuit\b/.exec(address)?.[1] ?? [])
+  const own = addresses.filter(address => !address.includes('/p2p-circuit') && !LOOPBACK.test(address))
+  return {
+    // A node has relays only while it is not reachable itself.
+    elsewhere: best(relays.filter(isPublic)) ?? (isReachable ? best(own.filter(isPublic)) : undefined),
+    lan: best(own.filter(address => !isPublic(address))),
+    loopback: best(addresses.filter(address => LOOPBACK.test(address)))
+  }
+}
+
+function isPublic(address: string): boolean {
+  return ROUTABLE.test(address) && !LOOPBACK.test(address) && !PRIVATE_IPV4.test(address)
+}
+
+/** Prefers IPv4, whose short form can be read aloud. */
+function best(addresses: readonly string[]): string | undefined {
+  const address = addresses.find(one => one.startsWith('/ip4/')) ?? addresses[0]
+  return address?.replace(/^\/ip4\/([\d.]+)\/tcp\/(\d+)\/p2p\/\w+$/, '$1:$2')
+}
