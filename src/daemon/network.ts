@@ -131,10 +131,19 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
       onIdentified: () => supervisor.tick()
     }
   })
-  const view = new Libp2pHostView({ host, contacts, clock, bootstrap: options.bootstrap ?? [] })
+  const view = new Libp2pHostView({
+    host,
+    contacts,
+    clock,
+    bootstrap: options.bootstrap ?? [],
+    onDebug: (err, what) => log.debug({ err }, what)
+  })
   const ownAddresses = new OwnAddresses({
     host,
-    onNew: () => supervisor.retry(),
+    onNew: () => {
+      supervisor.retry()
+      void view.readRoute()
+    },
     onError: err => log.warn({ err }, 'own addresses')
   })
   const movedPeers = new MovedPeers(host)
@@ -194,7 +203,14 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     view,
     supervisor,
     strike,
-    api: { host: view, reach, dht: new DhtView(host), links, supervisor, peerOf },
+    api: {
+      host: view,
+      reach: { facts: () => ({ ...reach.facts(), ...view.facts() }) },
+      dht: new DhtView(host),
+      links,
+      supervisor,
+      peerOf
+    },
     services: {
       protocols: [
         ...accessParts.services,

@@ -5,7 +5,7 @@
 import { rm } from 'node:fs/promises'
 import { mimeType, Scanner } from '../adapters/files/index.ts'
 import { webDoor } from '../adapters/http/index.ts'
-import { interfaces, ipOf, isLan } from '../adapters/libp2p/host/addresses.ts'
+import { interfaces, ipOf, isLan, parseAddress } from '../adapters/libp2p/host/addresses.ts'
 import { SendStreams } from '../adapters/libp2p/send/send-streams.ts'
 import { scratchFolder } from '../adapters/system/scratch-folder.ts'
 import { Receiving } from '../node/send/receiving.ts'
@@ -19,7 +19,7 @@ import type { Transfer } from './transfer.ts'
 
 export function createSend(
   context: NodeContext,
-  { host, dialer, contacts, links, protocols }: Network,
+  { view, dialer, contacts, links, protocols }: Network,
   { finder, hooks }: Search,
   { hashCache, hashPool, api: { downloads, holdings } }: Transfer
 ): Feature<'sends' | 'receiving'> {
@@ -34,7 +34,7 @@ export function createSend(
     nickname,
     nicknameOf,
     links: streams,
-    web: webDoor(() => lanAddress(host.getMultiaddrs().map(ipOf))),
+    web: webDoor(() => lanAddress(view.addresses().map(parseAddress).map(ipOf))),
     scanner: new Scanner(),
     hasher: hashPool,
     cache: hashCache,
@@ -66,8 +66,8 @@ export function createSend(
   return { api: { sends, receiving }, services: { protocols: [streams], work: [sends, receiving] } }
 }
 
-/** Where the LAN reaches this machine, by the addresses on which the node listens. */
+/** The first of the node's addresses that is on a LAN. */
 function lanAddress(listening: readonly (string | undefined)[]): string {
   const own = interfaces().filter(one => one.family === 'IPv4' && !one.internal && isLan(one))
-  return own.find(({ address }) => listening.includes(address))?.address ?? '127.0.0.1'
+  return listening.find(ip => own.some(({ address }) => address === ip)) ?? '127.0.0.1'
 }

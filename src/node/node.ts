@@ -96,7 +96,8 @@ export class P2pNode implements NodeApi {
   }
 
   async doctor({ signal }: { signal: AbortSignal }): Promise<DoctorCheck[]> {
-    return [...networkChecks(this.status()), ...(await this.#parts.machine.run(signal))]
+    const network = networkChecks(this.status(), this.#parts.reach.facts())
+    return [...network, ...(await this.#parts.machine.run(signal))]
   }
 
   shares(): Share[] {

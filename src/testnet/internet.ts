@@ -15,7 +15,7 @@ const run = promisify(execFile)
  * What a home's router does besides keeping out whoever was not called from inside:
  * - `plain`: a connection keeps its port where it can;
  * - `random-ports`: each gets another one;
- * - `forwarding`: it hands port 4801 to the first machine;
+ * - `forwarding`: it forwards TCP and UDP port 4801 to the first machine;
  * - `mapping`: it opens the ports that its machines ask for by UPnP, NAT-PMP or PCP (`miniupnpd`).
  */
 export type RouterKind = 'plain' | 'random-ports' | 'forwarding' | 'mapping'
@@ -187,7 +187,7 @@ function rules(kind: RouterKind): string {
     }
     chain prerouting {
       type nat hook prerouting priority dstnat
-      ${kind === 'forwarding' ? 'iifname "wan" tcp dport 4801 dnat ip to 192.168.1.2:4801' : ''}
+      ${kind === 'forwarding' ? 'iifname "wan" meta l4proto { tcp, udp } th dport 4801 dnat ip to 192.168.1.2:4801' : ''}
       jump prerouting_miniupnpd
     }
     chain postrouting {

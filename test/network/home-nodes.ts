@@ -31,7 +31,9 @@ export function skipWithoutRouters(): void {
   })
 }
 
-type Place = { home: number } | { server: number }
+type Place = ({ home: number } | { server: number }) & { clockAheadMs?: number }
+
+const SHIFTED_CLOCK = new URL('../support/shifted-clock.js', import.meta.url).href
 
 let films = 0
 
@@ -87,6 +89,8 @@ export class HomeNodes implements AsyncDisposable {
     const folder = join(this.#folder, name)
     await mkdir(folder, { recursive: true })
     const prefix = ['ip', 'netns', 'exec', (host as LanHost).namespace]
+    if (place.clockAheadMs !== undefined)
+      prefix.push('env', `CLOCK_SHIFT_MS=${place.clockAheadMs}`, `NODE_OPTIONS=--import=${SHIFTED_CLOCK}`)
     const node = await startProcessNode({
       index,
       folder,

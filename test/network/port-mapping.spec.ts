@@ -9,8 +9,9 @@ import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { promisify } from 'node:util'
 import type { Home } from '../../src/adapters/libp2p/reach/router/home.ts'
-import { mapByNatPmp } from '../../src/adapters/libp2p/reach/router/nat-pmp.ts'
-import { mapByUpnp } from '../../src/adapters/libp2p/reach/router/upnp.ts'
+import { MappingKeeper } from '../../src/adapters/libp2p/reach/router/mapping-keeper.ts'
+import { findNatPmp } from '../../src/adapters/libp2p/reach/router/nat-pmp.ts'
+import { findUpnp } from '../../src/adapters/libp2p/reach/router/upnp.ts'
 import { Internet, type LanHost, whyNoMapping } from '../../src/testnet/index.ts'
 
 const run = promisify(execFile)
@@ -19,18 +20,25 @@ const ROUTER = '127.0.7.1'
 const OTHER = '127.0.7.2'
 const HOME: Home = { gateway: ROUTER, own: '127.0.0.1', port: 4801 }
 
-/** Maps the port on which it listens, prints where, and hangs up on the first who calls. */
+const ignore = (): void => {}
+const source = (name: string): string =>
+  JSON.stringify(new URL(`../../src/adapters/libp2p/reach/router/${name}.ts`, import.meta.url).href)
+
+/** Maps the port on which it listens, prints the mapping, and releases it after the first connection. */
 const ask = (way: string): string => `
-  const { ${way} } = await import(${JSON.stringify(new URL(`../../src/adapters/libp2p/reach/router/${way === 'mapByUpnp' ? 'upnp' : 'nat-pmp'}.ts`, import.meta.url).href)})
+  const { ${way} } = await import(${source(way === 'findUpnp' ? 'upnp' : 'nat-pmp')})
+  const { MappingKeeper } = await import(${source('mapping-keeper')})
+  const keeper = new MappingKeeper(console.error, [${way}])
   const server = (await import('node:net')).createServer(async caller => {
     caller.end('hello')
-    await mapping.release(AbortSignal.timeout(3000))
+    await keeper.release()
     console.log('released')
     process.exit()
   }).listen(4801, '0.0.0.0')
   const home = { gateway: '192.168.1.1', own: '192.168.1.2', port: 4801 }
-  const mapping = await ${way}(home, 3600, AbortSignal.timeout(15000))
-  console.log(mapping.ip, mapping.port)`
+  await keeper.refresh(home, 0, AbortSignal.timeout(15000))
+  await keeper.refresh(home, 1, AbortSignal.timeout(15000))
+  console.log(keeper.held.router.ip, keeper.held.port, keeper.held.hasUdp)`
 
 const CALL = `const [host, port] = process.argv.slice(1)
   const s = require('node:net').connect({ port: Number(port), host })
@@ -46,14 +54,14 @@ describe(`a router that maps ports${whyNot === undefined ? '' : ` (skipped: ${wh
     if (whyNot !== undefined) this.skip()
   })
 
-  for (const way of ['mapByNatPmp', 'mapByUpnp']) {
+  for (const way of ['findNatPmp', 'findUpnp']) {
     it(`hands one on, and takes it back, when asked with ${way}`, async () => {
       await using internet = await Internet.create({ homes: ['mapping'], servers: 1 })
       const [home, server] = [internet.homes[0], internet.servers[0]] as [LanHost, LanHost]
       const script = ['--input-type=module', '--disable-warning=ExperimentalWarning', '-e', ask(way)]
       const asking = run('ip', ['netns', 'exec', home.namespace, process.execPath, ...script])
       const said = await Promise.race([once(asking.child.stdout as NodeJS.ReadableStream, 'data'), asking])
-      assert.equal(String(said), '11.2.0.1 4801\n')
+      assert.equal(String(said), '11.2.0.1 4801 true\n')
       assert.equal(await call(server, '11.2.0.1', '4801'), 'hello')
       assert.match((await asking).stdout, /released/)
       assert.equal(await call(server, '11.2.0.1', '4801'), 'silence')
@@ -118,7 +126,7 @@ describe(`who answers in place of a router${process.platform === 'linux' ? '' : 
         response.end()
       })
       await answerSearches(stack, ROUTER, await serve(stack, ROUTER, answer(other)))
-      await assert.rejects(mapByUpnp(HOME, 60, AbortSignal.timeout(20_000)))
+      await assert.rejects(findUpnp(HOME, AbortSignal.timeout(20_000), ignore))
       assert.deepEqual(asked, [])
     })
   }
@@ -132,29 +140,8 @@ describe(`who answers in place of a router${process.platform === 'linux' ? '' : 
     })
     await answerSearches(stack, ROUTER, other)
     await answerSearches(stack, OTHER, other)
-    await assert.rejects(mapByUpnp(HOME, 60, AbortSignal.timeout(20_000)), /TimeoutError|longer than/)
+    await assert.rejects(findUpnp(HOME, AbortSignal.timeout(20_000), ignore), /TimeoutError|longer than/)
     assert.deepEqual(asked, [])
-  })
-
-  it('takes another port when ours is taken, and one without end when there are no others', async () => {
-    await using stack = new AsyncDisposableStack()
-    const wanted: string[] = []
-    const place = await serve(stack, ROUTER, async (request, response) => {
-      if (request.url === '/') return response.end(described('/control'))
-      const body = String(await request.toArray())
-      const [, port, lease] = /<NewExternalPort>(\d+).*<NewLeaseDuration>(\d+)/.exec(body) ?? []
-      if (port === undefined) return response.end('<NewExternalIPAddress>11.2.0.1</NewExternalIPAddress>')
-      wanted.push(lease as string)
-      const error = port === '4801' ? 718 : lease !== '0' ? 725 : undefined
-      return response
-        .writeHead(error === undefined ? 200 : 500)
-        .end(error === undefined ? '<u:AddPortMappingResponse/>' : `<errorCode>${error}</errorCode>`)
-    })
-    await answerSearches(stack, ROUTER, place)
-    const { ip, port } = await mapByUpnp(HOME, 60, AbortSignal.timeout(20_000))
-    assert.equal(ip, '11.2.0.1')
-    assert.notEqual(port, 4801)
-    assert.deepEqual(wanted, ['60', '60', '0'])
   })
 
   it('is no router when its NAT-PMP answers are too short', async () => {
@@ -164,6 +151,172 @@ describe(`who answers in place of a router${process.platform === 'linux' ? '' : 
     socket.bind(5351, ROUTER)
     await once(socket, 'listening')
     stack.defer(() => void socket.close())
-    await assert.rejects(mapByNatPmp(HOME, 60, AbortSignal.timeout(20_000)), /longer than/)
+    await assert.rejects(findNatPmp(HOME, AbortSignal.timeout(20_000)), /longer than/)
+  })
+})
+
+const MINUTE = 60_000
+const SELF = '127.0.0.1'
+
+/** A UPnP router whose behaviour a test can change at any time. */
+class MockRouter {
+  ip = '11.2.0.1'
+  /** Clients by protocol and external port. */
+  readonly table = new Map<string, string>()
+  /** The first of two WAN services is down, and reports its last address. */
+  hasDeadService = false
+  isDown = false
+  /** The error code for a request to add a mapping. */
+  refuse: (request: { protocol: string; lease: string; key: string }) => number | undefined = () => undefined
+
+  own(): string[] {
+    return [...this.table].flatMap(([key, client]) => (client === SELF ? key : [])).sort()
+  }
+
+  readonly onRequest: RequestListener = async (request, response) => {
+    const body = String(await request.toArray())
+    if (this.isDown) response.destroy()
+    else if (request.url === '/')
+      response.end((this.hasDeadService ? described('/dead') : '') + described('/live'))
+    else response.end(this.#answer(body, request.url === '/dead'))
+  }
+
+  #answer(body: string, isDead: boolean): string {
+    const value = (name: string): string => new RegExp(`<New${name}>([^<]*)`).exec(body)?.[1] ?? ''
+    const protocol = value('Protocol')
+    const key = `${protocol} ${value('ExternalPort')}`
+    const client = this.table.get(key)
+    if (body.includes('GetStatusInfo'))
+      return `<NewConnectionStatus>${isDead ? 'Disconnected' : 'Connected'}</NewConnectionStatus>`
+    if (body.includes('GetExternalIPAddress'))
+      return `<NewExternalIPAddress>${isDead ? '11.9.9.9' : this.ip}</NewExternalIPAddress>`
+    if (body.includes('GetSpecific'))
+      return client === undefined
+        ? '<errorCode>714</errorCode>'
+        : `<NewInternalClient>${client}</NewInternalClient><NewInternalPort>4801</NewInternalPort>`
+    if (body.includes('DeletePortMapping')) return String(this.table.delete(key))
+    const isTaken = client !== undefined && client !== SELF
+    const code = isDead ? 501 : isTaken ? 718 : this.refuse({ protocol, key, lease: value('LeaseDuration') })
+    if (code !== undefined) return `<errorCode>${code}</errorCode>`
+    this.table.set(key, SELF)
+    return '<u:AddPortMappingResponse/>'
+  }
+}
+
+describe(`port mapping${process.platform === 'linux' ? '' : ' (skipped: needs 127.0.7.1)'}`, () => {
+  const BOTH = ['TCP 4801', 'UDP 4801']
+  let stack: AsyncDisposableStack
+  let router: MockRouter
+  let keeper: MappingKeeper
+  const refresh = (minute: number): Promise<void> =>
+    keeper.refresh(HOME, minute * MINUTE, AbortSignal.timeout(20_000))
+  const heldPorts = (): string[] => [`TCP ${keeper.held?.port}`, `UDP ${keeper.held?.port}`]
+
+  before(function () {
+    if (process.platform !== 'linux') this.skip()
+  })
+  beforeEach(async () => {
+    stack = new AsyncDisposableStack()
+    router = new MockRouter()
+    keeper = new MappingKeeper(ignore, [findUpnp])
+    await answerSearches(stack, ROUTER, await serve(stack, ROUTER, router.onRequest))
+  })
+  afterEach(() => stack.disposeAsync())
+
+  for (const taken of BOTH) {
+    it(`keeps one other port for TCP and UDP when ${taken} is taken, and releases it`, async () => {
+      router.table.set(taken, OTHER)
+      await refresh(0)
+      const first = heldPorts()
+      await refresh(10)
+      await refresh(20)
+      assert.deepEqual(router.own(), first)
+      await keeper.release()
+      assert.deepEqual([...router.table], [[taken, OTHER]])
+    })
+  }
+
+  it('releases the rest of a mapping whose port another device has taken, and leaves that one', async () => {
+    await refresh(0)
+    router.table.set('TCP 4801', OTHER)
+    await refresh(10)
+    assert.deepEqual(router.own(), heldPorts())
+    assert.equal(router.table.get('TCP 4801'), OTHER)
+  })
+
+  it('keeps its port when the router reports a conflict with the mapping itself', async () => {
+    router.refuse = ({ key }) => (router.table.has(key) ? 718 : undefined)
+    await refresh(0)
+    await refresh(10)
+    assert.deepEqual(router.own(), BOTH)
+  })
+
+  it('skips a WAN service that is down', async () => {
+    router.hasDeadService = true
+    await refresh(0)
+    assert.deepEqual([keeper.held?.router.ip, router.own()], ['11.2.0.1', BOTH])
+  })
+
+  for (const code of [402, 725]) {
+    it(`requests a permanent mapping after error ${code}`, async () => {
+      router.refuse = ({ lease }) => (lease === '0' ? undefined : code)
+      await refresh(0)
+      assert.deepEqual(router.own(), BOTH)
+    })
+  }
+
+  it('reports a refusal with its reason, until the router permits the mapping', async () => {
+    router.refuse = () => 606
+    await refresh(0)
+    const reason = 'UPnP error 606: this device is not permitted to map ports'
+    assert.deepEqual(keeper.obstacle, { kind: 'refused', reason })
+    router.refuse = () => undefined
+    await refresh(10)
+    assert.equal(keeper.obstacle, undefined)
+  })
+
+  it('keeps TCP when the router refuses UDP', async () => {
+    router.refuse = ({ protocol }) => (protocol === 'UDP' ? 606 : undefined)
+    await refresh(0)
+    assert.deepEqual([keeper.obstacle, router.own()], [{ kind: 'tcp-only' }, ['TCP 4801']])
+  })
+
+  it('releases the mapping behind double NAT', async () => {
+    await refresh(0)
+    router.ip = '100.64.0.7'
+    await refresh(10)
+    assert.deepEqual([keeper.held, router.own()], [undefined, []])
+    assert.deepEqual(keeper.obstacle, { kind: 'double-nat', ip: '100.64.0.7' })
+  })
+
+  it('keeps the address after unanswered renewals until the lease ends', async () => {
+    await refresh(0)
+    router.isDown = true
+    await refresh(10)
+    assert.deepEqual([keeper.held?.port, keeper.dueAt], [4801, 11 * MINUTE])
+    await refresh(60)
+    assert.equal(keeper.held, undefined)
+  })
+
+  it('renews a NAT-PMP mapping at half of the granted lifetime, with the granted port', async () => {
+    const requests: string[] = []
+    const socket = createSocket('udp4', (request, { port, address }) => {
+      const opcode = request.readUInt8(1)
+      const response = Buffer.from([0, 128 + opcode, 0, 0, 0, 0, 0, 0, 11, 2, 0, 1, 0, 0, 0, 120])
+      if (opcode !== 0) {
+        requests.push(`${opcode === 1 ? 'UDP' : 'TCP'} ${request.readUInt16BE(6)}`)
+        response.writeUInt16BE(5000, 10)
+      }
+      socket.send(response, port, address)
+    })
+    await once(socket.bind(5351, ROUTER), 'listening')
+    stack.defer(() => void socket.close())
+    keeper = new MappingKeeper(ignore)
+    await refresh(0)
+    assert.equal(keeper.dueAt, MINUTE)
+    await refresh(1)
+    // A request may be retransmitted.
+    const distinct = requests.filter((request, i) => request !== requests[i - 1])
+    assert.deepEqual(distinct, ['TCP 4801', 'UDP 5000', 'TCP 5000', 'UDP 5000'])
   })
 })

@@ -2,17 +2,34 @@
  * What `doctor` concludes from the status of a node. Pure.
  */
 import type { DoctorCheck, Status } from '../api/api.ts'
+import { bootstrapAdvice, LISTEN, type ReachFacts } from './reach-view.ts'
 
-export function networkChecks({ addresses, neighbours, reach, warnings }: Status): DoctorCheck[] {
+export function networkChecks(
+  { addresses, neighbours, reach, warnings }: Status,
+  facts: ReachFacts
+): DoctorCheck[] {
+  const unreached = bootstrapAdvice(facts)
   const none =
-    'none yet: start another node on this LAN, or start this one with --bootstrap and the address of a running node'
+    (facts.bootstrap ?? []).length === 0
+      ? 'start another node on this LAN, or start this one with --bootstrap and the address of a running node'
+      : (unreached ?? 'the bootstrap node is connected, but has not accepted this node as a neighbour')
+  const listening = addresses.join(', ') || 'on no address: check --listen, and whether the port is in use'
+  // Loopback is a valid choice for a node that has neighbours there.
+  const isIsolated = facts.isLoopbackOnly === true && !facts.hasAddress && neighbours === 0
   return [
     {
       name: 'listening',
-      ok: addresses.length > 0,
-      detail: addresses.join(', ') || 'on no address: check --listen, and whether the port is in use'
+      ok: addresses.length > 0 && !isIsolated,
+      detail: isIsolated ? `${listening}. To accept other machines, ${LISTEN}` : listening
     },
-    { name: 'neighbours', ok: neighbours > 0, detail: neighbours > 0 ? `${neighbours}` : none },
+    {
+      name: 'neighbours',
+      ok: neighbours > 0,
+      detail: neighbours > 0 ? `${neighbours}` : `none yet: ${none}`
+    },
+    ...(neighbours > 0 && unreached !== undefined
+      ? [{ name: 'bootstrap', ok: facts.isOnline, detail: unreached }]
+      : []),
     {
       name: 'reachable',
       ok: reach.test?.succeeded !== false || reach.by === 'relay',

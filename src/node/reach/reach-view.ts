@@ -4,7 +4,22 @@
 import type { PeerKey } from '../../base/ports.ts'
 import type { ReachView } from '../api/api.ts'
 
-export interface ReachFacts {
+/** Why a router that answers mapping requests provides no complete mapping. */
+export type RouterObstacle =
+  | { kind: 'refused'; reason: string }
+  /** `ip` is its private external address, if it reports one. */
+  | { kind: 'double-nat'; ip: string | undefined }
+  | { kind: 'tcp-only' }
+
+export interface HostFacts {
+  isLoopbackOnly?: boolean
+  bootstrap?: readonly { address: string; isConnected: boolean }[]
+  /** The name of a proxy variable that is set. Its value may contain a password. */
+  proxyVariable?: string | undefined
+}
+
+export interface ReachFacts extends HostFacts {
+  router?: RouterObstacle | undefined
   /** It tells an address on the Internet. */
   hasAddress: boolean
   /** The last time that somebody tried to call that address. */
@@ -17,13 +32,19 @@ export interface ReachFacts {
   isOnline: boolean
 }
 
-const FORWARD =
-  'turn on UPnP in your router; or forward TCP port 4801 to this machine, and start with --announce YOUR-PUBLIC-IP:4801'
-
-const INSTALL = 'install the package node-datachannel, which connects most homes directly'
+const FORWARD = 'forward TCP and UDP port 4801 to this machine, and start with --announce YOUR-PUBLIC-IP:4801'
+const INSTALL =
+  'install the package node-datachannel with its binary for this system, which connects most homes directly'
+const FIREWALL = 'let TCP and UDP port 4801 through the firewall of this machine and its router'
+const MAP_UDP =
+  'allow UDP port mappings in your router: it mapped only TCP, so peers that meet through this node stay relayed'
+export const LISTEN =
+  'connect to a network, and start without --listen or with --listen /ip4/0.0.0.0/tcp/4801: this node listens only on loopback'
+/** 100.64.0.0/10 (RFC 6598). */
+const CARRIER_GRADE = /^100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])\./
 
 export function reachView(facts: ReachFacts, nameOf: (peer: PeerKey) => string, now: number): ReachView {
-  const { hasAddress, test, relays, findsPaths, isOnline } = facts
+  const { hasAddress, test, relays, findsPaths, isLoopbackOnly } = facts
   const tried = test && { peerId: test.by, at: test.at, succeeded: test.succeeded }
   const by = hasAddress && test?.succeeded !== false ? 'address' : relays.length > 0 ? 'relay' : 'lan'
   const [who, when] = test === undefined ? ['', ''] : [nameOf(test.by), ago(now - test.at)]
@@ -35,12 +56,43 @@ export function reachView(facts: ReachFacts, nameOf: (peer: PeerKey) => string, 
     address:
       test === undefined ? 'from anywhere (not tested yet)' : `from anywhere: ${who} dialled it ${when}`,
     relay: `from anywhere, ${findsPaths ? 'directly or ' : ''}over ${relays.map(nameOf).join(' and ')}, within a daily quota${failed}`,
-    lan: `from this LAN only${failed}`
+    lan: `from this ${isLoopbackOnly ? 'machine' : 'LAN'} only${failed}`
   }
-  const open = 'let TCP port 4801 through the firewall of this machine and its router'
-  const forward = findsPaths ? FORWARD : `${INSTALL}; or ${FORWARD}`
-  const better = failed !== '' ? open : by === 'relay' || isOnline ? forward : JOIN
-  return { by, detail: details[by], test: tried ?? null, advice: by === 'address' ? null : better }
+  return { by, detail: details[by], test: tried ?? null, advice: adviceFor(facts, by) }
+}
+
+/** What to do about bootstrap addresses without a connection; undefined when there are none. */
+export function bootstrapAdvice({ bootstrap = [], proxyVariable, isOnline }: ReachFacts): string | undefined {
+  const missing = bootstrap.filter(({ isConnected }) => !isConnected).map(({ address }) => address)
+  if (missing.length === 0) return undefined
+  const problem = `cannot reach the bootstrap ${missing.length === 1 ? 'address' : 'addresses'} ${missing.join(', ')}`
+  return proxyVariable !== undefined && !isOnline && missing.length === bootstrap.length
+    ? `use a network that allows direct connections: this node ${problem}, and ${proxyVariable} is set; p2pnode cannot connect through a proxy`
+    : `check the address, that its node is running, and the firewalls on both sides: this node ${problem}`
+}
+
+function adviceFor(facts: ReachFacts, by: ReachView['by']): string | null {
+  const { hasAddress, router, findsPaths, isOnline, isLoopbackOnly, bootstrap = [] } = facts
+  if (by === 'address') return router?.kind === 'tcp-only' ? MAP_UDP : null
+  if (hasAddress && (router === undefined || router.kind === 'tcp-only')) return FIREWALL
+  if (isLoopbackOnly) return LISTEN
+  if (by === 'lan' && !isOnline) {
+    const unreached = bootstrapAdvice(facts)
+    if (unreached !== undefined) return unreached
+    if (bootstrap.length === 0) return router === undefined ? JOIN : `${JOIN}; or ${routerAdvice(router)}`
+  }
+  return findsPaths ? routerAdvice(router) : `${INSTALL}; or ${routerAdvice(router)}`
+}
+
+function routerAdvice(router: RouterObstacle | undefined): string {
+  if (router?.kind === 'refused')
+    return `allow port mapping for this device in your router, which refused it (${router.reason}); or ${FORWARD}`
+  if (router?.kind !== 'double-nat') return `turn on UPnP in your router; or ${FORWARD}`
+  if (router.ip === undefined)
+    return 'check the uplink of your router: it reports no public address, so it is offline or behind another NAT (double NAT)'
+  return CARRIER_GRADE.test(router.ip)
+    ? `ask your provider for a public IPv4 address: your router is behind carrier-grade NAT (${router.ip}), where port forwarding has no effect`
+    : `put one of your two routers in bridge mode (double NAT: the inner one has the private address ${router.ip}); or, through both, ${FORWARD}`
 }
 
 const JOIN = 'for friends elsewhere: start with --bootstrap and the address of a publicly reachable node'

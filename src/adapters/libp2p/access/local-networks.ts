@@ -15,8 +15,8 @@ import {
   reachOf,
   reachOfIp
 } from '../host/addresses.ts'
+import { defaultGateway } from '../host/default-route.ts'
 import { socketOf } from '../host/own-addresses.ts'
-import { defaultGateway } from '../reach/router/home.ts'
 import { readArpTable, solicitArp } from './arp-table.ts'
 
 /** An older reading may be from before the machine slept and moved, ms. */
@@ -47,7 +47,7 @@ export class LocalNetworks {
     const own = lanInterfaces()
     const networks: Reading['networks'] = new Map()
     try {
-      const gateway = (await defaultGateway()) ?? ''
+      const gateway = (await defaultGateway().catch(error => void this.#options.onError(error))) ?? ''
       let table = await readArpTable()
       if (this.#options.mayProbe && !table.has(gateway) && isInNetworkOf(gateway, own))
         table = await solicitArp(gateway)

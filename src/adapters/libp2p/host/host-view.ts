@@ -4,14 +4,18 @@
 import { multiaddr } from '@multiformats/multiaddr'
 import type { Clock } from '../../../base/ports.ts'
 import type { ContactView, HostView } from '../../../node/node-ports.ts'
+import type { HostFacts } from '../../../node/reach/reach-view.ts'
 import { type DhtRole, DhtRoleRule, ROLE_INTERVAL_MS } from '../../../node/word-index/dht-role.ts'
-import { ipOf, isPublicPlace, reachOf } from './addresses.ts'
+import { interfaces, ipOf, isPublicPlace, reachOf } from './addresses.ts'
 import type { HostContacts } from './contacts.ts'
-import type { Host } from './host.ts'
+import { defaultGateway, defaultRouteFirst } from './default-route.ts'
+import { peerAtEnd } from './dial-policy.ts'
+import { type Host, listenAddresses } from './host.ts'
 import { lastMet } from './met-peers.ts'
 
 /** Peers of earlier runs that say whether this node is on the Internet. */
 const MAX_LOOKED_AT = 20
+const PROXY_VARIABLES = ['HTTPS_PROXY', 'HTTP_PROXY', 'ALL_PROXY'].flatMap(name => [name, name.toLowerCase()])
 
 export class Libp2pHostView implements HostView {
   readonly #host: Host
@@ -21,6 +25,8 @@ export class Libp2pHostView implements HostView {
   #onRole: (role: DhtRole) => Promise<void> = async () => {}
   readonly #rule = new DhtRoleRule()
   readonly #warnings: string[] = []
+  readonly #onDebug: (error: unknown, what: string) => void
+  #gateway: string | undefined
   #timer: NodeJS.Timeout | undefined
 
   constructor(options: {
@@ -29,7 +35,9 @@ export class Libp2pHostView implements HostView {
     clock: Clock
     /** Addresses that are dialled from the start. */
     bootstrap: readonly string[]
+    onDebug?: (error: unknown, what: string) => void
   }) {
+    this.#onDebug = options.onDebug ?? (() => {})
     this.#host = options.host
     this.#contacts = options.contacts
     this.#clock = options.clock
@@ -44,7 +52,9 @@ export class Libp2pHostView implements HostView {
   /** After the host has started. */
   async start(): Promise<void> {
     await this.#decideRole(await this.#willMeetPublicPeers())
+    await this.readRoute()
     this.#timer = setInterval(() => {
+      void this.readRoute()
       this.#decideRole().catch(err =>
         this.warn(`the role in the DHT and the word index cannot be changed: ${(err as Error).message}`)
       )
@@ -56,8 +66,24 @@ export class Libp2pHostView implements HostView {
     clearInterval(this.#timer)
   }
 
+  /** Reads the default route, which determines the order of `addresses`. Never rejects. */
+  async readRoute(): Promise<void> {
+    if (!listenAddresses(this.#host).some(address => reachOf(address) === 'private')) return
+    this.#gateway = await defaultGateway().catch(error => void this.#onDebug(error, 'default gateway'))
+  }
+
+  /** The interface with the default route comes first. */
   addresses(): string[] {
-    return this.#host.getMultiaddrs().map(String)
+    return defaultRouteFirst(this.#host.getMultiaddrs(), this.#gateway, interfaces()).map(String)
+  }
+
+  facts(): HostFacts {
+    const own = listenAddresses(this.#host)
+    return {
+      isLoopbackOnly: own.length > 0 && own.every(address => reachOf(address) === 'loopback'),
+      bootstrap: this.#bootstrap.map(address => ({ address, isConnected: this.#isConnected(address) })),
+      proxyVariable: PROXY_VARIABLES.find(name => process.env[name])
+    }
   }
 
   contacts(): ContactView[] {
@@ -86,6 +112,16 @@ export class Libp2pHostView implements HostView {
     const topics = pubsub.getTopics()
     const subscribers = topics.reduce((sum, topic) => sum + pubsub.getSubscribers(topic).length, 0)
     return { gossip: { topics: topics.length, subscribers } }
+  }
+
+  #isConnected(text: string): boolean {
+    const address = multiaddr(text)
+    const peer = peerAtEnd(address)
+    return this.#host.getConnections().some(({ remotePeer, remoteAddr, direction }) => {
+      if (peer !== undefined) return remotePeer.toString() === peer
+      // Without a PeerId the connection may be inbound, from another port. A host name is not resolved here.
+      return ipOf(address) === undefined ? direction === 'outbound' : ipOf(remoteAddr) === ipOf(address)
+    })
   }
 
   /** Nobody is connected yet, so it goes by who is to be dialled. Where a name leads shows only then. */

@@ -1,31 +1,28 @@
 /**
- * Has the router of a home hand on a port to this node, by NAT-PMP or UPnP, and gives it back at the end.
+ * Maps the port of this node at the home router, by NAT-PMP or UPnP, and advertises the resulting public address.
  */
 import { isIPv4 } from 'node:net'
 import type { AddressManager } from '@libp2p/interface-internal'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
-import { timeLimit } from '../../../node/timing/time-limit.ts'
-import { interfaces, ipOf, isInNetworkOf, isLan, isPublicPlace, reachOfIp } from '../host/addresses.ts'
+import type { RouterObstacle } from '../../../node/reach/reach-view.ts'
+import { interfaces, ipOf, isInNetworkOf, isLan, isPublicPlace } from '../host/addresses.ts'
+import { defaultGateway } from '../host/default-route.ts'
 import { type Host, listenAddresses } from '../host/host.ts'
-import { defaultGateway, type Home, isHomeRouter, type Mapping } from './router/home.ts'
-import { mapByNatPmp } from './router/nat-pmp.ts'
-import { mapByUpnp } from './router/upnp.ts'
+import { type Home, isHomeRouter } from './router/home.ts'
+import { MappingKeeper } from './router/mapping-keeper.ts'
 
-/** A router forgets its ports when it starts again, and gets another address: so it is asked this often. */
-const AGAIN_MS = 10 * 60_000
-/** The port is free again so long after a node that was killed. */
-const LEASE_S = 60 * 60
-const ASK_MS = 15_000
-const RELEASE_MS = 1_000
 /** The library takes back an address that nobody has confirmed for so long. */
 const FOREVER_MS = 365 * 24 * 60 * 60_000
 
-interface Mapped extends Mapping {
+interface Mapped {
   home: Home
+  ip: string
+  port: number
 }
 
 export class PortMapping {
   readonly #stopped = new AbortController()
+  readonly #keeper: MappingKeeper
   #asked = { at: Number.NEGATIVE_INFINITY, own: '' }
   #asking: Promise<void> | undefined
   #mapped: Mapped | undefined
@@ -34,46 +31,49 @@ export class PortMapping {
 
   constructor(onDebug: (error: unknown, what: string) => void) {
     this.#onDebug = onDebug
+    this.#keeper = new MappingKeeper(onDebug)
   }
 
-  /** Asks when it is time, or when our addresses have changed; to be called now and then. */
+  /** Sends a request when one is due, our addresses have changed or the clock was set back. Call it every few seconds. */
   follow(host: Host, now: number): void {
     const own = listenAddresses(host)
     const key = own.join()
-    if (this.#asking !== undefined || (now - this.#asked.at < AGAIN_MS && key === this.#asked.own)) return
+    const isDue = now >= this.#keeper.dueAt || now < this.#asked.at || key !== this.#asked.own
+    if (this.#asking !== undefined || !isDue || this.#stopped.signal.aborted) return
     this.#asked = { at: now, own: key }
     this.#addresses = host.services.addressManager
-    this.#asking = this.#ask(own).finally(() => {
-      this.#asking = undefined
-    })
+    this.#asking = this.#ask(own, now)
+      .catch(error => this.#onDebug(error, 'port mapping'))
+      .finally(() => {
+        this.#asking = undefined
+      })
+  }
+
+  /** Why a router that answers provides no complete mapping. */
+  obstacle(): RouterObstacle | undefined {
+    return this.#keeper.obstacle
   }
 
   async stop(): Promise<void> {
     this.#stopped.abort()
     await this.#asking
-    using limit = timeLimit(RELEASE_MS)
-    // It ends by itself, too.
-    await this.#mapped?.release(limit.signal).catch(error => this.#onDebug(error, 'releasing a port mapping'))
+    await this.#keeper.release()
     this.#mapped = undefined
   }
 
-  async #ask(own: readonly Multiaddr[]): Promise<void> {
+  async #ask(own: readonly Multiaddr[], now: number): Promise<void> {
+    const { signal } = this.#stopped
     // An IPv6 address of our own does not help those who have none.
     const isPublic = own.some(address => isPublicPlace(address) && isIPv4(ipOf(address) ?? ''))
-    const home = isPublic ? undefined : await homeOf(own)
-    using limit = timeLimit(ASK_MS, this.#stopped.signal)
-    const mapping =
-      home &&
-      (await mapByNatPmp(home, LEASE_S, limit.signal)
-        .catch(error => {
-          this.#onDebug(error, 'NAT-PMP')
-          return mapByUpnp(home, LEASE_S, limit.signal)
+    const home = isPublic
+      ? undefined
+      : await homeOf(own, signal).catch((error: unknown) => {
+          this.#onDebug(error, 'default gateway')
+          return this.#keeper.held?.home
         })
-        // Most routers do not, and nobody can do anything about it here.
-        .catch(error => void this.#onDebug(error, 'UPnP')))
-    // Behind a second router, or that of a provider, nobody can call the address of the first.
-    const isOpen = mapping !== undefined && isIPv4(mapping.ip) && reachOfIp(mapping.ip) === 'public'
-    this.#tell(isOpen ? { ...mapping, home: home as Home } : undefined)
+    await this.#keeper.refresh(home, now, signal)
+    const { held } = this.#keeper
+    this.#tell(held && { home: held.home, ip: held.router.ip, port: held.port })
   }
 
   #tell(mapped: Mapped | undefined): void {
@@ -95,8 +95,8 @@ function placesOf(mapped: Mapped | undefined): string {
 }
 
 /** Where this node listens on the LAN of its router; undefined when there is none. */
-async function homeOf(own: readonly Multiaddr[]): Promise<Home | undefined> {
-  const gateway = await defaultGateway()
+async function homeOf(own: readonly Multiaddr[], signal: AbortSignal): Promise<Home | undefined> {
+  const gateway = await defaultGateway(signal)
   if (gateway === undefined || !isHomeRouter(gateway)) return undefined
   const near = interfaces().filter(it => isLan(it) && isInNetworkOf(gateway, [it]))
   for (const address of own) {

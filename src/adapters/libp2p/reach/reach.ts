@@ -137,6 +137,7 @@ export class Reach {
       test: this.#test(),
       relays: this.#reservations.places(),
       findsPaths: FINDS_PATHS,
+      router: this.#mapping.obstacle(),
       isOnline: isOnline(host)
     }
   }

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import type { Status } from '../../../../src/node/api/api.ts'
+import { networkChecks } from '../../../../src/node/reach/network-checks.ts'
 import { type ReachFacts, reachView } from '../../../../src/node/reach/reach-view.ts'
 
 const NOW = 10 * 60_000
@@ -37,6 +39,70 @@ describe('how a node is reached', () => {
       assert.deepEqual([view.by, view.detail], [by, detail])
       if (advice === null) assert.equal(view.advice, null)
       else assert.match(view.advice as string, advice)
+    })
+  }
+})
+
+describe('doctor names the obstacle', () => {
+  const bootstrap = [{ address: '/ip4/11.1.0.1/tcp/4801', isConnected: false }]
+  const online = { isOnline: true, relays: ['cy'] }
+  const cases: Array<[what: string, facts: Partial<ReachFacts>, expected: RegExp, absent: RegExp]> = [
+    ['no mapping', online, /forward TCP and UDP port 4801/, /refused/],
+    [
+      'a refusal',
+      { router: { kind: 'refused', reason: 'error 606' } },
+      /refused it \(error 606\)/,
+      /turn on UPnP/
+    ],
+    [
+      'double NAT',
+      { ...online, router: { kind: 'double-nat', ip: '192.168.0.2' } },
+      /double NAT.*192\.168\.0\.2/,
+      /UPnP/
+    ],
+    [
+      'carrier-grade NAT',
+      { ...online, router: { kind: 'double-nat', ip: '100.64.0.7' } },
+      /carrier-grade NAT/,
+      /UPnP|--announce/
+    ],
+    [
+      'a router without an address',
+      { ...online, router: { kind: 'double-nat', ip: undefined } },
+      /no public address/,
+      /UPnP/
+    ],
+    ['a mapping without UDP', { hasAddress: true, router: { kind: 'tcp-only' } }, /mapped only TCP/, /UPnP/],
+    [
+      'an unreachable bootstrap address',
+      { bootstrap },
+      /cannot reach the bootstrap address \/ip4\/11\.1\.0\.1/,
+      /--bootstrap|proxy/
+    ],
+    [
+      'a proxy-only network',
+      { bootstrap, proxyVariable: 'HTTPS_PROXY' },
+      /HTTPS_PROXY is set/,
+      /--bootstrap/
+    ],
+    [
+      'no proxy while direct connections work',
+      { ...online, bootstrap, proxyVariable: 'HTTPS_PROXY' },
+      /cannot reach/,
+      /proxy/i
+    ],
+    ['loopback', { isLoopbackOnly: true }, /listens only on loopback/, /UPnP|this LAN only/]
+  ]
+  for (const [what, given, expected, absent] of cases) {
+    it(what, () => {
+      const facts = { ...none, ...given }
+      const reach = reachView(facts, String, NOW)
+      const status = { addresses: ['here'], neighbours: 0, reach, warnings: [] } as unknown as Status
+      const text = networkChecks(status, facts)
+        .map(({ detail }) => detail)
+        .join('\n')
+      assert.match(text, expected)
+      assert.doesNotMatch(text, absent)
     })
   }
 })

@@ -1,11 +1,8 @@
 /**
- * The router of a home: where it is, and how a datagram is exchanged with it. Nobody else on the LAN is heard.
+ * A home router: what UPnP and NAT-PMP have in common, and how to exchange a datagram with it. Other LAN hosts are ignored.
  */
-import { execFile } from 'node:child_process'
 import { createSocket, type RemoteInfo } from 'node:dgram'
-import { readFile } from 'node:fs/promises'
-import { BlockList } from 'node:net'
-import { promisify } from 'node:util'
+import { BlockList, isIPv4 } from 'node:net'
 import { abortable } from '../../../../base/abort.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
 
@@ -27,36 +24,57 @@ export interface Home {
   port: number
 }
 
-/** A port of the router that leads to this node. */
-export interface Mapping {
-  ip: string
+/** The lifetime to request. It frees the port of a node that was killed. */
+export const LEASE_S = 60 * 60
+
+export type Protocol = 'TCP' | 'UDP'
+
+/** What the router granted. */
+export interface Lease {
   port: number
-  /** Gives the port back. */
-  release(signal: AbortSignal): Promise<void>
+  leaseS: number
+}
+
+export interface Router {
+  /** Its external address, as it reports it; not validated. */
+  ip: string
+  /** Mappings are identified by their internal port, so a new one replaces the previous one. */
+  replacesMappings: boolean
+  /** Maps an external port to the port of this node. @throws RouterRefusal */
+  add(protocol: Protocol, port: number, signal: AbortSignal): Promise<Lease>
+  remove(protocol: Protocol, port: number, signal: AbortSignal): Promise<void>
+}
+
+/** @throws when the router does not support the protocol */
+export type FindRouter = (
+  home: Home,
+  signal: AbortSignal,
+  onDebug: (error: unknown, what: string) => void
+) => Promise<Router>
+
+/** The message is shown to the user, so it contains no text from the router. */
+export class RouterRefusal extends Error {}
+
+export class PortTaken extends RouterRefusal {
+  constructor() {
+    super('the requested ports are mapped to other devices')
+  }
+}
+
+/** The router is behind another NAT, or offline. */
+export class NoPublicAddress extends Error {
+  /** Its private external address, if it reports one. */
+  readonly ip: string | undefined
+
+  constructor(ip = '') {
+    super('the router has no public address')
+    this.ip = isIPv4(ip) && ip !== '0.0.0.0' ? ip : undefined
+  }
 }
 
 /** Whether a gateway may be the router of a home. */
 export function isHomeRouter(gateway: string): boolean {
   return HOME_NETWORKS.check(gateway)
-}
-
-/** IPv4 address of the router to which this machine sends what is for the Internet. */
-export async function defaultGateway(): Promise<string | undefined> {
-  const table =
-    process.platform === 'linux'
-      ? readFile('/proc/net/route', 'utf8')
-      : promisify(execFile)('netstat', ['-rn'], { timeout: ANSWER_MS, windowsHide: true }).then(
-          ({ stdout }) => stdout
-        )
-  return gatewayIn(await table.catch(() => ''))
-}
-
-/** @param table - as Linux keeps it, or as `netstat -rn` prints it on macOS and Windows */
-export function gatewayIn(table: string): string | undefined {
-  const hex = /^\S+\t00000000\t(?!00000000)([0-9A-F]{8})\t/m.exec(table)?.[1]
-  // Its bytes stand in the order of this machine, and all that run Node have the lowest first.
-  if (hex !== undefined) return Buffer.from(hex, 'hex').reverse().join('.')
-  return /^\s*(?:default|0\.0\.0\.0\s+0\.0\.0\.0)\s+(\d+\.\d+\.\d+\.\d+)\s/m.exec(table)?.[1]
 }
 
 export interface Question<T> {

@@ -2,31 +2,50 @@
  * Asks a router for a port by NAT-PMP (RFC 6886): a datagram there, and one back. Routers that speak its successor PCP mostly
  * speak this, too.
  */
-import { askRouter, type Home, type Mapping } from './home.ts'
+import {
+  askRouter,
+  type Home,
+  LEASE_S,
+  NoPublicAddress,
+  type Protocol,
+  type Router,
+  RouterRefusal
+} from './home.ts'
 
 const PORT = 5351
 const ADDRESS = 0
-const MAP_TCP = 2
+const MAP: Record<Protocol, number> = { UDP: 1, TCP: 2 }
+/** Result codes (RFC 6886, 3.5). */
+const NETWORK_FAILURE = 3
+const REASONS: Record<number, string> = {
+  2: 'port mapping is disabled, or not permitted for this device',
+  4: 'its table of mappings is full'
+}
 /** An answer has the number of its question with this bit set. */
 const ANSWER = 128
 const HEADER_BYTES = 8
 const RESULT_OFFSET = 2
 
-export async function mapByNatPmp(home: Home, leaseS: number, signal: AbortSignal): Promise<Mapping> {
+export async function findNatPmp(home: Home, signal: AbortSignal): Promise<Router> {
   const address = await ask(home, Buffer.from([0, ADDRESS]), 4, signal)
-  const mapped = await ask(home, mapRequest(home.port, home.port, leaseS), 8, signal)
   return {
-    ip: address.join('.'),
-    port: mapped.readUInt16BE(2),
-    release: async signal => {
-      await ask(home, mapRequest(home.port, 0, 0), 8, signal)
+    ip: address.subarray(0, 4).join('.'),
+    replacesMappings: true,
+    add: async (protocol, port, signal) => {
+      const granted = await ask(home, mapRequest(protocol, home.port, port, LEASE_S), 8, signal)
+      const lease = { port: granted.readUInt16BE(2), leaseS: granted.readUInt32BE(4) }
+      if (lease.port === 0 || lease.leaseS === 0) throw new RouterRefusal('NAT-PMP granted an empty lease')
+      return lease
+    },
+    remove: async (protocol, _, signal) => {
+      await ask(home, mapRequest(protocol, home.port, 0, 0), 8, signal)
     }
   }
 }
 
-function mapRequest(port: number, wanted: number, leaseS: number): Buffer {
+function mapRequest(protocol: Protocol, port: number, wanted: number, leaseS: number): Buffer {
   const request = Buffer.alloc(12)
-  request.writeUInt8(MAP_TCP, 1)
+  request.writeUInt8(MAP[protocol], 1)
   request.writeUInt16BE(port, 4)
   request.writeUInt16BE(wanted, 6)
   request.writeUInt32BE(leaseS, 8)
@@ -39,7 +58,11 @@ async function ask(home: Home, request: Buffer, bytes: number, signal: AbortSign
     if (message.length < HEADER_BYTES || message[0] !== 0 || message[1] !== (request[1] as number) + ANSWER)
       return undefined
     const result = message.readUInt16BE(RESULT_OFFSET)
-    if (result !== 0) throw new Error(`the router refused the port mapping: NAT-PMP result ${result}`)
+    if (result === NETWORK_FAILURE && request[1] === ADDRESS) throw new NoPublicAddress()
+    if (result !== 0) {
+      const code = `NAT-PMP result ${result}`
+      throw new RouterRefusal(result in REASONS ? `${code}: ${REASONS[result]}` : code)
+    }
     return message.length < HEADER_BYTES + bytes ? undefined : message.subarray(HEADER_BYTES)
   }
   return await askRouter(home, { request, port: PORT, read }, signal)

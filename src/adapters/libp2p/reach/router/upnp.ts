@@ -4,9 +4,19 @@
  * Any machine on a LAN may answer the search, and name any URL as its description, which names others. Only the router is
  * heard, each URL has to be its own, and what it says has limits of size and time.
  */
-import { randomInt } from 'node:crypto'
+import { isIPv4 } from 'node:net'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
-import { askRouter, type Home, type Mapping } from './home.ts'
+import { reachOfIp } from '../../host/addresses.ts'
+import {
+  askRouter,
+  type Home,
+  LEASE_S,
+  type Lease,
+  PortTaken,
+  type Protocol,
+  type Router,
+  RouterRefusal
+} from './home.ts'
 
 const SEARCH = { port: 1900, group: '239.255.255.250' }
 const DEVICE = 'urn:schemas-upnp-org:device:InternetGatewayDevice:1'
@@ -15,60 +25,138 @@ const MAX_URL_CHARS = 512
 const MAX_TEXT_BYTES = 64 * 1024
 /** For an answer by HTTP. */
 const ANSWER_MS = 3_000
-/** Ports of the router that are tried when others have taken ours. */
-const MAX_PORTS = 3
-const FIRST_FREE_PORT = 1_024
-/** What a router says when another machine has the port, and when it knows only mappings that last. */
-const TAKEN = '718'
-const ONLY_PERMANENT = '725'
+/** WAN services to query. Routers list one for each kind of uplink. */
+const MAX_SERVICES = 4
+const PORT_TAKEN = 718
+/** The router supports only permanent mappings. Some report that as 402, invalid arguments. */
+const ONLY_PERMANENT = [725, 402]
+const REASONS: Record<number, string> = {
+  606: 'this device is not permitted to map ports',
+  728: 'its table of mappings is full'
+}
 
 interface Service {
   type: string
   url: URL
 }
 
-export async function mapByUpnp(home: Home, leaseS: number, signal: AbortSignal): Promise<Mapping> {
-  const service = await findService(home, signal)
-  const answer = await call(service, 'GetExternalIPAddress', {}, signal)
-  let port = home.port
-  let lease = leaseS
-  for (let tries = 1; ; tries++) {
-    const said = await call(
-      service,
-      'AddPortMapping',
-      {
-        NewRemoteHost: '',
-        NewExternalPort: port,
-        NewProtocol: 'TCP',
-        NewInternalPort: home.port,
-        NewInternalClient: home.own,
-        NewEnabled: 1,
-        NewPortMappingDescription: 'p2pnode',
-        NewLeaseDuration: lease
-      },
-      signal
-    )
-    if (said.includes('AddPortMappingResponse')) break
-    const error = element(said, 'errorCode')
-    if (error === ONLY_PERMANENT && lease !== 0) lease = 0
-    else if (error === TAKEN && tries < MAX_PORTS) port = randomInt(FIRST_FREE_PORT, 65_536)
-    else throw new Error(`the router refused the port mapping: UPnP error ${error}`)
-  }
-  return {
-    ip: element(answer, 'NewExternalIPAddress') ?? '',
-    port,
-    release: async signal => {
-      await call(
-        service,
-        'DeletePortMapping',
-        { NewRemoteHost: '', NewExternalPort: port, NewProtocol: 'TCP' },
-        signal
-      )
+export async function findUpnp(
+  home: Home,
+  signal: AbortSignal,
+  onDebug: (error: unknown, what: string) => void
+): Promise<Router> {
+  const services = await findServices(home, signal)
+  const routers: Router[] = []
+  let failure: unknown = new Error('the router does not support port mapping')
+  for (const service of services) {
+    try {
+      const ip =
+        services.length > 1 && (await isDown(service, signal)) ? '' : await externalIp(service, signal)
+      const router: Router = {
+        ip,
+        replacesMappings: false,
+        add: (protocol, port, signal) => add(service, home, protocol, port, signal),
+        remove: (protocol, port, signal) => remove(service, home, protocol, port, signal)
+      }
+      if (isIPv4(ip) && reachOfIp(ip) === 'public') return router
+      routers.push(router)
+    } catch (error) {
+      onDebug(error, 'UPnP WAN service')
+      failure = error
     }
   }
+  const router = routers.find(({ ip }) => isIPv4(ip) && reachOfIp(ip) === 'private') ?? routers[0]
+  if (router === undefined) throw failure
+  return router
 }
 
-async function findService(home: Home, signal: AbortSignal): Promise<Service> {
+/** A service that is down may still report its last address. */
+async function isDown(service: Service, signal: AbortSignal): Promise<boolean> {
+  const status = element(await call(service, 'GetStatusInfo', {}, signal), 'NewConnectionStatus')
+  return status !== undefined && status !== 'Connected' && status !== 'Up'
+}
+
+async function externalIp(service: Service, signal: AbortSignal): Promise<string> {
+  const response = await call(service, 'GetExternalIPAddress', {}, signal)
+  const code = errorIn(response)
+  if (code in REASONS) throw refusal(code)
+  return element(response, 'NewExternalIPAddress') ?? ''
+}
+
+async function add(
+  service: Service,
+  home: Home,
+  protocol: Protocol,
+  port: number,
+  signal: AbortSignal
+): Promise<Lease> {
+  const request = (leaseS: number): Promise<string> => {
+    const values = {
+      ...keyOf(protocol, port),
+      NewInternalPort: home.port,
+      NewInternalClient: home.own,
+      NewEnabled: 1,
+      NewPortMappingDescription: 'p2pnode',
+      NewLeaseDuration: leaseS
+    }
+    return call(service, 'AddPortMapping', values, signal)
+  }
+  let leaseS = LEASE_S
+  let response = await request(leaseS)
+  if (ONLY_PERMANENT.includes(errorIn(response))) {
+    leaseS = 0
+    response = await request(leaseS)
+  }
+  // Some routers report a conflict with the mapping that is being renewed.
+  if (errorIn(response) === PORT_TAKEN && (await ownerOf(service, home, protocol, port, signal)) === 'self') {
+    await call(service, 'DeletePortMapping', keyOf(protocol, port), signal)
+    response = await request(leaseS)
+  }
+  if (response.includes('AddPortMappingResponse')) return { port, leaseS: LEASE_S }
+  throw refusal(errorIn(response))
+}
+
+async function remove(
+  service: Service,
+  home: Home,
+  protocol: Protocol,
+  port: number,
+  signal: AbortSignal
+): Promise<void> {
+  // After a restart of the router the port may belong to another device, and many routers would delete its mapping.
+  if ((await ownerOf(service, home, protocol, port, signal)) !== 'other')
+    await call(service, 'DeletePortMapping', keyOf(protocol, port), signal)
+}
+
+async function ownerOf(
+  service: Service,
+  home: Home,
+  protocol: Protocol,
+  port: number,
+  signal: AbortSignal
+): Promise<'self' | 'other' | 'unknown'> {
+  const entry = await call(service, 'GetSpecificPortMappingEntry', keyOf(protocol, port), signal)
+  const client = element(entry, 'NewInternalClient')
+  if (client === undefined) return 'unknown'
+  return client === home.own && Number(element(entry, 'NewInternalPort')) === home.port ? 'self' : 'other'
+}
+
+function keyOf(protocol: Protocol, port: number): Record<string, string | number> {
+  return { NewRemoteHost: '', NewExternalPort: port, NewProtocol: protocol }
+}
+
+/** The error code of a response; 0 when it has none. */
+function errorIn(response: string): number {
+  return Number(/^\d{3}$/.exec(element(response, 'errorCode') ?? '')?.[0] ?? 0)
+}
+
+function refusal(code: number): Error {
+  if (code === 0) return new Error('the response of the router is malformed')
+  if (code === PORT_TAKEN) return new PortTaken()
+  return new RouterRefusal(code in REASONS ? `UPnP error ${code}: ${REASONS[code]}` : `UPnP error ${code}`)
+}
+
+async function findServices(home: Home, signal: AbortSignal): Promise<Service[]> {
   const request = [
     'M-SEARCH * HTTP/1.1',
     `HOST: ${SEARCH.group}:${SEARCH.port}`,
@@ -85,13 +173,14 @@ async function findService(home: Home, signal: AbortSignal): Promise<Service> {
   )
   const description = await fetchText(place, {}, signal)
   const base = urlOf(home, element(description, 'URLBase')) ?? place
+  const services: Service[] = []
   for (const part of description.split('<service>').slice(1)) {
     const type = element(part, 'serviceType') ?? ''
     const url = urlOf(home, element(part, 'controlURL'), base)
     if (/^urn:schemas-upnp-org:service:WAN(IP|PPP)Connection:\d$/.test(type) && url !== undefined)
-      return { type, url }
+      services.push({ type, url })
   }
-  throw new Error('the router does not support port mapping')
+  return services.slice(0, MAX_SERVICES)
 }
 
 /** Undefined when it does not lead to the router itself. */

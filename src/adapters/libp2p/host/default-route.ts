@@ -1,0 +1,53 @@
+/**
+ * The default gateway, and the order of addresses that follows from it.
+ */
+import { execFile } from 'node:child_process'
+import { readFile } from 'node:fs/promises'
+import { isIPv4 } from 'node:net'
+import { promisify } from 'node:util'
+import type { Multiaddr } from '@multiformats/multiaddr'
+import { type Interface, ipOf, isInNetworkOf, reachOf } from './addresses.ts'
+
+const NETSTAT_TIMEOUT_MS = 3_000
+/** Gateway and metric of a default route in /proc/net/route. */
+const LINUX_ROUTE = /^\S+\t00000000\t(?!00000000)([0-9A-F]{8})\t\w+\t\d+\t\d+\t(\d+)\t00000000/gm
+/** The same in the output of netstat. macOS prints no metric, and lists the preferred route first. */
+const NETSTAT_ROUTE = /^\s*(?:default|0\.0\.0\.0\s+0\.0\.0\.0)\s+(\d+\.\d+\.\d+\.\d+)\s+(?:[\d.]+ +(\d+))?/gm
+
+/**
+ * IPv4 address of the default gateway with the lowest metric.
+ *
+ * @throws when the routing table cannot be read
+ */
+export async function defaultGateway(signal?: AbortSignal): Promise<string | undefined> {
+  if (process.platform === 'linux')
+    return gatewayIn(await readFile('/proc/net/route', { encoding: 'utf8', signal }))
+  const options = { timeout: NETSTAT_TIMEOUT_MS, windowsHide: true, signal }
+  return gatewayIn((await promisify(execFile)('netstat', ['-rn'], options)).stdout)
+}
+
+/** @param table - /proc/net/route, or the output of `netstat -rn` on macOS and Windows */
+export function gatewayIn(table: string): string | undefined {
+  const routes = [...table.matchAll(LINUX_ROUTE), ...table.matchAll(NETSTAT_ROUTE)]
+  const metricOf = (route: RegExpExecArray): number => Number(route[2] ?? Number.MAX_SAFE_INTEGER)
+  const gateway = routes.sort((a, b) => metricOf(a) - metricOf(b))[0]?.[1]
+  // Linux prints it in host byte order, which is little-endian on the supported platforms.
+  return gateway === undefined || isIPv4(gateway) ? gateway : Buffer.from(gateway, 'hex').reverse().join('.')
+}
+
+/**
+ * Sorts addresses for display: the network of the default gateway, then public and relayed addresses, then other private
+ * ones such as bridges for virtual machines, then loopback.
+ */
+export function defaultRouteFirst(
+  addresses: readonly Multiaddr[],
+  gateway: string | undefined,
+  own: readonly Interface[]
+): Multiaddr[] {
+  const routed = own.filter(it => gateway !== undefined && isInNetworkOf(gateway, [it]))
+  const rankOf = (address: Multiaddr): number =>
+    routed.some(it => it.address === ipOf(address))
+      ? 0
+      : { public: 1, private: 2, loopback: 3, memory: 3 }[reachOf(address)]
+  return addresses.toSorted((a, b) => rankOf(a) - rankOf(b))
+}

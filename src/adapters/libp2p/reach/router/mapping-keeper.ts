@@ -1,0 +1,110 @@
+/**
+ * Keeps a port mapped at the router: requests it, renews it, and records why there is none.
+ */
+import { isIPv4 } from 'node:net'
+import type { RouterObstacle } from '../../../../node/reach/reach-view.ts'
+import { timeLimit } from '../../../../node/timing/time-limit.ts'
+import { reachOfIp } from '../../host/addresses.ts'
+import { type FindRouter, type Home, LEASE_S, NoPublicAddress, RouterRefusal } from './home.ts'
+import { type Mapping, mapPort, releaseMapping } from './mapping.ts'
+import { findNatPmp } from './nat-pmp.ts'
+import { findUpnp } from './upnp.ts'
+
+/** Longest interval between requests: a router that restarts loses its mappings, and may get another address. */
+const REFRESH_MS = 10 * 60_000
+/** Shortest interval, whatever lifetime the router grants. */
+const MIN_REFRESH_MS = 5_000
+/** Interval after an unanswered renewal. */
+const RETRY_MS = 60_000
+const REQUEST_TIMEOUT_MS = 15_000
+const RELEASE_TIMEOUT_MS = 1_000
+
+export interface HeldMapping extends Mapping {
+  home: Home
+  find: FindRouter
+  expiresAt: number
+}
+
+export class MappingKeeper {
+  held: HeldMapping | undefined
+  obstacle: RouterObstacle | undefined
+  /** When `refresh` should be called next. */
+  dueAt = Number.NEGATIVE_INFINITY
+  /** The last external port, which is requested again after a mapping was lost. */
+  #port: number | undefined
+  readonly #onDebug: (error: unknown, what: string) => void
+  readonly #protocols: readonly FindRouter[]
+
+  constructor(
+    onDebug: (error: unknown, what: string) => void,
+    protocols: readonly FindRouter[] = [findNatPmp, findUpnp]
+  ) {
+    this.#onDebug = onDebug
+    this.#protocols = protocols
+  }
+
+  /** @param home - undefined: there is no router to ask */
+  async refresh(home: Home | undefined, now: number, signal: AbortSignal): Promise<void> {
+    const before = this.held?.home
+    // The previous gateway's address may belong to any machine on a new network.
+    if (before?.gateway !== home?.gateway) this.held = undefined
+    else if (before?.own !== home?.own || before?.port !== home?.port) await this.release()
+    this.dueAt = now + REFRESH_MS
+    this.obstacle = home && (await this.#request(home, now, signal))
+  }
+
+  async release(): Promise<void> {
+    const { held } = this
+    this.held = undefined
+    if (held !== undefined) await this.#release(held)
+  }
+
+  async #request(home: Home, now: number, signal: AbortSignal): Promise<RouterObstacle | undefined> {
+    using limit = timeLimit(REQUEST_TIMEOUT_MS, signal)
+    let obstacle: RouterObstacle | undefined
+    for (const find of this.held === undefined ? this.#protocols : [this.held.find]) {
+      try {
+        const { hasUdp, leaseS } = await this.#map(find, home, now, limit.signal)
+        this.dueAt = now + interval(leaseS * 1_000, REFRESH_MS)
+        return hasUdp ? undefined : { kind: 'tcp-only' }
+      } catch (error) {
+        this.#onDebug(error, 'port mapping')
+        if (error instanceof NoPublicAddress) obstacle = { kind: 'double-nat', ip: error.ip }
+        else if (error instanceof RouterRefusal && obstacle?.kind !== 'double-nat')
+          obstacle = { kind: 'refused', reason: error.message }
+      }
+    }
+    if (this.held === undefined) return obstacle
+    const leftMs = this.held.expiresAt - now
+    this.dueAt = now + (leftMs > 0 ? interval(leftMs, RETRY_MS) : RETRY_MS)
+    // An unanswered renewal does not end the lease.
+    if (obstacle === undefined && leftMs > 0) return this.obstacle
+    await this.release()
+    return obstacle
+  }
+
+  async #map(find: FindRouter, home: Home, now: number, signal: AbortSignal): Promise<Mapping> {
+    const router = await find(home, signal, this.#onDebug)
+    if (!isIPv4(router.ip) || reachOfIp(router.ip) !== 'public') throw new NoPublicAddress(router.ip)
+    const before = this.held
+    const request = { port: this.#port ?? home.port, isRenewal: before !== undefined, onDebug: this.#onDebug }
+    const mapping = await mapPort(router, request, signal)
+    this.#port = mapping.port
+    this.held = { ...mapping, home, find, expiresAt: now + Math.min(mapping.leaseS, LEASE_S) * 1_000 }
+    if (before !== undefined && before.port !== mapping.port && !router.replacesMappings)
+      await this.#release({ ...before, router })
+    return mapping
+  }
+
+  async #release(mapping: Mapping): Promise<void> {
+    using limit = timeLimit(RELEASE_TIMEOUT_MS)
+    await releaseMapping(mapping, limit.signal).catch(error =>
+      this.#onDebug(error, 'releasing a port mapping')
+    )
+  }
+}
+
+/** Half of the remaining lifetime (RFC 6886, 3.3), within bounds. */
+function interval(leftMs: number, maxMs: number): number {
+  return Math.max(MIN_REFRESH_MS, Math.min(maxMs, leftMs / 2))
+}

@@ -1,0 +1,63 @@
+/**
+ * Maps one external port for both TCP and UDP. Peers send STUN requests to the number of a relay's TCP port, so the two must
+ * be equal.
+ */
+import { randomInt } from 'node:crypto'
+import { type Lease, PortTaken, type Protocol, type Router } from './home.ts'
+
+/** External ports to try when others are taken. */
+const MAX_PORTS = 3
+const FIRST_FREE_PORT = 1_024
+
+export interface Mapping extends Lease {
+  router: Router
+  /** False: the router mapped TCP only. */
+  hasUdp: boolean
+}
+
+export interface MappingRequest {
+  /** The preferred external port. */
+  port: number
+  /** Peers know that port already, so it is kept even without UDP. */
+  isRenewal: boolean
+  onDebug(error: unknown, what: string): void
+}
+
+/** @throws when the router maps no TCP port */
+export async function mapPort(
+  router: Router,
+  request: MappingRequest,
+  signal: AbortSignal
+): Promise<Mapping> {
+  for (let attempt = 1, port = request.port; ; attempt++, port = randomInt(FIRST_FREE_PORT, 65_536)) {
+    const isLast = attempt === MAX_PORTS
+    const tcp = await router.add('TCP', port, signal).catch((error: unknown) => {
+      if (isLast || !(error instanceof PortTaken)) throw error
+      request.onDebug(error, 'TCP port mapping')
+    })
+    if (tcp === undefined) continue
+    try {
+      const udp = await addUdp(router, tcp.port, signal)
+      return { router, port: tcp.port, leaseS: Math.min(tcp.leaseS, udp.leaseS), hasUdp: true }
+    } catch (error) {
+      request.onDebug(error, 'UDP port mapping')
+      const isKnown = request.isRenewal && tcp.port === request.port
+      if (isLast || isKnown || !(error instanceof PortTaken)) return { ...tcp, router, hasUdp: false }
+      await router.remove('TCP', tcp.port, signal)
+    }
+  }
+}
+
+/** Also releases UDP without `hasUdp`: an earlier request may have mapped it. */
+export async function releaseMapping({ router, port }: Mapping, signal: AbortSignal): Promise<void> {
+  const protocols: Protocol[] = ['TCP', 'UDP']
+  const results = await Promise.allSettled(protocols.map(protocol => router.remove(protocol, port, signal)))
+  for (const result of results) if (result.status === 'rejected') throw result.reason
+}
+
+async function addUdp(router: Router, port: number, signal: AbortSignal): Promise<Lease> {
+  const lease = await router.add('UDP', port, signal)
+  if (lease.port === port) return lease
+  await router.remove('UDP', lease.port, signal)
+  throw new PortTaken()
+}
