@@ -19,6 +19,8 @@ export interface WorldOptions {
   spammers: number
   /** The spammers are one gang: all invent the same, and name one another as providers. */
   gang: boolean
+  /** Share of the nodes that are behind NAT, below 1; it replaces `topology`. Undefined: NAT is not modelled. */
+  nat?: number | undefined
 }
 
 export const WORLD_DEFAULTS: Readonly<WorldOptions> = {

@@ -14,7 +14,7 @@ export const PREFIX_BITS = 32
 export class Places implements IndexSpace<number, number> {
   readonly #high: Uint32Array
   readonly #low: Uint32Array
-  /** Nodes by place, and the high halves of their places in that order. */
+  /** Servers by place, and the high halves of their places in that order. */
   readonly #order: Uint32Array
   readonly #sorted: Uint32Array
   /** Keys by number: high half, low half. */
@@ -22,7 +22,11 @@ export class Places implements IndexSpace<number, number> {
   readonly #keyNumbers = new Map<string, number>()
 
   /** @param idOf - multihash of a node's PeerId */
-  constructor(nodes: number, idOf: (node: number) => Uint8Array) {
+  constructor(
+    nodes: number,
+    idOf: (node: number) => Uint8Array,
+    isServer: (node: number) => boolean = () => true
+  ) {
     this.#high = new Uint32Array(nodes)
     this.#low = new Uint32Array(nodes)
     for (let node = 0; node < nodes; node++) {
@@ -30,7 +34,7 @@ export class Places implements IndexSpace<number, number> {
       this.#high[node] = place.readUInt32BE(0)
       this.#low[node] = place.readUInt32BE(4)
     }
-    this.#order = Uint32Array.from({ length: nodes }, (_, node) => node)
+    this.#order = Uint32Array.from({ length: nodes }, (_, node) => node).filter(isServer)
     this.#order.sort((a, b) => this.#high[a]! - this.#high[b]! || this.#low[a]! - this.#low[b]!)
     this.#sorted = this.#order.map(node => this.#high[node] as number)
   }
@@ -65,7 +69,7 @@ export class Places implements IndexSpace<number, number> {
     return this.#high[node] as number
   }
 
-  /** Nodes whose places begin with the first `bits` bits of `prefix`. */
+  /** Servers whose places begin with the first `bits` bits of `prefix`. */
   within(prefix: number, bits: number): Uint32Array {
     if (bits === 0) return this.#order
     const shift = PREFIX_BITS - bits

@@ -53,10 +53,11 @@ export function plot(report: SimReport): string {
   ].join('\n')
 }
 
-function conditions({ sessionMs, droppers, spammers }: SimReport): string {
+function conditions({ sessionMs, droppers, spammers, nat }: SimReport): string {
   const percent = (part: number): string => `${Math.round(part * 100)} %`
   return [
     sessionMs === null ? '' : `, sessions of ${Math.round(sessionMs / 60_000)} minutes`,
+    nat === undefined ? '' : `, ${percent(nat.share)} behind NAT`,
     droppers === 0 ? '' : `, ${percent(droppers)} droppers`,
     spammers === 0 ? '' : `, ${percent(spammers)} spammers`
   ].join('')

@@ -5,6 +5,7 @@ import { Counters } from '../base/counters.ts'
 import type { Random } from '../base/ports.ts'
 import { seededRandom } from '../base/random.ts'
 import { parseQuery, wordsOf } from '../catalog/index.ts'
+import { CONFIRM_MS } from '../search/constants.ts'
 import {
   DEFAULT_LIMIT,
   DEFAULT_TIMEOUT_MS,
@@ -27,6 +28,7 @@ import { Matches, queryText } from './matches.ts'
 import { searchMessageBytes } from './message-bytes.ts'
 import { wordNumber, wordOf } from './names.ts'
 import { Requests } from './requests.ts'
+import type { Routes } from './routes.ts'
 import { askServer } from './server-answer.ts'
 import type { Strategy } from './strategies.ts'
 import { type Costs, type NetworkNode, VirtualNetwork } from './virtual-network.ts'
@@ -78,7 +80,7 @@ export class QueryRun {
     stages: []
   }
 
-  constructor(world: World, query: SimQuery, strategy: Strategy) {
+  constructor(world: World, query: SimQuery, strategy: Strategy, routes?: Routes) {
     this.#world = world
     this.#query = query
     this.#strategy = strategy
@@ -90,7 +92,7 @@ export class QueryRun {
         if (node === query.asker) this.#onNews(action)
       }
     })
-    this.#requests = new Requests(world, this.#network, query.asker)
+    this.#requests = new Requests(world, this.#network, query.asker, routes)
     this.#engine = this.#engineOf(query.asker)
     // Nothing is known of others, which is the worst case. But whoever is asked alone betrays a gang, so somebody has met it.
     const reputation = new Reputation(0)
@@ -128,9 +130,14 @@ export class QueryRun {
     }
   }
 
+  /** Undefined: the row is a fake. */
+  fileOf(row: Row): number | undefined {
+    return this.#matches.fileOf(row.cid)
+  }
+
   /** Whether a row is of a file that there is, and that somebody honest has. */
   exists(row: Row): boolean {
-    const file = this.#matches.fileOf(row.cid)
+    const file = this.fileOf(row)
     return file !== undefined && this.#world.library.holdersOf(file).some(node => this.#world.isHonest(node))
   }
 
@@ -236,15 +243,20 @@ export class QueryRun {
   }
 
   /** Asks a provider whether it has a file. A spammer says so of its own inventions. */
-  #confirm(provider: number | undefined, cid: string, onAnswered: (has: boolean) => void): void {
+  #confirm(provider: number | undefined, cid: string, onAnswered: (has: boolean | null) => void): void {
     if (provider === undefined) return
+    // A circuit often takes longer than the node waits for a provider.
+    const deadline =
+      this.#requests.routes === undefined ? Number.POSITIVE_INFINITY : this.#network.now + CONFIRM_MS
     this.#requests.send('have', provider, HAVE_BYTES, () => {
       const character = this.#world.characterOf(provider)
       if (character === 'dropper') return
       const has =
         character === 'spammer' ||
         this.#world.library.holdersOf(this.#matches.fileOf(cid) ?? -1).includes(provider)
-      this.#requests.answer('has', provider, HAS_BYTES, () => onAnswered(has))
+      this.#requests.answer('has', provider, HAS_BYTES, () =>
+        onAnswered(this.#network.now <= deadline ? has : null)
+      )
     })
   }
 

@@ -18,10 +18,13 @@ import type { Churn } from './churn.ts'
 import type { Matches } from './matches.ts'
 import type { Places } from './places.ts'
 import { Published } from './published.ts'
+import { NO_LOAD, recordLoads, type ServerLoad } from './record-load.ts'
 import type { World } from './world.ts'
 
 /** Servers around a key that may have been its holders. */
 const NEAR_SERVERS = 4 * HOLDERS_PER_KEY
+/** Peers whose addresses a server remembers, most recent first: the limit of the libp2p adapter's `IndexContacts`. */
+const REMEMBERED_ADDRESSES = 8_192
 
 interface KeyFacts {
   words: readonly number[]
@@ -38,7 +41,8 @@ export class Records {
   readonly #published: Published
   readonly #facts = new Map<number, KeyFacts>()
   /** By key and provider. */
-  readonly #holders = new Map<string, ReadonlySet<number>>()
+  readonly #holders = new Map<string, ReadonlyMap<number, number>>()
+  #loads: ReadonlyMap<number, ServerLoad> | undefined
 
   constructor(options: { world: World; places: Places; churn: Churn }) {
     this.#world = options.world
@@ -51,6 +55,23 @@ export class Records {
   clear(): void {
     this.#facts.clear()
     this.#holders.clear()
+  }
+
+  /** Computed only with NAT: when every node is a server, the total limit is far away. */
+  loadOf(server: number): ServerLoad {
+    if (this.#world.nat === undefined) return NO_LOAD
+    this.#loads ??= recordLoads(this.#world, word => this.#near(this.#places.keyOf([word]), HOLDERS_PER_KEY))
+    return this.#loads.get(server) ?? NO_LOAD
+  }
+
+  /** Age of the addresses that a server returns with a provider's record. Undefined: it has none, or has evicted them. */
+  addressAgeMs(server: number, provider: number, keyWords: readonly number[]): number | undefined {
+    const key = this.#places.keyOf(keyWords)
+    const ageMs = this.#holdersOf(key, this.#factsOf(key, keyWords), provider).get(server)
+    if (ageMs === undefined) return undefined
+    // Every provider renews its records once per refresh interval.
+    const newer = this.loadOf(server).providers * Math.min(1, ageMs / this.#churn.refreshMs)
+    return newer < REMEMBERED_ADDRESSES ? ageMs : undefined
   }
 
   /** What a server tells of the matches of a query, as an `IndexHolder` would. */
@@ -68,17 +89,21 @@ export class Records {
       if (hits.length === MAX_FOUND) break
     }
     // Of a word with too many records somebody is always turned away.
-    return { hits, full: facts.offered > HOLDER_LIMITS.perKey || hits.length === MAX_FOUND }
+    const hasRefused = facts.offered > HOLDER_LIMITS.perKey || this.loadOf(node).accepted < 1
+    return { hits, full: hasRefused || hits.length === MAX_FOUND }
   }
 
   /** Providers of a file whose record is at `node`. */
   #providersAt(node: number, key: number, facts: KeyFacts, file: number): number[] {
     const providers: number[] = []
     const holders = this.#world.library.holdersOf(file)
+    const { accepted } = this.loadOf(node)
     // With many providers it is not always the same ones that came first.
     const first = Math.floor(unit(this.#seed, key, file) * holders.length)
     for (let i = 0; i < holders.length && providers.length < HOLDER_LIMITS.providersPerCid; i++) {
       const provider = holders[(first + i) % holders.length] as number
+      // Whether a server has room depends on when the record arrives, which is the same time at all holders.
+      if (accepted < 1 && unit(this.#seed ^ ~file, key, provider) >= accepted) continue
       if (this.#isOffered(provider, key, facts, file) && this.#holdersOf(key, facts, provider).has(node)) {
         providers.push(provider)
       }
@@ -107,24 +132,28 @@ export class Records {
       .some(file => library.wordsOf(file).includes(word) && !this.#isTaken(provider, key, offered, file))
   }
 
-  /** Servers that have what a provider published under a key. */
-  #holdersOf(key: number, { near }: KeyFacts, provider: number): ReadonlySet<number> {
+  /** Servers that have what a provider published under a key, and the time since each last received it. */
+  #holdersOf(key: number, { near }: KeyFacts, provider: number): ReadonlyMap<number, number> {
     const name = `${key} ${provider}`
     let holders = this.#holders.get(name)
     if (holders === undefined) {
-      holders = new Set(this.#survivors(key, near, provider))
+      holders = new Map([...this.#survivors(key, near, provider)].reverse())
       this.#holders.set(name, holders)
     }
     return holders
   }
 
   /** Holders of the last times that it was said: also those that newcomers took the place of keep it until its time is over. */
-  *#survivors(key: number, near: readonly number[], provider: number): Generator<number> {
+  *#survivors(
+    key: number,
+    near: readonly number[],
+    provider: number
+  ): Generator<[server: number, agoMs: number]> {
     const lastMs = this.#churn.publishedAgoMs(provider, key)
     for (let times = 0; times < RECORD_LIFE_REFRESHES; times++) {
       const agoMs = lastMs + times * this.#churn.refreshMs
       if (agoMs > this.#churn.ageMs(provider)) return
-      yield* this.#survivorsSince(agoMs, times, key, near, provider)
+      for (const server of this.#survivorsSince(agoMs, times, key, near, provider)) yield [server, agoMs]
     }
   }
 
@@ -150,7 +179,7 @@ export class Records {
     if (facts === undefined) {
       facts = {
         words,
-        near: this.#near(key),
+        near: this.#near(key, NEAR_SERVERS),
         offered: words.length === 1 ? this.#offered(words[0] as number) : 0
       }
       this.#facts.set(key, facts)
@@ -167,12 +196,13 @@ export class Records {
     return offered
   }
 
-  #near(key: number): number[] {
+  #near(key: number, count: number): number[] {
     for (let bits = 24; ; bits--) {
       const members = this.#places.within(this.#places.keyPrefix(key), bits)
+      if (members.length < count && bits > 0) continue
       const alive = [...members].filter(node => this.#churn.isAlive(node))
-      if (alive.length < NEAR_SERVERS && bits > 0) continue
-      return alive.sort((a, b) => this.#places.compare(key, a, b)).slice(0, NEAR_SERVERS)
+      if (alive.length < count && bits > 0) continue
+      return alive.sort((a, b) => this.#places.compare(key, a, b)).slice(0, count)
     }
   }
 

@@ -2,6 +2,7 @@
  * What a simulation found out, for every strategy and class of queries.
  */
 import type { QueryOutcome } from './query-run.ts'
+import type { Path } from './routes.ts'
 import { MESSAGE_KINDS, type MessageKind } from './virtual-network.ts'
 import type { QueryClass } from './workload.ts'
 
@@ -14,7 +15,49 @@ export interface SimReport {
   droppers: number
   spammers: number
   gang: boolean
+  /** Only with NAT. */
+  nat?: NatReport
   strategies: StrategyReport[]
+}
+
+export interface NatReport {
+  /** Share of the nodes that are behind NAT. */
+  share: number
+  /** The assumed shares of the guests. */
+  routers: { mapping: number; punchable: number; symmetric: number }
+  sharedAddresses: { share: number; guests: number }
+  publicNodes: number
+  guests: number
+  neighbours: Load
+  reservations: Load
+  records: Load
+  /** Public nodes that refuse records because their store is full. */
+  fullServers: number
+  guestsWithoutNeighbour: number
+  guestsWithoutReservation: number
+}
+
+/** Per public node. */
+export interface Load {
+  mean: number
+  max: number
+}
+
+/** Shares of all queries of a class. `none` includes the files that were not found. */
+export interface FetchReport extends Record<Path, number> {
+  /** Direct or relayed. */
+  fetchable: number
+  fetchableInterval: [low: number, high: number]
+  /** A provider confirmed the result during the search. */
+  confirmed: number
+  /** Fetchable, but no index server returned an address for a reachable provider. */
+  needsDht: number
+}
+
+export interface FetchResult {
+  path: Path
+  isConfirmed: boolean
+  needsDht: boolean
 }
 
 export interface StrategyReport {
@@ -50,6 +93,8 @@ export interface ClassReport {
   fakesShown: number
   /** Queries whose search says that it is truncated. */
   truncated: number
+  /** Only with NAT, and for queries with a target. */
+  fetch?: FetchReport
 }
 
 /** Null: there is nothing to take them of. */
@@ -65,6 +110,7 @@ export interface QueryResult
     'costs' | 'firstHitMs' | 'targetMs' | 'elapsedMs' | 'nodesReached' | 'truncated'
   > {
   succeeded: boolean
+  fetch?: FetchResult | undefined
   /** Of the first ten rows. */
   shown: number
   fakesShown: number
@@ -78,6 +124,7 @@ export function classReport(queryClass: QueryClass, results: readonly QueryResul
   const succeeded = count(result => result.succeeded)
   const sum = (of: (result: QueryResult) => number): number =>
     results.reduce((total, one) => total + of(one), 0)
+  const fetches = results.flatMap(({ fetch }) => fetch ?? [])
   return {
     class: queryClass,
     queries,
@@ -103,7 +150,22 @@ export function classReport(queryClass: QueryClass, results: readonly QueryResul
         ),
       4
     ),
-    truncated: count(({ truncated }) => truncated)
+    truncated: count(({ truncated }) => truncated),
+    ...(fetches.length > 0 && { fetch: fetchReport(fetches) })
+  }
+}
+
+function fetchReport(results: readonly FetchResult[]): FetchReport {
+  const share = (of: (result: FetchResult) => boolean): number => results.filter(of).length / results.length
+  const fetchable = results.filter(({ path }) => path !== 'none').length
+  return {
+    fetchable: fetchable / results.length,
+    fetchableInterval: wilson(fetchable, results.length),
+    direct: share(({ path }) => path === 'direct'),
+    relayed: share(({ path }) => path === 'relayed'),
+    none: share(({ path }) => path === 'none'),
+    confirmed: share(({ isConfirmed }) => isConfirmed),
+    needsDht: share(({ needsDht }) => needsDht)
   }
 }
 
@@ -126,6 +188,6 @@ export function wilson(count: number, of: number): [low: number, high: number] {
   return [round(Math.max(0, (middle - spread) / scale), 4), round(Math.min(1, (middle + spread) / scale), 4)]
 }
 
-function round(value: number, digits = 1): number {
+export function round(value: number, digits = 1): number {
   return Math.round(value * 10 ** digits) / 10 ** digits
 }

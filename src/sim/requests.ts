@@ -1,6 +1,7 @@
 /**
  * Requests of the asker to peers that may have to be dialled first: what they cost, and how long they take.
  */
+import type { Routes } from './routes.ts'
 import type { MessageKind, VirtualNetwork } from './virtual-network.ts'
 import type { World } from './world.ts'
 
@@ -12,16 +13,23 @@ const DIAL_ROUND_TRIPS = 3.5
 const DIAL_BYTES = 6_500
 const STREAM_ROUND_TRIPS = 1
 const STREAM_BYTES = 390
+/** Estimated, over both links: the relay's hop and stop streams, one exchange on each, then a dial without the TCP handshake. */
+const CIRCUIT_ROUND_TRIPS = STREAM_ROUND_TRIPS + 1 + (DIAL_ROUND_TRIPS - 1)
 /** Knocking at a door that nobody opens. */
 const KNOCK_BYTES = 180
 
 export class Requests {
   readonly world: World
   readonly asker: number
+  /** Undefined: every node can be dialled. */
+  readonly routes: Routes | undefined
   readonly #network: VirtualNetwork
   readonly #connected: Set<number>
+  /** By peer: the relay of the open circuit. */
+  readonly #circuits = new Map<number, number>()
 
-  constructor(world: World, network: VirtualNetwork, asker: number) {
+  constructor(world: World, network: VirtualNetwork, asker: number, routes?: Routes) {
+    this.routes = routes
     this.world = world
     this.asker = asker
     this.#network = network
@@ -39,25 +47,47 @@ export class Requests {
 
   /** @param onArrived - called when the request is there, unless nobody is */
   send(kind: MessageKind, peer: number, bytes: number, onArrived: () => void): void {
-    const { costs } = this.#network
-    if (!this.world.index.churn.isAlive(peer)) {
+    const isRelayed = this.routes?.needsRelay(peer) === true
+    const relay = isRelayed ? (this.#circuits.get(peer) ?? this.routes?.knownRelay(peer)) : undefined
+    if (!this.world.index.churn.isAlive(peer) || (isRelayed && relay === undefined)) {
       this.#network.count(kind, KNOCK_BYTES)
       return
     }
-    const isConnected = this.#connected.has(peer)
-    if (!isConnected) {
-      costs.dials++
-      costs.dialBytes += DIAL_BYTES
-      this.#connected.add(peer)
+    let setupMs = 0
+    let roundTrips = STREAM_ROUND_TRIPS
+    if (relay === undefined) roundTrips += this.#dial(peer)
+    else if (!this.#circuits.has(peer)) {
+      setupMs = 2 * this.#dial(relay) * this.world.latencyMs(this.asker, relay)
+      this.#dial(peer)
+      this.#circuits.set(peer, relay)
+      roundTrips += CIRCUIT_ROUND_TRIPS
     }
-    this.#network.count(kind, bytes + STREAM_BYTES)
-    const roundTrips = STREAM_ROUND_TRIPS + (isConnected ? 0 : DIAL_ROUND_TRIPS)
-    this.#network.after((2 * roundTrips + 1) * this.world.latencyMs(this.asker, peer), onArrived)
+    this.#network.after(
+      setupMs + (2 * roundTrips + 1) * this.#cross(kind, peer, bytes + STREAM_BYTES),
+      onArrived
+    )
   }
 
   /** @param onArrived - called when the asker has the answer */
   answer(kind: MessageKind, peer: number, bytes: number, onArrived: () => void): void {
+    this.#network.after(this.#cross(kind, peer, bytes), onArrived)
+  }
+
+  /** Counts a new connection, unless one is open. @returns the round trips that a direct one takes */
+  #dial(peer: number): number {
+    if (this.#connected.has(peer)) return 0
+    this.#connected.add(peer)
+    this.#network.costs.dials++
+    this.#network.costs.dialBytes += DIAL_BYTES
+    return DIAL_ROUND_TRIPS
+  }
+
+  /** Counts a message on each link between the asker and the peer. @returns its latency, ms */
+  #cross(kind: MessageKind, peer: number, bytes: number): number {
+    const relay = this.#circuits.get(peer)
     this.#network.count(kind, bytes)
-    this.#network.after(this.world.latencyMs(this.asker, peer), onArrived)
+    if (relay === undefined) return this.world.latencyMs(this.asker, peer)
+    this.#network.count(kind, bytes)
+    return this.world.latencyMs(this.asker, relay) + this.world.latencyMs(relay, peer)
   }
 }

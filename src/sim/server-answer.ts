@@ -20,6 +20,8 @@ export interface ServerAnswer {
   hits: IndexHit[]
   full: boolean
   closer: number[]
+  /** With NAT: the providers whose addresses are included, and the age of these. */
+  addresses?: [provider: number, ageMs: number][]
 }
 
 export interface ServerHandlers {
@@ -41,7 +43,10 @@ export function askServer(
     const answer = answerOf(requests, peer, key, question)
     if (answer === undefined) return
     const bytes = foundBytes(answer)
-    requests.answer('found', peer, bytes, () => onAnswered(answer, bytes))
+    requests.answer('found', peer, bytes, () => {
+      for (const [provider, ageMs] of answer.addresses ?? []) requests.routes?.learn(provider, ageMs)
+      onAnswered(answer, bytes)
+    })
   })
 }
 
@@ -62,5 +67,10 @@ function answerOf(
     providers: providers.map(provider => world.providerOf(provider))
   }))
   const closer = world.index.contacts.nearest(peer, key, 2 * MAX_CLOSER).filter(other => other !== asker)
-  return { hits, full: kept.full, closer: closer.slice(0, MAX_CLOSER) }
+  const addresses: ServerAnswer['addresses'] = []
+  for (const provider of world.nat === undefined ? [] : kept.hits.flatMap(({ providers }) => providers)) {
+    const ageMs = world.index.records.addressAgeMs(peer, provider, keyWords)
+    if (ageMs !== undefined) addresses.push([provider, ageMs])
+  }
+  return { hits, full: kept.full, closer: closer.slice(0, MAX_CLOSER), addresses }
 }

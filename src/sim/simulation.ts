@@ -2,6 +2,7 @@
  * A whole simulation: the same queries by every strategy in one world. Equal options give equal reports.
  */
 import { ENOUGH_RESULTS } from '../search/index.ts'
+import { fetchResult, natReport } from './nat-report.ts'
 import type { WorldOptions } from './options.ts'
 import { type QueryOutcome, QueryRun } from './query-run.ts'
 import {
@@ -11,8 +12,9 @@ import {
   type SimReport,
   type StrategyReport
 } from './report.ts'
+import { Routes } from './routes.ts'
 import type { Strategy } from './strategies.ts'
-import { drawQueries, QUERY_CLASSES } from './workload.ts'
+import { drawQueries, QUERY_CLASSES, type SimQuery } from './workload.ts'
 import { World } from './world.ts'
 
 export interface SimulationOptions extends Partial<WorldOptions> {
@@ -49,7 +51,7 @@ export function* simulate(options: SimulationOptions): Generator<SimProgress, Si
       const results: QueryResult[] = []
       const queries = drawQueries(world, queryClass, count)
       for (const query of queries) {
-        results.push(resultOf(new QueryRun(world, query, strategy)))
+        results.push(resultOf(world, query, strategy))
         yield { strategy: strategy.name, class: queryClass, done: results.length, of: queries.length }
       }
       classes.push(classReport(queryClass, results))
@@ -65,6 +67,7 @@ export function* simulate(options: SimulationOptions): Generator<SimProgress, Si
     droppers,
     spammers,
     gang,
+    ...(world.nat && { nat: natReport(world, world.nat) }),
     strategies: reports
   }
 }
@@ -74,12 +77,16 @@ function queriesFor({ session }: Strategy, { queries, floodQueries }: Simulation
   return floodQueries ?? Math.min(queries, session.ttl <= FEW_HOPS ? FLOOD_QUERIES : FAR_FLOOD_QUERIES)
 }
 
-function resultOf(run: QueryRun): QueryResult {
+function resultOf(world: World, query: SimQuery, strategy: Strategy): QueryResult {
+  const routes = world.nat && new Routes(world, world.nat, query.asker)
+  const run = new QueryRun(world, query, strategy, routes)
   const outcome = run.run()
+  const succeeded = hasSucceeded(run, outcome)
   const shown = outcome.rows.slice(0, SHOWN_ROWS)
   return {
     ...outcome,
-    succeeded: hasSucceeded(run, outcome),
+    succeeded,
+    fetch: routes && fetchResult(world, routes, run, outcome, succeeded),
     shown: shown.length,
     fakesShown: shown.filter(row => !run.exists(row)).length
   }

@@ -22,7 +22,7 @@ export class Graph {
 }
 
 /** Neighbours that a node of p2pnode keeps by choice. */
-const MIN_DEGREE = 6
+export const MIN_DEGREE = 6
 const MAX_DEGREE = 12
 /** Exponent measured in Gnutella of 2001; few links at least, and at most twice what a node accepts. */
 const POWER_LAW = { exponent: 2.3, min: 4, max: 64 }

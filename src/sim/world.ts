@@ -12,9 +12,11 @@ import { Contacts } from './contacts.ts'
 import { KnownProviders } from './known-providers.ts'
 import { Library } from './library.ts'
 import { Names } from './names.ts'
+import { NatNetwork } from './nat-network.ts'
 import { WORLD_DEFAULTS, type WorldOptions } from './options.ts'
 import { Places } from './places.ts'
 import { Records } from './records.ts'
+import { Routers } from './routers.ts'
 import { buildTopology, type Graph } from './topology.ts'
 
 /** What the index is made of. */
@@ -46,11 +48,14 @@ const SALT = {
   engines: 7,
   index: 8,
   churn: 9,
-  decoys: 10
+  decoys: 10,
+  routers: 11
 }
 
 export class World {
   readonly options: WorldOptions
+  /** Undefined: every node can be dialled. */
+  readonly nat: NatNetwork | undefined
   readonly graph: Graph
   readonly library: Library
   readonly names: Names
@@ -59,8 +64,12 @@ export class World {
 
   constructor(given: Partial<WorldOptions> = {}, graph?: Graph) {
     this.options = { ...WORLD_DEFAULTS, ...given }
-    const { nodes, filesPerNode, topology } = this.options
-    this.graph = graph ?? buildTopology(topology, nodes, this.#random('topology'))
+    const { nodes, filesPerNode, topology, nat } = this.options
+    if (nat !== undefined) {
+      const routers = new Routers({ nodes, nat, seed: this.saltedSeed('routers') })
+      this.nat = new NatNetwork(nodes, routers, this.#random('topology'))
+    }
+    this.graph = graph ?? this.nat?.graph ?? buildTopology(topology, nodes, this.#random('topology'))
     this.library = new Library({ nodes, filesPerNode, random: this.#random('library') })
     this.names = new Names(this.options.seed)
     this.known = new KnownProviders({
@@ -76,7 +85,11 @@ export class World {
     if (this.#index === undefined) {
       const { nodes, sessionMs } = this.options
       const churn = new Churn({ nodes, sessionMs, seed: this.saltedSeed('churn') })
-      const places = new Places(nodes + churn.departed, node => this.names.peerBytes(node))
+      const places = new Places(
+        nodes + churn.departed,
+        node => this.names.peerBytes(node),
+        node => this.nat?.routers.isPublic(node) ?? true
+      )
       const contacts = new Contacts({ places, churn, seed: this.saltedSeed('index') })
       this.#index = { churn, places, contacts, records: new Records({ world: this, places, churn }) }
     }

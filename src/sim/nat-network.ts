@@ -1,0 +1,104 @@
+/**
+ * The links and reservations of a network with NAT. Nodes join one by one, and public nodes admit them by the rules of `reach`.
+ */
+import type { Random } from '../base/ports.ts'
+import { sample } from '../base/random.ts'
+import { fairRoom } from '../reach/fair-share.ts'
+import { MAX_PUBLIC_NEIGHBOURS, MAX_RESERVATIONS, RESERVATIONS_PER_GUEST } from '../reach/limits.ts'
+import { MAX_REFERRALS } from '../wire/limits.ts'
+import type { Routers } from './routers.ts'
+import { Graph, MIN_DEGREE } from './topology.ts'
+
+/** Public nodes that a node tries before it gives up. A real node keeps trying, but finds room only when another leaves. */
+const MAX_TRIES = 4 * MIN_DEGREE
+
+export class NatNetwork {
+  readonly routers: Routers
+  readonly publicNodes: readonly number[]
+  readonly guests: readonly number[]
+  readonly graph: Graph
+  readonly #random: Random
+  readonly #networks: string[]
+  /** By node, oldest first. */
+  readonly #neighbours: number[][]
+  /** By node: the public nodes that it dialled, whether or not they had room. */
+  readonly #dialled: number[][]
+  /** A guest's relays, or a relay's guests; oldest first. */
+  readonly #reservations: number[][]
+
+  constructor(nodes: number, routers: Routers, random: Random) {
+    const all = Array.from({ length: nodes }, (_, node) => node)
+    this.routers = routers
+    this.publicNodes = all.filter(node => routers.isPublic(node))
+    this.guests = all.filter(node => !routers.isPublic(node))
+    this.#random = random
+    this.#networks = all.map(node => routers.networkOf(node))
+    this.#neighbours = all.map(() => [])
+    this.#dialled = all.map(() => [])
+    this.#reservations = all.map(() => [])
+    // An evicted node is appended to the queue, and tries again.
+    const joining = [...this.publicNodes, ...this.guests]
+    for (const node of joining) joining.push(...this.#link(node))
+    const reserving = [...this.guests]
+    for (const guest of reserving) reserving.push(...this.#reserve(guest))
+    const edges = this.#neighbours.flatMap((peers, node) =>
+      peers.flatMap(peer => (node < peer ? [node, peer] : []))
+    )
+    this.graph = new Graph(nodes, edges)
+  }
+
+  /** The relays of a guest, or the guests of a relay. */
+  reservationsOf(node: number): readonly number[] {
+    return this.#reservations[node] ?? []
+  }
+
+  /** @returns the nodes that were evicted */
+  #link(node: number): number[] {
+    const neighbours = this.#neighbours[node] as number[]
+    const dialled = this.#dialled[node] as number[]
+    const referred: number[] = []
+    const evicted: number[] = []
+    for (let tries = dialled.length; tries < MAX_TRIES && neighbours.length < MIN_DEGREE; tries++) {
+      const peer =
+        referred.shift() ??
+        (this.publicNodes[Math.floor(this.#random.next() * this.publicNodes.length)] as number)
+      if (peer === node || neighbours.includes(peer) || dialled.includes(peer)) continue
+      dialled.push(peer)
+      const losers = this.#admit(this.#neighbours, MAX_PUBLIC_NEIGHBOURS, peer, node)
+      if (losers !== undefined) evicted.push(...losers)
+      else {
+        const others = (this.#neighbours[peer] as number[]).filter(other => this.routers.isPublic(other))
+        referred.push(...sample(others, MAX_REFERRALS, this.#random))
+      }
+    }
+    return evicted
+  }
+
+  /** @returns the guests that were evicted */
+  #reserve(guest: number): number[] {
+    const relays = this.#reservations[guest] as number[]
+    const untried = this.#dialled[guest] as number[]
+    const evicted: number[] = []
+    while (relays.length < RESERVATIONS_PER_GUEST && untried.length > 0) {
+      evicted.push(
+        ...(this.#admit(this.#reservations, MAX_RESERVATIONS, untried.shift() as number, guest) ?? [])
+      )
+    }
+    return evicted
+  }
+
+  /** Records the pair at both ends if `host` makes room. @returns the evicted nodes; undefined if the newcomer is refused */
+  #admit(slots: number[][], max: number, host: number, newcomer: number): number[] | undefined {
+    const networkOf = (node: number): string => this.#networks[node] as string
+    const held = slots[host] as number[]
+    const evicted = fairRoom(held, max, networkOf, networkOf(newcomer))
+    if (evicted === undefined) return undefined
+    for (const loser of evicted) {
+      held.splice(held.indexOf(loser), 1)
+      slots[loser]?.splice(slots[loser].indexOf(host), 1)
+    }
+    held.push(newcomer)
+    slots[newcomer]?.push(host)
+    return evicted
+  }
+}

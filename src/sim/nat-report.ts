@@ -1,0 +1,73 @@
+/**
+ * The figures that only a simulation with NAT has: how files are fetched, and the load on public nodes.
+ */
+import type { NatNetwork } from './nat-network.ts'
+import { type QueryOutcome, QueryRun } from './query-run.ts'
+import { type FetchResult, type Load, type NatReport, round } from './report.ts'
+import { ROUTER_MIX, SHARED_ADDRESSES } from './routers.ts'
+import type { Routes } from './routes.ts'
+import { INDEX_ONLY } from './strategies.ts'
+import type { World } from './world.ts'
+
+/** Words of a file name that a download looks up when its sources do not respond. */
+const NAME_WORDS = 3
+const NOT_FETCHED: FetchResult = { path: 'none', isConfirmed: false, needsDht: false }
+
+/** Downloads the target of a successful search, or else its first true result. Undefined: the query has no target. */
+export function fetchResult(
+  world: World,
+  routes: Routes,
+  run: QueryRun,
+  { query, rows }: QueryOutcome,
+  succeeded: boolean
+): FetchResult | undefined {
+  if (query.target === undefined) return undefined
+  const row = rows.find(each => run.fileOf(each) === query.target) ?? rows.find(each => run.exists(each))
+  if (!succeeded || row === undefined) return NOT_FETCHED
+  const file = run.fileOf(row) as number
+  const holders = world.library.holdersOf(file)
+  const attempt = (shown: typeof rows): FetchResult => {
+    const providers = shown
+      .flatMap(each => (each.cid === row.cid ? each.providers : []))
+      .map(({ peerId }) => world.names.nodeOf(peerId) as number)
+      .filter(node => world.isHonest(node) && holders.includes(node))
+    const paths = providers.map(node => (node === query.asker ? 'direct' : routes.pathTo(node, row.size)))
+    const reached = providers.filter((_, i) => paths[i] !== 'none')
+    return {
+      path: paths.includes('direct') ? 'direct' : paths.includes('relayed') ? 'relayed' : 'none',
+      isConfirmed: row.providers.some(({ confirmed }) => confirmed),
+      needsDht: reached.length > 0 && reached.every(node => node !== query.asker && routes.needsDht(node))
+    }
+  }
+  const first = attempt(rows)
+  if (first.path !== 'none') return first
+  // The download searches the index by name. The records of another word may have newer addresses.
+  const words = [...world.library.wordsOf(file)].slice(0, NAME_WORDS)
+  const again = new QueryRun(world, { ...query, words, target: file }, INDEX_ONLY, routes).run()
+  return attempt([row, ...again.rows])
+}
+
+export function natReport(world: World, nat: NatNetwork): NatReport {
+  const { publicNodes, guests, graph } = nat
+  const { records } = world.index
+  const load = (of: (node: number) => number): Load => {
+    const values = publicNodes.map(of)
+    return {
+      mean: round(values.reduce((a, b) => a + b) / values.length),
+      max: values.reduce((a, b) => Math.max(a, b))
+    }
+  }
+  return {
+    share: world.options.nat ?? 0,
+    routers: ROUTER_MIX,
+    sharedAddresses: SHARED_ADDRESSES,
+    publicNodes: publicNodes.length,
+    guests: guests.length,
+    neighbours: load(node => graph.neighboursOf(node).length),
+    reservations: load(node => nat.reservationsOf(node).length),
+    records: load(node => records.loadOf(node).records),
+    fullServers: publicNodes.filter(node => records.loadOf(node).accepted < 1).length,
+    guestsWithoutNeighbour: guests.filter(guest => graph.neighboursOf(guest).length === 0).length,
+    guestsWithoutReservation: guests.filter(guest => nat.reservationsOf(guest).length === 0).length
+  }
+}

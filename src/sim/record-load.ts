@@ -1,0 +1,70 @@
+/**
+ * The load on each index server when few nodes are servers: the records of every word, on the servers nearest to it.
+ *
+ * Records under pairs of words are not counted, nor those that former holders still store.
+ */
+import { HOLDER_LIMITS, MemoryRecordStore } from '../search/word-index/index.ts'
+import type { Entry } from '../wire/entry.ts'
+import { partBytes } from '../wire/index-message.ts'
+import { WORDS } from './library.ts'
+import type { World } from './world.ts'
+
+export interface ServerLoad {
+  /** Records that the server stores. */
+  records: number
+  /** Share of the records within the limits of their words for which it has room. */
+  accepted: number
+  /** Distinct providers of its records. */
+  providers: number
+}
+
+export const NO_LOAD: Readonly<ServerLoad> = { records: 0, accepted: 1, providers: 0 }
+
+/** @param holdersOf - the servers that store a word */
+export function recordLoads(world: World, holdersOf: (word: number) => number[]): Map<number, ServerLoad> {
+  const { library, names, options } = world
+  const wordsAt = new Map<number, number[]>()
+  for (let word = 0; word < WORDS; word++) {
+    if (library.filesWith(word).length === 0) continue
+    for (const server of holdersOf(word)) {
+      if (wordsAt.get(server)?.push(word) === undefined) wordsAt.set(server, [word])
+    }
+  }
+  const capacity = capacityFor(names.entryOf(0, library.wordsOf(0)))
+  const countedAt = new Int32Array(options.nodes).fill(-1)
+  const loads = new Map<number, ServerLoad>()
+  for (const [server, words] of wordsAt) {
+    const load = { ...NO_LOAD }
+    let offered = 0
+    for (const word of words) {
+      const limit = offered + HOLDER_LIMITS.perKey
+      for (const file of library.filesWith(word)) {
+        if (offered === limit) break
+        const holders = library.holdersOf(file)
+        const count = Math.min(holders.length, HOLDER_LIMITS.providersPerCid, limit - offered)
+        for (let i = 0; i < count; i++) {
+          const provider = holders[i] as number
+          if (offered++ >= capacity || countedAt[provider] === server) continue
+          countedAt[provider] = server
+          load.providers++
+        }
+      }
+    }
+    load.records = Math.min(offered, capacity)
+    load.accepted = load.records / offered
+    loads.set(server, load)
+  }
+  return loads
+}
+
+/** How many records of this size fit into a holder, by count and by the bytes that its store charges. */
+function capacityFor(item: Entry): number {
+  const store = new MemoryRecordStore<number, number, Entry>({
+    idOf: ({ cid }) => cid,
+    cidOf: ({ cid }) => cid,
+    sizeOf: partBytes.entry,
+    matches: () => true
+  })
+  store.put(0, { provider: 0, item, expiresAt: 0 })
+  return Math.min(HOLDER_LIMITS.records, Math.ceil(HOLDER_LIMITS.bytes / store.bytes))
+}

@@ -1,0 +1,56 @@
+/**
+ * Which virtual nodes are behind NAT, and behind what kind of router. The mix is an assumption, not a measurement.
+ */
+import { mixed, unit } from './chance.ts'
+
+export type Router = 'none' | 'mapping' | 'punchable' | 'symmetric'
+
+/** Shares of the guests. */
+export const ROUTER_MIX = { mapping: 0.2, punchable: 0.65, symmetric: 0.15 } as const
+/** Share of the guests without a port mapping that use a school's or carrier's address, and the mean size of such a group. */
+export const SHARED_ADDRESSES = { share: 0.25, guests: 40 } as const
+
+export class Routers {
+  readonly #nodes: number
+  readonly #nat: number
+  readonly #seed: number
+
+  /** @param options.nat - share of the nodes that are behind NAT, below 1 */
+  constructor(options: { nodes: number; nat: number; seed: number }) {
+    this.#nodes = options.nodes
+    this.#nat = options.nat
+    this.#seed = options.seed
+  }
+
+  /** Guests are spread evenly over the node numbers, so that their share is exact and node 0 is public. */
+  isPublic(node: number): boolean {
+    return Math.floor((node + 1) * this.#nat) === Math.floor(node * this.#nat)
+  }
+
+  routerOf(node: number): Router {
+    if (this.isPublic(node)) return 'none'
+    const draw = unit(this.#seed, node, 0)
+    if (draw < ROUTER_MIX.mapping) return 'mapping'
+    return draw < ROUTER_MIX.mapping + ROUTER_MIX.punchable ? 'punchable' : 'symmetric'
+  }
+
+  isDialable(node: number): boolean {
+    const router = this.routerOf(node)
+    return router === 'none' || router === 'mapping'
+  }
+
+  /** The address by which public nodes count this node's share of their limits. */
+  networkOf(node: number): string {
+    const { share, guests } = SHARED_ADDRESSES
+    const router = this.routerOf(node)
+    if (router === 'none' || router === 'mapping' || unit(this.#seed, node, 1) >= share) return String(node)
+    const groups = Math.ceil((this.#nodes * this.#nat * ROUTER_MIX[router] * share) / guests)
+    return `${router} ${mixed(this.#seed, node, 2) % groups}`
+  }
+
+  /** Whether two connected nodes get a direct path: by a dial, a dial-back or hole punching. */
+  allowDirect(a: number, b: number): boolean {
+    if (this.isDialable(a) || this.isDialable(b)) return true
+    return this.routerOf(a) === 'punchable' && this.routerOf(b) === 'punchable'
+  }
+}

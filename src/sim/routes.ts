@@ -1,0 +1,73 @@
+/**
+ * What one searching node knows of the addresses of providers behind NAT, and whether these still lead to them.
+ *
+ * An index record has the relay addresses that its provider had when it last published the word. As in the real node, the
+ * DHT is asked only for a peer without any known address, so it does not replace stale ones.
+ */
+import { DEFAULT_RELAY_BYTES } from '../reach/limits.ts'
+import { RelayQuota } from '../reach/relay-quota.ts'
+import { unit } from './chance.ts'
+import type { NatNetwork } from './nat-network.ts'
+import type { World } from './world.ts'
+
+export type Path = 'direct' | 'relayed' | 'none'
+
+/** Interval at which libp2p's DHT looks up the node's own id, which gives the nearest servers its current addresses. */
+const DHT_SELF_QUERY_MS = 5 * 60_000
+
+export class Routes {
+  readonly #world: World
+  readonly #nat: NatNetwork
+  readonly #asker: number
+  /** By provider: the age of the newest addresses that index servers returned. */
+  readonly #addressAgeMs = new Map<number, number>()
+
+  constructor(world: World, nat: NatNetwork, asker: number) {
+    this.#world = world
+    this.#nat = nat
+    this.#asker = asker
+  }
+
+  learn(provider: number, ageMs: number): void {
+    this.#addressAgeMs.set(provider, Math.min(ageMs, this.#addressAgeMs.get(provider) ?? ageMs))
+  }
+
+  /** Whether the provider can be reached only through a relay. */
+  needsRelay(provider: number): boolean {
+    return !this.#nat.routers.isDialable(provider) && !this.#isNeighbour(provider)
+  }
+
+  /** A relay of the provider that the asker has an address for. */
+  knownRelay(provider: number): number | undefined {
+    const { churn } = this.#world.index
+    const ageMs =
+      this.#addressAgeMs.get(provider) ??
+      Math.min(
+        churn.ageMs(provider),
+        unit(this.#world.saltedSeed('routers'), provider, 3) * DHT_SELF_QUERY_MS
+      )
+    // A relay that joined after the addresses were recorded replaces one that has left.
+    return this.#nat.reservationsOf(provider).find(relay => churn.ageMs(relay) >= ageMs)
+  }
+
+  /** How a download of `bytes` reaches the provider. It also tries the relays to which the asker is connected. */
+  pathTo(provider: number, bytes: number): Path {
+    if (!this.needsRelay(provider)) return 'direct'
+    const { routers } = this.#nat
+    const relay =
+      this.#nat.reservationsOf(provider).find(each => this.#isNeighbour(each)) ?? this.knownRelay(provider)
+    if (relay === undefined) return 'none'
+    if (routers.allowDirect(this.#asker, provider)) return 'direct'
+    const networks = [routers.networkOf(this.#asker), routers.networkOf(provider)]
+    return new RelayQuota(DEFAULT_RELAY_BYTES, 0).grant(networks, 0).bytes >= bytes ? 'relayed' : 'none'
+  }
+
+  /** Whether no server returned an address for a provider that needs a relay. */
+  needsDht(provider: number): boolean {
+    return this.needsRelay(provider) && !this.#addressAgeMs.has(provider)
+  }
+
+  #isNeighbour(peer: number): boolean {
+    return this.#nat.graph.neighboursOf(this.#asker).includes(peer)
+  }
+}

@@ -1,0 +1,143 @@
+import assert from 'node:assert/strict'
+import { seededRandom } from '../../../src/base/random.ts'
+import { MIN_NEIGHBOURS } from '../../../src/node/peers/supervisor.ts'
+import {
+  DEFAULT_RELAY_BYTES,
+  MAX_PUBLIC_NEIGHBOURS,
+  MAX_RESERVATIONS,
+  RESERVATIONS_PER_GUEST
+} from '../../../src/reach/limits.ts'
+import { HOLDER_LIMITS } from '../../../src/search/word-index/index.ts'
+import { Matches } from '../../../src/sim/matches.ts'
+import { NatNetwork } from '../../../src/sim/nat-network.ts'
+import { Requests } from '../../../src/sim/requests.ts'
+import { type Router, Routers } from '../../../src/sim/routers.ts'
+import { Routes } from '../../../src/sim/routes.ts'
+import { VirtualNetwork } from '../../../src/sim/virtual-network.ts'
+import { World } from '../../../src/sim/world.ts'
+
+function aNetwork(nodes: number, nat: number): NatNetwork {
+  return new NatNetwork(nodes, new Routers({ nodes, nat, seed: 1 }), seededRandom(1))
+}
+
+describe('a virtual network with NAT', () => {
+  it('links each guest to as many public nodes as a real node dials, and reserves on some of them', () => {
+    const network = aNetwork(500, 0.8)
+    assert.equal(network.guests.length, 400)
+    for (const guest of network.guests) {
+      const neighbours = [...network.graph.neighboursOf(guest)]
+      const relays = network.reservationsOf(guest)
+      assert.equal(new Set(neighbours).size, MIN_NEIGHBOURS)
+      assert.ok(neighbours.every(node => network.routers.isPublic(node)))
+      assert.equal(relays.length, RESERVATIONS_PER_GUEST)
+      assert.ok(relays.every(relay => neighbours.includes(relay)))
+    }
+  })
+
+  it('fills a single public node to its limits, and makes shared addresses give way', () => {
+    const network = aNetwork(400, 0.999)
+    const { graph, guests, routers } = network
+    assert.deepEqual(network.publicNodes, [0])
+    assert.equal(graph.neighboursOf(0).length, MAX_PUBLIC_NEIGHBOURS)
+    assert.equal(network.reservationsOf(0).length, MAX_RESERVATIONS)
+    assert.equal(guests.filter(guest => network.reservationsOf(guest).length > 0).length, MAX_RESERVATIONS)
+    const networks = new Set(Array.from(graph.neighboursOf(0), guest => routers.networkOf(guest)))
+    assert.equal(networks.size, MAX_PUBLIC_NEIGHBOURS)
+  })
+})
+
+describe('the path to a virtual provider', () => {
+  const world = new World({ nodes: 1_000, filesPerNode: 1, nat: 0.8, sessionMs: 3_600_000 })
+  const nat = world.nat as NatNetwork
+  const all = [...nat.publicNodes, ...nat.guests]
+
+  /** Two nodes without a link or a common neighbour; the asker has the provider's current addresses unless `ageMs` is given. */
+  function aPair(from: Router, to: Router, ageMs = 0): { asker: number; provider: number; routes: Routes } {
+    const asker = all.find(node => nat.routers.routerOf(node) === from) as number
+    const near = new Set([asker, ...world.graph.neighboursOf(asker)])
+    const provider = all.find(
+      node =>
+        nat.routers.routerOf(node) === to &&
+        ![node, ...world.graph.neighboursOf(node)].some(each => near.has(each))
+    ) as number
+    const routes = new Routes(world, nat, asker)
+    routes.learn(provider, ageMs)
+    return { asker, provider, routes }
+  }
+
+  for (const [from, to, path] of [
+    ['symmetric', 'none', 'direct'],
+    ['symmetric', 'mapping', 'direct'],
+    ['none', 'symmetric', 'direct'],
+    ['mapping', 'symmetric', 'direct'],
+    ['punchable', 'punchable', 'direct'],
+    ['punchable', 'symmetric', 'relayed'],
+    ['symmetric', 'punchable', 'relayed']
+  ] as const) {
+    it(`is ${path} from router "${from}" to router "${to}"`, () => {
+      const { provider, routes } = aPair(from, to)
+      assert.equal(routes.pathTo(provider, 1_000_000), path)
+    })
+  }
+
+  it("does not exist for a relayed file beyond the relay's quota", () => {
+    const { provider, routes } = aPair('symmetric', 'symmetric')
+    assert.equal(routes.pathTo(provider, DEFAULT_RELAY_BYTES / 2), 'none')
+  })
+
+  it('does not exist while all known relays have left, until newer addresses arrive', () => {
+    const { provider, routes } = aPair('none', 'punchable', Number.MAX_VALUE)
+    assert.equal(routes.pathTo(provider, 1), 'none')
+    routes.learn(provider, 0)
+    assert.equal(routes.pathTo(provider, 1), 'direct')
+  })
+
+  it('costs a second dial, a second message and more time through a circuit', () => {
+    const { asker, provider, routes } = aPair('punchable', 'punchable')
+    const [direct, relayed] = [undefined, routes].map(known => {
+      const network = new VirtualNetwork({ world, nodeAt: () => undefined, onNews: () => {} })
+      new Requests(world, network, asker, known).send('have', provider, 45, () => {})
+      network.run()
+      return { counts: [network.costs.dials, network.costs.messages.have], ms: network.now }
+    })
+    assert.deepEqual(
+      [direct?.counts, relayed?.counts],
+      [
+        [1, 1],
+        [2, 2]
+      ]
+    )
+    assert.ok(Number(relayed?.ms) > Number(direct?.ms))
+  })
+
+  it('never leads to a guest as an index server', () => {
+    const { contacts, places } = world.index
+    const servers = contacts.nearest(nat.guests[0] as number, places.keyOf([1]), 64)
+    assert.equal(servers.length, 64)
+    assert.ok(servers.every(server => nat.routers.isPublic(server)))
+  })
+})
+
+describe('an overloaded virtual index server', () => {
+  it('refuses records beyond its limit, and reports that it is full @slow', () => {
+    const world = new World({ nodes: 100, filesPerNode: 250, nat: 0.999 })
+    const { records } = world.index
+    const stored = records.loadOf(0).records
+    assert.ok(stored <= HOLDER_LIMITS.records && stored > 0.9 * HOLDER_LIMITS.records, `${stored}`)
+    const answers = Array.from({ length: 200 }, (_, file) => {
+      const words = [...world.library.wordsOf(file)]
+      return records.find(0, new Matches(world, words), words.slice(0, 1))
+    })
+    assert.ok(answers.every(({ full }) => full))
+    // It has room for two fifths of the 125,000 records; some files have several.
+    const found = answers.filter(({ hits }) => hits.length > 0).length
+    assert.ok(found > 60 && found < 120, `${found}`)
+  })
+
+  it('returns no address for the providers that stored longest ago @slow', () => {
+    const world = new World({ nodes: 20_000, filesPerNode: 2, nat: 0.99999 })
+    const ages = Array.from({ length: 200 }, (_, i) => world.index.records.addressAgeMs(0, i + 1, [1]))
+    const kept = ages.filter(ageMs => ageMs !== undefined)
+    assert.ok(kept.length > 100 && kept.length < 195, `${kept.length}`)
+  })
+})
