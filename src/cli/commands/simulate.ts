@@ -18,12 +18,14 @@ import { typedPath } from '../input/paths.ts'
 import { parseDurationMs, parsePercent, parseWhole } from '../input/values.ts'
 import { type Column, table } from '../render/table.ts'
 import type { Screen } from '../world.ts'
+import { natOf, renderNat } from './simulate-nat.ts'
 
 interface SimulateFlags {
   nodes?: string
   seed?: string
   topology?: string
   churn?: string
+  nat?: string
   strategies: string
   queries?: string
   floodQueries?: string
@@ -50,6 +52,7 @@ export function addSimulateCommand(program: Command, run: Runner): void {
     .option('--seed <n>', 'the same seed gives the same results (default 1)')
     .option('--topology <name>', `${TOPOLOGIES.join(', ')} (default ${WORLD_DEFAULTS.topology})`)
     .option('--churn <duration>', 'average time that a node stays online (default: forever)')
+    .option('--nat <percent>', 'nodes behind NAT; also reports downloads and the load on public nodes')
     .option('--strategies <list>', 'auto, index, flood-1 to flood-7, or all', 'auto')
     .option('--queries <n>', `queries of each class (default ${DEFAULT_QUERIES})`)
     .option('--flood-queries <n>', 'fewer for floods, which cost more (default: a few)')
@@ -69,12 +72,13 @@ export function addSimulateCommand(program: Command, run: Runner): void {
 }
 
 async function simulateCommand(context: Context, flags: SimulateFlags) {
+  const nat = natOf(flags)
   if (flags.replicas !== undefined) {
     const { simulateReplicas } = await import('./simulate-replicas.ts')
     return await simulateReplicas(context, { ...flags, replicas: flags.replicas })
   }
   const { out, world, signal } = context
-  const options = optionsOf(flags)
+  const options = { ...optionsOf(flags), nat }
   const report = await runSimulation(options, signal, text => out.note(text))
   if (flags.out !== undefined) {
     const folder = typedPath('--out', flags.out, world)
@@ -84,7 +88,10 @@ async function simulateCommand(context: Context, flags: SimulateFlags) {
     await writeFile(join(folder, 'simulation.svg'), plot(report))
     out.note(`written: ${join(folder, 'simulation.json')} and simulation.svg`)
   }
-  out.result(report, () => render(report, world.stdout))
+  out.result(report, () => {
+    const searches = render(report, world.stdout)
+    return report.nat === undefined ? searches : `${searches}\n${renderNat(report, report.nat, world.stdout)}`
+  })
   return EXIT.done
 }
 

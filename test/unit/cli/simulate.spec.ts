@@ -90,6 +90,20 @@ describe('p2pnode simulate', () => {
     }
   })
 
+  it('reports downloads and the load on public nodes with --nat, and only then @slow', async () => {
+    const line = 'simulate --nodes 100 --files 3 --queries 20 --churn 1h'
+    assert.doesNotMatch((await command(`${line} --json`)).out, /"nat"|"fetch"/)
+    const { nat, strategies } = JSON.parse((await command(`${line} --nat 80% --json`)).out)
+    assert.deepEqual([nat.publicNodes, nat.guests, nat.reservations.mean], [20, 80, 8])
+    assert.deepEqual([nat.guestsWithoutNeighbour, nat.guestsWithoutReservation], [0, 0])
+    const { fetchable, direct, relayed, none } = strategies[0].classes[0].fetch
+    assert.ok(direct > relayed && relayed > 0)
+    assert.ok(Math.abs(direct + relayed - fetchable) + Math.abs(fetchable + none - 1) < 1e-9)
+    const { out } = await command(`${line} --nat 80%`)
+    assert.match(out, /FETCHABLE .* DIRECT +RELAYED +NOT AT ALL\nauto +20 singleton/)
+    assert.match(out, /\nreservations +8 /)
+  })
+
   const wrong: [flags: string, field: string][] = [
     ['--nodes 1', 'nodes'],
     ['--nodes many', 'nodes'],
@@ -100,7 +114,11 @@ describe('p2pnode simulate', () => {
     ['--churn never', 'churn'],
     ['--droppers 101%', 'droppers'],
     ['--droppers 50% --spammers 50%', 'spammers'],
-    ['--queries 0', 'queries']
+    ['--queries 0', 'queries'],
+    ['--nat 100%', 'nat'],
+    ['--nat 200%', 'nat'],
+    ['--nat 80% --replicas 2', 'nat'],
+    ['--nat 80% --topology ring', 'nat']
   ]
   for (const [flags, field] of wrong) {
     it(`refuses ${flags} and names ${field}`, async () => {

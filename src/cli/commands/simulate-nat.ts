@@ -1,0 +1,78 @@
+/**
+ * simulate --nat: its flag, and the tables of downloads and of the load on public nodes.
+ */
+import { badInput, badValue } from '../../node/api/errors.ts'
+import type { NatReport, SimReport } from '../../sim/index.ts'
+import { parsePercent } from '../input/values.ts'
+import { table } from '../render/table.ts'
+import type { Screen } from '../world.ts'
+
+/** @returns the share of the nodes that are behind NAT; undefined without the flag */
+export function natOf(flags: { nat?: string; topology?: string; replicas?: string }): number | undefined {
+  const { nat, topology = 'random', replicas } = flags
+  if (nat === undefined) return undefined
+  if (replicas !== undefined) {
+    throw badInput('nat', '--nat cannot be combined with --replicas, which does not model connections')
+  }
+  if (topology !== 'random') {
+    throw badInput(
+      'nat',
+      `--nat cannot be combined with --topology ${topology}: nodes behind NAT link to random public nodes`
+    )
+  }
+  if (!(Number.parseFloat(nat) < 100)) {
+    throw badValue('--nat', nat, 'a percentage below 100%, because a network needs public nodes', '80%')
+  }
+  return parsePercent('--nat', nat)
+}
+
+export function renderNat({ strategies }: SimReport, nat: NatReport, screen: Screen): string {
+  const percent = (part: number): string => `${(100 * part).toFixed(1)} %`
+  const count = (value: number): string => value.toLocaleString('en')
+  const rows = strategies.flatMap(({ strategy, classes }) =>
+    classes
+      .flatMap(({ class: name, queries, fetch }) =>
+        fetch ? [{ ...fetch, queries: `${queries} ${name}` }] : []
+      )
+      .map((row, i) => ({ ...row, strategy: i === 0 ? strategy : '' }))
+  )
+  const fetches = table(
+    rows,
+    [
+      { title: 'STRATEGY', of: ({ strategy }) => strategy },
+      { title: 'QUERIES', of: ({ queries }) => queries },
+      { title: 'FETCHABLE', of: ({ fetchable }) => percent(fetchable), right: true },
+      {
+        title: '95 % CERTAIN',
+        of: ({ fetchableInterval: [low, high] }) => `${(100 * low).toFixed(1)}-${percent(high)}`,
+        right: true,
+        spare: true
+      },
+      { title: 'DIRECT', of: ({ direct }) => percent(direct), right: true },
+      { title: 'RELAYED', of: ({ relayed }) => percent(relayed), right: true },
+      { title: 'NOT AT ALL', of: ({ none }) => percent(none), right: true }
+    ],
+    screen
+  )
+  const loads = table(
+    [
+      { name: 'neighbours', ...nat.neighbours },
+      { name: 'reservations', ...nat.reservations },
+      { name: 'index records', ...nat.records }
+    ],
+    [
+      { title: 'PER PUBLIC NODE', of: ({ name }) => name },
+      { title: 'MEAN', of: ({ mean }) => count(mean), right: true },
+      { title: 'MAXIMUM', of: ({ max }) => count(max), right: true }
+    ],
+    screen
+  )
+  const { mapping, punchable, symmetric } = nat.routers
+  const whole = (part: number): string => `${Math.round(100 * part)} %`
+  const totals = [
+    `public nodes: ${count(nat.publicNodes)}, of which ${count(nat.fullServers)} have a full index`,
+    `behind NAT: ${count(nat.guests)}, of which ${count(nat.guestsWithoutNeighbour)} have no neighbour and ${count(nat.guestsWithoutReservation)} no reservation`,
+    `assumed routers: ${whole(mapping)} port mapping, ${whole(punchable)} hole punching, ${whole(symmetric)} symmetric NAT`
+  ]
+  return [fetches, loads, `${totals.join('\n')}\n`].join('\n')
+}
