@@ -6,8 +6,8 @@ import { setFlagsFromString } from 'node:v8'
 import type { NodeApi } from '../node/api/api.ts'
 import { MAX_CHOSEN_NEIGHBOURS } from '../node/peers/supervisor.ts'
 
-/** V8 reads both at each collection, so they apply to a running process. */
-const FLAGS = ['--semi-space-growth-factor=1', '--heap-growing-percent=30']
+/** V8 reads them at each collection, so they apply to a running process. */
+const FLAGS = ['--semi-space-growth-factor=1', '--heap-growing-percent=20', '--optimize-for-size']
 
 /** The flags hold for the whole process, so the library leaves them to its host. Ends when `signal` aborts. */
 export async function limitHeapOfHub(node: NodeApi, signal: AbortSignal): Promise<void> {

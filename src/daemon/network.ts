@@ -64,7 +64,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   const now = (): number => options.clock?.now() ?? performance.now()
   const accessParts = createAccess(context, {
     host: () => host,
-    runsP2pnode: peer => contacts.list().some(contact => contact.peer === peer && contact.speaks),
+    runsP2pnode: peer => contacts.speaks(peer),
     now,
     warn: message => view.warn(message)
   })

@@ -4,12 +4,12 @@
 import type { PeerKey } from '../base/ports.ts'
 import { fairRoom } from './fair-share.ts'
 
-export const MAX_CIRCUITS = 256
+export const MAX_CIRCUITS = 512
 /** A class downloads from one peer. */
 export const MAX_CIRCUITS_TO_PEER = 128
 export const MAX_CIRCUITS_FROM_PEER = 16
 /** Longer than a download waits for a direct path before it uses its circuit. */
-const IDLE_MS = 2_000
+const IDLE_MS = 5_000
 /** Longer than a download waits between two requests in an upload queue. */
 const UNUSED_MS = 20_000
 

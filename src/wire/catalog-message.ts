@@ -12,7 +12,8 @@ import {
   MAX_ENVELOPE_BYTES,
   MAX_HEAD_HOPS,
   MAX_HEADS_PER_FRAME,
-  MAX_PAGE_BYTES
+  MAX_PAGE_BYTES,
+  MAX_SINGLE_PAGES
 } from './limits.ts'
 
 export interface HeadNotice {
@@ -29,8 +30,8 @@ export type CatalogMessage =
   | { type: 'get-page-list'; provider: PeerKey }
   /** `hashes`: all page hashes in order, hex; sha2-256 over them is the head's `pagesRoot`. */
   | { type: 'page-list'; envelope: Uint8Array; hashes: string[] }
-  /** Request: some pages, by hash, hex. Answer: a `page` for each one still there, in the order asked, then `end`. */
-  | { type: 'get-pages'; provider: PeerKey; hashes: string[] }
+  /** Request: some pages, by hash, hex. Answer: a `page` for each one still there, in the order asked, then `end`. `single`: also the only page of each of these providers. */
+  | { type: 'get-pages'; provider: PeerKey; hashes: string[]; single?: PeerKey[] }
   /** `bytes`: the page as its provider encoded it. */
   | { type: 'page'; bytes: Uint8Array }
   | { type: 'end' }
@@ -39,7 +40,7 @@ export type CatalogMessage =
 const RULES: FrameRules<pb.CatalogMessage> = {
   field: 'frame',
   maxBytes: MAX_CATALOG_FRAME_BYTES,
-  lists: { heads: { heads: MAX_HEADS_PER_FRAME } }
+  lists: { heads: { heads: MAX_HEADS_PER_FRAME }, getPages: { single: MAX_SINGLE_PAGES } }
 }
 
 /** Takes at most MAX_HEADS_PER_FRAME heads: more go out as several messages. */
@@ -60,7 +61,13 @@ export function decodeCatalogMessage(bytes: Uint8Array): CatalogMessage {
   }
   if (wire.getPages != null) {
     const provider = peerFromBytes(wire.getPages.provider, 'provider')
-    return { type: 'get-pages', provider, hashes: hashesFromBytes(wire.getPages.hashes) }
+    const single = wire.getPages.single.map(each => peerFromBytes(each, 'single'))
+    return {
+      type: 'get-pages',
+      provider,
+      hashes: hashesFromBytes(wire.getPages.hashes),
+      ...(single.length > 0 && { single })
+    }
   }
   if (wire.page != null) return { type: 'page', bytes: some(wire.page.encoded, 'page', MAX_PAGE_BYTES) }
   if (wire.end != null) return { type: 'end' }
@@ -81,7 +88,9 @@ function toWire(message: CatalogMessage): pb.CatalogMessage {
     }
     case 'get-pages': {
       const provider = peerToBytes(message.provider, 'provider')
-      return { getPages: { provider, hashes: hashesToBytes(message.hashes) } }
+      const single = (message.single ?? []).map(each => peerToBytes(each, 'single'))
+      checkCount(single, 'single', MAX_SINGLE_PAGES)
+      return { getPages: { provider, hashes: hashesToBytes(message.hashes), single } }
     }
     case 'page':
       return { page: { encoded: some(message.bytes, 'page', MAX_PAGE_BYTES) } }

@@ -191,3 +191,5 @@ export const MAX_RESTRICTED_PAGE_ENTRIES = 100
 export const MAX_RESTRICTED_FRAME_BYTES = 512 * 1024
 /** Entries of one listing: as many as a public catalog holds. */
 export const MAX_RESTRICTED_ENTRIES = MAX_PAGES * MAX_PAGE_ENTRIES
+/** Providers whose only page is requested with one `get_pages`. */
+export const MAX_SINGLE_PAGES = 64

@@ -350,7 +350,7 @@ export const BAD_REQUESTS: Array<{
     bytes: () =>
       frameOf(
         pb.CatalogMessage.encode({
-          getPages: { provider: multihash(STRANGER), hashes: new Uint8Array(8_001 * 32) }
+          getPages: { single: [], provider: multihash(STRANGER), hashes: new Uint8Array(8_001 * 32) }
         })
       ),
     strikes: 1,

@@ -215,7 +215,7 @@ describe('the catalogue and hostile providers', () => {
       const stream = await host.open(CATALOG)
       stream.stopReading()
       stream.sendFrame(
-        pb.CatalogMessage.encode({ getPages: { provider: multihash(siege.node.peerId), hashes } })
+        pb.CatalogMessage.encode({ getPages: { single: [], provider: multihash(siege.node.peerId), hashes } })
       )
       streams.push(stream)
     }
@@ -227,7 +227,9 @@ describe('the catalogue and hostile providers', () => {
       async () => {
         const one = await host.open(CATALOG)
         one.sendFrame(
-          pb.CatalogMessage.encode({ getPages: { provider: multihash(siege.node.peerId), hashes } })
+          pb.CatalogMessage.encode({
+            getPages: { single: [], provider: multihash(siege.node.peerId), hashes }
+          })
         )
         await one.close()
         assert.equal(decodeCatalogMessage((await one.frame())!).type, 'page')

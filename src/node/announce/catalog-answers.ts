@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Counters } from '../../base/counters.ts'
 import { PeerBuckets } from '../../base/peer-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
-import type { KnownCatalog, OwnCatalog } from '../../catalog/index.ts'
+import type { KnownCatalog, OwnCatalog, PageList } from '../../catalog/index.ts'
 import type { CatalogMessage } from '../../wire/catalog-message.ts'
 import { HASH_BYTES } from '../../wire/limits.ts'
 
@@ -38,8 +38,8 @@ export class CatalogAnswers {
         yield await this.#pageList(from, request.provider, signal)
         break
       case 'get-pages':
-        for (const hash of new Set(request.hashes)) {
-          const bytes = this.#pageBytes(request.provider, hash)
+        for (const [provider, hash] of this.#requested(request)) {
+          const bytes = this.#pageBytes(provider, hash)
           if (bytes == null) continue
           await this.#pay(from, bytes.length, signal)
           this.counts.add('pages')
@@ -54,9 +54,25 @@ export class CatalogAnswers {
     }
   }
 
-  async #pageList(from: PeerKey, provider: PeerKey, signal: AbortSignal): Promise<CatalogMessage> {
+  *#requested({
+    provider,
+    hashes,
+    single
+  }: Extract<CatalogMessage, { type: 'get-pages' }>): Generator<[PeerKey, string]> {
+    for (const hash of new Set(hashes)) yield [provider, hash]
+    for (const other of new Set(single)) {
+      const [only, second] = this.#listOf(other)?.hashes ?? []
+      if (only !== undefined && second === undefined) yield [other, only]
+    }
+  }
+
+  #listOf(provider: PeerKey): PageList | undefined {
     const { self, own, known } = this.#init
-    const list = provider === self ? own.pageList() : known.pageList(provider)
+    return provider === self ? own.pageList() : known.pageList(provider)
+  }
+
+  async #pageList(from: PeerKey, provider: PeerKey, signal: AbortSignal): Promise<CatalogMessage> {
+    const list = this.#listOf(provider)
     if (list == null) {
       this.counts.add('unknown')
       return { type: 'unknown' }

@@ -6,6 +6,8 @@ import { Counters } from '../../base/counters.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { CatalogLinks, HeadOpener, KnownCatalog, Wanted } from '../../catalog/index.ts'
 import type { SignedHead } from '../../wire/head.ts'
+import { MAX_SINGLE_PAGES } from '../../wire/limits.ts'
+import { pageHash, pagesRoot } from '../../wire/page.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 
@@ -13,6 +15,11 @@ import { timeLimit } from '../timing/time-limit.ts'
 const MAX_PULLS = 32
 /** Pulls for which one peer is asked at the same time: it cannot keep us from others by letting them all wait. */
 const MAX_PULLS_PER_TELLER = 4
+/** Providers with one page that a teller must have for a batch. A superpeer would otherwise serve two streams for each pair of guests. */
+const MIN_BATCH = 4
+/** Wanted providers that are examined for batches. */
+const MAX_EXAMINED = 1_024
+const BATCH_TIMEOUT_MS = 60_000
 /** Pages of one request. About 1 MB: a new head, or a peer that goes away, costs no more than that. */
 const PAGES_PER_REQUEST = 24
 /** A pull waits so long for an announcement that makes it needless: it comes by another way than the head. */
@@ -55,11 +62,15 @@ export class CatalogPulls {
    * more than there are heads.
    */
   readonly #pauses = new Map<PeerKey, { tries: number; until: number; outlastsNews: boolean }>()
+  /** Running batches, by teller. */
+  readonly #batches = new Map<PeerKey, Promise<void>>()
+  /** Providers that a batch is fetching (true) or has left for a pull of their own (false). */
+  readonly #batched = new Map<PeerKey, boolean>()
   readonly #pump: DelayedTask
   /** How long it took to choose pulls the last time. */
   #choiceMs = 0
   #signal = AbortSignal.abort()
-  readonly counts = new Counters<PullOutcome | 'teller-failed'>()
+  readonly counts = new Counters<PullOutcome | 'teller-failed' | 'batches'>()
 
   constructor(init: CatalogPullsInit) {
     this.#init = init
@@ -82,7 +93,7 @@ export class CatalogPulls {
   /** Resolves when no pull runs any more; abort the signal first. */
   async stop(): Promise<void> {
     await this.#pump.cancel()
-    await Promise.all(this.#active.values())
+    await Promise.all([...this.#active.values(), ...this.#batches.values()])
   }
 
   #start(): void {
@@ -93,6 +104,9 @@ export class CatalogPulls {
     for (const provider of this.#pauses.keys()) {
       if (this.#init.known.head(provider) == null) this.#pauses.delete(provider)
     }
+    for (const [provider, isRunning] of this.#batched)
+      if (!isRunning && (this.#init.known.head(provider) == null || this.#init.known.hasAllOf(provider)))
+        this.#batched.delete(provider)
     const ends = Array.from(this.#pauses.values(), ({ until }) => until).filter(until => until > now)
     if (ends.length > 0) this.#pump.within(Math.min(...ends) - now)
   }
@@ -100,15 +114,71 @@ export class CatalogPulls {
   #startPulls(now: number): void {
     const waits = (provider: PeerKey): boolean => (this.#pauses.get(provider)?.until ?? 0) > now
     const start = performance.now()
+    const isTaken = (provider: PeerKey): boolean => this.#active.has(provider) || waits(provider)
+    const queued = this.#startBatches(isTaken)
     const wanted = this.#init.known.wanted(
       (provider, tellers) =>
-        this.#active.has(provider) || waits(provider) || tellers.every(teller => this.#isBusy(teller))
+        isTaken(provider) ||
+        queued.has(provider) ||
+        this.#batched.get(provider) === true ||
+        tellers.every(teller => this.#isBusy(teller))
     )
     this.#choiceMs = performance.now() - start
     for (const want of wanted) {
       // Each takes room at the peer that is asked first, so the next one may have to wait.
       this.#active.set(want.provider, this.#run(want))
       if (this.#active.size === MAX_PULLS) break
+    }
+  }
+
+  /** @returns the providers that wait for the next batch of their teller */
+  #startBatches(isTaken: (provider: PeerKey) => boolean): Set<PeerKey> {
+    const { known, onError } = this.#init
+    const small = known
+      .wanted(provider => isTaken(provider) || this.#batched.has(provider))
+      .take(MAX_EXAMINED)
+      .filter(({ provider, tellers }) => tellers.length > 0 && known.head(provider)?.head.pageCount === 1)
+    const queued = new Set<PeerKey>()
+    for (const [teller, wants] of Map.groupBy(small, ({ tellers }) => tellers[0] as PeerKey)) {
+      if (wants.length < MIN_BATCH) continue
+      for (const { provider } of wants) queued.add(provider)
+      if (this.#batches.has(teller)) continue
+      const batch = wants.slice(0, MAX_SINGLE_PAGES)
+      for (const { provider } of batch) this.#batched.set(provider, true)
+      const running = this.#pullBatch(teller, batch)
+        .catch(onError)
+        .finally(() => {
+          this.#batches.delete(teller)
+          for (const { provider } of batch) this.#batched.set(provider, false)
+          if (!this.#signal.aborted) this.#pump.within(0)
+        })
+      this.#batches.set(teller, running)
+    }
+    return queued
+  }
+
+  /** A page needs no list: the head's root covers its hash. An older teller ignores `single`, and sends no page. */
+  async #pullBatch(teller: PeerKey, batch: readonly Wanted[]): Promise<void> {
+    const { known, links, onChange } = this.#init
+    const hex = (bytes: Uint8Array = new Uint8Array()): string => Buffer.from(bytes).toString('hex')
+    const byRoot = Map.groupBy(batch, ({ provider }) => hex(known.head(provider)?.head.pagesRoot))
+    const single = [...byRoot.values()].map(([first]) => (first as Wanted).provider)
+    // The message must name a page, and no page has a root as its hash.
+    const request = { provider: single[0] as PeerKey, hashes: [...byRoot.keys().take(1)], single }
+    using limit = timeLimit(BATCH_TIMEOUT_MS, this.#signal)
+    this.counts.add('batches')
+    let pages = 0
+    for await (const answer of links.request(teller, { type: 'get-pages', ...request }, limit.signal)) {
+      if (answer.type !== 'page' || ++pages > single.length) return
+      const hashes = [pageHash(answer.bytes)]
+      for (const want of byRoot.get(hex(pagesRoot(hashes))) ?? []) {
+        const { provider, seq } = want
+        if (this.#isOutdated(want)) continue
+        if (known.onPageList(provider, seq, hashes).kind === 'pull') known.onPage(provider, answer.bytes)
+        if (!known.hasAllOf(provider)) continue
+        this.counts.add('complete')
+        onChange(provider)
+      }
     }
   }
 

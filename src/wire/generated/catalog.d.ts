@@ -183,13 +183,18 @@ export declare namespace CatalogMessage {
         field: '$.getPages.hashes';
         value: Uint8Array<ArrayBuffer>;
     }
+    interface CatalogMessageGetPagesSingleFieldEvent {
+        field: '$.getPages.single[]';
+        index: number;
+        value: Uint8Array<ArrayBuffer>;
+    }
     interface CatalogMessagePageEncodedFieldEvent {
         field: '$.page.encoded';
         value: Uint8Array<ArrayBuffer>;
     }
     function encode(obj: Partial<CatalogMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<CatalogMessage>): CatalogMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<CatalogMessage>): Generator<CatalogMessageHeadsHeadsEnvelopeFieldEvent | CatalogMessageHeadsHeadsHopsFieldEvent | CatalogMessageGetPageListProviderFieldEvent | CatalogMessagePageListEnvelopeFieldEvent | CatalogMessagePageListHashesFieldEvent | CatalogMessageGetPagesProviderFieldEvent | CatalogMessageGetPagesHashesFieldEvent | CatalogMessagePageEncodedFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<CatalogMessage>): Generator<CatalogMessageHeadsHeadsEnvelopeFieldEvent | CatalogMessageHeadsHeadsHopsFieldEvent | CatalogMessageGetPageListProviderFieldEvent | CatalogMessagePageListEnvelopeFieldEvent | CatalogMessagePageListHashesFieldEvent | CatalogMessageGetPagesProviderFieldEvent | CatalogMessageGetPagesHashesFieldEvent | CatalogMessageGetPagesSingleFieldEvent | CatalogMessagePageEncodedFieldEvent>;
 }
 export interface HeadNotice {
     envelope: Uint8Array<ArrayBuffer>;
@@ -262,6 +267,7 @@ export declare namespace PageList {
 export interface GetPages {
     provider: Uint8Array<ArrayBuffer>;
     hashes: Uint8Array<ArrayBuffer>;
+    single: Uint8Array<ArrayBuffer>[];
 }
 export declare namespace GetPages {
     const codec: () => Codec<GetPages>;
@@ -273,9 +279,14 @@ export declare namespace GetPages {
         field: '$.hashes';
         value: Uint8Array<ArrayBuffer>;
     }
+    interface GetPagesSingleFieldEvent {
+        field: '$.single[]';
+        index: number;
+        value: Uint8Array<ArrayBuffer>;
+    }
     function encode(obj: Partial<GetPages>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<GetPages>): GetPages;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<GetPages>): Generator<GetPagesProviderFieldEvent | GetPagesHashesFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<GetPages>): Generator<GetPagesProviderFieldEvent | GetPagesHashesFieldEvent | GetPagesSingleFieldEvent>;
 }
 export interface PageCopy {
     encoded: Uint8Array<ArrayBuffer>;

@@ -1064,13 +1064,20 @@ export var GetPages;
                     w.uint32(18);
                     w.bytes(obj.hashes);
                 }
+                if (obj.single != null && obj.single.length > 0) {
+                    for (const value of obj.single) {
+                        w.uint32(26);
+                        w.bytes(value);
+                    }
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
             }, (reader, length, opts = {}) => {
                 const obj = {
                     provider: uint8ArrayAlloc(0),
-                    hashes: uint8ArrayAlloc(0)
+                    hashes: uint8ArrayAlloc(0),
+                    single: []
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -1084,6 +1091,13 @@ export var GetPages;
                             obj.hashes = reader.bytes();
                             break;
                         }
+                        case 3: {
+                            if (opts.limits?.single != null && obj.single.length === opts.limits.single) {
+                                throw new MaxLengthError('Decode error - repeated field "single" had too many elements');
+                            }
+                            obj.single.push(reader.bytes());
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -1092,6 +1106,9 @@ export var GetPages;
                 }
                 return obj;
             }, function* (reader, length, prefix, opts = {}) {
+                const obj = {
+                    single: 0
+                };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
                     const tag = reader.uint32();
@@ -1108,6 +1125,18 @@ export var GetPages;
                                 field: `${prefix}.hashes`,
                                 value: reader.bytes()
                             };
+                            break;
+                        }
+                        case 3: {
+                            if (opts.limits?.single != null && obj.single === opts.limits.single) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "single" had too many elements');
+                            }
+                            yield {
+                                field: `${prefix}.single[]`,
+                                index: obj.single,
+                                value: reader.bytes()
+                            };
+                            obj.single++;
                             break;
                         }
                         default: {

@@ -133,13 +133,13 @@ export const REFUSED: Case[] = [
     'a page hash that is cut',
     'malformed',
     'hashes',
-    () => inCatalog({ getPages: { provider: peer, hashes: zeros(33) } })
+    () => inCatalog({ getPages: { single: [], provider: peer, hashes: zeros(33) } })
   ],
   [
     'over 8,000 page hashes',
     'too-many',
     'hashes',
-    () => inCatalog({ getPages: { provider: peer, hashes: zeros(8_001 * 32) } })
+    () => inCatalog({ getPages: { single: [], provider: peer, hashes: zeros(8_001 * 32) } })
   ],
   [
     'a page of over 255 KiB',

@@ -110,7 +110,6 @@ export const SEARCH: SearchMessage[] = [
   { type: 'hello', nickname: 'ana' },
   { type: 'welcome', nickname: 'bob' },
   { type: 'refused', reason: 'full', addresses: ['/ip4/10.0.0.1/tcp/4801'] },
-  { type: 'refused', reason: 'full', addresses: [], retryAfterS: 30 },
   QUERY,
   { type: 'hits', id: ID, hits: [HIT] },
   {

@@ -4,6 +4,7 @@
 import { BlockList, isIPv4 } from 'node:net'
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
+import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { Reach } from '../../../node/peers/nearness.ts'
 
 // Linux connects 0.0.0.0 and :: to this machine, too.
@@ -151,12 +152,18 @@ export function interfaces(): Interface[] {
   return known.interfaces
 }
 
+/** Of this machine's interfaces: building one costs more than checking a hundred addresses. */
+const SUBNETS = new Map<string, BlockList>()
+const MAX_SUBNETS = 256
+
 /** Interfaces in whose network `ip` is. */
 function interfacesTo(ip: string, own: readonly Interface[]): Interface[] {
   const family = isIPv4(ip) ? 'ipv4' : 'ipv6'
   return own.filter(({ cidr, family: its }) => {
     if (cidr === null || its.toLowerCase() !== family) return false
-    return blockList([cidr]).check(ip, family)
+    const subnet = SUBNETS.get(cidr) ?? blockList([cidr])
+    setMostRecent(SUBNETS, cidr, subnet, MAX_SUBNETS)
+    return subnet.check(ip, family)
   })
 }
 

@@ -38,6 +38,8 @@ export class HostContacts implements Contacts {
   readonly #events: ContactEvents
   readonly #relayProtocol: string | undefined
   readonly #speakers = new Set<PeerKey>()
+  /** A superpeer lists hundreds of connections whenever one opens. */
+  readonly #places = new WeakMap<Connection, Pick<ContactView, 'address' | 'path'>>()
   /** The public addresses of connected relays. */
   readonly #relays = new Map<PeerKey, string>()
   #timer: NodeJS.Timeout | undefined
@@ -85,6 +87,11 @@ export class HostContacts implements Contacts {
       if (known === undefined || isBefore(connection, known)) byPeer.set(peer, connection)
     }
     return [...byPeer].map(([peer, connection]) => this.#view(peer, connection))
+  }
+
+  /** It is connected, and has reported our search protocol. */
+  speaks(peer: PeerKey): boolean {
+    return this.#speakers.has(peer)
   }
 
   connectedAt(peer: PeerKey): number | undefined {
@@ -178,13 +185,18 @@ export class HostContacts implements Contacts {
   }
 
   #view(peer: PeerKey, connection: Connection): ContactView {
+    const { remoteAddr } = connection
+    const place = this.#places.get(connection) ?? {
+      address: withPeer(remoteAddr, peer),
+      path: isCircuit(remoteAddr) ? 'relayed' : isNear(remoteAddr) ? 'lan' : 'direct'
+    }
+    this.#places.set(connection, place)
     return {
       peer,
       direction: connection.direction,
       since: connection.timeline.open,
       speaks: this.#speakers.has(peer),
-      address: withPeer(connection.remoteAddr, peer),
-      path: isCircuit(connection.remoteAddr) ? 'relayed' : isNear(connection.remoteAddr) ? 'lan' : 'direct',
+      ...place,
       rttMs: connection.rtt ?? null
     }
   }

@@ -12,12 +12,19 @@ const FAILED = 'last-dial-failure'
 
 export function skipIdleWrites(store: PeerStore): void {
   const merge = store.merge.bind(store)
+  // By the PeerId object of a connection: each of its streams would otherwise read and parse the record.
+  const noted = new WeakMap<object, Peer>()
   store.merge = async (id, data, options) => {
+    const last = isOnly(data, 'protocols') ? noted.get(id) : undefined
+    if (last !== undefined && isKnown(last, data)) return last
     // Who is not known does not become so by a dial that fails: this throws, and the library logs it.
     if (isOnly(data, 'metadata') && isOnly(data.metadata, FAILED)) return await store.get(id, options)
     if (isOnly(data, 'protocols') || isOnly(data, 'multiaddrs')) {
       const known = await store.get(id, options).catch(() => undefined)
-      if (known !== undefined && isKnown(known, data)) return known
+      if (known !== undefined && isKnown(known, data)) {
+        noted.set(id, known)
+        return known
+      }
     }
     return await merge(id, data, options)
   }

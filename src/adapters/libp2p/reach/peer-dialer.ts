@@ -8,6 +8,7 @@ import { peerIdFromString } from '@libp2p/peer-id'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import { abortable } from '../../../base/abort.ts'
 import type { PeerKey } from '../../../base/ports.ts'
+import { TaskLanes } from '../../../node/timing/task-lanes.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { directConnection } from '../connected.ts'
 import { isCircuit, isDialable, isPath } from '../host/addresses.ts'
@@ -30,6 +31,8 @@ const DIRECT_MS = 1_500
 const RETRY_MS = 1_000
 /** A peer that has just lost its relay is back there within this time. */
 const RESERVE_MS = 3_000
+/** A popular file has dozens of providers. A class that dialled them all at once would crowd out its own circuits. */
+const MAX_RELAYED_DIALS = 2
 
 export interface PeerDialerOptions {
   host: Pick<Libp2p, 'dial' | 'getConnections' | 'peerStore'>
@@ -49,6 +52,7 @@ export class PeerDialer {
   readonly #options: PeerDialerOptions
   /** Attempts at a direct connection that are under way. */
   readonly #upgrades = new Map<PeerKey, Promise<Connection | undefined>>()
+  readonly #relayedDials = new TaskLanes<'all'>(MAX_RELAYED_DIALS)
   /** For each relayed connection: resolves with the one to use. */
   readonly #chosen = new WeakMap<Connection, Promise<Connection>>()
 
@@ -170,10 +174,15 @@ export class PeerDialer {
     }
     const places = relays().map(place => place.encapsulate(`/p2p/${peer}`))
     if (places.length > 0 && !(await hasOwnPlace())) {
-      using limit = timeLimit(RELAY_MS, signal)
-      try {
+      const dialing = this.#relayedDials.run('all', async () => {
+        signal.throwIfAborted()
+        using limit = timeLimit(RELAY_MS, signal)
         return await host.dial(places, { signal: limit.signal })
+      })
+      try {
+        return await abortable(dialing, signal)
       } catch (error) {
+        signal.throwIfAborted()
         if (isBusy(error)) throw error
         this.#options.onDebug(error, `dialing ${peer} through a relay`)
       }

@@ -95,6 +95,7 @@ class PeerLine {
   readonly #onEnd: () => void
   #channels: FileChannel[] = []
   #opening: Promise<void> | undefined
+  #dialing: AbortController | undefined
   readonly #waiting = new Set<() => void>()
   #aliveAt = 0
   #idleTimer: NodeJS.Timeout | undefined
@@ -147,6 +148,9 @@ class PeerLine {
   leave(session: Session): void {
     this.sessions.delete(session)
     if (this.sessions.size > 0) return
+    // The dial may still be queued, and would take a circuit that nobody uses.
+    this.#dialing?.abort(CLOSED)
+    this.#opening = undefined
     clearTimeout(this.#idleTimer)
     this.#idleTimer = setTimeout(() => this.end(), IDLE_MS)
     this.#idleTimer.unref()
@@ -189,8 +193,11 @@ class PeerLine {
   }
 
   async #openChannel(): Promise<void> {
+    const dialing = new AbortController()
+    this.#dialing = dialing
     try {
-      const frames = await this.#dial(FILE_PROTOCOL, AbortSignal.timeout(OPEN_TIMEOUT_MS))
+      using limit = timeLimit(OPEN_TIMEOUT_MS, dialing.signal)
+      const frames = await this.#dial(FILE_PROTOCOL, limit.signal)
       const events = {
         onAlive: (bytes: number) => this.#onAlive(bytes),
         onChange: () => this.#onChange(),
@@ -205,7 +212,10 @@ class PeerLine {
       const code = cause instanceof NoWayError ? cause.code : isNotDialled ? 'not-dialled' : 'closed'
       throw new SourceError({ code, reason: message }, { cause })
     } finally {
-      this.#opening = undefined
+      if (this.#dialing === dialing) {
+        this.#dialing = undefined
+        this.#opening = undefined
+      }
       this.#wake()
     }
   }

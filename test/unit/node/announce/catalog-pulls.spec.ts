@@ -217,6 +217,49 @@ describe('CatalogPulls', () => {
     assert.equal(node.known.head(ANA)?.head.seq, NOW + 1)
   })
 
+  for (const isOld of [false, true])
+    it(`pulls many small catalogs from ${isOld ? 'an older teller one by one' : 'one teller with one request'}`, async () => {
+      const hub = new KnownCatalog({ self: BOB, store: new MemoryEntryStore(), now: NOW })
+      const store = new MemoryEntryStore()
+      const known = new KnownCatalog({ self: SELF, store, now: NOW })
+      for (let i = 1; i <= 10; i++) {
+        const own = ownCatalog(`guest${i}`)
+        own.change(entries(i), [])
+        const { signed } = await publishAll(own, NOW)
+        const { provider, seq } = signed.head
+        const { hashes } = own.pageList()!
+        hub.onHead(signed, 0, provider, NOW)
+        hub.onPageList(provider, seq, hashes)
+        hub.onPage(provider, own.pageBytes(hashes[0]!)!)
+        known.onHead(signed, 1, BOB, NOW)
+      }
+      const answers = new CatalogAnswers({ self: BOB, own: ownCatalog('bob'), known: hub, clock })
+      const stop = new AbortController()
+      let requests = 0
+      const request: CatalogLinks['request'] = (_, message, signal) => {
+        requests++
+        return answers.answer(
+          SELF,
+          isOld && message.type === 'get-pages' ? { ...message, single: [] } : message,
+          signal
+        )
+      }
+      const links = { neighbours: () => [BOB], push: async () => {}, request, serve: () => {} }
+      const opener = new HeadOpener(fakeSeal(SELF))
+      const pulls = new CatalogPulls({
+        known,
+        opener,
+        links,
+        clock,
+        onChange: () => {},
+        onError: assert.ifError
+      })
+      pulls.start(stop.signal)
+      await eventually(() => known.isComplete()).finally(() => stop.abort())
+      await pulls.stop()
+      assert.deepEqual([store.count(), requests], [55, isOld ? 21 : 1])
+    })
+
   it('leaves what is wanted when it is stopped', async () => {
     const node = await puller(3, honest => ({ [ANA]: honest }))
     await node[Symbol.asyncDispose]()
@@ -231,7 +274,8 @@ describe('CatalogPulls of many providers', () => {
     const neighbours = [peer('n1'), peer('n2'), peer('n3')]
     for (let i = 0; i < 20; i++) {
       const own = ownCatalog(`provider ${i}`)
-      own.change(entries(1), [])
+      // More than one page, so that they are not pulled in a batch.
+      own.change(entries(257), [])
       const { signed } = await publishAll(own, NOW)
       for (const neighbour of neighbours) known.onHead(signed, 1, neighbour, NOW)
     }
@@ -265,7 +309,8 @@ describe('CatalogPulls of many providers', () => {
     await setTimeout(200)
     stopping.abort()
     await pulls.stop()
-    assert.equal(choices, 1)
+    // One for batches, and one for the rest.
+    assert.equal(choices, 2)
     assert.equal(new Set(asked.map(({ provider }) => provider)).size, 12)
     for (const neighbour of neighbours) assert.equal(asked.filter(({ to }) => to === neighbour).length, 4)
   })

@@ -122,7 +122,10 @@ export class DirectPaths {
     using limit = timeLimit(OPEN_MS)
     let near: NearEnd | undefined
     try {
-      const message = decodeDirectMessage((await frames.read({ timeoutMs: OPEN_MS })) ?? new Uint8Array())
+      const bytes = await frames.read({ timeoutMs: OPEN_MS })
+      // The peer gave up before its offer, which breaks no rule.
+      if (bytes === undefined) return frames.abort('no offer')
+      const message = decodeDirectMessage(bytes)
       const places = message.type === 'offer' ? this.#allowed(relayed, message.end) : 'unwilling'
       if (message.type !== 'offer' || typeof places === 'string') {
         const reason = places as DirectRefusal

@@ -14,7 +14,7 @@ const IPV4 = 1
 const COOKIE = Buffer.from([0x21, 0x12, 0xa4, 0x42])
 const HEADER_BYTES = 20
 /** Answers to one address: whoever writes another's into his questions cannot have him flooded. */
-const ANSWERS = { perSecond: 10, burst: 10 }
+const ANSWERS = { perSecond: 10, burst: 256 }
 const MAX_ADDRESSES = 1_024
 
 /** The answer to a datagram from that IPv4 address and port; undefined when it is no such question. */
