@@ -3,7 +3,7 @@
  * routers; else over the relay.
  */
 import { setTimeout as wait } from 'node:timers/promises'
-import type { Connection, Libp2p, Stream } from '@libp2p/interface'
+import type { Connection, Libp2p, PeerId, Stream } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import { abortable } from '../../../base/abort.ts'
@@ -23,8 +23,6 @@ import { NoWayError } from './no-way.ts'
 /** What a relay leaves to those without quota is less than a block. */
 const LEAST_BYTES = 1024 * 1024
 const CONNECT_MS = 15_000
-/** Over relays that both may know. */
-const RELAY_MS = 5_000
 /** Routers that allow a direct path do so within a second. After this time the relay is used, while the attempt goes on. */
 const DIRECT_MS = 1_500
 /** Pause after a relay has refused. */
@@ -164,6 +162,12 @@ export class PeerDialer {
     }
   }
 
+  /** A dial that has begun outlasts an impatient caller: the next attempt joins it, instead of repeating its handshake. */
+  async #dialToTheEnd(target: PeerId | Multiaddr[]): Promise<Connection> {
+    using limit = timeLimit(CONNECT_MS)
+    return await this.#options.host.dial(target, { signal: limit.signal })
+  }
+
   async #dial(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
     const { host, policy, relays } = this.#options
     using _permit = policy.allowRelay(peer)
@@ -176,8 +180,7 @@ export class PeerDialer {
     if (places.length > 0 && !(await hasOwnPlace())) {
       const dialing = this.#relayedDials.run('all', async () => {
         signal.throwIfAborted()
-        using limit = timeLimit(RELAY_MS, signal)
-        return await host.dial(places, { signal: limit.signal })
+        return await this.#dialToTheEnd(places)
       })
       try {
         return await abortable(dialing, signal)
@@ -188,8 +191,9 @@ export class PeerDialer {
       }
     }
     try {
-      return await host.dial(id, { signal })
+      return await abortable(this.#dialToTheEnd(id), signal)
     } catch (cause) {
+      signal.throwIfAborted()
       if ((cause as Error).name === 'DialDeniedError' || isBusy(cause)) throw cause
       if ((await hasOwnPlace()) || !isOnline(host)) throw cause
       throw new NoWayError(places.length > 0 ? 'not-at-relay' : 'behind-router', { cause })

@@ -209,7 +209,8 @@ class PeerLine {
       // Without dialling nobody finds out addresses either.
       const isNotDialled =
         name === 'DialDeniedError' || (this.#options.dial === false && name === 'NoValidAddressesError')
-      const code = cause instanceof NoWayError ? cause.code : isNotDialled ? 'not-dialled' : 'closed'
+      const other = isNotDialled ? 'not-dialled' : name === 'TimeoutError' ? 'dial-timeout' : 'closed'
+      const code = cause instanceof NoWayError ? cause.code : other
       throw new SourceError({ code, reason: message }, { cause })
     } finally {
       if (this.#dialing === dialing) {

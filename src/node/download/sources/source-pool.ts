@@ -348,7 +348,8 @@ export class SourcePool {
       setMostRecent(this.#gone, peer, { bytes, state }, MAX_REMEMBERED)
     this.#tell(peer, state)
     if (source === undefined) return
-    const hasNoPath = AWAITED_WAYS.some(way => state === `left: ${way}`)
+    // A dial that timed out has had its pause, and may be about to succeed.
+    const hasNoPath = [...AWAITED_WAYS, 'dial-timeout'].some(way => state === `left: ${way}`)
     const how = hasNoPath
       ? 'no-path'
       : hasRefused

@@ -1,6 +1,6 @@
 /**
  * p2pnode as a package: built from a clean clone as npm does it for a package from git, packed by npm, and run with nothing but what it
- * says it depends on. test/long has npm fetch all that from its registry.
+ * says it depends on. install.spec.ts has npm fetch all that from its registry.
  */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
