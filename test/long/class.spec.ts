@@ -113,11 +113,20 @@ describe(`a class behind routers${ifRouters}`, () => {
       const seconds = (performance.now() - start) / 1_000
       const { value, complete } = await teacher.aggregate({ op: 'count', name: 'nodes', timeoutMs: 60_000 })
       assert.deepEqual([value, complete], [`${PUPILS + 2}`, true])
+      assert.equal((await server.stats()).index?.servers, 0, 'guests are clients of the word index')
       const peak =
         Number(/VmHWM:\s*(\d+)/.exec(await readFile(`/proc/${server.pid}/status`, 'utf8'))?.[1]) * 1_024
       console.log(`      ${seconds.toFixed(1)} s; the public node used at most ${Math.round(peak / 1e6)} MB`)
       assert.ok(peak < 300e6)
     })
+
+  it('takes a reservation when the address that it announces leads nowhere', async () => {
+    await using net = await HomeNodes.create({ homes: ['plain', 'random-ports'], servers: 1 })
+    const server = await net.start({ server: 0 }, 'server')
+    const ana = await net.start({ home: 0 }, 'ana', server, { announce: ['/ip4/11.2.0.1/tcp/4801'] })
+    await eventually(async () => assert.equal((await ana.status()).reach.by, 'relay'), { within: 90_000 })
+    await findsAndFetches(await net.start({ home: 1 }, 'ben', server), ana, SIZE)
+  })
 
   it('leaves room for other addresses, and sends the rest of a crowd to another public node', async () => {
     await using net = await HomeNodes.create({ homes: ['plain', 'plain', 'random-ports'], servers: 2 })

@@ -52,6 +52,7 @@ describe(`homes behind routers${ifRouters}`, function () {
       net.start({ home: 1 }, 'ben', server)
     ])
     await Promise.all([isRelayed(ana), isRelayed(ben)])
+    assert.equal((await server.status()).reach.test?.succeeded, true)
     const [hers, his] = await Promise.all([shareFilm(ana, 'garden.mov'), shareFilm(ben, 'harbour.mov')])
     await fetches(ben, 'garden', hers)
     await fetches(ana, 'harbour', his)

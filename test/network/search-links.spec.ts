@@ -109,6 +109,23 @@ describe('links to neighbours', () => {
     assert.deepEqual(left, [[bob.id, name]])
   })
 
+  it('give way to another address when one address holds them all', async () => {
+    let guest = ''
+    await using hub = await startSearchNode('hub', {
+      maxNeighbours: 2,
+      networkOf: peer => (peer === guest ? 'home' : 'school')
+    })
+    await using ana = await startSearchNode('ana')
+    await using bob = await startSearchNode('bob')
+    await using eve = await startSearchNode('eve')
+    guest = eve.id
+    for (const node of [ana, bob, eve]) await link(node, hub)
+    assert.deepEqual(
+      hub.links.neighbours().map(({ peer }) => peer),
+      [ana.id, eve.id]
+    )
+  })
+
   it('are refused when there is no room, with others to try', async () => {
     const other = '/ip4/192.0.2.1/tcp/4801/p2p/12D3KooWGC6TvWhfapngX6wvJHMYvKpDMXPb3ZnCZ6dMoaMtimQ5'
     await using full = await startSearchNode('full', {

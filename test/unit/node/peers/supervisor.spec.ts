@@ -170,6 +170,19 @@ describe('Supervisor', () => {
     assert.deepEqual([...world.linked], ['ann'])
   })
 
+  it('warns while every peer is full, and retries when it was told to', async () => {
+    await using world = new World({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
+    world.alive.add('seed')
+    world.answer = () => ({ refused: 'full', addresses: [], retryAfterS: 10 })
+    await world.start()
+    await world.pass(5_000)
+    world.answer = () => 'neighbour'
+    await world.pass(2_000)
+    assert.match(world.supervisor.warnings().join(), /is full/)
+    await world.pass(6_000)
+    assert.deepEqual([[...world.linked], world.supervisor.warnings()], [['seed'], []])
+  })
+
   it('dials nobody whose addresses it does not believe, and asks who told them', async () => {
     await using world = new World({ bootstrap: ['/dns4/seed/tcp/1/p2p/seed'] })
     world.alive.add('seed').add('ann')
