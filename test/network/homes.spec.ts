@@ -106,6 +106,17 @@ describe(`homes behind routers${ifRouters}`, function () {
     const address = (await ana.status()).addresses.find(text => text.startsWith(place))
     const ben = await net.start({ home: 1 }, 'ben', undefined, { bootstrap: [address as string] })
     await fetches(ben, 'garden', await shareFilm(ana, 'garden.mov'))
+    assert.equal((await ana.status()).reach.test?.succeeded, true)
+  })
+
+  it('do not take a connection to another address as proof of the announced one', async () => {
+    await using net = await HomeNodes.create({ homes: ['forwarding', 'plain'], servers: 0 })
+    const ana = await net.start({ home: 0 }, 'ana', undefined, { announce: ['/ip4/11.2.0.9/tcp/4801'] })
+    const bootstrap = [`/ip4/11.2.0.1/tcp/4801/p2p/${ana.peerId}`]
+    const ben = await net.start({ home: 1 }, 'ben', undefined, { bootstrap })
+    await shareFilm(ana, 'garden.mov')
+    await finds(ben, 'garden')
+    assert.notEqual((await ana.status()).reach.test?.succeeded, true)
   })
 
   it('keep trying a download until the source has a reservation', async () => {

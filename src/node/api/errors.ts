@@ -94,7 +94,7 @@ export function noSource(name: string, trouble: SourceTrouble, who = 'somebody')
   const messages = {
     refused: `${name} has changed or is not shared with you; search for it again`,
     'not-dialled': `this node does not dial the peers that have ${name}, as with --no-dial; \`p2pnode connect ADDRESS\` dials one`,
-    'behind-router': `${who} has ${name}, but both nodes are behind routers that block inbound connections; you need a node with a public address that both know (see: p2pnode doctor)`,
+    'behind-router': `${who} has ${name}, but both nodes are behind routers that block inbound connections; both need a connection to the same running public node, with its relay on (see: p2pnode doctor)`,
     'not-at-relay': `${who} has ${name}, but cannot be reached through your relay; that node may be offline or use another relay, or the relay may be full`,
     'relay-used-up': `${who} has ${name}, but the relay between you has used up its daily quota; a direct connection has no limit (see: p2pnode doctor)`,
     unreachable: `no source of ${name} could be reached`

@@ -54,7 +54,9 @@ export function reachView(facts: ReachFacts, nameOf: (peer: PeerKey) => string, 
       : ''
   const details = {
     address:
-      test === undefined ? 'from anywhere (not tested yet)' : `from anywhere: ${who} dialled it ${when}`,
+      test === undefined
+        ? 'possibly from anywhere (not tested yet)'
+        : `from anywhere: ${who} dialled it ${when}`,
     relay: `from anywhere, ${findsPaths ? 'directly or ' : ''}over ${relays.map(nameOf).join(' and ')}, within a daily quota${failed}`,
     lan: `from this ${isLoopbackOnly ? 'machine' : 'LAN'} only${failed}`
   }

@@ -151,7 +151,7 @@ function whyNot(refusal: SendRefusal | undefined, contacts: number): string {
       return 'others are trying this code right now; try again'
     default:
       return contacts === 0
-        ? 'no other node was found: is the sender on the same network? If not, name one that both know with --bootstrap'
+        ? 'no other node was found: is the sender on the same network? If not, both sides need the same --bootstrap address, and its node must be running'
         : 'nobody is sending with this code: check its number and first word, and that `p2pnode send` is still running'
   }
 }

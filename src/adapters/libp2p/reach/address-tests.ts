@@ -46,17 +46,21 @@ export class AddressTests {
     return own
   }
 
-  onConnection({ direction, remoteAddr, remotePeer }: Connection): void {
+  onIdentify({ connection, protocols, observedAddr }: IdentifyResult): void {
+    if (protocols.includes(CALL_PROTOCOL)) this.#willing.add(connection)
+    if (observedAddr !== undefined) this.#onDialled(connection, observedAddr)
+  }
+
+  /** @param dialled - the address that the peer used: behind NAT, a mistyped announced address is another one */
+  #onDialled({ direction, remoteAddr, remotePeer }: Connection, dialled: Multiaddr): void {
     if (direction !== 'inbound' || !isPublicPlace(remoteAddr) || isPath(remoteAddr) || isNear(remoteAddr))
       return
     const own = this.own().find(({ isIPv4 }) => isIPv4 === hasIPv4(remoteAddr))
+    if (own === undefined) return
+    const ip = ipOf(own.addresses[0] as Multiaddr)
     // From our own address, it has merely turned around at the router.
-    if (own !== undefined && ipOf(own.addresses[0] as Multiaddr) !== ipOf(remoteAddr))
+    if (ip === ipOf(dialled) && ip !== ipOf(remoteAddr))
       own.reachability.onDialled(remotePeer.toString(), this.#options.clock.now())
-  }
-
-  onIdentify({ connection, protocols }: IdentifyResult): void {
-    if (protocols.includes(CALL_PROTOCOL)) this.#willing.add(connection)
   }
 
   /** Runs the tests that are due. */

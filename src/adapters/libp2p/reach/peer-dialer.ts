@@ -177,26 +177,40 @@ export class PeerDialer {
       return known?.addresses.some(({ multiaddr }) => isDialable(multiaddr) && !isCircuit(multiaddr)) === true
     }
     const places = relays().map(place => place.encapsulate(`/p2p/${peer}`))
-    if (places.length > 0 && !(await hasOwnPlace())) {
-      const dialing = this.#relayedDials.run('all', async () => {
-        signal.throwIfAborted()
-        return await this.#dialToTheEnd(places)
-      })
-      try {
-        return await abortable(dialing, signal)
-      } catch (error) {
-        signal.throwIfAborted()
-        if (isBusy(error)) throw error
-        this.#options.onDebug(error, `dialing ${peer} through a relay`)
-      }
-    }
+    const isDirectFirst = await hasOwnPlace()
+    const relayed = isDirectFirst ? undefined : await this.#dialRelayed(peer, places, signal)
+    if (relayed !== undefined) return relayed
     try {
       return await abortable(this.#dialToTheEnd(id), signal)
     } catch (cause) {
       signal.throwIfAborted()
       if ((cause as Error).name === 'DialDeniedError' || isBusy(cause)) throw cause
+      // Most homes use the same private range, so an address on "our" LAN may belong to another home.
+      const fallback = isDirectFirst ? await this.#dialRelayed(peer, places, signal) : undefined
+      if (fallback !== undefined) return fallback
       if ((await hasOwnPlace()) || !isOnline(host)) throw cause
       throw new NoWayError(places.length > 0 ? 'not-at-relay' : 'behind-router', { cause })
+    }
+  }
+
+  /** Undefined when none of our relays has the peer. */
+  async #dialRelayed(
+    peer: PeerKey,
+    places: Multiaddr[],
+    signal: AbortSignal
+  ): Promise<Connection | undefined> {
+    if (places.length === 0) return undefined
+    const dialing = this.#relayedDials.run('all', async () => {
+      signal.throwIfAborted()
+      return await this.#dialToTheEnd(places)
+    })
+    try {
+      return await abortable(dialing, signal)
+    } catch (error) {
+      signal.throwIfAborted()
+      if (isBusy(error)) throw error
+      this.#options.onDebug(error, `dialing ${peer} through a relay`)
+      return undefined
     }
   }
 }

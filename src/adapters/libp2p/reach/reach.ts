@@ -2,7 +2,7 @@
  * How peers reach this node: at a public address, or through relays. A node with a public address is a relay for others.
  */
 
-import type { Connection, IdentifyResult, PeerId } from '@libp2p/interface'
+import type { IdentifyResult, PeerId } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import type { ReachFacts } from '../../../node/reach/reach-view.ts'
@@ -110,7 +110,6 @@ export class Reach {
     this.#reservations.start(host)
     host.addEventListener('peer:disconnect', this.#onDisconnect)
     host.addEventListener('peer:identify', this.#onIdentify)
-    host.addEventListener('connection:open', this.#onOpen)
     this.#timer = setInterval(this.#onNews, LOOK_MS)
     this.#timer.unref()
   }
@@ -119,7 +118,6 @@ export class Reach {
     clearInterval(this.#timer)
     this.#host?.removeEventListener('peer:disconnect', this.#onDisconnect)
     this.#host?.removeEventListener('peer:identify', this.#onIdentify)
-    this.#host?.removeEventListener('connection:open', this.#onOpen)
     this.#stopping.abort()
     await this.#testing
     this.#reservations.stop()
@@ -164,8 +162,6 @@ export class Reach {
   #own(): OwnAddress[] {
     return this.#tests?.own() ?? []
   }
-
-  readonly #onOpen = ({ detail }: CustomEvent<Connection>): void => this.#tests?.onConnection(detail)
 
   readonly #onIdentify = ({ detail }: CustomEvent<IdentifyResult>): void => {
     this.#tests?.onIdentify(detail)

@@ -10,7 +10,7 @@ const none: ReachFacts = { hasAddress: false, relays: [], findsPaths: true, isOn
 const CASES: Array<[facts: Partial<ReachFacts>, by: string, detail: string, advice: RegExp | null]> = [
   [{}, 'lan', 'from this LAN only', /--bootstrap/],
   [{ isOnline: true }, 'lan', 'from this LAN only', /UPnP/],
-  [{ hasAddress: true }, 'address', 'from anywhere (not tested yet)', null],
+  [{ hasAddress: true }, 'address', 'possibly from anywhere (not tested yet)', null],
   [{ hasAddress: true, test }, 'address', 'from anywhere: BEN dialled it 5 minutes ago', null],
   [
     { relays: ['cy', 'di'] },
