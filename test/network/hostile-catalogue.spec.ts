@@ -188,6 +188,7 @@ describe('the catalogue and hostile providers', () => {
     const host = await siege.attacker()
     const stalling = await HostileProvider.on(host)
     stalling.onList = () => new Promise(() => {})
+    stalling.onPages = stalling.onList
     const crowd = []
     for (let i = 0; i < 40; i++) {
       const key = await generateKeyPair('Ed25519')
