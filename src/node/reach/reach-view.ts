@@ -13,6 +13,8 @@ export type RouterObstacle =
 
 export interface HostFacts {
   isLoopbackOnly?: boolean
+  /** The machine is on a network, and has no IPv4 address there. */
+  isIPv6Only?: boolean
   bootstrap?: readonly { address: string; isConnected: boolean }[]
   /** The name of a proxy variable that is set. Its value may contain a password. */
   proxyVariable?: string | undefined
@@ -64,10 +66,13 @@ export function reachView(facts: ReachFacts, nameOf: (peer: PeerKey) => string, 
 }
 
 /** What to do about bootstrap addresses without a connection; undefined when there are none. */
-export function bootstrapAdvice({ bootstrap = [], proxyVariable, isOnline }: ReachFacts): string | undefined {
+export function bootstrapAdvice(facts: ReachFacts): string | undefined {
+  const { bootstrap = [], proxyVariable, isOnline, isIPv6Only } = facts
   const missing = bootstrap.filter(({ isConnected }) => !isConnected).map(({ address }) => address)
   if (missing.length === 0) return undefined
   const problem = `cannot reach the bootstrap ${missing.length === 1 ? 'address' : 'addresses'} ${missing.join(', ')}`
+  if (isIPv6Only && missing.every(address => /^\/ip4\/(?!127\.)/.test(address)))
+    return `start with an IPv6 bootstrap address: this machine has no IPv4 address, so it ${problem}`
   return proxyVariable !== undefined && !isOnline && missing.length === bootstrap.length
     ? `use a network that allows direct connections: this node ${problem}, and ${proxyVariable} is set; p2pnode cannot connect through a proxy`
     : `check the address, that its node is running, and the firewalls on both sides: this node ${problem}`
@@ -75,11 +80,11 @@ export function bootstrapAdvice({ bootstrap = [], proxyVariable, isOnline }: Rea
 
 function adviceFor(facts: ReachFacts, by: ReachView['by']): string | null {
   const { hasAddress, router, findsPaths, isOnline, isLoopbackOnly, bootstrap = [] } = facts
-  if (by === 'address') return router?.kind === 'tcp-only' ? MAP_UDP : null
+  const unreached = isOnline ? undefined : bootstrapAdvice(facts)
+  if (by === 'address') return unreached ?? (router?.kind === 'tcp-only' ? MAP_UDP : null)
   if (hasAddress && (router === undefined || router.kind === 'tcp-only')) return FIREWALL
   if (isLoopbackOnly) return LISTEN
   if (by === 'lan' && !isOnline) {
-    const unreached = bootstrapAdvice(facts)
     if (unreached !== undefined) return unreached
     if (bootstrap.length === 0) return router === undefined ? JOIN : `${JOIN}; or ${routerAdvice(router)}`
   }

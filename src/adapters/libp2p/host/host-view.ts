@@ -6,7 +6,7 @@ import type { Clock } from '../../../base/ports.ts'
 import type { ContactView, HostView } from '../../../node/node-ports.ts'
 import type { HostFacts } from '../../../node/reach/reach-view.ts'
 import { type DhtRole, DhtRoleRule, ROLE_INTERVAL_MS } from '../../../node/word-index/dht-role.ts'
-import { interfaces, ipOf, isPublicPlace, reachOf } from './addresses.ts'
+import { interfaces, ipOf, isLinkLocal, isPublicPlace, reachOf } from './addresses.ts'
 import type { HostContacts } from './contacts.ts'
 import { defaultGateway, defaultRouteFirst } from './default-route.ts'
 import { peerAtEnd } from './dial-policy.ts'
@@ -79,7 +79,9 @@ export class Libp2pHostView implements HostView {
 
   facts(): HostFacts {
     const own = listenAddresses(this.#host)
+    const outward = interfaces().filter(({ internal, address }) => !internal && !isLinkLocal(address))
     return {
+      isIPv6Only: outward.length > 0 && outward.every(({ family }) => family === 'IPv6'),
       isLoopbackOnly: own.length > 0 && own.every(address => reachOf(address) === 'loopback'),
       bootstrap: this.#bootstrap.map(address => ({ address, isConnected: this.#isConnected(address) })),
       proxyVariable: PROXY_VARIABLES.find(name => process.env[name])

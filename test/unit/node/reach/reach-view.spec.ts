@@ -9,6 +9,12 @@ const none: ReachFacts = { hasAddress: false, relays: [], findsPaths: true, isOn
 
 const CASES: Array<[facts: Partial<ReachFacts>, by: string, detail: string, advice: RegExp | null]> = [
   [{}, 'lan', 'from this LAN only', /--bootstrap/],
+  [
+    { hasAddress: true, bootstrap: [{ address: '/ip4/11.1.0.1/tcp/4801', isConnected: false }] },
+    'address',
+    'possibly from anywhere (not tested yet)',
+    /cannot reach the bootstrap address/
+  ],
   [{ isOnline: true }, 'lan', 'from this LAN only', /UPnP/],
   [{ hasAddress: true }, 'address', 'possibly from anywhere (not tested yet)', null],
   [{ hasAddress: true, test }, 'address', 'from anywhere: BEN dialled it 5 minutes ago', null],
@@ -90,6 +96,12 @@ describe('doctor names the obstacle', () => {
       { ...online, bootstrap, proxyVariable: 'HTTPS_PROXY' },
       /cannot reach/,
       /proxy/i
+    ],
+    [
+      'an IPv4 bootstrap address on a machine with only IPv6',
+      { bootstrap, hasAddress: true, isIPv6Only: true },
+      /this machine has no IPv4 address/,
+      /firewalls/
     ],
     ['loopback', { isLoopbackOnly: true }, /listens only on loopback/, /UPnP|this LAN only/]
   ]
