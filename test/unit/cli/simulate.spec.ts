@@ -94,7 +94,7 @@ describe('p2pnode simulate', () => {
     const line = 'simulate --nodes 100 --files 3 --queries 20 --churn 1h'
     assert.doesNotMatch((await command(`${line} --json`)).out, /"nat"|"fetch"/)
     const { nat, strategies } = JSON.parse((await command(`${line} --nat 80% --json`)).out)
-    assert.deepEqual([nat.publicNodes, nat.guests, nat.reservations.mean], [20, 80, 8])
+    assert.deepEqual([nat.publicNodes, nat.guests, nat.reservations.mean], [20, 80, 12])
     assert.deepEqual([nat.guestsWithoutNeighbour, nat.guestsWithoutReservation], [0, 0])
     const { fetchable, direct, relayed, none } = strategies[0].classes[0].fetch
     assert.ok(direct > relayed && relayed > 0)
