@@ -123,8 +123,12 @@ class PeerLine {
       signal.throwIfAborted()
       const channel = mayGoFirst ? this.#channels.find(each => each.hasRoom(bytes)) : undefined
       if (channel !== undefined) return await ask(channel)
-      if (this.#channels.length === 0) await this.ready(signal)
-      else {
+      if (this.#channels.length === 0) {
+        await this.ready(signal)
+        // Reopening would loop forever with a peer that resets every stream.
+        if (this.#channels.length === 0)
+          throw new SourceError({ code: 'closed', reason: 'the stream was closed before the first request' })
+      } else {
         this.#openSecond()
         await this.#untilChange(signal)
       }
