@@ -253,7 +253,11 @@ export class KnownCatalog {
     this.#pages.reset()
   }
 
-  /** Forgets a provider until it publishes a later head; returns how many entries went. @param mayReturn - or until it is told again */
+  /**
+   * Forgets a provider until it publishes a later head, and returns the number of removed entries.
+   *
+   * @param mayReturn - also accept the same head if it arrives again
+   */
   drop(provider: PeerKey, now: number, mayReturn = false): number {
     this.#heads.drop(provider, now, mayReturn)
     return this.#pages.drop(provider)

@@ -275,7 +275,7 @@ describe('p2pnode start', function () {
     })
   })
 
-  describe('goes on', function () {
+  describe('keeps running', function () {
     requires(this, 'POSIX signals')
     it('under nohup when its window is closed', async () => {
       const { run, cli } = await start('ann')

@@ -145,7 +145,7 @@ describe(`homes behind routers${ifRouters}`, function () {
     [0, /ana has garden.mov, but both nodes are behind routers/],
     [2_000_000, /ana has garden.mov, but the relay between you has used up its daily quota/]
   ] as const) {
-    it(`are told what is in the way when a relay gives ${relay} bytes, and searches go on`, async () => {
+    it(`report the obstacle when a relay allows ${relay} bytes, and can still search`, async () => {
       await using net = await HomeNodes.create({ homes: ['plain', 'random-ports'], servers: 1 })
       const server = await net.start({ server: 0 }, 'server', undefined, { relay })
       const ana = await net.start({ home: 0 }, 'ana', server)

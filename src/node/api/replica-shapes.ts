@@ -77,7 +77,7 @@ const warnings = z.array(z.string()).optional()
 export const putEventSchema = z.discriminatedUnion('type', [
   /** The first one has `link`, `leftOut` and `warnings`. */
   replicaSchema.extend({ type: z.literal('progress'), leftOut, warnings }),
-  /** Fewer copies than were ordered: no other node has space now, and this one goes on looking for some. */
+  /** Fewer copies than requested: no other node has space now, and this node keeps searching. */
   replicaSchema.extend({
     type: z.literal('done'),
     link: z.string(),

@@ -62,8 +62,8 @@ export function parseOrigin(field: string, text: string): string {
 }
 
 /**
- * The multiaddr of a node that people name by `192.168.1.20`, `HOST:PORT`, its PeerId, or a multiaddr. Who is there shows when
- * it is connected. Only the form is looked at; the node knows the protocols.
+ * Converts `192.168.1.20`, `HOST:PORT`, a PeerId or a multiaddr to a multiaddr. Checks only the syntax: the node validates
+ * the protocols, and learns the peer's identity when it connects.
  */
 export function checkMultiaddr(field: string, text: string, example: string): string {
   const given = text.trim()

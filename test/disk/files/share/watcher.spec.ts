@@ -56,7 +56,7 @@ describe('Watcher', () => {
     })
   })
 
-  it('goes on in folders that are new, renamed, or replaced', async function () {
+  it('keeps watching folders that are new, renamed, or replaced', async function () {
     requires(this, 'change events from subfolders')
     await using folder = await temporaryFolder()
     await folder.write('one/a')
