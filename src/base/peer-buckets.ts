@@ -22,6 +22,10 @@ export class PeerRates<Rates, Peer = PeerKey> {
     setMostRecent(this.#rates, peer, rates, this.#maxPeers)
     return rates
   }
+
+  values(): Iterable<Rates> {
+    return this.#rates.values()
+  }
 }
 
 /** A token bucket for each peer. */

@@ -235,7 +235,12 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
       connections: guard.drops.toJSON(),
       links: links.drops.toJSON()
     }),
-    warnings: () => [...view.warnings(), ...supervisor.warnings(), ...access.lan.warnings()]
+    warnings: () => [
+      ...view.warnings(),
+      ...supervisor.warnings(),
+      ...reach.warnings(),
+      ...access.lan.warnings()
+    ]
   }
 }
 

@@ -8,6 +8,7 @@ import { webDoor } from '../adapters/http/index.ts'
 import { interfaces, ipOf, isLan, parseAddress } from '../adapters/libp2p/host/addresses.ts'
 import { SendStreams } from '../adapters/libp2p/send/send-streams.ts'
 import { scratchFolder } from '../adapters/system/scratch-folder.ts'
+import { unreachedBootstrap } from '../node/reach/reach-view.ts'
 import { Receiving } from '../node/send/receiving.ts'
 import { Sends } from '../node/send/sends.ts'
 import { ChangeSignal } from '../node/timing/change-signal.ts'
@@ -58,6 +59,7 @@ export function createSend(
     mimeOf: mimeType,
     onError,
     contacts: () => contacts.list().length,
+    unreachedBootstrap: () => unreachedBootstrap(view.facts()),
     clock,
     random
   })

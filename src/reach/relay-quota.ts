@@ -16,6 +16,16 @@ const MAX_NETWORKS = 4_096
 /** What a circuit gets in any case. */
 const LEAST_BYTES = 128 * 1024
 const LEAST_MS = 2 * 60_000
+/** A quota refills continuously, so it counts as used up while less than this part is left. */
+const LOW_SHARE = 1 / 20
+
+export interface QuotaUse {
+  /** Per day, in total and for each network. */
+  totalBytes: number
+  networkBytes: number
+  isTotalUsedUp: boolean
+  networksUsedUp: number
+}
 
 /** How long a circuit may last; `ms` absent: as long as its bytes. */
 export interface Grant {
@@ -26,11 +36,15 @@ export interface Grant {
 export class RelayQuota {
   readonly #all: TokenBucket
   readonly #networks: PeerRates<TokenBucket, string>
+  readonly #totalBytes: number
+  readonly #networkBytes: number
 
   /** @param bytes - for all together, a day */
   constructor(bytes: number, now: number) {
     this.#all = new TokenBucket(daily(bytes), now)
-    const each = daily(Math.max(MIN_NETWORK_BYTES, bytes * NETWORK_SHARE))
+    this.#totalBytes = bytes
+    this.#networkBytes = Math.max(MIN_NETWORK_BYTES, bytes * NETWORK_SHARE)
+    const each = daily(this.#networkBytes)
     this.#networks = new PeerRates(at => new TokenBucket(each, at), MAX_NETWORKS)
   }
 
@@ -45,6 +59,17 @@ export class RelayQuota {
     const buckets = this.#buckets(networks, now)
     for (const bucket of buckets) bucket.charge(bytes, now)
     return buckets.every(bucket => bucket.available(now) > 0)
+  }
+
+  use(now: number): QuotaUse {
+    const [totalBytes, networkBytes] = [this.#totalBytes, this.#networkBytes]
+    const isLow = (bucket: TokenBucket, bytes: number): boolean => bucket.available(now) < bytes * LOW_SHARE
+    return {
+      totalBytes,
+      networkBytes,
+      isTotalUsedUp: isLow(this.#all, totalBytes),
+      networksUsedUp: [...this.#networks.values()].filter(bucket => isLow(bucket, networkBytes)).length
+    }
   }
 
   #buckets(networks: readonly string[], now: number): TokenBucket[] {

@@ -93,10 +93,10 @@ export function noSource(name: string, trouble: SourceTrouble, who = 'somebody')
     return new NodeError({ code: 'bad-content', message: `every source of ${name} sent wrong bytes` })
   const messages = {
     refused: `${name} has changed or is not shared with you; search for it again`,
-    'not-dialled': `this node does not dial the peers that have ${name}, as with --no-dial; \`p2pnode connect ADDRESS\` dials one`,
-    'behind-router': `${who} has ${name}, but both nodes are behind routers that block inbound connections; both need a connection to the same running public node, with its relay on (see: p2pnode doctor)`,
+    'not-dialled': `this node does not dial the peers that have ${name} (for example, because of --no-dial); connect to one with: p2pnode connect ADDRESS`,
+    'behind-router': `${who} has ${name}, but both nodes are behind routers that block inbound connections; both must be connected to the same public node, and that node must not use --relay off (see: p2pnode doctor)`,
     'not-at-relay': `${who} has ${name}, but cannot be reached through your relay; that node may be offline or use another relay, or the relay may be full`,
-    'relay-used-up': `${who} has ${name}, but the relay between you has used up its daily quota; a direct connection has no limit (see: p2pnode doctor)`,
+    'relay-used-up': `${who} has ${name}, but the relay between you has used up its daily quota; try again later (the quota refills over 24 hours), or ask the owner of the relay to restart it with a larger --relay SIZE; a direct connection has no quota (p2pnode doctor shows how to get one)`,
     unreachable: `no source of ${name} could be reached`
   }
   return new NodeError({ code: 'no-source', message: messages[trouble] })

@@ -16,7 +16,9 @@ const reachSchema = z.object({
   /** Who called its public address last. */
   test: z.object({ peerId, at: time, succeeded: z.boolean() }).nullable(),
   /** What would make it better; null when nothing would. */
-  advice: z.string().nullable()
+  advice: z.string().nullable(),
+  /** Bootstrap addresses without a connection; absent when there are none. */
+  unreachedBootstrap: z.array(z.string()).optional()
 })
 export type ReachView = z.infer<typeof reachSchema>
 

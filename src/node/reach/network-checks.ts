@@ -2,16 +2,20 @@
  * What `doctor` concludes from the status of a node. Pure.
  */
 import type { DoctorCheck, Status } from '../api/api.ts'
-import { bootstrapAdvice, LISTEN, type ReachFacts } from './reach-view.ts'
+import { bootstrapAdvice, firewallAdvice, LISTEN, mayBeFirewalled, type ReachFacts } from './reach-view.ts'
 
 export function networkChecks(
   { addresses, neighbours, reach, warnings }: Status,
   facts: ReachFacts
 ): DoctorCheck[] {
   const unreached = bootstrapAdvice(facts)
+  const firewall = mayBeFirewalled(facts)
+    ? `; if other nodes cannot join this one, ${firewallAdvice(facts)}`
+    : ''
   const none =
     (facts.bootstrap ?? []).length === 0
-      ? 'start another node on this LAN, or start this one with --bootstrap and the address of a running node'
+      ? 'start another node on this LAN, or start this one with --bootstrap and the address of a running node' +
+        firewall
       : (unreached ?? 'the bootstrap node is connected, but has not accepted this node as a neighbour')
   const listening = addresses.join(', ') || 'on no address: check --listen, and whether the port is in use'
   // Loopback is a valid choice for a node that has neighbours there.

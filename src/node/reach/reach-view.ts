@@ -1,7 +1,9 @@
 /**
  * How others reach this node, in words: who has tried, and the one thing that would make it better. Pure.
  */
+import { formatBytes } from '../../base/format-bytes.ts'
 import type { PeerKey } from '../../base/ports.ts'
+import type { QuotaUse } from '../../reach/relay-quota.ts'
 import type { ReachView } from '../api/api.ts'
 
 /** Why a router that answers mapping requests provides no complete mapping. */
@@ -32,12 +34,17 @@ export interface ReachFacts extends HostFacts {
   findsPaths: boolean
   /** It is connected with anybody on the Internet. */
   isOnline: boolean
+  /** A peer on the Internet has dialled it, and is still connected. */
+  hasInbound?: boolean
+  isRelayOff?: boolean
+  /** The TCP port on which it listens. */
+  port?: number | undefined
 }
 
 const FORWARD = 'forward TCP and UDP port 4801 to this machine, and start with --announce YOUR-PUBLIC-IP:4801'
 const INSTALL =
-  'install the package node-datachannel with its binary for this system, which connects most homes directly'
-const FIREWALL = 'let TCP and UDP port 4801 through the firewall of this machine and its router'
+  'install the package node-datachannel with its binary for this system, which connects most home networks directly'
+const RELAY_ON = 'start without --relay off'
 const MAP_UDP =
   'allow UDP port mappings in your router: it mapped only TCP, so peers that meet through this node stay relayed'
 export const LISTEN =
@@ -51,24 +58,66 @@ export function reachView(facts: ReachFacts, nameOf: (peer: PeerKey) => string, 
   const by = hasAddress && test?.succeeded !== false ? 'address' : relays.length > 0 ? 'relay' : 'lan'
   const [who, when] = test === undefined ? ['', ''] : [nameOf(test.by), ago(now - test.at)]
   const failed =
-    hasAddress && test?.succeeded === false
-      ? `; ${who} dialled its public address ${when}, and could not connect`
-      : ''
+    hasAddress && test?.succeeded === false ? `; ${who} could not connect to its public address ${when}` : ''
+  const relayOff = withholdsRelay(facts)
+    ? '; relaying is off, so peers behind routers cannot connect to each other through this node'
+    : ''
   const details = {
     address:
-      test === undefined
+      (test === undefined
         ? 'possibly from anywhere (not tested yet)'
-        : `from anywhere: ${who} dialled it ${when}`,
-    relay: `from anywhere, ${findsPaths ? 'directly or ' : ''}over ${relays.map(nameOf).join(' and ')}, within a daily quota${failed}`,
+        : `from anywhere (confirmed by ${who} ${when})`) + relayOff,
+    relay: `from anywhere, ${findsPaths ? 'directly or ' : ''}through the ${relays.length === 1 ? 'relay' : 'relays'} ${relays.map(nameOf).join(' and ')}, within a daily quota${failed}`,
     lan: `from this ${isLoopbackOnly ? 'machine' : 'LAN'} only${failed}`
   }
-  return { by, detail: details[by], test: tried ?? null, advice: adviceFor(facts, by) }
+  const missing = unreachedBootstrap(facts)
+  return {
+    by,
+    detail: details[by],
+    test: tried ?? null,
+    advice: adviceFor(facts, by),
+    ...(missing.length > 0 && { unreachedBootstrap: missing })
+  }
+}
+
+/** For the owner of a relay. */
+export function quotaWarnings({
+  totalBytes,
+  networkBytes,
+  isTotalUsedUp,
+  networksUsedUp
+}: QuotaUse): string[] {
+  const effect = 'so relayed downloads may fail; to raise it, restart with a larger --relay SIZE'
+  if (isTotalUsedUp)
+    return [`the relay has nearly or fully used its daily quota of ${formatBytes(totalBytes)}, ${effect}`]
+  if (networksUsedUp === 0) return []
+  const who = networksUsedUp === 1 ? '1 network has' : `${networksUsedUp} networks have`
+  return [
+    `${who} nearly or fully used the daily relay quota of ${formatBytes(networkBytes)} per network, ${effect} (each network gets a sixteenth)`
+  ]
+}
+
+export function unreachedBootstrap({ bootstrap = [] }: HostFacts): string[] {
+  return bootstrap.filter(({ isConnected }) => !isConnected).map(({ address }) => address)
+}
+
+/** It has a public address, and nothing shows that peers can dial it. */
+export function mayBeFirewalled({ hasAddress, test, hasInbound }: ReachFacts): boolean {
+  return hasAddress && test?.succeeded !== true && hasInbound !== true
+}
+
+export function firewallAdvice({ port = 4801 }: ReachFacts): string {
+  return `make sure that the firewalls of this machine and its router or hosting provider allow inbound TCP and UDP on port ${port}`
+}
+
+function withholdsRelay({ isRelayOff, hasInbound }: ReachFacts): boolean {
+  return isRelayOff === true && hasInbound === true
 }
 
 /** What to do about bootstrap addresses without a connection; undefined when there are none. */
 export function bootstrapAdvice(facts: ReachFacts): string | undefined {
   const { bootstrap = [], proxyVariable, isOnline, isIPv6Only } = facts
-  const missing = bootstrap.filter(({ isConnected }) => !isConnected).map(({ address }) => address)
+  const missing = unreachedBootstrap(facts)
   if (missing.length === 0) return undefined
   const problem = `cannot reach the bootstrap ${missing.length === 1 ? 'address' : 'addresses'} ${missing.join(', ')}`
   if (isIPv6Only && missing.every(address => /^\/ip4\/(?!127\.)/.test(address)))
@@ -81,8 +130,13 @@ export function bootstrapAdvice(facts: ReachFacts): string | undefined {
 function adviceFor(facts: ReachFacts, by: ReachView['by']): string | null {
   const { hasAddress, router, findsPaths, isOnline, isLoopbackOnly, bootstrap = [] } = facts
   const unreached = isOnline ? undefined : bootstrapAdvice(facts)
-  if (by === 'address') return unreached ?? (router?.kind === 'tcp-only' ? MAP_UDP : null)
-  if (hasAddress && (router === undefined || router.kind === 'tcp-only')) return FIREWALL
+  if (by === 'address') {
+    if (unreached !== undefined) return unreached
+    if (withholdsRelay(facts)) return RELAY_ON
+    if (router?.kind === 'tcp-only') return MAP_UDP
+    return mayBeFirewalled(facts) ? firewallAdvice(facts) : null
+  }
+  if (hasAddress && (router === undefined || router.kind === 'tcp-only')) return firewallAdvice(facts)
   if (isLoopbackOnly) return LISTEN
   if (by === 'lan' && !isOnline) {
     if (unreached !== undefined) return unreached
@@ -99,10 +153,10 @@ function routerAdvice(router: RouterObstacle | undefined): string {
     return 'check the uplink of your router: it reports no public address, so it is offline or behind another NAT (double NAT)'
   return CARRIER_GRADE.test(router.ip)
     ? `ask your provider for a public IPv4 address: your router is behind carrier-grade NAT (${router.ip}), where port forwarding has no effect`
-    : `put one of your two routers in bridge mode (double NAT: the inner one has the private address ${router.ip}); or, through both, ${FORWARD}`
+    : `put one of your two routers in bridge mode (double NAT: the inner one has the private address ${router.ip}); or, on both routers, ${FORWARD}`
 }
 
-const JOIN = 'for friends elsewhere: start with --bootstrap and the address of a publicly reachable node'
+const JOIN = 'start with --bootstrap and the address of a publicly reachable node'
 
 function ago(ms: number): string {
   const minutes = Math.floor(ms / 60_000)

@@ -33,6 +33,8 @@ export interface SenderSearchPorts {
   joins: ChangeSignal
   /** Nodes that are connected. */
   contacts(): number
+  /** Bootstrap addresses without a connection. */
+  unreachedBootstrap(): string[]
   clock: Clock
   random: Random
   onError(error: unknown): void
@@ -83,7 +85,10 @@ export class SenderSearch {
       signal.throwIfAborted()
       if (!over.aborted) throw error
     }
-    throw new NodeError({ code: 'no-source', message: whyNot(refusal, contacts()) })
+    throw new NodeError({
+      code: 'no-source',
+      message: whyNot(refusal, contacts(), this.#ports.unreachedBootstrap())
+    })
   }
 
   /** @param tried - receives the peer once it has been able to test a guess */
@@ -139,7 +144,7 @@ export class SenderSearch {
   }
 }
 
-function whyNot(refusal: SendRefusal | undefined, contacts: number): string {
+function whyNot(refusal: SendRefusal | undefined, contacts: number, unreached: readonly string[]): string {
   switch (refusal) {
     case 'wrong':
       return 'the code is wrong: check its last two words'
@@ -150,6 +155,8 @@ function whyNot(refusal: SendRefusal | undefined, contacts: number): string {
     case 'busy':
       return 'others are trying this code right now; try again'
     default:
+      if (unreached.length > 0)
+        return `the sender was not found, and this node cannot reach the bootstrap ${unreached.length === 1 ? 'address' : 'addresses'} ${unreached.join(', ')}: check the address, that its node is running, and its firewall${contacts === 0 ? '' : '; otherwise check the code, and that `p2pnode send` is still running'}`
       return contacts === 0
         ? 'no other node was found: is the sender on the same network? If not, both sides need the same --bootstrap address, and its node must be running'
         : 'nobody is sending with this code: check its number and first word, and that `p2pnode send` is still running'

@@ -83,7 +83,9 @@ export class Libp2pHostView implements HostView {
     return {
       isIPv6Only: outward.length > 0 && outward.every(({ family }) => family === 'IPv6'),
       isLoopbackOnly: own.length > 0 && own.every(address => reachOf(address) === 'loopback'),
-      bootstrap: this.#bootstrap.map(address => ({ address, isConnected: this.#isConnected(address) })),
+      bootstrap: this.#bootstrap
+        .filter(address => !address.endsWith(this.#host.peerId.toString()))
+        .map(address => ({ address, isConnected: this.#isConnected(address) })),
       proxyVariable: PROXY_VARIABLES.find(name => process.env[name])
     }
   }

@@ -5,7 +5,7 @@
 import type { IdentifyResult, PeerId } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
-import type { ReachFacts } from '../../../node/reach/reach-view.ts'
+import { quotaWarnings, type ReachFacts } from '../../../node/reach/reach-view.ts'
 import type { Observation } from '../../../reach/reachability.ts'
 import { RelayQuota } from '../../../reach/relay-quota.ts'
 import { ipOf, isPublicPlace } from '../host/addresses.ts'
@@ -45,6 +45,7 @@ export interface ReachOptions {
 export class Reach {
   readonly #reservations: RelayReservations
   readonly #server: RelayServer
+  readonly #quota: RelayQuota | undefined
   readonly #mapping: PortMapping
   readonly #stun: StunServer
   readonly #options: ReachOptions
@@ -66,6 +67,7 @@ export class Reach {
     const onPlace = (): void => void this.#dialer?.renewPaths()
     this.#reservations = new RelayReservations({ clock, isKnown, onPlace, onError, onDebug })
     const quota = relayBytes > 0 ? new RelayQuota(relayBytes, clock.now()) : undefined
+    this.#quota = quota
     this.#server = new RelayServer({ quota, clock, isOurs, onDebug })
     this.#mapping = new PortMapping(onDebug)
     this.#stun = new StunServer(clock)
@@ -130,7 +132,13 @@ export class Reach {
 
   facts(): ReachFacts {
     const host = this.#host as Host
+    const tcp = listenAddresses(host)[0]?.getComponents()[1]
     return {
+      port: tcp?.name === 'tcp' ? Number(tcp.value) : undefined,
+      isRelayOff: this.#quota === undefined,
+      hasInbound: host
+        .getConnections()
+        .some(({ direction, remoteAddr }) => direction === 'inbound' && isPublicPlace(remoteAddr)),
       hasAddress: host.getMultiaddrs().some(isPublicPlace),
       test: this.#test(),
       relays: this.#reservations.places(),
@@ -138,6 +146,10 @@ export class Reach {
       router: this.#mapping.obstacle(),
       isOnline: isOnline(host)
     }
+  }
+
+  warnings(): string[] {
+    return this.#quota === undefined ? [] : quotaWarnings(this.#quota.use(this.#options.clock.now()))
   }
 
   /** Whether peers can dial this node, as far as it knows. A DNS name that was announced is not tested. */

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import type { Status } from '../../../../src/node/api/api.ts'
 import { networkChecks } from '../../../../src/node/reach/network-checks.ts'
-import { type ReachFacts, reachView } from '../../../../src/node/reach/reach-view.ts'
+import { quotaWarnings, type ReachFacts, reachView } from '../../../../src/node/reach/reach-view.ts'
+import { RelayQuota } from '../../../../src/reach/relay-quota.ts'
 
 const NOW = 10 * 60_000
 const test = { by: 'ben', at: NOW - 5 * 60_000, succeeded: true }
@@ -16,24 +17,36 @@ const CASES: Array<[facts: Partial<ReachFacts>, by: string, detail: string, advi
     /cannot reach the bootstrap address/
   ],
   [{ isOnline: true }, 'lan', 'from this LAN only', /UPnP/],
-  [{ hasAddress: true }, 'address', 'possibly from anywhere (not tested yet)', null],
-  [{ hasAddress: true, test }, 'address', 'from anywhere: BEN dialled it 5 minutes ago', null],
+  [
+    { hasAddress: true, port: 5000 },
+    'address',
+    'possibly from anywhere (not tested yet)',
+    /firewalls .* port 5000/
+  ],
+  [{ hasAddress: true, hasInbound: true }, 'address', 'possibly from anywhere (not tested yet)', null],
+  [
+    { hasAddress: true, test, hasInbound: true, isRelayOff: true },
+    'address',
+    'from anywhere (confirmed by BEN 5 minutes ago); relaying is off, so peers behind routers cannot connect to each other through this node',
+    /without --relay off/
+  ],
+  [{ hasAddress: true, test }, 'address', 'from anywhere (confirmed by BEN 5 minutes ago)', null],
   [
     { relays: ['cy', 'di'] },
     'relay',
-    'from anywhere, directly or over CY and DI, within a daily quota',
+    'from anywhere, directly or through the relays CY and DI, within a daily quota',
     /^turn on UPnP/
   ],
   [
     { relays: ['cy'], findsPaths: false },
     'relay',
-    'from anywhere, over CY, within a daily quota',
+    'from anywhere, through the relay CY, within a daily quota',
     /^install the package node-datachannel.*UPnP/
   ],
   [
     { hasAddress: true, relays: ['cy'], test: { ...test, at: NOW, succeeded: false } },
     'relay',
-    'from anywhere, directly or over CY, within a daily quota; BEN dialled its public address just now, and could not connect',
+    'from anywhere, directly or through the relay CY, within a daily quota; BEN could not connect to its public address just now',
     /firewall/
   ]
 ]
@@ -103,6 +116,7 @@ describe('doctor names the obstacle', () => {
       /this machine has no IPv4 address/,
       /firewalls/
     ],
+    ['a public node that nobody has joined', { hasAddress: true }, /none yet: .*firewalls/, /UPnP/],
     ['loopback', { isLoopbackOnly: true }, /listens only on loopback/, /UPnP|this LAN only/]
   ]
   for (const [what, given, expected, absent] of cases) {
@@ -117,4 +131,23 @@ describe('doctor names the obstacle', () => {
       assert.doesNotMatch(text, absent)
     })
   }
+})
+
+describe('the owner of a relay', () => {
+  const MIB = 1024 * 1024
+
+  it('is warned about networks without quota, until it has refilled', () => {
+    const quota = new RelayQuota(1024 * MIB, 0)
+    assert.deepEqual(quotaWarnings(quota.use(0)), [])
+    quota.spend(['5.6.7.8', '5.6.7.9'], 64 * MIB, 0)
+    quota.spend(['9.9.9.9'], MIB, 0)
+    assert.match(quotaWarnings(quota.use(NOW)).join(), /^2 networks .* 64 MiB per network.*--relay SIZE/)
+    assert.deepEqual(quotaWarnings(quota.use(12 * NOW)), [])
+  })
+
+  it('is warned when the total is used up', () => {
+    const quota = new RelayQuota(10 * MIB, 0)
+    quota.spend(['5.6.7.8'], 10 * MIB, 0)
+    assert.match(quotaWarnings(quota.use(NOW)).join(), /its daily quota of 10 MiB.*--relay SIZE/)
+  })
 })

@@ -42,6 +42,7 @@ describe('who asks with a code', () => {
       },
       neighbours: () => 1,
       contacts: () => 1,
+      unreachedBootstrap: () => [],
       clock: { now: () => now },
       random
     })
