@@ -1,18 +1,33 @@
 /**
  * What stands between this node and others, said where it matters.
  */
+import { joinAddresses } from '../base/join-addresses.ts'
 import type { ApiClient } from '../client/client.ts'
 import type { Download, Peer, Status } from '../node/api/api.ts'
+import { t } from './language/language.ts'
 import type { Output } from './output.ts'
+import { safe } from './render/safe-text.ts'
 
 /** By default a relay forwards 64 MiB a day for one network. A file that takes a large part of that is better fetched directly. */
 const LARGE_BYTES = 16 * 1024 * 1024
 
 /** For who is about to give a link away: it leads nowhere for those elsewhere. */
-export async function noteOnlyLan(node: ApiClient, out: Output): Promise<void> {
+export async function noteOnlyLan(node: ApiClient, out: Output, addresses: readonly string[]): Promise<void> {
   const { reach, peers } = await look(node)
-  if (reach.by !== 'lan' || reach.advice === null || peers.every(({ path }) => path === 'lan')) return
-  out.note(`only nodes on this LAN can fetch it from here; for others, ${reach.advice}`)
+  if (reach.unreachedBootstrap === undefined && peers.every(({ path }) => path === 'lan')) return
+  if (reach.by === 'lan' && reach.advice !== null)
+    out.note(`only nodes on this LAN can fetch it from here; for others, ${safe(reach.advice)}`)
+  else if (addresses.length > 0 && joinAddresses(addresses).elsewhere === undefined)
+    out.note(
+      'this link contains only LAN addresses; a node elsewhere must already be connected to your peers to use it'
+    )
+}
+
+/** Without its bootstrap node, a sender cannot be found from other networks. */
+export async function bootstrapWarning(node: ApiClient): Promise<string | undefined> {
+  const { unreachedBootstrap } = (await node.ask('GET /status')).reach
+  if (unreachedBootstrap === undefined) return undefined
+  return t`cannot reach the bootstrap address ${safe(unreachedBootstrap.join(', '))} yet, so a receiver on another network may not find you; check the address, that its node is running, and its firewall`
 }
 
 /** @returns whether the way of the download is known, so that there is nothing more to say */

@@ -35,7 +35,7 @@ async function link({ client, out, world }: Context, target: string) {
     out.warn(
       `this content is blocked, so this node does not serve it; to undo that: p2pnode unblock ${view.cid}`
     )
-  if (!out.json && !out.quiet) await noteOnlyLan(node, out)
+  if (!out.json && !out.quiet) await noteOnlyLan(node, out, view.addresses)
   if (out.json || out.quiet || world.stdout.isTTY !== true) return EXIT.done
   const code = await qrCode([plainLink, ...(await shorterLinks(plainLink))], world.stdout)
   if (code !== undefined) world.stdout.write(code)

@@ -180,13 +180,17 @@ export function hitLine(hit: Hit, screen: Partial<Screen> = {}): string {
   const first = providers.find(provider => provider.confirmed) ?? providers[0]
   const provider = first === undefined ? '' : first.how === 'own' ? t`this node` : peerName(first)
   const who = isDenied(hit) ? t`not available` : provider
+  const availability =
+    confirmed === 0 && providers.length > 0 && !isDenied(hit)
+      ? t`${providers.filter(({ denied }) => denied !== true).length} unconfirmed`
+      : t`${confirmed} of ${providers.length} reachable`
   const folder = path.split('/').slice(0, -1).join('/')
   const columns = nameColumns(screen)
   return [
     pad(String(row), 3, true),
     pad(formatBytes(size), 8, true),
     pad(screen.isTTY === true ? shorten(safe(name), columns) : safe(name), columns),
-    pad(t`${confirmed} of ${providers.length} reachable`, 18),
+    pad(availability, 18),
     pad(safe(who), 16),
     safe(folder)
   ]

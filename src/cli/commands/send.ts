@@ -19,6 +19,7 @@ import { typedPath } from '../input/paths.ts'
 import { expandWildcards } from '../input/wildcards.ts'
 import { t } from '../language/language.ts'
 import { addOwnNodeOptions, nodeForSend, type OwnNodeFlags } from '../own-node.ts'
+import { bootstrapWarning } from '../reach-notes.ts'
 import { peerName } from '../render/peer-name.ts'
 import { hashProgressText, openProgressOf, type Progress, SILENT } from '../render/progress.ts'
 import { qrCode } from '../render/qr-code.ts'
@@ -29,6 +30,8 @@ import { formatRate, percent } from '../render/units.ts'
 const MAX_TEXT_BYTES = 1024 * 1024
 /** A scan that takes longer is mentioned, ms. */
 const SLOW_SCAN_MS = 3_000
+/** Time that a new node gets to connect to its bootstrap addresses, ms. */
+const BOOTSTRAP_MS = 4_000
 
 interface SendFlags extends OwnNodeFlags {
   keep?: boolean
@@ -69,6 +72,17 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
   })
   const { keep = false, web = false, withSecrets = false } = flags
   using slowScan = setTimeout(() => out.note(t`listing the files`), SLOW_SCAN_MS)
+  const checkBootstrap = async (): Promise<void> => {
+    const warning = await bootstrapWarning(node.client)
+    if (warning === undefined) return
+    progress.stop()
+    out.warn(warning)
+  }
+  using _bootstrap = web
+    ? undefined
+    : setTimeout(() => {
+        checkBootstrap().catch(error => out.verbose && out.note(`bootstrap check: ${error}`))
+      }, BOOTSTRAP_MS)
   let hasSentAll = false
   try {
     for await (const event of node.client.events('POST /sends', {

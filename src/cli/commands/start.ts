@@ -11,12 +11,14 @@ import { boundedLog } from '../bounded-log.ts'
 import type { Context, Runner } from '../context.ts'
 import { addStartOptions, daemonOptions, type StartFlags } from '../input/start-options.ts'
 import { eventLine } from '../render/event-line.ts'
-import { readyText } from '../render/ready-text.ts'
+import { laterJoinLine, readyText } from '../render/ready-text.ts'
 import { remarkOnSecrets } from '../secret-remark.ts'
 import { startInBackground } from './background.ts'
 
 /** How long goodbye may take before the process ends anyway, ms: 5 s less the end of the process itself. */
 const STOP_WITHIN_MS = 4_500
+/** Polling interval for a new public address, ms. */
+const ADDRESS_POLL_MS = 2_000
 
 /** Events that people are told while a node runs; the rest is seen with `p2pnode events`. */
 const TOLD = new Set([
@@ -80,6 +82,7 @@ export async function runNode(
       'warning: the API sends its token unencrypted: anyone who intercepts it can control this node; use --api-cert'
     )
   using _bugs = survivingBugs(out)
+  using _address = out.json || out.quiet ? undefined : printPublicAddress(context, daemon)
   const over = new AbortController()
   const told = tellEvents(context, daemon, over.signal)
   const { limitHeapOfHub } = await import('../hub-heap.ts')
@@ -90,6 +93,18 @@ export async function runNode(
   await told
   out.event({ type: 'done' })
   return EXIT.done
+}
+
+/** A router maps the port only after the ready text is printed. Polls until there is an address to print. */
+function printPublicAddress({ world }: Context, { node, ready }: RunningDaemon): Disposable {
+  const timer = setInterval(() => {
+    const { addresses, reach } = node.status()
+    const line = reach.by === 'address' ? laterJoinLine(ready.addresses, addresses, world) : undefined
+    if (line === undefined) return
+    clearInterval(timer)
+    world.stdout.write(`${line}\n`)
+  }, ADDRESS_POLL_MS)
+  return timer.unref()
 }
 
 /** What nobody caught is a bug of ours or of a library. It is told, and does not cost all others their node. */

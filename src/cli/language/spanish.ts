@@ -152,6 +152,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'lo recibido se conserva; para seguir, escribe lo mismo otra vez',
 
   // Searches
+  '{} unconfirmed': '{} sin confirmar',
   '{} of {} reachable': '{} de {} en línea',
   'this node': 'este nodo',
   'not available': 'ya no disponible',
@@ -202,6 +203,9 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'no había nada que actualizar, así que es una descarga nueva',
   'waiting for data': 'esperando datos',
   'the source no longer offers it; looking for another': 'la fuente ya no lo ofrece; buscando otra',
+  'the relay has used up its daily quota': 'el relé ha agotado su cuota diaria',
+  'cannot reach the bootstrap address {} yet, so a receiver on another network may not find you; check the address, that its node is running, and its firewall':
+    'aún no se puede conectar con la dirección de arranque {}, así que un receptor de otra red quizá no te encuentre; comprueba la dirección, que su nodo esté en marcha y su cortafuegos',
   'the source does not answer; retrying': 'la fuente no responde; reintentando',
   'waiting for a browser': 'esperando a un navegador',
   'reading standard input; the code follows when it ends':

@@ -72,6 +72,7 @@ function whyFinding({ sources }: Download): string {
   const isAny = (pattern: RegExp): boolean => sources.some(({ state }) => pattern.test(state))
   if (isAny(/^left: (changed|not-found)/))
     return `: ${t`the source no longer offers it; looking for another`}`
+  if (isAny(/^left: relay-used-up/)) return `: ${t`the relay has used up its daily quota`}`
   return isAny(/^left/) ? `: ${t`the source does not answer; retrying`}` : ''
 }
 

@@ -95,6 +95,30 @@ function lanAddresses(addresses: readonly string[]): string[] {
   return found.length > 0 ? found.map(({ address, name }) => `${address} (${name})`) : ['none']
 }
 
+/** The line for a public address that the node got after its start, such as from a port mapping. */
+export function laterJoinLine(
+  known: readonly string[],
+  current: readonly string[],
+  world: World
+): string | undefined {
+  const { elsewhere } = joinAddresses(
+    current.filter(address => !known.includes(address) && isDirect(address))
+  )
+  return elsewhere && `join it from other networks: ${invocation(world)} --bootstrap ${elsewhere}`
+}
+
+function isDirect(address: string): boolean {
+  return !address.includes('/p2p-circuit')
+}
+
+/** The public IPv6 address of a dual-stack node, unless it is the one `shown`. */
+function overIPv6(addresses: readonly string[], shown: string): string[] {
+  const { elsewhere } = joinAddresses(
+    addresses.filter(address => address.startsWith('/ip6/') && isDirect(address))
+  )
+  return elsewhere === undefined || elsewhere === shown ? [] : [elsewhere]
+}
+
 /** What to type on another machine, and from where it works. */
 function joinLines(addresses: readonly string[], world: World): string[] {
   const { elsewhere, lan, loopback } = joinAddresses(addresses)
@@ -105,7 +129,8 @@ function joinLines(addresses: readonly string[], world: World): string[] {
   const image = world.env.P2PNODE_IMAGE
   if (!image) {
     const command = (to: string): string => `${invocation(world)} --bootstrap ${to}`
-    if (address === elsewhere) return [command(address)]
+    if (address === elsewhere)
+      return [command(address), ...overIPv6(addresses, address).map(to => `over IPv6: ${command(to)}`)]
     if (address === loopback) return [command(address), 'from this machine only: it listens only on loopback']
     return elsewhere === undefined
       ? [command(address), 'from this LAN only; the doctor command explains other networks']

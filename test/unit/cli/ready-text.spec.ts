@@ -75,6 +75,14 @@ describe('what start prints', () => {
       ['bin/p2pnode --bootstrap 11.2.0.1:4801']
     ],
     [
+      'both addresses of a dual-stack server',
+      { addresses: [`/ip4/11.2.0.1/tcp/4801/p2p/${PEER}`, `/ip6/2a00::1/tcp/4801/p2p/${PEER}`] },
+      [
+        'bin/p2pnode --bootstrap 11.2.0.1:4801',
+        `over IPv6: bin/p2pnode --bootstrap /ip6/2a00::1/tcp/4801/p2p/${PEER}`
+      ]
+    ],
+    [
       'an address for others before one of loopback',
       { addresses: [`/ip4/127.0.0.1/tcp/4801/p2p/${PEER}`, LAN] },
       ['bin/p2pnode --bootstrap 192.168.1.20:4801', LAN_ONLY]

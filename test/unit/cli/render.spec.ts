@@ -154,7 +154,7 @@ describe('rendering', () => {
       hitLine(aHit({ providers: [denied('ana'), denied('bob')] })),
       /0 of 2 reachable +not available +docs$/
     )
-    assert.match(hitLine(aHit({ providers: [unsure, denied('bob')] })), /0 of 2 reachable +cid~.* docs$/)
+    assert.match(hitLine(aHit({ providers: [unsure, denied('bob')] })), / 1 unconfirmed +cid~.* docs$/)
   })
 
   it('shows a line of the log as a sentence, with a stack only when that is asked for', () => {
@@ -224,6 +224,8 @@ describe('rendering', () => {
     assert.match(progressText({ ...slow, rate: 3, etaS: 1e6 }), /KiB, waiting for data, 0 sources$/)
     const sources = [{ peerId: 'ann', bytes: 0, rate: 0, state: 'left: timeout' }]
     assert.match(progressText(aDownload({ sources })), /^finding, .*: the source does not answer; retrying$/)
+    const relayed = sources.map(source => ({ ...source, state: 'left: relay-used-up' }))
+    assert.match(progressText(aDownload({ sources: relayed })), /: the relay has used up its daily quota$/)
     assert.equal(progressText(aDownload({ size: null, state: 'downloading' })), 'downloading, 0 sources')
   })
 

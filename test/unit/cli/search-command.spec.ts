@@ -49,7 +49,7 @@ describe('the command', () => {
     const lines = (await command('search a')).out.trimEnd().split('\n')
     const expected = [
       /^ {2}3 .*1 of 2 reachable/,
-      /^ {2}2 .*0 of 2 reachable +ana/,
+      /^ {2}2 .*\d unconfirmed +ana/,
       /^ {2}1 .*0 of 1 reachable +not available/
     ]
     assert.equal(lines.length, expected.length)

@@ -4,6 +4,7 @@ import { contextOf } from '../../../src/cli/context.ts'
 import { daemonOptions } from '../../../src/cli/input/start-options.ts'
 import type { DaemonOptions, RunningDaemon, runDaemon } from '../../../src/daemon.ts'
 import type { Share } from '../../../src/node/api/api.ts'
+import { eventually } from '../../../src/testnet/index.ts'
 import { PEER } from '../../support/api-samples.ts'
 import { aWorld, type KeptWorld } from '../../support/cli-world.ts'
 import { FakeNode } from '../../support/fake-node.ts'
@@ -45,6 +46,24 @@ describe('start', () => {
       .trimEnd()
       .split('\n')
       .map(line => JSON.parse(line))
+
+  it('prints the public address once the router has mapped the port @slow', async () => {
+    const status = node.status()
+    const addresses = [...ready.addresses, `/ip4/11.2.0.1/tcp/4801/p2p/${PEER}`]
+    Object.assign(node, {
+      status: () => ({ ...status, addresses, reach: { ...status.reach, by: 'address' } })
+    })
+    const running = start(false)
+    try {
+      await eventually(
+        async () => /from other networks: .* --bootstrap 11\.2\.0\.1:4801\n/.test(world.printed.out),
+        { within: 8_000 }
+      )
+    } finally {
+      interrupt.abort()
+      await running
+    }
+  }).timeout(10_000)
 
   it('prints ready, then events, and done at the end', async () => {
     node.happened = [{ type: 'neighbour:left', peerId: PEER, nickname: 'bob' }]

@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict'
+import type { Status } from '../../../src/node/api/api.ts'
+import { PEER } from '../../support/api-samples.ts'
+import { startCliNode } from '../../support/cli-node.ts'
+
+const unreachedBootstrap = ['/ip4/11.1.0.1/tcp/4801']
+const LAN = `/ip4/192.168.1.20/tcp/4801/p2p/${PEER}`
+
+describe('link warns that it works only on the LAN', () => {
+  const cases: Array<[what: string, reach: Partial<Status['reach']>, addresses: string[], note: RegExp]> = [
+    ['not without peers elsewhere or a bootstrap address', { advice: 'x' }, [LAN], /^$/],
+    [
+      'with an unreachable bootstrap address',
+      { advice: 'x', unreachedBootstrap },
+      [LAN],
+      /only nodes on this LAN/
+    ],
+    ['when it omits the relay address', { by: 'relay', unreachedBootstrap }, [LAN], /only LAN addresses/],
+    [
+      'not with a public address',
+      { by: 'address', unreachedBootstrap },
+      [LAN, `/ip4/11.2.0.1/tcp/1/p2p/${PEER}`],
+      /^$/
+    ]
+  ]
+  for (const [what, reach, addresses, note] of cases) {
+    it(what, async () => {
+      await using cli = await startCliNode()
+      const status = cli.node.status()
+      Object.assign(cli.node, {
+        peers: () => [],
+        status: () => ({ ...status, addresses, reach: { ...status.reach, ...reach } })
+      })
+      assert.match((await cli.command('link music')).err, note)
+    })
+  }
+})
