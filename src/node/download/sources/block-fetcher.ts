@@ -43,6 +43,7 @@ export class BlockFetcher {
       ...ports,
       local: () => ports.own(task.cid),
       swarm: () => this.#runner?.plan.swarm,
+      blocks: () => this.#runner?.plan.pieces,
       use: async (source, session) => {
         if (this.#runner === undefined) await this.#getManifest(source, session)
         await this.#runner?.use(source, session)

@@ -26,6 +26,8 @@ const MAX_SESSIONS_FOR_GUESTS = 24
 const MAX_REMEMBERED = 256
 /** How often those who wait for a source look again, ms. */
 const LOOK_MS = 250
+/** Sources that have delivered nothing for this long no longer prevent dials to others, ms. */
+const ENOUGH_MS = 20_000
 /** One for all: of a thousand small files a stack each would show. */
 export const DROPPED = new SourceError({ code: 'closed', reason: 'dropped' })
 
@@ -68,6 +70,8 @@ export interface PoolPorts
   onFault(error: unknown): void
   /** Knows of the sources of a file what they give now. */
   swarm?(): Swarm | undefined
+  /** The number of blocks of a file, once it is known. */
+  blocks?(): number | undefined
 }
 
 export class SourcePool {
@@ -90,6 +94,8 @@ export class SourcePool {
   #liars: number
   #turn = 0
   #heardAt = 0
+  /** When a source last joined or delivered. */
+  #progressAt = 0
   /** Requests of `askInTurn` that await their answer. */
   #asking = 0
   #closed = false
@@ -213,7 +219,7 @@ export class SourcePool {
   /** Tries a peer as a source, if it is not one and may be one. */
   join(peer: PeerKey): boolean {
     const { client, self, onRestricted } = this.#ports
-    if (peer === self) return false
+    if (peer === self || this.#isSurplus(peer)) return false
     const onAlive = (): void => {
       this.#heardAt = this.#now()
       this.#ports.swarm?.()?.onBytes(peer, 0, this.#heardAt)
@@ -309,8 +315,11 @@ export class SourcePool {
 
   /** It can give something. */
   onHeard(source: Source): void {
+    this.#progressAt = this.#now()
     if (source.heard) return
     source.heard = true
+    for (const other of [...this.#sources.values()])
+      if (other.session === undefined && this.#isSurplus(other.peer)) this.#hangUp(other)
     this.#tell(source.peer, 'joined')
     this.#ports.onChange()
   }
@@ -399,6 +408,14 @@ export class SourcePool {
 
   #now(): number {
     return this.#ports.clock.now()
+  }
+
+  /** A class that fetches a one-block file would otherwise open a relayed connection between every two of its nodes. */
+  #isSurplus(peer: PeerKey): boolean {
+    const { blocks, connectedAt, swarm, self } = this.#ports
+    const hasEnough = this.count > (blocks?.() ?? MAX_SESSIONS) && swarm?.()?.isCovered !== false
+    const needsDial = peer !== self && connectedAt?.(peer) === undefined
+    return hasEnough && needsDial && this.#now() - this.#progressAt < ENOUGH_MS
   }
 
   #isBanned(peer: PeerKey): boolean {

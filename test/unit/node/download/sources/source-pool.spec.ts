@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { setImmediate } from 'node:timers/promises'
 import type { BlockSession } from '../../../../../src/node/download/download-ports.ts'
-import { SourcePool } from '../../../../../src/node/download/sources/source-pool.ts'
+import { type PoolPorts, SourcePool } from '../../../../../src/node/download/sources/source-pool.ts'
 
 /** A pool in which `ann` is a source. */
-async function poolWithAnn(): Promise<SourcePool> {
+async function poolWithAnn(ports: Partial<PoolPorts> = {}): Promise<SourcePool> {
   const { promise: used, resolve: onUsed } = Promise.withResolvers<void>()
   const pool = new SourcePool(
     { cid: 'cid', name: 'film.mkv', sources: [] },
@@ -16,7 +18,8 @@ async function poolWithAnn(): Promise<SourcePool> {
       onRestricted: () => assert.fail('nobody says so'),
       onChange: () => undefined,
       onFault: () => assert.fail('nothing is wrong'),
-      use: async () => onUsed()
+      use: async () => onUsed(),
+      ...ports
     }
   )
   assert.ok(pool.join('ann'))
@@ -37,6 +40,29 @@ describe('SourcePool', () => {
     pool.end('ann', 'left: closed')
     assert.deepEqual(pool.views(), [{ peer: 'ann', bytes: 15, rate: 0, state: 'banned: bad-block' }])
     assert.equal(pool.join('ann'), false)
+    await pool.close()
+  })
+
+  it('stops dialling while a file has more sources than blocks, unless they deliver nothing', async () => {
+    let now = 0
+    const pool = await poolWithAnn({
+      blocks: () => 1,
+      clock: { now: () => now },
+      connectedAt: peer => (peer === 'connected' ? 0 : undefined),
+      client: {
+        open: async (peer, { signal }) => {
+          if (peer === 'dialled') await once(signal, 'abort')
+          return { close: async () => undefined } as BlockSession
+        }
+      }
+    })
+    assert.ok(pool.join('ben') && pool.join('dialled'))
+    await setImmediate()
+    for (const peer of ['ann', 'ben']) pool.onHeard(pool.get(peer)!)
+    assert.equal(pool.get('dialled'), undefined)
+    assert.deepEqual([pool.join('carla'), pool.join('connected')], [false, true])
+    now = 60_000
+    assert.ok(pool.join('carla'))
     await pool.close()
   })
 
