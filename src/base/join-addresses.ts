@@ -7,6 +7,8 @@ const PRIVATE_IPV4 =
   /^\/ip4\/(10|100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])|169\.254|172\.(1[6-9]|2\d|3[01])|192\.(168|0\.[02])|198\.1[89])\./
 const ROUTABLE = /^\/(ip4\/|ip6\/[23][\da-f]{3}:|dns\w*\/[^/]+\.(?!(local|lan|internal)\/)[^./]+\/)/
 
+const MAX_LINK_ADDRESSES = 3
+
 /** In the form that `--bootstrap` accepts; undefined where the node has no such address. */
 export interface JoinAddresses {
   /** For other networks: a public address of the node, or that of its relay. */
@@ -28,6 +30,14 @@ export function joinAddresses(addresses: readonly string[], isReachable = true):
     lan: best(own.filter(address => !isPublic(address))),
     loopback: best(addresses.filter(address => LOOPBACK.test(address)))
   }
+}
+
+/** Few enough for a legible QR code. One public address is kept, however many interfaces come before it. */
+export function linkAddresses(addresses: readonly string[]): string[] {
+  const distant = addresses.filter(address => !/^\/(ip4\/127\.|ip6\/(::1|fe80:))/.test(address))
+  const first = (distant.length > 0 ? distant : addresses).slice(0, MAX_LINK_ADDRESSES)
+  const reachable = distant.find(isPublic)
+  return reachable === undefined || first.includes(reachable) ? first : first.with(-1, reachable)
 }
 
 function isPublic(address: string): boolean {

@@ -3,6 +3,7 @@
  */
 
 import { isAbsolute } from 'node:path'
+import { linkAddresses } from '../base/join-addresses.ts'
 import type { PeerKey } from '../base/ports.ts'
 import type { EntryStore } from '../catalog/index.ts'
 import { ContentError, formatLink, formatPlainLink, type Link, readPasted } from '../content/index.ts'
@@ -38,9 +39,6 @@ export interface TargetPorts {
   peerOf(address: string): PeerKey | undefined
 }
 
-/** Addresses in a link. */
-const MAX_LINK_ADDRESSES = 3
-
 export class Targets {
   readonly #ports: TargetPorts
   readonly #rows: ListedRows
@@ -54,7 +52,7 @@ export class Targets {
     const found = isAbsolute(target) ? await this.#ports.shares.locate(target) : this.#named(target)
     const isOwn = isAbsolute(target) || this.#ports.shares.has(found.cid)
     const { cid, name, size } = found
-    const addresses = isOwn ? forLinks(this.#ports.host.addresses()) : []
+    const addresses = isOwn ? linkAddresses(this.#ports.host.addresses()) : []
     const link = {
       cid,
       ...(name === null ? {} : { name }),
@@ -174,10 +172,4 @@ export class Targets {
         : `${named.length} peers are called ${text}: use the PeerId`
     throw new NodeError({ code: first === undefined ? 'not-found' : 'conflict', message })
   }
-}
-
-/** Addresses for a link that another machine is to open: few, so that a QR code of them is legible. */
-function forLinks(addresses: readonly string[]): string[] {
-  const distant = addresses.filter(address => !/^\/(ip4\/127\.|ip6\/(::1|fe80:))/.test(address))
-  return (distant.length > 0 ? distant : addresses).slice(0, MAX_LINK_ADDRESSES)
 }

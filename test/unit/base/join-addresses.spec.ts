@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { joinAddresses } from '../../../src/base/join-addresses.ts'
+import { joinAddresses, linkAddresses } from '../../../src/base/join-addresses.ts'
 
 const at = (host: string): string => `${host}/tcp/4801/p2p/self`
 
@@ -20,5 +20,14 @@ describe('the address for joining from elsewhere', () => {
   it('is that of the relay for a node that has one', () => {
     const relayed = '/ip4/11.1.0.1/tcp/4801/p2p/relay/p2p-circuit/p2p/self'
     assert.equal(joinAddresses([at('/ip4/192.168.1.20'), relayed], false).elsewhere, '11.1.0.1:4801')
+  })
+})
+
+describe('linkAddresses', () => {
+  it('keeps a public address that follows several private ones', () => {
+    const addresses = ['127.0.0.1', '192.168.1.20', '172.17.0.1', '192.168.56.1', '11.2.0.1'].map(ip =>
+      at(`/ip4/${ip}`)
+    )
+    assert.deepEqual(linkAddresses(addresses), [addresses[1], addresses[2], addresses[4]])
   })
 })
