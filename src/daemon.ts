@@ -37,6 +37,7 @@ import {
   type RunningDaemon,
   type RunningNode
 } from './daemon/options.ts'
+import { createReceive } from './daemon/receive.ts'
 import { createReplicas } from './daemon/replicas.ts'
 import { createRestricted, serveRestricted } from './daemon/restricted.ts'
 import { createSearch } from './daemon/search.ts'
@@ -183,6 +184,7 @@ async function makeParts(
   const transfer = createTransfer(context, network, catalog, search)
   const replicas = createReplicas(context, network, catalog, search, transfer)
   const send = createSend(context, network, search, transfer)
+  const receive = createReceive(context, network, transfer)
   const values = createValues(context, network, transfer)
   const wants = createWants(context, catalog, restricted, (cid, account) =>
     fetchWanted(account === undefined ? node : node.asGuest(account), cid, running.signal)
@@ -201,6 +203,7 @@ async function makeParts(
     audiences,
     replicas,
     send,
+    receive,
     wants
   ]
   const node: P2pNode = new P2pNode({
@@ -210,6 +213,7 @@ async function makeParts(
     ...transfer.api,
     ...replicas.api,
     ...send.api,
+    ...receive.api,
     ...values.api,
     ...wants.api,
     self,

@@ -35,7 +35,7 @@ export function createSend(
     nickname,
     nicknameOf,
     links: streams,
-    web: webDoor(() => lanAddress(view.addresses().map(parseAddress).map(ipOf))),
+    web: webDoor(() => lanAddress(view.addresses())),
     scanner: new Scanner(),
     hasher: hashPool,
     cache: hashCache,
@@ -69,7 +69,8 @@ export function createSend(
 }
 
 /** The first of the node's addresses that is on a LAN. */
-function lanAddress(listening: readonly (string | undefined)[]): string {
+export function lanAddress(addresses: readonly string[]): string {
+  const listening = addresses.map(parseAddress).map(ipOf)
   const own = interfaces().filter(one => one.family === 'IPv4' && !one.internal && isLan(one))
   return listening.find(ip => own.some(({ address }) => address === ip)) ?? '127.0.0.1'
 }

@@ -64,6 +64,7 @@ type TransferApi =
   | 'onUserWaits'
 
 export interface Transfer extends Feature<TransferApi> {
+  disks: MountedDisks
   folders: JsonFolderStore
   hashCache: SqliteHashCache
   hashPool: HashPool
@@ -232,6 +233,7 @@ export function createTransfer(
   }
   const migration = { start: () => downloadStore.adoptReplicas(inData('replicas/downloads')) }
   return {
+    disks,
     folders,
     hashCache,
     hashPool,

@@ -15,6 +15,7 @@ import type { HostView, MachineCheck, NeighbourLinks } from './node-ports.ts'
 import type { Supervisor } from './peers/supervisor.ts'
 import type { Previews } from './previews.ts'
 import type { ReachFacts } from './reach/reach-view.ts'
+import type { Receives } from './receive/receives.ts'
 import type { ListedRows } from './search/listed-rows.ts'
 import type { Searches } from './search/searches.ts'
 import type { Wants } from './search/wants.ts'
@@ -66,6 +67,7 @@ export interface NodeParts extends Pick<TargetPorts, 'self' | 'peerOf'> {
   guestItems: GuestItems
   sends: Pick<Sends, 'send'>
   receiving: Pick<Receiving, 'get' | 'open'>
+  receives: Pick<Receives, 'receive'>
   replicas: ReplicasApi
   mimeOf(name: string): string
   uploads: Uploads

@@ -25,6 +25,8 @@ import type {
   NodeApi,
   NumberedEvent,
   Peer,
+  ReceiveEvent,
+  ReceiveRequest,
   ReplicasApi,
   SearchEvent,
   SearchRequest,
@@ -163,6 +165,10 @@ export class P2pNode implements NodeApi {
   send(request: SendRequest, options: { signal: AbortSignal }): AsyncIterable<SendEvent> {
     const events = this.#parts.sends.send(request, options)
     return this.#openSends.follow(events, basename(request.paths[0] ?? ''), options.signal)
+  }
+
+  receive(request: ReceiveRequest, options: { signal: AbortSignal }): AsyncIterable<ReceiveEvent> {
+    return this.#parts.receives.receive(request, options)
   }
 
   async *search(

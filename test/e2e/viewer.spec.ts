@@ -18,6 +18,7 @@ const REFUSED = [
   ['PUT', '/files?path=a.txt'],
   ['POST', '/downloads'],
   ['POST', '/sends'],
+  ['POST', '/receives'],
   ['POST', '/users'],
   ['POST', '/leave']
 ]

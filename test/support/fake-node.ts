@@ -20,6 +20,8 @@ import type {
   NodeEvent,
   NumberedEvent,
   Peer,
+  ReceiveEvent,
+  ReceiveRequest,
   SearchEvent,
   SearchRequest,
   SendEvent,
@@ -262,6 +264,14 @@ export class FakeNode implements NodeApi {
       throw new NodeError({ code: 'bad-content', message: 'wrong bytes' })
     if (this.endless) return await this.#untilAborted(signal)
     yield { type: 'done', ...download, bytesDone: 12, state: 'done' }
+  }
+
+  async *receive(
+    { folder = '/downloads' }: ReceiveRequest,
+    { signal }: { signal: AbortSignal }
+  ): AsyncGenerator<ReceiveEvent> {
+    yield { type: 'ready', url: 'http://127.0.0.1:4802/secret', folder }
+    if (this.endless) await this.#untilAborted(signal)
   }
 
   async *send(

@@ -90,6 +90,8 @@ export function nodeHandlers(node: NodeApi, answers: Answers, { contentPath, nod
     'POST /downloads/:id/resume': request => nodeFor(request).resume(request.params.id),
     'DELETE /downloads/:id': request => nodeFor(request).cancel(request.params.id),
     'POST /sends': ({ body }, reply) => answers.stream(reply, signal => node.send(body, { signal })),
+    'POST /receives': ({ body }, reply) =>
+      answers.stream(reply, signal => node.receive(body ?? {}, { signal })),
     'GET /uploads': request => ({ uploads: nodeFor(request).uploads() }),
 
     'GET /content/:cid': async (request, reply) => {

@@ -5,6 +5,7 @@
 import type { SessionEvent as SearchEvent } from '../../search/index.ts'
 import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import type { AccessApi } from './access-shapes.ts'
+import type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
 import type {
   HandOverEvent,
   PutEvent,
@@ -55,6 +56,7 @@ export type {
 } from '../../search/index.ts'
 export type { Visit } from '../../wire/search-message.ts'
 export type { AccessApi, Block, Lan } from './access-shapes.ts'
+export type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
 export type {
   HandOverEvent,
   LeftOut,
@@ -283,6 +285,8 @@ export interface NodeApi {
    * aborts. Nothing of it is announced, and nobody else can have it.
    */
   send(request: SendRequest, options: { signal: AbortSignal }): AsyncIterable<SendEvent>
+  /** Opens an unencrypted upload page for browsers on the LAN, until `signal` aborts. The files are not shared. */
+  receive(request: ReceiveRequest, options: { signal: AbortSignal }): AsyncIterable<ReceiveEvent>
 
   search(request: SearchRequest, options: AskOptions): AsyncIterable<SearchEvent>
   /** What a peer offers, sorted by path. */

@@ -6,6 +6,7 @@ import { blockSchema, lanSchema } from './access-shapes.ts'
 import * as accounts from './account-shapes.ts'
 import * as files from './file-shapes.ts'
 import { MAX_PARAM_LENGTH, MAX_SEND_BODY_BYTES, MAX_VALUES_BYTES } from './limits.ts'
+import { receiveBodySchema, receiveEventSchema } from './receive-shapes.ts'
 import * as replicas from './replica-shapes.ts'
 import * as requests from './requests.ts'
 import { entrySchema, namedFileSchema, searchEventSchema, searchResultSchema } from './search-shapes.ts'
@@ -171,6 +172,11 @@ export const OPERATIONS = {
     body: requests.sendBodySchema,
     maxBodyBytes: MAX_SEND_BODY_BYTES,
     events: shapes.sendEventSchema
+  },
+  'POST /receives': {
+    summary: 'opens an upload page for browsers on the LAN, for as long as the client listens',
+    body: receiveBodySchema.nullish(),
+    events: receiveEventSchema
   },
   'GET /uploads': {
     summary: 'what peers are downloading from this node',

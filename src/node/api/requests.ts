@@ -26,7 +26,11 @@ import { operationSchema } from './shapes.ts'
 const EXAMPLE_CID = 'bafkreidgvpkjawlxz6sffxzwgooowe5yt7i6wsyg236mfoks77nywkptdq'
 const EXAMPLE_PEER = '12D3KooWSahP5pFRCEfaziPEba7urXGeif6T1y8jmodzdFUvzBHj'
 
-const absolutePath = z.string().min(1).max(MAX_PARAM_LENGTH).refine(isAbsolute, 'must be an absolute path')
+export const absolutePath = z
+  .string()
+  .min(1)
+  .max(MAX_PARAM_LENGTH)
+  .refine(isAbsolute, 'must be an absolute path')
 const peerName = z.string().min(1).max(MAX_PARAM_LENGTH)
 const hops = { min: 1, max: MAX_QUERY_REACH }
 

@@ -8,6 +8,7 @@ import type { PeerKey } from '../../base/ports.ts'
 import type { Manifest } from '../../content/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Audience, Share, SharePreview } from '../api/api.ts'
+import { NodeError } from '../api/errors.ts'
 import type { HoldTerms } from '../holdings/holdings.ts'
 import type { FolderNodes } from '../holdings/ports.ts'
 import { temporaryNode } from '../temporary-node.ts'
@@ -261,6 +262,18 @@ export class Shares {
       share.withhold(id, inside(real)[0] ?? '', written && paths)
       await this.#list.save([share.saved])
     }
+  }
+
+  /** Keeps a file and its later copies out of all shares, under any name. Durable when it resolves. @throws NodeError `disk` */
+  async keepPrivate(path: string, cid: string): Promise<void> {
+    const file = await this.#ports.scanner.facts(path)
+    if (file === undefined) throw new NodeError({ code: 'disk', message: `${path} has disappeared` })
+    await this.#private.add([{ file, cid }])
+  }
+
+  /** The real paths of all shares, also of those that are missing on disk. */
+  paths(): string[] {
+    return [...this.#syncs.values()].map(({ real }) => real)
   }
 
   async #recordPrivate(written: readonly PlacedFile[], around: readonly ShareSync[]): Promise<void> {

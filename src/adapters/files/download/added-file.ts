@@ -25,15 +25,12 @@ export function addedFileWriter(self: string, disks?: MountedDisks): FileWriter 
       const { folder, names, size, signal } = file
       const target = join(folder, ...names.map(name => safeName(name)))
       // Beside the shared folder, so that no half a file is ever offered.
-      const id = `${randomBytes(6).toString('hex')}_${self.slice(-4)}`
-      const part = partPath(join(dirname(folder), safeName(names.at(-1) as string)), id)
+      const part = newPartPath(join(dirname(folder), safeName(names.at(-1) as string)), self)
       try {
         await disks?.check(folder)
         await ensureFolder(dirname(target))
         await checkRoom(folder, size ?? 0)
-        const written = await writeAll(part, file)
-        if (size !== undefined && written !== size)
-          throw badInput('size', `${written} of ${size} bytes arrived; send the file again`)
+        const written = await writePart(part, file)
         const { path } = placeFile(part, target, 'rename')
         return { path, size: written }
       } catch (error) {
@@ -45,9 +42,14 @@ export function addedFileWriter(self: string, disks?: MountedDisks): FileWriter 
   }
 }
 
-async function writeAll(
+export function newPartPath(target: string, self: string): string {
+  return partPath(target, `${randomBytes(6).toString('hex')}_${self.slice(-4)}`)
+}
+
+/** Creates and syncs a part file. @returns its size @throws NodeError `bad-input` when that is not `size` */
+export async function writePart(
   path: string,
-  { folder, bytes, size = Infinity, signal }: Parameters<FileWriter['write']>[0]
+  { folder, bytes, size = Infinity, signal }: Omit<Parameters<FileWriter['write']>[0], 'names'>
 ): Promise<number> {
   await using file = await open(path, 'wx')
   let written = 0
@@ -62,11 +64,13 @@ async function writeAll(
     written += chunk.byteLength
     if (written > size) break
   }
+  if (size !== Infinity && written !== size)
+    throw badInput('size', `${written} of ${size} bytes arrived; send the file again`)
   await file.sync()
   return written
 }
 
-async function checkRoom(folder: string, bytes: number): Promise<void> {
+export async function checkRoom(folder: string, bytes: number): Promise<void> {
   const fault = roomFault(folder, bytes, await statfs(folder))
   if (fault !== undefined) throw new NodeError(fault)
 }

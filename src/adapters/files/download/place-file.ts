@@ -28,16 +28,22 @@ export const NO_LINKS = new Set([
 /**
  * Moves `from` to `target`, in the same folder or at least on the same disk.
  *
+ * @param isReserved - paths that count as taken although nothing is there
  * @throws NodeError `conflict` for `fail`
  */
-export function placeFile(from: string, target: string, onExists: OnExists): Placed {
+export function placeFile(
+  from: string,
+  target: string,
+  onExists: OnExists,
+  isReserved?: (path: string) => boolean
+): Placed {
   if (onExists === 'overwrite') {
     renameSync(from, target)
     return { path: target, placed: true }
   }
   for (let number = 1; number <= MAX_NUMBER; number++) {
     const path = number === 1 ? target : join(dirname(target), numberedName(basename(target), number))
-    if (moveIfFree(from, path)) return { path, placed: true }
+    if (isReserved?.(path) !== true && moveIfFree(from, path)) return { path, placed: true }
     if (onExists === 'fail') throw new NodeError({ code: 'conflict', message: `${target} exists already` })
     if (onExists === 'skip') {
       unlinkSync(from)

@@ -1,23 +1,14 @@
 /**
- * A way out for one thing that is sent: a server of its own, for a phone without p2pnode.
- *
- * It speaks plain HTTP, since no browser knows a certificate of ours: whoever reads along in the LAN reads all of it. So
- * it has nothing to do with the API, and nothing but this one thing; whoever finds its port finds nothing without the path.
+ * The routes of `send --web`: a landing page, and the one thing that is sent.
  */
-import { randomBytes } from 'node:crypto'
-import type { AddressInfo } from 'node:net'
-import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify'
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { OfferedContent, WebDoor, WebOffer } from '../../../node/send/send-ports.ts'
 import { sendContent } from '../content.ts'
-import { sameToken } from '../guard.ts'
-import { close } from '../server.ts'
 import { landingPage, POLICY } from './landing-page.ts'
+import { listenSecretly } from './secret-listener.ts'
 import { SentRanges } from './sent-ranges.ts'
 import { zipOf } from './zip.ts'
 
-/** One that a firewall can be opened for; when it is taken, any. */
-const PORT = 4802
-const PATH_BYTES = 16
 /** That fetch the same thing: whoever reads along has the path, too. */
 const MAX_BROWSERS = 64
 /** A response that nobody reads is dropped after this time, ms: it would keep the send open. */
@@ -25,31 +16,14 @@ const STALLED_MS = 120_000
 
 /** @param address - of this machine, in the LAN */
 export function webDoor(address: () => string): WebDoor {
-  return {
-    async open(offer) {
-      const host = address()
-      const path = randomBytes(PATH_BYTES).toString('base64url')
-      const app = doorTo(offer, path)
-      await app.listen({ host, port: PORT }).catch(async () => await app.listen({ host, port: 0 }))
-      const { port } = app.server.address() as AddressInfo
-      return { url: `http://${host}:${port}/${path}`, [Symbol.asyncDispose]: () => close(app) }
-    }
-  }
+  return { open: async offer => await listenSecretly(address(), (app, path) => addRoutes(app, offer, path)) }
 }
 
-function doorTo(offer: WebOffer, path: string): FastifyInstance {
-  const app = fastify({ exposeHeadRoutes: false, forceCloseConnections: 'idle' })
+function addRoutes(app: FastifyInstance, offer: WebOffer, path: string): void {
   /** By IP address. */
   const browsers = new Map<string, SentRanges>()
   let made: Promise<OfferedContent> | undefined
-  app.addHook('onRequest', async (request, reply) => {
-    const [, given = ''] = request.url.split(/[/?]/)
-    if (!sameToken(given, path)) return await reply.code(404).send('')
-    offer.onRequest()
-    reply.header('referrer-policy', 'no-referrer').header('x-content-type-options', 'nosniff')
-    // One that is kept alive would keep the door open.
-    reply.header('connection', 'close')
-  })
+  app.addHook('onRequest', async () => offer.onRequest())
   app.setErrorHandler((error, _, reply) =>
     reply
       .code(503)
@@ -76,7 +50,6 @@ function doorTo(offer: WebOffer, path: string): FastifyInstance {
       })
     }
   })
-  return app
 
   /** Made once, so that every range comes from the same bytes. */
   function content(): Promise<OfferedContent> {

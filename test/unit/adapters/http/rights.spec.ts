@@ -41,6 +41,7 @@ const LEAST: Record<string, (typeof ROLES)[number] | 'all'> = {
   'PATCH /api/v1/shares/:id': 'admin',
   'GET /api/v1/served': 'admin',
   'POST /api/v1/sends': 'admin',
+  'POST /api/v1/receives': 'admin',
   'POST /api/v1/content/:cid/receipt': 'admin',
   'GET /api/v1/search': 'user',
   'GET /api/v1/browse/:peer': 'user',

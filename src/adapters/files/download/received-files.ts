@@ -1,0 +1,146 @@
+/**
+ * Writes the files that browsers upload to `receive`. Part files are recorded in the data folder before they are created, so
+ * they are found after a crash, in whatever folder.
+ */
+import { createHash } from 'node:crypto'
+import { access, constants, unlink } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import * as z from 'zod'
+import { blockCount, buildManifest } from '../../../content/index.ts'
+import type { ReceivedFile, ReceivedFiles } from '../../../node/receive/receive-ports.ts'
+import { BLOCK_BYTES } from '../../../wire/limits.ts'
+import { diskError, isMissing } from '../common/disk-error.ts'
+import { JsonList, type StateFileOptions } from '../common/state-files.ts'
+import { makeFolder, syncFolder } from '../common/sync-folder.ts'
+import { checkRoom, newPartPath, writePart } from './added-file.ts'
+import type { MountedDisks } from './mounted-disks.ts'
+import { OriginMarks } from './origin-marks.ts'
+import { placeFile } from './place-file.ts'
+import { safeName } from './safe-name.ts'
+
+interface Options extends StateFileOptions {
+  self: string
+  disks: Pick<MountedDisks, 'check'>
+  marks?: OriginMarks
+  onError(error: unknown): void
+}
+
+export class DiskReceivedFiles implements ReceivedFiles {
+  readonly #options: Options
+  readonly #marks: OriginMarks
+  readonly #list: JsonList<{ path: string }>
+  readonly #writing = new Set<string>()
+  #recorded: Promise<Set<string>> | undefined
+
+  /** @param file - `<data>/receiving.json` */
+  constructor(file: string, options: Options) {
+    this.#options = options
+    this.#marks = options.marks ?? new OriginMarks()
+    const schema = z.object({ path: z.string().endsWith('.part') })
+    this.#list = new JsonList(file, { schema, keyOf: ({ path }) => path, durable: true }, options)
+  }
+
+  /** Without a leading dot, an upload cannot be a `.p2pignore` or a shell's startup file. */
+  nameOf(text: string): string {
+    const name = safeName(text)
+    return name.startsWith('.') ? safeName(`_${name}`) : name
+  }
+
+  async prepare(folder: string): Promise<void> {
+    try {
+      await this.#options.disks.check(folder)
+      await makeFolder(folder)
+      await access(folder, constants.W_OK)
+      await checkRoom(folder, 0)
+    } catch (error) {
+      throw diskError(error, 'write', folder)
+    }
+  }
+
+  async write(file: ReceivedFile): Promise<{ path: string; size: number }> {
+    const { folder, name, signal } = file
+    const target = join(folder, name)
+    // Shares never include a name that ends in `.part`.
+    const part = newPartPath(target, this.#options.self)
+    this.#writing.add(part)
+    try {
+      await this.prepare(folder)
+      await checkRoom(folder, file.size ?? 0)
+      await this.#record(parts => parts.add(part))
+      const digests: Uint8Array[] = []
+      const size = await writePart(part, { ...file, size: file.size, bytes: hashed(file.bytes, digests) })
+      for (const reason of this.#marks.mark([part])) this.#options.onError(new Error(reason))
+      const { root } = buildManifest(digests.slice(0, blockCount(size)), size)
+      const reserved = new Set((await file.beforePlacing(part, root)).map(folded))
+      const { path } = placeFile(part, target, 'rename', path => reserved.has(folded(path)))
+      await syncFolder(folder)
+      return { path, size }
+    } catch (error) {
+      signal.throwIfAborted()
+      // A disk that was unmounted meanwhile explains more than the error that it caused.
+      await this.#options.disks.check(folder)
+      throw diskError(error, 'write', target)
+    } finally {
+      this.#writing.delete(part)
+      await this.#remove(part).catch(this.#options.onError)
+    }
+  }
+
+  async removeLeftovers(): Promise<void> {
+    const { onError } = this.#options
+    for (const part of [...((await this.#load().catch(onError)) ?? [])])
+      if (!this.#writing.has(part)) await this.#remove(part).catch(onError)
+  }
+
+  /** The record stays while the disk is not mounted. */
+  async #remove(part: string): Promise<void> {
+    if (!(await this.#load()).has(part)) return
+    await unlink(part).catch(async error => {
+      if (!isMissing(error)) throw error
+      await this.#options.disks.check(dirname(part))
+    })
+    await this.#record(parts => parts.delete(part))
+  }
+
+  async #record(change: (parts: Set<string>) => void): Promise<void> {
+    const parts = await this.#load()
+    change(parts)
+    await this.#list.save([...parts].map(path => ({ path })))
+  }
+
+  #load(): Promise<Set<string>> {
+    this.#recorded ??= this.#list.load().then(
+      parts => new Set(parts.map(({ path }) => path)),
+      error => {
+        this.#recorded = undefined
+        throw error
+      }
+    )
+    return this.#recorded
+  }
+}
+
+/** Some file systems ignore case and normalization. */
+function folded(path: string): string {
+  return path.normalize('NFC').toLowerCase()
+}
+
+/** Appends the digest of each block to `digests`. The last one is of the rest, which may be empty. */
+async function* hashed(bytes: AsyncIterable<Uint8Array>, digests: Uint8Array[]): AsyncGenerator<Uint8Array> {
+  let hash = createHash('sha256')
+  let missing = BLOCK_BYTES
+  for await (const chunk of bytes) {
+    for (let at = 0; at < chunk.length; ) {
+      const piece = chunk.subarray(at, at + missing)
+      hash.update(piece)
+      at += piece.length
+      missing -= piece.length
+      if (missing > 0) continue
+      digests.push(hash.digest())
+      hash = createHash('sha256')
+      missing = BLOCK_BYTES
+    }
+    yield chunk
+  }
+  digests.push(hash.digest())
+}

@@ -1,0 +1,56 @@
+/**
+ * What the pages of `send --web` and `receive` have in common: language, frame, and content security policy.
+ */
+import { createHash } from 'node:crypto'
+
+export type Language = 'en' | 'es'
+
+const UNENCRYPTED = {
+  en: 'This connection is not encrypted: anyone on this network can intercept it.',
+  es: 'Esta conexión no está cifrada: cualquier persona en esta red puede interceptarla.'
+}
+
+export const BASE_STYLE = `
+:root { color-scheme: light dark; font: 17px/1.5 system-ui, sans-serif }
+body { max-width: 480px; margin: 0 auto; padding: 15vh 24px }
+h1 { font-size: 24px; overflow-wrap: anywhere }
+.button { display: block; padding: 16px; border-radius: 8px; background: CanvasText; color: Canvas; text-align: center; font-weight: 600; text-decoration: none }
+`
+
+/** The first of our languages in an Accept-Language header, which browsers sort by preference. */
+export function languageOf(accepted: string): Language {
+  return /(?:^|,)\s*(en|es)\b/i.exec(accepted)?.[1]?.toLowerCase() === 'es' ? 'es' : 'en'
+}
+
+/** Allows only this inline style and script. The script may call its own server. */
+export function policyFor(style: string, script?: string): string {
+  const hash = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`
+  return [
+    "default-src 'none'",
+    `style-src ${hash(style)}`,
+    ...(script === undefined ? [] : [`script-src ${hash(script)}`, "connect-src 'self'"]),
+    "base-uri 'none'",
+    "form-action 'none'",
+    "frame-ancestors 'none'"
+  ].join('; ')
+}
+
+/** `title` is text, `body` is HTML. */
+export function phonePage(page: { language: Language; title: string; style: string; body: string }): string {
+  return `<!doctype html>
+<html lang="${page.language}">
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>${asText(page.title)}</title>
+<style>${page.style}</style>
+<main>
+${page.body}
+<p>${UNENCRYPTED[page.language]}</p>
+</main>
+</html>
+`
+}
+
+export function asText(text: string): string {
+  return text.replace(/[&<>"']/g, letter => `&#${letter.charCodeAt(0)};`)
+}

@@ -1,0 +1,22 @@
+/**
+ * Receiving files from a browser: the request and its events.
+ */
+import * as z from 'zod'
+import { absolutePath } from './requests.ts'
+
+export const receiveBodySchema = z.strictObject({
+  folder: absolutePath.optional().meta({
+    description: 'where the files are saved; the downloads folder by default',
+    examples: ['/home/ana/Pictures']
+  })
+})
+export type ReceiveRequest = z.infer<typeof receiveBodySchema>
+
+/** All events of one upload have the same `name`. `path` ends in a numbered name when that one was taken. */
+export const receiveEventSchema = z.discriminatedUnion('type', [
+  z.object({ type: z.literal('ready'), url: z.string(), folder: z.string() }),
+  z.object({ type: z.literal('progress'), name: z.string(), bytes: z.number(), size: z.number().nullable() }),
+  z.object({ type: z.literal('received'), name: z.string(), path: z.string(), size: z.number() }),
+  z.object({ type: z.literal('refused'), name: z.string(), message: z.string() })
+])
+export type ReceiveEvent = z.infer<typeof receiveEventSchema>

@@ -1,0 +1,208 @@
+/**
+ * Receives files from browsers that have a secret URL. The files are private downloads: no share includes them.
+ */
+import { once } from 'node:events'
+import { basename, isAbsolute } from 'node:path'
+import type { Clock } from '../../base/ports.ts'
+import type { FileToAdd, ReceiveEvent, ReceiveRequest } from '../api/api.ts'
+import { badInput, NodeError, nodeStops } from '../api/errors.ts'
+import { futureRealPath } from '../share/share-lookup.ts'
+import type { ShareScanner } from '../share/share-ports.ts'
+import { isInside } from '../share/share-refusals.ts'
+import type { Shares } from '../share/shares.ts'
+import { ChangeSignal } from '../timing/change-signal.ts'
+import type { InboxListener, ReceivedFiles } from './receive-ports.ts'
+
+/** Each has its own listener. */
+const MAX_INBOXES = 8
+/** Per inbox. The page sends one file at a time, so this is the number of phones. */
+export const MAX_CONCURRENT_UPLOADS = 8
+/** Per inbox, failed ones included. It also bounds the events that wait for a slow consumer. */
+const MAX_UPLOADS = 20_000
+const PROGRESS_MS = 200
+
+export interface ReceivesPorts {
+  nickname: string
+  downloads: string
+  dataFolder: string
+  listener: InboxListener
+  files: ReceivedFiles
+  scanner: Pick<ShareScanner, 'inspect'>
+  shares: Pick<Shares, 'keepPrivate' | 'paths'>
+  clock: Clock
+  onError(error: unknown): void
+}
+
+export class Receives {
+  readonly #ports: ReceivesPorts
+  readonly #open = new Set<Inbox>()
+  readonly #stopping = new AbortController()
+
+  constructor(ports: ReceivesPorts) {
+    this.#ports = ports
+  }
+
+  start(): void {
+    // In the background: the disk may be a network disk that does not respond.
+    void this.#ports.files.removeLeftovers()
+  }
+
+  /** Resolves when the listeners are closed and unfinished uploads are deleted. */
+  async stop(): Promise<void> {
+    this.#stopping.abort(nodeStops())
+    await Promise.all([...this.#open].map(inbox => inbox.closed))
+  }
+
+  /** Runs until `signal` aborts, and throws its reason. @throws NodeError `bad-input`, `disk`, `busy`, `stopping` */
+  async *receive(request: ReceiveRequest, options: { signal: AbortSignal }): AsyncGenerator<ReceiveEvent> {
+    const ended = new AbortController()
+    const signal = AbortSignal.any([options.signal, this.#stopping.signal, ended.signal])
+    signal.throwIfAborted()
+    const folder = await this.#prepare(request.folder ?? this.#ports.downloads)
+    signal.throwIfAborted()
+    if (this.#open.size >= MAX_INBOXES)
+      throw new NodeError({ code: 'busy', message: `${MAX_INBOXES} upload pages are open; close one first` })
+    const inbox = new Inbox(this.#ports, folder, signal)
+    this.#open.add(inbox)
+    void inbox.closed.then(() => this.#open.delete(inbox))
+    try {
+      yield { type: 'ready', url: await inbox.url, folder }
+      yield* inbox.events()
+    } finally {
+      ended.abort()
+      await inbox.closed
+    }
+  }
+
+  /** @returns the real path */
+  async #prepare(given: string): Promise<string> {
+    const { scanner, dataFolder, files } = this.#ports
+    if (typeof given !== 'string' || !isAbsolute(given))
+      throw badInput('folder', `${given} is not an absolute path`)
+    const folder = await futureRealPath(given, scanner)
+    if (isInside(await futureRealPath(dataFolder, scanner), folder))
+      throw badInput('folder', `${given} is inside the data folder of this node; choose another folder`)
+    await files.removeLeftovers()
+    await files.prepare(folder)
+    return folder
+  }
+}
+
+/** One upload page. It closes when `signal` aborts, whether or not its events are being read. */
+class Inbox {
+  readonly url: Promise<string>
+  /** Never rejects. */
+  readonly closed: Promise<void>
+  readonly #ports: ReceivesPorts
+  readonly #folder: string
+  readonly #signal: AbortSignal
+  readonly #uploads = new Set<Promise<unknown>>()
+  /** The latest unread event of each upload, by its number. */
+  readonly #unread = new Map<number, ReceiveEvent>()
+  readonly #changes = new ChangeSignal()
+  #count = 0
+
+  constructor(ports: ReceivesPorts, folder: string, signal: AbortSignal) {
+    this.#ports = ports
+    this.#folder = folder
+    this.#signal = signal
+    const opening = ports.listener.open({ nickname: ports.nickname, signal, save: file => this.#save(file) })
+    this.url = opening.then(({ url }) => url)
+    this.closed = this.#closeOnAbort(opening).catch(ports.onError)
+  }
+
+  async *events(): AsyncGenerator<ReceiveEvent> {
+    while (!this.#signal.aborted) {
+      const seen = this.#changes.count
+      yield* this.#takeUnread()
+      await this.#changes.after(seen, this.#signal)
+    }
+    await this.closed
+    yield* this.#takeUnread()
+    throw this.#signal.reason
+  }
+
+  *#takeUnread(): Generator<ReceiveEvent> {
+    for (const [number, event] of this.#unread) {
+      this.#unread.delete(number)
+      yield event
+    }
+  }
+
+  async #closeOnAbort(opening: Promise<AsyncDisposable>): Promise<void> {
+    await using _listener = await opening
+    if (!this.#signal.aborted) await once(this.#signal, 'abort')
+    await Promise.allSettled(this.#uploads)
+  }
+
+  async #save(file: FileToAdd): Promise<string> {
+    this.#signal.throwIfAborted()
+    if (this.#uploads.size >= MAX_CONCURRENT_UPLOADS)
+      throw new NodeError({ code: 'busy', message: `${MAX_CONCURRENT_UPLOADS} uploads are in progress` })
+    const name = this.#ports.files.nameOf(file.path)
+    const number = Math.min(this.#count++, MAX_UPLOADS)
+    const report = (event: ReceiveEvent): void => {
+      this.#unread.set(number, event)
+      this.#changes.notify()
+    }
+    const upload = this.#write(name, file, number, report)
+    this.#uploads.add(upload)
+    try {
+      return await upload
+    } finally {
+      this.#uploads.delete(upload)
+    }
+  }
+
+  async #write(
+    name: string,
+    { bytes, size }: FileToAdd,
+    number: number,
+    report: (event: ReceiveEvent) => void
+  ): Promise<string> {
+    const { files, shares, clock } = this.#ports
+    try {
+      if (number === MAX_UPLOADS) {
+        const message = `one upload page accepts at most ${MAX_UPLOADS} files; open a new one`
+        throw new NodeError({ code: 'forbidden', message })
+      }
+      const saved = await files.write({
+        folder: this.#folder,
+        name,
+        size,
+        bytes: counted(bytes, clock, done =>
+          report({ type: 'progress', name, bytes: done, size: size ?? null })
+        ),
+        signal: this.#signal,
+        beforePlacing: async (part, cid) => {
+          await shares.keepPrivate(part, cid)
+          // A share of a single file serves whatever is at its path, even after the file was deleted.
+          return shares.paths()
+        }
+      })
+      report({ type: 'received', name, ...saved })
+      return basename(saved.path)
+    } catch (error) {
+      const message = this.#signal.aborted ? 'receiving was stopped' : (error as Error).message
+      report({ type: 'refused', name, message })
+      throw error
+    }
+  }
+}
+
+async function* counted(
+  bytes: AsyncIterable<Uint8Array>,
+  clock: Clock,
+  onProgress: (bytes: number) => void
+): AsyncGenerator<Uint8Array> {
+  let done = 0
+  let reportedAt = -Infinity
+  onProgress(0)
+  for await (const chunk of bytes) {
+    yield chunk
+    done += chunk.byteLength
+    if (Math.abs(clock.now() - reportedAt) < PROGRESS_MS) continue
+    reportedAt = clock.now()
+    onProgress(done)
+  }
+}
