@@ -12,7 +12,8 @@ const common = {
   bundle: true,
   minify: true,
   format: 'esm',
-  target: ['chrome120', 'firefox121', 'safari17'],
+  // Keep in step with docs/page.md. The page needs `light-dark()`, `AbortSignal.any` and `ClipboardItem`.
+  target: ['chrome123', 'firefox128', 'safari17.5'],
   jsx: 'automatic',
   jsxImportSource: 'preact',
   legalComments: 'none',
@@ -22,9 +23,9 @@ const common = {
 const { metafile } = await build({
   ...common,
   entryPoints: { page: 'src/page/main.tsx' },
-  // The map comes when somebody opens it, and what it has in common with the rest lies in a file of its own.
+  // Views that the first page does not need are loaded on demand.
   splitting: true,
-  chunkNames: '[name]'
+  chunkNames: 'parts/[name]-[hash]'
 })
 await build({ ...common, entryPoints: { reference: 'src/page/reference/main.tsx' } })
 cpSync('src/page/reference/reference.html', 'dist/page/reference.html')

@@ -1,23 +1,33 @@
 /**
  * The frame around the four places.
  */
+
 import { useState } from 'preact/hooks'
 import { session } from './api/client.ts'
 import { found, link, moving, peers, status } from './api/live.ts'
 import { Closed } from './closed.tsx'
 import { Find } from './find/find.tsx'
+import { text as searched } from './find/search.ts'
 import { Network } from './network/network.tsx'
 import { Settings } from './settings.tsx'
-import { DropZone } from './shares/drop-zone.tsx'
+import { DropProgress, DropZone } from './shares/drop-zone.tsx'
 import { FolderPicker } from './shares/folder-picker.tsx'
 import { picking } from './shares/picking.ts'
 import { MyShares } from './shares/shares.tsx'
 import { Transfers } from './transfers/transfers.tsx'
 import { Island } from './ui/parts.tsx'
 import { PLACES, pathTo, place } from './ui/places.ts'
+import { Message } from './ui/toast.tsx'
 import { words } from './words/words.ts'
 
-const VIEWS = { find: Find, transfers: Transfers, myShares: MyShares, network: Network }
+const VIEWS = {
+  find: Find,
+  transfers: Transfers,
+  myShares: MyShares,
+  network: Network,
+  browse: Find,
+  settings: Find
+}
 
 export function App() {
   const w = words.value
@@ -30,6 +40,10 @@ export function App() {
       </button>
       <Notices />
       <Header />
+      <div class="toasts" role="status">
+        <DropProgress />
+        <Message />
+      </div>
       <main id="content" tabIndex={-1}>
         <View />
       </main>
@@ -46,12 +60,16 @@ function Header() {
   return (
     <header class="top">
       <a class="logo" href={pathTo('find')}>
-        <img src="/icon.svg" width="28" height="28" alt="" />
+        <img src="icon.svg" width="28" height="28" alt="" />
         p2pnode
       </a>
       <nav aria-label={w.places}>
         {PLACES.map(name => (
-          <a key={name} href={pathTo(name)} aria-current={place.value === name ? 'page' : undefined}>
+          <a
+            key={name}
+            href={pathTo(name, name === 'find' ? { q: searched.value } : {})}
+            aria-current={place.value === name ? 'page' : undefined}
+          >
             {w[name]}
             {name === 'transfers' && moving.value > 0 && <span class="count">{moving.value}</span>}
           </a>

@@ -1,8 +1,10 @@
 /**
  * What somebody sees who has only the address.
  */
+
 import { useState } from 'preact/hooks'
-import { logIn } from './api/client.ts'
+import { ApiError, logIn } from './api/client.ts'
+import { explain } from './ui/attempt.ts'
 import { words } from './words/words.ts'
 
 /** The browser runs where the node does, or came through a tunnel of its owner. */
@@ -12,7 +14,7 @@ export function Closed() {
   const w = words.value
   return (
     <main class="closed">
-      <img src="/icon.svg" width="64" height="64" alt="" />
+      <img src="icon.svg" width="64" height="64" alt="" />
       <h1>{isHere ? w.closed : w.closedElsewhere}</h1>
       {isHere ? (
         <>
@@ -43,7 +45,7 @@ function LogIn() {
       await logIn({ user: String(given.get('user')), password: String(given.get('password')) })
       location.reload()
     } catch (error) {
-      setTrouble((error as Error).message)
+      setTrouble(error instanceof ApiError && error.code === 'not-authorised' ? w.wrongLogin : explain(error))
     }
   }
   return (

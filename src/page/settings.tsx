@@ -1,15 +1,18 @@
 /**
  * What this node is called and how others reach it; language and colours of this browser.
  */
+
 import { Accounts } from './accounts.tsx'
 import { isAdmin, logout, role } from './api/client.ts'
 import { nameOf, status } from './api/live.ts'
+import { useAttempt } from './ui/attempt.ts'
 import { type Colours, colours } from './ui/colours.ts'
 import { Dialog } from './ui/parts.tsx'
 import { LANGUAGES, language, speak, words } from './words/words.ts'
 
 export function Settings({ onClose }: { onClose(): void }) {
   const w = words.value
+  const [trouble, attempt] = useAttempt()
   const { value } = status
   if (value === undefined) return null
   const { by, test } = value.reach
@@ -61,11 +64,16 @@ export function Settings({ onClose }: { onClose(): void }) {
           </p>
         ))}
       </details>
+      {trouble !== '' && (
+        <p class="trouble" role="alert">
+          {w.stillLoggedIn} {trouble}
+        </p>
+      )}
       <p class="acts">
         <button type="button" class="main" onClick={onClose}>
           {w.close}
         </button>
-        <button type="button" class="link" onClick={() => void logout()}>
+        <button type="button" class="link" onClick={() => attempt(logout())}>
           {w.leave}
         </button>
       </p>

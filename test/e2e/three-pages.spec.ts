@@ -63,7 +63,7 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
     await writeFile(path, 'cold')
     await sharer.share(path)
     await eventually(async () => (await asker.search('iceland')).hits.length > 0, { within: WITHIN_MS })
-    assert.ok(!loaded.includes('/map.js'), 'the map is loaded before it is opened')
+    assert.ok(!loaded.some(path => path.startsWith('/parts/map-')), 'the map is loaded before it is opened')
 
     await page.getByRole('link', { name: 'Network' }).click()
     await page.getByText('Search for something and watch it spread').waitFor()

@@ -6,8 +6,14 @@ import { EventParser } from '../../base/event-parser.ts'
 import { operationUrl, splitOperation, type UrlParts } from '../../base/operation-url.ts'
 import type { Arguments, EventOf, Input, OperationName, Output, With } from '../../node/api/operations.ts'
 
-const TOKEN_KEY = 'p2pnode-token'
-const ROLE_KEY = 'p2pnode-role'
+/** The folder of the document: the root, or the sub-path of a proxy. */
+export const BASE = new URL('.', location.href)
+const TOKEN_KEY = keyFor('token')
+const ROLE_KEY = keyFor('role')
+/** Streams that stay open for as long as a transfer may last. */
+const LASTING: ReadonlySet<string> = new Set(['POST /sends', 'POST /drops', 'POST /receives'])
+/** All tabs share six connections to a host. One carries the events, and one stays free for requests. */
+const MAX_LASTING = 4
 /** So long the page may be held up by what comes, ms. */
 const BUSY_MS = 10
 /** A stream says something every 15 s; after this silence its connection is dead, as after a sleep. */
@@ -22,7 +28,7 @@ export const isAdmin = computed(() => role.value === 'admin')
 /** Sees the node, and changes nothing. */
 export const isViewer = computed(() => role.value === 'viewer')
 
-/** What the node refused, with its reason. */
+/** What the node refused, with its reason. The page adds the codes `offline` and `too-many-streams`. */
 export class ApiError extends Error {
   override readonly name = 'ApiError'
   readonly code: string
@@ -44,16 +50,26 @@ interface Options {
 type Call<Name extends OperationName> = Input<Name> & Options
 type AnyCall = UrlParts & Options & { body?: unknown }
 
+/** A name in the storage, locks and channels of the origin, which several nodes behind one proxy may share. */
+export function keyFor(name: string): string {
+  return `p2pnode-${name}${BASE.pathname === '/' ? '' : BASE.pathname}`
+}
+
+/** The URL of a path of the node, such as that of a ticket. */
+export function resolve(path: string): string {
+  return new URL(`.${path}`, BASE).href
+}
+
 /** Trades the code in the address for a session, if there is one, and clears the address. */
 export async function openSession(): Promise<void> {
   const [, code] = /^#([\w-]{22})$/.exec(location.hash) ?? []
   if (code !== undefined) {
-    history.replaceState(null, '', '/')
+    history.replaceState(null, '', location.pathname)
     try {
       await logIn({ code })
     } catch (error) {
       // An older session may still be good.
-      if (!(error instanceof ApiError)) throw error
+      console.debug('the login code was not accepted', error)
     }
   }
   session.value = localStorage.getItem(TOKEN_KEY) === null ? 'closed' : 'open'
@@ -67,7 +83,7 @@ export async function logIn(proof: { code: string } | { user: string; password: 
   role.value = given.role
 }
 
-/** @throws ApiError as the node says; TypeError when it does not answer */
+/** @throws ApiError as the node says, or with the code `offline` */
 export async function ask<Name extends With<'output'>>(
   name: Name,
   ...[call]: Arguments<Call<Name>>
@@ -90,6 +106,7 @@ export async function* stream<Name extends With<'events'>>(
   let timer = setTimeout(() => quiet.abort(), SILENCE_MS)
   const signal = call.signal ? AbortSignal.any([call.signal, quiet.signal]) : quiet.signal
   try {
+    if (LASTING.has(name)) await reserveConnection(signal)
     const headers = { accept: 'text/event-stream', ...call.headers }
     const response = await send(name, { ...call, headers, signal })
     const events = new EventParser()
@@ -98,10 +115,10 @@ export async function* stream<Name extends With<'events'>>(
     for (let begunAt = performance.now(); ; ) {
       if (performance.now() - begunAt > BUSY_MS) {
         // What is here already comes without a pause, in which the page could be drawn.
-        await new Promise(resolve => setTimeout(resolve))
+        await new Promise(resume => setTimeout(resume))
         begunAt = performance.now()
       }
-      const { value, done } = await reader.read()
+      const { value, done } = await reader.read().catch(error => asOffline(error, call.signal))
       if (done) return
       clearTimeout(timer)
       timer = setTimeout(() => quiet.abort(), SILENCE_MS)
@@ -117,6 +134,31 @@ export async function* stream<Name extends With<'events'>>(
   }
 }
 
+/** Holds a slot until `signal` aborts. Without Web Locks (plain HTTP from another machine), tabs cannot count them. */
+async function reserveConnection(signal: AbortSignal): Promise<void> {
+  if (navigator.locks === undefined) return
+  for (let slot = 0; slot < MAX_LASTING; slot++) {
+    const isReserved = await new Promise<boolean>((answer, fail) => {
+      navigator.locks
+        .request(`p2pnode-connection-${slot}`, { ifAvailable: true }, async lock => {
+          answer(lock !== null)
+          if (lock !== null && !signal.aborted)
+            await new Promise(release => signal.addEventListener('abort', release))
+        })
+        .catch(fail)
+    })
+    if (isReserved) return
+  }
+  throw new ApiError('too-many-streams', '')
+}
+
+/** Browsers word a lost connection differently, and never in the language of the page. */
+function asOffline(error: unknown, signal: AbortSignal | undefined): never {
+  if (signal?.aborted) throw error
+  console.debug('the node did not respond', error)
+  throw new ApiError('offline', '')
+}
+
 /** What goes with each request. */
 export function authorization(): string {
   return `Bearer ${localStorage.getItem(TOKEN_KEY)}`
@@ -125,11 +167,16 @@ export function authorization(): string {
 /** An address that a picture or a player can load. Loading it neither keeps nor shares the file. */
 export async function ticket(target: string): Promise<string> {
   const { path } = await ask('POST /tickets', { body: { target } })
-  return `${path}&preview=true`
+  return resolve(`${path}&preview=true`)
 }
 
+/** @throws as `ask`; the session is then still valid, and this browser keeps it */
 export async function logout(): Promise<void> {
-  await ask('POST /logout').catch(() => undefined)
+  try {
+    await ask('POST /logout')
+  } catch (error) {
+    if (!(error instanceof ApiError && error.code === 'not-authorised')) throw error
+  }
   localStorage.removeItem(TOKEN_KEY)
   session.value = 'closed'
 }
@@ -138,7 +185,7 @@ async function send(
   name: OperationName,
   { body, signal, headers, ...parts }: AnyCall = {}
 ): Promise<Response> {
-  const response = await fetch(`/api/v1${operationUrl(name, parts)}`, {
+  const response = await fetch(resolve(`/api/v1${operationUrl(name, parts)}`), {
     method: splitOperation(name)[0],
     credentials: 'omit',
     cache: 'no-store',
@@ -150,13 +197,19 @@ async function send(
     },
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     ...(signal === undefined ? {} : { signal })
-  })
+  }).catch(error => asOffline(error, signal))
   if (response.ok) return response
-  const {
-    code = 'unexpected',
-    message = response.statusText,
-    field
-  } = await response.json().catch(() => ({}))
   if (response.status === 401 && name !== 'POST /login') session.value = 'closed'
-  throw new ApiError(code, message, field)
+  throw refusal(response.status, await response.text())
+}
+
+/** The error in the body of a response. A proxy sends its own errors as HTML. */
+export function refusal(status: number, body: string): ApiError {
+  try {
+    const { code = 'unexpected', message = `HTTP ${status}`, field } = JSON.parse(body)
+    return new ApiError(code, message, field)
+  } catch {
+    const code = status === 413 ? 'too-large' : status >= 502 && status <= 504 ? 'offline' : 'unexpected'
+    return new ApiError(code, `HTTP ${status}`)
+  }
 }

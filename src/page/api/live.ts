@@ -1,9 +1,9 @@
 /**
- * The current state of the node, kept up to date by one event stream. Only running uploads are polled.
+ * The current state of the node, kept up to date by one event stream, which all visible tabs share. Only running uploads are polled.
  */
 import { batch, computed, signal } from '@preact/signals'
 import type { Download, NodeEvent, Peer, Share, Status, Upload } from '../../node/api/api.ts'
-import { ApiError, ask, session, stream } from './client.ts'
+import { ApiError, ask, keyFor, session, stream } from './client.ts'
 
 /** Pauses before the next try while the node is gone, ms. */
 const FIRST_PAUSE_MS = 500
@@ -38,41 +38,80 @@ export const moving = computed(
 
 /** Ids of removed downloads, whose last updates may arrive after the removal. */
 const removed = new Set<string>()
+const EVENTS_KEY = keyFor('events')
+/** The tab that reads the stream forwards its events to the others. */
+const tabs = navigator.locks === undefined ? undefined : new BroadcastChannel(EVENTS_KEY)
 let lastId: number | undefined
 let queue: NodeEvent[] = []
 let asking: ReturnType<typeof setTimeout> | undefined
 let networkTimer: ReturnType<typeof setTimeout> | undefined
 let networkAt = 0
 
-/** Follows the node for as long as the page is open, and finds it again when it was gone. */
+/** Follows the node while the page is visible, and reconnects when the node was gone. */
 export async function follow(): Promise<void> {
+  tabs?.addEventListener('message', ({ data }) => onNews(data.id, data.event))
+  let wasHidden = false
   for (let pauseMs = FIRST_PAUSE_MS; session.value !== 'closed'; ) {
+    while (document.hidden)
+      await new Promise(resolve => document.addEventListener('visibilitychange', resolve, { once: true }))
     const over = new AbortController()
+    const { signal } = over
+    let isLeft = false
+    const leave = (): void => {
+      isLeft = true
+      over.abort()
+    }
+    // Browsers open only six connections to a host, for all tabs together.
+    document.addEventListener('visibilitychange', () => document.hidden && leave(), { signal })
+    const read = async (): Promise<void> => {
+      await refresh()
+      if (signal.aborted) return
+      link.value = 'there'
+      pauseMs = FIRST_PAUSE_MS
+    }
+    // The stream is asked for before the state, so that no news falls between them.
+    const lead = (): Promise<unknown> => Promise.all([listen(signal, wasHidden), read()])
     try {
-      // The stream is asked for before the state, so that no news falls between them.
-      const listening = listen(over.signal)
-      const reading = refresh().then(() => {
-        link.value = 'there'
-        pauseMs = FIRST_PAUSE_MS
-      })
-      await Promise.all([listening, reading])
+      await inOneTab(lead, read, signal)
     } catch (error) {
       if (error instanceof ApiError && error.code === 'not-authorised') return
+      if (!isLeft) console.debug('the event stream failed', error)
     } finally {
       over.abort()
     }
+    wasHidden ||= isLeft
+    if (isLeft) continue
     link.value = 'gone'
     await pause(pauseMs)
     pauseMs = Math.min(MAX_PAUSE_MS, pauseMs * 2)
   }
 }
 
-/** Goes on where the last stream ended. */
-async function listen(signal: AbortSignal): Promise<void> {
-  const headers: Record<string, string> = lastId === undefined ? {} : { 'last-event-id': `${lastId}` }
-  for await (const { id, data } of stream('GET /events', { headers, signal })) {
-    lastId = id
-    onNews(data)
+/** Runs `lead` once no other tab does; a tab that has to wait runs `meanwhile`. */
+async function inOneTab(
+  lead: () => Promise<unknown>,
+  meanwhile: () => Promise<void>,
+  signal: AbortSignal
+): Promise<unknown> {
+  const { locks } = navigator
+  if (locks === undefined) return await lead()
+  const hasLed = await locks.request(EVENTS_KEY, { ifAvailable: true }, async lock => {
+    if (lock !== null) await lead()
+    return lock !== null
+  })
+  return hasLed || (await Promise.all([locks.request(EVENTS_KEY, { signal }, lead), meanwhile()]))
+}
+
+/** Resumes where the last stream ended. */
+async function listen(signal: AbortSignal, wasHidden: boolean): Promise<void> {
+  // A saved search may have matched while the tab was hidden, before any event gave it an id to resume from.
+  const isReplay = lastId === undefined && wasHidden
+  const since = isReplay ? 0 : lastId
+  const headers: Record<string, string> = since === undefined ? {} : { 'last-event-id': `${since}` }
+  for await (const { id, data: event } of stream('GET /events', { headers, signal })) {
+    if (isReplay && event.type === 'want:matched' && event.at < performance.timeOrigin) continue
+    tabs?.postMessage({ id, event })
+    onNews(id, event)
   }
 }
 
@@ -97,7 +136,8 @@ async function refresh(): Promise<void> {
   watchUploads()
 }
 
-function onNews(event: NodeEvent): void {
+function onNews(id: number | undefined, event: NodeEvent): void {
+  lastId = id
   queue.push(event)
   if (queue.length === 1) setTimeout(draw, TOGETHER_MS)
 }
@@ -134,7 +174,11 @@ function refreshNetworkSoon(): void {
       if (document.hidden)
         return document.addEventListener('visibilitychange', refreshNetworkSoon, { once: true })
       networkAt = Date.now()
-      refreshNetwork().catch(() => undefined)
+      refreshNetwork().catch(error => {
+        console.debug('the peers could not be read', error)
+        // Reconnecting reads them anyway.
+        if (link.value === 'there') refreshNetworkSoon()
+      })
     },
     Math.max(0, networkAt + NETWORK_MS - Date.now())
   )
@@ -155,10 +199,13 @@ function watchUploads(begins = false): void {
     if (link.value !== 'there') return
     if (document.hidden)
       return document.addEventListener('visibilitychange', () => watchUploads(true), { once: true })
-    const answer = await ask('GET /uploads').catch(() => undefined)
-    if (answer === undefined) return
-    uploads.value = answer.uploads
-    watchUploads()
+    try {
+      uploads.value = (await ask('GET /uploads')).uploads
+      watchUploads()
+    } catch (error) {
+      console.debug('the uploads could not be read', error)
+      watchUploads(true)
+    }
   }, MOVING_MS)
 }
 
@@ -176,6 +223,14 @@ export function shownName({
 export function nameOf(peer: string): string {
   if (peer === status.value?.peerId) return status.value.nickname
   return shownName(peers.value.find(({ peerId }) => peerId === peer) ?? { peerId: peer })
+}
+
+/** @param only - paths in a folder */
+export async function download(
+  target: string,
+  { signal, only }: { signal?: AbortSignal; only?: string[] } = {}
+): Promise<void> {
+  tell(await ask('POST /downloads', { body: { target, ...(only === undefined ? {} : { only }) }, signal }))
 }
 
 export async function pauseOrResume(id: string, verb: 'pause' | 'resume'): Promise<void> {

@@ -1,9 +1,12 @@
 /**
  * Find: who has what I want?
  */
-import { useRef } from 'preact/hooks'
+
+import { useLayoutEffect, useRef } from 'preact/hooks'
+import { isViewer } from '../api/client.ts'
+import { kindOf } from '../ui/kinds.ts'
 import { Wave } from '../ui/parts.tsx'
-import { go } from '../ui/places.ts'
+import { go, parameters } from '../ui/places.ts'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 import { FirstPage } from './first-page.tsx'
@@ -14,6 +17,12 @@ import { readTyped } from './typed.ts'
 import { WantLine } from './want-line.tsx'
 
 export function Find() {
+  const asked = isViewer.value ? '' : (parameters.value.q ?? '')
+  useLayoutEffect(() => {
+    if (asked === search.text.peek()) return
+    if (asked === '') search.clear()
+    else void search.search(asked)
+  }, [asked])
   const isFirst = search.phase.value === 'none' || search.phase.value === 'fetching'
   if (isFirst) return <FirstPage field={<Field isLarge />} />
   return (
@@ -33,10 +42,16 @@ function Field({ isLarge = false }: { isLarge?: boolean }) {
   const submit = async (event: Event): Promise<void> => {
     event.preventDefault()
     const typed = readTyped(input.current?.value ?? '')
+    // A code or a link is a secret, and stays out of the history.
+    go('find', { q: typed.kind === 'words' ? typed.text : '' })
     if (typed.kind === 'nothing') search.clear()
     else if (typed.kind === 'words') await search.search(typed.text)
     else if (await search.fetchTarget(typed.target)) go('transfers')
   }
+  const text = search.text.value
+  useLayoutEffect(() => {
+    if (input.current !== null) input.current.value = text
+  }, [text])
   const isFetching = search.phase.value === 'fetching'
   return (
     <>
@@ -46,7 +61,6 @@ function Field({ isLarge = false }: { isLarge?: boolean }) {
             ref={input}
             type="search"
             name="text"
-            defaultValue={search.text.value}
             placeholder={w.findHint}
             aria-label={w.findHint}
             autocomplete="off"
@@ -80,14 +94,26 @@ function Field({ isLarge = false }: { isLarge?: boolean }) {
 function Life() {
   const w = words.value
   const count = search.hits.value.length
+  const folders = search.hits.value.filter(({ mime }) => kindOf(mime) === 'folder').length
+  const counted = w.filesAndFolders(count - folders, folders)
   const isAsking = search.phase.value === 'asking'
   return (
     <div class="life" role="status">
       {isAsking && <Wave />}
       <p>
-        {search.failure.value !== '' && <span class="trouble">{search.failure.value} </span>}
-        {isAsking && (count === 0 ? w.asking : <b>{w.soFar(count)}</b>)}
-        {!isAsking && count > 0 && <b>{w.over(count)}</b>}{' '}
+        {search.failure.value !== '' && (
+          <>
+            <span class="trouble">
+              {w.searchFailed} {search.failure.value}
+            </span>{' '}
+            <button type="button" class="link" onClick={() => void search.search(search.text.value)}>
+              {w.retry}
+            </button>{' '}
+          </>
+        )}
+        {search.isStopped.value && count === 0 && w.searchStopped}
+        {isAsking && (count === 0 ? w.asking : <b>{w.soFar(counted)}</b>)}
+        {!isAsking && count > 0 && <b>{w.over(counted)}</b>}{' '}
         {isAsking && (
           <button type="button" class="link" onClick={search.stop}>
             {w.stop}
@@ -99,7 +125,9 @@ function Life() {
           </button>
         )}
       </p>
-      {!isAsking && count === 0 && search.failure.value === '' && <WantLine text={search.text.value} />}
+      {!isAsking && count === 0 && search.failure.value === '' && !search.isStopped.value && (
+        <WantLine text={search.text.value} />
+      )}
     </div>
   )
 }

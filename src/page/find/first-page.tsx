@@ -5,15 +5,20 @@ import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { isAdmin, isViewer } from '../api/client.ts'
 import { peers, shownName, status } from '../api/live.ts'
-import { pickToSend, pickToShare } from '../shares/picking.ts'
+import { SendActions, ShareActions } from '../shares/actions.tsx'
 import { Coast, Island } from '../ui/parts.tsx'
-import { isWide } from '../ui/wide.ts'
+import { isLow, isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 import { Invite } from './invite.tsx'
 import { WantList } from './want-list.tsx'
 
 /** People who are drawn, those with most files. */
 const ISLANDS = 3
+const COASTS = {
+  wide: { from: 350, to: 205, deep: 420 },
+  low: { from: 195, to: 175, deep: 260 },
+  narrow: { from: 230, to: 200, deep: 300 }
+}
 
 export function FirstPage({ field }: { field: ComponentChildren }) {
   const w = words.value
@@ -27,11 +32,13 @@ export function FirstPage({ field }: { field: ComponentChildren }) {
         <div class="say">
           <h1>{isViewer.value ? w.viewerTitle : w.findTitle}</h1>
           {isViewer.value ? <p>{w.viewerHelp}</p> : field}
-          {others.length > 0 && <p>{w.shared(drawn.map(shownName), others.length - drawn.length, files)}</p>}
-          {others.length === 0 && status.value !== undefined && (
+          {status.value !== undefined && (
             <p>
-              {w.nobodyYet}
-              <br />
+              <span>
+                {others.length === 0
+                  ? w.nobodyYet
+                  : w.shared(drawn.map(shownName), others.length - drawn.length, files)}
+              </span>{' '}
               {isAdmin.value && (
                 <button type="button" class="link" onClick={() => setInviting(true)}>
                   {w.invite}
@@ -53,26 +60,20 @@ export function FirstPage({ field }: { field: ComponentChildren }) {
           ))}
         </ul>
       </section>
-      <Coast from={isWide.value ? 350 : 230} to={isWide.value ? 205 : 200} deep={isWide.value ? 420 : 300} />
+      <Coast {...(isLow.value ? COASTS.low : isWide.value ? COASTS.wide : COASTS.narrow)} />
       <section class="shore">
         {!isViewer.value && (
           <div>
             <h2>{w.dropTitle}</h2>
             <p>{isAdmin.value ? w.dropHelp : w.userDropHelp}</p>
-            {isAdmin.value && (
-              <button type="button" onClick={pickToShare}>
-                {w.chooseFolder}
-              </button>
-            )}
+            <ShareActions />
           </div>
         )}
         {isAdmin.value && (
           <div data-sends>
             <h2>{w.handTitle}</h2>
             <p>{w.handHelp}</p>
-            <button type="button" onClick={pickToSend}>
-              {w.chooseFile}
-            </button>
+            <SendActions />
           </div>
         )}
       </section>

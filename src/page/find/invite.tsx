@@ -1,10 +1,12 @@
 /**
  * How somebody in another network joins this node, or this node theirs.
  */
+
 import { useState } from 'preact/hooks'
 import { joinAddresses } from '../../base/join-addresses.ts'
 import { ask } from '../api/client.ts'
 import { status } from '../api/live.ts'
+import { explain } from '../ui/attempt.ts'
 import { CopyButton } from '../ui/copy.tsx'
 import { Dialog } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
@@ -25,7 +27,7 @@ export function Invite({ onClose }: { onClose(): void }) {
       await ask('POST /peers', { body: { address: addressIn(String(typed)) } })
       setSaid(w.joined)
     } catch (error) {
-      setSaid((error as Error).message)
+      setSaid(explain(error))
     }
   }
   return (

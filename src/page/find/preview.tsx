@@ -1,10 +1,12 @@
 /**
  * The chosen hit: how it looks while it is still elsewhere, who has it, and how to get it.
  */
+
 import { useEffect, useState } from 'preact/hooks'
 import type { Hit } from '../../node/api/api.ts'
 import { read, ticket } from '../api/client.ts'
 import { downloads, peers, shownName, status } from '../api/live.ts'
+import { explain } from '../ui/attempt.ts'
 import { kindOf, viewOf } from '../ui/kinds.ts'
 import { Island, Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
@@ -52,7 +54,7 @@ export function Preview() {
           {isMine ? (
             <span class="mine">{w.youHaveIt}</span>
           ) : (
-            <button type="button" class="main" onClick={() => void search.get(hit.cid)}>
+            <button type="button" class="main" onClick={() => search.get(hit.cid)}>
               {w.getThis[kind]}
             </button>
           )}
@@ -137,7 +139,7 @@ function Text({ hit }: { hit: Hit }) {
     else
       read({ params: { cid: hit.cid }, query: { preview: true }, headers, signal: over.signal }).then(
         bytes => setText(new TextDecoder().decode(bytes)),
-        error => !over.signal.aborted && setText((error as Error).message)
+        error => !over.signal.aborted && setText(explain(error))
       )
     return () => over.abort()
   }, [hit.cid, hit.size])

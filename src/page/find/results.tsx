@@ -1,6 +1,7 @@
 /**
  * The hits: what somebody reads stays where it is, and no more rows stand in the page than somebody can scroll through.
  */
+
 import { useComputed, useSignal, useSignalEffect } from '@preact/signals'
 import type { Hit } from '../../node/api/api.ts'
 import { downloads, isMoving, pauseOrResume, peers, shownName, status } from '../api/live.ts'
@@ -8,6 +9,7 @@ import { piecesOf, progressOf } from '../transfers/progress.ts'
 import { kindOf, labelOf, marked } from '../ui/kinds.ts'
 import { Pages, partOf } from '../ui/pages.tsx'
 import { Badge, Dots, Strip } from '../ui/parts.tsx'
+import { report } from '../ui/toast.tsx'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 import { Filters } from './filters.tsx'
@@ -137,7 +139,7 @@ function HitAction({
       <button
         type="button"
         aria-label={`${w[verb]}: ${hit.name}`}
-        onClick={() => void pauseOrResume(download.id, verb).catch(() => undefined)}
+        onClick={() => void pauseOrResume(download.id, verb).catch(report)}
       >
         {w[verb]}
       </button>
@@ -150,7 +152,7 @@ function HitAction({
       </button>
     )
   return (
-    <button type="button" aria-label={w.getNamed(hit.name)} onClick={() => void search.get(hit.cid)}>
+    <button type="button" aria-label={w.getNamed(hit.name)} onClick={() => search.get(hit.cid)}>
       {here > 0 ? w.get : w.getLater}
     </button>
   )

@@ -1,11 +1,14 @@
 /**
  * The search that runs, or ran last. It goes on while somebody looks at another place.
  */
+
 import { signal } from '@preact/signals'
 import type { Hit } from '../../node/api/api.ts'
-import { ApiError, ask, stream } from '../api/client.ts'
-import { tell } from '../api/live.ts'
+import { ApiError, stream } from '../api/client.ts'
+import { download } from '../api/live.ts'
 import { FAR, isWatched, keepFlood } from '../network/map/floods.ts'
+import { explain } from '../ui/attempt.ts'
+import { report } from '../ui/toast.tsx'
 import { inFinalOrder, NO_FILTER } from './hits.ts'
 
 /** What one search may find when somebody asks for more than the usual. */
@@ -21,6 +24,8 @@ export const hits = signal<readonly Hit[]>([])
 export const chosen = signal<Hit | undefined>(undefined)
 export const filter = signal(NO_FILTER)
 export const failure = signal('')
+/** The user ended the search, so an empty list proves nothing. */
+export const isStopped = signal(false)
 /** They stand in the order of the end, or there is none yet. */
 export const isSorted = signal(true)
 /** The search ended because it had found as many as were asked for. */
@@ -31,6 +36,7 @@ export const isRead = signal(false)
 let running: AbortController | undefined
 
 export function stop(): void {
+  isStopped.value = phase.value === 'asking'
   running?.abort()
   running = undefined
   if (phase.value !== 'none') phase.value = hits.value.length > 0 || text.value !== '' ? 'over' : 'none'
@@ -38,6 +44,7 @@ export function stop(): void {
 
 export function clear(): void {
   stop()
+  isStopped.value = false
   text.value = ''
   hits.value = []
   chosen.value = undefined
@@ -65,18 +72,21 @@ export async function search(words: string, wantsMore = false): Promise<void> {
       trace: isWatched.value || undefined,
       ...(wantsMore ? { limit: MOST, wide: true } : {})
     }
+    let isComplete = false
     for await (const { data } of stream('GET /search', { query, signal })) {
       if (data.type === 'done') {
         hasMore.value = data.truncated && !wantsMore
         keepFlood({ text: words, ttl: FAR }, byRow.values(), data)
+        isComplete = true
         break
       }
       byRow.set(data.row, data)
       timer ??= setTimeout(draw, TOGETHER_MS)
     }
+    if (!isComplete) throw new ApiError('offline', '')
   } catch (error) {
     if (signal.aborted) return
-    failure.value = error instanceof ApiError ? error.message : ''
+    failure.value = explain(error)
   }
   if (signal.aborted) return
   clearTimeout(timer)
@@ -95,26 +105,21 @@ export function sort(): void {
 export async function fetchTarget(target: string): Promise<boolean> {
   clear()
   const { signal } = begin('fetching')
-  const isOver = await get(target, { signal })
+  const isOver = await download(target, { signal }).then(
+    () => true,
+    error => {
+      if (!signal.aborted) failure.value = explain(error)
+      return false
+    }
+  )
   if (signal.aborted) return false
   phase.value = 'none'
   return isOver
 }
 
 /** @param only - paths in a folder */
-export async function get(
-  target: string,
-  { signal, only }: { signal?: AbortSignal; only?: string[] } = {}
-): Promise<boolean> {
-  failure.value = ''
-  try {
-    const body = { target, ...(only === undefined ? {} : { only }) }
-    tell(await ask('POST /downloads', { body, ...(signal === undefined ? {} : { signal }) }))
-    return true
-  } catch (error) {
-    if (!signal?.aborted) failure.value = (error as Error).message
-    return false
-  }
+export function get(target: string, options: { only?: string[] } = {}): void {
+  download(target, options).catch(report)
 }
 
 function begin(next: Phase): AbortController {

@@ -1,8 +1,10 @@
 /**
  * Nothing was found: the node can tell when it appears.
  */
+
 import { useState } from 'preact/hooks'
 import { ask } from '../api/client.ts'
+import { report } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 
 export function WantLine({ text }: { text: string }) {
@@ -20,7 +22,7 @@ export function WantLine({ text }: { text: string }) {
       ) : (
         <>
           {w.noneHelp}{' '}
-          <button type="button" class="link" onClick={() => void save()}>
+          <button type="button" class="link" onClick={() => void save().catch(report)}>
             {w.tellMe}
           </button>
         </>

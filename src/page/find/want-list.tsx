@@ -1,10 +1,12 @@
 /**
  * What the node looks out for, as a line under the field.
  */
+
 import { useEffect, useState } from 'preact/hooks'
 import type { Want } from '../../node/api/api.ts'
 import { ask, isViewer } from '../api/client.ts'
 import { link } from '../api/live.ts'
+import { report } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 
 const SHOWN = 10
@@ -17,7 +19,7 @@ export function WantList() {
     if (isThere)
       ask('GET /wants').then(
         news => setWants(news.wants),
-        () => undefined
+        error => console.debug('the saved searches could not be read', error)
       )
   }, [isThere])
   const end = async (id: string): Promise<void> => {
@@ -27,13 +29,13 @@ export function WantList() {
   return wants.slice(0, SHOWN).map(({ id, text, count }) => (
     <p key={id}>
       <bdi>{w.waitingFor(text)}</bdi>
-      {count > 0 && `: ${w.over(count)}`}{' '}
+      {count > 0 && `: ${w.over(w.entries(count))}`}{' '}
       {!isViewer.value && (
         <button
           type="button"
           class="link"
           aria-label={`${w.stop}: ${text}`}
-          onClick={() => void end(id).catch(() => undefined)}
+          onClick={() => void end(id).catch(report)}
         >
           {w.stop}
         </button>

@@ -1,24 +1,9 @@
 /**
  * The map and what belongs to it, loaded when somebody opens it first.
  */
-import { useEffect, useState } from 'preact/hooks'
-import type { AggregateAnswer } from '../../node/api/api.ts'
+import { lazy } from '../ui/lazy.tsx'
 
-function useMap() {
-  const [parts, setParts] = useState<typeof import('./map/map.tsx') | undefined>()
-  useEffect(() => {
-    void import('./map/map.tsx').then(setParts)
-  }, [])
-  return parts
-}
+const load = () => import('./map/map.tsx')
 
-export function MapPart() {
-  const parts = useMap()
-  return parts === undefined ? <figure class="chart" /> : <parts.NetworkMap />
-}
-
-/** @param answer - undefined: nothing was asked yet */
-export function ValuesPart({ answer }: { answer: AggregateAnswer | undefined }) {
-  const parts = useMap()
-  return parts === undefined ? <figure class="chart" /> : <parts.ValueChart answer={answer} />
-}
+export const MapPart = lazy(async () => (await load()).NetworkMap, <figure class="chart" />)
+export const ValuesPart = lazy(async () => (await load()).ValueChart, <figure class="chart" />)

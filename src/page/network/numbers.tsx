@@ -1,9 +1,11 @@
 /**
  * Sums over all nodes, and the numbers that this one adds to them.
  */
+
 import { useEffect, useState } from 'preact/hooks'
 import type { AggregateAnswer, AggregateOperation, NamedValue } from '../../node/api/api.ts'
 import { ask, isViewer } from '../api/client.ts'
+import { explain } from '../ui/attempt.ts'
 import { Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { ValuesPart } from './map-part.tsx'
@@ -28,7 +30,7 @@ export function Numbers() {
       )
     } catch (error) {
       setAnswer(undefined)
-      setTrouble((error as Error).message)
+      setTrouble(explain(error))
     }
   }
   return (
@@ -99,7 +101,7 @@ function Own({ name }: { name: string }) {
   const [trouble, setTrouble] = useState('')
   const load = async (): Promise<void> => setValues((await ask('GET /values', { query: { name } })).values)
   useEffect(() => {
-    void load().catch(() => undefined)
+    load().catch(error => setTrouble(explain(error)))
   }, [name])
   const change = async (method: 'POST' | 'DELETE', numbers: string[]): Promise<void> => {
     try {
@@ -107,7 +109,7 @@ function Own({ name }: { name: string }) {
       setTrouble('')
       await load()
     } catch (error) {
-      setTrouble((error as Error).message)
+      setTrouble(explain(error))
     }
   }
   const add = async (event: SubmitEvent): Promise<void> => {

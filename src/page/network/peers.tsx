@@ -1,12 +1,14 @@
 /**
  * Everybody with an open connection, in a table.
  */
+
 import { useState } from 'preact/hooks'
 import { ask, isAdmin } from '../api/client.ts'
 import { peers, shownName } from '../api/live.ts'
 import { Invite } from '../find/invite.tsx'
 import { Pages, partOf } from '../ui/pages.tsx'
 import { Island } from '../ui/parts.tsx'
+import { report } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 
 export function Peers() {
@@ -62,9 +64,7 @@ export function Peers() {
                       class="link"
                       aria-label={`${w.disconnect}: ${shownName(peer)}`}
                       onClick={() =>
-                        void ask('DELETE /peers/:peer', { params: { peer: peer.peerId } }).catch(
-                          () => undefined
-                        )
+                        void ask('DELETE /peers/:peer', { params: { peer: peer.peerId } }).catch(report)
                       }
                     >
                       {w.disconnect}

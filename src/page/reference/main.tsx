@@ -4,7 +4,7 @@
 import { useSignal } from '@preact/signals'
 import { render } from 'preact'
 import { useRef } from 'preact/hooks'
-import { ask, authorization, openSession, session } from '../api/client.ts'
+import { ask, authorization, openSession, resolve, session } from '../api/client.ts'
 import { addressOf, type OpenApi, type Operation, operationsOf } from './operations.ts'
 import './reference.css'
 
@@ -17,7 +17,7 @@ function Reference({ description }: { description: OpenApi }) {
       <h1>HTTP API</h1>
       <p>{description.info.description}</p>
       <p>
-        <a href="/">Back to the node</a>
+        <a href="./">Back to the node</a>
       </p>
       {operationsOf(description).map(operation => (
         <Call key={`${operation.method} ${operation.path}`} operation={operation} />
@@ -36,7 +36,7 @@ function Call({ operation }: { operation: Operation }) {
     running.current = new AbortController()
     const given = Object.fromEntries(new FormData(event.target as HTMLFormElement)) as Record<string, string>
     try {
-      const response = await fetch(addressOf(operation, given), {
+      const response = await fetch(resolve(addressOf(operation, given)), {
         method,
         credentials: 'omit',
         signal: running.current.signal,

@@ -18,7 +18,9 @@ export function AlsoServed() {
   useEffect(() => {
     const over = new AbortController()
     // A lost connection is shown elsewhere, and reconnecting counts as a change.
-    ask('GET /served', { signal: over.signal }).then(setServed, () => undefined)
+    ask('GET /served', { signal: over.signal }).then(setServed, error =>
+      console.debug('what is served could not be read', error)
+    )
     return () => over.abort()
   }, [sendChanges.value, running])
   const rows = [

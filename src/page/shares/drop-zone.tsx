@@ -1,12 +1,14 @@
 /**
  * The whole page takes files. A drop on a send area sends them; any other drop asks who may see them.
  */
+
 import { useEffect, useState } from 'preact/hooks'
 import { isAdmin, isViewer } from '../api/client.ts'
+import { LONG_MS, SHORT_MS, Toast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { AudienceDialog } from './audience.tsx'
 import {
-  type Copying,
+  askAudience,
   copying,
   type Dropped,
   filesOf,
@@ -14,7 +16,8 @@ import {
   sendDropped,
   shareDropped,
   showFailure,
-  stopCopying
+  stopCopying,
+  waiting
 } from './dropped.ts'
 import { leftOutText } from './left-out.ts'
 import { picking } from './picking.ts'
@@ -24,8 +27,6 @@ type Purpose = 'share' | 'send'
 export function DropZone() {
   const w = words.value
   const [hovered, setOver] = useState<Purpose>()
-  /** Drops that wait for their audience, oldest first. */
-  const [waiting, setWaiting] = useState<ReadonlyArray<{ at: number; files: readonly Dropped[] }>>([])
   useEffect(() => {
     const ended = new AbortController()
     const { signal } = ended
@@ -48,7 +49,7 @@ export function DropZone() {
       const take = (files: readonly Dropped[]): void => {
         if (files.length === 0) refuse(words.value.dropRefused.empty)
         else if (purpose === 'send') sendDropped(files)
-        else setWaiting(earlier => [...earlier, { at: event.timeStamp, files }])
+        else askAudience(files)
       }
       picking.value = undefined
       filesOf(event.dataTransfer.items).then(take, showFailure)
@@ -58,8 +59,10 @@ export function DropZone() {
     addEventListener('drop', drop, { signal })
     return () => ended.abort()
   }, [])
-  const [asking] = waiting
-  const next = (): void => setWaiting(all => all.filter(each => each !== asking))
+  const [asking] = waiting.value
+  const next = (): void => {
+    waiting.value = waiting.value.filter(each => each !== asking)
+  }
   const name = w.items([...new Set(asking?.files.map(({ path }) => path.split('/', 1)[0] as string))])
   const answer = (use: (files: readonly Dropped[]) => void): void => {
     if (asking !== undefined) use(asking.files)
@@ -74,14 +77,13 @@ export function DropZone() {
       )}
       {asking !== undefined && (
         <AudienceDialog
-          key={asking.at}
+          key={asking.id}
           name={name}
           onShare={async to => answer(files => shareDropped(files, to))}
           onSend={isAdmin.value ? () => answer(sendDropped) : undefined}
           onClose={next}
         />
       )}
-      {copying.value !== undefined && <Progress value={copying.value} />}
     </>
   )
 }
@@ -91,10 +93,19 @@ function purposeOf({ target }: DragEvent): Purpose {
   return isSendArea || picking.value === 'send' ? 'send' : 'share'
 }
 
-function Progress({ value }: { value: Copying }) {
+export function DropProgress() {
   const w = words.value
+  const { value } = copying
+  if (value === undefined) return null
+  const isClean = value.state === 'shared' && value.alreadyPublic.length + value.leftOut.length === 0
+  const ms = value.state === 'uploading' ? undefined : isClean ? SHORT_MS : LONG_MS
+  const close = (): void => {
+    // Closing the result of one drop must not cancel the next.
+    if (value.state === 'uploading') stopCopying()
+    else copying.value = undefined
+  }
   return (
-    <div class="copying" role="status">
+    <Toast about={value} ms={ms} onClose={close}>
       {value.state === 'uploading' && (
         <p>
           <bdi>{w.adding(value.name, Math.floor(value.part * 100))}</bdi>
@@ -116,9 +127,6 @@ function Progress({ value }: { value: Copying }) {
           </ul>
         </>
       )}
-      <button type="button" class="link" onClick={stopCopying}>
-        {value.state === 'uploading' ? w.cancel : w.close}
-      </button>
-    </div>
+    </Toast>
   )
 }

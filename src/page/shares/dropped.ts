@@ -1,10 +1,12 @@
 /**
  * Files that were dropped on the page, uploaded once it is known who is to get them.
  */
+
 import { signal } from '@preact/signals'
 import type { Audience, DropEvent, SharedDrop } from '../../node/api/api.ts'
 import { ApiError, ask, stream } from '../api/client.ts'
 import { upload } from '../api/upload.ts'
+import { explain } from '../ui/attempt.ts'
 import { go } from '../ui/places.ts'
 import { words } from '../words/words.ts'
 import { send, sent } from './sending.ts'
@@ -29,6 +31,10 @@ interface Drop {
 
 export const copying = signal<Copying | undefined>(undefined)
 
+/** Drops that wait for their audience, oldest first. */
+export const waiting = signal<ReadonlyArray<{ id: number; files: readonly Dropped[] }>>([])
+
+let lastId = 0
 let queue: Promise<void> = Promise.resolve()
 let uploads = new AbortController()
 
@@ -40,6 +46,10 @@ export async function filesOf(items: DataTransferItemList): Promise<Dropped[]> {
     dropped.map(one => (one instanceof File ? [{ file: one, path: one.name }] : filesIn(one)))
   )
   return found.flat()
+}
+
+export function askAudience(files: readonly Dropped[]): void {
+  waiting.value = [...waiting.value, { id: ++lastId, files }]
 }
 
 export function shareDropped(files: readonly Dropped[], to: Audience): void {
@@ -69,10 +79,9 @@ export function stopCopying(): void {
 
 export function showFailure(error: unknown): void {
   const w = words.value
-  const { message } = error as Error
   if (error instanceof ApiError && error.field === 'to') refuse(w.dropRefused.otherAudience)
   else if (error instanceof ApiError && error.code === 'conflict') refuse(w.dropRefused.insideShare)
-  else refuse(`${w.dropFailed} ${message}`)
+  else refuse(`${w.dropFailed} ${explain(error)}`)
 }
 
 export function refuse(text: string): void {
@@ -93,7 +102,7 @@ async function uploadAll(files: readonly Dropped[], signal: AbortSignal): Promis
   try {
     const { id }: DropEvent = (await events.next()).value.data
     // Reading keeps the drop open. If it breaks, the next request reports that.
-    events.next().catch(() => undefined)
+    events.next().catch(error => console.debug('the drop ended', error))
     const items = new Set<string>()
     for (const { file, path } of files) {
       signal.throwIfAborted()

@@ -1,9 +1,11 @@
 /**
  * Folders and files of the machine on which the node runs, to choose one without typing its path.
  */
+
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Audience } from '../../node/api/api.ts'
 import { ask } from '../api/client.ts'
+import { explain } from '../ui/attempt.ts'
 import { Badge, Dialog } from '../ui/parts.tsx'
 import { go } from '../ui/places.ts'
 import { words } from '../words/words.ts'
@@ -37,7 +39,7 @@ export function FolderPicker() {
         setTrouble('')
         list.current?.scrollTo(0, 0)
       },
-      error => !over.signal.aborted && setTrouble((error as Error).message)
+      error => !over.signal.aborted && setTrouble(explain(error))
     )
     return () => over.abort()
   }, [path])

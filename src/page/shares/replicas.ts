@@ -33,7 +33,7 @@ async function catchUp(): Promise<void> {
   while (changesRead !== replicaChanges.peek()) {
     changesRead = replicaChanges.peek()
     // A lost connection is shown elsewhere, and reconnecting counts as a change.
-    await refresh().catch(() => undefined)
+    await refresh().catch(error => console.debug('the copies could not be read', error))
     await new Promise(resolve => setTimeout(resolve, REFRESH_MS))
   }
   isReading = false

@@ -1,14 +1,15 @@
 /**
  * The code for one person, large enough to read it out.
  */
-import { encode } from 'uqr'
+
 import { shownName } from '../api/live.ts'
 import { CopyButton } from '../ui/copy.tsx'
 import { Strip, Wave } from '../ui/parts.tsx'
+import { Qr } from '../ui/qr.tsx'
 import { inOrder } from '../ui/shapes.ts'
 import { words } from '../words/words.ts'
+import { SendActions } from './actions.tsx'
 import { leftOutText } from './left-out.ts'
-import { pickToSend } from './picking.ts'
 import { type Sent, sent, stopSending } from './sending.ts'
 
 export function SendPanel() {
@@ -19,9 +20,7 @@ export function SendPanel() {
       <section class="send" data-sends>
         <h2>{w.handTitle}</h2>
         <p>{w.handHelp}</p>
-        <button type="button" onClick={pickToSend}>
-          {w.chooseFile}
-        </button>
+        <SendActions />
       </section>
     )
   const { name, code, command, url, leftOut, progress, isOver, failure } = value
@@ -77,13 +76,7 @@ export function SendPanel() {
         </div>
       )}
       {(isOver || failure !== undefined) && (
-        <button
-          type="button"
-          onClick={() => {
-            stopSending()
-            pickToSend()
-          }}
-        >
+        <button type="button" onClick={stopSending}>
           {w.sendAnother}
         </button>
       )}
@@ -118,22 +111,5 @@ function State({ sent: { progress, isOver, failure } }: { sent: Sent }) {
         {(progress?.wrongCodes ?? 0) > 0 && ` ${w.guesses(progress?.wrongCodes ?? 0)}`}
       </span>
     </p>
-  )
-}
-
-/** Dark on light, also in the dark: scanners need it. */
-function Qr({ text }: { text: string }) {
-  const { data, size } = encode(text, { border: 2 })
-  const path = data.flatMap((row, y) => row.map((isDark, x) => (isDark ? `M${x} ${y}h1v1h-1z` : ''))).join('')
-  return (
-    <svg
-      class="qr"
-      viewBox={`0 0 ${size} ${size}`}
-      role="img"
-      aria-label={words.value.qr}
-      shape-rendering="crispEdges"
-    >
-      <path d={path} />
-    </svg>
   )
 }

@@ -1,9 +1,11 @@
 /**
  * What this page hands over with a code. The node sends for as long as somebody listens, so it ends with the page.
  */
+
 import { signal } from '@preact/signals'
 import type { SendProgress, ShareError } from '../../node/api/api.ts'
 import { ApiError, stream } from '../api/client.ts'
+import { explain } from '../ui/attempt.ts'
 import { words } from '../words/words.ts'
 
 export interface Sent {
@@ -39,7 +41,7 @@ export async function send(paths: readonly string[]): Promise<void> {
     }
   } catch (error) {
     const hasStopped = error instanceof ApiError && error.code === 'stopping'
-    add({ failure: hasStopped ? words.value.sendStopped : (error as Error).message })
+    add({ failure: hasStopped ? words.value.sendStopped : explain(error) })
   }
 }
 

@@ -1,22 +1,25 @@
 /**
  * My shares: what do I give, and to whom?
  */
+
 import { useState } from 'preact/hooks'
 import type { Share } from '../../node/api/api.ts'
 import { ask, isAdmin, isViewer } from '../api/client.ts'
 import { nameOf, shares } from '../api/live.ts'
+import { explain } from '../ui/attempt.ts'
 import { copyText } from '../ui/copy.tsx'
 import { labelOf } from '../ui/kinds.ts'
 import { Pages, partOf } from '../ui/pages.tsx'
 import { Badge, Coast, Strip } from '../ui/parts.tsx'
 import { inOrder } from '../ui/shapes.ts'
+import { report } from '../ui/toast.tsx'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
+import { ShareActions } from './actions.tsx'
 import { AlsoServed } from './also-served.tsx'
 import { audienceChoices, audienceLabel, audienceOf } from './audience.tsx'
 import { Copies } from './copies.tsx'
 import { leftOutText } from './left-out.ts'
-import { pickToShare } from './picking.ts'
 import { orderCopies, replicas } from './replicas.ts'
 import { SendPanel } from './send-panel.tsx'
 
@@ -43,11 +46,7 @@ export function MyShares() {
             <h2>{w.youShare(all.length)}</h2>
             {!isViewer.value && <p>{isAdmin.value ? w.shareHelp : w.userDropHelp}</p>}
           </div>
-          {isAdmin.value && (
-            <button type="button" class="main" onClick={pickToShare}>
-              {w.chooseFolder}
-            </button>
-          )}
+          {!isViewer.value && <ShareActions isMain />}
         </header>
         <ul class="rows">
           {visible.map(share => (
@@ -68,7 +67,7 @@ export function MyShares() {
                     <button
                       type="button"
                       class="link"
-                      onClick={() => void ask('POST /shares/scan', { body: { id } })}
+                      onClick={() => void ask('POST /shares/scan', { body: { id } }).catch(report)}
                     >
                       {w.tryNow}
                     </button>
@@ -96,7 +95,7 @@ function ShareRow({ share }: { share: Share }) {
   const [said, setSaid] = useState('')
   const { id, name, path, files, bytes, cid, state, progress, warning, remarks } = share
   const attempt = (work: Promise<unknown>): void => {
-    work.catch(error => setSaid((error as Error).message))
+    work.catch(error => setSaid(explain(error)))
   }
   const mayOrder =
     cid !== null &&
@@ -107,9 +106,8 @@ function ShareRow({ share }: { share: Share }) {
     if (confirm(withCopiesNote(question, share))) attempt(ask('DELETE /shares/:id', { params: { id } }))
   }
   const copyLink = async (): Promise<void> => {
-    const { plainLink } = await ask('GET /link', { query: { target: path } })
-    await copyText(plainLink)
-    setSaid(w.linkCopied)
+    const link = ask('GET /link', { query: { target: path } }).then(({ plainLink }) => plainLink)
+    setSaid((await copyText(link)) ? w.linkCopied : '')
   }
   return (
     <li class="row">
@@ -227,9 +225,7 @@ function Audience({ share, onError }: { share: Share; onError(message: string): 
     <select
       aria-label={`${w.seenBy}: ${name}`}
       value={current}
-      onChange={({ currentTarget }) =>
-        void change(currentTarget).catch(error => onError((error as Error).message))
-      }
+      onChange={({ currentTarget }) => void change(currentTarget).catch(error => onError(explain(error)))}
     >
       {current === 'some' && <option value="some">{w.audience.some}</option>}
       {audienceChoices(one).map(({ value, label }) => (

@@ -1,6 +1,7 @@
 /**
  * Transfers: what is moving, and how long will it take?
  */
+
 import { useState } from 'preact/hooks'
 import type { Download, Upload } from '../../node/api/api.ts'
 import { ask, isViewer, ticket } from '../api/client.ts'
@@ -9,6 +10,7 @@ import { labelOf } from '../ui/kinds.ts'
 import { Pages, partOf } from '../ui/pages.tsx'
 import { Badge, Island, Strip } from '../ui/parts.tsx'
 import { pathTo } from '../ui/places.ts'
+import { report } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { Graph } from './graph.tsx'
 import { piecesOf, progressOf } from './progress.ts'
@@ -181,7 +183,7 @@ function Act({ label, name, onClick }: { label: string; name: string; onClick():
       type="button"
       class="link"
       aria-label={`${label}: ${name}`}
-      onClick={() => void onClick().catch(() => undefined)}
+      onClick={() => void onClick().catch(report)}
     >
       {label}
     </button>

@@ -6,16 +6,41 @@ import { words } from '../words/words.ts'
 
 const SAID_MS = 2_000
 
-export async function copyText(text: string): Promise<void> {
-  if (isSecureContext) return await navigator.clipboard.writeText(text)
+/**
+ * Must be called in the handler of a click, also when the text is still to come: Safari refuses a later write.
+ *
+ * @returns false when the browser refused; the text is then shown for copying by hand
+ */
+export async function copyText(text: string | Promise<string>): Promise<boolean> {
+  const isCopied = await write(text).catch(error => {
+    console.debug('the clipboard refused', error)
+    return false
+  })
+  if (!isCopied) prompt(words.value.copyByHand, await text)
+  return isCopied
+}
+
+async function write(coming: string | Promise<string>): Promise<boolean> {
+  if (isSecureContext) {
+    if (typeof coming === 'string') await navigator.clipboard.writeText(coming)
+    else {
+      const blob = coming.then(text => new Blob([text], { type: 'text/plain' }))
+      await Promise.all([blob, navigator.clipboard.write([new ClipboardItem({ 'text/plain': blob })])])
+    }
+    return true
+  }
   // A page that came from another machine without TLS has no `navigator.clipboard`.
+  const text = await coming
+  let isFilled = false
   const fill = (event: ClipboardEvent): void => {
     event.preventDefault()
     event.clipboardData?.setData('text/plain', text)
+    isFilled = event.clipboardData !== null
   }
   addEventListener('copy', fill)
-  document.execCommand('copy')
+  const isAccepted = document.execCommand('copy')
   removeEventListener('copy', fill)
+  return isAccepted && isFilled
 }
 
 export function CopyButton({
@@ -34,8 +59,7 @@ export function CopyButton({
     return () => clearTimeout(timer)
   }, [isCopied])
   const copy = async (): Promise<void> => {
-    await copyText(text)
-    setCopied(true)
+    setCopied(await copyText(text))
   }
   return (
     <button type="button" class={className} onClick={() => void copy()} aria-live="polite">

@@ -1,32 +1,48 @@
 /**
- * Where in the page somebody is. It stands in the address, so that Back works.
+ * Where in the page somebody is. It is kept in the URL, so that reload, Back and bookmarks work.
  */
-import { signal } from '@preact/signals'
+import { computed, signal } from '@preact/signals'
 
+/** Those in the navigation bar. */
 export const PLACES = ['find', 'transfers', 'myShares', 'network'] as const
-export type Place = (typeof PLACES)[number]
+export type Place = (typeof PLACES)[number] | 'browse' | 'settings'
+type Parameters = Readonly<Record<string, string | undefined>>
 
 const PATHS: Readonly<Record<Place, string>> = {
   find: '#/',
   transfers: '#/transfers',
   myShares: '#/shares',
-  network: '#/network'
+  network: '#/network',
+  browse: '#/browse',
+  settings: '#/settings'
 }
 
-export const place = signal<Place>(placeIn(location.hash))
+export const hash = signal(location.hash)
+export const place = computed(
+  () => (Object.keys(PATHS) as Place[]).find(one => PATHS[one] === hash.value.split('?', 1)[0]) ?? 'find'
+)
+export const parameters = computed<Parameters>(() =>
+  Object.fromEntries(new URLSearchParams(hash.value.replace(/^[^?]*/, '')))
+)
 
 addEventListener('hashchange', () => {
-  place.value = placeIn(location.hash)
+  hash.value = location.hash
 })
 
-export function pathTo(to: Place): string {
-  return PATHS[to]
+/** Empty parameters are left out. */
+export function pathTo(to: Place, given: Parameters = {}): string {
+  const query = new URLSearchParams(
+    Object.entries(given).flatMap(([name, value]) => (value ? [[name, value]] : []))
+  )
+  return query.size === 0 ? PATHS[to] : `${PATHS[to]}?${query}`
 }
 
-export function go(to: Place): void {
-  location.hash = PATHS[to]
+/** @param at - `shares`, `download:ID` or a PeerId */
+export function pathToFolder(at: string, path = ''): string {
+  return pathTo('browse', { at, path })
 }
 
-function placeIn(hash: string): Place {
-  return PLACES.find(one => PATHS[one] === hash) ?? 'find'
+export function go(to: Place, given: Parameters = {}): void {
+  location.hash = pathTo(to, given)
+  hash.value = location.hash
 }

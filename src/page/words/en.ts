@@ -7,6 +7,9 @@ const f = formatFor('en')
 const files = (n: number): string => (n === 1 ? '1 file' : `${f.number(n)} files`)
 /** Peers announce one count for their files and shared folders. */
 const entries = (n: number): string => (n === 1 ? '1 item' : `${f.number(n)} items`)
+const folders = (n: number): string => (n === 1 ? '1 folder' : `${f.number(n)} folders`)
+const filesAndFolders = (n: number, m: number): string =>
+  m === 0 ? files(n) : n === 0 ? folders(m) : `${files(n)} and ${folders(m)}`
 const others = (n: number): string => (n === 1 ? '1 other' : `${f.number(n)} others`)
 
 export const en = {
@@ -73,6 +76,32 @@ export const en = {
   leave: 'Close this session',
   close: 'Close',
   cancel: 'Cancel',
+  stillLoggedIn: 'You are still logged in.',
+  wrongLogin: 'Incorrect name or password.',
+  notLoaded: 'This part of the page could not be loaded.',
+  reload: 'Reload',
+  copyByHand: 'The browser blocked the clipboard. Copy the text from here:',
+  /** By the code of the error. The node's own message follows. */
+  errors: {
+    'bad-input': 'Invalid input',
+    'not-authorised': 'You are not logged in',
+    forbidden: 'Permission denied',
+    'not-found': 'Not found',
+    conflict: 'This is not possible now',
+    incomplete: 'Only a part arrived',
+    'too-large': 'Too large',
+    'unsupported-type': 'Unsupported type',
+    'too-many-tries': 'Too many attempts; try again later',
+    'bad-content': 'The received data is damaged',
+    busy: 'Busy; try again later',
+    stopping: 'The node is stopping',
+    'no-source': 'No source is available',
+    unreachable: 'Could not connect',
+    disk: 'Disk error',
+    offline: 'The connection to p2pnode was lost',
+    'too-many-streams': 'Too many sends are open in this browser. Stop one in another tab first',
+    unexpected: 'Something went wrong'
+  },
 
   findTitle: 'Find a file that others share',
   findHint: 'A word or a code',
@@ -83,7 +112,7 @@ export const en = {
     return `${all} ${isOne ? 'shares' : 'share'} ${entries(n)} with you.`
   },
   nobodyYet: 'Nobody else is here yet. On the same Wi-Fi, others appear by themselves within seconds.',
-  invite: 'Invite somebody who is elsewhere',
+  invite: 'Connect to somebody elsewhere',
   inviteHelp: 'They install p2pnode and start it with this command:',
   inviteUnreachable:
     'This node has no public address, so people elsewhere cannot connect to it. Connect both nodes to one that has a public address, or run “p2pnode doctor” for other options.',
@@ -99,12 +128,21 @@ export const en = {
   handTitle: 'Hand a file to one person',
   handHelp: 'Drop it here to get a short code. Your friend types it on their page, and the file arrives.',
   chooseFile: 'Choose a file',
+  addFiles: 'Upload files',
+  sendFiles: 'Upload and send',
+  sendText: 'Send text',
+  textFile: 'message.txt',
+  textHelp: (name: string) => `Your text. It arrives as the file ${name}.`,
+  getCode: 'Get a code',
 
-  soFar: (n: number) => `${files(n)} so far.`,
+  filesAndFolders,
+  soFar: (counted: string) => `${counted} so far.`,
+  searchFailed: 'The search failed.',
+  searchStopped: 'The search was stopped.',
   asking: 'Asking the others…',
   stop: 'Stop',
   findMore: 'Find more',
-  over: (n: number) => `${files(n)} found.`,
+  over: (counted: string) => `${counted} found.`,
   none: (text: string) => `Nobody here has “${text}” now.`,
   noneHelp: 'Do you want to know when it appears?',
   tellMe: 'Tell me',

@@ -6,6 +6,9 @@ import { formatFor } from './format.ts'
 
 const f = formatFor('es')
 const files = (n: number): string => (n === 1 ? '1 archivo' : `${f.number(n)} archivos`)
+const folders = (n: number): string => (n === 1 ? '1 carpeta' : `${f.number(n)} carpetas`)
+const filesAndFolders = (n: number, m: number): string =>
+  m === 0 ? files(n) : n === 0 ? folders(m) : `${files(n)} y ${folders(m)}`
 const entries = (n: number): string => (n === 1 ? '1 elemento' : `${f.number(n)} elementos`)
 
 export const es: Words = {
@@ -71,6 +74,31 @@ export const es: Words = {
   leave: 'Cerrar esta sesión',
   close: 'Cerrar',
   cancel: 'Cancelar',
+  stillLoggedIn: 'Tu sesión sigue abierta.',
+  wrongLogin: 'Nombre o contraseña incorrectos.',
+  notLoaded: 'No se pudo cargar esta parte de la página.',
+  reload: 'Recargar',
+  copyByHand: 'El navegador bloqueó el portapapeles. Copia el texto desde aquí:',
+  errors: {
+    'bad-input': 'Entrada no válida',
+    'not-authorised': 'No has iniciado sesión',
+    forbidden: 'Permiso denegado',
+    'not-found': 'No se encontró',
+    conflict: 'Ahora no es posible',
+    incomplete: 'Solo llegó una parte',
+    'too-large': 'Demasiado grande',
+    'unsupported-type': 'Tipo no admitido',
+    'too-many-tries': 'Demasiados intentos; prueba más tarde',
+    'bad-content': 'Los datos recibidos están dañados',
+    busy: 'Ocupado; prueba más tarde',
+    stopping: 'El nodo se está deteniendo',
+    'no-source': 'No hay ninguna fuente disponible',
+    unreachable: 'No se pudo conectar',
+    disk: 'Error de disco',
+    offline: 'Se perdió la conexión con p2pnode',
+    'too-many-streams': 'Hay demasiados envíos abiertos en este navegador. Detén antes uno en otra pestaña',
+    unexpected: 'Algo salió mal'
+  },
 
   findTitle: 'Busca archivos que otros comparten',
   findHint: 'Palabra o código',
@@ -82,7 +110,7 @@ export const es: Words = {
     return `${all} ${isOne ? 'comparte' : 'comparten'} ${entries(n)} contigo.`
   },
   nobodyYet: 'Todavía no hay nadie más. En la misma wifi, los demás aparecen solos en unos segundos.',
-  invite: 'Invitar a alguien de fuera',
+  invite: 'Conectar con alguien de otra red',
   inviteHelp: 'La otra persona instala p2pnode y lo inicia con este comando:',
   inviteUnreachable:
     'Este nodo no tiene dirección pública, así que nadie puede conectarse a él desde fuera. Conecta ambos nodos a uno con dirección pública, o ejecuta «p2pnode doctor» para ver otras opciones.',
@@ -99,12 +127,21 @@ export const es: Words = {
   handHelp:
     'Suéltalo aquí para obtener un código corto. La otra persona lo escribe en su página y el archivo llega.',
   chooseFile: 'Elegir un archivo',
+  addFiles: 'Subir archivos',
+  sendFiles: 'Subir y enviar',
+  sendText: 'Enviar texto',
+  textFile: 'mensaje.txt',
+  textHelp: name => `Tu texto. Llega como el archivo ${name}.`,
+  getCode: 'Obtener un código',
 
-  soFar: n => `${files(n)} hasta ahora.`,
+  filesAndFolders,
+  soFar: counted => `${counted} hasta ahora.`,
+  searchFailed: 'La búsqueda falló.',
+  searchStopped: 'La búsqueda se detuvo.',
   asking: 'Preguntando a los demás…',
   stop: 'Parar',
   findMore: 'Buscar más',
-  over: n => (n === 1 ? '1 archivo encontrado.' : `${files(n)} encontrados.`),
+  over: counted => `Resultado: ${counted}.`,
   none: text => `Nadie tiene «${text}» ahora.`,
   noneHelp: '¿Quieres saber cuándo aparece?',
   tellMe: 'Avisarme',

@@ -12,14 +12,16 @@ import type { Api } from '../operations.ts'
 const FILES = [
   ['/', 'index.html', 'text/html; charset=utf-8'],
   ['/page.js', 'page.js', 'text/javascript; charset=utf-8'],
-  ['/chunk.js', 'chunk.js', 'text/javascript; charset=utf-8'],
-  ['/map.js', 'map.js', 'text/javascript; charset=utf-8'],
+  ['/parts/:part', 'parts', 'text/javascript; charset=utf-8'],
   ['/page.css', 'page.css', 'text/css; charset=utf-8'],
   ['/api', 'reference.html', 'text/html; charset=utf-8'],
   ['/reference.js', 'reference.js', 'text/javascript; charset=utf-8'],
   ['/reference.css', 'reference.css', 'text/css; charset=utf-8'],
   ['/icon.svg', 'icon.svg', 'image/svg+xml']
 ] as const
+
+/** The name of a script in `parts`. */
+const PART = /^[a-z-]{1,32}-[A-Z\d]{8}\.js$/
 
 export const PAGE_PATHS: readonly string[] = FILES.map(([path]) => path)
 
@@ -39,7 +41,10 @@ const POLICY = [
 export function addPage(app: Api, folder = join(dirname(packageJson()), 'dist', 'page')): void {
   for (const [path, file, type] of FILES) {
     app.get(path, { schema: { hide: true } as object }, async (request, reply) => {
-      const body = await readFile(join(folder, file)).catch(cause => {
+      const { part } = request.params as { part?: string }
+      if (part !== undefined && !PART.test(part))
+        throw new HttpError('not-found', 'the page has no such part')
+      const body = await readFile(join(folder, file, part ?? '')).catch(cause => {
         throw new HttpError('not-found', 'the page is not built: run `npm run build:page`', { cause })
       })
       const isSmall = /\bgzip\b/.test(String(request.headers['accept-encoding']))

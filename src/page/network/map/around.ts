@@ -25,7 +25,7 @@ export function useAround(isShown: boolean): readonly Visit[] {
         behind.value = found
       },
       // The neighbours are seen without it.
-      () => undefined
+      error => console.debug('the peers behind the neighbours could not be read', error)
     )
     return () => over.abort()
   }, [isShown, from, key])

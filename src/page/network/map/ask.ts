@@ -1,9 +1,11 @@
 /**
  * Asks the whole network, so that something can be seen.
  */
+
 import { signal } from '@preact/signals'
 import type { Hit } from '../../../node/api/api.ts'
 import { stream } from '../../api/client.ts'
+import { explain } from '../../ui/attempt.ts'
 import { FAR, keepFlood } from './floods.ts'
 
 /** The question is not called back when some have answered. */
@@ -23,7 +25,7 @@ export async function askAll(text: string, ttl: number): Promise<void> {
       else keepFlood({ text, ttl }, hits.values(), data)
     }
   } catch (error) {
-    trouble.value = (error as Error).message
+    trouble.value = explain(error)
   } finally {
     isAsking.value = false
   }

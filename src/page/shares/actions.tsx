@@ -1,0 +1,87 @@
+/**
+ * The ways to share and to send: from the node's disk, from the device that shows the page, or as text.
+ */
+import { useRef, useState } from 'preact/hooks'
+import { isAdmin } from '../api/client.ts'
+import { Dialog } from '../ui/parts.tsx'
+import { words } from '../words/words.ts'
+import { askAudience, type Dropped, sendDropped } from './dropped.ts'
+import { pickToSend, pickToShare } from './picking.ts'
+
+export function ShareActions({ isMain = false }: { isMain?: boolean }) {
+  const w = words.value
+  return (
+    <div class="acts">
+      {isAdmin.value && (
+        <button type="button" class={isMain ? 'main' : ''} onClick={pickToShare}>
+          {w.chooseFolder}
+        </button>
+      )}
+      <FileButton label={w.addFiles} onFiles={askAudience} />
+    </div>
+  )
+}
+
+export function SendActions() {
+  const w = words.value
+  const [isWriting, setWriting] = useState(false)
+  return (
+    <div class="acts">
+      <button type="button" onClick={pickToSend}>
+        {w.chooseFile}
+      </button>
+      <FileButton label={w.sendFiles} onFiles={sendDropped} />
+      <button type="button" onClick={() => setWriting(true)}>
+        {w.sendText}
+      </button>
+      {isWriting && <TextDialog onClose={() => setWriting(false)} />}
+    </div>
+  )
+}
+
+function FileButton({ label, onFiles }: { label: string; onFiles(files: readonly Dropped[]): void }) {
+  const input = useRef<HTMLInputElement>(null)
+  const take = (chooser: HTMLInputElement): void => {
+    const files = [...(chooser.files ?? [])].map(file => ({ file, path: file.name }))
+    // Otherwise choosing the same file again is no change.
+    chooser.value = ''
+    if (files.length > 0) onFiles(files)
+  }
+  return (
+    <>
+      <button type="button" onClick={() => input.current?.click()}>
+        {label}
+      </button>
+      <input ref={input} type="file" multiple hidden onChange={({ currentTarget }) => take(currentTarget)} />
+    </>
+  )
+}
+
+function TextDialog({ onClose }: { onClose(): void }) {
+  const w = words.value
+  const submit = (event: SubmitEvent): void => {
+    event.preventDefault()
+    const text = String(new FormData(event.target as HTMLFormElement).get('text'))
+    sendDropped([{ file: new File([text], w.textFile), path: w.textFile }])
+    onClose()
+  }
+  return (
+    <Dialog title={w.sendText} onClose={onClose}>
+      <h2>{w.sendText}</h2>
+      <form onSubmit={submit}>
+        <label>
+          {w.textHelp(w.textFile)}
+          <textarea name="text" rows={6} required />
+        </label>
+        <p class="acts">
+          <button type="submit" class="main">
+            {w.getCode}
+          </button>
+          <button type="button" onClick={onClose}>
+            {w.cancel}
+          </button>
+        </p>
+      </form>
+    </Dialog>
+  )
+}

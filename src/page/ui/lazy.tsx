@@ -1,0 +1,39 @@
+/**
+ * Parts of the page that are loaded when they are first shown.
+ */
+import { signal } from '@preact/signals'
+import type { ComponentChildren, FunctionComponent } from 'preact'
+import { words } from '../words/words.ts'
+
+export function lazy<Props extends object>(
+  load: () => Promise<FunctionComponent<Props>>,
+  placeholder: ComponentChildren = null
+): FunctionComponent<Props> {
+  const loaded = signal<FunctionComponent<Props> | 'failed' | undefined>(undefined)
+  let isRequested = false
+  return props => {
+    if (!isRequested)
+      load().then(
+        part => {
+          loaded.value = part
+        },
+        error => {
+          console.debug('a part of the page could not be loaded', error)
+          loaded.value = 'failed'
+        }
+      )
+    isRequested = true
+    const Part = loaded.value
+    if (Part === undefined) return placeholder
+    if (Part !== 'failed') return <Part {...props} />
+    // Browsers remember a failed import, and an upgrade renames the parts.
+    return (
+      <p class="trouble unloaded" role="alert">
+        {words.value.notLoaded}{' '}
+        <button type="button" class="link" onClick={() => location.reload()}>
+          {words.value.reload}
+        </button>
+      </p>
+    )
+  }
+}
