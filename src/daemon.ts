@@ -27,6 +27,7 @@ import { ConfiguredShares } from './daemon/configured-shares.ts'
 import { type Feature, startFeatures } from './daemon/feature.ts'
 import { type NodeOptions, parseOptions } from './daemon/library-options.ts'
 import { checkAddresses } from './daemon/listening.ts'
+import { createListings } from './daemon/listings.ts'
 import { createNetwork } from './daemon/network.ts'
 import type { NodeContext } from './daemon/node-context.ts'
 import {
@@ -182,6 +183,7 @@ async function makeParts(
   const restricted = createRestricted(context, network, catalog)
   const search = createSearch(context, network, catalog, restricted)
   const transfer = createTransfer(context, network, catalog, search)
+  const listings = createListings(context, catalog, search, transfer)
   const replicas = createReplicas(context, network, catalog, search, transfer)
   const send = createSend(context, network, search, transfer)
   const receive = createReceive(context, network, transfer)
@@ -199,6 +201,7 @@ async function makeParts(
     values,
     catalog,
     transfer,
+    listings,
     settings,
     audiences,
     replicas,
@@ -211,6 +214,7 @@ async function makeParts(
     ...catalog.api,
     ...search.api,
     ...transfer.api,
+    ...listings.api,
     ...replicas.api,
     ...send.api,
     ...receive.api,

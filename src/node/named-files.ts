@@ -1,6 +1,7 @@
 /**
  * Finds files by their name, for people who type one in place of a cid.
  */
+import { parseFolderTarget } from '../base/hit-folders.ts'
 import { formatLink } from '../content/index.ts'
 import { containsCode, isCode } from '../send/index.ts'
 import type { GuestApi, Hit } from './api/api.ts'
@@ -15,9 +16,10 @@ const CID_OR_LINK = /p2pe?(:|%3a)|:\/\/|\/ipfs\/|baf[a-z2-7]{20}|Qm\w{20}|^\W*(b
 /** The most selective words of a name are enough, and a query has room for only a few. */
 const MAX_WORDS = 6
 
-/** False for a row, a cid, a link and a code. */
+/** False for a row, a cid, a link, a code and `PEER/PATH`. */
 export function isFileName(text: string): boolean {
   if (/^[\d\s,-]*$/.test(text) || CID_OR_LINK.test(text) || containsCode(text)) return false
+  if (parseFolderTarget(text) !== undefined) return false
   if (/\.[a-z\d]{1,8}$/i.test(text)) return true
   // Three words may be a code whose number is damaged.
   return !isCode(text) && (text.match(/\p{L}+/gu) ?? []).length < 3

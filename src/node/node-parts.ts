@@ -11,6 +11,8 @@ import type { Downloads } from './download/downloads.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
 import type { GuestItems } from './guests/guest-items.ts'
 import type { Holdings } from './holdings/holdings.ts'
+import type { DownloadedFiles } from './listings/downloaded-files.ts'
+import type { Listings } from './listings/listings.ts'
 import type { HostView, MachineCheck, NeighbourLinks } from './node-ports.ts'
 import type { Supervisor } from './peers/supervisor.ts'
 import type { Previews } from './previews.ts'
@@ -61,9 +63,11 @@ export interface NodeParts extends Pick<TargetPorts, 'self' | 'peerOf'> {
   index: Pick<WordIndex, 'leave'>
   finder: ProviderFinder
   downloads: Downloads
+  listings: Listings
+  downloaded: DownloadedFiles
   previews: Previews
   drops: DropsApi
-  files: Pick<PartFiles, 'safeName' | 'stat'>
+  files: Pick<PartFiles, 'safeName' | 'stat' | 'kindOf' | 'readBlock'>
   guestItems: GuestItems
   sends: Pick<Sends, 'send'>
   receiving: Pick<Receiving, 'get' | 'open'>

@@ -32,6 +32,7 @@ export interface NeighbourLinks {
 
 /** A row of a search, as far as `get N` needs it. */
 export interface SavedRow {
+  /** For a subfolder, `PEER/PATH`. */
   cid: string
   name: string
   size: number

@@ -20,7 +20,10 @@ import type {
   GetEvent,
   GetRequest,
   GuestApi,
+  Hit,
   LinkView,
+  Listing,
+  ListingRequest,
   NamedValue,
   NodeApi,
   NumberedEvent,
@@ -30,6 +33,8 @@ import type {
   ReplicasApi,
   SearchEvent,
   SearchRequest,
+  SelectedFile,
+  Selection,
   SendEvent,
   SendRequest,
   Served,
@@ -45,12 +50,14 @@ import type { ReadRequest } from './api/requests.ts'
 import { checkMultiaddr, EXAMPLE_ADDRESS } from './api/typed-values.ts'
 import { openContent } from './download/content-reader.ts'
 import { GuestNode } from './guests/guest-node.ts'
+import { parseDownloaded } from './listings/downloaded-files.ts'
 import type { NodeParts } from './node-parts.ts'
 import { NodeSummary } from './node-summary.ts'
 import { OpenSends } from './open-sends.ts'
 import { networkChecks } from './reach/network-checks.ts'
 import { EncryptedFiles } from './replicas/encrypted-files.ts'
 import { authorOf } from './replicas/replica-name.ts'
+import { hitFolderRows } from './search/folder-rows.ts'
 import type { ListedRows } from './search/listed-rows.ts'
 import { withoutLink } from './search/search-request.ts'
 import { isInside } from './share/share-refusals.ts'
@@ -177,11 +184,15 @@ export class P2pNode implements NodeApi {
     listed: ListedRows = this.#parts.rows
   ): AsyncGenerator<SearchEvent> {
     const rows = listed.begin(options.terminal)
+    const hits = new Map<number, Hit>()
     this.#parts.onUserWaits?.()
     try {
       for await (const event of this.#parts.searches.search(request, options)) {
         this.#parts.onUserWaits?.()
-        if (event.type !== 'done') {
+        if (event.type === 'done')
+          for (const folder of hitFolderRows(hits.values())) rows.set(folder.row, folder)
+        else {
+          hits.set(event.row, event)
           rows.set(event.row, event)
           const peers = event.providers.map(({ peerId }) => peerId)
           const denied = event.providers.flatMap(provider => (provider.denied ? [provider.peerId] : []))
@@ -195,21 +206,17 @@ export class P2pNode implements NodeApi {
   }
 
   browse(peer: string, { terminal, ...options }: AskOptions): AsyncIterable<ListedEntry> {
-    const entries = byPath(this.#parts.catalog.browse(this.#targets.peer(peer), options))
-    return terminal === undefined ? entries : this.#listed(entries, terminal)
+    const peerId = this.#targets.peer(peer)
+    const entries = byPath(this.#parts.catalog.browse(peerId, options))
+    return terminal === undefined ? entries : this.#parts.rows.number(entries, peerId, terminal)
   }
 
-  async *#listed(entries: AsyncIterable<Entry>, terminal: string): AsyncGenerator<Entry> {
-    const rows = this.#parts.rows.begin(terminal)
-    let row = 0
-    try {
-      for await (const entry of entries) {
-        rows.set(++row, entry)
-        yield entry
-      }
-    } finally {
-      rows.saveSoon()
-    }
+  list(request: ListingRequest, options: AskOptions): Promise<Listing> {
+    return this.#parts.listings.list(request, options)
+  }
+
+  selectFiles(selection: Selection, options: AskOptions): Promise<SelectedFile[]> {
+    return this.#parts.listings.select(selection, options)
   }
 
   async *get(request: GetRequest, options: AskOptions): AsyncGenerator<GetEvent> {
@@ -228,6 +235,8 @@ export class P2pNode implements NodeApi {
 
   async openContent(request: ReadRequest, { signal, terminal }: AskOptions): Promise<Content> {
     const { holdings: own, self, mimeOf, downloads, previews } = this.#parts
+    const downloaded = parseDownloaded(request.target)
+    if (downloaded !== undefined) return await this.#parts.downloaded.open(downloaded)
     if (isEncryptedLink(request.target))
       return await this.#encrypted.open(request, inner => this.openContent(inner, { signal }))
     if (isCode(request.target)) return await this.#parts.receiving.open(request, signal)

@@ -3,6 +3,7 @@
  */
 
 import { isAbsolute } from 'node:path'
+import { parseFolderTarget } from '../base/hit-folders.ts'
 import { linkAddresses } from '../base/join-addresses.ts'
 import type { PeerKey } from '../base/ports.ts'
 import type { EntryStore } from '../catalog/index.ts'
@@ -40,6 +41,8 @@ export interface TargetPorts {
 }
 
 export class Targets {
+  /** Set by the listings, which are built later. */
+  resolveFolder: ((peer: PeerKey, path: string) => Promise<Target>) | undefined
   readonly #ports: TargetPorts
   readonly #rows: ListedRows
 
@@ -85,12 +88,14 @@ export class Targets {
     return this.#ports.links.nickname(peer) ?? this.#ports.catalog.nickname(peer)
   }
 
-  /** A row's number, a cid or a link, with all that is known of it. */
+  /** A row's number, a cid, a link or `PEER/PATH`, with all that is known of it. */
   async resolve(target: string, terminal: string | undefined): Promise<Target> {
     if (/^\d{1,6}$/.test(target)) {
       const { cid, name, restricted } = await this.#rows.get(Number(target), terminal)
-      return { cid, name, restricted }
+      return (await this.#folder(cid)) ?? { cid, name, restricted }
     }
+    const folder = await this.#folder(target)
+    if (folder !== undefined) return folder
     try {
       const link = readPasted(target)
       await this.#remember(link)
@@ -100,6 +105,15 @@ export class Targets {
       const message = `${cause.message}; you can also use a link or a search result number`
       throw new NodeError({ code: 'bad-input', field: 'target', message }, { cause })
     }
+  }
+
+  async #folder(text: string): Promise<Target | undefined> {
+    const { peerId, path } = parseFolderTarget(text) ?? {}
+    const target = peerId && path ? await this.resolveFolder?.(peerId, path) : undefined
+    if (target === undefined || peerId === undefined) return undefined
+    const { cid, name = cid, restricted } = target
+    await this.#remember({ cid, name, ...(restricted && { restricted }), addresses: [`/p2p/${peerId}`] })
+    return target
   }
 
   async #targetOf({ cid, name, restricted }: Link): Promise<Target> {
@@ -142,7 +156,7 @@ export class Targets {
     for (const address of addresses) {
       const peer = this.#peerAt(address)
       if (peer === undefined || peer === this.#ports.self) continue
-      await this.#ports.contacts.remember(peer, [address])
+      if (address !== `/p2p/${peer}`) await this.#ports.contacts.remember(peer, [address])
       peers.push(peer)
     }
     this.#ports.finder.name(cid, peers)

@@ -88,6 +88,15 @@ export class FakeNode implements NodeApi {
   /** Contents that were closed. */
   closed = 0
 
+  async list() {
+    const counts = { folders: 0, files: 0, image: 0, audio: 0, video: 0 }
+    return { path: '', total: 0, offset: 0, size: 0, target: null, counts, items: [] }
+  }
+
+  async selectFiles() {
+    return []
+  }
+
   asGuest() {
     return this
   }

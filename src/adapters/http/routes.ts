@@ -3,7 +3,7 @@
  * returns its result; refusals are thrown. Where a stream is possible, the Accept header chooses.
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import type { NodeApi } from '../../node/api/api.ts'
+import type { Download, DownloadState, NodeApi } from '../../node/api/api.ts'
 import { badInput } from '../../node/api/errors.ts'
 import { filesNamed } from '../../node/named-files.ts'
 import { isSentContent } from '../../node/send/receiving.ts'
@@ -19,11 +19,22 @@ import {
 } from './answers.ts'
 import { sendContent } from './content.ts'
 import { handlers } from './operations.ts'
+import { Archives } from './page/archives.ts'
 import type { Callers } from './page/session-routes.ts'
 import { checkHome } from './publishing.ts'
 import { terminalOf } from './terminal.ts'
 
 export function nodeHandlers(node: NodeApi, answers: Answers, { contentPath, nodeFor }: Callers) {
+  const archives = new Archives()
+  const changeAll = async (
+    change: 'pause' | 'resume',
+    states: DownloadState[]
+  ): Promise<{ downloads: Download[] }> => {
+    const chosen = node.downloads().filter(({ state }) => states.includes(state))
+    // All at once: a paused download would let the next one in the queue start.
+    await Promise.all(chosen.map(({ id }) => node[change](id)))
+    return { downloads: node.downloads() }
+  }
   return handlers({
     'GET /status': request => nodeFor(request).status(),
     'GET /stats': () => node.stats(),
@@ -76,6 +87,13 @@ export function nodeHandlers(node: NodeApi, answers: Answers, { contentPath, nod
       if (wantsEvents(request)) return answers.events(reply, signal, asEntryEvents(entries))
       return answers.list(reply, 'entries', entries)
     },
+    'GET /listing': (request, reply) =>
+      nodeFor(request).list(request.query, { signal: answers.signal(reply) }),
+    'POST /archives': async (request, reply) => {
+      // A browser shows an error here, but not once it has navigated to the archive.
+      await nodeFor(request).selectFiles(request.body, { signal: answers.signal(reply) })
+      return { path: contentPath(request, archives.add(request.body)) }
+    },
     'GET /wants': request => ({ wants: nodeFor(request).wants() }),
     'POST /wants': request => nodeFor(request).addWant(request.body.text, { get: request.body.get }),
     'DELETE /wants/:id': request => nodeFor(request).removeWant(request.params.id),
@@ -86,6 +104,8 @@ export function nodeHandlers(node: NodeApi, answers: Answers, { contentPath, nod
         nodeFor(request).get(request.body, { signal, terminal: terminalOf(request) })
       return wantsEvents(request) ? answers.stream(reply, get) : startDownload(get(answers.closing))
     },
+    'POST /downloads/pause': () => changeAll('pause', ['queued', 'finding', 'downloading', 'verifying']),
+    'POST /downloads/resume': () => changeAll('resume', ['paused']),
     'POST /downloads/:id/pause': request => nodeFor(request).pause(request.params.id),
     'POST /downloads/:id/resume': request => nodeFor(request).resume(request.params.id),
     'DELETE /downloads/:id': request => nodeFor(request).cancel(request.params.id),
@@ -98,7 +118,9 @@ export function nodeHandlers(node: NodeApi, answers: Answers, { contentPath, nod
       const signal = answers.signal(reply)
       const { ticket: _, ...options } = request.query
       const wanted = { target: request.params.cid, ...options }
-      const content = await nodeFor(request).openContent(wanted, { signal, terminal: terminalOf(request) })
+      const content =
+        (await archives.open(wanted.target, nodeFor(request), signal)) ??
+        (await nodeFor(request).openContent(wanted, { signal, terminal: terminalOf(request) }))
       // The signal aborts at the end of every response, even one that is never sent.
       signal.addEventListener('abort', () => content.close(), { once: true })
       if (signal.aborted) content.close()

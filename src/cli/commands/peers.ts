@@ -8,6 +8,8 @@ import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import type { Peer } from '../../node/api/api.ts'
 import { checkMultiaddr } from '../../node/api/typed-values.ts'
+import { subfolderRows } from '../../node/search/folder-rows.ts'
+import { MAX_LISTED_ROWS } from '../../node/search/listed-rows.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Context, Runner } from '../context.ts'
 import { t } from '../language/language.ts'
@@ -91,14 +93,17 @@ async function browse({ client, out, world }: Context, peer: string) {
   for await (const event of (await client()).events('GET /browse/:peer', { params: { peer } })) {
     if (event.type === 'done') {
       if (out.json) out.result({ entries }, () => '')
+      else if (row <= MAX_LISTED_ROWS)
+        for (const folder of subfolderRows(entries, peer).slice(0, MAX_LISTED_ROWS - row))
+          world.stdout.write(
+            entryRow([String(folder.row), formatBytes(folder.size), '', '', `${folder.path}/`], world.stdout)
+          )
       out.note(event.entries === 0 ? 'this peer shares no files with you' : 'fetch one with: p2pnode get ROW')
       return EXIT.done
     }
     const { type: _, ...entry } = event
-    if (out.json) {
-      entries.push(entry)
-      continue
-    }
+    if (out.json || row < MAX_LISTED_ROWS) entries.push(entry)
+    if (out.json) continue
     if (row++ === 0) world.stdout.write(entryRow(['ROW', 'SIZE', 'MODIFIED', 'CID', 'PATH'], world.stdout))
     const cells = [String(row), formatBytes(entry.size), day(entry.modified), entry.cid, entry.path] as const
     world.stdout.write(entryRow(cells, world.stdout))

@@ -5,6 +5,8 @@
 import { writeFile } from 'node:fs/promises'
 import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
+import { hitFolders } from '../../base/hit-folders.ts'
+import { asPrefixQuery } from '../../base/prefix-query.ts'
 import { nicknames } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
@@ -12,6 +14,7 @@ import type { Hit, SearchEvent, SearchRequest } from '../../node/api/api.ts'
 import { badValue } from '../../node/api/errors.ts'
 import { MAX_SEARCH_LIMIT, MAX_SEARCH_MS } from '../../node/api/limits.ts'
 import { parseChoice } from '../../node/api/typed-values.ts'
+import { type FolderRow, hitFolderRows } from '../../node/search/folder-rows.ts'
 import { confirmedFirst, isDenied } from '../../node/search/hit-order.ts'
 import { MAX_QUERY_REACH, MAX_TYPED_QUERY_BYTES } from '../../wire/limits.ts'
 import type { Context, Runner } from '../context.ts'
@@ -41,6 +44,8 @@ export interface SearchFlags {
 
 type SearchDone = Extract<SearchEvent, { type: 'done' }>
 
+/** The longest that a search without results is extended for similar names. */
+const SIMILAR_MS = 3_000
 const NAME_COLUMNS = 40
 const LEAST_NAME_COLUMNS = 16
 /** Of a hit's row, size, reachable providers and first provider, with the gaps between. */
@@ -55,7 +60,8 @@ const HELP = `
   mime:video  ext:jpg,png  size:>10MB  newer:7d
 
   search has no one-letter flags: -word always leaves out a word.
-  To download row N of the last search in this terminal: p2pnode get N`
+  To download row N of the last search in this terminal: p2pnode get N
+  Several rows: p2pnode get 1-12. A folder's row downloads the whole folder.`
 
 export function addSearchCommands(program: Command, run: Runner): void {
   program
@@ -91,7 +97,8 @@ export function searchRequest(text: string, flags: SearchFlags): SearchRequest {
   return request
 }
 
-async function search({ client, out, world }: Context, words: string[], flags: SearchFlags) {
+async function search(context: Context, words: string[], flags: SearchFlags) {
+  const { client, out, world } = context
   const request = searchRequest(queryText(words), flags)
   const svg = flags.svg === undefined ? undefined : typedPath('--svg', flags.svg, world)
   const events = (await client()).events('GET /search', { query: { ...request } })
@@ -105,13 +112,14 @@ async function search({ client, out, world }: Context, words: string[], flags: S
       const notes = stageNotes(event.stages)
       world.stdout.write(`\n${stageTable(event.stages)}${notes === '' ? '' : `\n${notes}`}`)
     }
+    const prefixes = event.hits === 0 && !out.json ? asPrefixQuery(request.text) : undefined
+    const hasSimilar = prefixes !== undefined && (await showSimilar(context, request, prefixes))
     const isAlone =
       event.hits === 0 && !out.json && (await (await client()).ask('GET /status')).neighbours === 0
-    out.note(
-      isAlone
-        ? t`nothing found here, and this node has no neighbours to ask; see why with: p2pnode status`
-        : summary(event)
-    )
+    if (hasSimilar) out.note(t`fetch one with: p2pnode get ROW`)
+    else if (isAlone)
+      out.note(t`nothing found here, and this node has no neighbours to ask; see why with: p2pnode status`)
+    else out.note(summary(event))
     if (isCatalogueCut(event))
       out.note(t`too many files match to check them all: add a word, size: or newer:`)
     if (event.wholeWordsOnly && (event.hits === 0 || BEGINNING.test(request.text)))
@@ -129,19 +137,48 @@ async function search({ client, out, world }: Context, words: string[], flags: S
   throw new CliError('not-running', 'the node stopped during the search')
 }
 
+/** Lists the matches for the beginnings of the words, on stderr: scripts that read stdout still see no result. */
+async function showSimilar(
+  { client, out, world }: Context,
+  request: SearchRequest,
+  text: string
+): Promise<boolean> {
+  if (out.quiet || Buffer.byteLength(text) > MAX_TYPED_QUERY_BYTES) return false
+  const query = {
+    text,
+    limit: request.limit,
+    ttl: request.ttl,
+    timeoutMs: Math.min(request.timeoutMs ?? SIMILAR_MS, SIMILAR_MS)
+  }
+  const events = await Array.fromAsync((await client()).events('GET /search', { query }))
+  if (!events.some(({ type }) => type === 'hit')) return false
+  out.note(t`nothing matches ${safe(request.text)}; these match ${safe(text)}:`)
+  for await (const event of shown(events, world.stderr)) if (event.type === 'hit') world.onHit?.(event.row)
+  return true
+}
+
 /** The same events, while their hits are shown: as they come, where that can be corrected, and at the end as they stay. */
-async function* shown(events: AsyncIterable<SearchEvent>, screen: Screen): AsyncGenerator<SearchEvent> {
+async function* shown(
+  events: AsyncIterable<SearchEvent> | SearchEvent[],
+  screen: Screen
+): AsyncGenerator<SearchEvent> {
   const rows = new LiveRows(screen)
   const hits = new Map<number, Hit>()
   const rowOf = (hit: Hit): LiveRow => ({ row: hit.row, text: hitLine(hit, screen) })
   let isSettled = false
-  const settle = (): void => {
-    if (!isSettled) rows.settle(confirmedFirst(hits.values()).map(rowOf))
+  const settle = (isDone = false): void => {
+    const grouped = hitFolders(confirmedFirst(hits.values())).flatMap(folder => folder.hits)
+    const folders = isDone ? hitFolderRows(hits.values()) : []
+    if (!isSettled)
+      rows.settle([
+        ...grouped.map(rowOf),
+        ...folders.map(each => ({ row: each.row, text: folderLine(each, grouped, screen) }))
+      ])
     isSettled = true
   }
   try {
     for await (const event of events) {
-      if (event.type === 'done') settle()
+      if (event.type === 'done') settle(true)
       else {
         hits.set(event.row, event)
         rows.show(rowOf(event))
@@ -184,15 +221,33 @@ export function hitLine(hit: Hit, screen: Partial<Screen> = {}): string {
     confirmed === 0 && providers.length > 0 && !isDenied(hit)
       ? t`${providers.filter(({ denied }) => denied !== true).length} unconfirmed`
       : t`${confirmed} of ${providers.length} reachable`
-  const folder = path.split('/').slice(0, -1).join('/')
+  return lineOf([row, formatBytes(size), name, availability, who, path], screen)
+}
+
+/** In the columns of `hitLine`. The size is left out: only that of the hits is known. */
+function folderLine(
+  { row, name, path, peerId, files }: FolderRow,
+  hits: readonly Hit[],
+  screen: Screen
+): string {
+  const provider = hits.find(({ providers }) => providers[0]?.peerId === peerId)?.providers[0]
+  const who = provider === undefined || provider.how === 'own' ? t`this node` : peerName(provider)
+  return lineOf([row, t`folder`, `${name}/`, count(files, 'hit'), who, path], screen)
+}
+
+function lineOf(
+  cells: [row: number, size: string, name: string, state: string, who: string, path: string],
+  screen: Partial<Screen>
+): string {
+  const [row, size, name, state, who, path] = cells
   const columns = nameColumns(screen)
   return [
     pad(String(row), 3, true),
-    pad(formatBytes(size), 8, true),
+    pad(size, 8, true),
     pad(screen.isTTY === true ? shorten(safe(name), columns) : safe(name), columns),
-    pad(availability, 18),
+    pad(state, 18),
     pad(safe(who), 16),
-    safe(folder)
+    safe(path.split('/').slice(0, -1).join('/'))
   ]
     .join('  ')
     .trimEnd()

@@ -13,6 +13,7 @@ import { parseChoice } from '../../node/api/typed-values.ts'
 import type { Context, Runner } from '../context.ts'
 import { nextLine } from '../input/next-line.ts'
 import { type Typist, typedOutput } from '../input/paths.ts'
+import { rowsOf } from '../input/row-ranges.ts'
 import { collect, parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
 import { namedTarget } from '../named-target.ts'
@@ -45,7 +46,7 @@ export interface GetFlags extends OwnNodeFlags {
 export function addTransferCommands(program: Command, run: Runner): void {
   const getting = program
     .command('get <target...>')
-    .description('download by code, link, cid, search row or file name')
+    .description('download by code, link, cid, file name or search rows (3, 1-12)')
     .option('-o, --output <path>', 'destination path, or a folder to save into')
     .option('--on-exists <how>', 'rename, skip, overwrite or fail (rename)')
     .option(
@@ -124,6 +125,8 @@ async function print(context: Context, words: string[], flags: GetFlags): Promis
 }
 
 async function get(context: Context, words: string[], flags: GetFlags): Promise<number> {
+  const rows = rowsOf(words)
+  if (rows !== undefined) return await getRows(context, rows, flags)
   const { target, isSent } = await targetOf(words, context)
   if (isSent && flags.output === '-') {
     // Errors must not be mixed into the file.
@@ -135,6 +138,38 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
   if (isSent || RESTRICTED_LINK.test(target))
     return await withNode(context, flags, node => download(context, node, body, isSent))
   return await download(context, { client: await context.client(), owner: 'user' }, body, isSent)
+}
+
+/** Queues all rows, then follows one after the other. One that fails does not stop the rest. */
+async function getRows(context: Context, rows: number[], flags: GetFlags): Promise<number> {
+  const { out, signal, world } = context
+  const client = await context.client()
+  const into =
+    flags.output === undefined || flags.output === '-' ? flags : { ...flags, output: `${flags.output}/` }
+  const bodies = rows.map(row => getRequest(String(row), into, world))
+  // The highest row first: if the list is shorter than that, nothing is downloaded.
+  const highest = bodies[rows.indexOf(Math.max(...rows))] as GetRequest
+  const failures = new Map<GetRequest, CliError>()
+  const attempt = async (body: GetRequest, work: Promise<unknown>): Promise<void> => {
+    try {
+      await work
+    } catch (error) {
+      if (!(error instanceof CliError) || signal.aborted || error.code === 'not-running') throw error
+      if (body === highest && error.code === 'bad-input') throw error
+      failures.set(body, error)
+      out.note(t`row ${body.target}: ${safe(error.message)}`)
+    }
+  }
+  // An update or a rule for existing files would be applied twice.
+  const isQueuedFirst = !flags.update && flags.onExists === undefined
+  const ordered = new Set([highest, ...bodies])
+  if (isQueuedFirst) for (const body of ordered) await attempt(body, client.ask('POST /downloads', { body }))
+  for (const body of isQueuedFirst ? bodies : ordered)
+    if (!failures.has(body)) await attempt(body, download(context, { client, owner: 'user' }, body, false))
+  const [first] = failures.values()
+  if (first === undefined) return EXIT.done
+  const message = t`${failures.size} of ${rows.length} rows were not downloaded`
+  throw new CliError(failures.size < rows.length ? 'incomplete' : first.code, message, { cause: first })
 }
 
 async function download(

@@ -41,11 +41,15 @@ export class LiveRows {
   settle(rows: readonly LiveRow[]): void {
     const lines = rows.map(({ text }) => text)
     const before = this.#lines
-    if (this.#screen.keepsLines === true && this.#screen.isTTY === true) return
+    if (this.#screen.keepsLines === true && this.#screen.isTTY === true) {
+      for (const row of rows) if (!this.#lineOf.has(row.row)) this.show(row)
+      return
+    }
     this.#lines = lines
     if (lines.length === before.length && lines.every((text, i) => text === before[i])) return
     // What has scrolled off the screen is out of reach: then they are printed once more.
-    const isWithinReach = lines.length === before.length && this.#isWithinReach(before.length)
+    const isWithinReach =
+      before.length > 0 && lines.length >= before.length && this.#isWithinReach(before.length)
     const begin = isWithinReach ? `\x1b[${before.length}A\r` : before.length > 0 ? '\n' : ''
     const clear = isWithinReach ? '\x1b[K' : ''
     this.#screen.write(begin + lines.map(text => `${clear}${this.#fitted(text)}\n`).join(''))

@@ -4,8 +4,10 @@
 
 import type { SessionEvent as SearchEvent } from '../../search/index.ts'
 import type { Entry, ListedEntry } from '../../wire/entry.ts'
+import type { SelectedFile } from '../listings/listings.ts'
 import type { AccessApi } from './access-shapes.ts'
 import type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
+import type { Listing, ListingRequest, Selection } from './listing-shapes.ts'
 import type {
   HandOverEvent,
   PutEvent,
@@ -57,6 +59,7 @@ export type {
 export type { Visit } from '../../wire/search-message.ts'
 export type { AccessApi, Block, Lan } from './access-shapes.ts'
 export type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
+export type { Listing, ListingItem, ListingRequest, Selection } from './listing-shapes.ts'
 export type {
   HandOverEvent,
   LeftOut,
@@ -115,7 +118,7 @@ export type {
   Want,
   WantMatch
 } from './shapes.ts'
-export type { SearchEvent }
+export type { SearchEvent, SelectedFile }
 
 export interface ContentRequest {
   /** A cid, a `p2p:` link, an address of IPFS such as `/ipfs/CID`, or the number of a row of the last search. */
@@ -227,6 +230,8 @@ export type GuestApi = Pick<
   | 'addFile'
   | 'search'
   | 'browse'
+  | 'list'
+  | 'selectFiles'
   | 'get'
   | 'openContent'
   | 'downloads'
@@ -291,6 +296,10 @@ export interface NodeApi {
   search(request: SearchRequest, options: AskOptions): AsyncIterable<SearchEvent>
   /** What a peer offers, sorted by path. */
   browse(peer: string, options: AskOptions): AsyncIterable<ListedEntry>
+  /** One page of a folder of a peer, of this node's shares, or of a finished download. */
+  list(request: ListingRequest, options: AskOptions): Promise<Listing>
+  /** Every file at or below some items of such a folder. */
+  selectFiles(selection: Selection, options: AskOptions): Promise<SelectedFile[]>
 
   /** Starts a download or joins an unfinished one, and tells its progress until it is done. Throws NodeError when it fails. */
   get(request: GetRequest, options: AskOptions): AsyncIterable<GetEvent>

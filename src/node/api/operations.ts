@@ -7,6 +7,7 @@ import * as accounts from './account-shapes.ts'
 import * as files from './file-shapes.ts'
 import { MAX_PARAM_LENGTH, MAX_SEND_BODY_BYTES, MAX_VALUES_BYTES } from './limits.ts'
 import { receiveBodySchema, receiveEventSchema } from './receive-shapes.ts'
+import { listingQuerySchema, listingSchema, selectionSchema } from './listing-shapes.ts'
 import * as replicas from './replica-shapes.ts'
 import * as requests from './requests.ts'
 import { entrySchema, namedFileSchema, searchEventSchema, searchResultSchema } from './search-shapes.ts'
@@ -37,6 +38,7 @@ export interface Operation {
 const { downloadSchema: download, shareSchema: share } = shapes
 const { idParamsSchema: id, peerParamsSchema: peer } = requests
 const shareList = z.object({ shares: z.array(share) })
+const downloadList = z.object({ downloads: z.array(download) })
 const valueList = z.object({ values: z.array(shapes.valueSchema) })
 const dhtPeerList = z.object({ peers: z.array(shapes.dhtPeerSchema) })
 const blockTarget = z.strictObject({ target: z.string().min(1).max(MAX_PARAM_LENGTH) })
@@ -126,6 +128,19 @@ export const OPERATIONS = {
     output: z.object({ files: z.array(namedFileSchema) })
   },
   'GET /browse/:peer': { summary: 'files that a peer shares', role: 'user', params: peer, ...entries },
+  'GET /listing': {
+    summary: 'one page of a folder of a peer, of the shares, or of a finished download',
+    role: 'user',
+    query: listingQuerySchema,
+    output: listingSchema
+  },
+  'POST /archives': {
+    summary: 'a path that needs no token and returns a ZIP of items of such a folder',
+    role: 'user',
+    body: selectionSchema,
+    maxBodyBytes: MAX_VALUES_BYTES,
+    output: requests.contentPathSchema
+  },
   'GET /wants': {
     summary: 'saved searches and their latest matches',
     role: 'viewer',
@@ -149,7 +164,7 @@ export const OPERATIONS = {
   'GET /downloads': {
     summary: 'downloads, including finished ones',
     role: 'viewer',
-    output: z.object({ downloads: z.array(download) })
+    output: downloadList
   },
   'POST /downloads': {
     summary: 'downloads a file: progress as events, or 202 while the download continues in the background',
@@ -159,6 +174,8 @@ export const OPERATIONS = {
     output: download,
     events: shapes.getEventSchema
   },
+  'POST /downloads/pause': { summary: 'pauses all downloads', output: downloadList },
+  'POST /downloads/resume': { summary: 'resumes all paused downloads', output: downloadList },
   'POST /downloads/:id/pause': { summary: 'pauses a download', role: 'user', params: id, output: download },
   'POST /downloads/:id/resume': { summary: 'resumes a download', role: 'user', params: id, output: download },
   'DELETE /downloads/:id': {

@@ -39,7 +39,14 @@ import {
 } from './download-record.ts'
 import { EarlierVersions } from './earlier-versions.ts'
 import { appendFetched, loadFetched } from './fetched-journal.ts'
-import { deviationsOf, filesOf, isUnchanged, rememberFolder } from './finished-result.ts'
+import {
+  deviationsOf,
+  filesOf,
+  isUnchanged,
+  type RememberedEntry,
+  rememberedFiles,
+  rememberFolder
+} from './finished-result.ts'
 import { IdleReaderTimeout } from './idle-reader-timeout.ts'
 import { FolderJob } from './jobs/folder-job.ts'
 import type { FollowedDownloads, PieceLog } from './sources/piece-log.ts'
@@ -142,6 +149,15 @@ export class Downloads implements BlockSource, FollowedDownloads {
   /** What a replica's download wrote, if it finished in this run. */
   resultOf(id: string): DownloadResult | undefined {
     return this.#items.get(id)?.result
+  }
+
+  /** Where a finished download is, and the files that it wrote. @throws NodeError `not-found` */
+  written(id: string): { root: string; isFolder: boolean; load(): Promise<RememberedEntry[]> } {
+    const { record, isListed } = this.#item(id)
+    if (!isListed || record.state !== 'done' || record.path === null)
+      throw new NodeError({ code: 'not-found', message: `download ${id} has not finished` })
+    const load = (): Promise<RememberedEntry[]> => rememberedFiles(record, this.#options)
+    return { root: record.path, isFolder: record.isFolder === true, load }
   }
 
   /** Cancels or forgets the replica downloads of a cid into a folder. */

@@ -20,6 +20,15 @@ const CONCURRENT_STATS = 16
  */
 type RememberedFile = [path: string, size: number, placedAt: number, cid?: string | null, isForeign?: boolean]
 
+export interface RememberedEntry {
+  /** Absolute. */
+  path: string
+  cid: string | undefined
+  size: number
+  placedAt: number
+  isForeign?: boolean | undefined
+}
+
 type Ports = Pick<DownloadsOptions, 'files' | 'store' | 'onError'>
 
 /** Everything that is not where its name says. */
@@ -75,15 +84,7 @@ export async function rememberFolder(
 export async function rememberedFiles(
   { id, cid, path, size, isFolder, finishedAt, wasWritten, sources }: DownloadRecord,
   { store, onError }: Ports
-): Promise<
-  Array<{
-    path: string
-    cid: string | undefined
-    size: number
-    placedAt: number
-    isForeign?: boolean | undefined
-  }>
-> {
+): Promise<RememberedEntry[]> {
   if (path === null) return []
   if (!isFolder) {
     const isWritten = wasWritten ?? sources.some(({ bytes }) => bytes > 0)

@@ -3,6 +3,7 @@
  */
 
 import { isAbsolute, join, sep } from 'node:path'
+import { parseFolderTarget } from '../../base/hit-folders.ts'
 import { formatLink } from '../../content/index.ts'
 import { isEncryptedLink } from '../../encryption/index.ts'
 import { isCode } from '../../send/index.ts'
@@ -18,9 +19,13 @@ import type {
   GetRequest,
   GuestApi,
   LinkView,
+  Listing,
+  ListingRequest,
   NumberedEvent,
   SearchEvent,
   SearchRequest,
+  SelectedFile,
+  Selection,
   Share,
   Status,
   Upload,
@@ -28,6 +33,7 @@ import type {
 } from '../api/api.ts'
 import { badInput, NodeError } from '../api/errors.ts'
 import type { ReadRequest } from '../api/requests.ts'
+import { parseDownloaded } from '../listings/downloaded-files.ts'
 import type { NodeParts } from '../node-parts.ts'
 import { ListedRows } from '../search/listed-rows.ts'
 import { withoutLink } from '../search/search-request.ts'
@@ -97,13 +103,21 @@ export class GuestNode implements GuestApi {
     return this.#node.search(request, { ...options, publicOnly: true }, this.#rows)
   }
 
-  async *browse(peer: string, { signal, terminal }: AskOptions): AsyncGenerator<Entry> {
-    const rows = terminal === undefined ? undefined : this.#rows.begin(terminal)
-    let row = 0
-    for await (const entry of this.#node.browse(peer, { signal, publicOnly: true })) {
-      rows?.set(++row, entry)
-      yield entry
-    }
+  browse(peer: string, { signal, terminal }: AskOptions): AsyncIterable<Entry> {
+    const entries = this.#node.browse(peer, { signal, publicOnly: true })
+    return terminal === undefined
+      ? entries
+      : this.#rows.number(entries, this.#parts.targets.peer(peer), terminal)
+  }
+
+  async list(request: ListingRequest, { signal }: AskOptions): Promise<Listing> {
+    this.#checkDownloaded(request.place)
+    return await this.#node.list(request, { signal, publicOnly: true })
+  }
+
+  async selectFiles(selection: Selection, { signal }: AskOptions): Promise<SelectedFile[]> {
+    this.#checkDownloaded(selection.place)
+    return await this.#node.selectFiles(selection, { signal, publicOnly: true })
   }
 
   async *get(request: GetRequest, options: AskOptions): AsyncGenerator<GetEvent> {
@@ -121,6 +135,7 @@ export class GuestNode implements GuestApi {
   }
 
   async openContent(request: ReadRequest, options: AskOptions): Promise<Content> {
+    if (this.#checkDownloaded(request.target)) return await this.#node.openContent(request, options)
     const { target } = await this.#resolve(request.target, options)
     const earlier = new Set(this.#node.downloads().map(({ id }) => id))
     const content = await this.#node.openContent({ ...request, target }, options)
@@ -189,7 +204,8 @@ export class GuestNode implements GuestApi {
   async #resolve(given: string, { terminal }: AskOptions): Promise<{ target: string; name?: string }> {
     if (isSecret(given)) return { target: given }
     const row = /^\d{1,6}$/.test(given) ? await this.#rows.get(Number(given), terminal) : undefined
-    const target = row === undefined ? given : formatLink({ ...row, addresses: [] })
+    const target =
+      row === undefined ? given : parseFolderTarget(row.cid) ? row.cid : formatLink({ ...row, addresses: [] })
     const { cid, name = cid, restricted } = await this.#parts.targets.resolve(target, undefined)
     if (await this.#policy.isHidden(cid)) throw unavailable()
     // The node itself may be in the audience of a peer's restricted share. Its accounts are not.
@@ -212,6 +228,13 @@ export class GuestNode implements GuestApi {
       if (await this.#policy.isHidden(content.cid)) throw unavailable()
       yield bytes
     }
+  }
+
+  /** @returns whether it names a finished download. @throws when this account may not see that download */
+  #checkDownloaded(text: string): boolean {
+    const { id } = parseDownloaded(text) ?? {}
+    if (id !== undefined && !this.downloads().some(download => download.id === id)) throw unavailable()
+    return id !== undefined
   }
 
   #own(id: string): string {

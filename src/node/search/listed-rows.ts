@@ -1,9 +1,12 @@
 /**
  * Rows that people saw, for `get N`. Each terminal has those of its own last list; who asks without one has the last of all.
  */
+import type { PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
+import type { ListedEntry } from '../../wire/entry.ts'
 import { NodeError } from '../api/errors.ts'
 import type { RowStore, SavedRow } from '../node-ports.ts'
+import { subfolderRows } from './folder-rows.ts'
 
 /** Terminals whose rows are remembered; who rested longest has to search again. */
 const MAX_TERMINALS = 64
@@ -47,6 +50,25 @@ export class ListedRows {
       }
     }
     return { set, saveSoon: () => this.#saveSoon(rows) }
+  }
+
+  /** Numbers the entries of a peer as they pass, and then its subfolders. */
+  async *number<E extends ListedEntry>(
+    entries: AsyncIterable<E>,
+    peer: PeerKey,
+    terminal: string
+  ): AsyncGenerator<E> {
+    const rows = this.begin(terminal)
+    const listed: E[] = []
+    try {
+      for await (const entry of entries) {
+        if (listed.length <= MAX_LISTED_ROWS) rows.set(listed.push(entry), entry)
+        yield entry
+      }
+      for (const folder of subfolderRows(listed, peer)) rows.set(folder.row, folder)
+    } finally {
+      rows.saveSoon()
+    }
   }
 
   /** Waits until the last list is saved. */

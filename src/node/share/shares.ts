@@ -6,7 +6,7 @@ import { resolve } from 'node:path'
 import { abortable } from '../../base/abort.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { Manifest } from '../../content/index.ts'
-import type { Entry } from '../../wire/entry.ts'
+import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import type { Audience, Share, SharePreview } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
 import type { HoldTerms } from '../holdings/holdings.ts'
@@ -314,6 +314,15 @@ export class Shares {
   announced(): Entry[] {
     const open = [...this.#syncs.values()].filter(({ saved }) => saved.to === 'all')
     return open.flatMap(sync => sync.entries.all())
+  }
+
+  /** Entries of all shares, for this node's own users. */
+  listed(): ListedEntry[] {
+    return [...this.#syncs.values()].flatMap(({ saved, entries }) =>
+      saved.to === 'all'
+        ? entries.all()
+        : entries.all().map(entry => ({ ...entry, restricted: true as const }))
+    )
   }
 
   /** Entries of the restricted shares that a peer may fetch. */

@@ -398,7 +398,7 @@ export class FolderJob {
     return tree
   }
 
-  async #beginUpdate(root: string, { files, allFiles, folders }: Listing): Promise<void> {
+  async #beginUpdate(root: string, { files, allFiles, folders, only }: Listing): Promise<void> {
     const { update } = this.#ports
     if (update === undefined) return
     const wanted = new Set(files)
@@ -406,7 +406,7 @@ export class FolderJob {
       allFiles.map(file => [join(root, file.path), wanted.has(file) ? file.cid : undefined])
     )
     this.#hashing++
-    const matches = wantedBy(this.#record.only)
+    const matches = wantedBy(only)
     const isWanted = (path: string): boolean => {
       const inside = relative(root, withoutNumber(path)).replaceAll(sep, '/')
       return matches(inside, inside)

@@ -11,7 +11,7 @@ import type { PartFiles } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { nativePath } from '../native-path.ts'
 import type { FolderOrFile } from './folder-reader.ts'
-import { wantedBy } from './only-patterns.ts'
+import { insideFolder, wantedBy } from './only-patterns.ts'
 
 /** Folders read at once. */
 const CONCURRENT_FOLDERS = MAX_REQUESTS_PER_STREAM
@@ -40,6 +40,8 @@ export interface Listing {
   nodes: Map<string, Uint8Array[]>
   /** Paths of the folders that only their owner may read, parents first; empty for the root. */
   privateFolders: string[]
+  /** The patterns as they apply inside the folder. */
+  only: string[] | undefined
   /** `only` excludes a file or an empty folder. */
   isFiltered: boolean
   /** Source paths of the subfolders and large files that `read` did not find. */
@@ -48,18 +50,16 @@ export interface Listing {
 
 /** @throws NodeError `bad-content`, or `bad-input` when nothing fits `only`; or what `read` throws */
 export async function listFolder(
-  { cid: root, only }: Pick<DownloadRecord, 'cid' | 'only'>,
+  { cid: root, name: rootName, only: typed }: Pick<DownloadRecord, 'cid' | 'only'> & { name?: string },
   read: (cid: string) => Promise<FolderOrFile | undefined>,
   files: Pick<PartFiles, 'safeName' | 'numberedName'>
 ): Promise<Listing> {
-  const folders: Listing['folders'] = []
+  const allFolders: Listing['folders'] = []
   const nodes: Listing['nodes'] = new Map()
   const privateFolders: string[] = []
   const unread: string[] = []
   let entries = 0
-  let isFiltered = false
   const allFiles: ListedFile[] = []
-  const isWanted = wantedBy(only)
   /** `shown`: the path as the provider has it. */
   let level: Array<{ cid: string; path: string; shown: string }> = [{ cid: root, path: '', shown: '' }]
   for (let depth = 0; level.length > 0; depth++) {
@@ -82,9 +82,7 @@ export async function listFolder(
         return
       }
       nodes.set(cid, found.nodes)
-      if (path !== '' && isWanted(path, shown))
-        folders.push({ path, shown, isEmpty: found.entries.length === 0 })
-      else if (path !== '' && found.entries.length === 0) isFiltered = true
+      if (path !== '') allFolders.push({ path, shown, isEmpty: found.entries.length === 0 })
       if (found.isPrivate) privateFolders.push(path)
       for (const { name, link } of named(found.entries, files)) {
         const inside = path === '' ? name : `${path}/${name}`
@@ -109,8 +107,18 @@ export async function listFolder(
     for (const { inIt } of reads) for (const file of inIt) allFiles.push(file)
     level = reads.flatMap(({ below }) => below)
   }
-  const wanted = allFiles.filter(({ path, shown }) => isWanted(path, shown))
-  isFiltered ||= wanted.length < allFiles.length
+  const matching = (patterns: string[] | undefined): ((item: { path: string; shown: string }) => boolean) => {
+    const isWanted = wantedBy(patterns)
+    return ({ path, shown }) => isWanted(path, shown)
+  }
+  const only =
+    typed &&
+    insideFolder(typed, rootName ?? root, pattern => [...allFiles, ...allFolders].some(matching([pattern])))
+  const isWanted = matching(only)
+  const wanted = allFiles.filter(isWanted)
+  const folders = allFolders.filter(isWanted)
+  const isFiltered =
+    wanted.length < allFiles.length || allFolders.some(folder => folder.isEmpty && !isWanted(folder))
   if (wanted.length + folders.length + unread.length === 0 && only !== undefined) {
     const message = `nothing in the folder matches ${only.join(' or ')}`
     throw new NodeError({ code: 'bad-input', field: 'only', message })
@@ -122,6 +130,7 @@ export async function listFolder(
     folders,
     nodes,
     privateFolders: privateFolders.filter(path => needed.has(path)),
+    only,
     isFiltered,
     unread
   }

@@ -21,8 +21,31 @@ export function wantedBy(patterns: readonly string[] | undefined): (path: string
   })
   return (path, shown = path) =>
     [...ways(plain(path)), ...(shown === path ? [] : ways(plain(shown)))].some(way =>
-      globs.some(({ glob, anywhere }) => posix.matchesGlob(anywhere ? posix.basename(way) : way, glob))
+      globs.some(
+        ({ glob, anywhere }) => way === glob || posix.matchesGlob(anywhere ? posix.basename(way) : way, glob)
+      )
     )
+}
+
+/**
+ * `browse` prints paths from the share's name on. A pattern that matches nothing is read as such a path, and is replaced by its part
+ * inside the folder.
+ *
+ * @param name - of the folder
+ * @param matches - whether a pattern matches anything in it
+ */
+export function insideFolder(
+  patterns: readonly string[],
+  name: string,
+  matches: (pattern: string) => boolean
+): string[] {
+  return patterns.map(pattern => {
+    const parts = pattern.split(/[/\\]/)
+    const inside = parts.flatMap((part, i) =>
+      plain(part) === plain(name) ? `/${parts.slice(i + 1).join('/') || '**'}` : []
+    )
+    return inside.length === 0 || matches(pattern) ? pattern : (inside.find(matches) ?? pattern)
+  })
 }
 
 /** macOS types accents as characters of their own. */

@@ -1,0 +1,61 @@
+/**
+ * ZIP archives of a selection in a listing. The selection is too long for a URL, so it is kept under a short target.
+ */
+import { randomBytes } from 'node:crypto'
+import { setMostRecent } from '../../../base/set-most-recent.ts'
+import type { Content, GuestApi } from '../../../node/api/api.ts'
+import { NodeError } from '../../../node/api/errors.ts'
+import type { Selection } from '../../../node/api/listing-shapes.ts'
+import type { SelectedFile } from '../../../node/listings/listings.ts'
+import type { OfferedItem } from '../../../node/send/send-ports.ts'
+import { zipOf } from '../web-send/zip.ts'
+
+const PREFIX = 'zip:'
+const MAX_SELECTIONS = 32
+const FILE_MODE = 0o644
+
+export class Archives {
+  readonly #selections = new Map<string, Selection>()
+
+  /** @returns the target of the archive */
+  add(selection: Selection): string {
+    const target = PREFIX + randomBytes(16).toString('hex')
+    setMostRecent(this.#selections, target, selection, MAX_SELECTIONS)
+    return target
+  }
+
+  /** Lists and reads with the rights of `node`. @returns undefined for any other kind of target */
+  async open(target: string, node: GuestApi, signal: AbortSignal): Promise<Content | undefined> {
+    if (!target.startsWith(PREFIX)) return undefined
+    const selection = this.#selections.get(target)
+    if (selection === undefined)
+      throw new NodeError({ code: 'not-found', message: 'this archive has expired; select the files again' })
+    const items = (await node.selectFiles(selection, { signal })).map(file => itemOf(file, node, signal))
+    const { path = '', names = [] } = selection
+    const name = (names.length === 1 ? names[0] : path.split('/').at(-1)) || 'files'
+    return { ...(await zipOf(items, name, Date.now())), mime: 'application/zip', close: () => undefined }
+  }
+}
+
+function itemOf(
+  { cid, path, size, modified, target }: SelectedFile,
+  node: GuestApi,
+  signal: AbortSignal
+): OfferedItem {
+  async function* read(range?: { start?: number; end?: number }): AsyncGenerator<Uint8Array> {
+    const content = await node.openContent({ target, preview: true }, { signal })
+    try {
+      if (content.size !== size)
+        throw new NodeError({
+          code: 'bad-content',
+          message: `${path} does not have the size that was listed`
+        })
+      yield* content.read(range)
+    } finally {
+      content.close()
+    }
+  }
+  // Extractors on Windows take a backslash for a separator, and a colon for a drive.
+  const safePath = path.replace(/[\\:]/g, '_')
+  return { path: safePath, mode: FILE_MODE, modified, content: { cid, name: path, size, read } }
+}

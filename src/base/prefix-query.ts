@@ -1,0 +1,8 @@
+/** A plain word of three or more characters: no phrase, filter or exclusion. */
+const WORD = /^[\p{L}\p{N}][\p{L}\p{N}\p{M}]{2,}$/u
+
+/** The query that also finds longer words: `holiday*` for `holiday`. Undefined when it would be the same. */
+export function asPrefixQuery(text: string): string | undefined {
+  const prefixes = text.replace(/"[^"]*"?|[^\s"]+/g, part => (WORD.test(part) ? `${part}*` : part))
+  return prefixes === text ? undefined : prefixes
+}

@@ -1,0 +1,44 @@
+/**
+ * Wires the listings of folders.
+ */
+import type { PeerKey } from '../base/ports.ts'
+import type { AskOptions } from '../node/api/api.ts'
+import { NodeError } from '../node/api/errors.ts'
+import { DownloadedFiles } from '../node/listings/downloaded-files.ts'
+import { Listings } from '../node/listings/listings.ts'
+import type { ListedEntry } from '../wire/entry.ts'
+import type { CatalogParts } from './catalog.ts'
+import type { Feature } from './feature.ts'
+import type { NodeContext } from './node-context.ts'
+import type { Search } from './search.ts'
+import type { Transfer } from './transfer.ts'
+
+export function createListings(
+  { self }: NodeContext,
+  catalog: CatalogParts,
+  { client }: Search,
+  { api }: Transfer
+): Feature<'listings' | 'downloaded'> {
+  const { shares, targets } = api
+  const downloaded = new DownloadedFiles(api)
+  async function* ofPeer(peer: PeerKey, options: AskOptions): AsyncGenerator<ListedEntry> {
+    const session = await client.open(peer, options).catch(cause => {
+      const message = `${targets.nickname(peer) ?? peer} cannot be reached`
+      throw new NodeError({ code: 'unreachable', message }, { cause })
+    })
+    try {
+      yield* catalog.sync.browse(peer, options)
+    } finally {
+      await session.close()
+    }
+  }
+  const listings = new Listings({
+    self,
+    peerNamed: text => targets.peer(text),
+    ofPeer,
+    ofShares: () => shares.listed(),
+    ofDownload: id => downloaded.entries(id)
+  })
+  targets.resolveFolder = (peer, path) => listings.resolve(peer, path)
+  return { api: { listings, downloaded }, services: { work: [listings] } }
+}

@@ -1,0 +1,96 @@
+/**
+ * The JSON of folder listings.
+ */
+import * as z from 'zod'
+import { MAX_PARAM_LENGTH } from './limits.ts'
+
+/** Items of one response. */
+const MAX_LISTING_LIMIT = 200
+
+const folderSchema = z.object({
+  place: z
+    .string()
+    .min(1)
+    .max(MAX_PARAM_LENGTH)
+    .meta({ description: 'a peer, shares, or download:ID for a finished download', examples: ['shares'] }),
+  path: z
+    .string()
+    .max(MAX_PARAM_LENGTH)
+    .optional()
+    .meta({ description: 'a folder, as browse prints it; the top by default', examples: ['Music/Albums'] })
+})
+
+export const listingQuerySchema = folderSchema.extend({
+  sort: z
+    .enum(['name', 'size', 'modified'])
+    .optional()
+    .meta({ examples: ['name'] }),
+  order: z
+    .enum(['asc', 'desc'])
+    .optional()
+    .meta({ examples: ['asc'] }),
+  kind: z
+    .enum(['image', 'audio', 'video'])
+    .optional()
+    .meta({ description: 'only files of this kind', examples: ['image'] }),
+  offset: z.coerce
+    .number()
+    .int()
+    .min(0)
+    .optional()
+    .meta({ examples: [0] }),
+  limit: z.coerce
+    .number()
+    .int()
+    .min(1)
+    .max(MAX_LISTING_LIMIT)
+    .optional()
+    .meta({ examples: [100] })
+})
+export type ListingRequest = z.infer<typeof listingQuerySchema>
+
+export const selectionSchema = folderSchema.extend({
+  names: z
+    .array(z.string().min(1).max(MAX_PARAM_LENGTH))
+    .min(1)
+    .optional()
+    .meta({ description: 'items of the folder; all by default', examples: [['cover.jpg']] })
+})
+export type Selection = z.infer<typeof selectionSchema>
+
+const listingItemSchema = z
+  .object({
+    name: z.string(),
+    path: z.string(),
+    isFolder: z.boolean(),
+    size: z.number(),
+    modified: z.number(),
+    mime: z.string(),
+    /** Files at or below it. */
+    files: z.number(),
+    /** For `get` and `openContent`. Null for a folder that is already on this node. */
+    target: z.string().nullable(),
+    restricted: z.literal(true).optional()
+  })
+  .meta({ id: 'ListingItem' })
+export type ListingItem = z.infer<typeof listingItemSchema>
+
+export const listingSchema = z
+  .object({
+    path: z.string(),
+    /** Items that match, on all pages. */
+    total: z.number(),
+    offset: z.number(),
+    size: z.number(),
+    target: z.string().nullable(),
+    counts: z.object({
+      folders: z.number(),
+      files: z.number(),
+      image: z.number(),
+      audio: z.number(),
+      video: z.number()
+    }),
+    items: z.array(listingItemSchema)
+  })
+  .meta({ id: 'Listing' })
+export type Listing = z.infer<typeof listingSchema>

@@ -1,0 +1,96 @@
+/**
+ * A flat list of files as a tree of folders, sorted on demand. Pure.
+ */
+import { compareNames } from '../../base/hit-folders.ts'
+import type { ListedEntry } from '../../wire/entry.ts'
+import type { Listing, ListingRequest } from '../api/listing-shapes.ts'
+import { FOLDER_MIME } from '../share/entries/share-entries.ts'
+
+const KINDS = ['image', 'audio', 'video'] as const
+
+export type TreeItem = ListedEntry | TreeFolder
+
+export class TreeFolder {
+  readonly name: string
+  readonly path: string
+  readonly mime = FOLDER_MIME
+  /** Known only for a folder that has an entry of its own. */
+  cid: string | undefined
+  /** Of all files below it. */
+  size = 0
+  files = 0
+  modified = 0
+  restricted: true | undefined
+  readonly #folders = new Map<string, TreeFolder>()
+  readonly #files = new Map<string, ListedEntry>()
+  readonly #sorted = new Map<string, TreeItem[]>()
+
+  constructor(path = '') {
+    this.path = path
+    this.name = path.slice(path.lastIndexOf('/') + 1)
+  }
+
+  /** On the root. Of two files with one path, the first counts. */
+  add(entry: ListedEntry): void {
+    const parts = entry.path.split('/')
+    const way: TreeFolder[] = [this]
+    let folder: TreeFolder = this
+    for (const part of entry.mime === FOLDER_MIME ? parts : parts.slice(0, -1)) {
+      folder = folder.#subfolder(part)
+      folder.restricted ||= entry.restricted
+      way.push(folder)
+    }
+    if (entry.mime === FOLDER_MIME) folder.cid = entry.cid
+    if (entry.mime === FOLDER_MIME || folder.#files.has(entry.name)) return
+    folder.#files.set(entry.name, entry)
+    for (const above of way) {
+      above.size += entry.size
+      above.files++
+      above.modified = Math.max(above.modified, entry.modified)
+    }
+  }
+
+  /** @param path - below this folder */
+  at(path: string): TreeItem | undefined {
+    let item: TreeItem | undefined = this
+    for (const part of path.split('/').filter(Boolean))
+      item = item instanceof TreeFolder ? (item.#folders.get(part) ?? item.#files.get(part)) : undefined
+    return item
+  }
+
+  /** Folders first. */
+  items({ sort = 'name', order = 'asc', kind }: Pick<ListingRequest, 'sort' | 'order' | 'kind'>): TreeItem[] {
+    const key = `${sort} ${order} ${kind}`
+    const sign = order === 'asc' ? 1 : -1
+    const compare = (a: TreeItem, b: TreeItem): number =>
+      sign * ((sort === 'name' ? 0 : a[sort] - b[sort]) || compareNames(a.name, b.name))
+    const sorted =
+      this.#sorted.get(key) ??
+      [kind === undefined ? [...this.#folders.values()] : [], this.#filesOf(kind)].flatMap<TreeItem>(items =>
+        items.sort(compare)
+      )
+    this.#sorted.set(key, sorted)
+    return sorted
+  }
+
+  counts(): Listing['counts'] {
+    const [image = 0, audio = 0, video = 0] = KINDS.map(kind => this.#filesOf(kind).length)
+    return { folders: this.#folders.size, files: this.#files.size, image, audio, video }
+  }
+
+  *allFiles(): Generator<ListedEntry> {
+    yield* this.#files.values()
+    for (const folder of this.#folders.values()) yield* folder.allFiles()
+  }
+
+  #filesOf(kind: ListingRequest['kind']): ListedEntry[] {
+    const prefix = kind === undefined ? '' : `${kind}/`
+    return [...this.#files.values()].filter(({ mime }) => mime.startsWith(prefix))
+  }
+
+  #subfolder(name: string): TreeFolder {
+    const folder = this.#folders.get(name) ?? new TreeFolder(this.path === '' ? name : `${this.path}/${name}`)
+    this.#folders.set(name, folder)
+    return folder
+  }
+}

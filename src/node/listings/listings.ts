@@ -1,0 +1,175 @@
+/**
+ * Lists one folder at a time of a peer, of this node's shares, or of a finished download.
+ */
+import { abortable } from '../../base/abort.ts'
+import { folderTarget } from '../../base/hit-folders.ts'
+import type { PeerKey } from '../../base/ports.ts'
+import { setMostRecent } from '../../base/set-most-recent.ts'
+import { formatLink } from '../../content/index.ts'
+import type { ListedEntry } from '../../wire/entry.ts'
+import { MAX_DIRECTORY_ENTRIES } from '../../wire/limits.ts'
+import type { AskOptions } from '../api/api.ts'
+import { NodeError, nodeStops } from '../api/errors.ts'
+import type { Listing, ListingItem, ListingRequest, Selection } from '../api/listing-shapes.ts'
+import type { Target } from '../download/download-record.ts'
+import { FolderTree } from '../share/entries/folder-tree.ts'
+import { runInSlices } from '../timing/run-in-slices.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+import { downloadedTarget, parseDownloaded } from './downloaded-files.ts'
+import { TreeFolder, type TreeItem } from './listed-tree.ts'
+
+const OWN_PLACE = 'shares'
+const DEFAULT_LIMIT = 100
+const MAX_CACHED_PLACES = 4
+/** A list is reused for this many times its loading time, so that a slow line is not kept busy with it. */
+const REUSE_FACTOR = 20
+const MIN_REUSE_MS = 2_000
+const MAX_REUSE_MS = 5 * 60_000
+const LOAD_MS = 10 * 60_000
+
+export interface ListingPorts {
+  self: PeerKey
+  /** @throws NodeError `not-found` */
+  peerNamed(text: string): PeerKey
+  /** Dials the peer if necessary. @throws NodeError */
+  ofPeer(peer: PeerKey, options: AskOptions): AsyncIterable<ListedEntry>
+  ofShares(): Iterable<ListedEntry>
+  /** @throws NodeError `not-found` */
+  ofDownload(id: string): Promise<ListedEntry[]>
+}
+
+/** A file of a selection. `path` starts below the folder in which it was selected. */
+export interface SelectedFile extends Pick<ListedEntry, 'cid' | 'path' | 'size' | 'modified'> {
+  target: string
+}
+
+export class Listings {
+  readonly #ports: ListingPorts
+  readonly #cache = new Map<string, Promise<TreeFolder>>()
+  readonly #stopped = new AbortController()
+
+  constructor(ports: ListingPorts) {
+    this.#ports = ports
+  }
+
+  stop(): void {
+    this.#stopped.abort(nodeStops())
+  }
+
+  /** @throws NodeError `not-found`, or `unreachable` */
+  async list(request: ListingRequest, options: AskOptions): Promise<Listing> {
+    const { offset = 0, limit = DEFAULT_LIMIT } = request
+    const place = this.#placeOf(request.place)
+    const folder = await this.#folder(place, request.path, options)
+    const items = folder.items(request)
+    return {
+      path: folder.path,
+      total: items.length,
+      offset,
+      size: folder.size,
+      target: targetOf(place, folder),
+      counts: folder.counts(),
+      items: items.slice(offset, offset + limit).map(item => itemOf(place, item))
+    }
+  }
+
+  /** Every file at or below the selected items. @throws as `list` */
+  async select(selection: Selection, options: AskOptions): Promise<SelectedFile[]> {
+    const place = this.#placeOf(selection.place)
+    const folder = await this.#folder(place, selection.path, options)
+    const items = selection.names?.map(name => folder.at(name) ?? missing(name)) ?? [folder]
+    const files = new Set(items.flatMap(item => (item instanceof TreeFolder ? [...item.allFiles()] : item)))
+    return [...files].map(file => ({
+      ...file,
+      path: folder.path === '' ? file.path : file.path.slice(folder.path.length + 1),
+      target: fileTarget(place, file)
+    }))
+  }
+
+  /** Peers announce no cids of subfolders, but serve them. The cid follows from the files. @throws as `list` */
+  async resolve(peer: PeerKey, path: string): Promise<Target> {
+    const item = (await this.#tree(this.#placeOf(peer), false)).at(path.normalize()) ?? missing(path)
+    const cid = item instanceof TreeFolder ? (item.cid ?? (await runInSlices(cidOf(item)))) : item.cid
+    return { cid, name: item.name, restricted: item.restricted }
+  }
+
+  #placeOf(text: string): string {
+    if (text === OWN_PLACE || text === this.#ports.self) return OWN_PLACE
+    return parseDownloaded(text) !== undefined || isPeerId(text) ? text : this.#ports.peerNamed(text)
+  }
+
+  async #folder(place: string, path = '', { signal, publicOnly = false }: AskOptions): Promise<TreeFolder> {
+    const item = (await abortable(this.#tree(place, publicOnly), signal)).at(path)
+    return item instanceof TreeFolder ? item : missing(path)
+  }
+
+  #tree(place: string, publicOnly: boolean): Promise<TreeFolder> {
+    const key = `${publicOnly} ${place}`
+    const cached = this.#cache.get(key)
+    if (cached !== undefined) return cached
+    const startedAt = performance.now()
+    const tree = this.#load(place, publicOnly)
+    setMostRecent(this.#cache, key, tree, MAX_CACHED_PLACES)
+    const forget = (): void => void this.#cache.delete(key)
+    const reuseMs = (): number => Math.max(MIN_REUSE_MS, REUSE_FACTOR * (performance.now() - startedAt))
+    tree.then(() => setTimeout(forget, Math.min(MAX_REUSE_MS, reuseMs())).unref(), forget)
+    return tree
+  }
+
+  async #load(place: string, publicOnly: boolean): Promise<TreeFolder> {
+    const { ofPeer, ofShares, ofDownload } = this.#ports
+    using limit = timeLimit(LOAD_MS, this.#stopped.signal)
+    const id = parseDownloaded(place)?.id
+    const local = id === undefined ? undefined : await ofDownload(id)
+    const entries =
+      local ?? (place === OWN_PLACE ? ofShares() : ofPeer(place, { signal: limit.signal, publicOnly }))
+    const root = new TreeFolder()
+    for await (const entry of entries) {
+      if (root.files >= MAX_DIRECTORY_ENTRIES)
+        throw new NodeError({
+          code: 'bad-content',
+          message: `more than ${MAX_DIRECTORY_ENTRIES} files cannot be listed; search for what you need`
+        })
+      root.add(entry)
+    }
+    return root
+  }
+}
+
+function itemOf(place: string, item: TreeItem): ListingItem {
+  const { name, path, size, modified, mime, restricted } = item
+  const isFolder = item instanceof TreeFolder
+  const files = isFolder ? item.files : 1
+  return { name, path, isFolder, size, modified, mime, files, target: targetOf(place, item), restricted }
+}
+
+function targetOf(place: string, item: TreeItem): string | null {
+  if (!(item instanceof TreeFolder)) return fileTarget(place, item)
+  return isPeerId(place) && item.path !== '' ? folderTarget(place, item.path) : null
+}
+
+function fileTarget(place: string, { cid, name, path, restricted }: ListedEntry): string {
+  const id = parseDownloaded(place)?.id
+  if (id !== undefined) return downloadedTarget(id, path)
+  // The address tells a download whom to ask, also where the catalog does not have this entry.
+  const addresses = place === OWN_PLACE ? [] : [`/p2p/${place}`]
+  return formatLink({ cid, name, ...(restricted && { restricted }), addresses })
+}
+
+function* cidOf(folder: TreeFolder): Generator<void, string> {
+  const tree = new FolderTree()
+  for (const file of folder.allFiles()) yield tree.set(file.path.slice(folder.path.length + 1), file)
+  yield* tree.build()
+  return tree.cid ?? missing(folder.path)
+}
+
+function isPeerId(text: string): boolean {
+  return /^12D3KooW\w{44}$/.test(text)
+}
+
+function missing(path: string): never {
+  throw new NodeError({
+    code: 'not-found',
+    message: `${path} was not found; it may have been renamed or removed`
+  })
+}

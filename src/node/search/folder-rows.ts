@@ -1,0 +1,58 @@
+/**
+ * Row numbers for subfolders, which have no entry. They follow those of the entries, which scripts rely on. The node and the
+ * command line both derive them from the same list. Pure.
+ */
+import { compareNames, folderTarget } from '../../base/hit-folders.ts'
+import type { PeerKey } from '../../base/ports.ts'
+import type { Entry } from '../../wire/entry.ts'
+import type { Hit } from '../api/api.ts'
+import type { SavedRow } from '../node-ports.ts'
+
+export interface FolderRow extends SavedRow {
+  row: number
+  path: string
+  peerId: PeerKey
+  /** Of the listed files below it, as is `size`. */
+  files: number
+}
+
+/** Only a prefix of announced paths: no such folder is served. */
+const REPLICAS_OF_ONE_AUTHOR = /^replica of \w{40,}$/
+
+type Listed = Pick<Entry, 'path' | 'size' | 'mime'>
+
+/** The folders above hits, except those that are hits themselves, and whole shares with a single hit. */
+export function hitFolderRows(hits: Iterable<Hit>): FolderRow[] {
+  const all = [...hits]
+  const rows = Map.groupBy(all, ({ providers }) => providers[0]?.peerId ?? '')
+    .entries()
+    .flatMap(([peerId, own]) => subfolderRows(own, peerId))
+    .filter(({ path, files }) => path.includes('/') || files > 1)
+    .toArray()
+  const last = Math.max(0, ...all.map(({ row }) => row))
+  return rows
+    .sort((a, b) => compareNames(a.path, b.path) || compareNames(a.peerId, b.peerId))
+    .map((folder, i) => ({ ...folder, row: last + i + 1 }))
+}
+
+export function subfolderRows(entries: readonly Listed[], peerId: PeerKey): FolderRow[] {
+  const listed = new Set(entries.map(({ path }) => path))
+  const folders = new Map<string, { files: number; size: number }>()
+  for (const { path, size, mime } of entries)
+    for (let end = path.indexOf('/'); end > 0; end = path.indexOf('/', end + 1)) {
+      const sums = folders.get(path.slice(0, end)) ?? { files: 0, size: 0 }
+      const isFile = mime !== 'inode/directory'
+      folders.set(path.slice(0, end), isFile ? { files: sums.files + 1, size: sums.size + size } : sums)
+    }
+  return [...folders]
+    .filter(([path]) => !listed.has(path) && !REPLICAS_OF_ONE_AUTHOR.test(path))
+    .sort(([a], [b]) => compareNames(a, b))
+    .map(([path, sums], i) => ({
+      ...sums,
+      row: entries.length + i + 1,
+      cid: folderTarget(peerId, path),
+      name: path.slice(path.lastIndexOf('/') + 1),
+      path,
+      peerId
+    }))
+}
