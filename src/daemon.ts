@@ -16,6 +16,7 @@ import {
   startApi,
   writeApiFile
 } from './adapters/http/index.ts'
+import { type Host, listenAddresses } from './adapters/libp2p/host/host.ts'
 import { loadIdentity } from './adapters/libp2p/host/identity.ts'
 import { type DataFolder, openDataFolder } from './adapters/system/data-folder.ts'
 import { whyNotWritable } from './adapters/system/machine-check.ts'
@@ -24,12 +25,13 @@ import { packageVersion } from './adapters/system/version.ts'
 import type { Clock, Random } from './base/ports.ts'
 import { openCatalog } from './daemon/catalog.ts'
 import { ConfiguredShares } from './daemon/configured-shares.ts'
-import { type Feature, startFeatures } from './daemon/feature.ts'
+import type { Feature } from './daemon/feature.ts'
 import { type NodeOptions, parseOptions } from './daemon/library-options.ts'
-import { checkAddresses } from './daemon/listening.ts'
+import { checkAddresses, withSamePorts } from './daemon/listening.ts'
 import { createListings } from './daemon/listings.ts'
 import { createNetwork } from './daemon/network.ts'
 import type { NodeContext } from './daemon/node-context.ts'
+import { NodeRuns } from './daemon/node-runs.ts'
 import {
   type DaemonOptions,
   type Log,
@@ -41,14 +43,16 @@ import {
 import { createReceive } from './daemon/receive.ts'
 import { createReplicas } from './daemon/replicas.ts'
 import { createRestricted, serveRestricted } from './daemon/restricted.ts'
+import { SavedSettings } from './daemon/saved-settings.ts'
 import { createSearch } from './daemon/search.ts'
 import { createSend } from './daemon/send.ts'
 import { createTransfer, type Transfer } from './daemon/transfer.ts'
 import { createValues } from './daemon/values.ts'
 import { createWants } from './daemon/wants.ts'
-import { nodeStops } from './node/api/errors.ts'
 import { EventLog } from './node/api/event-log.ts'
+import type { SettingsApi, SettingView } from './node/api/setting-shapes.ts'
 import { P2pNode } from './node/node.ts'
+import type { NodeParts } from './node/node-parts.ts'
 import { fetchWanted } from './node/search/want-fetches.ts'
 import { withoutSecrets } from './node/secrets.ts'
 
@@ -70,7 +74,8 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
   await using starting = new AsyncDisposableStack()
   await removeAbandonedScratch().catch(err => log.debug({ err }, 'temporary files'))
   const tls = options.api.tls && (await readCertificate(options.api.tls))
-  const { running, context, transfer, configured } = await startNode({ ...options, log })
+  const { running, runs, settings } = await startNode({ ...options, log })
+  const { context } = runs.parts
   starting.use(running)
   const token = newToken()
   const api = await startApi({
@@ -80,6 +85,7 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
     accounts: await Accounts.open(new JsonAccountStore(context.inData('accounts.json'), context)),
     ...options.api,
     tls,
+    restarting: () => runs.restarting(),
     onError: err => log.error(err)
   })
   starting.defer(async () => await api.close())
@@ -102,12 +108,15 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
   return {
     ready: { peerId, nickname, addresses, api: api.url, data: options.data },
     node: running.node,
+    options: context.options,
     closed: running.closed.then(stop),
-    adjust: ({ rates, logLevel }) => {
+    adjust: ({ logLevel, api: _api, ...changed }) => {
       log.level = logLevel
-      transfer.setRates(rates)
+      const { data, listen } = settings.given
+      settings.given = { ...settings.given, ...changed, data, listen }
+      runs.parts.transfer.setRates(settings.options().rates ?? {})
     },
-    setShares: paths => configured.set(paths),
+    setShares: paths => runs.parts.configured.set(paths),
     stop: async () => {
       if (stopped === undefined) await running.node.leave()
       await stop()
@@ -120,20 +129,45 @@ export async function createNode(options: NodeOptions): Promise<RunningNode> {
   return (await startNode(parseOptions(options))).running
 }
 
-async function startNode(options: ParsedOptions): Promise<Parts & { running: RunningNode }> {
-  checkAddresses('bootstrap', options.bootstrap ?? [])
-  checkAddresses('listen', options.listen ?? [])
-  checkAddresses('announce', options.announce ?? [])
-  const stopping = new AbortController()
-  await using starting = new AsyncDisposableStack()
-  const folder = await openDataFolder(options.data)
-  starting.defer(async () => await folder.close())
+interface StartedNode {
+  running: RunningNode
+  runs: NodeRuns<Parts>
+  settings: SavedSettings
+}
 
-  const parts = await makeParts(options, folder, starting, { signal: stopping.signal, stop: () => stop() })
-  await startFeatures(parts.features, starting, stopping.signal)
-  starting.defer(() => stopping.abort(nodeStops()))
-  const reason = await whyNotWritable(options.downloads)
-  if (reason !== undefined) tellWarning(parts.context, `nothing can be downloaded: ${reason}`)
+async function startNode(given: ParsedOptions): Promise<StartedNode> {
+  checkAddresses('bootstrap', given.bootstrap ?? [])
+  checkAddresses('listen', given.listen ?? [])
+  checkAddresses('announce', given.announce ?? [])
+  await using starting = new AsyncDisposableStack()
+  const folder = await openDataFolder(given.data)
+  starting.defer(async () => await folder.close())
+  const settings = await SavedSettings.open(given)
+  const events = new EventLog(given.clock ?? systemClock)
+  const stopSoon = (): void => void stop().catch(err => given.log?.error({ err }, 'stopping'))
+  const restart: Lasting['restart'] = async between => {
+    await runs.restart(between, err => {
+      given.log?.error({ err }, 'the node could not restart')
+      stopSoon()
+    })
+    events.emit({ type: 'node:restarted' })
+  }
+  let node: P2pNode
+  let bound: string[] = []
+  const runs = new NodeRuns<Parts>(async (closing, signal, before) => {
+    const { listen, ...rest } = settings.options()
+    const options = { ...rest, ...(listen && { listen: withSamePorts(listen, bound) }) }
+    const lasting = { folder, events, settings, restart, stopSoon, node: () => node }
+    const parts = await makeParts(options, lasting, { closing, signal, isRestart: before !== undefined })
+    if (before === undefined) node = new P2pNode(parts.api)
+    else node.restartWith(parts.api)
+    const reason = await whyNotWritable(options.downloads)
+    if (reason !== undefined) tellWarning(parts.context, `nothing can be downloaded: ${reason}`)
+    return parts
+  })
+  await runs.start()
+  bound = listenAddresses(runs.parts.host).map(String)
+  starting.defer(async () => await runs.stop())
 
   const started = starting.move()
   const { promise: closed, resolve: onClosed } = Promise.withResolvers<void>()
@@ -142,32 +176,42 @@ async function startNode(options: ParsedOptions): Promise<Parts & { running: Run
     stopped ??= started.disposeAsync().finally(onClosed)
     return stopped
   }
-  const { node, context } = parts
-  return { running: { node, peerId: context.self, closed, stop, [Symbol.asyncDispose]: stop }, ...parts }
+  const { context, node: api } = runs.parts
+  return {
+    running: { node: api(), peerId: context.self, closed, stop, [Symbol.asyncDispose]: stop },
+    runs,
+    settings
+  }
 }
 
-interface Parts {
+/** What outlives a restart. */
+interface Lasting extends Pick<NodeParts, 'events' | 'restart' | 'stopSoon'> {
+  folder: DataFolder
+  settings: SavedSettings
+  node(): P2pNode
+}
+
+interface Parts extends Pick<Lasting, 'node'> {
   context: NodeContext
+  host: Host
   transfer: Transfer
   configured: ConfiguredShares
   features: Feature[]
-  node: P2pNode
+  api: NodeParts
 }
 
 /** Each feature is built on earlier ones, and registers itself with their hooks. */
 async function makeParts(
   options: ParsedOptions,
-  folder: DataFolder,
-  closing: AsyncDisposableStack,
-  running: { signal: AbortSignal; stop(): Promise<void> }
+  { folder, events, settings: saved, node, restart, stopSoon }: Lasting,
+  { closing, signal, isRestart }: { closing: AsyncDisposableStack; signal: AbortSignal; isRestart: boolean }
 ): Promise<Parts> {
   const { clock = systemClock, random = systemRandom } = options
   const log: Log = options.log ?? pino({ level: 'silent' })
   const nickname = nicknameOf(options.name)
   const inData = (name: string): string => join(folder.path, name)
   const privateKey = await loadIdentity(inData('key'))
-  const events = new EventLog(clock)
-  const hostContext = { options, nickname, privateKey, events, clock, random, log }
+  const hostContext = { options, isRestart, nickname, privateKey, events, clock, random, log }
   const network = await createNetwork(hostContext, folder.datastore)
   const self = network.host.peerId.toString()
   const warn = (message: string): void => network.view.warn(message)
@@ -189,11 +233,15 @@ async function makeParts(
   const receive = createReceive(context, network, transfer)
   const values = createValues(context, network, transfer)
   const wants = createWants(context, catalog, restricted, (cid, account) =>
-    fetchWanted(account === undefined ? node : node.asGuest(account), cid, running.signal)
+    fetchWanted(account === undefined ? node() : node().asGuest(account), cid, signal)
   )
   const audiences = serveRestricted(context, network, restricted, transfer.api.shares)
   const configured = new ConfiguredShares(context, transfer.api.shares)
-  const settings: Feature = { api: {}, services: { work: [configured] } }
+  const settings: Feature<'settings'> = {
+    api: { settings: settingsApi(saved, context, transfer, address => node().connect(address, { signal })) },
+    services: { work: [configured] },
+    warnings: () => saved.warnings()
+  }
   const features = [
     network,
     restricted,
@@ -209,7 +257,8 @@ async function makeParts(
     receive,
     wants
   ]
-  const node: P2pNode = new P2pNode({
+  const api: NodeParts = {
+    ...settings.api,
     ...network.api,
     ...catalog.api,
     ...search.api,
@@ -228,9 +277,30 @@ async function makeParts(
     clock,
     events,
     reporters: features,
-    stopSoon: () => void running.stop().catch(err => log.error({ err }, 'stopping'))
-  })
-  return { context, transfer, configured, features, node }
+    restart,
+    stopSoon
+  }
+  return { context, host: network.host, transfer, configured, features, api, node }
+}
+
+function settingsApi(
+  saved: SavedSettings,
+  { options, log }: NodeContext,
+  transfer: Transfer,
+  connect: (address: string) => Promise<unknown>
+): SettingsApi {
+  return {
+    list: () => saved.list(options),
+    async set(typed, value) {
+      const name = await saved.set(typed, value)
+      const { rates = {}, bootstrap = [] } = saved.options()
+      transfer.setRates(rates)
+      if (name === 'bootstrap')
+        for (const address of bootstrap)
+          connect(address).catch(err => log.debug({ err }, 'bootstrap address'))
+      return saved.list(options).find(each => each.name === name) as SettingView
+    }
+  }
 }
 
 /** In the log, and wherever the state of the node is seen. */

@@ -181,7 +181,7 @@ function isStopped(error: unknown): boolean {
   return error instanceof CliError && (error.code === 'not-running' || error.code === 'stopping')
 }
 
-async function runningNode(context: Context): Promise<ApiClient | undefined> {
+export async function runningNode(context: Context): Promise<ApiClient | undefined> {
   try {
     const client = await context.client()
     // One that was killed has left its address.

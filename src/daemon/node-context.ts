@@ -9,6 +9,8 @@ import type { Log, ParsedOptions } from './options.ts'
 /** What the network is made of, too. */
 export interface HostContext {
   options: ParsedOptions
+  /** The node has run before in this process. */
+  isRestart?: boolean
   nickname: string
   privateKey: PrivateKey
   events: EventLog

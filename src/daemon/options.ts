@@ -8,7 +8,7 @@ import type { NodeApi, TransferRates } from '../node/api/api.ts'
 import { badInput } from '../node/api/errors.ts'
 import type { Pledge } from '../replicas/index.ts'
 import { MAX_NICKNAME_BYTES } from '../wire/limits.ts'
-import type { Settings } from './settings.ts'
+import type { SettingKey, Settings } from './settings.ts'
 
 export type Log = Pick<pino.Logger, 'debug' | 'info' | 'warn' | 'error'>
 
@@ -39,6 +39,8 @@ export interface ProgramOptions {
   protectedHome?: string | undefined
   /** The node ends with the command that started it, and serves nothing but sends. */
   temporary?: boolean
+  /** The flag, variable or config line of each setting that has one. Without it, every option that is given counts as fixed. */
+  fixedBy?: Partial<Record<SettingKey, string>> | undefined
   clock?: Clock
   random?: Random
   log?: Log
@@ -78,9 +80,11 @@ export interface DaemonOptions extends ProgramOptions, PlainSettings, GroupedOpt
 export interface RunningDaemon {
   ready: { peerId: string; nickname: string; addresses: string[]; api: string; data: string }
   node: NodeApi
+  /** With the saved settings. */
+  options: ParsedOptions
   closed: Promise<void>
   /** Changes what can change while it runs. */
-  adjust(options: Pick<DaemonOptions, 'rates' | 'logLevel'>): void
+  adjust(options: Pick<DaemonOptions, 'rates' | 'logLevel'> & Partial<DaemonOptions>): void
   /** Applies a changed `shares` option. Problems are logged as warnings. */
   setShares(paths: readonly string[]): Promise<void>
   /** Says goodbye, then stops. Safe to call twice. */

@@ -3,6 +3,7 @@
  * a service all derive from this table.
  */
 import { badValue } from '../node/api/errors.ts'
+import type { SettingView } from '../node/api/setting-shapes.ts'
 import {
   checkMultiaddr,
   DEFAULT_PORT,
@@ -38,6 +39,10 @@ export interface SettingRow<Item = unknown> {
   isPath?: true
   /** A change in the config file applies without a restart. */
   isLive?: true
+  /** `config set` and the page can save it, as this kind of field. */
+  savedAs?: SettingView['kind']
+  /** Where `help` describes a `--no-` flag. */
+  savedHelp?: string
 }
 
 const PATH = { isPath: true, parse: (_: string, path: string): string => path, default: undefined } as const
@@ -45,7 +50,7 @@ const SWITCH = {
   parse: (field: string, text: string): boolean => parseYesNo(field, text) ?? true,
   default: true
 } as const
-const RATE = { argument: '<rate>', parse: parseRate, default: null, isLive: true } as const
+const RATE = { argument: '<rate>', parse: parseRate, default: null, isLive: true, savedAs: 'rate' } as const
 const COUNT = { argument: '<n>', help: '', parse: parseCount, default: undefined } as const
 const LIST = { isList: true, default: [] as never[] } as const
 
@@ -55,7 +60,8 @@ export const SETTINGS = {
     argument: '<addr>',
     help: 'a node to join: HOST:PORT, or a multiaddr as id prints it',
     parse: (field, text) => checkMultiaddr(field, text, EXAMPLE_ADDRESS),
-    isLive: true
+    isLive: true,
+    savedAs: 'list'
   },
   share: {
     ...PATH,
@@ -88,6 +94,7 @@ export const SETTINGS = {
     argument: '<size>',
     help: 'disk space for replicas of other nodes, such as 10GB (none)',
     parse: parseSizeBytes,
+    savedAs: 'size',
     default: undefined
   },
   pledgeFor: {
@@ -112,13 +119,20 @@ export const SETTINGS = {
   downloads: {
     ...PATH,
     argument: '<dir>',
-    help: 'where downloads are saved (p2pnode in your downloads folder)'
+    help: 'where downloads are saved (p2pnode in your downloads folder)',
+    savedAs: 'path'
   },
-  reshare: { ...SWITCH, help: 'do not share downloaded files' },
+  reshare: {
+    ...SWITCH,
+    help: 'do not share downloaded files',
+    savedAs: 'switch',
+    savedHelp: 'share downloaded files'
+  },
   name: {
     argument: '<nick>',
     help: 'nickname (the name of this machine)',
     parse: parseName,
+    savedAs: 'text',
     default: undefined
   },
   api: {

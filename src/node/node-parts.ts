@@ -6,6 +6,7 @@ import type { Clock } from '../base/ports.ts'
 import type { CatalogSync } from './announce/catalog-sync.ts'
 import type { AccessApi, DhtApi, DropsApi, ReplicasApi, Stats, TransferRates } from './api/api.ts'
 import type { EventLog } from './api/event-log.ts'
+import type { SettingsApi } from './api/setting-shapes.ts'
 import type { PartFiles } from './download/download-ports.ts'
 import type { Downloads } from './download/downloads.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
@@ -81,6 +82,9 @@ export interface NodeParts extends Pick<TargetPorts, 'self' | 'peerOf'> {
   aggregates: Aggregates
   rows: ListedRows
   machine: MachineCheck
+  settings: SettingsApi
+  /** Builds all parts again, with the current settings. @param between - runs while they are stopped */
+  restart(between?: () => Promise<void>): Promise<void>
   /** Stops the node, from outside of any request. */
   stopSoon(): void
 }

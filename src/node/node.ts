@@ -38,6 +38,7 @@ import type {
   SendEvent,
   SendRequest,
   Served,
+  SettingsApi,
   Share,
   SharePreview,
   Stats,
@@ -66,28 +67,59 @@ import type { Targets } from './targets.ts'
 const ADDRESS_EXAMPLE = '/ip4/192.168.1.5/tcp/4801/p2p/12D3KooW…'
 
 export class P2pNode implements NodeApi {
-  readonly access: AccessApi
-  readonly dht: DhtApi
-  readonly replicas: ReplicasApi
-  readonly drops: DropsApi
   readonly #guests = new Map<string, GuestApi>()
   readonly #openSends = new OpenSends(() => this.#parts.events.emit({ type: 'sends:changed' }))
-  readonly #encrypted: EncryptedFiles
-  readonly #parts: NodeParts
-  readonly #summary: NodeSummary
-  readonly #targets: Targets
+  #parts: NodeParts
+  #summary: NodeSummary
 
   constructor(parts: NodeParts) {
-    this.access = parts.access
-    this.dht = parts.dht
     this.#parts = parts
-    this.#targets = parts.targets
-    this.#summary = new NodeSummary(parts, peer => this.#targets.nickname(peer) ?? peer)
+    this.#summary = this.#summaryOf(parts)
+  }
+
+  /** For the daemon: callers keep this object across a restart. */
+  restartWith(parts: NodeParts): void {
+    this.#parts = parts
+    this.#summary = this.#summaryOf(parts)
+    this.#guests.clear()
+  }
+
+  get access(): AccessApi {
+    return this.#parts.access
+  }
+
+  get dht(): DhtApi {
+    return this.#parts.dht
+  }
+
+  get replicas(): ReplicasApi {
+    return this.#parts.replicas
+  }
+
+  get drops(): DropsApi {
+    return this.#parts.drops
+  }
+
+  get settings(): SettingsApi {
+    return this.#parts.settings
+  }
+
+  get #targets(): Targets {
+    return this.#parts.targets
+  }
+
+  get #encrypted(): EncryptedFiles {
     const remember = async (link: string): Promise<void> =>
       void (await this.#targets.resolve(link, undefined))
-    this.#encrypted = new EncryptedFiles({ ...parts, remember })
-    this.replicas = parts.replicas
-    this.drops = parts.drops
+    return new EncryptedFiles({ ...this.#parts, remember })
+  }
+
+  #summaryOf(parts: NodeParts): NodeSummary {
+    return new NodeSummary(parts, peer => parts.targets.nickname(peer) ?? peer)
+  }
+
+  restart(): Promise<void> {
+    return this.#parts.restart()
   }
 
   asGuest(account: string): GuestApi {

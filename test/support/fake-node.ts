@@ -26,6 +26,7 @@ import type {
   SearchRequest,
   SendEvent,
   SendRequest,
+  SettingsApi,
   Share,
   SharePreview,
   StageReport,
@@ -87,6 +88,21 @@ export class FakeNode implements NodeApi {
   readableBytes = Number.POSITIVE_INFINITY
   /** Contents that were closed. */
   closed = 0
+
+  readonly settings: SettingsApi = {
+    list: () => [],
+    set: async (name, value) => ({
+      name,
+      value,
+      kind: 'text',
+      help: '',
+      fixedBy: null,
+      isSaved: true,
+      needsRestart: false
+    })
+  }
+
+  async restart() {}
 
   async list() {
     const counts = { folders: 0, files: 0, image: 0, audio: 0, video: 0 }

@@ -55,6 +55,8 @@ export interface ApiOptions {
   /** With it the API speaks TLS only. */
   tls?: Certificate | undefined
   heartbeatMs?: number
+  /** Requests wait for the promise, if there is one. */
+  restarting?(): Promise<void> | undefined
   /** Hears of errors that are bugs of ours. */
   onError?: (error: unknown) => void
 }
@@ -141,6 +143,11 @@ export function buildApi(options: ApiOptions): Api {
     if (session !== undefined) running.add(reply, session.hash)
     done()
   })
+  app.addHook('preHandler', (_request, _reply, done) => {
+    const restarting = options.restarting?.()
+    if (restarting === undefined) done()
+    else restarting.then(() => done(), done)
+  })
   app.addHook('preHandler', (request, reply, done) => {
     if (ENDS_SESSIONS.test(request.routeOptions.url ?? '')) running.release(reply)
     if (request.method === 'POST' && request.routeOptions.url === `${API_PATH}/downloads`)
@@ -222,11 +229,13 @@ export function buildApi(options: ApiOptions): Api {
       addOperations(scope as Api, {
         ...nodeHandlers(node, answers, callers),
         ...fileHandlers(node, answers, callers),
-        ...accessHandlers(node.access),
+        ...accessHandlers(node),
         ...replicaHandlers(node, answers, roleOf),
         ...dhtHandlers(node, answers),
         ...sessionHandlers(callers),
-        ...userHandlers(accounts, node.drops, name => sessions.endAllOf(name)),
+        ...userHandlers(accounts, { sharedBy: account => node.drops.sharedBy(account) }, name =>
+          sessions.endAllOf(name)
+        ),
         'GET /openapi.json': () => app.swagger()
       }),
     { prefix: API_PATH }

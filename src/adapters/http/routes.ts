@@ -48,6 +48,9 @@ export function nodeHandlers(node: NodeApi, answers: Answers, { contentPath, nod
       return answers.events(reply, signal, asNumbered(nodeFor(request).events({ signal, sinceId })))
     },
     'POST /leave': (request, reply) => leave(node, request, reply),
+    'POST /restart': () => node.restart().then(() => ({ restarted: true as const })),
+    'GET /settings': () => ({ settings: node.settings.list() }),
+    'PUT /settings/:name': ({ params, body }) => node.settings.set(params.name, body.value),
 
     'GET /shares': request => ({ shares: nodeFor(request).shares() }),
     'POST /shares': async ({ body: { path, yes, ...options } }) => {

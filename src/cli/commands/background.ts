@@ -49,9 +49,11 @@ export async function startInBackground(context: Context, options: DaemonOptions
   }
   node.unref()
   const { ready, shares } = await readyNode(context)
+  const { SavedSettings } = await import('../../daemon/saved-settings.ts')
+  const withSaved = { ...options, ...(await SavedSettings.open(options)).options() }
   const warnings = await startWarnings(context)
   out.result({ type: 'ready', ...ready, log: path, ...(warnings.length > 0 && { warnings }) }, () =>
-    readyText({ ready, shares, log: path }, options, world)
+    readyText({ ready, shares, log: path }, withSaved, world)
   )
   for (const warning of warnings) out.warn(safe(warning))
   await explainLan(context, startedAt)

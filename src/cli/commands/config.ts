@@ -1,10 +1,12 @@
 /**
- * config show: what a node would be started with, and who says so.
+ * config show, set and unset: the settings of a node, and where each one comes from.
  */
 import type { Command } from 'commander'
 import { EXIT } from '../../client/exit-codes.ts'
 import { type DaemonOptions, nicknameOf, settingsOf } from '../../daemon/options.ts'
+import type { SavedSettings } from '../../daemon/saved-settings.ts'
 import { hostPort, type NamedSetting, SETTING_ROWS, type SettingKey } from '../../daemon/settings.ts'
+import type { SettingValue, SettingView } from '../../node/api/api.ts'
 import type { Context, Runner } from '../context.ts'
 import { defaultDataFolder, typedPath } from '../input/paths.ts'
 import {
@@ -14,6 +16,8 @@ import {
   type StartFlags,
   settingOf
 } from '../input/start-options.ts'
+import { t } from '../language/language.ts'
+import { runningNode } from '../own-node.ts'
 import { safe } from '../render/safe-text.ts'
 import { pairs, table } from '../render/table.ts'
 
@@ -36,19 +40,60 @@ export function addConfigCommand(program: Command, run: Runner): void {
       .description('show the settings that a node would start with')
       .option('--origin', 'show where each value comes from')
   ).action(run(show))
+  const saved = SETTING_ROWS.flatMap(({ name, savedAs }) => (savedAs === undefined ? [] : name))
+  config
+    .command('set <name> <value...>')
+    .description(`save a setting: ${saved.join(', ')}`)
+    .action(run(set))
+  config
+    .command('unset <name>')
+    .description('restore the default of a saved setting')
+    .action(run((context: Context, name: string) => set(context, name, null)))
+}
+
+async function set(context: Context, name: string, words: string[] | null): Promise<number> {
+  const { out, world } = context
+  const isPath = SETTING_ROWS.some(row => row.name === name && row.isPath)
+  const text = words?.join(' ') ?? null
+  const value = isPath && text !== null ? typedPath(name, text, world) : text
+  const node = await runningNode(context)
+  const setting =
+    (await node?.ask('PUT /settings/:name', { params: { name }, body: { value } })) ??
+    (await setOffline(context, name, value))
+  out.result(setting, () => `${setting.name}: ${safe([setting.value ?? 'none'].flat().join(', '))}\n`)
+  if (setting.needsRestart) out.note(t`saved; to apply it now: p2pnode restart`)
+  return EXIT.done
+}
+
+async function setOffline(
+  { dataFolder, world }: Context,
+  typed: string,
+  value: SettingValue
+): Promise<SettingView> {
+  const settings = await openSaved(daemonOptions({}, dataFolder, world))
+  const name = await settings.set(typed, value)
+  return settings.list().find(each => each.name === name) as SettingView
+}
+
+async function openSaved(options: DaemonOptions): Promise<SavedSettings> {
+  const { SavedSettings } = await import('../../daemon/saved-settings.ts')
+  return await SavedSettings.open(options)
 }
 
 async function show(
   { world, out, dataFolder }: Context,
   flags: StartFlags & { data?: string; origin?: boolean }
 ) {
-  const options = daemonOptions(flags, dataFolder, world)
+  const given = daemonOptions(flags, dataFolder, world)
+  const saved = await openSaved(given)
+  const options = { ...given, ...saved.options() }
+  for (const warning of saved.warnings()) out.warn(warning)
   const rows = [
     { name: 'data', value: dataFolder, origin: originOfData({ world, dataFolder }) },
     ...SETTING_ROWS.map(row => ({
       name: row.name,
       value: shown(row, options) ?? null,
-      origin: givenSetting(row, flags, world)?.field ?? 'default'
+      origin: givenSetting(row, flags, world)?.field ?? (saved.isInEffect(row) ? 'config set' : 'default')
     }))
   ]
   const isListed = ({ name, origin }: (typeof rows)[number]): boolean =>

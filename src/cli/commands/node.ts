@@ -31,6 +31,10 @@ export function addNodeCommands(program: Command, run: Runner): void {
     .description('show events live')
     .action(run(events, { stream: true }))
   program.command('doctor').description('check this node for problems').action(run(doctor))
+  program
+    .command('restart')
+    .description('restart the running node with its saved settings')
+    .action(run(restart))
   program.command('stop').description("withdraw this node's announcements and stop it").action(run(stop))
 }
 
@@ -117,6 +121,11 @@ async function doctor({ client, out, world }: Context) {
       .join('')
   )
   return checks.every(check => check.ok) ? EXIT.done : EXIT.unexpected
+}
+
+async function restart({ client, out }: Context) {
+  out.result(await (await client()).ask('POST /restart'), () => 'the node has restarted\n')
+  return EXIT.done
 }
 
 async function stop({ client, out, signal }: Context) {

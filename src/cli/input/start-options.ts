@@ -31,13 +31,16 @@ export function addStartOptions(command: Command): Command {
 
 /** @throws NodeError `bad-input` that names the flag, the variable or the line */
 export function daemonOptions(flags: StartFlags, dataFolder: string, world: World): DaemonOptions {
+  const fixedBy: DaemonOptions['fixedBy'] = {}
   const settings = settingsFrom(row => {
     const given = givenSetting(row, flags, world)
+    if (given !== undefined) fixedBy[row.key] = given.field
     return given && parsed(row, given, world)
   })
   const isFromFile = world.config !== undefined && flags.share === undefined && !world.env.P2PNODE_SHARE
   return {
     ...optionsOf(settings),
+    fixedBy,
     data: dataFolder,
     downloads: settings.downloads ?? defaultDownloadsFolder(world),
     ...((isFromFile || flags.sharesFromFile) && { sharesFromFile: true }),

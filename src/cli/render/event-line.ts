@@ -46,6 +46,8 @@ function text(event: NodeEvent): string {
       return `found for ${event.text}: ${event.match.name}, from ${peerName(event.match)}`
     case 'replica:updated':
       return `the copies of ${event.cid} have changed`
+    case 'node:restarted':
+      return 'restarted'
     case 'node:leaving':
       return 'leaving the network'
     default:

@@ -24,6 +24,7 @@ import type {
   SearchRequest,
   SendRequest
 } from './requests.ts'
+import type { SettingsApi } from './setting-shapes.ts'
 import type {
   AggregateAnswer,
   Audience,
@@ -79,6 +80,7 @@ export type {
   SearchStrategy,
   SendRequest
 } from './requests.ts'
+export type { SettingValue, SettingView } from './setting-shapes.ts'
 export type {
   AggregateAnswer,
   AggregateOperation,
@@ -118,7 +120,7 @@ export type {
   Want,
   WantMatch
 } from './shapes.ts'
-export type { SearchEvent, SelectedFile }
+export type { SearchEvent, SelectedFile, SettingsApi }
 
 export interface ContentRequest {
   /** A cid, a `p2p:` link, an address of IPFS such as `/ipfs/CID`, or the number of a row of the last search. */
@@ -251,6 +253,9 @@ export interface NodeApi {
   /** The node as an account without administrator rights sees it: public content, shares, and what that account brought. */
   asGuest(account: string): GuestApi
   readonly access: AccessApi
+  readonly settings: SettingsApi
+  /** Applies saved settings. Downloads resume; sends and other running calls end. Event streams continue. */
+  restart(): Promise<void>
   status(): Status
   stats(): Stats
   doctor(options: { signal: AbortSignal }): Promise<DoctorCheck[]>

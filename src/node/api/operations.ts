@@ -11,6 +11,7 @@ import { listingQuerySchema, listingSchema, selectionSchema } from './listing-sh
 import * as replicas from './replica-shapes.ts'
 import * as requests from './requests.ts'
 import { entrySchema, namedFileSchema, searchEventSchema, searchResultSchema } from './search-shapes.ts'
+import { settingBodySchema, settingParamsSchema, settingSchema } from './setting-shapes.ts'
 import * as shapes from './shapes.ts'
 
 export interface Operation {
@@ -74,6 +75,20 @@ export const OPERATIONS = {
     summary: 'withdraws the announcements of the node and stops it',
     status: 202,
     output: z.object({ leaving: z.literal(true) })
+  },
+  'POST /restart': {
+    summary: 'restarts the node inside its process, with the saved settings',
+    output: z.object({ restarted: z.literal(true) })
+  },
+  'GET /settings': {
+    summary: 'settings that can be saved, and what fixes them',
+    output: z.object({ settings: z.array(settingSchema) })
+  },
+  'PUT /settings/:name': {
+    summary: 'saves a setting',
+    params: settingParamsSchema,
+    body: settingBodySchema,
+    output: settingSchema
   },
   'GET /openapi.json': { summary: 'this API', role: 'viewer', output: z.custom<object>(), isHidden: true },
 

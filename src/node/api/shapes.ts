@@ -472,6 +472,7 @@ export const nodeEventSchema = z.discriminatedUnion('type', [
   /** After a pause in which nothing went out. */
   z.object({ type: z.literal('upload:began'), peerId, cid: z.string(), name: z.string() }),
   z.object({ type: z.literal('want:matched'), id: z.string(), text: z.string(), match: wantMatchSchema }),
+  z.object({ type: z.literal('node:restarted') }),
   z.object({ type: z.literal('node:leaving') })
 ])
 export type NodeEvent = z.infer<typeof nodeEventSchema>

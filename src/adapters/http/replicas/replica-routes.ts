@@ -8,22 +8,19 @@ import type { Answers } from '../answers.ts'
 import { handlers } from '../operations.ts'
 import { checkHome } from '../publishing.ts'
 
-export function replicaHandlers(
-  { replicas }: NodeApi,
-  answers: Answers,
-  roleOf: (request: FastifyRequest) => Role
-) {
+export function replicaHandlers(node: NodeApi, answers: Answers, roleOf: (request: FastifyRequest) => Role) {
   return handlers({
-    'GET /replicas': request => replicas.list(request.query.cid, { isOwner: roleOf(request) === 'admin' }),
+    'GET /replicas': request =>
+      node.replicas.list(request.query.cid, { isOwner: roleOf(request) === 'admin' }),
     'POST /replicas': ({ body: { yes, ...put } }, reply) =>
       answers.stream(reply, async function* (signal) {
         await checkHome({ path: put.path, yes })
-        yield* replicas.put(put, { signal })
+        yield* node.replicas.put(put, { signal })
       }),
     'POST /replicas/restore': ({ body }, reply) =>
-      answers.stream(reply, signal => replicas.restore(body, { signal })),
-    'DELETE /replicas/:target': async ({ params }) => ({ replicas: await replicas.drop(params.target) }),
+      answers.stream(reply, signal => node.replicas.restore(body, { signal })),
+    'DELETE /replicas/:target': async ({ params }) => ({ replicas: await node.replicas.drop(params.target) }),
     'POST /hand-over': ({ body }, reply) =>
-      answers.stream(reply, signal => replicas.handOver(body ?? {}, { signal }))
+      answers.stream(reply, signal => node.replicas.handOver(body ?? {}, { signal }))
   })
 }

@@ -1,0 +1,176 @@
+/**
+ * Settings that `config set` and the page save in the data folder. A flag, a variable or a config file overrides them.
+ */
+import { homedir } from 'node:os'
+import { isAbsolute, join, resolve } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import * as z from 'zod'
+import { JsonFile } from '../adapters/files/common/state-files.ts'
+import { whyNotWritable } from '../adapters/system/machine-check.ts'
+import { badInput, badValue, NodeError } from '../node/api/errors.ts'
+import type { SettingValue, SettingView } from '../node/api/setting-shapes.ts'
+import { isInside } from '../node/share/share-refusals.ts'
+import { checkAddresses } from './listening.ts'
+import { nicknameOf, type ParsedOptions, settingsOf } from './options.ts'
+import { type NamedSetting, SETTING_ROWS, type Settings } from './settings.ts'
+
+const FILE = 'settings.json'
+const TEXTS = z.record(z.string(), z.union([z.string(), z.array(z.string())]))
+const ROWS = SETTING_ROWS.filter(({ savedAs }) => savedAs !== undefined)
+const NOTHING = /^(none|off|unlimited|0)?$/i
+
+export class SavedSettings {
+  /** What the starter of the node has set. It changes with the config file. */
+  given: ParsedOptions
+  readonly #file: JsonFile<z.infer<typeof TEXTS>>
+  readonly #warnings: string[] = []
+  #texts: z.infer<typeof TEXTS> = {}
+
+  private constructor(given: ParsedOptions) {
+    this.given = given
+    const onCorrupt = (path: string): void =>
+      void this.#warnings.push(
+        `the saved settings were damaged and set aside as ${path}; resharing is now off`
+      )
+    const path = join(given.mainData ?? given.data, FILE)
+    this.#file = new JsonFile(path, { schema: TEXTS, empty: {}, durable: true }, { onCorrupt })
+  }
+
+  /** @throws NodeError `disk` */
+  static async open(given: ParsedOptions): Promise<SavedSettings> {
+    const settings = new SavedSettings(given)
+    await settings.#load()
+    return settings
+  }
+
+  warnings(): string[] {
+    return this.#warnings
+  }
+
+  /** The options that a node starts with now. */
+  options(): ParsedOptions {
+    const { given } = this
+    const saved: Partial<Settings> = Object.fromEntries(
+      ROWS.filter(row => this.isInEffect(row)).map(row => [row.key, parsed(row, this.#texts[row.name] ?? '')])
+    )
+    const { uploadRate, peerUploadRate, downloadRate, pledge, downloads = given.downloads, ...plain } = saved
+    const rates = {
+      upload: uploadRate ?? given.rates?.upload ?? null,
+      peerUpload: peerUploadRate ?? given.rates?.peerUpload ?? null,
+      download: downloadRate ?? given.rates?.download ?? null
+    }
+    const pledged = pledge ? { pledge: { size: pledge, forAll: false, peers: [] } } : {}
+    const unpublished = given.temporary ? { pledge: undefined, reshare: false } : {}
+    return { ...given, ...plain, downloads, rates, ...pledged, ...unpublished }
+  }
+
+  /** Whether a saved value decides a setting. */
+  isInEffect(row: NamedSetting): boolean {
+    return row.savedAs !== undefined && row.name in this.#texts && this.#fixedBy(row) === undefined
+  }
+
+  /** @param running - the options of the running node */
+  list(running = this.options()): SettingView[] {
+    const [next, now] = [this.options(), running].map(options =>
+      settingsOf({ ...options, name: nicknameOf(options.name) })
+    )
+    return ROWS.map(row => ({
+      name: row.name,
+      kind: row.savedAs ?? 'text',
+      help: row.savedHelp ?? row.help,
+      value: this.isInEffect(row) ? (this.#texts[row.name] ?? null) : textOf(next?.[row.key]),
+      fixedBy: this.#fixedBy(row) ?? null,
+      isSaved: row.name in this.#texts,
+      needsRestart:
+        row.savedAs !== 'rate' && !isDeepStrictEqual(textOf(next?.[row.key]), textOf(now?.[row.key]))
+    }))
+  }
+
+  /** @returns the name as `list` spells it. @throws NodeError `bad-input`, `conflict` or `disk` */
+  async set(name: string, value: SettingValue): Promise<string> {
+    const row = rowNamed(name)
+    const fixedBy = this.#fixedBy(row)
+    const text = value === null ? undefined : await this.#checked(row, value)
+    if (fixedBy !== undefined && text !== undefined)
+      throw new NodeError({
+        code: 'conflict',
+        message: `${row.name} is fixed by ${fixedBy}; change it there`
+      })
+    const { [row.name]: before, ...others } = this.#texts
+    this.#texts = text === undefined ? others : { ...others, [row.name]: text }
+    await this.#file.save(this.#texts).catch(error => {
+      this.#texts = before === undefined ? others : { ...others, [row.name]: before }
+      throw error
+    })
+    return row.name
+  }
+
+  async #load(): Promise<void> {
+    this.#texts = { ...(await this.#file.load()) }
+    try {
+      for (const row of ROWS) if (row.name in this.#texts) parsed(row, this.#texts[row.name] ?? '')
+    } catch (error) {
+      this.#file.setAside(error)
+    }
+    if (this.#warnings.length === 0) return
+    // Resharing may have been off, and damage must not publish anything.
+    this.#texts = { reshare: 'off' }
+    await this.#file.save(this.#texts)
+  }
+
+  /** Undefined for "none". */
+  async #checked(row: NamedSetting, value: string | string[]): Promise<string | string[] | undefined> {
+    const texts = [value].flat().map(text => text.trim())
+    const [first = ''] = texts
+    if (row.savedAs === 'list') {
+      const items = texts.flatMap(text => text.split(/[\s,]+/)).filter(text => !NOTHING.test(text))
+      if (row.key === 'bootstrap') checkAddresses(row.key, parsed(row, items) as string[])
+      return items.length > 0 ? [...new Set(items)] : undefined
+    }
+    if (texts.length > 1) throw badInput(row.name, `${row.name} takes one value; put it in quotes`)
+    if (first === '' || (['rate', 'size'].includes(row.savedAs ?? '') && NOTHING.test(first)))
+      return undefined
+    if (row.savedAs === 'path') return await this.#checkedFolder(row.name, first)
+    const result = parsed(row, first)
+    return row.savedAs === 'switch' ? String(textOf(result)) : first
+  }
+
+  async #checkedFolder(field: string, text: string): Promise<string> {
+    const typed = text.replace(/^~(?=$|[/\\])/, homedir)
+    if (!isAbsolute(typed)) throw badValue(field, text, 'an absolute path', '~/Downloads/p2pnode')
+    const path = resolve(typed)
+    const reason = isInside(this.given.data, path)
+      ? `${path} is inside the data folder`
+      : await whyNotWritable(path)
+    if (reason !== undefined) throw badInput(field, reason)
+    return path
+  }
+
+  #fixedBy({ key }: NamedSetting): string | undefined {
+    const { fixedBy } = this.given
+    if (fixedBy !== undefined) return fixedBy[key]
+    const value = settingsOf(this.given)[key]
+    return value === true || textOf(value) === null ? undefined : 'the program that started this node'
+  }
+}
+
+function rowNamed(typed: string): NamedSetting {
+  const name = typed.replace(/^--/, '').replaceAll('_', '-').toLowerCase()
+  const row = ROWS.find(each => each.name === name || each.key === typed)
+  if (row !== undefined) return row
+  const elsewhere = /^(trust|lan)/.test(name) ? 'lan trust' : name.startsWith('block') ? 'block' : undefined
+  const advice = elsewhere
+    ? `use: p2pnode ${elsewhere}`
+    : `these can: ${ROWS.map(each => each.name).join(', ')}`
+  throw badInput('name', `${typed} cannot be saved as a setting; ${advice}`)
+}
+
+function parsed({ name, parse, isList }: NamedSetting, text: string | string[]): unknown {
+  return isList ? [text].flat().map(each => parse(name, each)) : parse(name, String(text))
+}
+
+function textOf(value: unknown): SettingValue {
+  if (Array.isArray(value)) return value.length === 0 ? null : value.map(String)
+  if (typeof value === 'boolean') return value ? 'on' : 'off'
+  return value == null ? null : String(value)
+}

@@ -1,0 +1,42 @@
+/**
+ * The JSON of the settings that are saved in the data folder.
+ */
+import * as z from 'zod'
+import { MAX_PARAM_LENGTH } from './limits.ts'
+
+const MAX_LIST_VALUES = 64
+const text = z.string().max(MAX_PARAM_LENGTH)
+
+/** As its flag takes it. */
+const valueSchema = z.union([text, z.array(text).max(MAX_LIST_VALUES)]).nullable()
+export type SettingValue = z.infer<typeof valueSchema>
+
+export const settingParamsSchema = z.object({ name: text.meta({ examples: ['upload-rate'] }) })
+export const settingBodySchema = z.object({
+  value: valueSchema.meta({
+    description: 'as its flag takes it; null restores the default',
+    examples: ['2MB']
+  })
+})
+
+export const settingSchema = z
+  .object({
+    name: z.string(),
+    kind: z.enum(['text', 'path', 'rate', 'size', 'switch', 'list']),
+    help: z.string(),
+    /** Null: none, or unlimited. */
+    value: valueSchema,
+    /** The flag, variable or config line that overrides a saved value. */
+    fixedBy: z.string().nullable(),
+    isSaved: z.boolean(),
+    /** The node still runs with another value. */
+    needsRestart: z.boolean()
+  })
+  .meta({ id: 'Setting' })
+export type SettingView = z.infer<typeof settingSchema>
+
+export interface SettingsApi {
+  list(): SettingView[]
+  /** Saves a value, and applies it if that needs no restart. @throws NodeError `bad-input`, or `conflict` when it is fixed */
+  set(name: string, value: SettingValue): Promise<SettingView>
+}
