@@ -6,8 +6,8 @@ import type { SessionEvent as SearchEvent } from '../../search/index.ts'
 import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import type { SelectedFile } from '../listings/listings.ts'
 import type { AccessApi } from './access-shapes.ts'
-import type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
 import type { Listing, ListingRequest, Selection } from './listing-shapes.ts'
+import type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
 import type {
   HandOverEvent,
   PutEvent,
@@ -59,8 +59,8 @@ export type {
 } from '../../search/index.ts'
 export type { Visit } from '../../wire/search-message.ts'
 export type { AccessApi, Block, Lan } from './access-shapes.ts'
-export type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
 export type { Listing, ListingItem, ListingRequest, Selection } from './listing-shapes.ts'
+export type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
 export type {
   HandOverEvent,
   LeftOut,
