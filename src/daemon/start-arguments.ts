@@ -10,8 +10,8 @@ export function startArguments(options: Partial<DaemonOptions>): string[] {
   const flags = SETTING_ROWS.flatMap(({ key, name, argument, format = String, default: usual }) => {
     const value = settings[key]
     if (value == null || value === usual) return []
-    // As a flag, the default folder would override a saved one.
-    if (key === 'downloads' && options.fixedBy !== undefined && options.fixedBy[key] === undefined) return []
+    // As --downloads, the default folder would override a saved one.
+    if (key === 'downloads' && options.fixedBy && !options.fixedBy[key]) return `--default-downloads=${value}`
     // One word each, so that no value is taken for a flag.
     return argument === undefined ? `--no-${name}` : [value].flat().map(each => `--${name}=${format(each)}`)
   })

@@ -125,7 +125,7 @@ async function print(context: Context, words: string[], flags: GetFlags): Promis
 }
 
 async function get(context: Context, words: string[], flags: GetFlags): Promise<number> {
-  const rows = rowsOf(words)
+  const rows = rowsOf(words.join(' '))
   if (rows !== undefined) return await getRows(context, rows, flags)
   const { target, isSent } = await targetOf(words, context)
   if (isSent && flags.output === '-') {

@@ -6,15 +6,14 @@ import { badValue } from '../../node/api/errors.ts'
 const MAX_ROWS = 1_000
 
 /** Undefined for a single number and for anything that is no list of rows. @throws NodeError `bad-input` */
-export function rowsOf(words: readonly string[]): number[] | undefined {
-  const parts = words.flatMap(word => word.split(',')).filter(Boolean)
-  if (!parts.every(part => /^\d{1,6}(-\d{1,6})?$/.test(part)) || /^\d*$/.test(words.join(' ')))
-    return undefined
+export function rowsOf(text: string): number[] | undefined {
+  const parts = text.split(/, */).filter(Boolean)
+  if (!parts.every(part => /^\d{1,6}(-\d{1,6})?$/.test(part)) || /^\d*$/.test(text)) return undefined
   const rows = new Set<number>()
   for (const part of parts) {
     const [first = 0, last = first] = part.split('-').map(Number)
     if (first < 1 || last < first || rows.size + last - first >= MAX_ROWS)
-      throw badValue('target', words.join(' '), `ascending row numbers, at most ${MAX_ROWS}`, '1-12')
+      throw badValue('target', text, `ascending row numbers, at most ${MAX_ROWS}`, '1-12')
     for (let row = first; row <= last; row++) rows.add(row)
   }
   return rows.size === 0 ? undefined : [...rows]

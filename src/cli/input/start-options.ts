@@ -14,6 +14,7 @@ import { collect } from './values.ts'
 /** As commander gives them. A `--no-x` flag is `x: true` until it is used. */
 export type StartFlags = { [Key in SettingKey]?: string | string[] | boolean } & {
   sharesFromFile?: boolean
+  defaultDownloads?: string
   yes?: boolean
 }
 
@@ -23,6 +24,7 @@ export function addStartOptions(command: Command): Command {
     const option = new Option(flag, isList ? `${help} (repeatable)` : help).hideHelp(help === '')
     command.addOption(isList ? option.argParser(collect) : option)
   }
+  command.addOption(new Option('--default-downloads <dir>').hideHelp())
   return command.addHelpText(
     'after',
     '\nEach flag also has an environment variable:\n  P2PNODE_NAME=ana, P2PNODE_BOOTSTRAP=A,B, P2PNODE_NO_LAN=1'
@@ -42,7 +44,7 @@ export function daemonOptions(flags: StartFlags, dataFolder: string, world: Worl
     ...optionsOf(settings),
     fixedBy,
     data: dataFolder,
-    downloads: settings.downloads ?? defaultDownloadsFolder(world),
+    downloads: settings.downloads ?? flags.defaultDownloads ?? defaultDownloadsFolder(world),
     ...((isFromFile || flags.sharesFromFile) && { sharesFromFile: true }),
     ...(flags.yes && { protectedHome: '' })
   }

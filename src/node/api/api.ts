@@ -4,9 +4,8 @@
 
 import type { SessionEvent as SearchEvent } from '../../search/index.ts'
 import type { Entry, ListedEntry } from '../../wire/entry.ts'
-import type { SelectedFile } from '../listings/listings.ts'
 import type { AccessApi } from './access-shapes.ts'
-import type { Listing, ListingRequest, Selection } from './listing-shapes.ts'
+import type { Listing, ListingRequest, SelectedFile, Selection } from './listing-shapes.ts'
 import type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
 import type {
   HandOverEvent,

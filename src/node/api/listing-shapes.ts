@@ -94,3 +94,9 @@ export const listingSchema = z
   })
   .meta({ id: 'Listing' })
 export type Listing = z.infer<typeof listingSchema>
+
+/** A file of a selection. `path` starts below the folder in which it was selected. */
+export interface SelectedFile extends Pick<ListingItem, 'path' | 'size' | 'modified'> {
+  cid: string
+  target: string
+}

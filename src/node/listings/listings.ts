@@ -10,7 +10,7 @@ import type { ListedEntry } from '../../wire/entry.ts'
 import { MAX_DIRECTORY_ENTRIES } from '../../wire/limits.ts'
 import type { AskOptions } from '../api/api.ts'
 import { NodeError, nodeStops } from '../api/errors.ts'
-import type { Listing, ListingItem, ListingRequest, Selection } from '../api/listing-shapes.ts'
+import type { Listing, ListingItem, ListingRequest, SelectedFile, Selection } from '../api/listing-shapes.ts'
 import type { Target } from '../download/download-record.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
 import { runInSlices } from '../timing/run-in-slices.ts'
@@ -36,11 +36,6 @@ export interface ListingPorts {
   ofShares(): Iterable<ListedEntry>
   /** @throws NodeError `not-found` */
   ofDownload(id: string): Promise<ListedEntry[]>
-}
-
-/** A file of a selection. `path` starts below the folder in which it was selected. */
-export interface SelectedFile extends Pick<ListedEntry, 'cid' | 'path' | 'size' | 'modified'> {
-  target: string
 }
 
 export class Listings {

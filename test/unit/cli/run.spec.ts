@@ -254,7 +254,7 @@ describe('a command', () => {
     assert.match(heading ?? '', /^ +ROW +SIZE {2}MODIFIED {4}CID +PATH$/)
     assert.deepEqual(
       rows.map(row => row.slice(heading?.indexOf('PATH'))),
-      ['docs/a.txt', 'docs/b\\u{202e}.txt']
+      ['docs/a.txt', 'docs/b\\u{202e}.txt', 'docs/']
     )
     assert.deepEqual([code, err], [0, 'fetch one with: p2pnode get ROW\n'])
   })
@@ -266,7 +266,7 @@ describe('a command', () => {
       out += text
     }
     await command(`browse ${PEER}`, { stdout: { write, isTTY: true, columns: 80 } })
-    const row = out.trimEnd().split('\n').at(-1) ?? ''
+    const row = out.trimEnd().split('\n')[1] ?? ''
     assert.match(row, /^ {4}1 {3}1\.4 MiB {2}1970-01-01 {2}folder\/.*…/)
     assert.ok(row.endsWith('/b.txt'))
     assert.equal(row.length, 79)

@@ -50,7 +50,8 @@ describe('the command', () => {
     const expected = [
       /^ {2}3 .*1 of 2 reachable/,
       /^ {2}2 .*\d unconfirmed +ana/,
-      /^ {2}1 .*0 of 1 reachable +not available/
+      /^ {2}1 .*0 of 1 reachable +not available/,
+      /^ {2}4 +folder .* 3 hits/
     ]
     assert.equal(lines.length, expected.length)
     for (const [i, pattern] of expected.entries()) assert.match(lines[i] ?? '', pattern)

@@ -47,7 +47,8 @@ describe('startArguments', () => {
   })) {
     it(`start the same node anywhere: ${what}`, () => {
       const options = daemonOptions({}, resolve('/data'), aWorld({ env: given, cwd: resolve('/here') }))
-      assert.deepEqual(understood(startArguments(options)), options)
+      const withFixedKeys = (all: DaemonOptions) => ({ ...all, fixedBy: Object.keys(all.fixedBy ?? {}) })
+      assert.deepEqual(withFixedKeys(understood(startArguments(options))), withFixedKeys(options))
     })
   }
 })

@@ -13,6 +13,7 @@ const ADDRESS = '/ip4/10.0.0.1/tcp/4801'
 describe('daemonOptions', () => {
   it('has defaults for everything', () => {
     assert.deepEqual(daemonOptions({}, '/data', aWorld()), {
+      fixedBy: {},
       bootstrap: [],
       shares: [],
       announce: [],

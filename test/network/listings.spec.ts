@@ -1,0 +1,157 @@
+import assert from 'node:assert/strict'
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import type { ListingRequest } from '../../src/node/api/api.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { type Daemon, startDaemon } from '../support/running-daemon.ts'
+import { zipEntries } from '../support/zip-entries.ts'
+
+const ALBUM = 'Music/Ana [live]/Night Ferry (2019)'
+const TRACKS = ['1 harbour.mp3', '2 tide.mp3', '10 ferries.mp3']
+const FILES = [
+  ...TRACKS.map(name => `${ALBUM}/${name}`),
+  `${ALBUM}/cover.jpg`,
+  'Music/holidays.txt',
+  'Tax/2025/return.txt'
+]
+
+describe('Folders of a peer', function () {
+  this.timeout(60_000)
+  let folder: string
+  let ana: Daemon
+  let ben: Daemon
+  let outputs = 0
+  const list = (query: Partial<ListingRequest>) =>
+    ben.client.ask('GET /listing', { query: { place: 'ana', ...query } })
+  const names = async (query: Partial<ListingRequest>) => (await list(query)).items.map(({ name }) => name)
+  const rowOf = (out: string, text: string) =>
+    out
+      .split('\n')
+      .find(line => line.includes(text))!
+      .trim()
+      .split(' ')[0]!
+  const get = async (...words: string[]) => {
+    const output = join(folder, `got-${++outputs}`)
+    const { code, err } = await ben.command('get', ...words, '-o', `${output}/`)
+    assert.equal(code, 0, err)
+    const found = await readdir(output, { recursive: true, withFileTypes: true })
+    return found.flatMap(file => (file.isFile() ? file.name : [])).sort()
+  }
+
+  before(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'p2pnode-listings-'))
+    for (const path of FILES) {
+      await mkdir(dirname(join(folder, path)), { recursive: true })
+      await writeFile(join(folder, path), path)
+    }
+    ana = await startDaemon(join(folder, 'ana'), { name: 'ana', share: [join(folder, 'Music')] })
+    ben = await startDaemon(join(folder, 'ben'), { name: 'ben', bootstrap: [ana.address], reshare: false })
+    await ana.node.share(join(folder, 'Tax'), { to: [ben.peerId] })
+    await eventually(async () =>
+      assert.equal(
+        (await Array.fromAsync(ben.node.browse('ana', { signal: AbortSignal.timeout(5_000) }))).length,
+        FILES.length + 2
+      )
+    )
+  })
+  after(async () => {
+    await Promise.all([ana.stop(), ben.stop()])
+    await rm(folder, { recursive: true, force: true, maxRetries: 5 })
+  })
+
+  it('are listed page by page, folders first and in natural order', async () => {
+    assert.deepEqual(await names({}), ['Music', 'Tax'])
+    assert.deepEqual(await names({ path: 'Music' }), ['Ana [live]', 'holidays.txt'])
+    assert.deepEqual(await names({ path: ALBUM, kind: 'audio' }), TRACKS)
+    assert.deepEqual(await names({ path: ALBUM, sort: 'size', order: 'desc', offset: 1, limit: 1 }), [
+      TRACKS[0]
+    ])
+    assert.deepEqual((await list({ path: ALBUM })).counts, {
+      folders: 0,
+      files: 4,
+      image: 1,
+      audio: 3,
+      video: 0
+    })
+    await assert.rejects(list({ path: 'Music/gone' }), { code: 'not-found' })
+  })
+
+  it('have a row of their own in a search', async () => {
+    const { out } = await ben.command('search', 'ferry', 'ext:mp3')
+    assert.deepEqual(out.match(/\d+ \w+\.mp3/g), TRACKS)
+    assert.deepEqual(await get(rowOf(out, 'Night Ferry (2019)/')), [...TRACKS, 'cover.jpg'].sort())
+  })
+
+  it('have a row of their own in browse, and stay private when they are restricted', async () => {
+    const { out } = await ben.command('browse', 'ana')
+    assert.deepEqual(await get(out.match(/(\d+) .* Tax\/2025\/$/m)![1]!), ['return.txt'])
+    assert.equal(ben.node.downloads().at(-1)?.restricted, true)
+  })
+
+  it('are filtered by a path as browse prints it', async () => {
+    assert.deepEqual(await get(`${ana.peerId}/Music`, '--only', `${ALBUM}/2 tide.mp3`), ['2 tide.mp3'])
+    assert.deepEqual(await get(`${ana.peerId}/${ALBUM}`, '--only', `${ALBUM}/*.jpg`), ['cover.jpg'])
+  })
+
+  it('give a range of rows, or nothing when the list is shorter', async () => {
+    await ben.command('search', 'ferry', 'ext:mp3')
+    const before = ben.node.downloads().length
+    assert.equal((await ben.command('get', '1-99')).code, 2)
+    assert.equal(ben.node.downloads().length, before)
+    assert.deepEqual(await get('1-3'), TRACKS.toSorted())
+  })
+
+  it('are searched by prefix for people, and not for scripts', async () => {
+    const { code, out, err } = await ben.command('search', 'holiday')
+    assert.deepEqual([code, out], [(await ben.command('search', 'absent')).code, ''])
+    assert.match(err, /these match holiday\*:\n +1 .*holidays\.txt/)
+    assert.doesNotMatch((await ben.command('search', 'holiday', '--json')).out, /holidays/)
+  })
+
+  it('are downloaded as a ZIP without a token, and nothing is kept', async () => {
+    const before = ben.node.downloads().length
+    const { path } = await ben.client.ask('POST /archives', {
+      body: { place: ana.peerId, path: 'Music', names: ['Ana [live]'] }
+    })
+    await writeFile(join(folder, 'a.zip'), await (await fetch(ben.ready.api + path)).bytes())
+    assert.deepEqual(
+      Object.keys(await zipEntries(join(folder, 'a.zip'))).sort(),
+      FILES.slice(0, 4)
+        .map(file => file.slice('Music/'.length))
+        .sort()
+    )
+    assert.equal(ben.node.downloads().length, before)
+  })
+
+  it('can be read after an unshared download, until a file is edited', async () => {
+    await get(`${ana.peerId}/${ALBUM}`)
+    const { id, path } = ben.node.downloads().at(-1)!
+    const { items } = await list({ place: `download:${id}`, kind: 'image' })
+    const read = () => ben.request('GET', `/content/${encodeURIComponent(items[0]!.target!)}`)
+    assert.equal(await (await read()).text(), await readFile(join(folder, ALBUM, 'cover.jpg'), 'utf8'))
+    await writeFile(join(path, 'cover.jpg'), 'my own notes')
+    assert.equal((await read()).status, 404)
+  })
+
+  it('that are restricted are hidden from an account', async () => {
+    await get(`${ana.peerId}/Tax`)
+    const place = `download:${ben.node.downloads().at(-1)!.id}`
+    const credentials = { password: 'correct horse battery' }
+    await ben.client.ask('POST /users', { body: { name: 'carla', role: 'user', ...credentials } })
+    const { token } = await ben.client.ask('POST /login', { body: { user: 'carla', ...credentials } })
+    const status = async (method: string, path: string, body?: object) =>
+      (await ben.request(method, path, body, token)).status
+    assert.deepEqual(
+      [
+        await status('GET', '/listing?place=ana&path=Music'),
+        await status('GET', '/listing?place=ana&path=Tax'),
+        await status('GET', `/listing?place=${place}`),
+        await status('GET', `/content/${encodeURIComponent(`${place}/2025/return.txt`)}`),
+        await status('POST', '/archives', { place }),
+        await status('POST', '/downloads', { target: `${ana.peerId}/Tax/2025` })
+      ],
+      [200, 404, 404, 404, 404, 404]
+    )
+  })
+})

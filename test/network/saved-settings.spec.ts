@@ -1,0 +1,72 @@
+import assert from 'node:assert/strict'
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { eventually } from '../../src/testnet/index.ts'
+import { commandFor, startDaemon } from '../support/running-daemon.ts'
+
+describe('Saved settings', function () {
+  this.timeout(60_000)
+  let folder: string
+  beforeEach(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'p2pnode-settings-'))
+  })
+  afterEach(() => rm(folder, { recursive: true, force: true, maxRetries: 5 }))
+
+  it('are set without a running node, and yield to a flag', async () => {
+    const config = (...words: string[]) => commandFor(join(folder, 'data'), 'config', ...words)
+    assert.equal((await config('set', 'name', 'Ana', 'María')).out, 'name: Ana María\n')
+    await config('set', 'upload-rate', '2MB')
+    assert.match((await config('show', '--origin')).out, /^name +Ana María +config set$/m)
+    await using ana = await startDaemon(folder, { uploadRate: '1MB' })
+    const { nickname, rates } = ana.node.status()
+    assert.deepEqual([nickname, rates.upload], ['Ana María', 1e6])
+    assert.match((await config('set', 'upload-rate', '3MB')).err, /fixed by --upload-rate/)
+  })
+
+  it('refuse wrong names and values, and keep what was saved', async () => {
+    await using ana = await startDaemon(folder)
+    const before = ana.node.settings.list()
+    const wrong = {
+      'upload-rate': 'fast',
+      api: '0.0.0.0:80',
+      bootstrap: '/no/such',
+      reshare: 'maybe',
+      downloads: join(ana.data, 'x')
+    }
+    for (const [name, value] of Object.entries(wrong))
+      assert.equal((await ana.command('config', 'set', name, value)).code, 2, name)
+    assert.deepEqual(ana.node.settings.list(), before)
+  })
+
+  it('apply at once or with a restart, which keeps the address and withdrawn shares', async () => {
+    const music = join(folder, 'music')
+    await mkdir(music)
+    await using ana = await startDaemon(join(folder, 'ana'), { share: [music] })
+    await using ben = await startDaemon(join(folder, 'ben'), { bootstrap: [ana.address] })
+    await ana.node.unshare(music)
+    assert.equal((await ana.node.settings.set('download-rate', '1MiB')).needsRestart, false)
+    assert.equal(ana.node.status().rates.download, 2 ** 20)
+    assert.match((await ana.command('config', 'set', 'name', 'anita')).err, /p2pnode restart/)
+    await ana.node.settings.set('downloads', join(folder, 'new'))
+
+    const [, status] = await Promise.all([ana.node.restart(), ana.client.ask('GET /status')])
+    assert.deepEqual(
+      [status.nickname, status.downloads, status.addresses[0]],
+      ['anita', join(folder, 'new'), ana.address]
+    )
+    assert.deepEqual(ana.node.shares(), [])
+    assert.ok(ana.node.settings.list().every(({ needsRestart }) => !needsRestart))
+    await eventually(async () => assert.equal(ben.node.peers()[0]?.nickname, 'anita'), { within: 30_000 })
+    await ana.client.ask('POST /blocks', { body: { target: ben.peerId } })
+    await eventually(async () => assert.deepEqual(ben.node.peers(), []))
+  })
+
+  it('turn resharing off when their file is damaged', async () => {
+    await mkdir(join(folder, 'data'))
+    await writeFile(join(folder, 'data/settings.json'), '{"reshare": "of')
+    await using ana = await startDaemon(folder)
+    assert.equal(ana.node.settings.list().find(({ name }) => name === 'reshare')?.value, 'off')
+    assert.match(ana.node.status().warnings.join(), /settings were damaged/)
+  })
+})

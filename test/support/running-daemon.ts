@@ -1,0 +1,42 @@
+/**
+ * A real node with its HTTP API in this process, and the command line against it.
+ */
+import { join } from 'node:path'
+import { readApiFile } from '../../src/adapters/http/api-file.ts'
+import { daemonOptions, type StartFlags } from '../../src/cli/input/start-options.ts'
+import { run } from '../../src/cli/main.ts'
+import { openClient } from '../../src/client/client.ts'
+import { runDaemon } from '../../src/daemon.ts'
+import { aWorld } from './cli-world.ts'
+
+export type Daemon = Awaited<ReturnType<typeof startDaemon>>
+
+export async function commandFor(data: string, ...words: string[]) {
+  const world = aWorld()
+  const code = await run(['--data', data, ...words], world)
+  return { code, ...world.printed }
+}
+
+/** @param folder - its home folder */
+export async function startDaemon(folder: string, flags: StartFlags = {}) {
+  const data = join(folder, 'data')
+  const usual = { listen: ['127.0.0.1:0'], api: '127.0.0.1:0', lan: false, dht: false, logLevel: 'silent' }
+  const daemon = await runDaemon(daemonOptions({ ...usual, ...flags }, data, aWorld({ home: folder })))
+  const client = await openClient(data, new AbortController().signal)
+  const { token } = (await readApiFile(data))!
+  return {
+    ...daemon,
+    data,
+    client,
+    peerId: daemon.ready.peerId,
+    address: daemon.ready.addresses[0]!,
+    command: (...words: string[]) => commandFor(data, ...words),
+    request: (method: string, path: string, body?: object, bearer = token) =>
+      fetch(`${daemon.ready.api}/api/v1${path}`, {
+        method,
+        headers: { authorization: `Bearer ${bearer}`, ...(body && { 'content-type': 'application/json' }) },
+        body: body === undefined ? null : JSON.stringify(body)
+      }),
+    [Symbol.asyncDispose]: daemon.stop
+  }
+}
