@@ -19,10 +19,10 @@ import {
 } from './answers.ts'
 import { sendContent } from './content.ts'
 import { handlers } from './operations.ts'
-import { Archives } from './page/archives.ts'
 import type { Callers } from './page/session-routes.ts'
 import { checkHome } from './publishing.ts'
 import { terminalOf } from './terminal.ts'
+import { Archives } from './web-send/archives.ts'
 
 export function nodeHandlers(node: NodeApi, answers: Answers, { contentPath, nodeFor }: Callers) {
   const archives = new Archives()

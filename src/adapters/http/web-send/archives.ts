@@ -7,7 +7,7 @@ import type { Content, GuestApi } from '../../../node/api/api.ts'
 import { NodeError } from '../../../node/api/errors.ts'
 import type { SelectedFile, Selection } from '../../../node/api/listing-shapes.ts'
 import type { OfferedItem } from '../../../node/send/send-ports.ts'
-import { zipOf } from '../web-send/zip.ts'
+import { zipOf } from './zip.ts'
 
 const PREFIX = 'zip:'
 const MAX_SELECTIONS = 32
