@@ -1,5 +1,5 @@
 /**
- * Calls that are refused. Those that are made are tried in homes.spec.ts, where public addresses lead nowhere else.
+ * Calls that are refused. Those that are made are tried in long/reachability.spec.ts, where public addresses lead nowhere else.
  */
 
 import assert from 'node:assert/strict'

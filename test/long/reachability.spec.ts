@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually, type ProcessNode, whyNoMapping } from '../../src/testnet/index.ts'
-import { HomeNodes, ifRouters, skipWithoutRouters } from './home-nodes.ts'
+import { HomeNodes, ifRouters, skipWithoutRouters } from '../network/home-nodes.ts'
 
 const whyUnmapped = await whyNoMapping()
 const ifMapping = whyUnmapped === undefined ? '' : ` (skipped: ${whyUnmapped})`

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join, sep } from 'node:path'
 import type { Download, TransferRates } from '../../src/node/api/api.ts'
 import { eventually, type ProcessNode, startProcessNode } from '../../src/testnet/index.ts'
-import { content } from './transfer-hosts.ts'
+import { content } from '../network/transfer-hosts.ts'
 
 const KIB = 1024
 const SMALL = { count: 100, bytes: 8 * KIB }
