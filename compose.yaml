@@ -13,6 +13,7 @@ services:
     <<: *node
     command: start --name one --trust-lan any --share /share --api 0.0.0.0:4800
     # For nodes elsewhere: --bootstrap ADDRESS-OF-THIS-MACHINE:4801
+    # For browsers elsewhere in the LAN: publish '4800:4800', and add --api-origin http://ADDRESS-OF-THIS-MACHINE:4800
     ports: ['127.0.0.1:4800:4800', '4801:4801', '4801:4801/udp']
     volumes: ['one:/data', './docs:/share:ro']
   two:

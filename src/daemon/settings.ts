@@ -146,7 +146,7 @@ export const SETTINGS = {
   apiKey: { ...PATH, argument: '<file>', help: 'private key of that certificate (PEM)' },
   apiOrigin: {
     argument: '<url>',
-    help: 'https:// address of a proxy in front of the API',
+    help: 'URL at which browsers reach the API, behind a proxy or a container host',
     parse: parseOrigin,
     default: undefined
   },

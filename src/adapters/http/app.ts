@@ -50,7 +50,7 @@ export interface ApiOptions {
   accounts?: Accounts
   /** Name or address that the server is told to listen on. Loopback is always allowed as Host. */
   host?: string
-  /** `https://name` of a proxy in front of this API. */
+  /** See `Site.origin`. */
   origin?: string | undefined
   /** With it the API speaks TLS only. */
   tls?: Certificate | undefined

@@ -31,7 +31,7 @@ export function sameToken(a: string, b: string): boolean {
 export interface Site {
   /** Name or address that the server was told to listen on. */
   host?: string | undefined
-  /** `https://name`, where a proxy passes on what it is asked. */
+  /** The URL at which browsers reach this server, without a trailing slash. A proxy strips its path, if it has one. */
   origin?: string | undefined
   /** Whether the certificate of the server is for this name. */
   isCertified?(name: string): boolean
@@ -56,13 +56,16 @@ export function checkSite(request: FastifyRequest, site: Site = {}): void {
   if (!isOurHost(host, request, site)) {
     throw new HttpError(
       'forbidden',
-      `this node does not answer to the host name ${JSON.stringify(host)}; use its own address`
+      `this node does not answer to the host name ${JSON.stringify(host)}; use its own address, or start it with --api-origin and the URL that you opened`
     )
   }
   const { origin } = request.headers
   // Whoever encrypts in front of us serves its pages by https.
   const schemes = isEncrypted(request) ? ['https'] : ['http', 'https']
-  const ours = [...schemes.map(scheme => `${scheme}://${host.toLowerCase()}`), site.origin]
+  const ours = [
+    ...schemes.map(scheme => `${scheme}://${host.toLowerCase()}`),
+    URL.parse(site.origin ?? '')?.origin
+  ]
   if (origin != null && !ours.includes(origin.toLowerCase())) {
     throw new HttpError('forbidden', `web pages from ${JSON.stringify(origin)} may not control this node`)
   }

@@ -56,9 +56,11 @@ export function parseHostPort(field: string, text: string): { host: string; port
 /** `https://name` or `https://name:port`, as browsers write it. */
 export function parseOrigin(field: string, text: string): string {
   const url = URL.canParse(text) ? new URL(text) : undefined
-  if (url?.protocol !== 'https:' || url.href !== `${url.origin}/`)
-    throw badValue(field, text, 'https:// and a name', 'https://files.example.org')
-  return url.origin
+  if (url === undefined || !/^https?:$/.test(url.protocol) || url.href !== url.origin + url.pathname) {
+    const example = 'https://files.example.org/p2p/ or http://192.168.1.20:4800'
+    throw badValue(field, text, 'an http:// or https:// URL without a user, query or fragment', example)
+  }
+  return url.origin + url.pathname.replace(/\/+$/, '')
 }
 
 /**
