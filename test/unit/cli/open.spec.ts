@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
-import { chmod, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises'
+import { chmod, mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { ownerRedirect } from '../../../src/cli/owner-redirect.ts'
 import { eventually } from '../../../src/testnet/index.ts'
 import { startCliNode } from '../../support/cli-node.ts'
 import { requires } from '../../support/platform.ts'
@@ -27,8 +28,8 @@ describe('open', () => {
         `#!/bin/sh\nprintf %s "$*" > ${seen}.new && mv ${seen}.new ${seen}\n`
       )
       await chmod(join(folder, 'xdg-open'), 0o755)
-      const env = { PATH: `${folder}:${process.env.PATH}`, DISPLAY: ':0' }
-      const { code, out } = await cli.command('open', { env, platform: 'linux' })
+      const env = { PATH: `${folder}:/usr/bin:/bin`, DISPLAY: ':0' }
+      const { code, out } = await cli.command('open', { env, platform: 'linux', home: folder })
       assert.equal(code, 0)
       const opened = await eventually(() => readFile(seen, 'utf8'), {
         within: 10_000,
@@ -41,6 +42,30 @@ describe('open', () => {
     } finally {
       await rm(folder, { recursive: true })
     }
+  })
+
+  it('gives a snap a redirect on loopback, whose address does not contain the code', async function () {
+    if (process.platform !== 'linux') this.skip()
+    await using cli = await startCliNode()
+    const seen = join(cli.data, 'seen')
+    await mkdir(join(cli.data, 'snap'))
+    const script = `#!/bin/sh\nprintf %s "$*" > ${seen}.new && mv ${seen}.new ${seen}\n`
+    await writeFile(join(cli.data, 'xdg-open'), script, { mode: 0o755 })
+    const env = { PATH: `${cli.data}:/usr/bin:/bin`, DISPLAY: ':0' }
+    const opening = cli.command('open', { env, platform: 'linux', home: cli.data })
+    const opened = await eventually(() => readFile(seen, 'utf8'), { within: 10_000, what: 'the browser' })
+    assert.match(opened, /^http:\/\/127\.0\.0\.1:\d+\/[0-9a-f]{32}$/)
+    assert.equal((await fetch(`${opened}0`, { redirect: 'manual' })).status, 403)
+    const { headers } = await fetch(opened, { redirect: 'manual' })
+    assert.equal(`${headers.get('location')}\n`, (await opening).out)
+    await assert.rejects(fetch(opened, { redirect: 'manual' }))
+  })
+
+  it('does not redirect another user', async function () {
+    if (process.platform !== 'linux') this.skip()
+    using redirect = await ownerRedirect('http://127.0.0.1/#code', (process.getuid?.() ?? 0) + 1)
+    const { status, headers } = await fetch(redirect.url, { redirect: 'manual' })
+    assert.deepEqual([status, headers.get('location')], [403, null])
   })
 
   it('opens no browser where there is no screen', async () => {
