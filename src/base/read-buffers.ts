@@ -32,7 +32,7 @@ export function moveInto(target: Uint8Array): (piece: Uint8Array) => void {
   }
 }
 
-function free(buffer: ArrayBuffer): void {
+export function free(buffer: ArrayBuffer): void {
   try {
     buffer.transfer(0)
   } catch {

@@ -400,7 +400,7 @@ export class FakeNode implements NodeApi {
   }
 
   async addFile({ path, bytes }: FileToAdd) {
-    const parts = await Array.fromAsync(bytes)
+    const parts = await Array.fromAsync(bytes, chunk => Buffer.from(chunk))
     this.asked.push(['addFile', path])
     return { path: `/downloads/shared/${path}`, size: Buffer.concat(parts).length }
   }

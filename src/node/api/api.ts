@@ -146,6 +146,7 @@ export interface Content {
 export interface FileToAdd {
   /** Its name, with folders before it. */
   path: string
+  /** A chunk is not used after the next one is requested. */
   bytes: AsyncIterable<Uint8Array>
   /** When it is known: then no other number of bytes is taken. */
   size?: number | undefined

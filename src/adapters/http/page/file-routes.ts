@@ -2,10 +2,12 @@
  * What only a browser needs of files: to give some to the node, and to choose one of the node's machine.
  */
 import { readdir, stat } from 'node:fs/promises'
+import { IncomingMessage } from 'node:http'
 import { homedir } from 'node:os'
 import { basename, dirname, join, resolve } from 'node:path'
-import { Readable } from 'node:stream'
+import { PassThrough, pipeline, Readable } from 'node:stream'
 import type { FastifyRequest } from 'fastify'
+import { free } from '../../../base/read-buffers.ts'
 import type { FileToAdd, NodeApi, PutRequest, Replica } from '../../../node/api/api.ts'
 import { badInput } from '../../../node/api/errors.ts'
 import type { Folder } from '../../../node/api/file-shapes.ts'
@@ -50,7 +52,7 @@ export function fileHandlers(node: NodeApi, answers: Answers, { nodeFor, roleOf,
 
 function bodyOf({ headers, body }: FastifyRequest): Omit<FileToAdd, 'path'> {
   const length = headers['content-length']
-  const bytes = whileMoving((body as Readable | undefined) ?? Readable.from([]))
+  const bytes = transientChunks((body as Readable | undefined) ?? Readable.from([]))
   return { bytes, size: length === undefined ? undefined : Number(length) }
 }
 
@@ -65,12 +67,12 @@ async function ordered(
   return undefined
 }
 
-/** @throws HttpError when the sender has gone silent */
-export async function* whileMoving(body: Readable): AsyncGenerator<Uint8Array> {
+/** @param chunks - a stream that `body` is piped into @throws HttpError when the sender has gone silent */
+export async function* whileMoving(body: Readable, chunks = body): AsyncGenerator<Uint8Array> {
   const still = new HttpError('bad-input', `no data arrived for ${STILL_MS / 1_000} s`)
   const timer = setTimeout(() => body.destroy(still), STILL_MS)
   try {
-    for await (const chunk of body) {
+    for await (const chunk of chunks) {
       timer.refresh()
       yield chunk as Buffer
       // The disk may have been slow.
@@ -78,6 +80,21 @@ export async function* whileMoving(body: Readable): AsyncGenerator<Uint8Array> {
     }
   } finally {
     clearTimeout(timer)
+  }
+}
+
+/**
+ * As `whileMoving`, but each chunk is freed when the next one is requested. Left to V8, about 64 MB of them accumulate between
+ * garbage collections.
+ */
+export async function* transientChunks(body: Readable): AsyncGenerator<Uint8Array> {
+  // Iterating over the body itself would concatenate its chunks, and leave the originals to V8. Errors arrive through `chunks`.
+  const chunks = pipeline(body, new PassThrough({ objectMode: true, highWaterMark: 2 }), () => undefined)
+  for await (const chunk of whileMoving(body, chunks)) {
+    yield chunk
+    // The HTTP parser gives each chunk its own memory. Other streams may still use theirs.
+    const isOwn = body instanceof IncomingMessage && chunk.byteLength === chunk.buffer.byteLength
+    if (isOwn) free(chunk.buffer as ArrayBuffer)
   }
 }
 

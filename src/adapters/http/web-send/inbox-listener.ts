@@ -7,7 +7,7 @@ import { badInput, NodeError } from '../../../node/api/errors.ts'
 import type { InboxListener, WebInbox } from '../../../node/receive/receive-ports.ts'
 import { REQUEST_TIMEOUT_MS } from '../constants.ts'
 import { HttpError } from '../errors.ts'
-import { whileMoving } from '../page/file-routes.ts'
+import { transientChunks } from '../page/file-routes.ts'
 import { languageOf } from './phone-page.ts'
 import { listenSecretly } from './secret-listener.ts'
 import { UPLOAD_POLICY, type UploadFailure, uploadPage } from './upload-page.ts'
@@ -77,7 +77,7 @@ async function* bodyOf(request: IncomingMessage, signal: AbortSignal): AsyncGene
   signal.throwIfAborted()
   signal.addEventListener('abort', cut)
   try {
-    yield* whileMoving(request)
+    yield* transientChunks(request)
   } catch (error) {
     const message = error instanceof HttpError ? error.message : 'the connection broke during the upload'
     throw badInput('body', message, error as Error)
