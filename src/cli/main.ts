@@ -74,7 +74,8 @@ export async function perform(
 }
 
 function fail(error: unknown, out: Output, world: World): number {
-  const cause = world.signal.aborted ? new CliError('interrupted', 'interrupted') : error
+  const isExplained = error instanceof CliError && error.code === 'interrupted'
+  const cause = world.signal.aborted && !isExplained ? new CliError('interrupted', 'interrupted') : error
   const report = errorReport(cause)
   out.error(report, cause)
   return exitCodeOf(report.code)

@@ -17,6 +17,7 @@ import { addNodeCommands } from './commands/node.ts'
 import { addOpenCommand } from './commands/open.ts'
 import { addPeerCommands } from './commands/peers.ts'
 import { addPutCommand } from './commands/put.ts'
+import { addReceiveCommand } from './commands/receive.ts'
 import { addReplicasCommand } from './commands/replicas.ts'
 import { addSearchCommands } from './commands/search.ts'
 import { addSendCommand } from './commands/send.ts'
@@ -72,7 +73,15 @@ export function buildProgram(world: World, run: Runner): Command {
       addConfigCommand,
       addConsoleCommand
     ],
-    ['Share files:', addSendCommand, addShareCommands, addLinkCommand, addPutCommand, addReplicasCommand],
+    [
+      'Share files:',
+      addSendCommand,
+      addReceiveCommand,
+      addShareCommands,
+      addLinkCommand,
+      addPutCommand,
+      addReplicasCommand
+    ],
     ['Find and download files:', addSearchCommands, addTransferCommands, addWantCommands],
     ['Other nodes:', addPeerCommands, addBlockCommands, addLanCommands],
     ['Accounts:', addUserCommands],
@@ -95,7 +104,7 @@ const MEANT: Readonly<Record<string, string>> = {
   shares: 'ls list files dir',
   share: 'add upload publish offer serve',
   unshare: 'rm remove delete del',
-  get: 'download fetch pull receive',
+  get: 'download fetch pull',
   cat: 'print view play',
   open: 'page web browser gui ui',
   search: 'find query grep',

@@ -127,7 +127,7 @@ function showExceptions(
   if (!out.json && lines.length > 0) world.stderr.write(`${lines.join('\n')}\n`)
 }
 
-async function showAddress({ out, world }: Context, url: string): Promise<void> {
+export async function showAddress({ out, world }: Context, url: string): Promise<void> {
   if (out.json) return
   world.stdout.write(`${safe(url)}\n`)
   const code = world.stdout.isTTY === true && !out.quiet ? await qrCode([url], world.stdout) : undefined

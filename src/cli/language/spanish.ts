@@ -143,6 +143,12 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'a browser at {}': 'un navegador en {}',
   'open this address on a phone on the same network; no app is needed':
     'escanéalo o escríbelo en un móvil de la misma red: no necesita ningún programa',
+  'files received: {} ({})': 'archivos recibidos: {} ({})',
+  '{} was not saved: {}': '{} no se guardó: {}',
+  'this node listens on no LAN address, so only this machine can open the page':
+    'este nodo no escucha en ninguna dirección de la red local, así que solo este equipo puede abrir la página',
+  'files are saved in {} and are not shared; press Ctrl-C to stop':
+    'los archivos se guardan en {} y no se comparten; pulsa Ctrl-C para terminar',
   'it is not encrypted: anyone on this network can intercept it':
     'no va cifrado: otros en esta red podrían leerlo',
   'not sent: {}: {}': 'sin enviar: {}: {}',

@@ -60,7 +60,7 @@ button { padding: 10px 16px; background: none; color: inherit; cursor: pointer }
 button.button, textarea, progress { width: 100% }
 textarea { display: block; margin: 4px 0 8px; padding: 8px; resize: vertical }
 form { margin: 24px 0 }
-ul { list-style: none; margin: 0; padding: 0 }
+ul { list-style: none; margin: 8px 0 0; padding: 0 }
 li { padding: 12px 0; border-bottom: 1px solid GrayText; overflow-wrap: anywhere }
 li > bdi, li > span { display: block }
 li > bdi { font-weight: 600 }

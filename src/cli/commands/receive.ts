@@ -1,0 +1,108 @@
+/**
+ * receive: an upload page for a phone without p2pnode.
+ */
+import type { Command } from 'commander'
+import { isLoopback } from '../../adapters/http/loopback.ts'
+import { formatBytes } from '../../base/format-bytes.ts'
+import { CliError } from '../../client/errors.ts'
+import { EXIT } from '../../client/exit-codes.ts'
+import { isLink } from '../../content/index.ts'
+import type { ReceiveEvent } from '../../node/api/api.ts'
+import { listed } from '../../node/api/errors.ts'
+import { isCode } from '../../send/index.ts'
+import type { Context, Runner } from '../context.ts'
+import { typedPath } from '../input/paths.ts'
+import { t } from '../language/language.ts'
+import { type CommandNode, type OwnNodeFlags, withNode } from '../own-node.ts'
+import { openProgressOf, type Progress, SILENT } from '../render/progress.ts'
+import { safe } from '../render/safe-text.ts'
+import { percent } from '../render/units.ts'
+import { showAddress } from './send.ts'
+
+interface Shown {
+  name: string
+  size: number | null
+  bytesDone: number
+  state: string
+}
+
+export function addReceiveCommand(program: Command, run: Runner): void {
+  program
+    .command('receive [dir]')
+    .description('let a phone on this network upload files; not encrypted')
+    .option('--listen <addr>', 'without a running node: where to listen, as HOST:PORT', addr => [addr])
+    .addHelpText(
+      'after',
+      '\nFiles are saved in DIR, or in the downloads folder, and are not shared. Ctrl-C stops it.'
+    )
+    .action(run(receive, { stream: true }))
+}
+
+async function receive(context: Context, dir: string | undefined, flags: OwnNodeFlags) {
+  if (dir !== undefined && (isCode(dir) || isLink(dir) || dir.startsWith('p2pe:')))
+    throw new CliError('usage', 'receive takes a folder; for a code or a link, use: p2pnode get', {
+      field: 'dir'
+    })
+  const body = dir === undefined ? {} : { folder: typedPath('dir', dir, context.world) }
+  const totals = { files: 0, bytes: 0, refused: 0 }
+  // The files are recorded as private in the data folder, so a node with a throwaway one will not do.
+  await withNode(context, flags, node => follow(context, node, body, totals))
+  const done = { type: 'done', ...totals }
+  context.out.event(done)
+  context.out.note(t`files received: ${totals.files} (${formatBytes(totals.bytes)})`)
+  return EXIT.done
+}
+
+/** Returns at Ctrl-C, unless that cuts an upload. */
+async function follow(
+  context: Context,
+  { client }: CommandNode,
+  body: { folder?: string },
+  totals: { files: number; bytes: number; refused: number }
+): Promise<void> {
+  const { out, world, signal } = context
+  const progress: Progress<Shown> =
+    out.json || out.quiet ? SILENT : await openProgressOf<Shown>(world.stderr, progressText)
+  const unfinished = new Set<string>()
+  try {
+    for await (const event of client.events('POST /receives', { body })) {
+      out.event(event)
+      if (event.type === 'ready') await showReady(context, event)
+      else if (event.type === 'progress') {
+        unfinished.add(event.name)
+        progress.show({ name: event.name, size: event.size, bytesDone: event.bytes, state: 'downloading' })
+      } else {
+        unfinished.delete(event.name)
+        progress.stop()
+        if (event.type === 'refused') {
+          totals.refused++
+          out.warn(t`${safe(event.name)} was not saved: ${safe(event.message)}`)
+          continue
+        }
+        totals.files++
+        totals.bytes += event.size
+        if (!out.json) world.stdout.write(`${safe(event.path)}\n`)
+      }
+    }
+  } catch (error) {
+    if (!signal.aborted) throw error
+    if (unfinished.size === 0) return
+    const message = `interrupted during the upload of ${listed([...unfinished])}; incomplete files are deleted`
+    throw new CliError('interrupted', message)
+  } finally {
+    progress.stop()
+  }
+  throw new CliError('not-running', 'the node stopped, and the upload page with it')
+}
+
+async function showReady(context: Context, { url, folder }: Extract<ReceiveEvent, { type: 'ready' }>) {
+  await showAddress(context, url)
+  if (isLoopback(new URL(url).hostname))
+    context.out.warn(t`this node listens on no LAN address, so only this machine can open the page`)
+  context.out.note(t`files are saved in ${safe(folder)} and are not shared; press Ctrl-C to stop`)
+}
+
+function progressText({ size, bytesDone }: Shown): string {
+  if (size === null) return formatBytes(bytesDone)
+  return `${percent(bytesDone, size)}, ${t`${formatBytes(bytesDone)} of ${formatBytes(size)}`}`
+}

@@ -1,0 +1,142 @@
+/**
+ * `node.receive`: uploads from a browser.
+ */
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { copyFile, mkdir, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { RunningNode } from '../../src/daemon.ts'
+import type { ReceiveEvent } from '../../src/node/api/api.ts'
+import { MAX_CONCURRENT_UPLOADS } from '../../src/node/receive/receives.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { BLOCK_BYTES } from '../../src/wire/limits.ts'
+import { requires } from '../support/platform.ts'
+import { beginUpload, resultOf, upload, uploadUrl } from '../support/uploads.ts'
+import { SendNodes } from './send-nodes.ts'
+
+const never = { signal: new AbortController().signal }
+
+describe('receiving from a browser', () => {
+  let nodes: SendNodes
+  let ann: RunningNode
+  let folder: string
+  beforeEach(async () => {
+    nodes = await SendNodes.create()
+    ann = await nodes.start('ann')
+    folder = join(nodes.folder, 'files')
+    await mkdir(folder)
+  })
+  afterEach(() => nodes[Symbol.asyncDispose]())
+
+  async function receive(into = folder) {
+    const events = ann.node.receive({ folder: into }, never)[Symbol.asyncIterator]()
+    const { url } = (await events.next()).value as { url: string }
+    const next = async (wanted: ReceiveEvent['type']): Promise<ReceiveEvent> => {
+      for (;;) {
+        const { value } = await events.next()
+        if (value.type === wanted) return value
+      }
+    }
+    return { url, next, stop: () => events.return?.() }
+  }
+  const hasFiles = (count: number): Promise<unknown> =>
+    eventually(async () => (await readdir(folder)).length === count, {
+      within: 10_000,
+      what: `${count} files`
+    })
+  const shared = async (): Promise<string[]> => {
+    await ann.node.scan(undefined, never)
+    return ann.node.entries().flatMap(({ name }) => (name === 'files' ? [] : name))
+  }
+
+  it('saves beside existing files, under names that are neither paths nor hidden', async () => {
+    await writeFile(join(folder, 'a.jpg'), 'mine')
+    const { url, next } = await receive()
+    assert.deepEqual(await upload(url, 'a.jpg', 'theirs'), { name: 'a (2).jpg' })
+    const path = join(folder, 'a (2).jpg')
+    assert.deepEqual(await next('received'), { type: 'received', name: 'a.jpg', path, size: 6 })
+    assert.equal(await readFile(path, 'utf8'), 'theirs')
+    assert.equal(await readFile(join(folder, 'a.jpg'), 'utf8'), 'mine')
+    const names = {
+      '.p2pignore': '_.p2pignore',
+      ' .P2Pignore.txt': '_.P2Pignore.txt',
+      '../x': '_.._x',
+      '..': 'unnamed'
+    }
+    for (const [given, name] of Object.entries(names))
+      assert.deepEqual(await upload(url, given, ''), { name })
+    for (const name of ['', 'x'.repeat(1_025)])
+      assert.deepEqual(await upload(url, name, 'x'), { failure: 'name' })
+    assert.deepEqual((await readdir(folder)).sort(), ['a (2).jpg', 'a.jpg', ...Object.values(names)].sort())
+  })
+
+  it('responds only below its secret path, and closes when the loop is left', async () => {
+    const { url, stop } = await receive()
+    const wrong = uploadUrl(`${new URL(url).origin}/${'A'.repeat(22)}`, 'a')
+    assert.equal((await fetch(wrong, { method: 'PUT', body: 'a' })).status, 404)
+    const page = await fetch(url, { headers: { 'accept-language': 'ca, es;q=0.8, en;q=0.5' } })
+    assert.match(await page.text(), /lang="es"[\s\S]*no está cifrada/)
+    await stop()
+    await assert.rejects(fetch(url))
+    assert.deepEqual(await readdir(folder), [])
+  })
+
+  it('keeps uploads out of a share around them', async () => {
+    await writeFile(join(folder, 'public.txt'), 'public')
+    await ann.node.share(folder)
+    const { url } = await receive()
+    for (const content of ['secret', '', 'public']) await upload(url, 'upload.txt', content)
+    assert.deepEqual(await shared(), ['public.txt'])
+  })
+
+  it('keeps uploads and their copies out of a later share, after a rename and a restart', async () => {
+    const { url } = await receive()
+    for (const size of [5, BLOCK_BYTES, 2 * BLOCK_BYTES + 1]) {
+      await upload(url, 'upload', randomBytes(size))
+      await copyFile(join(folder, 'upload'), join(folder, `copy ${size}`))
+      await rename(join(folder, 'upload'), join(folder, `renamed ${size}`))
+    }
+    await ann.stop()
+    ann = await nodes.start('ann')
+    await writeFile(join(folder, 'public.txt'), 'public')
+    await ann.node.share(folder)
+    assert.deepEqual(await shared(), ['public.txt'])
+  })
+
+  it('does not take the place of a shared file that was deleted', async () => {
+    await ann.node.share(await nodes.write('a.txt', 'public'))
+    await shared()
+    await rm(join(folder, 'a.txt'))
+    assert.deepEqual(await upload((await receive()).url, 'a.txt', 'secret'), { name: 'a (2).txt' })
+  })
+
+  it('refuses the data folder, also through a link, and a path that is no folder', async function () {
+    requires(this, 'symbolic links')
+    await symlink(join(nodes.folder, 'ann', 'data'), join(folder, 'link'))
+    await assert.rejects(receive(join(folder, 'link', 'new')), /inside the data folder/)
+    await assert.rejects(receive(await nodes.write('file', '')), /not a folder/)
+    await assert.rejects(receive('relative'), /not an absolute path/)
+  })
+
+  it('reports a broken upload on both sides, and deletes it', async () => {
+    const { url, next } = await receive()
+    const target = uploadUrl(url, 'film.mp4')
+    const sending = beginUpload(target)
+    await hasFiles(1)
+    sending.destroy()
+    const message = 'the connection broke during the upload'
+    assert.deepEqual(await next('refused'), { type: 'refused', name: 'film.mp4', message })
+    assert.deepEqual(await resultOf(target), { failure: 'broken' })
+    assert.deepEqual(await readdir(folder), [])
+  })
+
+  it('bounds concurrent uploads, and deletes them when the node stops', async () => {
+    const { url, next } = await receive()
+    for (let i = 0; i < MAX_CONCURRENT_UPLOADS; i++) beginUpload(uploadUrl(url, 'film.mp4'))
+    await hasFiles(MAX_CONCURRENT_UPLOADS)
+    assert.deepEqual(await upload(url, 'one more', 'x'), { failure: 'busy' })
+    await ann.stop()
+    assert.deepEqual(await readdir(folder), [])
+    await assert.rejects(next('received'), /the node is stopping/)
+  })
+})
