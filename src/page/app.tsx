@@ -3,7 +3,7 @@
  */
 
 import { useState } from 'preact/hooks'
-import { session } from './api/client.ts'
+import { isAdmin, isViewer, session } from './api/client.ts'
 import { found, link, moving, peers, status } from './api/live.ts'
 import { Closed } from './closed.tsx'
 import { Find } from './find/find.tsx'
@@ -15,6 +15,7 @@ import { FolderPicker } from './shares/folder-picker.tsx'
 import { picking } from './shares/picking.ts'
 import { MyShares } from './shares/shares.tsx'
 import { Transfers } from './transfers/transfers.tsx'
+import { lazy } from './ui/lazy.tsx'
 import { Island } from './ui/parts.tsx'
 import { PLACES, pathTo, place } from './ui/places.ts'
 import { Message } from './ui/toast.tsx'
@@ -25,14 +26,15 @@ const VIEWS = {
   transfers: Transfers,
   myShares: MyShares,
   network: Network,
-  browse: Find,
-  settings: Find
+  browse: lazy(async () => (await import('./browse/browse.tsx')).Browse),
+  settings: lazy(async () => (await import('./manage/manage.tsx')).Manage)
 }
 
 export function App() {
   const w = words.value
   if (session.value === 'closed') return <Closed />
-  const View = VIEWS[place.value]
+  const isRefused = place.value === 'settings' ? !isAdmin.value : place.value === 'browse' && isViewer.value
+  const View = isRefused ? Refused : VIEWS[place.value]
   return (
     <>
       <button type="button" class="skip" onClick={() => document.getElementById('content')?.focus()}>
@@ -50,6 +52,16 @@ export function App() {
       <DropZone />
       {picking.value !== undefined && <FolderPicker key={picking.value} />}
     </>
+  )
+}
+
+function Refused() {
+  const w = words.value
+  return (
+    <div class="closed">
+      <h1>{w.errors.forbidden}</h1>
+      <p>{w.refusedHelp}</p>
+    </div>
   )
 }
 

@@ -8,6 +8,7 @@ import { nameOf, status } from './api/live.ts'
 import { useAttempt } from './ui/attempt.ts'
 import { type Colours, colours } from './ui/colours.ts'
 import { Dialog } from './ui/parts.tsx'
+import { go } from './ui/places.ts'
 import { LANGUAGES, language, speak, words } from './words/words.ts'
 
 export function Settings({ onClose }: { onClose(): void }) {
@@ -28,6 +29,17 @@ export function Settings({ onClose }: { onClose(): void }) {
       <p>
         {w.downloadsFolder} <bdi class="code">{value.downloads}</bdi>
       </p>
+      {isAdmin.value && (
+        <button
+          type="button"
+          onClick={() => {
+            onClose()
+            go('settings')
+          }}
+        >
+          {w.manage.open}
+        </button>
+      )}
       <label>
         {w.languageLabel}
         <select value={language.value} onChange={({ currentTarget }) => speak(currentTarget.value)}>

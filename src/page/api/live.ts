@@ -116,7 +116,7 @@ async function listen(signal: AbortSignal, wasHidden: boolean): Promise<void> {
 }
 
 /** Reads all that events only tell changes of. */
-async function refresh(): Promise<void> {
+export async function refresh(): Promise<void> {
   const [newStatus, newPeers, newShares, newDownloads, newUploads] = await Promise.all([
     ask('GET /status'),
     ask('GET /peers'),
@@ -158,6 +158,8 @@ function draw(): void {
       else if (event.type === 'want:matched') found.value = [...found.value, event].slice(-20)
       else if (event.type === 'replica:updated') replicaChanges.value++
       else if (event.type === 'sends:changed') sendChanges.value++
+      else if (event.type === 'node:restarted')
+        refresh().catch(error => console.debug('the state could not be read after a restart', error))
       else if (event.type === 'upload:began') watchUploads(true)
       else if (/^(peer|neighbour|catalogue):/.test(event.type)) isNetNews = true
     }

@@ -1,11 +1,13 @@
 /**
  * The first visit: three things to do, and who is here.
  */
+
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { isAdmin, isViewer } from '../api/client.ts'
 import { peers, shownName, status } from '../api/live.ts'
-import { SendActions, ShareActions } from '../shares/actions.tsx'
+import { ReceiveOffer, SendActions, ShareActions } from '../shares/actions.tsx'
+import { BrowseLink } from '../ui/browse-link.tsx'
 import { Coast, Island } from '../ui/parts.tsx'
 import { isLow, isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
@@ -51,10 +53,12 @@ export function FirstPage({ field }: { field: ComponentChildren }) {
         <ul class="islands">
           {drawn.map((peer, i) => (
             <li key={peer.peerId} class={`island-${i}`}>
-              <Island seed={peer.peerId} size={[150, 112, 80][i] as number} sea />
-              <b>
-                <bdi>{shownName(peer)}</bdi>
-              </b>
+              <BrowseLink at={peer.peerId}>
+                <Island seed={peer.peerId} size={[150, 112, 80][i] as number} sea />
+                <b>
+                  <bdi>{shownName(peer)}</bdi>
+                </b>
+              </BrowseLink>
               {peer.files !== undefined && <span>{w.entries(peer.files)}</span>}
             </li>
           ))}
@@ -76,6 +80,7 @@ export function FirstPage({ field }: { field: ComponentChildren }) {
             <SendActions />
           </div>
         )}
+        {isAdmin.value && <ReceiveOffer />}
       </section>
       {isInviting && <Invite onClose={() => setInviting(false)} />}
     </div>

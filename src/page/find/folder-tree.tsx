@@ -1,6 +1,7 @@
 /**
  * What is in a folder of others, to choose from.
  */
+
 import { useEffect, useState } from 'preact/hooks'
 import type { Hit } from '../../node/api/api.ts'
 import { stream } from '../api/client.ts'
@@ -21,6 +22,7 @@ import {
 } from './choice.ts'
 import type { presence } from './hits.ts'
 import * as search from './search.ts'
+import { YouHaveIt } from './you-have-it.tsx'
 
 /** Children of one folder that stand in the page. */
 const SHOWN = 100
@@ -68,7 +70,7 @@ export function FolderTree({
       )}
       {isTooMuch && <p class="trouble">{w.tooManyChoices}</p>}
       {isMine ? (
-        <span class="mine">{w.youHaveIt}</span>
+        <YouHaveIt hit={hit} />
       ) : (
         <button
           type="button"

@@ -1,6 +1,7 @@
 /**
  * What of the hits is shown, and in what order. Pure.
  */
+import { hitFolders } from '../../base/hit-folders.ts'
 import type { Download, Hit } from '../../node/api/api.ts'
 import { type Kind, kindOf } from '../ui/kinds.ts'
 
@@ -63,6 +64,16 @@ export function inFinalOrder(hits: readonly Hit[]): Hit[] {
     ranks[isConfirmed ? 0 : hit.providers.every(({ denied }) => denied) ? 2 : 1].push(hit)
   }
   return ranks.flat()
+}
+
+/** The final order, with the hits of each folder together and in natural order. */
+export function byFolder(hits: readonly Hit[]): Hit[] {
+  return hitFolders(inFinalOrder(hits)).flatMap(folder => folder.hits)
+}
+
+/** Equal for the hits of one folder; empty for those that are shares themselves. */
+export function folderKey(hit: Hit): string {
+  return folderOf(hit) === '' ? '' : `${hit.providers[0]?.peerId}/${folderOf(hit)}`
 }
 
 /** The folder in which a file lies at its provider; none for what is shared alone. */

@@ -7,19 +7,24 @@ import type { Hit } from '../../node/api/api.ts'
 import { read, ticket } from '../api/client.ts'
 import { downloads, peers, shownName, status } from '../api/live.ts'
 import { explain } from '../ui/attempt.ts'
+import { BrowseLink } from '../ui/browse-link.tsx'
 import { kindOf, viewOf } from '../ui/kinds.ts'
 import { Island, Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { FolderTree } from './folder-tree.tsx'
 import { downloadOf, folderOf, presence } from './hits.ts'
 import * as search from './search.ts'
+import { YouHaveIt } from './you-have-it.tsx'
 
 /** Of a text, bytes. */
 const TEXT_BYTES = 32 * 1024
 /** Of a text, seen at once. */
 const MOST_LINES = 15
 /** A larger picture is fetched only by who wants to have it, bytes. */
-const PICTURE_BYTES = 40e6
+export const PICTURE_BYTES = 40e6
+
+/** `cid` is any target that the node can read. */
+type Shown = Pick<Hit, 'cid' | 'name' | 'size' | 'mime'>
 
 export function Preview() {
   const w = words.value
@@ -52,7 +57,7 @@ export function Preview() {
             )}
           </p>
           {isMine ? (
-            <span class="mine">{w.youHaveIt}</span>
+            <YouHaveIt hit={hit} />
           ) : (
             <button type="button" class="main" onClick={() => search.get(hit.cid)}>
               {w.getThis[kind]}
@@ -64,7 +69,9 @@ export function Preview() {
         {people.map(({ peerId, nickname, state }) => (
           <li key={peerId}>
             <Island seed={peerId} size={28} />
-            <bdi>{shownName({ peerId, nickname })}</bdi>
+            <BrowseLink at={peerId}>
+              <bdi>{shownName({ peerId, nickname })}</bdi>
+            </BrowseLink>
             <span>{w[state]}</span>
           </li>
         ))}
@@ -78,7 +85,7 @@ export function Preview() {
   )
 }
 
-function View({ hit }: { hit: Hit }) {
+export function View({ hit }: { hit: Shown }) {
   const w = words.value
   const view = viewOf(hit.mime)
   const [isPlaying, setPlaying] = useState(false)
@@ -95,12 +102,16 @@ function View({ hit }: { hit: Hit }) {
 }
 
 /** The address holds a ticket for this file alone. */
-function Media({ hit, isPicture }: { hit: Hit; isPicture: boolean }) {
+function Media({ hit, isPicture }: { hit: Shown; isPicture: boolean }) {
   const w = words.value
+  const [trouble, setTrouble] = useState('')
   const [path, setPath] = useState<string>()
   const [state, setState] = useState<'coming' | 'here' | 'failed'>('coming')
   useEffect(() => {
-    ticket(hit.cid).then(setPath, () => setState('failed'))
+    ticket(hit.cid).then(setPath, error => {
+      setTrouble(explain(error))
+      setState('failed')
+    })
   }, [hit.cid])
   const events = { onError: () => setState('failed') }
   return (
@@ -110,7 +121,7 @@ function Media({ hit, isPicture }: { hit: Hit; isPicture: boolean }) {
           <Wave /> {w.loadingPreview}
         </p>
       )}
-      {state === 'failed' && <p>{w.noPreview}</p>}
+      {state === 'failed' && <p>{trouble || w.previewFailed}</p>}
       {path !== undefined && state !== 'failed' && isPicture && (
         <img src={path} alt={hit.name} onLoad={() => setState('here')} {...events} />
       )}
@@ -129,7 +140,7 @@ function Media({ hit, isPicture }: { hit: Hit; isPicture: boolean }) {
 }
 
 /** Set as text, whatever it says. */
-function Text({ hit }: { hit: Hit }) {
+function Text({ hit }: { hit: Shown }) {
   const w = words.value
   const [text, setText] = useState<string>()
   useEffect(() => {

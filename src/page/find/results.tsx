@@ -6,6 +6,7 @@ import { useComputed, useSignal, useSignalEffect } from '@preact/signals'
 import type { Hit } from '../../node/api/api.ts'
 import { downloads, isMoving, pauseOrResume, peers, shownName, status } from '../api/live.ts'
 import { piecesOf, progressOf } from '../transfers/progress.ts'
+import { BrowseLink } from '../ui/browse-link.tsx'
 import { kindOf, labelOf, marked } from '../ui/kinds.ts'
 import { Pages, partOf } from '../ui/pages.tsx'
 import { Badge, Dots, Strip } from '../ui/parts.tsx'
@@ -13,9 +14,11 @@ import { report } from '../ui/toast.tsx'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 import { Filters } from './filters.tsx'
-import { downloadOf, folderOf, presence, shown } from './hits.ts'
+import { FolderHead } from './folder-head.tsx'
+import { downloadOf, folderKey, presence, shown } from './hits.ts'
 import { Preview } from './preview.tsx'
 import * as search from './search.ts'
+import { YouHaveIt } from './you-have-it.tsx'
 
 export function Results() {
   const w = words.value
@@ -37,6 +40,11 @@ export function Results() {
   }
   return (
     <section class="results" aria-label={w.results}>
+      {search.similar.value !== '' && (
+        <p class="similar">
+          <bdi>{w.similar(search.text.value, search.similar.value)}</bdi>
+        </p>
+      )}
       <Filters />
       {count === 0 && <p class="empty">{w.noMatch}</p>}
       {!search.isSorted.value && (
@@ -52,9 +60,12 @@ export function Results() {
         onFocusIn={() => (search.isRead.value = true)}
         onFocusOut={() => (search.isRead.value = false)}
       >
-        {visible.map(hit => (
-          <HitRow key={hit.row} hit={hit} self={self} connected={connected} />
-        ))}
+        {visible.flatMap((hit, i) => {
+          const before = visible[i - 1]
+          const startsFolder = folderKey(hit) !== (before === undefined ? '' : folderKey(before))
+          const row = <HitRow key={hit.row} hit={hit} self={self} connected={connected} />
+          return startsFolder ? [<FolderHead key={`folder ${hit.row}`} hit={hit} />, row] : [row]
+        })}
       </ul>
       <Pages label={w.results} from={from} count={count} onTurn={turn} />
     </section>
@@ -67,7 +78,6 @@ function HitRow({ hit, self, connected }: { hit: Hit; self: string; connected: R
   const { people, here, isGone, isMine } = presence(hit, self, connected)
   const download = downloadOf(downloads.value, hit.cid)
   const isChosen = search.chosen.value?.row === hit.row
-  const folder = folderOf(hit)
   const choose = (): void => {
     search.chosen.value = isChosen && !isWide.value ? undefined : hit
   }
@@ -91,11 +101,11 @@ function HitRow({ hit, self, connected }: { hit: Hit; self: string; connected: R
           <p>
             {w.f.bytes(hit.size)},{' '}
             {kind === 'folder' ? (
-              w.aFolder
-            ) : folder === '' ? (
-              hit.mime || labelOf(hit.name)
+              <BrowseLink at={hit.providers[0]?.peerId ?? self} path={hit.path}>
+                {w.openFolder}
+              </BrowseLink>
             ) : (
-              <bdi>{w.inFolder(folder)}</bdi>
+              hit.mime || labelOf(hit.name)
             )}
           </p>
         )}
@@ -109,7 +119,11 @@ function HitRow({ hit, self, connected }: { hit: Hit; self: string; connected: R
         )}
         <p>
           {isMine && people.length === 0 && w.onThisComputer}
-          <bdi>{people.slice(0, 3).map(shownName).join(', ')}</bdi>
+          {people.slice(0, 3).map(person => (
+            <BrowseLink key={person.peerId} at={person.peerId}>
+              <bdi>{shownName(person)}</bdi>
+            </BrowseLink>
+          ))}
         </p>
       </div>
       <HitAction hit={hit} isMine={isMine || download?.state === 'done'} here={here} onChoose={choose} />
@@ -131,7 +145,7 @@ function HitAction({
 }) {
   const w = words.value
   const download = downloadOf(downloads.value, hit.cid)
-  if (isMine) return <span class="mine">{w.youHaveIt}</span>
+  if (isMine) return <YouHaveIt hit={hit} />
   if (download !== undefined && download.state !== 'done') {
     if (download.readOnly) return null
     const verb = isMoving(download) ? 'pause' : 'resume'

@@ -3,13 +3,14 @@
  */
 
 import { signal } from '@preact/signals'
+import { asPrefixQuery } from '../../base/prefix-query.ts'
 import type { Hit } from '../../node/api/api.ts'
 import { ApiError, stream } from '../api/client.ts'
 import { download } from '../api/live.ts'
 import { FAR, isWatched, keepFlood } from '../network/map/floods.ts'
 import { explain } from '../ui/attempt.ts'
 import { report } from '../ui/toast.tsx'
-import { inFinalOrder, NO_FILTER } from './hits.ts'
+import { byFolder, NO_FILTER } from './hits.ts'
 
 /** What one search may find when somebody asks for more than the usual. */
 const MOST = 1_000
@@ -24,6 +25,8 @@ export const hits = signal<readonly Hit[]>([])
 export const chosen = signal<Hit | undefined>(undefined)
 export const filter = signal(NO_FILTER)
 export const failure = signal('')
+/** The prefix query whose hits are shown because the words themselves found nothing. */
+export const similar = signal('')
 /** The user ended the search, so an empty list proves nothing. */
 export const isStopped = signal(false)
 /** They stand in the order of the end, or there is none yet. */
@@ -45,6 +48,7 @@ export function stop(): void {
 export function clear(): void {
   stop()
   isStopped.value = false
+  similar.value = ''
   text.value = ''
   hits.value = []
   chosen.value = undefined
@@ -59,45 +63,58 @@ export async function search(words: string, wantsMore = false): Promise<void> {
   filter.value = NO_FILTER
   hasMore.value = false
   isSorted.value = true
+  // The list that the pointer or the focus was in is gone.
+  isRead.value = false
+  try {
+    await collect(words, wantsMore, signal)
+    const prefixes = asPrefixQuery(words)
+    if (hits.value.length === 0 && prefixes !== undefined) {
+      signal.throwIfAborted()
+      similar.value = prefixes
+      await collect(prefixes, wantsMore, signal)
+    }
+  } catch (error) {
+    if (!signal.aborted) failure.value = explain(error)
+  }
+  if (!signal.aborted) phase.value = 'over'
+}
+
+/** Shows the hits of one query as they arrive. @throws when it fails or ends early */
+async function collect(words: string, wantsMore: boolean, signal: AbortSignal): Promise<void> {
   const byRow = new Map<number, Hit>()
   let timer: ReturnType<typeof setTimeout> | undefined
   const draw = (): void => {
+    clearTimeout(timer)
     timer = undefined
-    if (!signal.aborted) hits.value = [...byRow.values()]
+    if (signal.aborted) return
+    const sorted = byFolder([...byRow.values()])
+    const rows = isRead.value ? new Set([...hits.value, ...sorted].map(({ row }) => row)) : undefined
+    hits.value = rows === undefined ? sorted : [...rows].map(row => byRow.get(row) as Hit)
+    isSorted.value = hits.value.every((hit, i) => hit === sorted[i])
+  }
+  const query = {
+    text: words,
+    ttl: FAR,
+    trace: isWatched.value || undefined,
+    ...(wantsMore ? { limit: MOST, wide: true } : {})
   }
   try {
-    const query = {
-      text: words,
-      ttl: FAR,
-      trace: isWatched.value || undefined,
-      ...(wantsMore ? { limit: MOST, wide: true } : {})
-    }
-    let isComplete = false
     for await (const { data } of stream('GET /search', { query, signal })) {
       if (data.type === 'done') {
         hasMore.value = data.truncated && !wantsMore
-        keepFlood({ text: words, ttl: FAR }, byRow.values(), data)
-        isComplete = true
-        break
+        return keepFlood({ text: words, ttl: FAR }, byRow.values(), data)
       }
       byRow.set(data.row, data)
       timer ??= setTimeout(draw, TOGETHER_MS)
     }
-    if (!isComplete) throw new ApiError('offline', '')
-  } catch (error) {
-    if (signal.aborted) return
-    failure.value = explain(error)
+    throw new ApiError('offline', '')
+  } finally {
+    draw()
   }
-  if (signal.aborted) return
-  clearTimeout(timer)
-  draw()
-  isSorted.value = false
-  if (!isRead.value) sort()
-  phase.value = 'over'
 }
 
 export function sort(): void {
-  hits.value = inFinalOrder(hits.value)
+  hits.value = byFolder(hits.value)
   isSorted.value = true
 }
 

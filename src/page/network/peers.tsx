@@ -6,6 +6,7 @@ import { useState } from 'preact/hooks'
 import { ask, isAdmin } from '../api/client.ts'
 import { peers, shownName } from '../api/live.ts'
 import { Invite } from '../find/invite.tsx'
+import { BrowseLink } from '../ui/browse-link.tsx'
 import { Pages, partOf } from '../ui/pages.tsx'
 import { Island } from '../ui/parts.tsx'
 import { report } from '../ui/toast.tsx'
@@ -45,13 +46,16 @@ export function Peers() {
               <tr key={peer.peerId}>
                 <th scope="row">
                   <Island seed={peer.peerId} size={28} />
-                  <details>
-                    <summary>
+                  <div>
+                    <BrowseLink at={peer.peerId}>
                       <bdi>{shownName(peer)}</bdi>
-                    </summary>
-                    <p class="code">{peer.peerId}</p>
-                    <p class="code">{peer.address}</p>
-                  </details>
+                    </BrowseLink>
+                    <details>
+                      <summary aria-label={`${w.details}: ${shownName(peer)}`}>{w.details}</summary>
+                      <p class="code">{peer.peerId}</p>
+                      <p class="code">{peer.address}</p>
+                    </details>
+                  </div>
                 </th>
                 <td>{peer.files !== undefined && w.entries(peer.files)}</td>
                 <td>{w.ways[peer.path]}</td>

@@ -1,12 +1,16 @@
 /**
  * The ways to share and to send: from the node's disk, from the device that shows the page, or as text.
  */
+
 import { useRef, useState } from 'preact/hooks'
 import { isAdmin } from '../api/client.ts'
+import { lazy } from '../ui/lazy.tsx'
 import { Dialog } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { askAudience, type Dropped, sendDropped } from './dropped.ts'
 import { pickToSend, pickToShare } from './picking.ts'
+
+const Receive = lazy(async () => (await import('./receive.tsx')).Receive)
 
 export function ShareActions({ isMain = false }: { isMain?: boolean }) {
   const w = words.value
@@ -35,6 +39,23 @@ export function SendActions() {
         {w.sendText}
       </button>
       {isWriting && <TextDialog onClose={() => setWriting(false)} />}
+    </div>
+  )
+}
+
+export function ReceiveOffer() {
+  const w = words.value
+  const [isOpen, setOpen] = useState(false)
+  return (
+    <div class="receive-offer">
+      <h2>{w.receive.title}</h2>
+      <p>{w.receive.help}</p>
+      <div class="acts">
+        <button type="button" onClick={() => setOpen(true)}>
+          {w.receive.start}
+        </button>
+      </div>
+      {isOpen && <Receive onClose={() => setOpen(false)} />}
     </div>
   )
 }

@@ -8,7 +8,7 @@ import { Strip, Wave } from '../ui/parts.tsx'
 import { Qr } from '../ui/qr.tsx'
 import { inOrder } from '../ui/shapes.ts'
 import { words } from '../words/words.ts'
-import { SendActions } from './actions.tsx'
+import { ReceiveOffer, SendActions } from './actions.tsx'
 import { leftOutText } from './left-out.ts'
 import { type Sent, sent, stopSending } from './sending.ts'
 
@@ -21,6 +21,7 @@ export function SendPanel() {
         <h2>{w.handTitle}</h2>
         <p>{w.handHelp}</p>
         <SendActions />
+        <ReceiveOffer />
       </section>
     )
   const { name, code, command, url, leftOut, progress, isOver, failure } = value

@@ -7,6 +7,7 @@ import type { Share } from '../../node/api/api.ts'
 import { ask, isAdmin, isViewer } from '../api/client.ts'
 import { nameOf, shares } from '../api/live.ts'
 import { explain } from '../ui/attempt.ts'
+import { BrowseLink } from '../ui/browse-link.tsx'
 import { copyText } from '../ui/copy.tsx'
 import { labelOf } from '../ui/kinds.ts'
 import { Pages, partOf } from '../ui/pages.tsx'
@@ -97,6 +98,7 @@ function ShareRow({ share }: { share: Share }) {
   const attempt = (work: Promise<unknown>): void => {
     work.catch(error => setSaid(explain(error)))
   }
+  const isFile = (files === 1 || (files === 0 && state === 'paused')) && labelOf(name) !== ''
   const mayOrder =
     cid !== null &&
     share.to === 'all' &&
@@ -111,15 +113,12 @@ function ShareRow({ share }: { share: Share }) {
   }
   return (
     <li class="row">
-      <Badge
-        kind={
-          (files === 1 || (files === 0 && state === 'paused')) && labelOf(name) !== '' ? 'other' : 'folder'
-        }
-        label={labelOf(name)}
-      />
+      <Badge kind={isFile ? 'other' : 'folder'} label={labelOf(name)} />
       <div class="what">
         <b title={path}>
-          <bdi>{name}</bdi>
+          <BrowseLink at="shares" path={isFile ? '' : name}>
+            <bdi>{name}</bdi>
+          </BrowseLink>
         </b>
         {progress !== null && <Strip pieces={inOrder(progress.bytesDone / (bytes || 1), true)} />}
         <p>{stateOf(share, w)}</p>

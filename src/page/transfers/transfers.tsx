@@ -4,14 +4,16 @@
 
 import { useState } from 'preact/hooks'
 import type { Download, Upload } from '../../node/api/api.ts'
-import { ask, isViewer, ticket } from '../api/client.ts'
+import { ask, isAdmin, isViewer, ticket } from '../api/client.ts'
 import { downloads, forget, isMoving, nameOf, pauseOrResume, uploads } from '../api/live.ts'
+import { BrowseLink } from '../ui/browse-link.tsx'
 import { labelOf } from '../ui/kinds.ts'
 import { Pages, partOf } from '../ui/pages.tsx'
 import { Badge, Island, Strip } from '../ui/parts.tsx'
-import { pathTo } from '../ui/places.ts'
+import { pathTo, pathToFolder } from '../ui/places.ts'
 import { report } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
+import { AllDownloads } from './all-downloads.tsx'
 import { Graph } from './graph.tsx'
 import { piecesOf, progressOf } from './progress.ts'
 
@@ -32,7 +34,10 @@ export function Transfers() {
       <h1 class="unseen">{w.transfers}</h1>
       <Graph />
       <section>
-        <h2>{w.comingIn}</h2>
+        <div class="head">
+          <h2>{w.comingIn}</h2>
+          {isAdmin.value && <AllDownloads />}
+        </div>
         {coming.length + done.length === 0 && (
           <p class="empty">
             {w.nothingIn} {!isViewer.value && <a href={pathTo('find')}>{w.findSome}</a>}
@@ -62,7 +67,9 @@ export function Transfers() {
                   <Island seed={peerId} size={28} />
                   <span>
                     <b>
-                      <bdi>{nameOf(peerId)}</bdi>
+                      <BrowseLink at={peerId}>
+                        <bdi>{nameOf(peerId)}</bdi>
+                      </BrowseLink>
                     </b>{' '}
                     {w.got} <bdi>{name}</bdi>
                   </span>
@@ -86,15 +93,21 @@ function DownloadRow({ download }: { download: Download }) {
   }
   // A browser shows what it may, and saves the rest where it runs.
   const open = async (): Promise<void> => void window.open(await ticket(download.cid), '_blank', 'noopener')
-  const givers = download.sources.filter(({ rate }) => rate > 0).map(({ peerId }) => nameOf(peerId))
+  const givers = download.sources.filter(({ rate }) => rate > 0)
   const queued = download.sources.find(({ position }) => position !== undefined)
   return (
     <li class="row">
-      <Badge kind="other" label={labelOf(name)} />
+      <Badge kind={labelOf(name) === '' ? 'folder' : 'other'} label={labelOf(name)} />
       <div class="what">
         <div class="head">
           <b title={name}>
-            <bdi>{name}</bdi>
+            {state === 'done' ? (
+              <BrowseLink at={`download:${id}`}>
+                <bdi>{name}</bdi>
+              </BrowseLink>
+            ) : (
+              <bdi>{name}</bdi>
+            )}
           </b>
           {!isViewer.value && (
             <span class="acts">
@@ -103,6 +116,11 @@ function DownloadRow({ download }: { download: Download }) {
               )}
               {state === 'done' && labelOf(name) !== '' && !download.decrypted && (
                 <Act label={w.open} name={name} onClick={open} />
+              )}
+              {state === 'done' && labelOf(name) === '' && (
+                <a href={pathToFolder(`download:${id}`)} aria-label={`${w.open}: ${name}`}>
+                  {w.open}
+                </a>
               )}
               {!readOnly && state === 'paused' && (
                 <Act label={w.resume} name={name} onClick={() => pauseOrResume(id, 'resume')} />
@@ -122,7 +140,20 @@ function DownloadRow({ download }: { download: Download }) {
           <>
             <Strip pieces={piecesOf(download)} />
             <p class={state === 'failed' ? 'trouble' : ''}>
-              {progressOf(download, w)} {givers.length > 0 && <bdi>{w.from(w.f.list(givers))}</bdi>}
+              {progressOf(download, w)}{' '}
+              {givers.length > 0 && (
+                <>
+                  {w.fromPeers}{' '}
+                  {givers.map(({ peerId }, i) => (
+                    <span key={peerId}>
+                      <BrowseLink at={peerId}>
+                        <bdi>{nameOf(peerId)}</bdi>
+                      </BrowseLink>
+                      {i < givers.length - 1 ? ', ' : '.'}
+                    </span>
+                  ))}
+                </>
+              )}
               {givers.length === 0 && queued?.position !== undefined && (
                 <bdi>{w.inQueue(nameOf(queued.peerId), queued.position)}</bdi>
               )}
@@ -165,7 +196,9 @@ function UploadRow({ upload: { name, peerId, bytes, rate, position } }: { upload
         </b>
         <p>
           <b>
-            <bdi>{w.to(nameOf(peerId))}</bdi>
+            <BrowseLink at={peerId}>
+              <bdi>{w.to(nameOf(peerId))}</bdi>
+            </BrowseLink>
           </b>{' '}
           {position === null
             ? `${w.sentNow(w.f.bytes(bytes))}, ${w.f.bytes(rate)}/s.`

@@ -127,19 +127,23 @@ export function Badge({ kind, label }: { kind: Kind; label: string }) {
 /** A window above the page: Escape and a click beside it close it, and focus goes back to where it was. */
 export function Dialog({
   title,
+  class: className,
   onClose,
   children
 }: {
   title: string
+  class?: string
   onClose(): void
   children: ComponentChildren
 }) {
   const dialog = useRef<HTMLDialogElement>(null)
+  const close = useRef(onClose)
+  close.current = onClose
   useLayoutEffect(() => {
     const { current } = dialog
     const { activeElement: before } = document
     current?.showModal()
-    current?.addEventListener('click', ({ target }) => target === current && onClose())
+    current?.addEventListener('click', ({ target }) => target === current && close.current())
     return () => {
       current?.close()
       // A browser does that itself only for a dialog that stays in the page.
@@ -150,6 +154,7 @@ export function Dialog({
     <dialog
       ref={dialog}
       aria-label={title}
+      class={className}
       onCancel={event => {
         event.preventDefault()
         onClose()

@@ -167,12 +167,11 @@ export const en = {
   sizes: { any: 'Any size', small: 'Under 10 MB', medium: '10 MB to 1 GB', large: 'Over 1 GB' },
   noMatch: 'None of them matches the filters.',
   showAll: 'Show all',
-  sort: 'Sort: those here now first',
+  sort: 'Group by folder',
   pageOf: (from: number, to: number, n: number) => `${f.number(from)} to ${f.number(to)} of ${f.number(n)}`,
   previous: 'Previous',
   next: 'Next',
   inFolder: (path: string) => `in ${path}`,
-  aFolder: 'a folder',
   hereNow: (here: number, all: number) =>
     here === 0
       ? 'Nobody here now'
@@ -210,6 +209,117 @@ export const en = {
   folderAway: 'Nobody who has this folder is here now, so its list cannot be read.',
   getChosen: (n: number, bytes: string) => `Get ${files(n)}, ${bytes}`,
   tooManyChoices: 'These are too many single choices: take whole folders.',
+  refusedHelp: 'Your account may not open this. Whoever runs this node can give you more rights.',
+  similar: (text: string, prefixes: string) =>
+    `No exact match for “${text}”. These are the matches for “${prefixes}”.`,
+  notInFolder: 'Shared on their own',
+  openFolder: 'open the folder',
+  getFolder: 'Get folder',
+  getFolderNamed: (name: string) => `Get folder ${name}`,
+  previewFailed: 'This file could not be fetched, or this browser cannot show it.',
+  fromPeers: 'From',
+  all: { pause: 'Pause all', resume: 'Resume all' },
+
+  browse: {
+    path: 'Parent folders',
+    items: 'Files and folders',
+    nothing: 'Nothing is shared here.',
+    list: 'List',
+    sort: 'Sort by',
+    orders: {
+      'name asc': 'Name, A to Z',
+      'name desc': 'Name, Z to A',
+      'size desc': 'Largest first',
+      'size asc': 'Smallest first',
+      'modified desc': 'Newest first',
+      'modified asc': 'Oldest first'
+    },
+    select: (name: string) => `Select ${name}`,
+    selected: (n: number, size: string) => `${f.number(n)} selected, ${size}`,
+    clear: 'Clear',
+    getSelected: 'Get selected',
+    zip: 'Save as ZIP',
+    save: 'Save to this device',
+    queued: (name: string) => `Added to Transfers: ${name}`,
+    added: 'Added',
+    position: (n: number, all: number) => `${f.number(n)} of ${f.number(all)}`,
+    playAll: 'Play all',
+    player: 'Player',
+    notPlayed: 'This track could not be played.'
+  },
+
+  receive: {
+    title: 'Receive from a phone',
+    help: 'The phone scans a QR code and uploads files. It needs no app.',
+    start: 'Show the QR code',
+    scan: 'Scan this code with a phone on the same Wi-Fi, or open:',
+    noNetwork: 'This computer is not on a local network, so a phone cannot reach this address.',
+    unencrypted: 'The upload is not encrypted: others on this Wi-Fi could read it.',
+    savedIn: (folder: string) => `Files are saved in ${folder}.`,
+    waiting: 'Waiting for files. Keep this window open.',
+    received: (n: number) => `${files(n)} received.`,
+    refused: (name: string, reason: string) => `${name} was not saved: ${reason}`,
+    stop: 'Stop receiving',
+    stopSure: 'Stop receiving? Unfinished uploads are discarded.'
+  },
+
+  manage: {
+    title: 'Settings',
+    open: 'Settings and checks',
+    /** Label and hint, by the node's name for the setting. */
+    settings: {
+      name: ['Node name', 'What peers see.'],
+      downloads: ['Downloads folder', 'A folder on the computer that runs the node.'],
+      'upload-rate': ['Upload limit', 'Per second, for all peers together. For example: 2MB'],
+      'peer-upload-rate': ['Upload limit per peer', 'Per second. For example: 500KB'],
+      'download-rate': ['Download limit', 'Per second. For example: 10MB'],
+      reshare: ['Reshare downloads', 'Lets peers get public files that you have downloaded.'],
+      pledge: [
+        'Space for copies',
+        'Disk space that peers may use for copies of their files. For example: 10GB'
+      ],
+      bootstrap: ['Bootstrap addresses', 'Nodes to connect to at every start, one per line.']
+    } as Readonly<Record<string, readonly [label: string, hint: string]>>,
+    on: 'On',
+    off: 'Off',
+    unlimited: 'Unlimited',
+    none: 'None',
+    save: 'Save',
+    saved: 'Saved.',
+    afterRestart: 'Saved. It takes effect after a restart.',
+    reset: 'Restore the default',
+    fixedBy: (source: string) => `Fixed by ${source}.`,
+    restartHelp: 'Some changes need a restart. Downloads resume afterwards; open sends end.',
+    restart: 'Restart now',
+    restarting: 'Restarting…',
+    restarted: 'The node has restarted.',
+    checks: 'Checks',
+    checking: 'Checking…',
+    checkAgain: 'Check again',
+    checkNames: {} as Readonly<Record<string, string>>,
+    problems: (n: number): string =>
+      n === 0 ? 'No problems found.' : n === 1 ? '1 problem found.' : `${n} problems found.`,
+    ok: 'OK',
+    problem: 'Problem',
+    networks: 'Trusted networks',
+    networksHelp: 'Shares for “This network” are offered only on a trusted network.',
+    noNetworks: 'No local network was found.',
+    network: (isTrusted: boolean, isPresent: boolean) =>
+      `${isTrusted ? 'trusted' : 'not trusted'}, ${isPresent ? 'connected' : 'not connected'}`,
+    trust: 'Trust',
+    trustSure: (subnet: string) =>
+      `Trust ${subnet}? Every computer on it can read your shares for “This network”.`,
+    forget: 'Stop trusting',
+    blocks: 'Blocked peers',
+    noBlocks: 'Nobody is blocked.',
+    blockHelp: 'Peer name, PeerId, IP address, subnet or cid',
+    block: 'Block',
+    unblock: 'Unblock',
+    control: 'Pause or stop',
+    stop: 'Stop the node',
+    stopSure: 'Stop the node? This page cannot start it again.',
+    stopping: 'The node is stopping.'
+  },
 
   comingIn: 'Coming in',
   goingOut: 'Going out',
@@ -226,7 +336,6 @@ export const en = {
   removeShort: 'Remove',
   progress: (percent: number, size: string, left: string) => `${percent} % of ${size}${left}`,
   left: (duration: string) => `, ${duration} left.`,
-  from: (names: string) => `From ${names}.`,
   to: (name: string) => `To ${name}.`,
   states: {
     queued: 'Waiting for its turn.',

@@ -171,12 +171,11 @@ export const es: Words = {
   },
   noMatch: 'Ninguno coincide con los filtros.',
   showAll: 'Ver todos',
-  sort: 'Ordenar: primero los que están aquí',
+  sort: 'Agrupar por carpeta',
   pageOf: (from, to, n) => `${f.number(from)} a ${f.number(to)} de ${f.number(n)}`,
   previous: 'Anteriores',
   next: 'Siguientes',
   inFolder: path => `en ${path}`,
-  aFolder: 'una carpeta',
   hereNow: (here, all) =>
     here === 0
       ? 'Nadie está aquí ahora'
@@ -214,6 +213,130 @@ export const es: Words = {
   folderAway: 'Nadie que tenga esta carpeta está aquí ahora, así que no se puede leer su lista.',
   getChosen: (n, bytes) => `Obtener ${files(n)}, ${bytes}`,
   tooManyChoices: 'Son demasiados archivos sueltos: elige carpetas enteras.',
+  refusedHelp: 'Tu cuenta no puede abrir esto. Quien administra este nodo puede darte más permisos.',
+  similar: (text, prefixes) =>
+    `No hay coincidencias exactas con «${text}». Estos son los resultados de «${prefixes}».`,
+  notInFolder: 'Compartidos por separado',
+  openFolder: 'abrir la carpeta',
+  getFolder: 'Obtener carpeta',
+  getFolderNamed: name => `Obtener carpeta ${name}`,
+  previewFailed: 'No se pudo obtener este archivo, o este navegador no puede mostrarlo.',
+  fromPeers: 'De',
+  all: { pause: 'Pausar todo', resume: 'Reanudar todo' },
+
+  browse: {
+    path: 'Carpetas superiores',
+    items: 'Archivos y carpetas',
+    nothing: 'Aquí no se comparte nada.',
+    list: 'Lista',
+    sort: 'Ordenar por',
+    orders: {
+      'name asc': 'Nombre, de A a Z',
+      'name desc': 'Nombre, de Z a A',
+      'size desc': 'Más grandes primero',
+      'size asc': 'Más pequeños primero',
+      'modified desc': 'Más recientes primero',
+      'modified asc': 'Más antiguos primero'
+    },
+    select: name => `Seleccionar ${name}`,
+    selected: (n, size) => `${f.number(n)} ${n === 1 ? 'seleccionado' : 'seleccionados'}, ${size}`,
+    clear: 'Deseleccionar',
+    getSelected: 'Obtener selección',
+    zip: 'Guardar como ZIP',
+    save: 'Guardar aquí',
+    queued: name => `Añadido a Transferencias: ${name}`,
+    added: 'Añadido',
+    position: (n, all) => `${f.number(n)} de ${f.number(all)}`,
+    playAll: 'Reproducir todo',
+    player: 'Reproductor',
+    notPlayed: 'No se pudo reproducir esta pista.'
+  },
+
+  receive: {
+    title: 'Recibir de un móvil',
+    help: 'El móvil escanea un código QR y sube archivos. No necesita ninguna app.',
+    start: 'Mostrar el código QR',
+    scan: 'Escanea este código con un móvil en la misma Wi-Fi, o abre:',
+    noNetwork: 'Este equipo no está en una red local, así que un móvil no puede llegar a esta dirección.',
+    unencrypted: 'La subida no está cifrada: otros en esta Wi-Fi podrían leerla.',
+    savedIn: folder => `Los archivos se guardan en ${folder}.`,
+    waiting: 'Esperando archivos. Deja esta ventana abierta.',
+    received: n => `${files(n)} ${n === 1 ? 'recibido' : 'recibidos'}.`,
+    refused: (name, reason) => `${name} no se guardó: ${reason}`,
+    stop: 'Dejar de recibir',
+    stopSure: '¿Dejar de recibir? Las subidas sin terminar se descartan.'
+  },
+
+  manage: {
+    title: 'Ajustes',
+    open: 'Ajustes y comprobaciones',
+    settings: {
+      name: ['Nombre del nodo', 'Lo que ven los demás.'],
+      downloads: ['Carpeta de descargas', 'Una carpeta del equipo donde funciona el nodo.'],
+      'upload-rate': ['Límite de subida', 'Por segundo, para todos los nodos juntos. Por ejemplo: 2MB'],
+      'peer-upload-rate': ['Límite de subida por nodo', 'Por segundo. Por ejemplo: 500KB'],
+      'download-rate': ['Límite de descarga', 'Por segundo. Por ejemplo: 10MB'],
+      reshare: [
+        'Compartir las descargas',
+        'Permite que otros obtengan los archivos públicos que has descargado.'
+      ],
+      pledge: [
+        'Espacio para copias',
+        'Espacio en disco que otros pueden usar para copias de sus archivos. Por ejemplo: 10GB'
+      ],
+      bootstrap: ['Direcciones de arranque', 'Nodos a los que conectarse en cada inicio, uno por línea.']
+    },
+    on: 'Sí',
+    off: 'No',
+    unlimited: 'Sin límite',
+    none: 'Nada',
+    save: 'Guardar',
+    saved: 'Guardado.',
+    afterRestart: 'Guardado. Se aplica tras reiniciar.',
+    reset: 'Restablecer',
+    fixedBy: source => `Fijado por ${source}.`,
+    restartHelp:
+      'Algunos cambios requieren reiniciar. Las descargas se reanudan; los envíos abiertos terminan.',
+    restart: 'Reiniciar ahora',
+    restarting: 'Reiniciando…',
+    restarted: 'El nodo se ha reiniciado.',
+    checks: 'Comprobaciones',
+    checking: 'Comprobando…',
+    checkAgain: 'Comprobar de nuevo',
+    checkNames: {
+      bootstrap: 'arranque',
+      listening: 'escucha',
+      neighbours: 'vecinos',
+      reachable: 'accesible',
+      warning: 'aviso'
+    },
+    problems: n =>
+      n === 0
+        ? 'No se encontró ningún problema.'
+        : n === 1
+          ? 'Se encontró 1 problema.'
+          : `Se encontraron ${n} problemas.`,
+    ok: 'Correcto',
+    problem: 'Problema',
+    networks: 'Redes de confianza',
+    networksHelp: 'Lo que compartes con «Esta red» solo se ofrece en una red de confianza.',
+    noNetworks: 'No se encontró ninguna red local.',
+    network: (isTrusted, isPresent) =>
+      `${isTrusted ? 'de confianza' : 'no es de confianza'}, ${isPresent ? 'conectada' : 'no conectada'}`,
+    trust: 'Confiar',
+    trustSure: subnet =>
+      `¿Confiar en ${subnet}? Cualquier equipo de esa red podrá leer lo que compartes con «Esta red».`,
+    forget: 'Dejar de confiar',
+    blocks: 'Nodos bloqueados',
+    noBlocks: 'No hay nadie bloqueado.',
+    blockHelp: 'Nombre del nodo, PeerId, dirección IP, subred o cid',
+    block: 'Bloquear',
+    unblock: 'Desbloquear',
+    control: 'Pausar o detener',
+    stop: 'Detener el nodo',
+    stopSure: '¿Detener el nodo? Esta página no puede volver a iniciarlo.',
+    stopping: 'El nodo se está deteniendo.'
+  },
 
   comingIn: 'Recibiendo',
   goingOut: 'Enviando',
@@ -230,7 +353,6 @@ export const es: Words = {
   removeShort: 'Quitar',
   progress: (percent, size, left) => `${percent} % de ${size}${left}`,
   left: duration => `, listo en ${duration}.`,
-  from: names => `De ${names}.`,
   to: name => `Para ${name}.`,
   states: {
     queued: 'Esperando su turno.',

@@ -7,6 +7,8 @@ export interface Format {
   /** How long something takes: `40 seconds`, `3 minutes`. */
   duration(seconds: number): string
   time(ms: number): string
+  /** Empty for a time that is no date, as a peer may send it. */
+  date(ms: number): string
   list(names: readonly string[]): string
 }
 
@@ -31,6 +33,7 @@ export function formatFor(spoken: string): Format {
   const short = later(() => new Intl.NumberFormat(language, { maximumSignificantDigits: 2 }))
   const clock = later(() => new Intl.DateTimeFormat(language, { hour: '2-digit', minute: '2-digit' }))
   const day = later(() => new Intl.DateTimeFormat(language, { day: 'numeric', month: 'short' }))
+  const dated = later(() => new Intl.DateTimeFormat(language, { dateStyle: 'medium' }))
   const names = later(() => new Intl.ListFormat(language, { type: 'conjunction' }))
   const counted = (n: number, unit: string): string =>
     new Intl.NumberFormat(language, { style: 'unit', unit, unitDisplay: 'long' }).format(n)
@@ -51,6 +54,7 @@ export function formatFor(spoken: string): Format {
       const isToday = new Date(ms).toDateString() === new Date().toDateString()
       return isToday ? clock().format(ms) : `${day().format(ms)}, ${clock().format(ms)}`
     },
+    date: ms => (ms > 0 && !Number.isNaN(new Date(ms).getTime()) ? dated().format(ms) : ''),
     list: items => names().format(items)
   }
 }

@@ -110,7 +110,7 @@ export function Chart({
         )}
       </g>
       {labels.map(({ key, x, y, height, name, rest }) => (
-        <text key={key} x={x + 2} y={y + height / 2} class="label">
+        <text key={key} x={x + 2} y={y + height / 2} class="label" data-peer={key}>
           <tspan class="who">{name}</tspan>
           {rest !== '' && <tspan dx={name === '' ? 0 : 4}>{rest}</tspan>}
         </text>

@@ -1,9 +1,12 @@
 /**
  * A flood on the map, or the neighbours at rest. What stands still is drawn once a hop, what moves in each frame.
  */
-import { useMemo } from 'preact/hooks'
+
+import { useEffect, useMemo } from 'preact/hooks'
 import type { Copy } from '../../../base/flood-plan.ts'
+import { isViewer } from '../../api/client.ts'
 import { downloads, isMoving, peers, shownName, status } from '../../api/live.ts'
+import { go } from '../../ui/places.ts'
 import { Chart, useSize, widthOf } from './chart.tsx'
 import type { Flood } from './floods.ts'
 import { SEAS } from './fold.ts'
@@ -17,6 +20,14 @@ import { mapWords } from './words.ts'
 export function FloodChart({ flood, copies }: { flood: Flood | undefined; copies: readonly Copy[] }) {
   const w = mapWords.value
   const { box, size } = useSize()
+  useEffect(() => {
+    // The map is one picture to a screen reader; the tables have the same links for the keyboard.
+    const browse = ({ target }: MouseEvent): void => {
+      const at = (target as Element).closest('[data-peer]')?.getAttribute('data-peer')
+      if (at && !isViewer.value) go('browse', { at })
+    }
+    box.current?.addEventListener('click', browse)
+  }, [])
   const me = status.value?.peerId ?? ''
   const { width, height, isNarrow } = size
   const layout = useMemo(() => mapLayout(me, copies, size), [me, copies, width, height, isNarrow])
@@ -50,7 +61,7 @@ export function FloodChart({ flood, copies }: { flood: Flood | undefined; copies
   const title =
     flood === undefined ? w.map.restPicture(copies.length) : w.map.picture(flood.text, asked.length, found)
   return (
-    <figure class="chart" ref={box}>
+    <figure class={isViewer.value ? 'chart' : 'chart browsable'} ref={box}>
       {width > 0 && (
         <Chart
           title={title}
@@ -130,11 +141,11 @@ function Marks({
           )
         const title = `${shownName({ peerId: peer, nickname: names.get(peer) })}${hits > 0 ? `, ${w.files(hits)}` : ''}`
         return isAsked && hits > 0 ? (
-          <path key={peer} d={diamondPath(mark, radius + 4)} class="has">
+          <path key={peer} d={diamondPath(mark, radius + 4)} class="has" data-peer={peer}>
             <title>{title}</title>
           </path>
         ) : (
-          <circle key={peer} cx={x} cy={y} r={radius} class={isAsked ? 'asked' : 'waiting'}>
+          <circle key={peer} cx={x} cy={y} r={radius} class={isAsked ? 'asked' : 'waiting'} data-peer={peer}>
             <title>{title}</title>
           </circle>
         )

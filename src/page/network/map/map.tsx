@@ -1,7 +1,9 @@
 /**
  * The map: who is there, and how a question spreads.
  */
+
 import { shownName, status } from '../../api/live.ts'
+import { BrowseLink } from '../../ui/browse-link.tsx'
 import { About } from './about.tsx'
 import { useAround } from './around.ts'
 import { FloodChart, nicknames } from './flood-chart.tsx'
@@ -50,7 +52,9 @@ function InWords({ flood }: { flood: Flood }) {
           {first.map(({ peer, from, hops, hits }) => (
             <tr key={peer}>
               <th scope="row">
-                <bdi>{nameOf(peer)}</bdi>
+                <BrowseLink at={peer}>
+                  <bdi>{nameOf(peer)}</bdi>
+                </BrowseLink>
               </th>
               <td>{w.f.number(hops)}</td>
               <td>

@@ -1,0 +1,23 @@
+/**
+ * Getting items of a listing: to the node, or to the device that shows the page.
+ */
+import type { Selection } from '../../node/api/listing-shapes.ts'
+import { ask, resolve } from '../api/client.ts'
+import { download } from '../api/live.ts'
+import { say } from '../ui/toast.tsx'
+import { words } from '../words/words.ts'
+
+export async function getAll(items: readonly { name: string; target: string | null }[]): Promise<void> {
+  const w = words.value
+  for (const { target } of items) if (target !== null) await download(target)
+  say(w.browse.queued(w.items(items.map(({ name }) => name))))
+}
+
+export async function saveZip(body: Selection): Promise<void> {
+  save(resolve((await ask('POST /archives', { body })).path))
+}
+
+/** Unlike a navigation, this leaves the page's streams open. */
+export function save(href: string): void {
+  Object.assign(document.createElement('a'), { href, download: '' }).click()
+}

@@ -1,0 +1,267 @@
+/**
+ * Browse: the folders of a peer, of this node's shares, or of a finished download.
+ */
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import type { Listing, ListingItem, ListingRequest } from '../../node/api/listing-shapes.ts'
+import { downloads, nameOf, peers, status } from '../api/live.ts'
+import { hits } from '../find/search.ts'
+import { explain } from '../ui/attempt.ts'
+import { kindOf } from '../ui/kinds.ts'
+import { Island, Wave } from '../ui/parts.tsx'
+import { go, parameters, pathTo, pathToFolder } from '../ui/places.ts'
+import { report } from '../ui/toast.tsx'
+import { words } from '../words/words.ts'
+import { getAll, saveZip } from './actions.ts'
+import { Album, type Playing } from './album.tsx'
+import { Line, Tile } from './items.tsx'
+import { indexOf, usePager } from './pager.ts'
+import { Viewer } from './viewer.tsx'
+import { VirtualList } from './virtual-list.tsx'
+
+const SORTS = ['name', 'size', 'modified'] as const
+const DOWNLOAD = 'download:'
+
+interface Where {
+  place: string
+  path: string
+}
+
+export function Browse() {
+  const { at = 'shares', path = '' } = parameters.value
+  const place = at === status.value?.peerId ? 'shares' : at
+  const [playing, setPlaying] = useState<Playing>()
+  return (
+    <div class="browse">
+      <Folder key={`${place}/${path}`} place={place} path={path} onPlay={setPlaying} />
+      {playing !== undefined && <Album playing={playing} onChange={setPlaying} />}
+    </div>
+  )
+}
+
+function Folder({ place, path, onPlay }: Where & { onPlay(playing: Playing): void }) {
+  const w = words.value
+  const given = parameters.value
+  const sort = SORTS.find(one => one === given.sort) ?? 'name'
+  const order = given.order === 'desc' ? 'desc' : 'asc'
+  const isGrid = given.view === 'pictures'
+  const query: ListingRequest = { place, path, sort, order, ...(isGrid && { kind: 'image' }) }
+  const pager = usePager(query)
+  useEffect(() => pager.want(0, 1), [pager])
+  const listing = pager.listing.value
+  // The controls stay, and keep the focus, while another order loads.
+  const latest = useRef<Listing>(undefined)
+  latest.current = listing ?? latest.current
+  const [selected, setSelected] = useState<ReadonlyMap<string, ListingItem>>(new Map())
+  const [viewed, setViewed] = useState<number>()
+  const toggle = (item: ListingItem): void => {
+    const next = new Map(selected)
+    if (!next.delete(item.name)) next.set(item.name, item)
+    setSelected(next)
+  }
+  const play = async (name?: string): Promise<void> => {
+    const tracks: ListingRequest = { place, path, kind: 'audio' }
+    onPlay({ query: tracks, index: name === undefined ? 0 : await indexOf(tracks, name) })
+  }
+  const drawn = (item: ListingItem, index: number) => {
+    const props = {
+      item,
+      isSelected: selected.has(item.name),
+      onToggle: () => toggle(item),
+      onOpen: () => (kindOf(item.mime) === 'sound' ? void play(item.name).catch(report) : setViewed(index))
+    }
+    const href = pathTo('browse', { ...given, path: item.path })
+    return isGrid ? <Tile {...props} /> : <Line {...props} href={href} />
+  }
+  const folder = latest.current
+  return (
+    <>
+      <Heading place={place} path={path} />
+      {folder !== undefined && (
+        <div class="tools">
+          <div class="doing">
+            <p role="status">
+              {selected.size > 0
+                ? w.browse.selected(
+                    selected.size,
+                    w.f.bytes([...selected.values()].reduce((sum, { size }) => sum + size, 0))
+                  )
+                : `${w.filesAndFolders(folder.counts.files, folder.counts.folders)}, ${w.f.bytes(folder.size)}`}
+            </p>
+            <Actions
+              place={place}
+              path={path}
+              folder={folder}
+              selected={[...selected.values()]}
+              onClear={() => setSelected(new Map())}
+              onPlay={() => void play().catch(report)}
+            />
+          </div>
+          <Arrangement sort={sort} order={order} isGrid={isGrid} pictures={folder.counts.image} />
+        </div>
+      )}
+      {pager.failure.value !== undefined && (
+        <p class="failed" role="alert">
+          <span class="trouble">{explain(pager.failure.value)}</span>{' '}
+          <button type="button" class="link" onClick={() => pager.retry()}>
+            {w.retry}
+          </button>
+        </p>
+      )}
+      {listing === undefined && pager.failure.value === undefined && (
+        <p class="empty" role="status">
+          <Wave /> {w.folderLoading}
+        </p>
+      )}
+      {listing?.total === 0 && <p class="empty">{path === '' ? w.browse.nothing : w.emptyFolder}</p>}
+      {listing !== undefined && listing.total > 0 && (
+        <VirtualList pager={pager} total={listing.total} isGrid={isGrid} label={w.browse.items}>
+          {drawn}
+        </VirtualList>
+      )}
+      {listing !== undefined && viewed !== undefined && (
+        <Viewer
+          query={query}
+          start={viewed}
+          first={isGrid ? 0 : listing.counts.folders}
+          total={listing.total}
+          isRemote={isPeer(place)}
+          onClose={() => setViewed(undefined)}
+        />
+      )}
+    </>
+  )
+}
+
+function isPeer(place: string): boolean {
+  return place !== 'shares' && !place.startsWith(DOWNLOAD)
+}
+
+function titleOf(place: string): string {
+  const w = words.value
+  if (place === 'shares') return w.myShares
+  if (!isPeer(place)) return downloads.value.find(({ id }) => DOWNLOAD + id === place)?.name ?? w.transfers
+  if (peers.value.some(({ peerId }) => peerId === place)) return nameOf(place)
+  // A provider of a hit may be several hops away.
+  return (
+    hits.value.flatMap(hit => hit.providers).find(({ peerId }) => peerId === place)?.nickname || nameOf(place)
+  )
+}
+
+function Heading({ place, path }: Where) {
+  const w = words.value
+  const heading = useRef<HTMLHeadingElement>(null)
+  // The link that led here is gone, and the focus with it.
+  useLayoutEffect(() => heading.current?.focus({ preventScroll: true }), [])
+  const parts = path === '' ? [] : path.split('/')
+  const crumbs = [titleOf(place), ...parts].map((name, i) => ({
+    name,
+    href: pathToFolder(place, parts.slice(0, i).join('/'))
+  }))
+  const current = crumbs.pop()?.name
+  if (place.startsWith(DOWNLOAD)) crumbs.unshift({ name: w.transfers, href: pathTo('transfers') })
+  return (
+    <header>
+      {isPeer(place) && <Island seed={place} size={44} />}
+      <div>
+        {crumbs.length > 0 && (
+          <nav class="crumbs" aria-label={w.browse.path}>
+            {crumbs.map(({ name, href }) => (
+              <span key={href}>
+                <a href={href}>
+                  <bdi>{name}</bdi>
+                </a>
+              </span>
+            ))}
+          </nav>
+        )}
+        <h1 ref={heading} tabIndex={-1}>
+          <bdi>{current}</bdi>
+        </h1>
+      </div>
+    </header>
+  )
+}
+
+interface ActionsProps extends Where {
+  folder: Listing
+  selected: readonly ListingItem[]
+  onClear(): void
+  onPlay(): void
+}
+
+/** They apply to the selection, or else to the whole folder. */
+function Actions({ place, path, folder, selected, onClear, onPlay }: ActionsProps) {
+  const w = words.value
+  const isWhole = selected.length === 0
+  const wanted = isWhole ? [{ name: path.replace(/^.*\//s, ''), target: folder.target }] : selected
+  const names = isWhole ? {} : { names: selected.map(({ name }) => name) }
+  if (folder.counts.files + folder.counts.folders === 0) return null
+  return (
+    <div class="acts">
+      {isPeer(place) && wanted.every(({ target }) => target !== null) && (
+        <button type="button" class="main" onClick={() => void getAll(wanted).then(onClear, report)}>
+          {isWhole ? w.getFolder : w.browse.getSelected}
+        </button>
+      )}
+      <button type="button" onClick={() => void saveZip({ place, path, ...names }).catch(report)}>
+        {w.browse.zip}
+      </button>
+      {isWhole && folder.counts.audio > 0 && (
+        <button type="button" onClick={onPlay}>
+          {w.browse.playAll}
+        </button>
+      )}
+      {!isWhole && (
+        <button type="button" class="link" onClick={onClear}>
+          {w.browse.clear}
+        </button>
+      )}
+    </div>
+  )
+}
+
+interface ArrangementProps {
+  sort: (typeof SORTS)[number]
+  order: 'asc' | 'desc'
+  isGrid: boolean
+  pictures: number
+}
+
+function Arrangement({ sort, order, isGrid, pictures }: ArrangementProps) {
+  const w = words.value
+  const change = (changed: Record<string, string>): void => go('browse', { ...parameters.value, ...changed })
+  return (
+    <div class="filters">
+      {(pictures > 0 || isGrid) && (
+        <fieldset class="tabs">
+          <legend class="unseen">{w.views}</legend>
+          {[false, true].map(grid => (
+            <label key={grid}>
+              <input
+                type="radio"
+                name="view"
+                checked={grid === isGrid}
+                onChange={() => change({ view: grid ? 'pictures' : '' })}
+              />
+              <span>{grid ? w.kinds.picture : w.browse.list}</span>
+            </label>
+          ))}
+        </fieldset>
+      )}
+      <select
+        aria-label={w.browse.sort}
+        value={`${sort} ${order}`}
+        onChange={({ currentTarget }) => {
+          const [by = '', direction = ''] = currentTarget.value.split(' ')
+          change({ sort: by, order: direction })
+        }}
+      >
+        {Object.entries(w.browse.orders).map(([value, label]) => (
+          <option key={value} value={value}>
+            {label}
+          </option>
+        ))}
+      </select>
+    </div>
+  )
+}

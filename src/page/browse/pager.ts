@@ -1,0 +1,94 @@
+/**
+ * A folder listing that is fetched page by page, as its items come into view.
+ */
+import { batch, signal } from '@preact/signals'
+import { useEffect, useMemo } from 'preact/hooks'
+import type { Listing, ListingItem, ListingRequest } from '../../node/api/listing-shapes.ts'
+import { ask } from '../api/client.ts'
+
+const PAGE_ITEMS = 100
+const MAX_PAGES = 20
+
+export class Pager {
+  /** The latest response, for what it says about the whole folder. */
+  readonly listing = signal<Listing | undefined>(undefined)
+  readonly failure = signal<unknown>(undefined)
+  readonly #query: ListingRequest
+  readonly #pages = signal<ReadonlyMap<number, readonly ListingItem[]>>(new Map())
+  readonly #loading = new Map<number, AbortController>()
+  #wanted: readonly number[] = []
+
+  constructor(query: ListingRequest) {
+    this.#query = query
+  }
+
+  item(index: number): ListingItem | undefined {
+    return this.#pages.value.get(Math.floor(index / PAGE_ITEMS))?.[index % PAGE_ITEMS]
+  }
+
+  /** Fetches the items from `from` up to `to`, and stops fetching others. */
+  want(from: number, to: number): void {
+    const first = Math.floor(from / PAGE_ITEMS)
+    const last = Math.max(first, Math.floor((to - 1) / PAGE_ITEMS))
+    this.#wanted = Array.from({ length: last - first + 1 }, (_, i) => first + i)
+    this.#update()
+  }
+
+  retry(): void {
+    this.failure.value = undefined
+    this.#update()
+  }
+
+  close(): void {
+    this.#wanted = []
+    this.#update()
+  }
+
+  #update(): void {
+    for (const [page, request] of this.#loading) {
+      if (this.#wanted.includes(page)) continue
+      request.abort()
+      this.#loading.delete(page)
+    }
+    if (this.failure.peek() !== undefined) return
+    for (const page of this.#wanted)
+      if (!this.#pages.peek().has(page) && !this.#loading.has(page)) void this.#load(page)
+  }
+
+  async #load(page: number): Promise<void> {
+    const request = new AbortController()
+    this.#loading.set(page, request)
+    try {
+      const query = { ...this.#query, offset: page * PAGE_ITEMS, limit: PAGE_ITEMS }
+      const listing = await ask('GET /listing', { query, signal: request.signal })
+      if (request.signal.aborted) return
+      // When the folder has changed, the items of older pages have moved.
+      const kept = listing.total === this.listing.peek()?.total ? [...this.#pages.peek()] : []
+      batch(() => {
+        this.#pages.value = new Map([...kept.slice(1 - MAX_PAGES), [page, listing.items]])
+        this.listing.value = listing
+      })
+    } catch (error) {
+      if (request.signal.aborted) return
+      this.failure.value = error
+    }
+    this.#loading.delete(page)
+    this.#update()
+  }
+}
+
+export function usePager(query: ListingRequest): Pager {
+  const pager = useMemo(() => new Pager(query), [JSON.stringify(query)])
+  useEffect(() => () => pager.close(), [pager])
+  return pager
+}
+
+/** The position of a file in a listing; 0 when it is not there any more. */
+export async function indexOf(query: ListingRequest, name: string): Promise<number> {
+  for (let offset = 0; ; offset += PAGE_ITEMS) {
+    const { items } = await ask('GET /listing', { query: { ...query, offset, limit: PAGE_ITEMS } })
+    const at = items.findIndex(item => item.name === name)
+    if (at >= 0) return offset + at
+    if (items.length < PAGE_ITEMS) return 0
+  }
+}

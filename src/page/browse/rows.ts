@@ -1,0 +1,35 @@
+/**
+ * Which items of a long list or grid are drawn. Pure.
+ */
+
+/** On a screen of any size. */
+export const MAX_DRAWN = 200
+
+export interface View {
+  total: number
+  columns: number
+  /** Px. */
+  rowHeight: number
+  /** How far the top of the list is above the top of the window, px. */
+  scrolled: number
+  /** Of the window, px. */
+  height: number
+  /** Rows drawn beyond each edge of the window, so that Tab always finds a next item. */
+  spare: number
+}
+
+/** `from` is the first item of a row; `to` is exclusive. */
+export function drawnRange({
+  total,
+  columns,
+  rowHeight,
+  scrolled,
+  height,
+  spare
+}: View): [from: number, to: number] {
+  const lastRow = Math.max(0, Math.ceil(total / columns) - 1)
+  const first = Math.max(0, Math.min(lastRow, Math.floor(scrolled / rowHeight)) - spare)
+  const end = Math.max(first + 1, Math.ceil((scrolled + height) / rowHeight) + spare)
+  const from = first * columns
+  return [from, Math.min(total, end * columns, from + MAX_DRAWN)]
+}

@@ -1,0 +1,60 @@
+/**
+ * The heading of the hits in one folder. Each folder of its path can be opened or downloaded.
+ */
+import { folderTarget } from '../../base/hit-folders.ts'
+import type { Hit } from '../../node/api/api.ts'
+import { download, shownName, status } from '../api/live.ts'
+import { BrowseLink } from '../ui/browse-link.tsx'
+import { Island } from '../ui/parts.tsx'
+import { report, say } from '../ui/toast.tsx'
+import { words } from '../words/words.ts'
+
+/** Of a deeper path, only the last folders are shown. */
+const MAX_PARTS = 8
+
+/** @param hit - any hit in the folder */
+export function FolderHead({ hit }: { hit: Hit }) {
+  const w = words.value
+  const [provider] = hit.providers
+  const parts = hit.path.split('/').slice(0, -1)
+  if (provider === undefined || parts.length === 0) return <li class="folder-head loose">{w.notInFolder}</li>
+  const { peerId } = provider
+  const isOwn = peerId === status.value?.peerId
+  const folders = parts.map((name, i) => ({ name, path: parts.slice(0, i + 1).join('/') })).slice(-MAX_PARTS)
+  const get = (name: string, path: string): void => {
+    download(folderTarget(peerId, path)).then(() => say(w.browse.queued(name)), report)
+  }
+  return (
+    <li class="folder-head">
+      <Island seed={peerId} size={28} />
+      <div class="crumbs">
+        <span>
+          <BrowseLink at={peerId}>
+            <bdi>{isOwn ? w.myShares : shownName(provider)}</bdi>
+          </BrowseLink>
+        </span>
+        {parts.length > MAX_PARTS && <span>…</span>}
+        {folders.map(({ name, path }, i) => (
+          <span key={path}>
+            <BrowseLink at={peerId} path={path}>
+              <bdi>{name}</bdi>
+            </BrowseLink>
+            {!isOwn && (
+              <button
+                type="button"
+                title={w.getFolderNamed(name)}
+                aria-label={w.getFolderNamed(name)}
+                onClick={() => get(name, path)}
+              >
+                <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true">
+                  <path d="M7 1v8M3.5 6 7 9.5 10.5 6M2 13h10" />
+                </svg>
+                {i === folders.length - 1 && w.getFolder}
+              </button>
+            )}
+          </span>
+        ))}
+      </div>
+    </li>
+  )
+}

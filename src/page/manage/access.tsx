@@ -1,0 +1,96 @@
+/**
+ * Trusted networks, and blocked peers, subnets and content.
+ */
+import { useState } from 'preact/hooks'
+import { ask } from '../api/client.ts'
+import { Pages, partOf } from '../ui/pages.tsx'
+import { words } from '../words/words.ts'
+import { Trouble, useLoaded } from './loaded.tsx'
+
+export function Networks() {
+  const w = words.value
+  const { value, trouble, attempt, reload } = useLoaded(signal => ask('GET /lan', { signal }))
+  const change = (verb: 'trust' | 'forget', subnet: string): void => {
+    if (verb === 'forget' || confirm(w.manage.trustSure(subnet)))
+      attempt(ask(`POST /lan/${verb}`, { body: { subnet } }).then(reload))
+  }
+  return (
+    <section>
+      <h2>{w.manage.networks}</h2>
+      <p>{value?.networks.length === 0 ? w.manage.noNetworks : w.manage.networksHelp}</p>
+      <ul class="entries">
+        {value?.networks.map(({ subnet, gateway, isPresent, isTrusted, since }) => {
+          const verb = isTrusted ? 'forget' : 'trust'
+          return (
+            <li key={`${subnet} ${gateway}`}>
+              <p>
+                <b>{subnet}</b> {w.manage.network(isTrusted, isPresent)}
+              </p>
+              {isTrusted && since === undefined ? (
+                <span>{w.manage.fixedBy('--trust-lan')}</span>
+              ) : (
+                <button
+                  type="button"
+                  aria-label={`${w.manage[verb]}: ${subnet}`}
+                  onClick={() => change(verb, subnet)}
+                >
+                  {w.manage[verb]}
+                </button>
+              )}
+            </li>
+          )
+        })}
+      </ul>
+      <Trouble text={trouble} />
+    </section>
+  )
+}
+
+export function Blocks() {
+  const w = words.value
+  const { value, trouble, attempt, reload } = useLoaded(signal => ask('GET /blocks', { signal }))
+  const [page, setPage] = useState(0)
+  const blocks = value?.blocks ?? []
+  const { from, visible } = partOf(blocks, page)
+  const block = async (event: SubmitEvent): Promise<void> => {
+    event.preventDefault()
+    const form = event.target as HTMLFormElement
+    await ask('POST /blocks', { body: { target: String(new FormData(form).get('blocked')).trim() } })
+    form.reset()
+    await reload()
+  }
+  return (
+    <section>
+      <h2>{w.manage.blocks}</h2>
+      {value?.blocks.length === 0 && <p>{w.manage.noBlocks}</p>}
+      <ul class="entries">
+        {visible.map(({ target, name }) => (
+          <li key={target}>
+            <p>
+              <b>
+                <bdi>{name}</bdi>
+              </b>{' '}
+              <span class="code">{target}</span>
+            </p>
+            <button
+              type="button"
+              aria-label={`${w.manage.unblock}: ${name ?? target}`}
+              onClick={() => attempt(ask('DELETE /blocks/:target', { params: { target } }).then(reload))}
+            >
+              {w.manage.unblock}
+            </button>
+          </li>
+        ))}
+      </ul>
+      <Pages label={w.manage.blocks} from={from} count={blocks.length} onTurn={setPage} />
+      <form class="setting" onSubmit={event => attempt(block(event))}>
+        <label for="blocked">{w.manage.blockHelp}</label>
+        <div>
+          <input id="blocked" name="blocked" required autocomplete="off" autocapitalize="off" />
+          <button type="submit">{w.manage.block}</button>
+        </div>
+      </form>
+      <Trouble text={trouble} />
+    </section>
+  )
+}

@@ -1,0 +1,45 @@
+import { useEffect, useRef, useState } from 'preact/hooks'
+import { useAttempt } from '../ui/attempt.ts'
+
+interface Loaded<Value> {
+  value: Value | undefined
+  isLoading: boolean
+  /** Why loading, or the last attempt, failed. */
+  trouble: string
+  attempt(work: Promise<unknown>): void
+  reload(): Promise<void>
+}
+
+/** Loads a value when its component appears. */
+export function useLoaded<Value>(load: (signal: AbortSignal) => Promise<Value>): Loaded<Value> {
+  const [value, setValue] = useState<Value>()
+  const [isLoading, setLoading] = useState(true)
+  const [trouble, attempt] = useAttempt()
+  const running = useRef<AbortController>(undefined)
+  const reload = async (): Promise<void> => {
+    running.current?.abort()
+    running.current = new AbortController()
+    const { signal } = running.current
+    setLoading(true)
+    try {
+      setValue(await load(signal))
+    } catch (error) {
+      if (!signal.aborted) throw error
+    } finally {
+      if (!signal.aborted) setLoading(false)
+    }
+  }
+  useEffect(() => {
+    attempt(reload())
+    return () => running.current?.abort()
+  }, [])
+  return { value, isLoading, trouble, attempt, reload }
+}
+
+export function Trouble({ text }: { text: string }) {
+  return text === '' ? null : (
+    <p class="trouble" role="alert">
+      <bdi>{text}</bdi>
+    </p>
+  )
+}

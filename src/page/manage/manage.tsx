@@ -1,0 +1,128 @@
+/**
+ * Settings: what an administrator can change about the node, and the results of its checks.
+ */
+import { useState } from 'preact/hooks'
+import type { SettingView } from '../../node/api/setting-shapes.ts'
+import { ask } from '../api/client.ts'
+import { refresh } from '../api/live.ts'
+import { AllDownloads } from '../transfers/all-downloads.tsx'
+import { useAttempt } from '../ui/attempt.ts'
+import { Wave } from '../ui/parts.tsx'
+import { say } from '../ui/toast.tsx'
+import { words } from '../words/words.ts'
+import { Blocks, Networks } from './access.tsx'
+import { Trouble, useLoaded } from './loaded.tsx'
+import { Setting } from './setting.tsx'
+
+export function Manage() {
+  const w = words.value
+  return (
+    <div class="manage">
+      <h1>{w.manage.title}</h1>
+      <Values />
+      <div>
+        <Doctor />
+        <Networks />
+        <Blocks />
+        <Control />
+      </div>
+    </div>
+  )
+}
+
+function Values() {
+  const w = words.value
+  const { value, trouble, attempt, reload } = useLoaded(signal => ask('GET /settings', { signal }))
+  const [isRestarting, setRestarting] = useState(false)
+  const save = async (name: string, given: SettingView['value']): Promise<void> => {
+    await ask('PUT /settings/:name', { params: { name }, body: { value: given } })
+    await reload()
+  }
+  const restart = async (): Promise<void> => {
+    if (isRestarting) return
+    setRestarting(true)
+    await ask('POST /restart').finally(() => setRestarting(false))
+    await Promise.all([reload(), refresh()])
+    say(w.manage.restarted)
+  }
+  return (
+    <section aria-label={w.manage.title}>
+      {value?.settings.map(setting => (
+        <Setting key={setting.name} setting={setting} onSave={given => save(setting.name, given)} />
+      ))}
+      <div class="restart" role="status">
+        {value?.settings.some(({ needsRestart }) => needsRestart) && (
+          <p>
+            <span>{w.manage.restartHelp}</span>
+            <button
+              type="button"
+              class="main"
+              aria-disabled={isRestarting}
+              onClick={() => attempt(restart())}
+            >
+              {isRestarting ? w.manage.restarting : w.manage.restart}
+            </button>
+          </p>
+        )}
+        <Trouble text={trouble} />
+      </div>
+    </section>
+  )
+}
+
+function Doctor() {
+  const w = words.value
+  const { value, trouble, isLoading, attempt, reload } = useLoaded(signal => ask('GET /doctor', { signal }))
+  const problems = value?.checks.filter(({ ok }) => !ok).length ?? 0
+  return (
+    <section>
+      <h2>{w.manage.checks}</h2>
+      <p role="status">
+        {isLoading ? (
+          <>
+            <Wave /> {w.manage.checking}
+          </>
+        ) : (
+          value !== undefined && trouble === '' && w.manage.problems(problems)
+        )}
+      </p>
+      <ul class="checks">
+        {value?.checks.map(({ name, ok, detail }) => (
+          <li key={`${name} ${detail}`}>
+            <span role="img" class={ok ? '' : 'trouble'} aria-label={ok ? w.manage.ok : w.manage.problem}>
+              {ok ? '✓' : '!'}
+            </span>
+            <p>
+              <b class={ok ? '' : 'trouble'}>{w.manage.checkNames[name] ?? name}</b>{' '}
+              <bdi lang="en">{detail}</bdi>
+            </p>
+          </li>
+        ))}
+      </ul>
+      <Trouble text={trouble} />
+      <button type="button" onClick={() => attempt(reload())}>
+        {w.manage.checkAgain}
+      </button>
+    </section>
+  )
+}
+
+function Control() {
+  const w = words.value
+  const [trouble, attempt] = useAttempt()
+  const stop = (): void => {
+    if (confirm(w.manage.stopSure)) attempt(ask('POST /leave').then(() => say(w.manage.stopping)))
+  }
+  return (
+    <section>
+      <h2>{w.manage.control}</h2>
+      <div class="acts">
+        <AllDownloads />
+        <button type="button" onClick={stop}>
+          {w.manage.stop}
+        </button>
+      </div>
+      <Trouble text={trouble} />
+    </section>
+  )
+}

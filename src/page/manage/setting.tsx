@@ -1,0 +1,87 @@
+/**
+ * One row of the node's settings table, as a form.
+ */
+import { useId, useState } from 'preact/hooks'
+import type { SettingView } from '../../node/api/setting-shapes.ts'
+import { useAttempt } from '../ui/attempt.ts'
+import { words } from '../words/words.ts'
+import { Trouble } from './loaded.tsx'
+
+type Value = SettingView['value']
+
+export function Setting({ setting, onSave }: { setting: SettingView; onSave(value: Value): Promise<void> }) {
+  const w = words.value
+  const id = useId()
+  const { name, kind, help, value, fixedBy, isSaved, needsRestart } = setting
+  // A setting that this page does not know yet is described by the node.
+  const [label, hint] = w.manage.settings[name] ?? [name, help]
+  const current = [value ?? []].flat().join('\n')
+  const [draft, setDraft] = useState<string>()
+  const [isDone, setDone] = useState(false)
+  const [trouble, attempt] = useAttempt()
+  const text = draft ?? current
+  const save = async (given: Value): Promise<void> => {
+    await onSave(given)
+    setDraft(undefined)
+    setDone(true)
+  }
+  const submit = (event: SubmitEvent): void => {
+    event.preventDefault()
+    const given = text.trim()
+    if (text !== current) attempt(save(given === '' ? null : kind === 'list' ? given.split(/\s+/) : given))
+  }
+  const field = {
+    id,
+    value: text,
+    disabled: fixedBy !== null,
+    'aria-describedby': `${id}-hint`,
+    onInput: ({ currentTarget }: { currentTarget: { value: string } }) => {
+      setDraft(currentTarget.value)
+      setDone(false)
+    }
+  }
+  const typing = { autocomplete: 'off', autocapitalize: 'off', spellcheck: false } as const
+  return (
+    <form class="setting" onSubmit={submit}>
+      <label for={id}>{label}</label>
+      <div>
+        {kind === 'switch' ? (
+          <select {...field}>
+            <option value="on">{w.manage.on}</option>
+            <option value="off">{w.manage.off}</option>
+          </select>
+        ) : kind === 'list' ? (
+          <textarea {...field} {...typing} rows={3} />
+        ) : (
+          <input
+            {...field}
+            {...typing}
+            placeholder={kind === 'rate' ? w.manage.unlimited : kind === 'size' ? w.manage.none : ''}
+          />
+        )}
+        {fixedBy === null && (
+          <button type="submit" aria-label={`${w.manage.save}: ${label}`} aria-disabled={text === current}>
+            {w.manage.save}
+          </button>
+        )}
+      </div>
+      <p id={`${id}-hint`}>
+        {fixedBy === null ? hint : <b>{w.manage.fixedBy(fixedBy)}</b>}{' '}
+        {isSaved && fixedBy === null && (
+          <button
+            type="button"
+            class="link"
+            aria-label={`${w.manage.reset}: ${label}`}
+            onClick={() => attempt(save(null))}
+          >
+            {w.manage.reset}
+          </button>
+        )}
+      </p>
+      <p role="status">
+        <b>{needsRestart ? w.manage.afterRestart : isDone && w.manage.saved}</b>
+      </p>
+      <Trouble text={trouble} />
+    </form>
+  )
+}

@@ -1,0 +1,120 @@
+/**
+ * Receiving from a phone. The node accepts uploads for as long as this dialog is open.
+ */
+import { useEffect, useState } from 'preact/hooks'
+import type { EventOf } from '../../node/api/operations.ts'
+import { ApiError, stream } from '../api/client.ts'
+import { explain } from '../ui/attempt.ts'
+import { Dialog, Strip, Wave } from '../ui/parts.tsx'
+import { Qr } from '../ui/qr.tsx'
+import { inOrder } from '../ui/shapes.ts'
+import { words } from '../words/words.ts'
+
+type Event<Type> = Extract<EventOf<'POST /receives'>, { type: Type }>
+
+/** The latest finished uploads that are listed. */
+const SHOWN = 100
+
+interface Receiving {
+  ready?: Event<'ready'>
+  running: readonly Event<'progress'>[]
+  /** Newest first. */
+  finished: readonly (Event<'received' | 'refused'> & { key: number })[]
+  received: number
+  failure?: string
+}
+
+function withEvent(now: Receiving, event: EventOf<'POST /receives'>): Receiving {
+  if (event.type === 'ready') return { ...now, ready: event }
+  const running = now.running.filter(({ name }) => name !== event.name)
+  if (event.type === 'progress')
+    return { ...now, running: [...running, event].sort((a, b) => a.name.localeCompare(b.name)) }
+  const key = (now.finished[0]?.key ?? 0) + 1
+  const finished = [{ ...event, key }, ...now.finished].slice(0, SHOWN)
+  return { ...now, running, finished, received: now.received + Number(event.type === 'received') }
+}
+
+export function Receive({ onClose }: { onClose(): void }) {
+  const w = words.value
+  const [{ ready, running, finished, received, failure }, setState] = useState<Receiving>({
+    running: [],
+    finished: [],
+    received: 0
+  })
+  useEffect(() => {
+    const ended = new AbortController()
+    const listen = async (): Promise<never> => {
+      for await (const { data } of stream('POST /receives', { body: {}, signal: ended.signal }))
+        setState(now => withEvent(now, data))
+      throw new ApiError('offline', '')
+    }
+    listen().catch(error => {
+      if (!ended.signal.aborted) setState(now => ({ ...now, running: [], failure: explain(error) }))
+    })
+    return () => ended.abort()
+  }, [])
+  const close = (): void => {
+    if (running.length === 0 || confirm(w.receive.stopSure)) onClose()
+  }
+  return (
+    <Dialog title={w.receive.title} class="receive" onClose={close}>
+      <h2>{w.receive.title}</h2>
+      {failure !== undefined && (
+        <p class="trouble" role="alert">
+          {failure}
+        </p>
+      )}
+      {failure === undefined && ready !== undefined && (
+        <>
+          <div class="scan">
+            <Qr text={ready.url} />
+            <div>
+              <p>{w.receive.scan}</p>
+              <p class="code">{ready.url}</p>
+            </div>
+          </div>
+          {/\/\/127\./.test(ready.url) && <p class="trouble">{w.receive.noNetwork}</p>}
+          <p>
+            <b>{w.receive.unencrypted}</b> <bdi>{w.receive.savedIn(ready.folder)}</bdi>
+          </p>
+        </>
+      )}
+      {running.map(({ name, bytes, size }) => (
+        <div key={name}>
+          <p>
+            <bdi>{name}</bdi>: {w.f.bytes(bytes)}
+            {size !== null && ` / ${w.f.bytes(size)}`}
+          </p>
+          {size !== null && <Strip pieces={inOrder(bytes / (size || 1), true)} />}
+        </div>
+      ))}
+      <p role="status">
+        {received > 0 && <b>{w.receive.received(received)} </b>}
+        {failure === undefined && running.length === 0 && (
+          <>
+            <Wave /> {w.receive.waiting}
+          </>
+        )}
+      </p>
+      <button type="button" onClick={close}>
+        {failure === undefined ? w.receive.stop : w.close}
+      </button>
+      {finished.length > 0 && (
+        <ul class="people">
+          {finished.map(file =>
+            file.type === 'received' ? (
+              <li key={file.key}>
+                <bdi title={file.path}>{file.path.replace(/^.*[\\/]/s, '')}</bdi>
+                <span>{w.f.bytes(file.size)}</span>
+              </li>
+            ) : (
+              <li key={file.key} class="trouble refused">
+                <bdi>{w.receive.refused(file.name, file.message)}</bdi>
+              </li>
+            )
+          )}
+        </ul>
+      )}
+    </Dialog>
+  )
+}

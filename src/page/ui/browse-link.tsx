@@ -1,0 +1,23 @@
+import type { ComponentChildren } from 'preact'
+import { isViewer } from '../api/client.ts'
+import { pathToFolder } from './places.ts'
+
+/** Leads to a folder of a peer, of the shares or of a download. A viewer may not browse, and gets the text only. */
+export function BrowseLink({
+  at,
+  path,
+  class: className,
+  children
+}: {
+  at: string
+  path?: string
+  class?: string
+  children: ComponentChildren
+}) {
+  if (isViewer.value) return <span class={className}>{children}</span>
+  return (
+    <a class={className} href={pathToFolder(at, path)}>
+      {children}
+    </a>
+  )
+}
