@@ -1,9 +1,10 @@
 /**
  * The system's Chromium, without a window.
  */
-import { access, constants } from 'node:fs/promises'
+import { access, constants, readFile } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
-import { type Browser, chromium } from 'playwright-core'
+import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core'
+import type { ProcessNode } from '../../src/testnet/index.ts'
 
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome']
 
@@ -26,4 +27,41 @@ export async function launchChromium(executablePath: string): Promise<Browser> {
   // Chromium refuses to build its sandbox for root, and finds too little shared memory in containers.
   const args = ['--no-sandbox', '--disable-dev-shm-usage', '--mute-audio']
   return await chromium.launch({ executablePath, args })
+}
+
+export const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true } as const
+export const LAPTOP = { viewport: { width: 1366, height: 657 } } as const
+
+/** Opens the page of a node as its administrator. Uncaught errors of the page are added to `faults`. */
+export async function openPage(
+  browser: Browser,
+  node: ProcessNode,
+  faults: string[],
+  options: BrowserContextOptions = LAPTOP
+): Promise<Page> {
+  const context = await browser.newContext({ locale: 'en-GB', ...options })
+  context.setDefaultTimeout(30_000)
+  context.on('weberror', error => faults.push(error.error().message))
+  const page = await context.newPage()
+  const { code } = await post<{ code: string }>(node, '/login/codes')
+  await page.goto(`${node.api}/#${code}`)
+  await page.locator('.node').waitFor()
+  return page
+}
+
+/** Calls the API as the owner of the node. */
+export async function post<Answer>(node: ProcessNode, path: string, body: object = {}): Promise<Answer> {
+  const { token } = JSON.parse(await readFile(join(node.data, 'api.json'), 'utf8'))
+  const response = await fetch(`${node.api}/api/v1${path}`, {
+    method: 'POST',
+    headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
+    body: JSON.stringify(body)
+  })
+  if (!response.ok) throw new Error(await response.text())
+  return (await response.json()) as Answer
+}
+
+export async function searchFor(page: Page, text: string): Promise<void> {
+  await page.getByRole('searchbox').fill(text)
+  await page.keyboard.press('Enter')
 }

@@ -67,10 +67,10 @@ export function Album({
       />
       <div class="acts">
         <button type="button" aria-disabled={index === 0} onClick={() => step(-1)}>
-          {w.previous}
+          {w.browse.previous}
         </button>
         <button type="button" aria-disabled={index >= total - 1} onClick={() => step(1)}>
-          {w.next}
+          {w.browse.next}
         </button>
         <button type="button" class="link" onClick={() => onChange(undefined)}>
           {w.stop}

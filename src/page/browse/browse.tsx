@@ -85,7 +85,12 @@ function Folder({ place, path, onPlay }: Where & { onPlay(playing: Playing): voi
                     selected.size,
                     w.f.bytes([...selected.values()].reduce((sum, { size }) => sum + size, 0))
                   )
-                : `${w.filesAndFolders(folder.counts.files, folder.counts.folders)}, ${w.f.bytes(folder.size)}`}
+                : `${w.filesAndFolders(folder.counts.files, folder.counts.folders)}, ${w.f.bytes(folder.size)}`}{' '}
+              {selected.size > 0 && (
+                <button type="button" class="link" onClick={() => setSelected(new Map())}>
+                  {w.browse.clear}
+                </button>
+              )}
             </p>
             <Actions
               place={place}
@@ -206,14 +211,9 @@ function Actions({ place, path, folder, selected, onClear, onPlay }: ActionsProp
       <button type="button" onClick={() => void saveZip({ place, path, ...names }).catch(report)}>
         {w.browse.zip}
       </button>
-      {isWhole && folder.counts.audio > 0 && (
+      {folder.counts.audio > 0 && (
         <button type="button" onClick={onPlay}>
           {w.browse.playAll}
-        </button>
-      )}
-      {!isWhole && (
-        <button type="button" class="link" onClick={onClear}>
-          {w.browse.clear}
         </button>
       )}
     </div>

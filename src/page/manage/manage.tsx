@@ -38,6 +38,9 @@ function Values() {
     await ask('PUT /settings/:name', { params: { name }, body: { value: given } })
     await reload()
   }
+  // The most common ones first; those that this page does not know yet last.
+  const known = Object.keys(w.manage.settings)
+  const rank = ({ name }: SettingView): number => (known.includes(name) ? known.indexOf(name) : known.length)
   const restart = async (): Promise<void> => {
     if (isRestarting) return
     setRestarting(true)
@@ -47,9 +50,11 @@ function Values() {
   }
   return (
     <section aria-label={w.manage.title}>
-      {value?.settings.map(setting => (
-        <Setting key={setting.name} setting={setting} onSave={given => save(setting.name, given)} />
-      ))}
+      {value?.settings
+        .toSorted((a, b) => rank(a) - rank(b))
+        .map(setting => (
+          <Setting key={setting.name} setting={setting} onSave={given => save(setting.name, given)} />
+        ))}
       <div class="restart" role="status">
         {value?.settings.some(({ needsRestart }) => needsRestart) && (
           <p>

@@ -36,7 +36,7 @@ export function Transfers() {
       <section>
         <div class="head">
           <h2>{w.comingIn}</h2>
-          {isAdmin.value && <AllDownloads />}
+          {isAdmin.value && coming.length > 0 && <AllDownloads />}
         </div>
         {coming.length + done.length === 0 && (
           <p class="empty">

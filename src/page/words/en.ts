@@ -243,6 +243,8 @@ export const en = {
     queued: (name: string) => `Added to Transfers: ${name}`,
     added: 'Added',
     position: (n: number, all: number) => `${f.number(n)} of ${f.number(all)}`,
+    previous: 'Previous',
+    next: 'Next',
     playAll: 'Play all',
     player: 'Player',
     notPlayed: 'This track could not be played.'

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { EventParser } from '../../../src/base/event-parser.ts'
+import { drawnRange, MAX_DRAWN } from '../../../src/page/browse/rows.ts'
 import {
   ALL,
   type Branch,
@@ -180,5 +181,20 @@ describe('the words of the page', () => {
         reason => `x was left out because ${reason}.`
       )
     )
+  })
+})
+
+describe('the drawn part of a long list', () => {
+  const view = { total: 50_000, columns: 1, rowHeight: 50, scrolled: 0, height: 500, spare: 2 }
+
+  it('covers the window and some spare rows', () => {
+    assert.deepEqual(drawnRange({ ...view, scrolled: 5_000 }), [98, 112])
+    assert.deepEqual(drawnRange({ ...view, scrolled: 5_000, columns: 3 }), [294, 336])
+  })
+
+  it('is bounded on any screen, and never empty', () => {
+    assert.deepEqual(drawnRange({ ...view, columns: 20, height: 4_000 }), [0, MAX_DRAWN])
+    assert.deepEqual(drawnRange({ ...view, scrolled: -9_000 }), [0, 1])
+    assert.deepEqual(drawnRange({ ...view, scrolled: 1e9 }), [49_997, 50_000])
   })
 })

@@ -1,0 +1,179 @@
+/**
+ * Browsing, albums, phones and settings in Chromium, on three real nodes in a line.
+ */
+import assert from 'node:assert/strict'
+import { readdir, readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { Browser, Page } from 'playwright-core'
+import { eventually, line, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
+import { findChromium, launchChromium, openPage, PHONE, searchFor } from '../support/chromium.ts'
+import { picture, sound, writeFiles } from '../support/page-samples.ts'
+
+const within = { within: 30_000 }
+const TRACKS = ['1 tide.wav', '2 tide.wav', '10 tide.wav']
+const HOSTILE = '<img src=x onerror=alert(1)> #?&%2f'
+const chromium = await findChromium()
+
+describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
+  this.timeout(120_000)
+  const resources = new AsyncDisposableStack()
+  const faults: string[] = []
+  let browser: Browser
+  let own: ProcessNode
+  let photographer: ProcessNode
+  let musician: ProcessNode
+  let page: Page
+
+  before(async function () {
+    if (chromium === undefined) this.skip()
+    const [net, launched] = await Promise.all([
+      Testnet.start({ nodes: 3, topology: line, isolation: 'process' }).then(net => resources.use(net)),
+      launchChromium(chromium).then(browser => resources.use(browser))
+    ])
+    browser = launched
+    ;[photographer, own, musician] = net.nodes as [ProcessNode, ProcessNode, ProcessNode]
+    const photos: Record<string, string | Buffer> = {
+      [`${HOSTILE}/${HOSTILE}.png`]: picture(0),
+      'Lisbon/notes.txt': 'x'.repeat(5_000)
+    }
+    for (const n of [1, 2, 10]) photos[`Lisbon/IMG_${n}.png`] = picture(n)
+    const music = Object.fromEntries(TRACKS.map((name, i) => [`Band/Night Ferry/${name}`, sound(i)]))
+    await photographer.share(await writeFiles(join(photographer.folder, 'Pictures'), photos))
+    await musician.share(
+      await writeFiles(join(musician.folder, 'Music'), { ...music, 'Band/other.txt': 'other' })
+    )
+    page = await openPage(browser, own, faults)
+  })
+  beforeEach(() => page.getByRole('link', { name: 'p2pnode' }).click())
+  afterEach(() => assert.deepEqual(faults.splice(0), []))
+  after(() => resources.disposeAsync())
+
+  const lists = (selector: string, names: readonly string[]): Promise<unknown> =>
+    eventually(async () => (await page.locator(selector).allTextContents()).join() === names.join(), {
+      ...within,
+      what: names.join()
+    })
+  const saved = (path: string): Promise<string[]> =>
+    readdir(join(own.folder, 'downloads', path)).catch(() => [])
+
+  it('shows the main actions without scrolling on a laptop', async () => {
+    for (const name of [
+      'Find',
+      'Connect to',
+      'Choose a folder',
+      'Upload files',
+      'Send text',
+      'Show the QR'
+    ]) {
+      const box = await page.getByRole('button', { name }).boundingBox()
+      assert.ok(box !== null && box.y + box.height <= 657, name)
+    }
+  })
+
+  it('walks through the folders of a peer, shows its pictures, and gets a selection', async () => {
+    await page.getByRole('link', { name: 'node0' }).click()
+    await page.getByRole('link', { name: 'Pictures' }).click()
+    await page.getByRole('link', { name: HOSTILE }).click()
+    await lists('.items .name', [`${HOSTILE}.png`])
+    assert.equal(await page.locator('main img').count(), 0)
+    await page.goBack()
+    await page.getByRole('link', { name: 'Lisbon' }).click()
+    await lists('.items .name', ['IMG_1.png', 'IMG_2.png', 'IMG_10.png', 'notes.txt'])
+    await page.getByLabel('Sort by').selectOption('Largest first')
+    await page.reload()
+    await lists('.items li:first-child .name', ['notes.txt'])
+    await page.getByLabel('Sort by').selectOption('Name, A to Z')
+
+    await page.locator('.tabs').getByText('Pictures').click()
+    await page.locator('.tiles img').nth(2).waitFor()
+    await page.getByRole('button', { name: 'IMG_2.png' }).click()
+    await page.getByRole('img', { name: 'IMG_2.png' }).waitFor()
+    await page.keyboard.press('ArrowRight')
+    await page.getByRole('img', { name: 'IMG_10.png' }).waitFor()
+    await page.keyboard.press('Escape')
+    assert.deepEqual(await saved(''), [])
+
+    for (const name of ['IMG_1.png', 'IMG_10.png']) await page.getByLabel(`Select ${name}`).check()
+    const saving = page.waitForEvent('download')
+    await page.getByRole('button', { name: 'Save as ZIP' }).click()
+    const zip = await readFile(await (await saving).path())
+    assert.deepEqual(
+      [1, 2, 10].map(n => zip.includes(picture(n))),
+      [true, false, true]
+    )
+    await page.getByRole('button', { name: 'Get selected' }).click()
+    await eventually(async () => (await saved('')).join() === 'IMG_1.png,IMG_10.png', within)
+  })
+
+  it('groups hits by folder, gets an album with one click, and plays it in order', async () => {
+    await eventually(async () => (await own.search('tide')).hits.length === TRACKS.length, within)
+    await searchFor(page, 'tid')
+    await page.getByText('No exact match for “tid”.').waitFor()
+    await lists('.hit .name', TRACKS)
+    await page.reload()
+    await lists('.folder-head a', ['node2', 'Music', 'Band', 'Night Ferry'])
+    await page.getByRole('button', { name: 'Get folder Night Ferry' }).click()
+    await page.getByRole('link', { name: /^Transfers/ }).click()
+    await page.getByRole('link', { name: 'Open: Night Ferry' }).click()
+    await lists('.items .name', TRACKS)
+    assert.deepEqual(await saved('Night Ferry'), TRACKS.toSorted())
+
+    await page.evaluate(`window.played = []
+      addEventListener('playing', () => played.push(document.querySelector('.album b').textContent), true)`)
+    await page.getByRole('button', { name: 'Play all' }).click()
+    await eventually(() => page.evaluate('new Set(played).size === 3'), within)
+    assert.deepEqual(await page.evaluate('[...new Set(played)]'), TRACKS)
+  })
+
+  it('reports a failed search as failed', async () => {
+    await page.route('**/search?*', route => route.abort(), { times: 1 })
+    await searchFor(page, 'tide')
+    await page.getByText('The search failed. The connection to p2pnode was lost.').waitFor()
+    assert.equal(await page.getByText('Nobody here has').count(), 0)
+    await page.getByRole('button', { name: 'Try again' }).click()
+    await lists('.hit .name', TRACKS)
+    await page.goBack()
+    await page.getByRole('heading', { name: 'Share yours' }).waitFor()
+  })
+
+  it('takes files from a phone, through the file input and through the receive page', async () => {
+    await using phone = await openPage(browser, own, faults, PHONE)
+    const choose = async (button: string, name: string): Promise<void> => {
+      const choosing = phone.waitForEvent('filechooser')
+      await phone.getByRole('button', { name: button }).tap()
+      await (await choosing).setFiles({ name, mimeType: 'text/plain', buffer: Buffer.from(name) })
+    }
+    await choose('Upload files', 'postcard.txt')
+    await phone.getByRole('radio', { name: 'Everyone' }).check()
+    await phone.getByRole('button', { name: 'Share', exact: true }).tap()
+    await phone.getByText('1 file copied and shared.').waitFor()
+    assert.ok((await own.shares()).some(({ name }) => name === 'postcard.txt'))
+
+    await page.getByRole('button', { name: 'Show the QR code' }).click()
+    await page.getByText('The upload is not encrypted').waitFor()
+    await phone.goto(await page.locator('.receive .code').innerText())
+    await choose('Choose files', 'receipt.txt')
+    await page.getByRole('listitem').getByText('receipt.txt').waitFor()
+    assert.equal(await readFile(join(own.folder, 'downloads/receipt.txt'), 'utf8'), 'receipt.txt')
+    await page.getByRole('button', { name: 'Stop receiving' }).click()
+  })
+
+  it('changes settings, and still has them after a restart', async () => {
+    await page.getByRole('button', { name: /^node1/ }).click()
+    await page.getByRole('button', { name: 'Settings and checks' }).click()
+    await page.getByText('Fixed by --name.').waitFor()
+    assert.ok(await page.getByLabel('Node name').isDisabled())
+    const limit = page.getByRole('textbox', { name: 'Download limit' })
+    await limit.fill('fast')
+    await limit.press('Enter')
+    await page.getByText(/^Invalid input: .*fast/).waitFor()
+    const space = page.getByRole('textbox', { name: 'Space for copies' })
+    await space.fill('2GB')
+    await space.press('Enter')
+    await page.getByRole('button', { name: 'Restart now' }).click()
+    await page.getByText('The node has restarted.').waitFor()
+    await page.reload()
+    assert.match(await space.inputValue(), /^2 ?GB$/)
+    assert.equal(await page.getByRole('button', { name: 'Restart now' }).count(), 0)
+  })
+})
