@@ -55,6 +55,7 @@ import { P2pNode } from './node/node.ts'
 import type { NodeParts } from './node/node-parts.ts'
 import { fetchWanted } from './node/search/want-fetches.ts'
 import { withoutSecrets } from './node/secrets.ts'
+import { temporaryNode } from './node/temporary-node.ts'
 
 export type { NodeOptions } from './daemon/library-options.ts'
 export type { DaemonOptions, Log, RunningDaemon, RunningNode } from './daemon/options.ts'
@@ -146,6 +147,7 @@ async function startNode(given: ParsedOptions): Promise<StartedNode> {
   const events = new EventLog(given.clock ?? systemClock)
   const stopSoon = (): void => void stop().catch(err => given.log?.error({ err }, 'stopping'))
   const restart: Lasting['restart'] = async between => {
+    if (given.temporary) throw temporaryNode()
     await runs.restart(between, err => {
       given.log?.error({ err }, 'the node could not restart')
       stopSoon()

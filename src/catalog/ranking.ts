@@ -1,6 +1,7 @@
 /**
  * Which hit a person most likely means, by text alone. Who has it and whether that is confirmed is not known here.
  */
+import { compareNames } from '../base/hit-folders.ts'
 import type { Entry } from '../wire/entry.ts'
 import { hasSequence, type ParsedQuery } from './query-text.ts'
 import { wordsFor } from './words.ts'
@@ -22,12 +23,8 @@ export function rank<H extends { entry: Entry }>(query: ParsedQuery, hits: reado
   if (query.words.length === 0) return [...hits]
   return hits
     .map(hit => ({ hit, score: textScore(query, hit.entry) }))
-    .sort((a, b) => b.score - a.score || compare(a.hit.entry.path, b.hit.entry.path))
+    .sort((a, b) => b.score - a.score || compareNames(a.hit.entry.path, b.hit.entry.path))
     .map(({ hit }) => hit)
-}
-
-function compare(a: string, b: string): number {
-  return a < b ? -1 : Number(a > b)
 }
 
 /** How well the text of an entry fits; higher is better, only the order means something. */

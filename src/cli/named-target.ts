@@ -1,7 +1,8 @@
 /**
- * `get FILENAME` and `cat FILENAME`.
+ * Targets that people name: `get FILENAME`, `cat FILENAME` and `get PEER/FOLDER`.
  */
 import { formatBytes } from '../base/format-bytes.ts'
+import { parseFolderTarget } from '../base/hit-folders.ts'
 import { CliError } from '../client/errors.ts'
 import type { Context } from './context.ts'
 import { t } from './language/language.ts'
@@ -24,4 +25,18 @@ export async function namedTarget({ client }: Context, name: string): Promise<st
       ? t`no file named ${safe(name)} was found; try: p2pnode search WORDS`
       : t`${files.length} different files are named ${safe(name)}; choose one by its cid:` + choices.join('')
   throw new CliError('bad-input', message, { field: 'target' })
+}
+
+/** The target of `nickname/Music/Album`; undefined when the text names no folder of a connected peer. */
+export async function peerFolder({ client }: Context, text: string): Promise<string | undefined> {
+  const [, place, path] = /^([^/:]+)\/(.+)$/s.exec(text) ?? []
+  if (place === undefined || parseFolderTarget(text) !== undefined) return undefined
+  try {
+    return (
+      (await (await client()).ask('GET /listing', { query: { place, path, limit: 1 } })).target ?? undefined
+    )
+  } catch (error) {
+    if (error instanceof CliError && error.code === 'not-found') return undefined
+    throw error
+  }
 }

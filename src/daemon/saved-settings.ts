@@ -6,6 +6,7 @@ import { isAbsolute, join, resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import * as z from 'zod'
 import { JsonFile } from '../adapters/files/common/state-files.ts'
+import { makeFolder } from '../adapters/files/common/sync-folder.ts'
 import { whyNotWritable } from '../adapters/system/machine-check.ts'
 import { badInput, badValue, NodeError } from '../node/api/errors.ts'
 import type { SettingValue, SettingView } from '../node/api/setting-shapes.ts'
@@ -94,7 +95,7 @@ export class SavedSettings {
     if (fixedBy !== undefined && text !== undefined)
       throw new NodeError({
         code: 'conflict',
-        message: `${row.name} is fixed by ${fixedBy}; change it there`
+        message: `${row.name} is fixed by ${fixedBy}; to save a value, start the node without that`
       })
     const { [row.name]: before, ...others } = this.#texts
     this.#texts = text === undefined ? others : { ...others, [row.name]: text }
@@ -143,6 +144,9 @@ export class SavedSettings {
       ? `${path} is inside the data folder`
       : await whyNotWritable(path)
     if (reason !== undefined) throw badInput(field, reason)
+    await makeFolder(path).catch((error: Error) => {
+      throw badInput(field, `${path} cannot be used as a folder: ${error.message}`, error)
+    })
     return path
   }
 

@@ -189,7 +189,6 @@ export function createTransfer(
   const previews = new Previews({
     downloads,
     folder: inData('previews'),
-    files: partFiles,
     remove: adding.folders.remove,
     onError
   })

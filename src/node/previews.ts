@@ -3,7 +3,6 @@
  */
 import { sep } from 'node:path'
 import type { BlockReader } from './download/content-reader.ts'
-import type { PartFiles } from './download/download-ports.ts'
 import type { Target } from './download/download-record.ts'
 import type { Downloads } from './download/downloads.ts'
 
@@ -11,9 +10,8 @@ import type { Downloads } from './download/downloads.ts'
 const LINGER_MS = 10_000
 
 export interface PreviewPorts {
-  downloads: Pick<Downloads, 'list' | 'previews' | 'add' | 'read' | 'cancel'>
+  downloads: Pick<Downloads, 'list' | 'isIntact' | 'previews' | 'add' | 'read' | 'cancel'>
   folder: string
-  files: Pick<PartFiles, 'stat'>
   /** Deletes a file or folder that may not exist. */
   remove(path: string): Promise<void>
   onError(error: unknown): void
@@ -63,10 +61,10 @@ export class Previews {
   }
 
   async #readableDownload(wanted: string): Promise<string | undefined> {
-    const { downloads, files } = this.#ports
-    for (const { id, cid, decrypted, state, path, size } of downloads.list()) {
+    const { downloads } = this.#ports
+    for (const { id, cid, decrypted, state } of downloads.list()) {
       if (cid !== wanted || decrypted || state === 'paused' || state === 'failed') continue
-      if (state !== 'done' || (await files.stat(path))?.size === size) return id
+      if (state !== 'done' || (await downloads.isIntact(id))) return id
     }
     return undefined
   }

@@ -90,7 +90,7 @@ describe('Folders of a peer', function () {
   })
 
   it('are filtered by a path as browse prints it', async () => {
-    assert.deepEqual(await get(`${ana.peerId}/Music`, '--only', `${ALBUM}/2 tide.mp3`), ['2 tide.mp3'])
+    assert.deepEqual(await get('ana/Music', '--only', `${ALBUM}/2 tide.mp3`), ['2 tide.mp3'])
     assert.deepEqual(await get(`${ana.peerId}/${ALBUM}`, '--only', `${ALBUM}/*.jpg`), ['cover.jpg'])
   })
 
@@ -99,7 +99,8 @@ describe('Folders of a peer', function () {
     const before = ben.node.downloads().length
     assert.equal((await ben.command('get', '1-99')).code, 2)
     assert.equal(ben.node.downloads().length, before)
-    assert.deepEqual(await get('1-3'), TRACKS.toSorted())
+    assert.equal((await ben.command('get', '1-3', '--on-exists', 'overwrite')).code, 2)
+    assert.deepEqual(await get('1-2'), TRACKS.slice(0, 2))
   })
 
   it('are searched by prefix for people, and not for scripts', async () => {
@@ -132,6 +133,27 @@ describe('Folders of a peer', function () {
     assert.equal(await (await read()).text(), await readFile(join(folder, ALBUM, 'cover.jpg'), 'utf8'))
     await writeFile(join(path, 'cover.jpg'), 'my own notes')
     assert.equal((await read()).status, 404)
+  })
+
+  it('are previewed from the peer when an earlier download of the file was edited', async () => {
+    await get('holidays.txt')
+    const { cid, path, size } = ben.node.downloads().at(-1)!
+    await writeFile(path, 'x'.repeat(size!))
+    assert.equal(
+      await (await ben.request('GET', `/content/${cid}?preview=true`)).text(),
+      'Music/holidays.txt'
+    )
+  })
+
+  it('are refused when two shares have their name', async () => {
+    await mkdir(join(folder, 'other/Music'), { recursive: true })
+    await writeFile(join(folder, 'other/Music/x'), 'x')
+    const { id } = await ana.node.share(join(folder, 'other/Music'))
+    await eventually(
+      async () => assert.match((await ben.command('get', 'ana/Music')).err, /several shares are named Music/),
+      { within: 20_000 }
+    )
+    await ana.node.unshare(id)
   })
 
   it('that are restricted are hidden from an account', async () => {

@@ -36,6 +36,11 @@ describe('Saved settings', function () {
     }
     for (const [name, value] of Object.entries(wrong))
       assert.equal((await ana.command('config', 'set', name, value)).code, 2, name)
+    await writeFile(join(folder, 'file'), '')
+    await assert.rejects(
+      ana.node.settings.set('downloads', join(folder, 'file')),
+      /cannot be used as a folder/
+    )
     assert.deepEqual(ana.node.settings.list(), before)
   })
 

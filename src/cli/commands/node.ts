@@ -124,7 +124,10 @@ async function doctor({ client, out, world }: Context) {
 }
 
 async function restart({ client, out }: Context) {
-  out.result(await (await client()).ask('POST /restart'), () => 'the node has restarted\n')
+  const node = await client()
+  const { sends } = await node.ask('GET /served')
+  out.result(await node.ask('POST /restart'), () => 'the node has restarted\n')
+  for (const { name } of sends) out.warn(`the send of ${safe(name)} has ended; send it again for a new code`)
   return EXIT.done
 }
 

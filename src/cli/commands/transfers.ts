@@ -16,7 +16,7 @@ import { type Typist, typedOutput } from '../input/paths.ts'
 import { rowsOf } from '../input/row-ranges.ts'
 import { collect, parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
-import { namedTarget } from '../named-target.ts'
+import { namedTarget, peerFolder } from '../named-target.ts'
 import type { Output } from '../output.ts'
 import { addOwnNodeOptions, type CommandNode, type OwnNodeFlags, withNode } from '../own-node.ts'
 import { noteRelayed } from '../reach-notes.ts'
@@ -110,7 +110,10 @@ async function targetOf(words: string[], context: Context): Promise<{ target: st
   if (isFileName(target) && !isRowFirst) return { target: await namedTarget(context, target), isSent: false }
   const isSent = isCode(target)
   if (words.length > 1 && !isSent)
-    throw new CliError('usage', `unexpected argument '${words.slice(1).join(' ')}'`)
+    throw new CliError(
+      'usage',
+      `unexpected argument '${words.slice(1).join(' ')}'${/^[\d ]+$/.test(target) ? `; for several rows: get ${words.join(',')}` : ''}`
+    )
   if (!isSent && /^\p{L}+([ _-]\p{L}+){2,}$/u.test(target))
     throw new CliError(
       'bad-input',
@@ -127,7 +130,9 @@ async function print(context: Context, words: string[], flags: GetFlags): Promis
 async function get(context: Context, words: string[], flags: GetFlags): Promise<number> {
   const rows = rowsOf(words.join(' '))
   if (rows !== undefined) return await getRows(context, rows, flags)
-  const { target, isSent } = await targetOf(words, context)
+  const folder = await peerFolder(context, words.join(' '))
+  const { target, isSent } =
+    folder === undefined ? await targetOf(words, context) : { target: folder, isSent: false }
   if (isSent && flags.output === '-') {
     // Errors must not be mixed into the file.
     context.out.streaming = false
@@ -143,6 +148,9 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
 /** Queues all rows, then follows one after the other. One that fails does not stop the rest. */
 async function getRows(context: Context, rows: number[], flags: GetFlags): Promise<number> {
   const { out, signal, world } = context
+  // Two rows may have the same name, and the second would replace the first.
+  if (flags.update || flags.onExists === 'overwrite')
+    throw new CliError('usage', '--update and --on-exists overwrite take a single row')
   const client = await context.client()
   const into =
     flags.output === undefined || flags.output === '-' ? flags : { ...flags, output: `${flags.output}/` }
@@ -154,17 +162,16 @@ async function getRows(context: Context, rows: number[], flags: GetFlags): Promi
     try {
       await work
     } catch (error) {
+      if (signal.aborted) out.note(t`the other rows continue too`)
       if (!(error instanceof CliError) || signal.aborted || error.code === 'not-running') throw error
       if (body === highest && error.code === 'bad-input') throw error
       failures.set(body, error)
       out.note(t`row ${body.target}: ${safe(error.message)}`)
     }
   }
-  // An update or a rule for existing files would be applied twice.
-  const isQueuedFirst = !flags.update && flags.onExists === undefined
-  const ordered = new Set([highest, ...bodies])
-  if (isQueuedFirst) for (const body of ordered) await attempt(body, client.ask('POST /downloads', { body }))
-  for (const body of isQueuedFirst ? bodies : ordered)
+  for (const body of new Set([highest, ...bodies]))
+    await attempt(body, client.ask('POST /downloads', { body }))
+  for (const body of bodies)
     if (!failures.has(body)) await attempt(body, download(context, { client, owner: 'user' }, body, false))
   const [first] = failures.values()
   if (first === undefined) return EXIT.done

@@ -164,6 +164,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   folder: 'carpeta',
   'fetch one with: p2pnode get ROW': 'descarga uno con: bajar FILA',
   'nothing matches {}; these match {}:': 'nada coincide con {}; estos coinciden con {}:',
+  'the other rows continue too': 'las demás filas también continúan',
   'row {}: {}': 'fila {}: {}',
   '{} of {} rows were not downloaded': 'no se descargaron {} de {} filas',
   'saved; to apply it now: p2pnode restart': 'guardado; para aplicarlo ahora: p2pnode restart',

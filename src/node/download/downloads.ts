@@ -151,6 +151,12 @@ export class Downloads implements BlockSource, FollowedDownloads {
     return this.#items.get(id)?.result
   }
 
+  /** Whether a finished download is still on disk as it was written. */
+  async isIntact(id: string): Promise<boolean> {
+    const item = this.#items.get(id)
+    return item !== undefined && !this.#isSuperseded(item) && (await isUnchanged(item.record, this.#options))
+  }
+
   /** Where a finished download is, and the files that it wrote. @throws NodeError `not-found` */
   written(id: string): { root: string; isFolder: boolean; load(): Promise<RememberedEntry[]> } {
     const { record, isListed } = this.#item(id)

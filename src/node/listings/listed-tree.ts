@@ -14,8 +14,8 @@ export class TreeFolder {
   readonly name: string
   readonly path: string
   readonly mime = FOLDER_MIME
-  /** Known only for a folder that has an entry of its own. */
-  cid: string | undefined
+  /** Its own entries: none for a subfolder, several when shares have the same name. */
+  readonly entries: ListedEntry[] = []
   /** Of all files below it. */
   size = 0
   files = 0
@@ -40,7 +40,7 @@ export class TreeFolder {
       folder.restricted ||= entry.restricted
       way.push(folder)
     }
-    if (entry.mime === FOLDER_MIME) folder.cid = entry.cid
+    if (entry.mime === FOLDER_MIME) folder.entries.push(entry)
     if (entry.mime === FOLDER_MIME || folder.#files.has(entry.name)) return
     folder.#files.set(entry.name, entry)
     for (const above of way) {

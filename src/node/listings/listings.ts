@@ -2,6 +2,7 @@
  * Lists one folder at a time of a peer, of this node's shares, or of a finished download.
  */
 import { abortable } from '../../base/abort.ts'
+import { formatBytes } from '../../base/format-bytes.ts'
 import { folderTarget } from '../../base/hit-folders.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
@@ -9,7 +10,7 @@ import { formatLink } from '../../content/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import { MAX_DIRECTORY_ENTRIES } from '../../wire/limits.ts'
 import type { AskOptions } from '../api/api.ts'
-import { NodeError, nodeStops } from '../api/errors.ts'
+import { listed, NodeError, nodeStops } from '../api/errors.ts'
 import type { Listing, ListingItem, ListingRequest, SelectedFile, Selection } from '../api/listing-shapes.ts'
 import type { Target } from '../download/download-record.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
@@ -84,7 +85,8 @@ export class Listings {
   /** Peers announce no cids of subfolders, but serve them. The cid follows from the files. @throws as `list` */
   async resolve(peer: PeerKey, path: string): Promise<Target> {
     const item = (await this.#tree(this.#placeOf(peer), false)).at(path.normalize()) ?? missing(path)
-    const cid = item instanceof TreeFolder ? (item.cid ?? (await runInSlices(cidOf(item)))) : item.cid
+    const cid =
+      item instanceof TreeFolder ? (announcedCid(item) ?? (await runInSlices(cidOf(item)))) : item.cid
     return { cid, name: item.name, restricted: item.restricted }
   }
 
@@ -149,6 +151,17 @@ function fileTarget(place: string, { cid, name, path, restricted }: ListedEntry)
   // The address tells a download whom to ask, also where the catalog does not have this entry.
   const addresses = place === OWN_PLACE ? [] : [`/p2p/${place}`]
   return formatLink({ cid, name, ...(restricted && { restricted }), addresses })
+}
+
+/** @throws NodeError `conflict` when the listing is that of several shares, none of which has all of it */
+function announcedCid({ entries, size, path }: TreeFolder): string | undefined {
+  const whole = entries.length > 1 ? entries.find(entry => entry.size === size) : entries[0]
+  if (whole !== undefined || entries.length === 0) return whole?.cid
+  const choices = listed(entries.map(entry => `${entry.cid} (${formatBytes(entry.size)})`))
+  throw new NodeError({
+    code: 'conflict',
+    message: `several shares are named ${path}; get one by its cid: ${choices}`
+  })
 }
 
 function* cidOf(folder: TreeFolder): Generator<void, string> {

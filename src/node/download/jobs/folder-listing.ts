@@ -50,7 +50,12 @@ export interface Listing {
 
 /** @throws NodeError `bad-content`, or `bad-input` when nothing fits `only`; or what `read` throws */
 export async function listFolder(
-  { cid: root, name: rootName, only: typed }: Pick<DownloadRecord, 'cid' | 'only'> & { name?: string },
+  {
+    cid: root,
+    name: savedName,
+    sourceName = savedName,
+    only: typed
+  }: Pick<DownloadRecord, 'cid' | 'only' | 'sourceName'> & { name?: string },
   read: (cid: string) => Promise<FolderOrFile | undefined>,
   files: Pick<PartFiles, 'safeName' | 'numberedName'>
 ): Promise<Listing> {
@@ -113,7 +118,7 @@ export async function listFolder(
   }
   const only =
     typed &&
-    insideFolder(typed, rootName ?? root, pattern => [...allFiles, ...allFolders].some(matching([pattern])))
+    insideFolder(typed, sourceName ?? root, pattern => [...allFiles, ...allFolders].some(matching([pattern])))
   const isWanted = matching(only)
   const wanted = allFiles.filter(isWanted)
   const folders = allFolders.filter(isWanted)
