@@ -9,6 +9,7 @@ import type { AxeResults } from 'axe-core'
 import type { Page } from 'playwright-core'
 import { eventually, line, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
 import { findChromium, launchChromium } from '../support/chromium.ts'
+import { picture, sound, writeFiles } from '../support/page-samples.ts'
 import { perTest } from '../support/per-test.ts'
 
 const WITHIN_MS = 30_000
@@ -37,6 +38,11 @@ describe('the page by keyboard', () => {
     await mkdir(folder)
     await writeFile(join(folder, 'cold lake.txt'), 'and clear')
     await writeFile(join(folder, 'cold shore.txt'), 'and wet')
+    await writeFiles(folder, {
+      'pier.png': picture(1),
+      'port.png': picture(2),
+      'waves.wav': sound(1, 60_000)
+    })
     await sharer.share(folder)
     const browser = test.use(await launchChromium(chromium))
     // The policy of the page keeps out scripts that are not its own, such as axe.
@@ -50,6 +56,39 @@ describe('the page by keyboard', () => {
     await page.goto((objects[0] as unknown as { url: string }).url)
     await page.getByText(/^node0 shares \d items? with you\.$/).waitFor()
     await look(page, 'first page')
+
+    await press(page, 'Show the QR code')
+    await page.getByRole('img', { name: 'QR code for a phone' }).waitFor()
+    await look(page, 'receive')
+    await press(page, 'Stop receiving')
+    await press(page, 'Send text')
+    await page.getByRole('textbox').waitFor()
+    await look(page, 'text')
+    await page.keyboard.press('Escape')
+
+    await press(page, 'node0')
+    await page.getByRole('link', { name: 'Summer' }).waitFor()
+    await press(page, 'Summer')
+    await page.getByLabel('Select pier.png').waitFor()
+    await tabTo(page, 'Select pier.png')
+    await page.keyboard.press('Space')
+    await page.getByText('1 selected').waitFor()
+    await press(page, 'waves.wav')
+    await page.getByText('1 of 1').waitFor()
+    await look(page, 'folder and player')
+    await press(page, 'Stop')
+    await tabTo(page, 'List')
+    await page.keyboard.press('ArrowRight')
+    await page.locator('.tiles img').nth(1).waitFor()
+    await look(page, 'pictures')
+    await press(page, 'pier.png')
+    await press(page, 'Next')
+    await page.getByRole('img', { name: 'port.png' }).waitFor()
+    await look(page, 'viewer')
+    await page.keyboard.press('Escape')
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
+    assert.equal(await focused(page), 'pier.png')
+    await press(page, 'p2pnode')
 
     await tabTo(page, 'A word or a code')
     await page.keyboard.type('cold')
@@ -104,8 +143,24 @@ describe('the page by keyboard', () => {
     await tabTo(page, 'Accounts')
     await page.keyboard.press('Enter')
     await tabTo(page, 'Add account')
+    await look(page, 'this node')
+    await press(page, 'Settings and checks')
+    await page.getByText('Fixed by --name.').waitFor()
+    await tabTo(page, 'Reshare downloads')
+    await page.keyboard.press('ArrowDown')
+    await press(page, 'Save: Reshare downloads')
+    await page.getByRole('button', { name: 'Restart now' }).waitFor()
+    await tabTo(page, /^Peer name, PeerId/)
+    await page.keyboard.type('node0')
+    await page.keyboard.press('Enter')
+    await page.getByRole('button', { name: 'Unblock: node0' }).waitFor()
     await look(page, 'settings')
-  }).timeout(180_000)
+    await press(page, 'Unblock: node0')
+    await page.getByText('Nobody is blocked.').waitFor()
+    page.once('dialog', dialog => void dialog.accept())
+    await press(page, 'Stop the node')
+    assert.equal((await getter.run.ended).code, 0)
+  }).timeout(300_000)
 })
 
 async function noteOf({ folder }: ProcessNode): Promise<string> {
@@ -118,6 +173,11 @@ async function goTo(page: Page, place: string): Promise<void> {
   await tabTo(page, place)
   await page.keyboard.press('Enter')
   await page.getByRole('heading', { name: place, exact: true, level: 1 }).waitFor()
+}
+
+async function press(page: Page, name: string): Promise<void> {
+  await tabTo(page, name)
+  await page.keyboard.press('Enter')
 }
 
 async function tabTo(page: Page, name: string | RegExp): Promise<void> {

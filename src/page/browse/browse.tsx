@@ -3,7 +3,7 @@
  */
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { Listing, ListingItem, ListingRequest } from '../../node/api/listing-shapes.ts'
-import { downloads, nameOf, peers, status } from '../api/live.ts'
+import { downloads, nameOf, peers, shares, status } from '../api/live.ts'
 import { hits } from '../find/search.ts'
 import { explain } from '../ui/attempt.ts'
 import { kindOf } from '../ui/kinds.ts'
@@ -14,11 +14,13 @@ import { words } from '../words/words.ts'
 import { getAll, saveZip } from './actions.ts'
 import { Album, type Playing } from './album.tsx'
 import { Line, Tile } from './items.tsx'
-import { indexOf, usePager } from './pager.ts'
+import { indexOf, type Pager, usePager } from './pager.ts'
 import { Viewer } from './viewer.tsx'
 import { VirtualList } from './virtual-list.tsx'
 
 const SORTS = ['name', 'size', 'modified'] as const
+/** The node reuses a listing for at least two seconds, ms. */
+const REFRESH_MS = 2_500
 const DOWNLOAD = 'download:'
 
 interface Where {
@@ -47,6 +49,7 @@ function Folder({ place, path, onPlay }: Where & { onPlay(playing: Playing): voi
   const query: ListingRequest = { place, path, sort, order, ...(isGrid && { kind: 'image' }) }
   const pager = usePager(query)
   useEffect(() => pager.want(0, 1), [pager])
+  useRefresh(pager, place)
   const listing = pager.listing.value
   // The controls stay, and keep the focus, while another order loads.
   const latest = useRef<Listing>(undefined)
@@ -135,6 +138,23 @@ function Folder({ place, path, onPlay }: Where & { onPlay(playing: Playing): voi
       )}
     </>
   )
+}
+
+/** Lists the folder again after the shares, or the number of files that the peer announces, have changed. */
+function useRefresh(pager: Pager, place: string): void {
+  const version =
+    place === 'shares'
+      ? shares.value.map(({ cid }) => cid).join()
+      : peers.value.find(({ peerId }) => peerId === place)?.files
+  const listed = useRef(version)
+  useEffect(() => {
+    if (version === undefined || version === listed.current) return undefined
+    const timer = setTimeout(() => {
+      listed.current = version
+      pager.refresh()
+    }, REFRESH_MS)
+    return () => clearTimeout(timer)
+  }, [pager, version])
 }
 
 function isPeer(place: string): boolean {

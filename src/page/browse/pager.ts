@@ -16,6 +16,8 @@ export class Pager {
   readonly #query: ListingRequest
   readonly #pages = signal<ReadonlyMap<number, readonly ListingItem[]>>(new Map())
   readonly #loading = new Map<number, AbortController>()
+  /** Pages that are shown until they have been fetched again. */
+  #stale = new Set<number>()
   #wanted: readonly number[] = []
 
   constructor(query: ListingRequest) {
@@ -39,6 +41,11 @@ export class Pager {
     this.#update()
   }
 
+  refresh(): void {
+    this.#stale = new Set(this.#pages.peek().keys())
+    this.retry()
+  }
+
   close(): void {
     this.#wanted = []
     this.#update()
@@ -52,7 +59,8 @@ export class Pager {
     }
     if (this.failure.peek() !== undefined) return
     for (const page of this.#wanted)
-      if (!this.#pages.peek().has(page) && !this.#loading.has(page)) void this.#load(page)
+      if ((this.#stale.delete(page) || !this.#pages.peek().has(page)) && !this.#loading.has(page))
+        void this.#load(page)
   }
 
   async #load(page: number): Promise<void> {
