@@ -111,6 +111,8 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     await page.getByText('No exact match for “tid”.').waitFor()
     await lists('.hit .name', TRACKS)
     await page.reload()
+    await page.getByText('Folders', { exact: true }).click()
+    await lists('.hit', [])
     await lists('.folder-head a', ['node2', 'Music', 'Band', 'Night Ferry'])
     await page.getByRole('button', { name: 'Get folder Night Ferry' }).click()
     await page.getByRole('link', { name: /^Transfers/ }).click()

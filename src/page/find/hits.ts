@@ -71,6 +71,11 @@ export function byFolder(hits: readonly Hit[]): Hit[] {
   return hitFolders(inFinalOrder(hits)).flatMap(folder => folder.hits)
 }
 
+/** One hit of each folder that has any. */
+export function oneOfEachFolder(hits: readonly Hit[]): Hit[] {
+  return hitFolders(hits).flatMap(folder => (folder.path === '' ? [] : folder.hits.slice(0, 1)))
+}
+
 /** Equal for the hits of one folder; empty for those that are shares themselves. */
 export function folderKey(hit: Hit): string {
   return folderOf(hit) === '' ? '' : `${hit.providers[0]?.peerId}/${folderOf(hit)}`

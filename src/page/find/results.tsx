@@ -15,7 +15,7 @@ import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 import { Filters } from './filters.tsx'
 import { FolderHead } from './folder-head.tsx'
-import { downloadOf, folderKey, presence, shown } from './hits.ts'
+import { downloadOf, type Filter, folderKey, oneOfEachFolder, presence, shown } from './hits.ts'
 import { Preview } from './preview.tsx'
 import * as search from './search.ts'
 import { YouHaveIt } from './you-have-it.tsx'
@@ -24,7 +24,14 @@ export function Results() {
   const w = words.value
   const page = useSignal(0)
   const self = status.value?.peerId ?? ''
-  const rows = useComputed(() => shown(search.hits.value, search.filter.value, status.value?.peerId ?? ''))
+  const isOnlyFolders = search.filter.value.kind === 'folder'
+  const rows = useComputed(() => {
+    const matching = (filter: Filter): Hit[] => shown(search.hits.value, filter, status.value?.peerId ?? '')
+    const { value: filter } = search.filter
+    // Only the root of a share is a hit itself; other folders are known by the hits in them.
+    const inside = filter.kind === 'folder' ? oneOfEachFolder(matching({ ...filter, kind: 'all' })) : []
+    return [...matching(filter), ...inside]
+  })
   useSignalEffect(() => {
     // Another search or filter begins at its first row.
     void [search.filter.value, search.text.value]
@@ -61,6 +68,8 @@ export function Results() {
         onFocusOut={() => (search.isRead.value = false)}
       >
         {visible.flatMap((hit, i) => {
+          if (isOnlyFolders && kindOf(hit.mime) !== 'folder')
+            return [<FolderHead key={`folder ${hit.row}`} hit={hit} />]
           const before = visible[i - 1]
           const startsFolder = folderKey(hit) !== (before === undefined ? '' : folderKey(before))
           const row = <HitRow key={hit.row} hit={hit} self={self} connected={connected} />

@@ -102,7 +102,7 @@ async function uploadAll(files: readonly Dropped[], signal: AbortSignal): Promis
   try {
     const { id }: DropEvent = (await events.next()).value.data
     // Reading keeps the drop open. If it breaks, the next request reports that.
-    events.next().catch(error => console.debug('the drop ended', error))
+    events.next().catch(error => open.signal.aborted || console.debug('the drop ended', error))
     const items = new Set<string>()
     for (const { file, path } of files) {
       signal.throwIfAborted()
