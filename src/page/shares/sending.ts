@@ -39,6 +39,8 @@ export async function send(paths: readonly string[]): Promise<void> {
       else if (data.type === 'web') add(/\/\/127\./.test(data.url) ? {} : { url: data.url })
       else add({ progress: data, isOver: data.type === 'done' })
     }
+    // A node that stops may close the stream before it has reported why.
+    if (sent.value?.isOver !== true) add({ failure: words.value.sendStopped })
   } catch (error) {
     const hasStopped = error instanceof ApiError && error.code === 'stopping'
     add({ failure: hasStopped ? words.value.sendStopped : explain(error) })
