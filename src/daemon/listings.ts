@@ -2,7 +2,7 @@
  * Wires the listings of folders.
  */
 import type { PeerKey } from '../base/ports.ts'
-import type { AskOptions } from '../node/api/api.ts'
+import type { AskOptions, NodeEvent } from '../node/api/api.ts'
 import { NodeError } from '../node/api/errors.ts'
 import { DownloadedFiles } from '../node/listings/downloaded-files.ts'
 import { Listings } from '../node/listings/listings.ts'
@@ -14,7 +14,7 @@ import type { Search } from './search.ts'
 import type { Transfer } from './transfer.ts'
 
 export function createListings(
-  { self }: NodeContext,
+  { self, events }: NodeContext,
   catalog: CatalogParts,
   { client }: Search,
   { api }: Transfer
@@ -37,8 +37,14 @@ export function createListings(
     peerNamed: text => targets.peer(text),
     ofPeer,
     ofShares: () => shares.listed(),
-    ofDownload: id => downloaded.entries(id)
+    ofDownload: (id, uneditedOnly) => downloaded.entries(id, uneditedOnly)
   })
+  const forgetChanged = (event: NodeEvent): void => {
+    if (event.type === 'catalogue:changed') listings.forget(event.provider)
+  }
   targets.resolveFolder = (peer, path) => listings.resolve(peer, path)
-  return { api: { listings, downloaded }, services: { work: [listings] } }
+  return {
+    api: { listings, downloaded },
+    services: { work: [listings, { start: signal => events.listen(forgetChanged, signal) }] }
+  }
 }

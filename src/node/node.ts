@@ -265,10 +265,10 @@ export class P2pNode implements NodeApi {
     yield* downloads.get({ ...request, target }, options)
   }
 
-  async openContent(request: ReadRequest, { signal, terminal }: AskOptions): Promise<Content> {
+  async openContent(request: ReadRequest, { signal, terminal, publicOnly }: AskOptions): Promise<Content> {
     const { holdings: own, self, mimeOf, downloads, previews } = this.#parts
     const downloaded = parseDownloaded(request.target)
-    if (downloaded !== undefined) return await this.#parts.downloaded.open(downloaded)
+    if (downloaded !== undefined) return await this.#parts.downloaded.open(downloaded, publicOnly === true)
     if (isEncryptedLink(request.target))
       return await this.#encrypted.open(request, inner => this.openContent(inner, { signal }))
     if (isCode(request.target)) return await this.#parts.receiving.open(request, signal)

@@ -125,14 +125,21 @@ describe('Folders of a peer', function () {
     assert.equal(ben.node.downloads().length, before)
   })
 
-  it('can be read after an unshared download, until a file is edited', async () => {
+  it('can be read after an unshared download, as they are on disk', async () => {
     await get(`${ana.peerId}/${ALBUM}`)
     const { id, path } = ben.node.downloads().at(-1)!
     const { items } = await list({ place: `download:${id}`, kind: 'image' })
     const read = () => ben.request('GET', `/content/${encodeURIComponent(items[0]!.target!)}`)
     assert.equal(await (await read()).text(), await readFile(join(folder, ALBUM, 'cover.jpg'), 'utf8'))
     await writeFile(join(path, 'cover.jpg'), 'my own notes')
-    assert.equal((await read()).status, 404)
+    assert.equal(await (await read()).text(), 'my own notes')
+    const options = { signal: AbortSignal.timeout(10_000) }
+    await assert.rejects(
+      ben.node.asGuest('').openContent({ target: items[0]!.target! }, options),
+      /was changed/
+    )
+    await rm(join(path, 'cover.jpg'))
+    await eventually(async () => assert.deepEqual(await names({ place: `download:${id}` }), TRACKS))
   })
 
   it('are previewed from the peer when an earlier download of the file was edited', async () => {

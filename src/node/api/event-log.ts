@@ -31,6 +31,13 @@ export class EventLog {
     for (const listener of this.#listeners) listener(numbered)
   }
 
+  /** Calls `onEvent` from within `emit`, until `signal` aborts. */
+  listen(onEvent: (event: NodeEvent) => void, signal: AbortSignal): void {
+    const listener = ({ event }: NumberedEvent): void => onEvent(event)
+    this.#listeners.add(listener)
+    signal.addEventListener('abort', () => this.#listeners.delete(listener), { once: true })
+  }
+
   /**
    * Events after `sinceId` that are remembered, then those to come; without it only those to come. Ends with `signal`. An id that was
    * not given yet is of an earlier run, when the clock was ahead: nothing of this one is known to its owner.

@@ -228,6 +228,8 @@ export const downloadSchema = z
     skipped: z.array(z.string()).optional(),
     /** Once an update is done. */
     updated: updateReportSchema.optional(),
+    /** Present once a source has shown that it is one. */
+    isFolder: z.boolean().optional(),
     /** `only` excludes a part of the folder. */
     filtered: z.boolean().optional(),
     /** `path` has the plaintext of what `cid` names. */

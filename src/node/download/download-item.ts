@@ -272,6 +272,7 @@ export class DownloadItem {
       ...(record.finish === 'decrypt' && { decrypted: true }),
       ...(record.renamed && { renamed: record.renamed }),
       ...(record.updated && { updated: record.updated }),
+      ...(record.isFolder && { isFolder: true }),
       ...(record.filtered && { filtered: true }),
       ...(record.skipped && { skipped: record.skipped }),
       ...(record.finish === 'keep-private' ? { restricted: true } : {})

@@ -135,7 +135,8 @@ export class GuestNode implements GuestApi {
   }
 
   async openContent(request: ReadRequest, options: AskOptions): Promise<Content> {
-    if (this.#checkDownloaded(request.target)) return await this.#node.openContent(request, options)
+    if (this.#checkDownloaded(request.target))
+      return await this.#node.openContent(request, { ...options, publicOnly: true })
     const { target } = await this.#resolve(request.target, options)
     const earlier = new Set(this.#node.downloads().map(({ id }) => id))
     const content = await this.#node.openContent({ ...request, target }, options)

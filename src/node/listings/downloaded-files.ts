@@ -9,6 +9,9 @@ import { NodeError } from '../api/errors.ts'
 import type { PartFiles } from '../download/download-ports.ts'
 import type { Downloads } from '../download/downloads.ts'
 import type { RememberedEntry } from '../download/finished-result.ts'
+import { forEachLimit } from '../timing/for-each-limit.ts'
+
+const CONCURRENT_STATS = 16
 
 export interface DownloadedPorts {
   downloads: Pick<Downloads, 'written'>
@@ -34,24 +37,32 @@ export class DownloadedFiles {
     this.#ports = ports
   }
 
-  /** @throws NodeError `not-found` */
-  async entries(id: string): Promise<ListedEntry[]> {
-    return [...(await this.#filesOf(id))].map(([path, { cid = '', size, placedAt }]) => {
+  /** @param uneditedOnly - an edited file is its owner's, and not for other accounts. @throws NodeError `not-found` */
+  async entries(id: string, uneditedOnly: boolean): Promise<ListedEntry[]> {
+    const entries: ListedEntry[] = []
+    await forEachLimit([...(await this.#filesOf(id))], CONCURRENT_STATS, async ([path, file]) => {
+      const now = await this.#current(file, uneditedOnly)
       const name = basename(path)
-      return { cid, name, path, size, mime: this.#ports.mimeOf(name), modified: placedAt }
+      if (now !== undefined) entries.push({ ...now, name, path, mime: this.#ports.mimeOf(name) })
     })
+    return entries
   }
 
-  /** A file that was edited is its owner's, and no longer that of the download. @throws NodeError `not-found` */
-  async open({ id, path }: { id: string; path: string }): Promise<Content> {
+  /** @throws NodeError `not-found` */
+  async open({ id, path }: { id: string; path: string }, uneditedOnly: boolean): Promise<Content> {
     const { files, mimeOf } = this.#ports
     const file = (await this.#filesOf(id)).get(path)
+    const gone = new NodeError({
+      code: 'not-found',
+      message: `${path} was changed or removed after its download`
+    })
+    const first = file && (await this.#current(file, uneditedOnly))
+    if (file === undefined || first === undefined) throw gone
+    const { cid, size } = first
     const check = async (): Promise<RememberedEntry> => {
-      const facts = file && (await files.kindOf(file.path)) === 'file' && (await files.stat(file.path))
-      if (facts && facts.size === file.size && facts.mtimeMs < file.placedAt + 1) return file
-      throw new NodeError({ code: 'not-found', message: `${path} was changed or removed after its download` })
+      if ((await this.#current(file, uneditedOnly))?.cid !== cid) throw gone
+      return file
     }
-    const { cid = id, size } = await check()
     const name = basename(path)
     return {
       cid,
@@ -66,6 +77,20 @@ export class DownloadedFiles {
       },
       close: () => undefined
     }
+  }
+
+  /** An edited file has no known cid, so its size and date stand in for one. */
+  async #current(
+    file: RememberedEntry,
+    uneditedOnly: boolean
+  ): Promise<Pick<ListedEntry, 'cid' | 'size' | 'modified'> | undefined> {
+    const { files } = this.#ports
+    const facts = (await files.kindOf(file.path)) === 'file' ? await files.stat(file.path) : undefined
+    if (facts === undefined) return undefined
+    const { size, mtimeMs } = facts
+    const isUnedited = size === file.size && mtimeMs < file.placedAt + 1
+    const cid = (isUnedited && file.cid) || `${size}-${mtimeMs}`
+    return isUnedited || !uneditedOnly ? { cid, size, modified: Math.round(mtimeMs) } : undefined
   }
 
   async #filesOf(id: string): Promise<Map<string, RememberedEntry>> {

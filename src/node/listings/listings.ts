@@ -36,7 +36,7 @@ export interface ListingPorts {
   ofPeer(peer: PeerKey, options: AskOptions): AsyncIterable<ListedEntry>
   ofShares(): Iterable<ListedEntry>
   /** @throws NodeError `not-found` */
-  ofDownload(id: string): Promise<ListedEntry[]>
+  ofDownload(id: string, uneditedOnly: boolean): Promise<ListedEntry[]>
 }
 
 export class Listings {
@@ -46,6 +46,11 @@ export class Listings {
 
   constructor(ports: ListingPorts) {
     this.#ports = ports
+  }
+
+  /** A peer has announced a change. */
+  forget(peer: PeerKey): void {
+    for (const publicOnly of [true, false]) this.#cache.delete(`${publicOnly} ${peer}`)
   }
 
   stop(): void {
@@ -117,7 +122,7 @@ export class Listings {
     const { ofPeer, ofShares, ofDownload } = this.#ports
     using limit = timeLimit(LOAD_MS, this.#stopped.signal)
     const id = parseDownloaded(place)?.id
-    const local = id === undefined ? undefined : await ofDownload(id)
+    const local = id === undefined ? undefined : await ofDownload(id, publicOnly)
     const entries =
       local ?? (place === OWN_PLACE ? ofShares() : ofPeer(place, { signal: limit.signal, publicOnly }))
     const root = new TreeFolder()

@@ -31,7 +31,8 @@ export class Archives {
       throw new NodeError({ code: 'not-found', message: 'this archive has expired; select the files again' })
     const items = (await node.selectFiles(selection, { signal })).map(file => itemOf(file, node, signal))
     const { path = '', names = [] } = selection
-    const name = (names.length === 1 ? names[0] : path.split('/').at(-1)) || 'files'
+    const download = node.downloads().find(({ id }) => selection.place === `download:${id}`)
+    const name = (names.length === 1 ? names[0] : path.split('/').at(-1)) || download?.name || 'files'
     return { ...(await zipOf(items, name, Date.now())), mime: 'application/zip', close: () => undefined }
   }
 }
