@@ -4,7 +4,7 @@
 
 import { useState } from 'preact/hooks'
 import { isAdmin, isViewer, session } from './api/client.ts'
-import { found, link, moving, peers, status } from './api/live.ts'
+import { found, link, moving, peers, status, wasStopped } from './api/live.ts'
 import { Closed } from './closed.tsx'
 import { Find } from './find/find.tsx'
 import { text as searched } from './find/search.ts'
@@ -114,7 +114,7 @@ function Notices() {
     <div class="notices" role="alert">
       {link.value === 'gone' && (
         <p>
-          <b>{w.gone}</b> {w.goneHelp}
+          <b>{wasStopped.value ? w.stopped : w.gone}</b> {w.goneHelp}
         </p>
       )}
       {warnings.map(warning => (

@@ -5,6 +5,7 @@ import { render } from 'preact'
 import { BASE, openSession } from './api/client.ts'
 import { follow } from './api/live.ts'
 import { App } from './app.tsx'
+import { ignoreDoubleClicks } from './ui/double-click.ts'
 import './style/page.css'
 
 // Another program may have left one on this port, and it would answer for us. Those of a proxy's other sites stay.
@@ -25,4 +26,5 @@ addEventListener('hashchange', () => {
   if (/^#[\w-]{22}$/.test(location.hash)) location.reload()
 })
 
+ignoreDoubleClicks()
 void start()

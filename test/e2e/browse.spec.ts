@@ -2,7 +2,7 @@
  * Browsing, albums, phones and settings in Chromium, on three real nodes in a line.
  */
 import assert from 'node:assert/strict'
-import { readdir, readFile } from 'node:fs/promises'
+import { readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { eventually, line, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
@@ -40,7 +40,12 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     const music = Object.fromEntries(TRACKS.map((name, i) => [`Band/Night Ferry/${name}`, sound(i)]))
     await photographer.share(await writeFiles(join(photographer.folder, 'Pictures'), photos))
     await musician.share(
-      await writeFiles(join(musician.folder, 'Music'), { ...music, 'Band/other.txt': 'other' })
+      await writeFiles(join(musician.folder, 'Music'), {
+        ...music,
+        'Band/other.txt': 'other',
+        'Demos/1 broken.wav': 'noise',
+        'Demos/2 good.wav': sound(3)
+      })
     )
     page = await openPage(browser, own, faults)
   })
@@ -59,7 +64,7 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
   it('shows the main actions without scrolling on a laptop', async () => {
     for (const name of [
       'Find',
-      'Connect to',
+      'Connect by',
       'Choose a folder',
       'Upload files',
       'Send text',
@@ -96,13 +101,25 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     for (const name of ['IMG_1.png', 'IMG_10.png']) await page.getByLabel(`Select ${name}`).check()
     const saving = page.waitForEvent('download')
     await page.getByRole('button', { name: 'Save as ZIP' }).click()
+    await page.getByText('The peer must stay online').waitFor()
     const zip = await readFile(await (await saving).path())
     assert.deepEqual(
       [1, 2, 10].map(n => zip.includes(picture(n))),
       [true, false, true]
     )
-    await page.getByRole('button', { name: 'Get selected' }).click()
+    await page.getByRole('button', { name: 'Get selected' }).dblclick({ delay: 100 })
     await eventually(async () => (await saved('')).join() === 'IMG_1.png,IMG_10.png', within)
+
+    await page.getByRole('link', { name: /^Transfers/ }).click()
+    await lists('.transfers .head b', ['IMG_10.png', 'IMG_1.png'])
+    const opening = page.context().waitForEvent('page')
+    await page.getByRole('button', { name: 'Open: IMG_10.png' }).click()
+    const opened = await opening
+    await opened.locator('img').waitFor()
+    await opened.close()
+    await rm(join(own.folder, 'downloads/IMG_1.png'))
+    await page.getByRole('button', { name: 'Open: IMG_1.png' }).click()
+    await page.getByText('IMG_1.png was moved, changed or deleted').waitFor()
   })
 
   it('groups hits by folder, gets an album with one click, and plays it in order', async () => {
@@ -125,6 +142,13 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     await page.getByRole('button', { name: 'Play all' }).click()
     await eventually(() => page.evaluate('new Set(played).size === 3'), within)
     assert.deepEqual(await page.evaluate('[...new Set(played)]'), TRACKS)
+
+    await page.getByRole('link', { name: 'p2pnode' }).click()
+    for (const name of ['node2', 'Music', 'Demos']) await page.getByRole('link', { name }).click()
+    await lists('.items .name', ['1 broken.wav', '2 good.wav'])
+    await page.getByRole('button', { name: 'Play all' }).click()
+    await page.getByText('Skipped 1 broken.wav').waitFor()
+    await eventually(() => page.evaluate('played.includes("2 good.wav")'), within)
   })
 
   it('reports a failed search as failed', async () => {
@@ -151,6 +175,16 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     await phone.getByText('1 file copied and shared.').waitFor()
     assert.ok((await own.shares()).some(({ name }) => name === 'postcard.txt'))
 
+    await phone.setViewportSize({ width: 390, height: 500 })
+    await phone.getByRole('link', { name: 'p2pnode' }).tap()
+    await phone.getByRole('button', { name: 'Send text' }).tap()
+    await phone.getByRole('dialog').getByRole('textbox').fill('hello')
+    await phone.getByRole('button', { name: 'Get a code' }).tap()
+    await eventually(async () => {
+      const box = await phone.locator('[data-code]').boundingBox()
+      return box !== null && box.y >= 0 && box.y + box.height <= 500
+    }, within)
+
     await page.getByRole('button', { name: 'Show the QR code' }).click()
     await page.getByText('The upload is not encrypted').waitFor()
     await phone.goto(await page.locator('.receive .code').innerText())
@@ -163,19 +197,19 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
   it('changes settings, and still has them after a restart', async () => {
     await page.getByRole('button', { name: /^node1/ }).click()
     await page.getByRole('button', { name: 'Settings and checks' }).click()
-    await page.getByText('Fixed by --name.').waitFor()
+    await page.getByText('Set with --name at startup.').waitFor()
     assert.ok(await page.getByLabel('Node name').isDisabled())
     const limit = page.getByRole('textbox', { name: 'Download limit' })
     await limit.fill('fast')
     await limit.press('Enter')
-    await page.getByText(/^Invalid input: .*fast/).waitFor()
+    await page.getByText('Enter a limit such as 10MB.').waitFor()
     const space = page.getByRole('textbox', { name: 'Space for copies' })
-    await space.fill('2GB')
+    await space.fill('2,5GB')
     await space.press('Enter')
     await page.getByRole('button', { name: 'Restart now' }).click()
     await page.getByText('The node has restarted.').waitFor()
     await page.reload()
-    assert.match(await space.inputValue(), /^2 ?GB$/)
+    assert.match(await space.inputValue(), /^(2\.5 ?GB|2500 ?MB)$/)
     assert.equal(await page.getByRole('button', { name: 'Restart now' }).count(), 0)
   })
 })

@@ -180,7 +180,7 @@ describe('the page', () => {
     // As somebody types it who has heard it.
     await getting.getByRole('searchbox').fill(code.replaceAll('-', ' ').toUpperCase())
     await getting.keyboard.press('Enter')
-    await getting.getByText(/^Arrived complete. 11 B/).waitFor()
+    await getting.getByText(/^Downloaded. 11 B/).waitFor()
     await sending.getByText('node1 received everything.').waitFor()
     assert.equal(await readFile(join(getter.folder, 'downloads/mail/letter.txt'), 'utf8'), 'dear friend')
   }).timeout(120_000)

@@ -106,7 +106,7 @@ describe('the page by keyboard', () => {
 
     await goTo(page, 'Transfers')
     await page
-      .getByText(/^Arrived complete/)
+      .getByText(/^Downloaded\./)
       .first()
       .waitFor()
     await look(page, 'transfers')
@@ -145,7 +145,7 @@ describe('the page by keyboard', () => {
     await tabTo(page, 'Add account')
     await look(page, 'this node')
     await press(page, 'Settings and checks')
-    await page.getByText('Fixed by --name.').waitFor()
+    await page.getByText('Set with --name at startup.').waitFor()
     await tabTo(page, 'Reshare downloads')
     await page.keyboard.press('ArrowDown')
     await press(page, 'Save: Reshare downloads')
@@ -160,6 +160,7 @@ describe('the page by keyboard', () => {
     page.once('dialog', dialog => void dialog.accept())
     await press(page, 'Stop the node')
     assert.equal((await getter.run.ended).code, 0)
+    await page.getByText('The node has stopped.').waitFor()
   }).timeout(300_000)
 })
 

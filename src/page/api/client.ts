@@ -170,6 +170,18 @@ export async function ticket(target: string): Promise<string> {
   return resolve(`${path}&preview=true`)
 }
 
+/** Checks that the URL of a ticket can be loaded. @throws as `ask` */
+export async function checkTicket(url: string): Promise<void> {
+  const signal = AbortSignal.timeout(SILENCE_MS)
+  const { ok, status } = await fetch(url, {
+    method: 'HEAD',
+    credentials: 'omit',
+    cache: 'no-store',
+    signal
+  }).catch(error => asOffline(error, undefined))
+  if (!ok) throw status === 404 ? new ApiError('not-found', '') : refusal(status, '')
+}
+
 /** @throws as `ask`; the session is then still valid, and this browser keeps it */
 export async function logout(): Promise<void> {
   try {

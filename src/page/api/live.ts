@@ -1,7 +1,7 @@
 /**
  * The current state of the node, kept up to date by one event stream, which all visible tabs share. Only running uploads are polled.
  */
-import { batch, computed, signal } from '@preact/signals'
+import { batch, computed, effect, signal } from '@preact/signals'
 import type { Download, NodeEvent, Peer, Share, Status, Upload } from '../../node/api/api.ts'
 import { ApiError, ask, keyFor, session, stream } from './client.ts'
 
@@ -14,8 +14,12 @@ const TOGETHER_MS = 100
 const MOVING_MS = 1_000
 /** Between two looks at who is there, ms. */
 const NETWORK_MS = 5_000
+/** Names that are remembered for when their peers go offline. */
+const MAX_NAMES = 2_000
 
 export const link = signal<'connecting' | 'there' | 'gone'>('connecting')
+/** This page has asked the node to stop, and has not reconnected since. */
+export const wasStopped = signal(false)
 export const status = signal<Status | undefined>(undefined)
 export const peers = signal<readonly Peer[]>([])
 export const shares = signal<readonly Share[]>([])
@@ -47,6 +51,17 @@ let asking: ReturnType<typeof setTimeout> | undefined
 let networkTimer: ReturnType<typeof setTimeout> | undefined
 let networkAt = 0
 
+/** By PeerId, least recently seen first. */
+const lastNames = new Map<string, string>()
+effect(() => {
+  for (const { peerId, nickname } of peers.value) {
+    if (!nickname) continue
+    lastNames.delete(peerId)
+    lastNames.set(peerId, nickname)
+  }
+  for (const peerId of lastNames.keys()) if (lastNames.size > MAX_NAMES) lastNames.delete(peerId)
+})
+
 /** Follows the node while the page is visible, and reconnects when the node was gone. */
 export async function follow(): Promise<void> {
   tabs?.addEventListener('message', ({ data }) => onNews(data.id, data.event))
@@ -66,6 +81,7 @@ export async function follow(): Promise<void> {
     const read = async (): Promise<void> => {
       await refresh()
       if (signal.aborted) return
+      if (link.value === 'gone') wasStopped.value = false
       link.value = 'there'
       pauseMs = FIRST_PAUSE_MS
     }
@@ -224,7 +240,13 @@ export function shownName({
 
 export function nameOf(peer: string): string {
   if (peer === status.value?.peerId) return status.value.nickname
-  return shownName(peers.value.find(({ peerId }) => peerId === peer) ?? { peerId: peer })
+  return shownName(
+    peers.value.find(({ peerId }) => peerId === peer) ?? { peerId: peer, nickname: lastNames.get(peer) }
+  )
+}
+
+export function isOnline(peer: string): boolean {
+  return peer === status.value?.peerId || peers.value.some(({ peerId }) => peerId === peer)
 }
 
 /** @param only - paths in a folder */

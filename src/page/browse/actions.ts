@@ -13,8 +13,10 @@ export async function getAll(items: readonly { name: string; target: string | nu
   say(w.browse.queued(w.items(items.map(({ name }) => name))))
 }
 
-export async function saveZip(body: Selection): Promise<void> {
+export async function saveZip(body: Selection, isRemote: boolean): Promise<void> {
   save(resolve((await ask('POST /archives', { body })).path))
+  const { browse } = words.value
+  say(isRemote ? `${browse.savingZip} ${browse.zipNeedsPeer}` : browse.savingZip)
 }
 
 /** Unlike a navigation, this leaves the page's streams open. */

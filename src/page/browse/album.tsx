@@ -5,6 +5,7 @@ import { useEffect, useState } from 'preact/hooks'
 import type { ListingRequest } from '../../node/api/listing-shapes.ts'
 import { ticket } from '../api/client.ts'
 import { explain } from '../ui/attempt.ts'
+import { say } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { usePager } from './pager.ts'
 
@@ -45,6 +46,12 @@ export function Album({
   const step = (by: number): void => {
     if (index + by >= 0 && index + by < total) onChange({ query, index: index + by })
   }
+  const skip = (): void => {
+    setTrouble(w.browse.notPlayed)
+    if (track === undefined || index >= total - 1) return
+    say(w.browse.skipped(track.name))
+    step(1)
+  }
   const failure = pager.failure.value === undefined ? trouble : explain(pager.failure.value)
   return (
     <section class="album" aria-label={w.browse.player}>
@@ -58,18 +65,12 @@ export function Album({
       </p>
       {/* One element plays all tracks: phones let it continue without another tap. */}
       {/* biome-ignore lint/a11y/useMediaCaption: shared audio files have no captions */}
-      <audio
-        src={source}
-        controls
-        autoplay
-        onEnded={() => step(1)}
-        onError={() => setTrouble(w.browse.notPlayed)}
-      />
+      <audio src={source} controls autoplay onEnded={() => step(1)} onError={skip} />
       <div class="acts">
-        <button type="button" aria-disabled={index === 0} onClick={() => step(-1)}>
+        <button type="button" data-repeats aria-disabled={index === 0} onClick={() => step(-1)}>
           {w.browse.previous}
         </button>
-        <button type="button" aria-disabled={index >= total - 1} onClick={() => step(1)}>
+        <button type="button" data-repeats aria-disabled={index >= total - 1} onClick={() => step(1)}>
           {w.browse.next}
         </button>
         <button type="button" class="link" onClick={() => onChange(undefined)}>

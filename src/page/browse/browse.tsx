@@ -228,7 +228,10 @@ function Actions({ place, path, folder, selected, onClear, onPlay }: ActionsProp
           {isWhole ? w.getFolder : w.browse.getSelected}
         </button>
       )}
-      <button type="button" onClick={() => void saveZip({ place, path, ...names }).catch(report)}>
+      <button
+        type="button"
+        onClick={() => void saveZip({ place, path, ...names }, isPeer(place)).catch(report)}
+      >
         {w.browse.zip}
       </button>
       {folder.counts.audio > 0 && (

@@ -66,11 +66,11 @@ export function Viewer({ query, start, first, total, isRemote, onClose }: Props)
       )}
       <footer>
         <div class="acts">
-          <button type="button" aria-disabled={index <= first} onClick={() => step(-1)}>
+          <button type="button" data-repeats aria-disabled={index <= first} onClick={() => step(-1)}>
             {w.browse.previous}
           </button>
           <span>{w.browse.position(index - first + 1, total - first)}</span>
-          <button type="button" aria-disabled={index >= total - 1} onClick={() => step(1)}>
+          <button type="button" data-repeats aria-disabled={index >= total - 1} onClick={() => step(1)}>
             {w.browse.next}
           </button>
         </div>

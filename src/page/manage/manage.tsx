@@ -4,7 +4,7 @@
 import { useState } from 'preact/hooks'
 import type { SettingView } from '../../node/api/setting-shapes.ts'
 import { ask } from '../api/client.ts'
-import { refresh } from '../api/live.ts'
+import { refresh, wasStopped } from '../api/live.ts'
 import { AllDownloads } from '../transfers/all-downloads.tsx'
 import { useAttempt } from '../ui/attempt.ts'
 import { Wave } from '../ui/parts.tsx'
@@ -115,8 +115,13 @@ function Doctor() {
 function Control() {
   const w = words.value
   const [trouble, attempt] = useAttempt()
+  const leave = async (): Promise<void> => {
+    await ask('POST /leave')
+    wasStopped.value = true
+    say(w.manage.stopping)
+  }
   const stop = (): void => {
-    if (confirm(w.manage.stopSure)) attempt(ask('POST /leave').then(() => say(w.manage.stopping)))
+    if (confirm(w.manage.stopSure)) attempt(leave())
   }
   return (
     <section>

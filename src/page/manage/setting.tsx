@@ -3,11 +3,17 @@
  */
 import { useId, useState } from 'preact/hooks'
 import type { SettingView } from '../../node/api/setting-shapes.ts'
-import { useAttempt } from '../ui/attempt.ts'
+import { ApiError } from '../api/client.ts'
+import { Explained, useAttempt } from '../ui/attempt.ts'
 import { words } from '../words/words.ts'
 import { Trouble } from './loaded.tsx'
 
 type Value = SettingView['value']
+
+/** If the node refuses a well-formed amount, its own message names the reason. */
+const AMOUNT = /^\d+(\.\d+)? ?([kmgt]i?)?b?$/i
+/** Not followed by three digits, which may be thousands. */
+const DECIMAL_COMMA = /(?<=^\d+),(?=\d\d?(?!\d))/
 
 export function Setting({ setting, onSave }: { setting: SettingView; onSave(value: Value): Promise<void> }) {
   const w = words.value
@@ -25,10 +31,22 @@ export function Setting({ setting, onSave }: { setting: SettingView; onSave(valu
     setDraft(undefined)
     setDone(true)
   }
+  const saveAmount = async (amount: string, example: string): Promise<void> => {
+    try {
+      await save(amount)
+    } catch (error) {
+      const isMalformed = error instanceof ApiError && error.code === 'bad-input' && !AMOUNT.test(amount)
+      throw isMalformed ? new Explained(example) : error
+    }
+  }
   const submit = (event: SubmitEvent): void => {
     event.preventDefault()
     const given = text.trim()
-    if (text !== current) attempt(save(given === '' ? null : kind === 'list' ? given.split(/\s+/) : given))
+    if (text === current) return
+    if (given === '') attempt(save(null))
+    else if (kind === 'rate' || kind === 'size')
+      attempt(saveAmount(given.replace(DECIMAL_COMMA, '.'), w.manage.examples[kind]))
+    else attempt(save(kind === 'list' ? given.split(/\s+/) : given))
   }
   const field = {
     id,

@@ -49,7 +49,9 @@ export function Receive({ onClose }: { onClose(): void }) {
       throw new ApiError('offline', '')
     }
     listen().catch(error => {
-      if (!ended.signal.aborted) setState(now => ({ ...now, running: [], failure: explain(error) }))
+      const hasStopped = error instanceof ApiError && error.code === 'stopping'
+      const failure = hasStopped ? words.value.receive.stopped : explain(error)
+      if (!ended.signal.aborted) setState(now => ({ ...now, running: [], failure }))
     })
     return () => ended.abort()
   }, [])

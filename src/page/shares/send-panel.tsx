@@ -2,6 +2,7 @@
  * The code for one person, large enough to read it out.
  */
 
+import { useEffect, useRef } from 'preact/hooks'
 import { shownName } from '../api/live.ts'
 import { CopyButton } from '../ui/copy.tsx'
 import { Strip, Wave } from '../ui/parts.tsx'
@@ -15,6 +16,11 @@ import { type Sent, sent, stopSending } from './sending.ts'
 export function SendPanel() {
   const w = words.value
   const { value } = sent
+  const spoken = useRef<HTMLParagraphElement>(null)
+  // On a phone, this panel is below the list of shares.
+  useEffect(() => {
+    spoken.current?.scrollIntoView({ block: 'nearest' })
+  }, [value?.code])
   if (value === undefined)
     return (
       <section class="send" data-sends>
@@ -50,7 +56,7 @@ export function SendPanel() {
       {code !== undefined && !isOver && failure === undefined && (
         <>
           <h2>{w.tellCode}</h2>
-          <p class="spoken" data-code={code}>
+          <p class="spoken" data-code={code} ref={spoken}>
             {code}
           </p>
           <p>

@@ -16,9 +16,29 @@ export function piecesOf(download: Progress): string {
   return download.pieces ?? inOrder(partOf(download), download.state === 'downloading')
 }
 
-export function progressOf(download: Progress, w: Words): string {
+/**
+ * The offline sources that a running download waits for.
+ *
+ * @returns undefined unless it is stalled; empty if all its sources are online but have left it
+ */
+export function awaitedSources(
+  { state, sources }: Pick<Download, 'state' | 'sources'>,
+  isOnline: (peerId: string) => boolean
+): string[] | undefined {
+  const usable = sources.filter(source => !source.state.startsWith('banned'))
+  const isStalled = usable.every(
+    source => source.state.startsWith('left') || (source.rate === 0 && !isOnline(source.peerId))
+  )
+  if ((state !== 'downloading' && state !== 'finding') || sources.length === 0 || !isStalled) return undefined
+  return usable.map(({ peerId }) => peerId).filter(peerId => !isOnline(peerId))
+}
+
+/** @param awaited - the names of its `awaitedSources` */
+export function progressOf(download: Progress, w: Words, awaited?: string[]): string {
   const { size, state, etaS, error } = download
   const how = size === null ? '' : w.progress(Math.floor(partOf(download) * 100), w.f.bytes(size), '')
+  if (awaited !== undefined)
+    return `${awaited.length === 0 ? w.states.finding : w.waitingOffline(awaited)}${how === '' ? '' : ` ${how}.`}`
   if (state === 'downloading' && size !== null && etaS !== null) return how + w.left(w.f.duration(etaS))
   const why = state === 'done' ? '' : w.states[state]
   const reason = error === null ? '' : ` ${error}`

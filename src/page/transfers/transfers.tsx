@@ -4,8 +4,9 @@
 
 import { useState } from 'preact/hooks'
 import type { Download, Upload } from '../../node/api/api.ts'
-import { ask, isAdmin, isViewer, ticket } from '../api/client.ts'
-import { downloads, forget, isMoving, nameOf, pauseOrResume, uploads } from '../api/live.ts'
+import { ApiError, ask, checkTicket, isAdmin, isViewer, ticket } from '../api/client.ts'
+import { downloads, forget, isMoving, isOnline, nameOf, pauseOrResume, uploads } from '../api/live.ts'
+import { Explained } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { labelOf } from '../ui/kinds.ts'
 import { Pages, partOf } from '../ui/pages.tsx'
@@ -15,7 +16,7 @@ import { report } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { AllDownloads } from './all-downloads.tsx'
 import { Graph } from './graph.tsx'
-import { piecesOf, progressOf } from './progress.ts'
+import { awaitedSources, piecesOf, progressOf } from './progress.ts'
 
 /** That go out, or went, and are listed. */
 const SHOWN = 50
@@ -87,17 +88,16 @@ export function Transfers() {
 function DownloadRow({ download }: { download: Download }) {
   const w = words.value
   const { id, name, state, readOnly } = download
+  const isFolder = download.isFolder === true
   const end = async (): Promise<void> => {
     await ask('DELETE /downloads/:id', { params: { id } })
     forget(id)
   }
-  // A browser shows what it may, and saves the rest where it runs.
-  const open = async (): Promise<void> => void window.open(await ticket(download.cid), '_blank', 'noopener')
   const givers = download.sources.filter(({ rate }) => rate > 0)
   const queued = download.sources.find(({ position }) => position !== undefined)
   return (
     <li class="row">
-      <Badge kind={labelOf(name) === '' ? 'folder' : 'other'} label={labelOf(name)} />
+      <Badge kind={isFolder ? 'folder' : 'other'} label={labelOf(name)} />
       <div class="what">
         <div class="head">
           <b title={name}>
@@ -114,10 +114,10 @@ function DownloadRow({ download }: { download: Download }) {
               {!readOnly && isMoving(download) && (
                 <Act label={w.pause} name={name} onClick={() => pauseOrResume(id, 'pause')} />
               )}
-              {state === 'done' && labelOf(name) !== '' && !download.decrypted && (
-                <Act label={w.open} name={name} onClick={open} />
+              {state === 'done' && !isFolder && !download.decrypted && (
+                <Act label={w.open} name={name} onClick={() => openFile(download)} />
               )}
-              {state === 'done' && labelOf(name) === '' && (
+              {state === 'done' && isFolder && (
                 <a href={pathToFolder(`download:${id}`)} aria-label={`${w.open}: ${name}`}>
                   {w.open}
                 </a>
@@ -140,7 +140,7 @@ function DownloadRow({ download }: { download: Download }) {
           <>
             <Strip pieces={piecesOf(download)} />
             <p class={state === 'failed' ? 'trouble' : ''}>
-              {progressOf(download, w)}{' '}
+              <bdi>{progressOf(download, w, awaitedSources(download, isOnline)?.map(nameOf))}</bdi>{' '}
               {givers.length > 0 && (
                 <>
                   {w.fromPeers}{' '}
@@ -163,6 +163,19 @@ function DownloadRow({ download }: { download: Download }) {
       </div>
     </li>
   )
+}
+
+/** The browser shows the file if it can, and otherwise saves it. */
+async function openFile({ id, path }: Download): Promise<void> {
+  const name = path.slice(folderOf(path).length + 1)
+  try {
+    const url = await ticket(`download:${id}/${name}`)
+    await checkTicket(url)
+    window.open(url, '_blank', 'noopener')
+  } catch (error) {
+    const isMissing = error instanceof ApiError && error.code === 'not-found'
+    throw isMissing ? new Explained(words.value.fileMissing(name)) : error
+  }
 }
 
 /** Where a finished download is, and which of its files were skipped or renamed. */

@@ -30,11 +30,11 @@ export function Pages({
   const page = from / ROWS
   return (
     <nav class="pages" aria-label={label}>
-      <button type="button" disabled={from === 0} onClick={() => onTurn(page - 1)}>
+      <button type="button" data-repeats disabled={from === 0} onClick={() => onTurn(page - 1)}>
         {w.previous}
       </button>
       <span>{w.pageOf(from + 1, Math.min(count, from + ROWS), count)}</span>
-      <button type="button" disabled={from + ROWS >= count} onClick={() => onTurn(page + 1)}>
+      <button type="button" data-repeats disabled={from + ROWS >= count} onClick={() => onTurn(page + 1)}>
         {w.next}
       </button>
     </nav>

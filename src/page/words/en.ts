@@ -24,10 +24,11 @@ export const en = {
   network: 'Network',
   places: 'Places',
   neighbours: (n: number) =>
-    n === 0 ? 'Nobody here yet' : n === 1 ? '1 neighbour' : `${f.number(n)} neighbours`,
+    n === 0 ? 'No peers connected' : n === 1 ? '1 neighbour' : `${f.number(n)} neighbours`,
   skip: 'Go to the content',
 
   gone: 'p2pnode is not responding.',
+  stopped: 'The node has stopped.',
   goneHelp: 'Start it again, and this page will reconnect.',
   closed: 'Log in to use this node',
   closedHelp: 'Type this in a terminal on the computer where p2pnode runs, and the page opens:',
@@ -73,7 +74,7 @@ export const en = {
   colourNames: { auto: 'Same as the system', light: 'Light', dark: 'Dark' },
   downloadsFolder: 'What you get is saved in',
   version: 'Version',
-  leave: 'Close this session',
+  leave: 'Log out',
   close: 'Close',
   cancel: 'Cancel',
   stillLoggedIn: 'You are still logged in.',
@@ -112,7 +113,7 @@ export const en = {
     return `${all} ${isOne ? 'shares' : 'share'} ${entries(n)} with you.`
   },
   nobodyYet: 'Nobody else is here yet. On the same Wi-Fi, others appear by themselves within seconds.',
-  invite: 'Connect to somebody elsewhere',
+  invite: 'Connect by address',
   inviteHelp: 'They install p2pnode and start it with this command:',
   inviteUnreachable:
     'This node has no public address, so people elsewhere cannot connect to it. Connect both nodes to one that has a public address, or run “p2pnode doctor” for other options.',
@@ -125,7 +126,7 @@ export const en = {
     'You choose who may see them first. Dropped files are copied; a folder that you choose is shared in place.',
   userDropHelp: 'Dropped files are copied to this node and shared with everyone.',
   chooseFolder: 'Choose a folder',
-  handTitle: 'Hand a file to one person',
+  handTitle: 'Send a file to one person',
   handHelp: 'Drop it here to get a short code. Your friend types it on their page, and the file arrives.',
   chooseFile: 'Choose a file',
   addFiles: 'Upload files',
@@ -157,7 +158,7 @@ export const en = {
     folder: 'Folders',
     picture: 'Pictures',
     video: 'Video',
-    sound: 'Sound',
+    sound: 'Audio',
     text: 'Text',
     other: 'Other'
   },
@@ -174,12 +175,12 @@ export const en = {
   inFolder: (path: string) => `in ${path}`,
   hereNow: (here: number, all: number) =>
     here === 0
-      ? 'Nobody here now'
+      ? 'Nobody online'
       : all === 1
-        ? 'Here now'
+        ? 'Online'
         : here === all
-          ? `All ${all} here now`
-          : `${here} of ${all} here now`,
+          ? `All ${all} online`
+          : `${here} of ${all} online`,
   goneHit: 'Nobody has this file any more.',
   onThisComputer: 'on this computer',
   youHaveIt: 'You have it',
@@ -191,13 +192,13 @@ export const en = {
     folder: 'Get the whole folder',
     picture: 'Get this picture',
     video: 'Get this video',
-    sound: 'Get this sound',
+    sound: 'Get this audio file',
     text: 'Get this text',
     other: 'Get this file'
   },
   playNow: 'Play now',
   open: 'Open',
-  here: 'here now',
+  here: 'online',
   away: 'away',
   denied: 'no longer has it',
   preview: 'Preview',
@@ -247,6 +248,9 @@ export const en = {
     next: 'Next',
     playAll: 'Play all',
     player: 'Player',
+    savingZip: 'Your browser is saving the ZIP file.',
+    zipNeedsPeer: 'The peer must stay online until it finishes.',
+    skipped: (name: string) => `Skipped ${name}: it could not be played.`,
     notPlayed: 'This track could not be played.'
   },
 
@@ -261,6 +265,7 @@ export const en = {
     waiting: 'Waiting for files. Keep this window open.',
     received: (n: number) => `${files(n)} received.`,
     refused: (name: string, reason: string) => `${name} was not saved: ${reason}`,
+    stopped: 'Receiving ended because the node stopped.',
     stop: 'Stop receiving',
     stopSure: 'Stop receiving? Unfinished uploads are discarded.'
   },
@@ -290,8 +295,9 @@ export const en = {
     saved: 'Saved.',
     afterRestart: 'Saved. It takes effect after a restart.',
     reset: 'Restore the default',
-    fixedBy: (source: string) => `Fixed by ${source}.`,
-    restartHelp: 'Some changes need a restart. Downloads resume afterwards; open sends end.',
+    examples: { rate: 'Enter a limit such as 10MB.', size: 'Enter a size such as 10GB.' },
+    fixedBy: (source: string) => `Set with ${source} at startup.`,
+    restartHelp: 'Some changes need a restart. Downloads resume afterwards; sends in progress are cancelled.',
     restart: 'Restart now',
     restarting: 'Restarting…',
     restarted: 'The node has restarted.',
@@ -323,8 +329,8 @@ export const en = {
     stopping: 'The node is stopping.'
   },
 
-  comingIn: 'Coming in',
-  goingOut: 'Going out',
+  comingIn: 'Downloads',
+  goingOut: 'Uploads',
   comingInRate: 'coming in',
   goingOutRate: 'going out',
   minutesAgo: (n: number) => (n === 0 ? 'now' : `${n} min`),
@@ -340,16 +346,21 @@ export const en = {
   left: (duration: string) => `, ${duration} left.`,
   to: (name: string) => `To ${name}.`,
   states: {
-    queued: 'Waiting for its turn.',
+    queued: 'Queued.',
     finding: 'Looking for somebody who has it.',
     downloading: 'Starting.',
     verifying: 'Checking it.',
     paused: 'Paused.',
     failed: 'It did not arrive.'
   },
+  waitingOffline: ([first = '', ...rest]: string[]) =>
+    rest.length === 0
+      ? `Waiting for ${first}, who is offline.`
+      : `Waiting for ${first} and ${others(rest.length)}, who are offline.`,
+  fileMissing: (name: string) => `${name} was moved, changed or deleted after it was downloaded.`,
   inQueue: (name: string, before: number) =>
     `${name} sends to ${others(before)} first. Then it is your turn.`,
-  arrived: (size: string, folder: string) => `Arrived complete. ${size}, in ${folder}.`,
+  arrived: (size: string, folder: string) => `Downloaded. ${size}, in ${folder}.`,
   savedPartly: (folder: string) => `Saved in ${folder}, except:`,
   savedAs: (name: string, path: string) => `${name} was saved as ${path}`,
   skippedFile: (path: string) => `${path} already exists and was not replaced`,

@@ -22,10 +22,11 @@ export const es: Words = {
   myShares: 'Compartido',
   network: 'Red',
   places: 'Secciones',
-  neighbours: n => (n === 0 ? 'Sin vecinos' : n === 1 ? '1 vecino' : `${f.number(n)} vecinos`),
+  neighbours: n => (n === 0 ? 'Sin conexiones' : n === 1 ? '1 vecino' : `${f.number(n)} vecinos`),
   skip: 'Ir al contenido',
 
   gone: 'p2pnode no responde.',
+  stopped: 'El nodo se ha detenido.',
   goneHelp: 'Inícialo de nuevo y esta página se reanudará sola.',
   closed: 'Inicia sesión para usar este nodo',
   closedHelp: 'Escribe esto en una terminal del equipo donde funciona p2pnode y la página se abrirá:',
@@ -71,7 +72,7 @@ export const es: Words = {
   colourNames: { auto: 'Como el sistema', light: 'Claros', dark: 'Oscuros' },
   downloadsFolder: 'Lo que descargas se guarda en',
   version: 'Versión',
-  leave: 'Cerrar esta sesión',
+  leave: 'Cerrar sesión',
   close: 'Cerrar',
   cancel: 'Cancelar',
   stillLoggedIn: 'Tu sesión sigue abierta.',
@@ -110,7 +111,7 @@ export const es: Words = {
     return `${all} ${isOne ? 'comparte' : 'comparten'} ${entries(n)} contigo.`
   },
   nobodyYet: 'Todavía no hay nadie más. En la misma wifi, los demás aparecen solos en unos segundos.',
-  invite: 'Conectar con alguien de otra red',
+  invite: 'Conectar por dirección',
   inviteHelp: 'La otra persona instala p2pnode y lo inicia con este comando:',
   inviteUnreachable:
     'Este nodo no tiene dirección pública, así que nadie puede conectarse a él desde fuera. Conecta ambos nodos a uno con dirección pública, o ejecuta «p2pnode doctor» para ver otras opciones.',
@@ -123,7 +124,7 @@ export const es: Words = {
     'Primero eliges quién puede verlos. Lo que sueltas se copia; una carpeta elegida se comparte donde está.',
   userDropHelp: 'Los archivos que sueltas se copian a este nodo y se comparten con todos.',
   chooseFolder: 'Elegir una carpeta',
-  handTitle: 'Pasa un archivo a una persona',
+  handTitle: 'Envía un archivo a una persona',
   handHelp:
     'Suéltalo aquí para obtener un código corto. La otra persona lo escribe en su página y el archivo llega.',
   chooseFile: 'Elegir un archivo',
@@ -156,7 +157,7 @@ export const es: Words = {
     folder: 'Carpetas',
     picture: 'Imágenes',
     video: 'Vídeo',
-    sound: 'Sonido',
+    sound: 'Audio',
     text: 'Texto',
     other: 'Otros'
   },
@@ -178,12 +179,12 @@ export const es: Words = {
   inFolder: path => `en ${path}`,
   hereNow: (here, all) =>
     here === 0
-      ? 'Nadie está aquí ahora'
+      ? 'Nadie en línea'
       : all === 1
-        ? 'Está aquí ahora'
+        ? 'En línea'
         : here === all
-          ? `Los ${all} están aquí ahora`
-          : `${here} de ${all} están aquí ahora`,
+          ? `Los ${all} en línea`
+          : `${here} de ${all} en línea`,
   goneHit: 'Ya nadie tiene este archivo.',
   onThisComputer: 'en este equipo',
   youHaveIt: 'Ya lo tienes',
@@ -195,13 +196,13 @@ export const es: Words = {
     folder: 'Obtener toda la carpeta',
     picture: 'Obtener esta imagen',
     video: 'Obtener este vídeo',
-    sound: 'Obtener este sonido',
+    sound: 'Obtener este audio',
     text: 'Obtener este texto',
     other: 'Obtener este archivo'
   },
   playNow: 'Reproducir ya',
   open: 'Abrir',
-  here: 'está aquí',
+  here: 'en línea',
   away: 'ausente',
   denied: 'ya no lo tiene',
   preview: 'Vista previa',
@@ -251,6 +252,9 @@ export const es: Words = {
     next: 'Siguiente',
     playAll: 'Reproducir todo',
     player: 'Reproductor',
+    savingZip: 'Tu navegador está guardando el archivo ZIP.',
+    zipNeedsPeer: 'El otro nodo debe seguir en línea hasta que termine.',
+    skipped: name => `Se omitió ${name}: no se pudo reproducir.`,
     notPlayed: 'No se pudo reproducir esta pista.'
   },
 
@@ -265,6 +269,7 @@ export const es: Words = {
     waiting: 'Esperando archivos. Deja esta ventana abierta.',
     received: n => `${files(n)} ${n === 1 ? 'recibido' : 'recibidos'}.`,
     refused: (name, reason) => `${name} no se guardó: ${reason}`,
+    stopped: 'La recepción terminó porque el nodo se detuvo.',
     stop: 'Dejar de recibir',
     stopSure: '¿Dejar de recibir? Las subidas sin terminar se descartan.'
   },
@@ -296,9 +301,10 @@ export const es: Words = {
     saved: 'Guardado.',
     afterRestart: 'Guardado. Se aplica tras reiniciar.',
     reset: 'Restablecer',
-    fixedBy: source => `Fijado por ${source}.`,
+    examples: { rate: 'Escribe un límite, por ejemplo 10MB.', size: 'Escribe un tamaño, por ejemplo 10GB.' },
+    fixedBy: source => `Definido con ${source} al iniciar.`,
     restartHelp:
-      'Algunos cambios requieren reiniciar. Las descargas se reanudan; los envíos abiertos terminan.',
+      'Algunos cambios requieren reiniciar. Las descargas se reanudan; los envíos en curso se cancelan.',
     restart: 'Reiniciar ahora',
     restarting: 'Reiniciando…',
     restarted: 'El nodo se ha reiniciado.',
@@ -342,8 +348,8 @@ export const es: Words = {
     stopping: 'El nodo se está deteniendo.'
   },
 
-  comingIn: 'Recibiendo',
-  goingOut: 'Enviando',
+  comingIn: 'Descargas',
+  goingOut: 'Subidas',
   comingInRate: 'de entrada',
   goingOutRate: 'de salida',
   minutesAgo: n => (n === 0 ? 'ahora' : `${n} min`),
@@ -359,16 +365,21 @@ export const es: Words = {
   left: duration => `, listo en ${duration}.`,
   to: name => `Para ${name}.`,
   states: {
-    queued: 'Esperando su turno.',
+    queued: 'En cola.',
     finding: 'Buscando a alguien que lo tenga.',
     downloading: 'Empezando.',
     verifying: 'Comprobándolo.',
     paused: 'En pausa.',
     failed: 'No ha llegado.'
   },
+  waitingOffline: ([first = '', ...rest]) =>
+    rest.length === 0
+      ? `Esperando a ${first}, que está sin conexión.`
+      : `Esperando a ${first} y ${f.number(rest.length)} más, que están sin conexión.`,
+  fileMissing: name => `${name} se movió, cambió o se eliminó después de descargarse.`,
   inQueue: (name, before) =>
     `${name} envía antes a ${before === 1 ? 'otra persona' : `otras ${f.number(before)} personas`}. Después te toca a ti.`,
-  arrived: (size, folder) => `Llegó completo. ${size}, en ${folder}.`,
+  arrived: (size, folder) => `Descargado. ${size}, en ${folder}.`,
   savedPartly: folder => `Guardado en ${folder}, excepto:`,
   savedAs: (name, path) => `${name} se guardó como ${path}`,
   skippedFile: path => `${path} ya existe y no se reemplazó`,
