@@ -27,7 +27,8 @@ const PROTOCOLS = [
   'call',
   'replicas',
   'direct',
-  'restricted'
+  'restricted',
+  'follow'
 ]
 
 const TSCONFIG = {

@@ -26,6 +26,7 @@ import type { Clock, Random } from './base/ports.ts'
 import { openCatalog } from './daemon/catalog.ts'
 import { ConfiguredShares } from './daemon/configured-shares.ts'
 import type { Feature } from './daemon/feature.ts'
+import { createFollows } from './daemon/follow.ts'
 import { type NodeOptions, parseOptions } from './daemon/library-options.ts'
 import { checkAddresses, withSamePorts } from './daemon/listening.ts'
 import { createListings } from './daemon/listings.ts'
@@ -230,6 +231,7 @@ async function makeParts(
   const search = createSearch(context, network, catalog, restricted)
   const transfer = createTransfer(context, network, catalog, search)
   const listings = createListings(context, catalog, search, transfer)
+  const follows = createFollows(context, network, search, transfer)
   const replicas = createReplicas(context, network, catalog, search, transfer)
   const send = createSend(context, network, search, transfer)
   const receive = createReceive(context, network, transfer)
@@ -252,6 +254,7 @@ async function makeParts(
     catalog,
     transfer,
     listings,
+    follows,
     settings,
     audiences,
     replicas,
@@ -266,6 +269,7 @@ async function makeParts(
     ...search.api,
     ...transfer.api,
     ...listings.api,
+    ...follows.api,
     ...replicas.api,
     ...send.api,
     ...receive.api,

@@ -10,6 +10,7 @@ import { addCompletionCommand } from './commands/completion.ts'
 import { addConfigCommand } from './commands/config.ts'
 import { addDemoCommand } from './commands/demo.ts'
 import { addDhtCommands } from './commands/dht.ts'
+import { addFollowCommands } from './commands/follows.ts'
 import { addLanCommands } from './commands/lan.ts'
 import { addLeaveCommand } from './commands/leave.ts'
 import { addLinkCommand } from './commands/link.ts'
@@ -82,7 +83,7 @@ export function buildProgram(world: World, run: Runner): Command {
       addPutCommand,
       addReplicasCommand
     ],
-    ['Find and download files:', addSearchCommands, addTransferCommands, addWantCommands],
+    ['Find and download files:', addSearchCommands, addTransferCommands, addFollowCommands, addWantCommands],
     ['Other nodes:', addPeerCommands, addBlockCommands, addLanCommands],
     ['Accounts:', addUserCommands],
     ['Network-wide aggregates:', addValueCommands],
@@ -105,6 +106,7 @@ const MEANT: Readonly<Record<string, string>> = {
   share: 'add upload publish offer serve',
   unshare: 'rm remove delete del',
   get: 'download fetch pull',
+  follow: 'sync subscribe mirror',
   cat: 'print view play',
   open: 'page web browser gui ui',
   search: 'find query grep',

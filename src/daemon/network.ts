@@ -4,6 +4,7 @@
 
 import type { Datastore } from 'interface-datastore'
 import { CATALOG_PROTOCOL } from '../adapters/libp2p/announce/catalog-exchange.ts'
+import { FOLLOW } from '../adapters/libp2p/follow/follow-streams.ts'
 import { parseAddress } from '../adapters/libp2p/host/addresses.ts'
 import { ConnectionGuard } from '../adapters/libp2p/host/connection-guard.ts'
 import { HostContacts } from '../adapters/libp2p/host/contacts.ts'
@@ -150,7 +151,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   const guard = new ConnectionGuard({
     host,
     isNeighbour: peer => links.isNeighbour(peer),
-    protocols: [CATALOG_PROTOCOL, FILE_PROTOCOL, SEND_PROTOCOL]
+    protocols: [CATALOG_PROTOCOL, FILE_PROTOCOL, SEND_PROTOCOL, FOLLOW.id]
   })
   const self = host.peerId.toString()
   const supervisor = new Supervisor({

@@ -65,6 +65,8 @@ type TransferApi =
 
 export interface Transfer extends Feature<TransferApi> {
   disks: MountedDisks
+  /** Later features set these. */
+  hooks: { isFollowed?(path: string): boolean }
   folders: JsonFolderStore
   hashCache: SqliteHashCache
   hashPool: HashPool
@@ -90,6 +92,7 @@ export function createTransfer(
     onNetwork: isOnNetworkDisk(inData('.')),
     onCorrupt
   })
+  const hooks: Transfer['hooks'] = {}
   const hashPool = new HashPool()
   const entries = new OwnEntries({
     catalog: catalog.sync,
@@ -122,7 +125,10 @@ export function createTransfer(
       allows: (audience, peer) => access.allows(audience, peer),
       nicknameOf: peer => network.links.nickname(peer) ?? catalog.sync.nickname(peer),
       useLan: async () => (temporary ? undefined : await access.lan.use()),
-      emit: event => events.emit(event),
+      emit: event => {
+        // A file that an update has replaced is shared again when the update is done.
+        if (event.type !== 'share:withheld' || !downloads.isUpdating(event.path)) events.emit(event)
+      },
       onCacheError: err => log.warn({ err }, 'the cache of hashes'),
       onError: err => log.error({ err }, 'shares')
     },
@@ -142,7 +148,7 @@ export function createTransfer(
   const disks = new MountedDisks(inData('disks.json'), { onCorrupt, onError })
   const downloadStore = new DownloadStore(inData('downloads'), onCorrupt)
   const partFiles = diskPartFiles(disks, onError)
-  const downloads = new Downloads({
+  const downloads: Downloads = new Downloads({
     client,
     files: partFiles,
     store: downloadStore,
@@ -150,6 +156,7 @@ export function createTransfer(
     holdings,
     withhold: (...download) => shares.withhold(...download),
     isBlocked,
+    isFollowed: path => hooks.isFollowed?.(path) === true,
     overlapsShare: path => shares.overlaps(path),
     reshare,
     temporary,
@@ -233,6 +240,7 @@ export function createTransfer(
   const migration = { start: () => downloadStore.adoptReplicas(inData('replicas/downloads')) }
   return {
     disks,
+    hooks,
     folders,
     hashCache,
     hashPool,

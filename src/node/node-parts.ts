@@ -4,7 +4,7 @@
 
 import type { Clock } from '../base/ports.ts'
 import type { CatalogSync } from './announce/catalog-sync.ts'
-import type { AccessApi, DhtApi, DropsApi, ReplicasApi, Stats, TransferRates } from './api/api.ts'
+import type { AccessApi, DhtApi, DropsApi, FollowsApi, ReplicasApi, Stats, TransferRates } from './api/api.ts'
 import type { EventLog } from './api/event-log.ts'
 import type { SettingsApi } from './api/setting-shapes.ts'
 import type { PartFiles } from './download/download-ports.ts'
@@ -64,6 +64,7 @@ export interface NodeParts extends Pick<TargetPorts, 'self' | 'peerOf'> {
   index: Pick<WordIndex, 'leave'>
   finder: ProviderFinder
   downloads: Downloads
+  follows: FollowsApi
   listings: Listings
   downloaded: DownloadedFiles
   previews: Previews

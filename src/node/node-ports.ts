@@ -37,6 +37,8 @@ export interface SavedRow {
   name: string
   size: number
   restricted?: true | undefined
+  /** The peer that was shown with it. */
+  from?: PeerKey | undefined
   /** In which it was listed; none for a script. */
   terminal?: string | undefined
 }

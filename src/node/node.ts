@@ -17,6 +17,7 @@ import type {
   Download,
   DropsApi,
   FileToAdd,
+  FollowsApi,
   GetEvent,
   GetRequest,
   GuestApi,
@@ -98,6 +99,10 @@ export class P2pNode implements NodeApi {
 
   get drops(): DropsApi {
     return this.#parts.drops
+  }
+
+  get follows(): FollowsApi {
+    return this.#parts.follows
   }
 
   get settings(): SettingsApi {
@@ -225,7 +230,8 @@ export class P2pNode implements NodeApi {
           for (const folder of hitFolderRows(hits.values())) rows.set(folder.row, folder)
         else {
           hits.set(event.row, event)
-          rows.set(event.row, event)
+          const shown = event.providers.find(({ confirmed }) => confirmed) ?? event.providers[0]
+          rows.set(event.row, { ...event, from: shown?.peerId })
           const peers = event.providers.map(({ peerId }) => peerId)
           const denied = event.providers.flatMap(provider => (provider.denied ? [provider.peerId] : []))
           this.#parts.finder.name(event.cid, peers, denied)

@@ -91,15 +91,16 @@ export class Targets {
   /** A row's number, a cid, a link or `PEER/PATH`, with all that is known of it. */
   async resolve(target: string, terminal: string | undefined): Promise<Target> {
     if (/^\d{1,6}$/.test(target)) {
-      const { cid, name, restricted } = await this.#rows.get(Number(target), terminal)
-      return (await this.#folder(cid)) ?? { cid, name, restricted }
+      const { cid, name, restricted, from } = await this.#rows.get(Number(target), terminal)
+      return (await this.#folder(cid)) ?? { cid, name, restricted, from }
     }
     const folder = await this.#folder(target)
     if (folder !== undefined) return folder
     try {
       const link = readPasted(target)
       await this.#remember(link)
-      return await this.#targetOf(link)
+      const [from] = link.addresses.flatMap(address => this.#peerAt(address) ?? [])
+      return { ...(await this.#targetOf(link)), ...(from !== undefined && { from }) }
     } catch (cause) {
       if (!(cause instanceof ContentError)) throw cause
       const message = `${cause.message}; you can also use a link or a search result number`
@@ -113,7 +114,7 @@ export class Targets {
     if (target === undefined || peerId === undefined) return undefined
     const { cid, name = cid, restricted } = target
     await this.#remember({ cid, name, ...(restricted && { restricted }), addresses: [`/p2p/${peerId}`] })
-    return target
+    return { ...target, from: peerId }
   }
 
   async #targetOf({ cid, name, restricted }: Link): Promise<Target> {

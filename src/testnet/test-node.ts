@@ -6,6 +6,8 @@ import type {
   AggregateRequest,
   Audience,
   Download,
+  Follow,
+  FollowRequest,
   GetEvent,
   GetRequest,
   HandOverEvent,
@@ -56,6 +58,9 @@ export interface TestApi {
   pause(id: string): Promise<Download>
   resume(id: string): Promise<Download>
   cancel(id: string): Promise<Download>
+  follow(request: FollowRequest): Promise<Follow>
+  follows(): Promise<Follow[]>
+  unfollow(id: string): Promise<Follow>
   wants(): Promise<Want[]>
   addWant(text: string, options?: { get?: boolean }): Promise<Want>
   uploads(): Promise<Upload[]>
@@ -142,6 +147,9 @@ export function localApi(node: NodeApi): TestApi {
     pause: id => node.pause(id),
     resume: id => node.resume(id),
     cancel: id => node.cancel(id),
+    follow: request => node.follows.add(request),
+    follows: async () => node.follows.list(),
+    unfollow: id => node.follows.remove(id),
     wants: async () => node.wants(),
     addWant: (text, options) => node.addWant(text, options),
     uploads: async () => node.uploads(),

@@ -193,3 +193,11 @@ export const MAX_RESTRICTED_FRAME_BYTES = 512 * 1024
 export const MAX_RESTRICTED_ENTRIES = MAX_PAGES * MAX_PAGE_ENTRIES
 /** Providers whose only page is requested with one `get_pages`. */
 export const MAX_SINGLE_PAGES = 64
+
+// Following a folder
+
+export const MAX_FOLLOW_FRAME_BYTES = 4 * 1024
+export const MAX_SHARE_ID_BYTES = 32
+/** Unreadable paths that a version may name; with more, none is published. */
+export const MAX_UNREADABLE_PATHS = 64
+export const UNREADABLE_HASH_BYTES = 8

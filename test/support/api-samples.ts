@@ -1,4 +1,4 @@
-import type { AggregateAnswer, Download, Hit, Peer, Provider } from '../../src/node/api/api.ts'
+import type { AggregateAnswer, Download, Follow, Hit, Peer, Provider } from '../../src/node/api/api.ts'
 import type { Entry } from '../../src/wire/entry.ts'
 
 export const PEER = '12D3KooWSahP5pFRCEfaziPEba7urXGeif6T1y8jmodzdFUvzBHj'
@@ -93,4 +93,21 @@ export function anAnswer(given: Partial<AggregateAnswer> = {}): AggregateAnswer 
     ageMs: 0
   }
   return { ...answer, ...given }
+}
+
+export function aFollow(given: Partial<Follow> = {}): Follow {
+  return {
+    id: 'f1',
+    name: 'Photos',
+    path: '/downloads/Photos',
+    author: { peerId: PEER, nickname: 'ana' },
+    state: 'up-to-date',
+    asOf: 1_000,
+    obstacle: null,
+    error: null,
+    pending: null,
+    conflicts: [],
+    skipped: [],
+    ...given
+  }
 }

@@ -12,6 +12,7 @@ import type {
   Download,
   DropsApi,
   FileToAdd,
+  FollowsApi,
   GetEvent,
   GetRequest,
   Hit,
@@ -35,7 +36,7 @@ import type {
 } from '../../src/node/api/api.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
 import type { Entry } from '../../src/wire/entry.ts'
-import { aDownload, aHit, anAnswer, anEntry, aPeer, CID, PEER } from './api-samples.ts'
+import { aDownload, aFollow, aHit, anAnswer, anEntry, aPeer, CID, PEER } from './api-samples.ts'
 import { fakeAccess } from './fake-access.ts'
 import { FakeReplicas } from './fake-replicas.ts'
 
@@ -100,6 +101,13 @@ export class FakeNode implements NodeApi {
       isSaved: true,
       needsRestart: false
     })
+  }
+
+  readonly follows: FollowsApi = {
+    add: async () => aFollow(),
+    list: () => [aFollow()],
+    remove: async () => aFollow(),
+    confirm: async () => aFollow()
   }
 
   async restart() {}

@@ -144,6 +144,11 @@ export function nodeHandlers(node: NodeApi, answers: Answers, { contentPath, nod
     },
     'GET /content/:cid/ticket': request => ({ path: contentPath(request, request.params.cid) }),
 
+    'GET /follows': () => ({ follows: node.follows.list() }),
+    'POST /follows': request => node.follows.add(request.body, { terminal: terminalOf(request) }),
+    'POST /follows/:id/confirm': ({ params }) => node.follows.confirm(params.id),
+    'DELETE /follows/:id': ({ params }) => node.follows.remove(params.id),
+
     'GET /values': ({ query }) => ({ values: node.values(query.name) }),
     'POST /values': async ({ body }) => ({ values: await node.addValues(body.name, body.values) }),
     'DELETE /values': async request => {

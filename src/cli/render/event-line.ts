@@ -46,6 +46,8 @@ function text(event: NodeEvent): string {
       return `found for ${event.text}: ${event.match.name}, from ${peerName(event.match)}`
     case 'replica:updated':
       return `the copies of ${event.cid} have changed`
+    case 'follow:updated':
+      return `follow ${event.follow.name}: ${event.removed ? 'ended' : event.follow.state}`
     case 'node:restarted':
       return 'restarted'
     case 'node:leaving':

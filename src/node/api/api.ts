@@ -5,6 +5,7 @@
 import type { SessionEvent as SearchEvent } from '../../search/index.ts'
 import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import type { AccessApi } from './access-shapes.ts'
+import type { FollowsApi } from './follow-shapes.ts'
 import type { Listing, ListingRequest, SelectedFile, Selection } from './listing-shapes.ts'
 import type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
 import type {
@@ -58,6 +59,7 @@ export type {
 } from '../../search/index.ts'
 export type { Visit } from '../../wire/search-message.ts'
 export type { AccessApi, Block, Lan } from './access-shapes.ts'
+export type { Follow, FollowRequest, FollowsApi } from './follow-shapes.ts'
 export type { Listing, ListingItem, ListingRequest, Selection } from './listing-shapes.ts'
 export type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
 export type {
@@ -253,6 +255,7 @@ export interface NodeApi {
   /** The node as an account without administrator rights sees it: public content, shares, and what that account brought. */
   asGuest(account: string): GuestApi
   readonly access: AccessApi
+  readonly follows: FollowsApi
   readonly settings: SettingsApi
   /** Applies saved settings. Downloads resume; sends and other running calls end. Event streams continue. */
   restart(): Promise<void>

@@ -5,6 +5,7 @@ import * as z from 'zod'
 import { blockSchema, lanSchema } from './access-shapes.ts'
 import * as accounts from './account-shapes.ts'
 import * as files from './file-shapes.ts'
+import { followParamsSchema, followSchema } from './follow-shapes.ts'
 import { MAX_PARAM_LENGTH, MAX_SEND_BODY_BYTES, MAX_VALUES_BYTES } from './limits.ts'
 import { listingQuerySchema, listingSchema, selectionSchema } from './listing-shapes.ts'
 import { receiveBodySchema, receiveEventSchema } from './receive-shapes.ts'
@@ -232,6 +233,25 @@ export const OPERATIONS = {
     role: 'user',
     params: requests.ticketParamsSchema,
     output: requests.contentPathSchema
+  },
+
+  // Followed folders
+  'GET /follows': { summary: 'followed folders', output: z.object({ follows: z.array(followSchema) }) },
+  'POST /follows': {
+    summary: 'follows a folder, which the node then keeps up to date',
+    body: requests.getBodySchema.pick({ target: true, output: true, only: true }),
+    status: 201,
+    output: followSchema
+  },
+  'POST /follows/:id/confirm': {
+    summary: 'allows an update that removes most of a folder or overflows the trash',
+    params: followParamsSchema,
+    output: followSchema
+  },
+  'DELETE /follows/:id': {
+    summary: 'stops following; the files stay',
+    params: followParamsSchema,
+    output: followSchema
   },
 
   // Values

@@ -3,6 +3,7 @@
  * The shapes of a search are those of src/search.
  */
 import * as z from 'zod'
+import { followSchema } from './follow-shapes.ts'
 
 const peerId = z.string()
 /** ms since the epoch. */
@@ -474,6 +475,7 @@ export const nodeEventSchema = z.discriminatedUnion('type', [
   /** After a pause in which nothing went out. */
   z.object({ type: z.literal('upload:began'), peerId, cid: z.string(), name: z.string() }),
   z.object({ type: z.literal('want:matched'), id: z.string(), text: z.string(), match: wantMatchSchema }),
+  z.object({ type: z.literal('follow:updated'), follow: followSchema, removed: z.literal(true).optional() }),
   z.object({ type: z.literal('node:restarted') }),
   z.object({ type: z.literal('node:leaving') })
 ])

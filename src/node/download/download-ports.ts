@@ -168,6 +168,8 @@ export interface TargetFacts {
   mtimeMs: number
   isFolder: boolean
   traits?: FileTraits
+  /** Inode, size, and the times of the last modification and status change. Any write changes it. */
+  stamp?: string
 }
 
 /** Holds the files that updates of the folder `root` replace or remove. Faults are thrown as NodeError. */
@@ -277,7 +279,7 @@ export type DownloadResult = FileResult | FolderResult
  * - `fetched`: of a folder, the files that sources have delivered
  * - `inherited`: the same for unfinished downloads to the same path that were cancelled
  */
-export type DownloadData = 'have' | 'hashes' | 'files' | 'fetched' | 'inherited'
+export type DownloadData = 'have' | 'hashes' | 'files' | 'fetched' | 'inherited' | 'nodes'
 
 export interface SavedDownload {
   record: DownloadRecord
@@ -345,6 +347,8 @@ export interface DownloadsOptions extends TransferPorts {
   holdings: Pick<Holdings, 'find' | 'findPublic'> & Partial<Pick<Holdings, 'publicBlock'>>
   /** Whether files written at or below a path could become part of a share. */
   overlapsShare(path: string): Promise<boolean>
+  /** The next update of a followed folder needs the record of the last one. */
+  isFollowed?(path: string): boolean
   /** Keeps a private download out of such a share. Called before it writes, and with its files when it is done. */
   withhold?(id: string, target: string, written?: readonly PlacedFile[]): Promise<void>
   /** Serve the user's downloads while they run. Default: true. */

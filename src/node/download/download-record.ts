@@ -11,6 +11,8 @@ export interface Target {
   name?: string | undefined
   /** Its owner offers it to some peers only. */
   restricted?: boolean | undefined
+  /** The peer whose link, row or folder it is. */
+  from?: PeerKey | undefined
 }
 
 /**
@@ -26,6 +28,8 @@ export type SourcePolicy = { only: PeerKey } | { first: PeerKey[]; patienceMs: n
 
 export interface DownloadRequest extends Omit<GetRequest, 'target'> {
   target: Target
+  /** In place of `output`, whose meaning depends on what exists. */
+  destination?: Destination
   /** Default: `user`. */
   owner?: DownloadOwner
   /** Default: any peer. */

@@ -21,6 +21,7 @@ import {
   nodeStops,
   onlyFiles
 } from '../api/errors.ts'
+import { isInside } from '../share/share-refusals.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { destinationOf, fileToSkip } from './destination.ts'
 import { DISK_CHECK_MS, DiskPause } from './disk-pause.ts'
@@ -151,6 +152,35 @@ export class Downloads implements BlockSource, FollowedDownloads {
     return this.#items.get(id)?.result
   }
 
+  /** Whether a download that is meant to run has had nothing from its sources for `ms`. */
+  isStalled(id: string, ms: number): boolean {
+    const { job, isQueued = false } = this.#items.get(id) ?? {}
+    return job === undefined ? isQueued : !job.isEnding && this.#options.clock.now() - job.fedAt >= ms
+  }
+
+  /** Whether an update is writing at or around a path. */
+  isUpdating(path: string): boolean {
+    return this.#items
+      .values()
+      .some(({ isRunning, record }) => isRunning && record.update && isInside(record.target, path))
+  }
+
+  /** The files that the last finished download to a path wrote. */
+  async writtenAt(target: string): Promise<string[]> {
+    const last = [...this.#items.values()].findLast(
+      ({ record }) => record.target === target && record.state === 'done'
+    )
+    return last === undefined
+      ? []
+      : (await rememberedFiles(last.record, this.#options)).map(({ path }) => path)
+  }
+
+  async cancelUnfinished(target: string): Promise<void> {
+    for (const { record } of [...this.#items.values()])
+      if (record.target === target && record.update !== undefined && record.state !== 'done')
+        await this.cancel(record.id)
+  }
+
   /** Whether a finished download is still on disk as it was written. */
   async isIntact(id: string): Promise<boolean> {
     const item = this.#items.get(id)
@@ -244,7 +274,8 @@ export class Downloads implements BlockSource, FollowedDownloads {
 
   /** @throws NodeError `not-found` */
   async cancel(id: string): Promise<Download> {
-    const { update, target } = this.#item(id).record
+    const { update, target, state } = this.#item(id).record
+    if (state === 'done' && update !== undefined && this.#options.isFollowed?.(target)) throw followed(target)
     const done = [...this.#items.values()].findLast(
       ({ record }) => record.target === target && record.state === 'done'
     )
@@ -337,8 +368,11 @@ export class Downloads implements BlockSource, FollowedDownloads {
       throw badInput('update', '--update cannot be combined with --on-exists')
     if (request.update && request.key !== undefined)
       throw badInput('update', '--update does not work with encrypted links')
-    const named = await destinationOf(request, this.#options)
+    const named = request.destination ?? (await destinationOf(request, this.#options))
     const destination = request.update ? this.#earlierFolder(request, named) : named
+    const replaces = request.update || request.onExists === 'overwrite'
+    if (replaces && request.destination === undefined && this.#options.isFollowed?.(destination.target))
+      throw followed(destination.target)
     return await this.#requests.run(`${request.target.cid} ${destination.target}`, () =>
       this.#joinOrCreate(request, destination)
     )
@@ -599,7 +633,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     const facts = await files.stat(result.path)
     if (item.isReplica) item.result = result
     else if ('files' in result && this.#items.has(record.id))
-      await rememberFolder(record.id, result, this.#options)
+      await rememberFolder(record, result, this.#options)
     Object.assign(record, deviationsOf(record, result), {
       state: 'done',
       path: result.path,
@@ -658,10 +692,19 @@ export class Downloads implements BlockSource, FollowedDownloads {
   #pruneFinished(latest: DownloadRecord): void {
     const finished = [...this.#items.values()].filter(item => item.isListed && item.record.state === 'done')
     const outdated = finished.filter(({ record }) => isOutdatedBy(record, latest))
-    const oldest = finished.slice(0, Math.max(0, finished.length - outdated.length - MAX_FINISHED))
+    const oldest = finished
+      .slice(0, Math.max(0, finished.length - outdated.length - MAX_FINISHED))
+      .filter(({ record }) => !this.#options.isFollowed?.(record.target))
     for (const { record } of [...outdated, ...oldest]) {
       this.#items.delete(record.id)
       this.#track(this.#options.store.remove(record.id).catch(error => this.#options.onError?.(error)))
     }
   }
+}
+
+function followed(path: string): NodeError {
+  return new NodeError({
+    code: 'conflict',
+    message: `${path} is a followed folder; first run: p2pnode unfollow`
+  })
 }

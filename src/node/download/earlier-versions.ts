@@ -3,18 +3,21 @@
  * blocks are reused: any other file there may be private, and a manifest can name the hash of any block.
  */
 import { join } from 'node:path'
-import type { Manifest } from '../../content/index.ts'
+import { blockCount, buildManifest, type Manifest, parseCid } from '../../content/index.ts'
 import type { ServedFile } from '../../swarm/index.ts'
+import { HASH_BYTES } from '../../wire/limits.ts'
+import type { FolderNodes } from '../holdings/ports.ts'
+import { servedFolder } from '../holdings/verified-folder.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
 import { loadFetched } from './fetched-journal.ts'
-import { rememberedFiles } from './finished-result.ts'
+import { rememberedFiles, rememberedNodes } from './finished-result.ts'
 import { servedFrom } from './sources/fetched-file.ts'
 
 /** Downloads to one destination that are consulted, newest first. */
 const MAX_VERSIONS = 8
 
-type Ports = Pick<DownloadsOptions, 'files' | 'store' | 'onError'>
+type Ports = Pick<DownloadsOptions, 'files' | 'store' | 'clock' | 'onError'>
 
 interface Written {
   /** Released versions did not record it for the files of a folder. */
@@ -22,6 +25,8 @@ interface Written {
   size: number
   /** ms since the epoch. */
   placedAt: number
+  stamp?: string | undefined
+  digests?: string | undefined
   /** The sources and the audience of the new download may read it. */
   isReusable: boolean
 }
@@ -30,6 +35,8 @@ interface Written {
 export interface FoundFile {
   manifest: Manifest
   mtimeMs: number
+  /** Just before it was examined, ms since the epoch. */
+  checkedAt: number
   /** It is exactly what a download wrote. */
   isUnedited: boolean
 }
@@ -45,6 +52,7 @@ export class EarlierVersions {
   readonly #reusable = new Map<string, string[]>()
   readonly #found = new Map<string, Promise<FoundFile | undefined>>()
   readonly #moved = new Map<string, string>()
+  #nodes: FolderNodes = new Map()
 
   private constructor(ports: Ports, signal: AbortSignal) {
     this.#ports = ports
@@ -68,6 +76,8 @@ export class EarlierVersions {
       .filter(({ wasWritten }) => wasWritten !== false)
       .sort((a, b) => (b.finishedAt ?? 0) - (a.finishedAt ?? 0))
     versions.wasFolder = earlier[0]?.isFolder ?? earlier.length === 0
+    if (earlier[0] !== undefined && record.update && mayReuse(earlier[0], record))
+      versions.#nodes = await rememberedNodes(earlier[0], ports)
     // A download with `only` knows a part of the folder, and the one before it the rest.
     let isLatest = true
     for (const each of earlier.slice(0, MAX_VERSIONS)) {
@@ -85,7 +95,7 @@ export class EarlierVersions {
     return this.#written.get(join(path))?.some(each => each.isReusable && each.cid === cid) === true
   }
 
-  /** Hashes a file once. Undefined for anything but a regular file. */
+  /** Hashes a file once, unless its stamp shows that it is untouched. Undefined for anything but a regular file. */
   inspect(path: string): Promise<FoundFile | undefined> {
     const found = this.#found.get(path) ?? this.#inspect(path)
     this.#found.set(path, found)
@@ -97,8 +107,10 @@ export class EarlierVersions {
     this.#moved.set(path, to)
   }
 
-  /** A reusable file with this content, whatever it is called. Never rejects. */
+  /** A reusable file or folder with this content, whatever it is called. Never rejects. */
   async file(cid: string): Promise<ServedFile | undefined> {
+    const nodes = this.#nodes.get(cid)
+    if (nodes !== undefined) return servedFolder(cid, cid, nodes)
     for (const path of this.#reusable.get(cid) ?? []) {
       const served = await this.#serve(path)
       if (served?.root === cid) return served
@@ -140,14 +152,18 @@ export class EarlierVersions {
   }
 
   async #inspect(path: string): Promise<FoundFile | undefined> {
-    const { files } = this.#ports
+    const { files, clock } = this.#ports
+    this.#signal.throwIfAborted()
+    const checkedAt = clock.now()
     const facts = await files.stat(path)
-    const manifest = facts && (await files.manifestOf(path, facts.size, this.#signal))
+    const same = facts?.stamp && this.#written.get(path)?.find(({ stamp }) => stamp === facts.stamp)
+    const manifest =
+      (same && manifestOf(same)) || (facts && (await files.manifestOf(path, facts.size, this.#signal)))
     if (facts === undefined || manifest === undefined) return undefined
     const isAsWritten = ({ cid, size, placedAt }: Written): boolean =>
       cid === undefined ? size === facts.size && facts.mtimeMs < placedAt + 1 : cid === manifest.root
     const isUnedited = this.#written.get(path)?.some(isAsWritten) === true
-    return { manifest, mtimeMs: facts.mtimeMs, isUnedited }
+    return { manifest, mtimeMs: facts.mtimeMs, checkedAt, isUnedited }
   }
 
   async #serve(path: string): Promise<ServedFile | undefined> {
@@ -164,6 +180,15 @@ export class EarlierVersions {
       return undefined
     }
   }
+}
+
+/** Undefined when the record is incomplete or damaged. */
+function manifestOf({ cid, size, digests = '' }: Written): Manifest | undefined {
+  if (cid === undefined) return undefined
+  const blocks = blockCount(size)
+  const packed = blocks === 1 ? parseCid(cid).digest : Buffer.from(digests, 'base64')
+  const manifest = packed.length === blocks * HASH_BYTES ? buildManifest(packed, size) : undefined
+  return manifest?.root === cid ? manifest : undefined
 }
 
 /** `name (2).ext` as `name.ext`. */

@@ -4,6 +4,7 @@
 
 import { basename, join } from 'node:path'
 import type { RenamedFile } from '../api/api.ts'
+import type { FolderNodes } from '../holdings/ports.ts'
 import type { PlacedFile } from '../share/finished-downloads.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { DownloadResult, DownloadsOptions, FolderResult } from './download-ports.ts'
@@ -16,9 +17,17 @@ const CONCURRENT_STATS = 16
 /**
  * Path inside the folder (with a final slash for an empty folder), bytes, when it was placed (ms since the epoch), and its cid:
  * null when no download wrote it, and absent in the lists of released versions. `isForeign`: a download with other sources or another
- * audience wrote it.
+ * audience wrote it. `stamp` and `digests` (base64, of a file with several blocks) let the next update skip hashing it.
  */
-type RememberedFile = [path: string, size: number, placedAt: number, cid?: string | null, isForeign?: boolean]
+type RememberedFile = [
+  path: string,
+  size: number,
+  placedAt: number,
+  cid?: string | null,
+  isForeign?: boolean,
+  stamp?: string,
+  digests?: string
+]
 
 export interface RememberedEntry {
   /** Absolute. */
@@ -27,6 +36,8 @@ export interface RememberedEntry {
   size: number
   placedAt: number
   isForeign?: boolean | undefined
+  stamp?: string | undefined
+  digests?: string | undefined
 }
 
 type Ports = Pick<DownloadsOptions, 'files' | 'store' | 'onError'>
@@ -60,24 +71,48 @@ export function filesOf(result: DownloadResult): PlacedFile[] {
 
 /** Remembers the files of a folder, so that requesting it again needs no source while they are unchanged. Never rejects. */
 export async function rememberFolder(
-  id: string,
+  { id, update }: DownloadRecord,
   result: FolderResult,
   { store, onError }: Ports
 ): Promise<void> {
   if (result.files.length > MAX_FILES) return
   const list = [
     ...result.files.map(
-      ({ placed, manifest, placedAt, wasThere, wasDownloaded }): RememberedFile => [
+      ({ placed, manifest, placedAt, wasThere, wasDownloaded, stamp }): RememberedFile => [
         placed.slice(result.path.length + 1),
         manifest.size,
         placedAt,
         wasThere && !wasDownloaded ? null : manifest.root,
-        wasThere === true
+        wasThere === true,
+        (update && stamp) ?? '',
+        update && manifest.blocks > 1 ? Buffer.from(manifest.digests).toString('base64') : ''
       ]
     ),
     ...result.emptyFolders.map((inside): RememberedFile => [`${inside}/`, 0, 0])
   ]
   await store.saveData(id, 'files', Buffer.from(JSON.stringify(list))).catch(error => onError?.(error))
+  if (update === undefined) return
+  const nodes = [...result.nodes].map(([cid, all]) => [
+    cid,
+    all.map(node => Buffer.from(node).toString('base64'))
+  ])
+  await store.saveData(id, 'nodes', Buffer.from(JSON.stringify(nodes))).catch(error => onError?.(error))
+}
+
+/** The directory nodes of a finished update, by cid. Not verified. Never rejects. */
+export async function rememberedNodes(
+  { id }: DownloadRecord,
+  { store, onError }: Ports
+): Promise<FolderNodes> {
+  try {
+    const saved = await store.loadData(id, 'nodes')
+    const list: Array<[string, string[]]> =
+      saved === undefined ? [] : JSON.parse(Buffer.from(saved).toString())
+    return new Map(list.map(([cid, nodes]) => [cid, nodes.map(node => Buffer.from(node, 'base64'))]))
+  } catch (error) {
+    onError?.(error)
+    return new Map()
+  }
 }
 
 /** The files that a finished download wrote, by absolute path. Never rejects. */
@@ -93,8 +128,10 @@ export async function rememberedFiles(
   try {
     const saved = await store.loadData(id, 'files')
     const list: RememberedFile[] = saved === undefined ? [] : JSON.parse(Buffer.from(saved).toString())
-    return list.flatMap(([inside, size, placedAt, cid, isForeign]) =>
-      cid === null || inside.endsWith('/') ? [] : { path: join(path, inside), cid, size, placedAt, isForeign }
+    return list.flatMap(([inside, size, placedAt, cid, isForeign, stamp, digests]) =>
+      cid === null || inside.endsWith('/')
+        ? []
+        : { path: join(path, inside), cid, size, placedAt, isForeign, stamp, digests }
     )
   } catch (error) {
     onError?.(error)

@@ -38,7 +38,7 @@ export class ListedRows {
    */
   begin(terminal = ''): { set(row: number, item: SavedRow): void; saveSoon(): void } {
     const rows: SavedRow[] = []
-    const set = (row: number, { cid, name, size, restricted }: SavedRow): void => {
+    const set = (row: number, { cid, name, size, restricted, from }: SavedRow): void => {
       if (row > MAX_LISTED_ROWS || terminal === UNLISTED) return
       if (rows.length === 0) this.#show(rows, terminal)
       rows[row - 1] = {
@@ -46,6 +46,7 @@ export class ListedRows {
         name,
         size,
         ...(restricted && { restricted }),
+        ...(from !== undefined && { from }),
         ...(terminal === '' ? {} : { terminal })
       }
     }
@@ -62,7 +63,7 @@ export class ListedRows {
     const listed: E[] = []
     try {
       for await (const entry of entries) {
-        if (listed.length <= MAX_LISTED_ROWS) rows.set(listed.push(entry), entry)
+        if (listed.length <= MAX_LISTED_ROWS) rows.set(listed.push(entry), { ...entry, from: peer })
         yield entry
       }
       for (const folder of subfolderRows(listed, peer)) rows.set(folder.row, folder)

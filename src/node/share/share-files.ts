@@ -60,7 +60,7 @@ export class ShareFiles {
   /** Of those that lie elsewhere in the share: path, and where that is. */
   readonly #links = new Map<string, string>()
   /** By what they say and of what, so each is told once however often it is found. */
-  readonly #errors = new Map<string, ShareError>()
+  readonly #errors = new Map<string, ShareError & Pick<FoundError, 'isUnreadable'>>()
   #bytes = 0
   #hashed = 0
   #hashedBytes = 0
@@ -175,7 +175,11 @@ export class ShareFiles {
   onFailed(known: KnownFile, error: unknown): void {
     known.failed = true
     this.#failed++
-    this.addError({ path: known.path, message: error instanceof Error ? error.message : String(error) })
+    this.addError({
+      path: known.path,
+      message: error instanceof Error ? error.message : String(error),
+      isUnreadable: true
+    })
   }
 
   /** The file is found again. */
@@ -192,8 +196,16 @@ export class ShareFiles {
   }
 
   /** Passed over when nothing that belongs to the share is at or below its path. */
-  addError({ path, message }: Pick<FoundError, 'path' | 'message'>): void {
-    if (this.#mayHoldBelow(path)) this.#errors.set(`${message}\0${path}`, { path, message })
+  addError({ path, message, isUnreadable }: Pick<FoundError, 'path' | 'message' | 'isUnreadable'>): void {
+    if (this.#mayHoldBelow(path))
+      this.#errors.set(`${message}\0${path}`, { path, message, ...(isUnreadable && { isUnreadable }) })
+  }
+
+  /** Paths that exist, or may exist, and have no entry. The empty path means that a scan has failed as a whole. */
+  unreadable(): string[] {
+    return [...this.#errors.values()].flatMap(({ path, isUnreadable }) =>
+      isUnreadable || path === '' ? path : []
+    )
   }
 
   /** Whether a path is, or contains, a private download that is left out. */
@@ -233,7 +245,7 @@ export class ShareFiles {
       bytes: this.#bytes,
       hashed: this.#hashed,
       pending: this.pending,
-      errors: [...this.#errors.values().take(MAX_ERRORS)],
+      errors: [...this.#errors.values().take(MAX_ERRORS)].map(({ path, message }) => ({ path, message })),
       moreErrors: Math.max(0, this.#errors.size - MAX_ERRORS),
       warning: null,
       remarks: [],

@@ -27,6 +27,8 @@ export type InventoryItem = (FoundFile | { kind: 'folder'; path: string }) & {
 
 /** Something in the share that is not shared, and why. */
 export interface FoundError {
+  /** It could not be read, as opposed to being left out by a rule. */
+  isUnreadable?: true
   kind: 'error'
   path: string
   message: string
@@ -242,6 +244,8 @@ export interface SharePorts {
 
 /** A file of a folder that was fetched. */
 export interface FolderFile {
+  /** Its `TargetFacts.stamp` when it was last known to have this content. */
+  stamp?: string | undefined
   /** Inside the folder, parts joined with `/`. */
   path: string
   /** Where it lies. */

@@ -10,7 +10,7 @@ import type { FinishedFiles } from './finished-files.ts'
 import { type HashingPorts, ShareHashing } from './hashing/share-hashing.ts'
 import { RECEIVED_PRIVATELY } from './private-files.ts'
 import { type ScanPorts, ShareScan } from './scan/share-scan.ts'
-import { ShareFiles } from './share-files.ts'
+import { isUnderAny, ShareFiles } from './share-files.ts'
 import type { SavedShare } from './share-ports.ts'
 import { ALSO_PUBLIC } from './share-summary.ts'
 
@@ -85,6 +85,16 @@ export class ShareSync {
     const done = { files: view.hashed, bytes: this.#files.hashedBytes }
     if (view.pending > 0) view.progress = this.#hashing.progress(view, done)
     return view
+  }
+
+  /** A folder inside as its followers get it. It has no `root` while that could be missing files that still exist. */
+  folderAt(path: string): { root: string | undefined; unreadable: string[] } {
+    const { tree } = this.entries.folder
+    const all = this.#files.unreadable()
+    const isWhole = this.#state() === 'ready' && this.#files.size > 0 && !isUnderAny(path, new Set(all))
+    const prefix = path === '' ? '' : `${path}/`
+    const unreadable = all.flatMap(each => (each.startsWith(prefix) ? each.slice(prefix.length) : []))
+    return { root: isWhole ? tree.cidAt(path) : undefined, unreadable }
   }
 
   /** Something changed: at these paths inside, or anywhere. */

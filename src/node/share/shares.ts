@@ -7,6 +7,7 @@ import { abortable } from '../../base/abort.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { Manifest } from '../../content/index.ts'
 import type { Entry, ListedEntry } from '../../wire/entry.ts'
+import type { FolderId, VersionRequest } from '../../wire/follow-message.ts'
 import type { Audience, Share, SharePreview } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
 import type { HoldTerms } from '../holdings/holdings.ts'
@@ -20,7 +21,7 @@ import { HashQueue } from './hashing/hash-queue.ts'
 import { PrivateFiles, RECEIVED_PRIVATELY } from './private-files.ts'
 import { ShareList } from './share-list.ts'
 import { entryAt, futureRealPath, noShareAt, shareAt, sharesAround, withheldFrom } from './share-lookup.ts'
-import { shareName } from './share-name.ts'
+import { announcedName, shareName } from './share-name.ts'
 import type { FileFacts, RootFacts, SavedShare, SharePorts } from './share-ports.ts'
 import { previewOf } from './share-preview.ts'
 import { containsReal, isInside, pathInside, refusal, refuseOverlap, shareable } from './share-refusals.ts'
@@ -51,6 +52,10 @@ export interface ShareOptions {
   secrets?: boolean | undefined
   /** Also the private downloads that were received until now. */
   withPrivate?: boolean | undefined
+}
+
+export interface SharedFolder extends FolderId, ReturnType<ShareSync['folderAt']> {
+  restricted: boolean
 }
 
 export class Shares {
@@ -335,6 +340,27 @@ export class Shares {
       for (let i = 0; i < all.length && isAllowed(); i += LISTED_AT_ONCE)
         yield* all.slice(i, i + LISTED_AT_ONCE)
     }
+  }
+
+  /**
+   * A folder that the user shares with a peer, for following it. A link may be older than the folder, so a share that no longer
+   * has its cid is found by name.
+   */
+  folderFor(peer: PeerKey, wanted: VersionRequest['folder']): SharedFolder | undefined {
+    const allowed = [...this.#syncs.values()].filter(
+      ({ saved }) => saved.kind === 'share' && this.#ports.allows(saved.to, peer)
+    )
+    const pathIn = ({ saved, entries }: ShareSync): string | undefined => {
+      if ('share' in wanted) return saved.id === wanted.share ? wanted.path : undefined
+      return entries.folder.cid === wanted.cid ? '' : entries.folder.tree.pathOf(wanted.cid)
+    }
+    const named = allowed.filter(({ saved }) => 'name' in wanted && announcedName(saved) === wanted.name)
+    const sync =
+      [...named, ...allowed].find(each => pathIn(each) !== undefined) ??
+      (named.length === 1 ? named[0] : undefined)
+    if (sync === undefined) return undefined
+    const path = pathIn(sync) ?? ''
+    return { share: sync.saved.id, path, restricted: sync.saved.to !== 'all', ...sync.folderAt(path) }
   }
 
   /** Cids of whole shares that all may see. Of what was fetched only folders: there may be thousands of files. */

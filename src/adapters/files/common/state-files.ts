@@ -209,6 +209,7 @@ const ROWS = z.array(
     name: z.string(),
     size: z.number(),
     restricted: z.literal(true).optional(),
+    from: z.string().optional(),
     terminal: z.string().optional()
   })
 )

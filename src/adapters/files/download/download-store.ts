@@ -16,7 +16,7 @@ import { diskError, isMissing } from '../common/disk-error.ts'
 import { makeFolder } from '../common/sync-folder.ts'
 import { decodeRecord, encodeRecord, RECORD_SUFFIXES, recordSuffix } from './saved-record.ts'
 
-const DATA: readonly DownloadData[] = ['have', 'hashes', 'files', 'fetched', 'inherited']
+const DATA: readonly DownloadData[] = ['have', 'hashes', 'files', 'fetched', 'inherited', 'nodes']
 
 /** Ids become file names. */
 const VALID_ID = /^[A-Za-z0-9_-]{1,64}$/

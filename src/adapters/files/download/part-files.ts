@@ -80,7 +80,13 @@ const FILES: Omit<PartFiles, 'checkMounted' | 'open' | 'openFolder' | 'expectSma
         ...traitsOf({ mode, mtimeNs: BigInt(Math.round(mtimeMs)) * 1_000_000n }),
         private: (mode & 0o077) === 0
       }
-      return { size, mtimeMs, isFolder: facts.isDirectory(), traits }
+      return {
+        size,
+        mtimeMs,
+        isFolder: facts.isDirectory(),
+        traits,
+        stamp: `${facts.ino} ${size} ${mtimeMs} ${facts.ctimeMs}`
+      }
     } catch (error) {
       if (isMissing(error)) return undefined
       throw diskError(error, 'read', path)

@@ -316,7 +316,13 @@ function insideOf(root: string, absolute: string): string | undefined {
 
 function errorAt(path: string, error: unknown): FoundError {
   const isUnsure = isPassing(error) || (error instanceof Error && isPassing(error.cause))
-  return { kind: 'error', path, message: meaning(error), ...(isUnsure ? { unsure: path } : {}) }
+  return {
+    kind: 'error',
+    path,
+    message: meaning(error),
+    isUnreadable: true,
+    ...(isUnsure ? { unsure: path } : {})
+  }
 }
 
 function pathFlaw(path: string): string | undefined {

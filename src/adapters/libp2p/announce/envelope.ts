@@ -26,6 +26,10 @@ export const REPLICA_REVOCATION: Purpose = {
   domain: 'p2pnode-replica-revocation',
   payloadType: new TextEncoder().encode('/p2pnode/replica-revocation/1')
 }
+export const FOLDER_VERSION: Purpose = {
+  domain: 'p2pnode-folder-version',
+  payloadType: new TextEncoder().encode('/p2pnode/folder-version/1')
+}
 
 export class EnvelopeSeal implements HeadSeal {
   readonly #privateKey: PrivateKey

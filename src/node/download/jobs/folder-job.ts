@@ -20,7 +20,7 @@ import { TaskLanes } from '../../timing/task-lanes.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import type { FileResult, FolderResult, JobPorts, SmallFile } from '../download-ports.ts'
 import type { DownloadRecord, FileTask } from '../download-record.ts'
-import { withoutNumber } from '../earlier-versions.ts'
+import { type FoundFile, withoutNumber } from '../earlier-versions.ts'
 import { appendFetched, loadFetched } from '../fetched-journal.ts'
 import { nativePath } from '../native-path.ts'
 import { type FetchedFile, servedFrom } from '../sources/fetched-file.ts'
@@ -49,6 +49,8 @@ const CONCURRENT_STATS = 32
 const FILE_PATIENCE_MS = 30_000
 /** Pause before files that nobody gave are tried again, ms. */
 const RETRY_PAUSE_MS = 10_000
+/** A file modified this recently could be written again without a new date, on disks with coarse clocks (FAT), ms. */
+const RACY_MS = 2_000
 /** How often its record is saved while it runs, ms. */
 const SAVE_EVERY_MS = 2_000
 
@@ -301,20 +303,18 @@ export class FolderJob {
   async #checkPlaced(): Promise<void> {
     const { files, clock } = this.#ports
     const changed: string[] = []
-    await forEachLimit(
-      [...this.#placed.values()],
-      CONCURRENT_STATS,
-      async ({ placed, manifest, placedAt }) => {
-        this.#signal.throwIfAborted()
-        this.#fedAt = clock.now()
-        const there = await files.stat(placed)
-        if (there?.size === manifest.size && there.mtimeMs < placedAt + 1) return
-        // A later date alone proves nothing: the disk may have its own clock.
-        this.#hashing++
-        const now = await files.manifestOf(placed, manifest.size, this.#signal).finally(() => this.#hashing--)
-        if (now?.root !== manifest.root) changed.push(placed)
-      }
-    )
+    await forEachLimit([...this.#placed.values()], CONCURRENT_STATS, async file => {
+      const { placed, manifest, placedAt } = file
+      this.#signal.throwIfAborted()
+      this.#fedAt = clock.now()
+      const there = await files.stat(placed)
+      if (there !== undefined && Math.abs(there.mtimeMs - clock.now()) > RACY_MS) file.stamp = there.stamp
+      if (there?.size === manifest.size && there.mtimeMs < placedAt + 1) return
+      // A later date alone proves nothing: the disk may have its own clock.
+      this.#hashing++
+      const now = await files.manifestOf(placed, manifest.size, this.#signal).finally(() => this.#hashing--)
+      if (now?.root !== manifest.root) changed.push(placed)
+    })
     if (changed.length === 0) return
     const message = `${listed(changed.sort())} changed or disappeared on this disk during the download; get it again`
     throw new NodeError({ code: 'incomplete', message })
@@ -556,7 +556,7 @@ export class FolderJob {
     const path = update?.keptAt(wanted.target, wanted.cid)
     const kept = path === undefined ? undefined : await earlier?.inspect(path)
     if (path !== undefined && kept)
-      this.#finish(wanted, { path, manifest: kept.manifest, outcome: 'found' }, kept.isUnedited)
+      this.#finish(wanted, { path, manifest: kept.manifest, outcome: 'found' }, kept)
     if (change === 'skip') this.#skipped.add(wanted)
     if (kept || change === 'skip' || change === 'replace') return change !== 'replace'
     const options = { signal: this.#signal, isReserved: (path: string) => tree.targets.has(path) }
@@ -624,15 +624,17 @@ export class FolderJob {
     else this.#finish(wanted, result)
   }
 
-  #finish(wanted: WantedFile, { path: placed, manifest, outcome }: FileResult, wasDownloaded = false): void {
+  #finish(wanted: WantedFile, { path: placed, manifest, outcome }: FileResult, kept?: FoundFile): void {
+    const wasDownloaded = kept?.isUnedited === true
     const wasFetched =
       this.#fetchedBefore.has(wanted.cid) || this.#ports.earlier?.hasFetched(placed, wanted.cid) === true
     const wasThere = outcome === 'found' && !wasFetched
     this.#total += manifest.size - wanted.size
     this.#record.size = this.#total
     this.#finishedBytes += manifest.size
-    const placedAt = this.#ports.clock.now()
-    this.#fedAt = placedAt
+    this.#fedAt = this.#ports.clock.now()
+    // An edit after it was examined must not pass for the download's own writing.
+    const placedAt = kept?.checkedAt ?? this.#fedAt
     this.#placed.set(wanted, { path: wanted.path, placed, manifest, placedAt, wasThere, wasDownloaded })
     this.#failed.delete(wanted)
     if (!wasThere) this.#small?.onServed(wanted.path)

@@ -174,13 +174,13 @@ export class Update {
     const { files, earlier, isConfirmed } = this.#ports
     if (isConfirmed) return
     if (isMassDeletion)
-      throw needsConfirmation(`would remove ${removed.length} of ${total} files from ${this.#root}`)
+      throw new NeedsConfirmation(`would remove ${removed.length} of ${total} files from ${this.#root}`)
     const old = [...removed, ...changes.keys().filter(path => changes.get(path) === 'replace')]
     if (old.length === 0) return
     let bytes = await files.trash.prune(this.#root, this.#startedAt, this.#startedAt)
     for (const path of old) bytes += (await earlier.inspect(path))?.manifest.size ?? 0
     if (bytes > MAX_TRASH_BYTES)
-      throw needsConfirmation(
+      throw new NeedsConfirmation(
         `would fill the trash with ${formatBytes(bytes)}; beyond ${formatBytes(MAX_TRASH_BYTES)} its oldest files are deleted`
       )
   }
@@ -214,9 +214,11 @@ export class Update {
   }
 }
 
-function needsConfirmation(what: string): NodeError {
-  return new NodeError({
-    code: 'conflict',
-    message: `the update ${what}. Nothing was changed. To confirm, add --yes`
-  })
+export class NeedsConfirmation extends NodeError {
+  readonly reason: string
+
+  constructor(what: string) {
+    super({ code: 'conflict', message: `the update ${what}. Nothing was changed. To confirm, add --yes` })
+    this.reason = `the update ${what}`
+  }
 }

@@ -92,6 +92,14 @@ export class FolderTree {
     return this.#folderAt(path)?.built?.cid
   }
 
+  /** The path inside of a folder that has this cid now. */
+  pathOf(cid: string): string | undefined {
+    const [found] = this.#byCid.get(cid) ?? []
+    const names: string[] = []
+    for (let folder = found; folder?.above !== undefined; folder = folder.above) names.unshift(folder.name)
+    return found && names.join('/')
+  }
+
   /** Whether there are files below a path inside. */
   hasFolder(path: string): boolean {
     return this.#folderAt(path) !== undefined

@@ -1,0 +1,36 @@
+/**
+ * The followed folders, and the last sequence number that this node has signed for its own.
+ */
+import * as z from 'zod'
+import type { FollowStore, SavedFollow } from '../../../node/follow/ports.ts'
+import { JsonFile, JsonList, type StateFileOptions } from './state-files.ts'
+
+const FOLLOW = z.object({
+  id: z.string(),
+  name: z.string(),
+  path: z.string(),
+  only: z.array(z.string()).optional(),
+  author: z.string(),
+  nickname: z.string().optional(),
+  cid: z.string(),
+  restricted: z.boolean(),
+  network: z.string().optional(),
+  version: z.string().optional(),
+  applied: z.string().optional(),
+  peers: z.array(z.string()),
+  asOf: z.number().nullable(),
+  conflicts: z.array(z.object({ path: z.string(), savedAs: z.string().nullable() })),
+  skipped: z.array(z.string())
+})
+
+export class JsonFollowStore extends JsonList<SavedFollow> implements FollowStore {
+  constructor(path: string, options?: StateFileOptions) {
+    super(path, { schema: FOLLOW, keyOf: ({ id }) => id, durable: true }, options)
+  }
+}
+
+export class VersionSeqFile extends JsonFile<number> {
+  constructor(path: string, options?: StateFileOptions) {
+    super(path, { schema: z.int().min(0), empty: 0, durable: true }, options)
+  }
+}

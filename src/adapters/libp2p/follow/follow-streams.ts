@@ -1,0 +1,71 @@
+/**
+ * `/p2pnode/follow/1.0.0` over libp2p: one request and one response per stream.
+ */
+import type { Libp2p } from '@libp2p/interface'
+import { peerIdFromString } from '@libp2p/peer-id'
+import type { PeerKey } from '../../../base/ports.ts'
+import { MAX_FOLLOWS } from '../../../node/follow/follows.ts'
+import type { VersionLinks } from '../../../node/follow/ports.ts'
+import { WireError } from '../../../wire/errors.ts'
+import {
+  decodeFollowMessage,
+  encodeFollowMessage,
+  type FollowMessage,
+  type VersionAnswer,
+  type VersionRequest
+} from '../../../wire/follow-message.ts'
+import { MAX_FOLLOW_FRAME_BYTES } from '../../../wire/limits.ts'
+import type { Protocols, RequestProtocol } from '../protocols.ts'
+
+export const FOLLOW: RequestProtocol<FollowMessage> = {
+  id: '/p2pnode/follow/1.0.0',
+  maxStreams: MAX_FOLLOWS,
+  maxFrameBytes: MAX_FOLLOW_FRAME_BYTES,
+  encode: encodeFollowMessage,
+  decode: decodeFollowMessage,
+  timeoutMs: 30_000
+}
+
+export interface FollowStreamsOptions {
+  dial: Libp2p['dialProtocol']
+  protocols: Protocols
+  answer(request: VersionRequest, asker: PeerKey, signal: AbortSignal): Promise<VersionAnswer>
+}
+
+export class FollowStreams implements VersionLinks {
+  readonly #options: FollowStreamsOptions
+
+  constructor(options: FollowStreamsOptions) {
+    this.#options = options
+  }
+
+  async start(): Promise<void> {
+    await this.#options.protocols.serve(FOLLOW, async (message, { peer, signal }) => {
+      if (message.type !== 'ask') throw new WireError({ code: 'unknown-message', field: 'frame' })
+      return await this.#options.answer(message, peer, signal)
+    })
+  }
+
+  async stop(): Promise<void> {
+    await this.#options.protocols.unhandle(FOLLOW)
+  }
+
+  async ask(peer: PeerKey, request: VersionRequest, signal: AbortSignal): ReturnType<VersionLinks['ask']> {
+    const { dial, protocols } = this.#options
+    const remotePeer = peerIdFromString(peer)
+    const newStream = (): ReturnType<typeof dial> => dial(remotePeer, FOLLOW.id, { signal })
+    try {
+      const answer = await protocols.request(
+        { remotePeer, newStream },
+        FOLLOW,
+        { type: 'ask', ...request },
+        signal
+      )
+      if (answer.type === 'ask') throw new WireError({ code: 'unknown-message', field: 'frame' })
+      return answer
+    } catch (error) {
+      if ((error as Error).name === 'UnsupportedProtocolError') return { type: 'unsupported' }
+      throw error
+    }
+  }
+}

@@ -1,0 +1,120 @@
+/**
+ * Folders that stay up to date: follow, follows, unfollow.
+ */
+import type { Command } from 'commander'
+import { formatBytes } from '../../base/format-bytes.ts'
+import { EXIT } from '../../client/exit-codes.ts'
+import type { Follow } from '../../node/api/api.ts'
+import type { Context, Runner } from '../context.ts'
+import { typedOutput, typedPath } from '../input/paths.ts'
+import { collect } from '../input/values.ts'
+import { peerFolder } from '../named-target.ts'
+import { peerName } from '../render/peer-name.ts'
+import { safe } from '../render/safe-text.ts'
+
+const MAX_SHOWN_PATHS = 10
+const OBSTACLES: Readonly<Record<NonNullable<Follow['obstacle']>, string>> = {
+  'author-unreachable': 'the author cannot be reached',
+  unsupported: "the author's p2pnode is too old to be followed, or is not fully running",
+  'not-shared':
+    'the author does not share this folder with you; it may have been withdrawn, or the link may be outdated',
+  unavailable: "the author's folder is being scanned, is empty, or is on a disk that is not mounted",
+  unreadable: 'the author cannot read some of its files; updates resume when that is fixed',
+  'other-network': 'it was followed in another network'
+}
+
+export function addFollowCommands(program: Command, run: Runner): void {
+  program
+    .command('follow <target>')
+    .description('keep a copy of a shared folder up to date: a link, a row, or PEER/PATH')
+    .option('-o, --output <path>', 'destination path, or a folder to save into')
+    .option('--only <pattern>', 'only matching files: *.jpg, docs/** (repeatable)', collect)
+    .action(run(follow))
+  program
+    .command('follows')
+    .description('list followed folders, with pending updates and conflicts')
+    .option(
+      '--confirm <id-or-name>',
+      'allow an update that removes most of a folder or exceeds the trash limit'
+    )
+    .action(run(list))
+  program
+    .command('unfollow <id-or-name>')
+    .description('stop updating a folder; its files stay')
+    .action(run(unfollow))
+}
+
+async function follow(
+  context: Context,
+  typed: string,
+  flags: { output?: string; only?: string[] }
+): Promise<number> {
+  const { client, out, world } = context
+  const target = (await peerFolder(context, typed)) ?? typed
+  const output = flags.output === undefined ? undefined : typedOutput('--output', flags.output, world)
+  const added = await (await client()).ask('POST /follows', { body: { target, output, only: flags.only } })
+  out.result(
+    added,
+    () => `following ${safe(added.name)} from ${safe(peerName(added.author))} in ${safe(added.path)}\n`
+  )
+  out.note('the node updates it in the background; see: p2pnode follows')
+  return EXIT.done
+}
+
+async function list({ client, out }: Context, flags: { confirm?: string }): Promise<number> {
+  const node = await client()
+  if (flags.confirm !== undefined)
+    await node.ask('POST /follows/:id/confirm', { params: { id: flags.confirm } })
+  const { follows } = await node.ask('GET /follows')
+  out.result({ follows }, () => follows.map(followText).join('\n'))
+  if (follows.length === 0) out.note('no folders are followed; follow one with: p2pnode follow LINK')
+  return EXIT.done
+}
+
+async function unfollow({ client, out, world }: Context, named: string): Promise<number> {
+  const id = /[/\\]/.test(named) ? typedPath('id', named, world).replace(/(?<=.)[/\\]$/, '') : named
+  const removed = await (await client()).ask('DELETE /follows/:id', { params: { id } })
+  out.result(
+    removed,
+    () => `no longer following ${safe(removed.name)}; its files stay in ${safe(removed.path)}\n`
+  )
+  if (removed.pending !== null) out.warn('an update was cancelled, so the folder may be incomplete')
+  return EXIT.done
+}
+
+function followText(follow: Follow): string {
+  const { id, name, author, path, obstacle, conflicts, skipped } = follow
+  const some = (lines: string[]): string[] =>
+    lines.length > MAX_SHOWN_PATHS
+      ? [...lines.slice(0, MAX_SHOWN_PATHS), `and ${lines.length - MAX_SHOWN_PATHS} more`]
+      : lines
+  const details = [
+    stateText(follow),
+    ...(obstacle === null ? [] : [OBSTACLES[obstacle]]),
+    ...some(
+      conflicts.map(
+        ({ path, savedAs }) =>
+          `conflict: your ${path} was kept; ${savedAs === null ? 'the author has deleted it' : `the author's version is ${savedAs}`}`
+      )
+    ),
+    ...some(skipped.map(path => `skipped: ${path}`))
+  ]
+  return [`${id}  ${name} from ${peerName(author)} in ${path}`, ...details.map(line => `  ${line}`)]
+    .map(line => `${safe(line)}\n`)
+    .join('')
+}
+
+function stateText({ id, state, asOf, pending, error }: Follow): string {
+  // The Swedish locale writes ISO 8601 in local time.
+  const when = asOf === null ? undefined : new Date(asOf).toLocaleString('sv')
+  const last = when === undefined ? '' : `; last up to date ${when}`
+  const texts: Record<Follow['state'], string> = {
+    'up-to-date': when === undefined ? 'up to date' : `up to date as of ${when}`,
+    waiting: `waiting for the author${last}`,
+    updating: `updating${pending?.bytes == null ? '' : `, ${formatBytes(pending.bytes)} pending`}${last}`,
+    'needs-confirmation': `waiting, because ${error}; to allow it: p2pnode follows --confirm ${id}`,
+    paused: `paused${error === null ? '' : `: ${error}`}${last}`,
+    failed: `the update failed and will be retried: ${error}${last}`
+  }
+  return texts[state]
+}

@@ -1,0 +1,84 @@
+/**
+ * Wires both sides of following: the versions of this node's folders, and the folders that it follows.
+ */
+import { JsonFollowStore, VersionSeqFile } from '../adapters/files/common/follow-files.ts'
+import { Scanner } from '../adapters/files/index.ts'
+import { EnvelopeSeal, FOLDER_VERSION } from '../adapters/libp2p/announce/envelope.ts'
+import { FollowStreams } from '../adapters/libp2p/follow/follow-streams.ts'
+import type { NodeEvent } from '../node/api/api.ts'
+import { Follows } from '../node/follow/follows.ts'
+import { OwnVersions } from '../node/follow/own-versions.ts'
+import { futureRealPath } from '../node/share/share-lookup.ts'
+import { ChangeSignal } from '../node/timing/change-signal.ts'
+import type { Feature } from './feature.ts'
+import type { Network } from './network.ts'
+import type { NodeContext } from './node-context.ts'
+import type { Search } from './search.ts'
+import type { Transfer } from './transfer.ts'
+
+export function createFollows(
+  context: NodeContext,
+  network: Network,
+  { finder }: Search,
+  transfer: Transfer
+): Feature<'follows'> {
+  const { self, options, privateKey, inData, events, clock, random, log } = context
+  const { shares, downloads, targets, holdings } = transfer.api
+  const seal = new EnvelopeSeal(privateKey, FOLDER_VERSION)
+  const scanner = new Scanner()
+  const peerChanges = new ChangeSignal()
+  const versions = new OwnVersions({
+    self,
+    shares,
+    seal,
+    seqStore: new VersionSeqFile(inData('version-seq.json'), context),
+    forwarded: request => follows.forwarded(request),
+    safeName: transfer.partFiles.safeName,
+    clock
+  })
+  const links = new FollowStreams({
+    dial: network.dialer.dialBriefly,
+    protocols: network.protocols,
+    answer: (...request) => versions.answer(...request)
+  })
+  const follows: Follows = new Follows({
+    self,
+    store: new JsonFollowStore(inData('follows.json'), context),
+    links,
+    seal,
+    targets,
+    holdings,
+    downloads,
+    finder,
+    files: transfer.partFiles,
+    realPath: path => futureRealPath(path, scanner),
+    downloadsFolder: options.downloads,
+    dataFolder: context.dataFolder,
+    network: undefined,
+    isTemporary: options.temporary === true,
+    neighbours: () => network.links.neighbours().map(({ peer }) => peer),
+    nicknameOf: peer => targets.nickname(peer),
+    peerChanges,
+    clock,
+    random,
+    onForged: peer => network.strike(peer, 'malformed'),
+    onUpdated: (follow, removed) =>
+      events.emit({ type: 'follow:updated', follow, ...(removed && { removed }) }),
+    onError: err => log.debug({ err }, 'follow')
+  })
+  transfer.hooks.isFollowed = path => follows.isFollowed(path)
+  network.access.onChange(() => versions.changes.notify())
+  const onEvent = ({ type }: NodeEvent): void => {
+    if (type.startsWith('share:')) versions.changes.notify()
+    if (type === 'peer:connected' || type === 'neighbour:joined') peerChanges.notify()
+  }
+  return {
+    api: { follows },
+    services: {
+      protocols: [{ start: () => follows.load() }, { start: signal => events.listen(onEvent, signal) }],
+      // After the shares have loaded: until then, every folder would look withdrawn.
+      work: [options.temporary ? undefined : links],
+      peers: [follows]
+    }
+  }
+}

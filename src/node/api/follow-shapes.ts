@@ -1,0 +1,58 @@
+/**
+ * The JSON of followed folders.
+ */
+import * as z from 'zod'
+import { MAX_PARAM_LENGTH } from './limits.ts'
+
+export const followSchema = z
+  .object({
+    id: z.string(),
+    name: z.string(),
+    /** The folder on this machine. */
+    path: z.string(),
+    author: z.object({ peerId: z.string(), nickname: z.string().nullable() }),
+    only: z.array(z.string()).optional(),
+    state: z.enum(['waiting', 'updating', 'up-to-date', 'needs-confirmation', 'paused', 'failed']),
+    /** When the version on this disk was last known to be the author's newest, ms since the epoch. */
+    asOf: z.number().nullable(),
+    /** Why no newer version can be had now. */
+    obstacle: z
+      .enum(['author-unreachable', 'unsupported', 'not-shared', 'unavailable', 'unreadable', 'other-network'])
+      .nullable(),
+    /** Of an update that is paused, has failed or needs confirmation. */
+    error: z.string().nullable(),
+    /** The download that applies a newer version. `bytes` is null until the version is listed. */
+    pending: z.object({ download: z.string(), bytes: z.number().nullable() }).nullable(),
+    /** Local edits that were kept. `savedAs`: the author's version; null when the author has deleted the file. */
+    conflicts: z.array(z.object({ path: z.string(), savedAs: z.string().nullable() })),
+    /** Paths that updates never write, such as those through a symlink. */
+    skipped: z.array(z.string())
+  })
+  .meta({ id: 'Follow' })
+export type Follow = z.infer<typeof followSchema>
+
+export const followParamsSchema = z.object({
+  id: z
+    .string()
+    .min(1)
+    .max(MAX_PARAM_LENGTH)
+    .meta({ description: 'its id, name or path', examples: ['Photos'] })
+})
+
+export interface FollowRequest {
+  /** A link, a row, or `PEERID/PATH`. */
+  target: string
+  /** As for `get`. */
+  output?: string | undefined
+  only?: string[] | undefined
+}
+
+export interface FollowsApi {
+  /** Resolves when the follow is stored; the node does the rest. @throws NodeError `bad-input`, `conflict` or `disk` */
+  add(request: FollowRequest, options?: { terminal?: string | undefined }): Promise<Follow>
+  list(): Follow[]
+  /** The files stay. @param follow - its id, name or path */
+  remove(follow: string): Promise<Follow>
+  /** Allows the waiting update to remove most of the folder, or to overflow the trash. */
+  confirm(follow: string): Promise<Follow>
+}

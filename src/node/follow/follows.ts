@@ -1,0 +1,227 @@
+/**
+ * The folders that this node follows.
+ */
+import { resolve } from 'node:path'
+import type { PeerKey, Random } from '../../base/ports.ts'
+import { parseCid } from '../../content/index.ts'
+import { isEncryptedLink } from '../../encryption/index.ts'
+import { isCode } from '../../send/index.ts'
+import type { VersionRequest } from '../../wire/follow-message.ts'
+import type { Follow, FollowRequest, FollowsApi } from '../api/api.ts'
+import { badInput, NodeError } from '../api/errors.ts'
+import { destinationOf } from '../download/destination.ts'
+import type { PartFiles } from '../download/download-ports.ts'
+import type { Holdings } from '../holdings/holdings.ts'
+import { isInside } from '../share/share-refusals.ts'
+import type { Targets } from '../targets.ts'
+import { temporaryNode } from '../temporary-node.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
+import { Follower, type FollowerPorts } from './follower.ts'
+import type { FollowStore, SavedFollow } from './ports.ts'
+import type { SignedVersion } from './version-rules.ts'
+
+/** Each holds one stream to its author. */
+export const MAX_FOLLOWS = 256
+
+export interface FollowsPorts extends Omit<FollowerPorts, 'save' | 'onUpdated'> {
+  self: PeerKey
+  store: FollowStore
+  targets: Pick<Targets, 'resolve' | 'entriesOf'>
+  holdings: Pick<Holdings, 'isPublic'>
+  files: PartFiles
+  /** The path without symlinks, whether or not it exists. */
+  realPath(path: string): Promise<string>
+  downloadsFolder: string
+  dataFolder: string
+  /** The id of this node's group. Follows of another network are kept, but ask nobody. */
+  network: string | undefined
+  isTemporary: boolean
+  random: Random
+  onUpdated(follow: Follow, removed?: true): void
+}
+
+export class Follows implements FollowsApi {
+  readonly #ports: FollowsPorts
+  readonly #followers = new Map<string, Follower>()
+  readonly #changes = new TaskLanes<'all'>(1)
+
+  constructor(ports: FollowsPorts) {
+    this.#ports = ports
+  }
+
+  /** Before the downloads start: they ask `isFollowed`. */
+  async load(): Promise<void> {
+    for (const saved of await this.#ports.store.load()) await this.#track(saved).watch.load()
+  }
+
+  start(): void {
+    for (const follower of this.#followers.values())
+      if (follower.saved.network !== this.#ports.network) follower.watch.obstacle = 'other-network'
+      else if (!this.#ports.isTemporary) follower.start()
+  }
+
+  async stop(): Promise<void> {
+    await this.#changes.idle()
+    await Promise.all([...this.#followers.values()].map(follower => follower.stop()))
+    if (this.#followers.size > 0) await this.#save().catch(this.#ports.onError)
+  }
+
+  list(): Follow[] {
+    return [...this.#followers.values()].map(follower => follower.view())
+  }
+
+  isFollowed(path: string): boolean {
+    return this.#followers.values().some(({ saved }) => saved.path === path)
+  }
+
+  /** Only a version whose files this node serves to everyone, and whose author has not withdrawn it. */
+  forwarded({ author, folder }: VersionRequest): SignedVersion | undefined {
+    const { self, holdings } = this.#ports
+    for (const { saved, watch } of this.#followers.values()) {
+      const { latest, obstacle } = watch
+      if (
+        latest === undefined ||
+        latest.restricted ||
+        obstacle === 'not-shared' ||
+        obstacle === 'other-network'
+      )
+        continue
+      const isMeant =
+        'share' in folder
+          ? author === latest.signer && folder.share === latest.share && folder.path === latest.path
+          : [latest.signer, self].includes(author) &&
+            (folder.cid === latest.root || folder.name === saved.name)
+      if (isMeant && holdings.isPublic(latest.root)) return latest
+    }
+    return undefined
+  }
+
+  async add(request: FollowRequest, { terminal }: { terminal?: string | undefined } = {}): Promise<Follow> {
+    if (this.#ports.isTemporary) throw temporaryNode()
+    return await this.#changes.run('all', async () => {
+      const saved = await this.#newFollow(request, terminal)
+      const same = await this.#sameAs(saved)
+      if (same !== undefined) return same.view()
+      if (this.#followers.size >= MAX_FOLLOWS)
+        throw badInput('target', `a node follows at most ${MAX_FOLLOWS} folders`)
+      const follower = this.#track(saved)
+      await this.#save().catch(error => {
+        this.#followers.delete(saved.id)
+        throw error
+      })
+      follower.start()
+      return follower.view()
+    })
+  }
+
+  async remove(named: string): Promise<Follow> {
+    return await this.#changes.run('all', async () => {
+      const follower = this.#find(named)
+      const view = follower.view()
+      this.#followers.delete(view.id)
+      await this.#save().catch(error => {
+        this.#followers.set(view.id, follower)
+        throw error
+      })
+      await follower.stop()
+      await this.#ports.downloads.cancelUnfinished(view.path)
+      this.#ports.onUpdated(view, true)
+      return view
+    })
+  }
+
+  async confirm(named: string): Promise<Follow> {
+    const follower = this.#find(named)
+    follower.confirm()
+    return follower.view()
+  }
+
+  async #newFollow(
+    { target: text, output, only }: FollowRequest,
+    terminal: string | undefined
+  ): Promise<SavedFollow> {
+    const { targets, finder, self, files, downloadsFolder, dataFolder, realPath, random, network } =
+      this.#ports
+    if (isCode(text) || isEncryptedLink(text))
+      throw badInput(
+        'target',
+        'a code or an encrypted link never changes; only a shared folder can be followed'
+      )
+    const target = await targets.resolve(text, terminal)
+    const { cid, name = cid, restricted = false } = target
+    const isFile = targets.entriesOf(cid).some(({ mime }) => mime !== 'inode/directory')
+    if (parseCid(cid).codec === 'raw' || isFile)
+      throw badInput('target', `${name} is a file; only folders can be followed`)
+    // The author decides what is written here, so it is never a guess among several providers.
+    const [known, ...others] = await finder.known(cid)
+    const author = target.from ?? (others.length === 0 ? known : undefined)
+    if (author === self) throw badInput('target', `${name} is shared by this node`)
+    if (author === undefined)
+      throw badInput(
+        'target',
+        `it is not known whose folder ${name} is; use its author's link, or a row of search or browse`
+      )
+    const destination = await destinationOf({ target, output }, { folder: downloadsFolder, files })
+    const isRepeated = output !== undefined && this.isFollowed(resolve(output))
+    const path = resolve(isRepeated ? output : destination.target)
+    const [real, data] = [await realPath(path), await realPath(dataFolder)]
+    if (isInside(real, data) || (isInside(data, real) && !isInside(await realPath(downloadsFolder), real)))
+      throw badInput('output', `${path} overlaps the data folder of this node`)
+    if ((await files.kindOf(real)) === 'file')
+      throw badInput('output', `${path} is a file; choose another folder with -o`)
+    const id = Buffer.from(random.bytes(4)).toString('hex')
+    return {
+      id,
+      name,
+      path,
+      only,
+      author,
+      cid,
+      restricted,
+      network,
+      peers: [],
+      asOf: null,
+      conflicts: [],
+      skipped: []
+    }
+  }
+
+  /** @throws NodeError `conflict` when another follow writes in or around the same folder */
+  async #sameAs(next: SavedFollow): Promise<Follower | undefined> {
+    const real = await this.#ports.realPath(next.path)
+    for (const follower of this.#followers.values()) {
+      const { path, name, author, only, id, network } = follower.saved
+      const other = await this.#ports.realPath(path)
+      if (!isInside(other, real) && !isInside(real, other)) continue
+      const isSameFolder =
+        next.cid === follower.watch.latest?.root || (author === next.author && name === next.name)
+      const isAlive = follower.watch.obstacle !== 'not-shared' && network === next.network
+      if (other === real && isSameFolder && isAlive && String(only) === String(next.only)) return follower
+      const message = `${path} already follows ${name}; choose another folder with -o, or first run: p2pnode unfollow ${id}`
+      throw new NodeError({ code: 'conflict', message })
+    }
+    return undefined
+  }
+
+  #track(saved: SavedFollow): Follower {
+    const follower = new Follower(saved, { ...this.#ports, save: () => this.#save() })
+    this.#followers.set(saved.id, follower)
+    return follower
+  }
+
+  #save(): Promise<void> {
+    return this.#ports.store.save([...this.#followers.values()].map(({ saved }) => saved))
+  }
+
+  #find(named: string): Follower {
+    const all = [...this.#followers.values()]
+    const [found, another] = all.filter(({ saved }) => [saved.id, saved.name, saved.path].includes(named))
+    if (found !== undefined && another === undefined) return found
+    throw found === undefined
+      ? new NodeError({ code: 'not-found', message: `${named} is not followed; see: p2pnode follows` })
+      : new NodeError({
+          code: 'conflict',
+          message: `several follows are named ${named}; use the id from: p2pnode follows`
+        })
+  }
+}

@@ -1,0 +1,89 @@
+/**
+ * Signs versions of this node's shared folders, and answers requests for them.
+ */
+import type { Clock, PeerKey } from '../../base/ports.ts'
+import { setMostRecent } from '../../base/set-most-recent.ts'
+import type { HeadSeal } from '../../catalog/index.ts'
+import { encodeVersion, type VersionAnswer, type VersionRequest } from '../../wire/follow-message.ts'
+import { MAX_UNREADABLE_PATHS } from '../../wire/limits.ts'
+import type { SharedFolder, Shares } from '../share/shares.ts'
+import { ChangeSignal } from '../timing/change-signal.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+import { pathHash, type SignedVersion } from './version-rules.ts'
+
+/** The longest that a request is held, and so the age of "up to date as of" while the author is online. */
+export const HOLD_MS = 30_000
+/** A forgotten version is signed again with a higher number. */
+const MAX_SIGNED = 4_096
+
+export interface OwnVersionPorts {
+  self: PeerKey
+  shares: Pick<Shares, 'folderFor'>
+  seal: Pick<HeadSeal, 'seal'>
+  /** The last sequence number, of all folders together. `save` is durable. */
+  seqStore: { load(): Promise<number>; save(seq: number): Promise<void> }
+  /** A version of a folder that this node follows, and may forward. */
+  forwarded(request: VersionRequest): SignedVersion | undefined
+  safeName(name: string): string
+  clock: Clock
+}
+
+type Signed = Pick<SignedVersion, 'seq' | 'envelope'>
+
+export class OwnVersions {
+  /** Notify it when a share or an audience has changed. */
+  readonly changes = new ChangeSignal()
+  readonly #ports: OwnVersionPorts
+  readonly #signed = new Map<string, Signed & { state: string }>()
+  readonly #signing = new TaskLanes<'all'>(1)
+  #seq: number | undefined
+
+  constructor(ports: OwnVersionPorts) {
+    this.#ports = ports
+  }
+
+  async answer(request: VersionRequest, asker: PeerKey, signal: AbortSignal): Promise<VersionAnswer> {
+    using hold = timeLimit(HOLD_MS, signal)
+    for (;;) {
+      const seen = this.changes.count
+      const answer = await this.#answerNow(request, asker)
+      if (answer.type === 'newer' || !request.wait || hold.signal.aborted) return answer
+      // A share is unavailable during every change, and the new version follows.
+      if (answer.reason === 'unknown') return answer
+      await this.changes.after(seen, hold.signal)
+    }
+  }
+
+  async #answerNow(request: VersionRequest, asker: PeerKey): Promise<VersionAnswer> {
+    const { self, shares, forwarded } = this.#ports
+    // One at a time, so that the order of the numbers is the order in which the folder was read.
+    const version = await this.#signing.run('all', async () => {
+      const own = request.author === self ? shares.folderFor(asker, request.folder) : undefined
+      return own === undefined ? forwarded(request) : ((await this.#versionOf(own)) ?? 'unavailable')
+    })
+    if (version === undefined || version === 'unavailable')
+      return { type: 'no-newer', reason: version ?? 'unknown' }
+    return version.seq > request.after
+      ? { type: 'newer', envelope: version.envelope }
+      : { type: 'no-newer', reason: 'current' }
+  }
+
+  async #versionOf({ root, unreadable: paths, ...folder }: SharedFolder): Promise<Signed | undefined> {
+    const { seal, seqStore, safeName, clock } = this.#ports
+    if (root === undefined || paths.length > MAX_UNREADABLE_PATHS) return undefined
+    const unreadable = paths.map(path => pathHash(path.split('/'), safeName)).sort()
+    const key = `${folder.share}/${folder.path}`
+    const state = JSON.stringify([root, folder.restricted, unreadable])
+    const known = this.#signed.get(key)
+    if (known?.state === state) return known
+    const issuedAt = Math.max(0, Math.floor(clock.now()))
+    // The clock keeps the numbers rising if the stored one is lost, and the stored one if the clock is set back.
+    const seq = Math.max((this.#seq ?? (await seqStore.load())) + 1, issuedAt)
+    this.#seq = seq
+    await seqStore.save(seq)
+    const envelope = await seal.seal(encodeVersion({ ...folder, root, unreadable, seq, issuedAt }))
+    setMostRecent(this.#signed, key, { seq, envelope, state }, MAX_SIGNED)
+    return { seq, envelope }
+  }
+}

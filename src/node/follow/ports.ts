@@ -1,0 +1,39 @@
+/**
+ * What following needs from outside.
+ */
+import type { PeerKey } from '../../base/ports.ts'
+import type { VersionAnswer, VersionRequest } from '../../wire/follow-message.ts'
+import type { Follow } from '../api/api.ts'
+
+export interface SavedFollow
+  extends Pick<Follow, 'id' | 'name' | 'path' | 'only' | 'asOf' | 'conflicts' | 'skipped'> {
+  /** Until the first version arrives, the peer that the link names. */
+  author: PeerKey
+  nickname?: string | undefined
+  /** From the link. */
+  cid: string
+  restricted: boolean
+  /** The group in which it was added. */
+  network?: string | undefined
+  /** The signed envelope of the newest known version, in base64. */
+  version?: string | undefined
+  /** The root that is on disk. Absent during an update. */
+  applied?: string | undefined
+  /** Other peers that had the folder. */
+  peers: PeerKey[]
+}
+
+export interface FollowStore {
+  load(): Promise<SavedFollow[]>
+  /** Durable when it resolves. @throws NodeError `disk` */
+  save(follows: readonly SavedFollow[]): Promise<void>
+}
+
+export interface VersionLinks {
+  /** Dials the peer if necessary. Rejects when it cannot be reached. */
+  ask(
+    peer: PeerKey,
+    request: VersionRequest,
+    signal: AbortSignal
+  ): Promise<VersionAnswer | { type: 'unsupported' }>
+}

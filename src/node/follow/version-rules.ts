@@ -1,0 +1,52 @@
+/**
+ * Which versions of a folder a follower accepts and applies. Pure.
+ */
+import type { PeerKey } from '../../base/ports.ts'
+import { sha256 } from '../../content/index.ts'
+import { bytesToHex } from '../../wire/fields.ts'
+import type { Version } from '../../wire/follow-message.ts'
+import { UNREADABLE_HASH_BYTES } from '../../wire/limits.ts'
+
+export interface SignedVersion extends Version {
+  signer: PeerKey
+  envelope: Uint8Array
+}
+
+/**
+ * @param followed.author - before the first version, the peer that the link names. It may be a follower itself, and only it may
+ * name another author
+ * @param from - who delivered the version
+ */
+export function judge(
+  followed: { author: PeerKey; latest: Version | undefined },
+  { signer, share, path, seq }: Omit<SignedVersion, 'envelope'>,
+  from: PeerKey
+): 'newer' | 'older' | 'foreign' {
+  const { author, latest } = followed
+  if (latest === undefined) return signer === author || from === author ? 'newer' : 'foreign'
+  if (signer !== author || share !== latest.share || path !== latest.path) return 'foreign'
+  return seq > latest.seq ? 'newer' : 'older'
+}
+
+/** The same for the author's name of a path and for its portable form on a follower's disk. */
+export function pathHash(parts: readonly string[], safeName: (name: string) => string): string {
+  const portable = parts.map(part =>
+    safeName(part)
+      .normalize()
+      .toLowerCase()
+      .replace(/ \(\d+\)/g, '')
+  )
+  return bytesToHex(sha256(Buffer.from(portable.join('/'))).subarray(0, UNREADABLE_HASH_BYTES))
+}
+
+/** Whether applying a version would remove a file only because its author cannot read it. @param files - as lists of names */
+export function hidesFiles(
+  { unreadable }: Pick<Version, 'unreadable'>,
+  files: Iterable<readonly string[]>,
+  safeName: (name: string) => string
+): boolean {
+  const hashes = new Set(unreadable)
+  for (const parts of files)
+    if (parts.some((_, i) => hashes.has(pathHash(parts.slice(0, i + 1), safeName)))) return true
+  return false
+}

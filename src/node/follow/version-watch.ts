@@ -1,0 +1,127 @@
+/**
+ * Learns the newest version of one followed folder: from its author, or from other followers while the author is offline.
+ */
+import { setTimeout as wait } from 'node:timers/promises'
+import type { Clock, PeerKey } from '../../base/ports.ts'
+import type { HeadSeal } from '../../catalog/index.ts'
+import { decodeVersion, type VersionRequest } from '../../wire/follow-message.ts'
+import type { Follow } from '../api/api.ts'
+import type { ChangeSignal } from '../timing/change-signal.ts'
+import { forEachLimit } from '../timing/for-each-limit.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+import { HOLD_MS } from './own-versions.ts'
+import type { SavedFollow, VersionLinks } from './ports.ts'
+import { judge, type SignedVersion } from './version-rules.ts'
+
+const ASK_MS = 20_000
+/** Also after a success, so that a peer that responds at once cannot keep this node busy. */
+const MIN_PAUSE_MS = 200
+const MAX_PAUSE_MS = 30_000
+const MAX_UNAVAILABLE_PAUSE_MS = 4_000
+const MAX_OTHERS = 32
+const CONCURRENT_ASKS = 8
+const OBSTACLES = { current: null, unknown: 'not-shared', unavailable: 'unavailable' } as const
+
+export interface WatchPorts {
+  links: VersionLinks
+  seal: Pick<HeadSeal, 'open'>
+  neighbours(): PeerKey[]
+  /** Notified for each new connection or neighbour. */
+  peerChanges: ChangeSignal
+  /** The peer has sent a version with a wrong signature, or of another folder. */
+  onForged(peer: PeerKey): void
+  onError(error: unknown): void
+  clock: Clock
+}
+
+export class VersionWatch {
+  latest: SignedVersion | undefined
+  /** When `latest` was last known to be the newest. */
+  confirmedAt: number | null = null
+  /** Who delivered `latest` in this run. */
+  source: PeerKey | undefined
+  obstacle: Follow['obstacle'] = null
+  readonly #saved: SavedFollow
+  readonly #ports: WatchPorts
+
+  constructor(saved: SavedFollow, ports: WatchPorts) {
+    this.#saved = saved
+    this.#ports = ports
+  }
+
+  async load(): Promise<void> {
+    const { version } = this.#saved
+    if (version !== undefined) this.latest = await this.#open(Buffer.from(version, 'base64'))
+  }
+
+  /** Calls `onNews` after every round, until `signal` aborts. Never rejects. */
+  async run(onNews: () => void, signal: AbortSignal): Promise<void> {
+    const { peerChanges, onError } = this.#ports
+    let isCurrent = false
+    for (let failures = 0; !signal.aborted; ) {
+      const seen = peerChanges.count
+      this.obstacle = await this.#ask(this.#saved.author, isCurrent, signal).catch(error => {
+        onError(error)
+        return 'author-unreachable' as const
+      })
+      isCurrent = this.obstacle === null
+      failures = isCurrent ? 0 : failures + 1
+      if (this.obstacle === 'author-unreachable') await this.#askOthers(onNews, signal)
+      if (signal.aborted) return
+      onNews()
+      await wait(MIN_PAUSE_MS * (isCurrent ? 1 : 5), undefined, { signal }).catch(onError)
+      const longest = this.obstacle === 'unavailable' ? MAX_UNAVAILABLE_PAUSE_MS : MAX_PAUSE_MS
+      using pause = timeLimit(Math.min(longest, MIN_PAUSE_MS * 2 ** failures), signal)
+      if (!isCurrent) await peerChanges.after(seen, pause.signal)
+    }
+  }
+
+  async #askOthers(onNews: () => void, signal: AbortSignal): Promise<void> {
+    const { neighbours, onError } = this.#ports
+    const { author, peers, restricted } = this.#saved
+    if (restricted || signal.aborted) return
+    const others = [...new Set([...neighbours(), ...peers])].filter(peer => peer !== author)
+    await forEachLimit(others.slice(-MAX_OTHERS), CONCURRENT_ASKS, peer =>
+      this.#ask(peer, false, signal).then(onNews, onError)
+    )
+  }
+
+  async #ask(peer: PeerKey, wait: boolean, signal: AbortSignal): Promise<Follow['obstacle']> {
+    const { links, clock, onForged } = this.#ports
+    const saved = this.#saved
+    const { author, cid, name } = saved
+    const folder =
+      this.latest === undefined ? { cid, name } : { share: this.latest.share, path: this.latest.path }
+    const request: VersionRequest = { author, folder, after: this.latest?.seq ?? 0, wait }
+    using limit = timeLimit(ASK_MS + (wait ? HOLD_MS : 0), signal)
+    const answer = await links.ask(peer, request, limit.signal)
+    if (answer.type === 'unsupported') return 'unsupported'
+    if (answer.type === 'no-newer') {
+      if (answer.reason === 'current' && peer === author) this.confirmedAt = clock.now()
+      return OBSTACLES[answer.reason]
+    }
+    const version = await this.#open(answer.envelope)
+    const verdict = version && judge({ author: saved.author, latest: this.latest }, version, peer)
+    if (verdict === undefined || verdict === 'foreign') onForged(peer)
+    if (version === undefined || verdict !== 'newer')
+      throw new Error(`${peer} sent a version that is ${verdict ?? 'forged'}`)
+    this.latest = version
+    this.source = peer
+    this.confirmedAt = peer === version.signer ? clock.now() : Math.min(clock.now(), version.issuedAt)
+    if (version.signer !== saved.author)
+      Object.assign(saved, { author: version.signer, nickname: undefined, peers: [peer] })
+    saved.restricted = version.restricted
+    saved.version = Buffer.from(version.envelope).toString('base64')
+    return null
+  }
+
+  async #open(envelope: Uint8Array): Promise<SignedVersion | undefined> {
+    const opened = await this.#ports.seal.open(envelope)
+    try {
+      return opened && { ...decodeVersion(opened.payload), signer: opened.signer, envelope }
+    } catch (error) {
+      this.#ports.onError(error)
+      return undefined
+    }
+  }
+}

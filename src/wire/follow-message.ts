@@ -1,0 +1,147 @@
+/**
+ * Messages of `/p2pnode/follow/1.0.0`, and the version of a folder that its author signs.
+ */
+import type { PeerKey } from '../base/ports.ts'
+import { WireError } from './errors.ts'
+import {
+  bytesToHex,
+  checkCount,
+  count,
+  exactly,
+  hexToBytes,
+  some,
+  textFromBytes,
+  textToBytes,
+  wordFromNumber,
+  wordToNumber
+} from './fields.ts'
+import { type FrameRules, parseFrame, writeFrame } from './frame.ts'
+import * as pb from './generated/follow.js'
+import { cidFromBytes, cidToBytes, peerFromBytes, peerToBytes } from './ids.ts'
+import {
+  MAX_ENVELOPE_BYTES,
+  MAX_FOLLOW_FRAME_BYTES,
+  MAX_NAME_BYTES,
+  MAX_PATH_BYTES,
+  MAX_SHARE_ID_BYTES,
+  MAX_UNREADABLE_PATHS,
+  UNREADABLE_HASH_BYTES
+} from './limits.ts'
+
+/** Numbers on the wire: position in the list, from 1. */
+const REASONS = ['current', 'unknown', 'unavailable'] as const
+export type NoNewerReason = (typeof REASONS)[number]
+
+/** A folder of one author. `path` is inside the share, and empty for all of it. */
+export interface FolderId {
+  share: string
+  path: string
+}
+
+export interface Version extends FolderId {
+  seq: number
+  root: string
+  /** ms since the epoch, by the author's clock. */
+  issuedAt: number
+  restricted: boolean
+  /** Hex hashes of the paths that the author could not read. They are missing from `root`, but not deleted. */
+  unreadable: string[]
+}
+
+export interface VersionRequest {
+  author: PeerKey
+  /** Until a first version is known, the folder is named as its link names it. */
+  folder: FolderId | { cid: string; name: string }
+  /** The sequence number that the sender has; 0 for none. */
+  after: number
+  /** The receiver may hold the request until there is a newer version. */
+  wait: boolean
+}
+
+export type VersionAnswer =
+  | { type: 'newer'; envelope: Uint8Array }
+  | { type: 'no-newer'; reason: NoNewerReason }
+export type FollowMessage = ({ type: 'ask' } & VersionRequest) | VersionAnswer
+
+const RULES: FrameRules<pb.FollowMessage> = { field: 'frame', maxBytes: MAX_FOLLOW_FRAME_BYTES }
+const VERSION_RULES: FrameRules<pb.Version> = {
+  field: 'version',
+  maxBytes: MAX_ENVELOPE_BYTES,
+  lists: { unreadable: MAX_UNREADABLE_PATHS }
+}
+
+export function encodeFollowMessage(message: FollowMessage): Uint8Array {
+  return writeFrame(pb.FollowMessage, toWire(message), RULES)
+}
+
+export function decodeFollowMessage(bytes: Uint8Array): FollowMessage {
+  const { ask, newer, noNewer } = parseFrame(pb.FollowMessage, bytes, RULES)
+  if (newer != null) return { type: 'newer', envelope: some(newer.envelope, 'envelope', MAX_ENVELOPE_BYTES) }
+  if (noNewer != null) return { type: 'no-newer', reason: wordFromNumber(REASONS, noNewer.reason, 'reason') }
+  if (ask == null) throw new WireError({ code: 'unknown-message', field: 'frame' })
+  const folder =
+    ask.share.length > 0
+      ? folderFromWire(ask)
+      : { cid: cidFromBytes(ask.cid), name: textFromBytes(ask.name, 'name', MAX_NAME_BYTES) }
+  const author = peerFromBytes(ask.author, 'author')
+  return { type: 'ask', author, folder, after: count(ask.after, 'after'), wait: ask.wait }
+}
+
+export function encodeVersion(version: Version): Uint8Array {
+  checkCount(version.unreadable, 'unreadable', MAX_UNREADABLE_PATHS)
+  const wire = {
+    ...folderToWire(version),
+    seq: count(version.seq, 'seq'),
+    root: cidToBytes(version.root, 'root'),
+    issuedAt: count(version.issuedAt, 'issuedAt'),
+    restricted: version.restricted,
+    unreadable: version.unreadable.map(hash => hexToBytes(hash, 'unreadable', UNREADABLE_HASH_BYTES))
+  }
+  return writeFrame(pb.Version, wire, VERSION_RULES)
+}
+
+export function decodeVersion(bytes: Uint8Array): Version {
+  const wire = parseFrame(pb.Version, bytes, VERSION_RULES)
+  if (wire.share.length === 0) throw new WireError({ code: 'malformed', field: 'share' })
+  return {
+    ...folderFromWire(wire),
+    seq: count(wire.seq, 'seq'),
+    root: cidFromBytes(wire.root, 'root'),
+    issuedAt: count(wire.issuedAt, 'issuedAt'),
+    restricted: wire.restricted,
+    unreadable: wire.unreadable.map(hash => bytesToHex(exactly(hash, 'unreadable', UNREADABLE_HASH_BYTES)))
+  }
+}
+
+function toWire(message: FollowMessage): Partial<pb.FollowMessage> {
+  if (message.type === 'newer')
+    return { newer: { envelope: some(message.envelope, 'envelope', MAX_ENVELOPE_BYTES) } }
+  if (message.type === 'no-newer')
+    return { noNewer: { reason: wordToNumber(REASONS, message.reason, 'reason') } }
+  const { author, folder, after, wait } = message
+  const none = new Uint8Array()
+  const named =
+    'share' in folder
+      ? { ...folderToWire(folder), cid: none, name: none }
+      : {
+          share: none,
+          path: none,
+          cid: cidToBytes(folder.cid),
+          name: textToBytes(folder.name, 'name', MAX_NAME_BYTES)
+        }
+  return { ask: { ...named, author: peerToBytes(author, 'author'), after: count(after, 'after'), wait } }
+}
+
+function folderToWire({ share, path }: FolderId): Pick<pb.Version, 'share' | 'path'> {
+  return {
+    share: textToBytes(share, 'share', MAX_SHARE_ID_BYTES),
+    path: textToBytes(path, 'path', MAX_PATH_BYTES)
+  }
+}
+
+function folderFromWire({ share, path }: Pick<pb.Version, 'share' | 'path'>): FolderId {
+  return {
+    share: textFromBytes(share, 'share', MAX_SHARE_ID_BYTES),
+    path: textFromBytes(path, 'path', MAX_PATH_BYTES)
+  }
+}

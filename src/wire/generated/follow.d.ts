@@ -1,0 +1,162 @@
+import type { Codec, DecodeOptions } from 'protons-runtime';
+import type { Uint8ArrayList } from 'uint8arraylist';
+export interface FollowMessage {
+    ask?: Ask;
+    newer?: Newer;
+    noNewer?: NoNewer;
+}
+export declare namespace FollowMessage {
+    const codec: () => Codec<FollowMessage>;
+    interface FollowMessageAskAuthorFieldEvent {
+        field: '$.ask.author';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface FollowMessageAskShareFieldEvent {
+        field: '$.ask.share';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface FollowMessageAskPathFieldEvent {
+        field: '$.ask.path';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface FollowMessageAskCidFieldEvent {
+        field: '$.ask.cid';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface FollowMessageAskNameFieldEvent {
+        field: '$.ask.name';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface FollowMessageAskAfterFieldEvent {
+        field: '$.ask.after';
+        value: number;
+    }
+    interface FollowMessageAskWaitFieldEvent {
+        field: '$.ask.wait';
+        value: boolean;
+    }
+    interface FollowMessageNewerEnvelopeFieldEvent {
+        field: '$.newer.envelope';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface FollowMessageNoNewerReasonFieldEvent {
+        field: '$.noNewer.reason';
+        value: number;
+    }
+    function encode(obj: Partial<FollowMessage>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FollowMessage>): FollowMessage;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FollowMessage>): Generator<FollowMessageAskAuthorFieldEvent | FollowMessageAskShareFieldEvent | FollowMessageAskPathFieldEvent | FollowMessageAskCidFieldEvent | FollowMessageAskNameFieldEvent | FollowMessageAskAfterFieldEvent | FollowMessageAskWaitFieldEvent | FollowMessageNewerEnvelopeFieldEvent | FollowMessageNoNewerReasonFieldEvent>;
+}
+export interface Ask {
+    author: Uint8Array<ArrayBuffer>;
+    share: Uint8Array<ArrayBuffer>;
+    path: Uint8Array<ArrayBuffer>;
+    cid: Uint8Array<ArrayBuffer>;
+    name: Uint8Array<ArrayBuffer>;
+    after: number;
+    wait: boolean;
+}
+export declare namespace Ask {
+    const codec: () => Codec<Ask>;
+    interface AskAuthorFieldEvent {
+        field: '$.author';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface AskShareFieldEvent {
+        field: '$.share';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface AskPathFieldEvent {
+        field: '$.path';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface AskCidFieldEvent {
+        field: '$.cid';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface AskNameFieldEvent {
+        field: '$.name';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface AskAfterFieldEvent {
+        field: '$.after';
+        value: number;
+    }
+    interface AskWaitFieldEvent {
+        field: '$.wait';
+        value: boolean;
+    }
+    function encode(obj: Partial<Ask>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Ask>): Ask;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Ask>): Generator<AskAuthorFieldEvent | AskShareFieldEvent | AskPathFieldEvent | AskCidFieldEvent | AskNameFieldEvent | AskAfterFieldEvent | AskWaitFieldEvent>;
+}
+export interface Newer {
+    envelope: Uint8Array<ArrayBuffer>;
+}
+export declare namespace Newer {
+    const codec: () => Codec<Newer>;
+    interface NewerEnvelopeFieldEvent {
+        field: '$.envelope';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<Newer>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Newer>): Newer;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Newer>): Generator<NewerEnvelopeFieldEvent>;
+}
+export interface NoNewer {
+    reason: number;
+}
+export declare namespace NoNewer {
+    const codec: () => Codec<NoNewer>;
+    interface NoNewerReasonFieldEvent {
+        field: '$.reason';
+        value: number;
+    }
+    function encode(obj: Partial<NoNewer>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<NoNewer>): NoNewer;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<NoNewer>): Generator<NoNewerReasonFieldEvent>;
+}
+export interface Version {
+    share: Uint8Array<ArrayBuffer>;
+    path: Uint8Array<ArrayBuffer>;
+    seq: number;
+    root: Uint8Array<ArrayBuffer>;
+    issuedAt: number;
+    restricted: boolean;
+    unreadable: Uint8Array<ArrayBuffer>[];
+}
+export declare namespace Version {
+    const codec: () => Codec<Version>;
+    interface VersionShareFieldEvent {
+        field: '$.share';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface VersionPathFieldEvent {
+        field: '$.path';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface VersionSeqFieldEvent {
+        field: '$.seq';
+        value: number;
+    }
+    interface VersionRootFieldEvent {
+        field: '$.root';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface VersionIssuedAtFieldEvent {
+        field: '$.issuedAt';
+        value: number;
+    }
+    interface VersionRestrictedFieldEvent {
+        field: '$.restricted';
+        value: boolean;
+    }
+    interface VersionUnreadableFieldEvent {
+        field: '$.unreadable[]';
+        index: number;
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<Version>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Version>): Version;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Version>): Generator<VersionShareFieldEvent | VersionPathFieldEvent | VersionSeqFieldEvent | VersionRootFieldEvent | VersionIssuedAtFieldEvent | VersionRestrictedFieldEvent | VersionUnreadableFieldEvent>;
+}

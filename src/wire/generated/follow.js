@@ -1,0 +1,613 @@
+import { decodeMessage, encodeMessage, MaxLengthError, message, streamMessage } from 'protons-runtime';
+import { alloc as uint8ArrayAlloc } from 'uint8arrays/alloc';
+export var FollowMessage;
+(function (FollowMessage) {
+    let _codec;
+    FollowMessage.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                obj = { ...obj };
+                if (obj.noNewer != null) {
+                    obj.newer = undefined;
+                    obj.ask = undefined;
+                }
+                if (obj.newer != null) {
+                    obj.noNewer = undefined;
+                    obj.ask = undefined;
+                }
+                if (obj.ask != null) {
+                    obj.noNewer = undefined;
+                    obj.newer = undefined;
+                }
+                if (obj.ask != null) {
+                    w.uint32(10);
+                    Ask.codec().encode(obj.ask, w);
+                }
+                if (obj.newer != null) {
+                    w.uint32(18);
+                    Newer.codec().encode(obj.newer, w);
+                }
+                if (obj.noNewer != null) {
+                    w.uint32(26);
+                    NoNewer.codec().encode(obj.noNewer, w);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {};
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.ask = Ask.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.ask
+                            });
+                            break;
+                        }
+                        case 2: {
+                            obj.newer = Newer.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.newer
+                            });
+                            break;
+                        }
+                        case 3: {
+                            obj.noNewer = NoNewer.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.noNewer
+                            });
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                if (obj.noNewer != null) {
+                    delete obj.newer;
+                    delete obj.ask;
+                }
+                if (obj.newer != null) {
+                    delete obj.noNewer;
+                    delete obj.ask;
+                }
+                if (obj.ask != null) {
+                    delete obj.noNewer;
+                    delete obj.newer;
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield* Ask.codec().stream(reader, reader.uint32(), `${prefix}.ask`, {
+                                limits: opts.limits?.ask
+                            });
+                            break;
+                        }
+                        case 2: {
+                            yield* Newer.codec().stream(reader, reader.uint32(), `${prefix}.newer`, {
+                                limits: opts.limits?.newer
+                            });
+                            break;
+                        }
+                        case 3: {
+                            yield* NoNewer.codec().stream(reader, reader.uint32(), `${prefix}.noNewer`, {
+                                limits: opts.limits?.noNewer
+                            });
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, FollowMessage.codec());
+    }
+    FollowMessage.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, FollowMessage.codec(), opts);
+    }
+    FollowMessage.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, FollowMessage.codec(), opts);
+    }
+    FollowMessage.stream = stream;
+})(FollowMessage || (FollowMessage = {}));
+export var Ask;
+(function (Ask) {
+    let _codec;
+    Ask.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.author != null && obj.author.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.author);
+                }
+                if ((obj.share != null && obj.share.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.share);
+                }
+                if ((obj.path != null && obj.path.byteLength > 0)) {
+                    w.uint32(26);
+                    w.bytes(obj.path);
+                }
+                if ((obj.cid != null && obj.cid.byteLength > 0)) {
+                    w.uint32(34);
+                    w.bytes(obj.cid);
+                }
+                if ((obj.name != null && obj.name.byteLength > 0)) {
+                    w.uint32(42);
+                    w.bytes(obj.name);
+                }
+                if ((obj.after != null && obj.after !== 0)) {
+                    w.uint32(48);
+                    w.uint64Number(obj.after);
+                }
+                if ((obj.wait != null && obj.wait !== false)) {
+                    w.uint32(56);
+                    w.bool(obj.wait);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    author: uint8ArrayAlloc(0),
+                    share: uint8ArrayAlloc(0),
+                    path: uint8ArrayAlloc(0),
+                    cid: uint8ArrayAlloc(0),
+                    name: uint8ArrayAlloc(0),
+                    after: 0,
+                    wait: false
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.author = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.share = reader.bytes();
+                            break;
+                        }
+                        case 3: {
+                            obj.path = reader.bytes();
+                            break;
+                        }
+                        case 4: {
+                            obj.cid = reader.bytes();
+                            break;
+                        }
+                        case 5: {
+                            obj.name = reader.bytes();
+                            break;
+                        }
+                        case 6: {
+                            obj.after = reader.uint64Number();
+                            break;
+                        }
+                        case 7: {
+                            obj.wait = reader.bool();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.author`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.share`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.path`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.cid`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 5: {
+                            yield {
+                                field: `${prefix}.name`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 6: {
+                            yield {
+                                field: `${prefix}.after`,
+                                value: reader.uint64Number()
+                            };
+                            break;
+                        }
+                        case 7: {
+                            yield {
+                                field: `${prefix}.wait`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Ask.codec());
+    }
+    Ask.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Ask.codec(), opts);
+    }
+    Ask.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Ask.codec(), opts);
+    }
+    Ask.stream = stream;
+})(Ask || (Ask = {}));
+export var Newer;
+(function (Newer) {
+    let _codec;
+    Newer.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.envelope != null && obj.envelope.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.envelope);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    envelope: uint8ArrayAlloc(0)
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.envelope = reader.bytes();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.envelope`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Newer.codec());
+    }
+    Newer.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Newer.codec(), opts);
+    }
+    Newer.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Newer.codec(), opts);
+    }
+    Newer.stream = stream;
+})(Newer || (Newer = {}));
+export var NoNewer;
+(function (NoNewer) {
+    let _codec;
+    NoNewer.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.reason != null && obj.reason !== 0)) {
+                    w.uint32(8);
+                    w.uint32(obj.reason);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    reason: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.reason = reader.uint32();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.reason`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, NoNewer.codec());
+    }
+    NoNewer.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, NoNewer.codec(), opts);
+    }
+    NoNewer.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, NoNewer.codec(), opts);
+    }
+    NoNewer.stream = stream;
+})(NoNewer || (NoNewer = {}));
+export var Version;
+(function (Version) {
+    let _codec;
+    Version.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.share != null && obj.share.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.share);
+                }
+                if ((obj.path != null && obj.path.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.path);
+                }
+                if ((obj.seq != null && obj.seq !== 0)) {
+                    w.uint32(24);
+                    w.uint64Number(obj.seq);
+                }
+                if ((obj.root != null && obj.root.byteLength > 0)) {
+                    w.uint32(34);
+                    w.bytes(obj.root);
+                }
+                if ((obj.issuedAt != null && obj.issuedAt !== 0)) {
+                    w.uint32(40);
+                    w.uint64Number(obj.issuedAt);
+                }
+                if ((obj.restricted != null && obj.restricted !== false)) {
+                    w.uint32(48);
+                    w.bool(obj.restricted);
+                }
+                if (obj.unreadable != null && obj.unreadable.length > 0) {
+                    for (const value of obj.unreadable) {
+                        w.uint32(58);
+                        w.bytes(value);
+                    }
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    share: uint8ArrayAlloc(0),
+                    path: uint8ArrayAlloc(0),
+                    seq: 0,
+                    root: uint8ArrayAlloc(0),
+                    issuedAt: 0,
+                    restricted: false,
+                    unreadable: []
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.share = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.path = reader.bytes();
+                            break;
+                        }
+                        case 3: {
+                            obj.seq = reader.uint64Number();
+                            break;
+                        }
+                        case 4: {
+                            obj.root = reader.bytes();
+                            break;
+                        }
+                        case 5: {
+                            obj.issuedAt = reader.uint64Number();
+                            break;
+                        }
+                        case 6: {
+                            obj.restricted = reader.bool();
+                            break;
+                        }
+                        case 7: {
+                            if (opts.limits?.unreadable != null && obj.unreadable.length === opts.limits.unreadable) {
+                                throw new MaxLengthError('Decode error - repeated field "unreadable" had too many elements');
+                            }
+                            obj.unreadable.push(reader.bytes());
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const obj = {
+                    unreadable: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.share`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.path`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.seq`,
+                                value: reader.uint64Number()
+                            };
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.root`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 5: {
+                            yield {
+                                field: `${prefix}.issuedAt`,
+                                value: reader.uint64Number()
+                            };
+                            break;
+                        }
+                        case 6: {
+                            yield {
+                                field: `${prefix}.restricted`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 7: {
+                            if (opts.limits?.unreadable != null && obj.unreadable === opts.limits.unreadable) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "unreadable" had too many elements');
+                            }
+                            yield {
+                                field: `${prefix}.unreadable[]`,
+                                index: obj.unreadable,
+                                value: reader.bytes()
+                            };
+                            obj.unreadable++;
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Version.codec());
+    }
+    Version.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Version.codec(), opts);
+    }
+    Version.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Version.codec(), opts);
+    }
+    Version.stream = stream;
+})(Version || (Version = {}));

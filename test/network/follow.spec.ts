@@ -1,0 +1,181 @@
+import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
+import { mkdir, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises'
+import { join, relative } from 'node:path'
+import type { RunningNode } from '../../src/daemon.ts'
+import type { Audience, Follow } from '../../src/node/api/api.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { writeTree } from '../support/file-tree.ts'
+import { SendNodes } from './send-nodes.ts'
+
+const SOON = { within: 30_000 }
+const { signal } = new AbortController()
+
+async function filesIn(root: string): Promise<Record<string, string>> {
+  const found = await readdir(root, { recursive: true, withFileTypes: true })
+  const paths = found.flatMap(file => (file.isFile() ? join(file.parentPath, file.name) : []))
+  const shown = paths.filter(path => !path.includes('.p2pnode-trash'))
+  return Object.fromEntries(
+    await Promise.all(
+      shown.map(async path => [relative(root, path).replaceAll('\\', '/'), await readFile(path, 'utf8')])
+    )
+  )
+}
+
+describe('A followed folder', function () {
+  this.timeout(90_000)
+  let nodes: SendNodes
+  let ana: RunningNode
+  let ben: RunningNode
+  let original: string
+  let copy: string
+  const stateOf = ({ node }: RunningNode): Follow => node.follows.list()[0]!
+  const reaches = (follower: RunningNode, expected: Partial<Follow>) =>
+    eventually(async () => assert.partialDeepStrictEqual(stateOf(follower), expected), SOON)
+  const becomes = async (expected?: Record<string, string>, follower = ben) =>
+    await eventually(async () => {
+      assert.equal(stateOf(follower).state, 'up-to-date', JSON.stringify(stateOf(follower)))
+      assert.deepEqual(await filesIn(stateOf(follower).path), expected ?? (await filesIn(original)))
+    }, SOON)
+  async function share(files: Record<string, string>, to: Audience = 'all'): Promise<string> {
+    await writeTree(original, files)
+    await ana.node.share(original, { to })
+    await ana.node.scan(undefined, { signal })
+    return (await ana.node.link(original)).link
+  }
+  async function follow(files: Record<string, string>, to?: Audience): Promise<string> {
+    const target = await share(files, to)
+    copy = (await ben.node.follows.add({ target })).path
+    await becomes()
+    return target
+  }
+
+  beforeEach(async () => {
+    nodes = await SendNodes.create()
+    ana = await nodes.start('ana')
+    ben = await nodes.start('ben', [ana])
+    original = join(nodes.folder, 'Photos')
+  })
+  afterEach(() => nodes[Symbol.asyncDispose]())
+
+  it('gets additions, changes, renames and deletions, and keeps its files after unfollow', async () => {
+    const target = await follow({ 'a.txt': 'a', 'b.txt': 'b', 'c.txt': 'c', 'sub/d.txt': 'd', x: 'x' })
+    await writeTree(original, { 'a.txt': 'changed', 'sub/new.txt': 'new' })
+    await rename(join(original, 'b.txt'), join(original, 'B.txt'))
+    await rm(join(original, 'c.txt'))
+    await rm(join(original, 'x'))
+    await writeTree(original, { 'x/inside': 'a file became a folder' })
+    await becomes()
+    assert.equal(
+      (await ben.node.follows.add({ target })).id,
+      stateOf(ben).id,
+      'following twice changes nothing'
+    )
+    await assert.rejects(ben.node.cancel(ben.node.downloads().at(-1)!.id), /is a followed folder/)
+    await ben.node.follows.remove('Photos')
+    assert.deepEqual([ben.node.follows.list(), await filesIn(copy)], [[], await filesIn(original)])
+  })
+
+  it('keeps local edits and files, and writes nothing through a symlink', async () => {
+    await follow({ 'a.txt': 'a', 'b.txt': 'b', 'c.txt': 'c' })
+    const outside = join(nodes.folder, 'outside')
+    await mkdir(outside)
+    await symlink(outside, join(copy, 'linked'), 'junction')
+    await writeTree(copy, { 'a.txt': 'A', 'b.txt': 'B', 'own.txt': 'own' })
+    await writeTree(original, { 'a.txt': 'theirs', 'linked/x': 'x' })
+    await rm(join(original, 'b.txt'))
+    const kept = { 'a.txt': 'A', 'a (2).txt': 'theirs', 'b.txt': 'B', 'own.txt': 'own' }
+    await becomes({ ...kept, 'c.txt': 'c' })
+    await writeTree(original, { 'c.txt': 'later' })
+    await becomes({ ...kept, 'c.txt': 'later' })
+    const { conflicts, skipped } = stateOf(ben)
+    assert.deepEqual(conflicts, [
+      { path: join(copy, 'a.txt'), savedAs: join(copy, 'a (2).txt') },
+      { path: join(copy, 'b.txt'), savedAs: null }
+    ])
+    assert.deepEqual([skipped, await readdir(outside)], [[join(copy, 'linked/x')], []])
+    assert.ok(!ben.node.entries().some(({ name }) => name === 'own.txt'))
+  })
+
+  it('waits for confirmation before it removes most files', async () => {
+    await follow({
+      'stays.txt': 's',
+      ...Object.fromEntries(Array.from({ length: 30 }, (_, i) => [`old/${i}`, `${i}`]))
+    })
+    await rename(join(original, 'old'), join(nodes.folder, 'old'))
+    await reaches(ben, { state: 'needs-confirmation' })
+    assert.equal(Object.keys(await filesIn(copy)).length, 31)
+    await ben.node.follows.confirm('Photos')
+    await becomes({ 'stays.txt': 's' })
+  })
+
+  it('loses nothing when the share is missing or withdrawn', async () => {
+    await follow({ 'a.txt': 'a' })
+    await rename(original, `${original}-away`)
+    await ana.node.scan(undefined, { signal })
+    await ben.node.restart()
+    await reaches(ben, { obstacle: 'unavailable' })
+    await rename(`${original}-away`, original)
+    await ana.node.scan(undefined, { signal })
+    await reaches(ben, { obstacle: null })
+    await ana.node.unshare(original)
+    await reaches(ben, { obstacle: 'not-shared' })
+    assert.deepEqual(await filesIn(copy), { 'a.txt': 'a' })
+  })
+
+  it('can be a subfolder, or a part, and follows an outdated link', async () => {
+    const target = await share({ '2025/a.jpg': 'a', '2026/b.jpg': 'b', '2026/c.txt': 'c' })
+    await eventually(
+      () => ben.node.follows.add({ target: `${ana.peerId}/Photos/2026`, only: ['*.jpg'] }),
+      SOON
+    )
+    await becomes({ 'b.jpg': 'b' })
+    await writeTree(original, { '2025/d.jpg': 'd', '2026/e.jpg': 'e' })
+    await becomes({ 'b.jpg': 'b', 'e.jpg': 'e' })
+    const carla = await nodes.start('carla', [ana])
+    await carla.node.follows.add({ target })
+    await becomes(undefined, carla)
+  })
+
+  it('catches up from another follower while the author is offline', async () => {
+    const target = await follow({ 'a.txt': 'a', 'b.txt': 'b' })
+    let carla = await nodes.start('carla', [ana])
+    await carla.node.follows.add({ target })
+    await becomes(undefined, carla)
+    await carla.stop()
+    await writeTree(original, { 'a.txt': 'changed', 'sub/c.txt': 'c' })
+    await rm(join(original, 'b.txt'))
+    await becomes()
+    await ana.stop()
+    carla = await nodes.start('carla', [ben])
+    await becomes(undefined, carla)
+    assert.equal(stateOf(carla).obstacle, 'author-unreachable')
+  })
+
+  it('stays private when its share is restricted', async () => {
+    const target = await follow({ 'a.txt': 'secret' }, [ben.peerId])
+    await writeTree(original, { 'b.txt': 'more' })
+    await becomes()
+    const stranger = await nodes.start('stranger', [ana, ben])
+    const { path } = await stranger.node.follows.add({ target })
+    await reaches(stranger, { state: 'waiting', obstacle: 'not-shared' })
+    assert.deepEqual([existsSync(path), ben.node.entries()], [false, []])
+    await ana.node.setAudience(original, [stranger.peerId])
+    await reaches(ben, { obstacle: 'not-shared' })
+  })
+
+  it('is refused for a file, a code, an own share and a folder that is taken', async () => {
+    const target = await follow({ 'a.txt': 'a' })
+    await writeFile(join(nodes.folder, 'file'), '')
+    const { link } = await ana.node.link(join(original, 'a.txt'))
+    await assert.rejects(ben.node.follows.add({ target: link }), /only folders/)
+    await assert.rejects(ben.node.follows.add({ target: '4821-apricot-fox-violin' }), /never changes/)
+    await assert.rejects(ana.node.follows.add({ target }), /shared by this node/)
+    await assert.rejects(ben.node.follows.add({ target, output: join(copy, 'inside') }), /already follows/)
+    await assert.rejects(ben.node.follows.add({ target, output: join(nodes.folder, 'file') }), /is a file/)
+    await assert.rejects(
+      ben.node.follows.add({ target, output: join(nodes.folder, 'ben/data/x') }),
+      /data folder/
+    )
+  })
+})
