@@ -25,6 +25,7 @@ const PROTOCOLS = [
   'index',
   'send',
   'call',
+  'group',
   'replicas',
   'direct',
   'restricted',

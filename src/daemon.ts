@@ -17,7 +17,6 @@ import {
   writeApiFile
 } from './adapters/http/index.ts'
 import { type Host, listenAddresses } from './adapters/libp2p/host/host.ts'
-import { loadIdentity } from './adapters/libp2p/host/identity.ts'
 import { type DataFolder, openDataFolder } from './adapters/system/data-folder.ts'
 import { whyNotWritable } from './adapters/system/machine-check.ts'
 import { removeAbandonedScratch } from './adapters/system/scratch-folder.ts'
@@ -27,6 +26,7 @@ import { openCatalog } from './daemon/catalog.ts'
 import { ConfiguredShares } from './daemon/configured-shares.ts'
 import type { Feature } from './daemon/feature.ts'
 import { createFollows } from './daemon/follow.ts'
+import { createGroup, openIdentity } from './daemon/group.ts'
 import { type NodeOptions, parseOptions } from './daemon/library-options.ts'
 import { checkAddresses, withSamePorts } from './daemon/listening.ts'
 import { createListings } from './daemon/listings.ts'
@@ -213,8 +213,8 @@ async function makeParts(
   const log: Log = options.log ?? pino({ level: 'silent' })
   const nickname = nicknameOf(options.name)
   const inData = (name: string): string => join(folder.path, name)
-  const privateKey = await loadIdentity(inData('key'))
-  const hostContext = { options, isRestart, nickname, privateKey, events, clock, random, log }
+  const identity = await openIdentity(folder, options.shares ?? [], log)
+  const hostContext = { options, isRestart, nickname, ...identity, events, clock, random, log }
   const network = await createNetwork(hostContext, folder.datastore)
   const self = network.host.peerId.toString()
   const warn = (message: string): void => network.view.warn(message)
@@ -246,8 +246,11 @@ async function makeParts(
     services: { work: [configured] },
     warnings: () => saved.warnings()
   }
+  const goodbye = (): Promise<unknown> => Promise.all([api.catalog.leave(), api.index.leave()])
+  const group = createGroup(context, network, transfer, { node, restart, goodbye })
   const features = [
     network,
+    group,
     restricted,
     search,
     values,
@@ -265,6 +268,7 @@ async function makeParts(
   const api: NodeParts = {
     ...settings.api,
     ...network.api,
+    ...group.api,
     ...catalog.api,
     ...search.api,
     ...transfer.api,

@@ -11,6 +11,7 @@ import { addConfigCommand } from './commands/config.ts'
 import { addDemoCommand } from './commands/demo.ts'
 import { addDhtCommands } from './commands/dht.ts'
 import { addFollowCommands } from './commands/follows.ts'
+import { addGroupCommands } from './commands/group.ts'
 import { addLanCommands } from './commands/lan.ts'
 import { addLeaveCommand } from './commands/leave.ts'
 import { addLinkCommand } from './commands/link.ts'
@@ -84,7 +85,7 @@ export function buildProgram(world: World, run: Runner): Command {
       addReplicasCommand
     ],
     ['Find and download files:', addSearchCommands, addTransferCommands, addFollowCommands, addWantCommands],
-    ['Other nodes:', addPeerCommands, addBlockCommands, addLanCommands],
+    ['Other nodes:', addPeerCommands, addGroupCommands, addBlockCommands, addLanCommands],
     ['Accounts:', addUserCommands],
     ['Network-wide aggregates:', addValueCommands],
     ['Learn how it works:', addDemoCommand, addTestnetCommand, addDhtCommands, addSimulateCommand],

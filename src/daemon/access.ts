@@ -23,7 +23,7 @@ export interface AccessParts {
 
 /** @param network - the host is built afterwards, because it needs the policy */
 export function createAccess(
-  { options, clock, log }: HostContext,
+  { options, clock, log, group }: HostContext,
   network: Pick<AccessPorts, 'runsP2pnode' | 'now'> & { host(): Host; warn(message: string): void }
 ): AccessParts {
   const { host, runsP2pnode, now } = network
@@ -50,6 +50,7 @@ export function createAccess(
   const access = new Access({
     blocks,
     lan,
+    group,
     runsP2pnode,
     now,
     originsOf: peer =>

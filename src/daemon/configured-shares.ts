@@ -9,7 +9,9 @@ import {
   JsonConfiguredShareStore
 } from '../adapters/files/share/configured-share-store.ts'
 import { holdsHome, homeNotShared, realOrGiven } from '../adapters/system/home-folder.ts'
+import { isInside } from '../node/share/share-refusals.ts'
 import type { Shares } from '../node/share/shares.ts'
+import { withheldShares } from './group-folder.ts'
 import type { NodeContext } from './node-context.ts'
 
 const FILE = 'configured-shares.json'
@@ -19,6 +21,8 @@ export class ConfiguredShares {
   readonly #shares: Shares
   readonly #store: JsonConfiguredShareStore
   #paths: readonly string[] = []
+  /** The list of withheld paths was damaged, so every configured path joins it. */
+  #isWithheldUnknown = false
 
   constructor(context: NodeContext, shares: Shares) {
     this.#context = context
@@ -91,9 +95,32 @@ export class ConfiguredShares {
       return this.#warn(
         `${path} stays restricted. To make it public, first run: p2pnode unshare ${around.id}`
       )
+    if (await this.#isWithheld(path, real))
+      return this.#warn(
+        `${path} is not shared, because this node has left a group since it was last shared. To share it in this network: p2pnode share ${path}`
+      )
     await this.#shares.share(path).catch(({ message }: Error) => {
       if (!message.includes('already shared')) this.#warn(message)
     })
+  }
+
+  /** A service or a config file repeats its paths at every start; that is no decision to publish them after `group leave`. */
+  async #isWithheld(path: string, real: string): Promise<boolean> {
+    const onCorrupt = (aside: string, error: unknown): void => {
+      this.#isWithheldUnknown = true
+      this.#context.onCorrupt(aside, error)
+    }
+    const file = withheldShares(this.#context.dataFolder, { onCorrupt })
+    const withheld = await file.load()
+    if (this.#isWithheldUnknown) {
+      withheld.push(path)
+      await file.save(withheld)
+    }
+    const related = withheld.filter(each => each === path || isInside(each, real) || isInside(real, each))
+    if (related.length === 0) return false
+    if (!this.#shares.list().some(share => share.path === real)) return true
+    await file.save(withheld.filter(each => each !== path && each !== real))
+    return false
   }
 
   #warn(message: string): void {

@@ -54,7 +54,7 @@ export function createFollows(
     realPath: path => futureRealPath(path, scanner),
     downloadsFolder: options.downloads,
     dataFolder: context.dataFolder,
-    network: undefined,
+    network: context.group?.view().id,
     isTemporary: options.temporary === true,
     neighbours: () => network.links.neighbours().map(({ peer }) => peer),
     nicknameOf: peer => targets.nickname(peer),

@@ -5,13 +5,15 @@
 import type { Datastore } from 'interface-datastore'
 import { CATALOG_PROTOCOL } from '../adapters/libp2p/announce/catalog-exchange.ts'
 import { FOLLOW } from '../adapters/libp2p/follow/follow-streams.ts'
+import { Admission } from '../adapters/libp2p/group/admission.ts'
+import { RemovalExchange } from '../adapters/libp2p/group/removal-exchange.ts'
 import { parseAddress } from '../adapters/libp2p/host/addresses.ts'
 import { ConnectionGuard } from '../adapters/libp2p/host/connection-guard.ts'
 import { HostContacts } from '../adapters/libp2p/host/contacts.ts'
 import { DialPolicy, peerAtEnd } from '../adapters/libp2p/host/dial-policy.ts'
 import { createHost, type Host, listenAddresses } from '../adapters/libp2p/host/host.ts'
 import { Libp2pHostView } from '../adapters/libp2p/host/host-view.ts'
-import { LAN_SERVICE, LanDiscovery } from '../adapters/libp2p/host/lan-discovery.ts'
+import { LanDiscovery, lanService } from '../adapters/libp2p/host/lan-discovery.ts'
 import { LineMonitor } from '../adapters/libp2p/host/line-monitor.ts'
 import { MovedPeers } from '../adapters/libp2p/host/moved-peers.ts'
 import { OwnAddresses } from '../adapters/libp2p/host/own-addresses.ts'
@@ -57,7 +59,7 @@ export interface Network extends Feature<'host' | 'reach' | 'dht' | 'links' | 's
 
 /** Nothing of it runs yet. */
 export async function createNetwork(context: HostContext, datastore: Datastore): Promise<Network> {
-  const { options, privateKey, nickname, events, clock, random, log } = context
+  const { options, privateKey, nickname, events, clock, random, log, group } = context
   const { dht = true, dial = true, maxNeighbours } = options
   const discovers = dial && options.lan !== false
   const traffic = new Traffic()
@@ -71,12 +73,14 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   })
   const access: Access = accessParts.access
   const policy = new DialPolicy({ dial, access })
+  const admission = group && new Admission(group)
   const reach = new Reach({
     clock,
     dial,
     bulk: FILE_PROTOCOL,
     mapPorts: options.lan !== false && dial,
     relayBytes: options.relay ?? DEFAULT_RELAY_BYTES,
+    isGroup: group !== undefined,
     isOurs: peer => access.mayRelay(peer),
     isNeighbour: peer => links.isNeighbour(peer),
     onDebug: (err, what) => log.debug({ err }, what),
@@ -84,6 +88,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   })
   const host: Host = await createHost({
     reach: reach.parts(),
+    admission,
     privateKey,
     traffic,
     tls: directTls({ onTaken: socket => traffic.follow(socket) }),
@@ -157,6 +162,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   const supervisor = new Supervisor({
     self,
     bootstrap: options.bootstrap ?? [],
+    members: group?.state.addresses,
     dial,
     discovers,
     maxChosen: maxNeighbours,
@@ -174,7 +180,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   })
   const discovery = new LanDiscovery({
     self,
-    service: LAN_SERVICE,
+    service: lanService(group?.view().id),
     random,
     addresses: () => listenAddresses(host),
     onPeer: (peer, addresses) => {
@@ -214,6 +220,8 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     },
     services: {
       protocols: [
+        group,
+        group && admission && new RemovalExchange({ host, protocols, membership: group, admission }),
         ...accessParts.services,
         contacts,
         guard,

@@ -1,9 +1,11 @@
 /**
  * What the parts of a node stand on.
  */
+
 import type { PrivateKey } from '@libp2p/interface'
 import type { Clock, PeerKey, Random } from '../base/ports.ts'
 import type { EventLog } from '../node/api/event-log.ts'
+import type { Membership } from '../node/group/membership.ts'
 import type { Log, ParsedOptions } from './options.ts'
 
 /** What the network is made of, too. */
@@ -13,6 +15,8 @@ export interface HostContext {
   isRestart?: boolean
   nickname: string
   privateKey: PrivateKey
+  /** Undefined in the open network. */
+  group?: Membership | undefined
   events: EventLog
   clock: Clock
   random: Random

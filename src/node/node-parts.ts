@@ -4,7 +4,16 @@
 
 import type { Clock } from '../base/ports.ts'
 import type { CatalogSync } from './announce/catalog-sync.ts'
-import type { AccessApi, DhtApi, DropsApi, FollowsApi, ReplicasApi, Stats, TransferRates } from './api/api.ts'
+import type {
+  AccessApi,
+  DhtApi,
+  DropsApi,
+  FollowsApi,
+  GroupApi,
+  ReplicasApi,
+  Stats,
+  TransferRates
+} from './api/api.ts'
 import type { EventLog } from './api/event-log.ts'
 import type { SettingsApi } from './api/setting-shapes.ts'
 import type { PartFiles } from './download/download-ports.ts'
@@ -49,6 +58,7 @@ export interface NodeParts extends Pick<TargetPorts, 'self' | 'peerOf'> {
   host: HostView
   reach: { facts(): ReachFacts }
   access: AccessApi
+  group: GroupApi
   dht: DhtApi
   links: NeighbourLinks
   reporters: readonly Reporter[]

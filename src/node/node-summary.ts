@@ -35,6 +35,7 @@ export class NodeSummary {
       addresses: [...addresses],
       data,
       downloads: downloadsFolder,
+      group: this.#parts.group.current(),
       startedAt: this.#startedAt,
       peers: host.contacts().length,
       neighbours: links.neighbours().length,

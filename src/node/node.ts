@@ -20,6 +20,7 @@ import type {
   FollowsApi,
   GetEvent,
   GetRequest,
+  GroupApi,
   GuestApi,
   Hit,
   LinkView,
@@ -87,6 +88,10 @@ export class P2pNode implements NodeApi {
 
   get access(): AccessApi {
     return this.#parts.access
+  }
+
+  get group(): GroupApi {
+    return this.#parts.group
   }
 
   get dht(): DhtApi {

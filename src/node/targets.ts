@@ -17,6 +17,7 @@ import type { ProviderFinder } from './download/sources/provider-finder.ts'
 import type { HostView } from './node-ports.ts'
 import type { Contacts } from './peers/ports.ts'
 import type { ListedRows } from './search/listed-rows.ts'
+import { refuseInvitation } from './secrets.ts'
 import { isInside } from './share/share-refusals.ts'
 import type { Shares } from './share/shares.ts'
 
@@ -90,6 +91,7 @@ export class Targets {
 
   /** A row's number, a cid, a link or `PEER/PATH`, with all that is known of it. */
   async resolve(target: string, terminal: string | undefined): Promise<Target> {
+    refuseInvitation('target', target)
     if (/^\d{1,6}$/.test(target)) {
       const { cid, name, restricted, from } = await this.#rows.get(Number(target), terminal)
       return (await this.#folder(cid)) ?? { cid, name, restricted, from }

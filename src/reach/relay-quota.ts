@@ -39,11 +39,11 @@ export class RelayQuota {
   readonly #totalBytes: number
   readonly #networkBytes: number
 
-  /** @param bytes - for all together, a day */
-  constructor(bytes: number, now: number) {
+  /** @param bytes - for all together, a day @param isGroup - members are limited only by the total */
+  constructor(bytes: number, now: number, isGroup = false) {
     this.#all = new TokenBucket(daily(bytes), now)
     this.#totalBytes = bytes
-    this.#networkBytes = Math.max(MIN_NETWORK_BYTES, bytes * NETWORK_SHARE)
+    this.#networkBytes = isGroup ? bytes : Math.max(MIN_NETWORK_BYTES, bytes * NETWORK_SHARE)
     const each = daily(this.#networkBytes)
     this.#networks = new PeerRates(at => new TokenBucket(each, at), MAX_NETWORKS)
   }

@@ -127,6 +127,15 @@ export async function remoteApi(
   const clientFor = async (signal: AbortSignal | undefined): Promise<ApiClient> =>
     signal === undefined ? client : (await openClient(data, signal)).at(client.url)
   return {
+    group: {
+      create: (name, options) => client.ask('POST /group', { body: { name, ...options } }),
+      invite: label => client.ask('POST /group/invitations', { body: { label } }),
+      preview: link => client.ask('POST /group/preview', { body: { link } }),
+      join: (link, options) => client.ask('POST /group/join', { body: { link, ...options } }),
+      members: async () => (await client.ask('GET /group/members')).members,
+      remove: label => client.ask('DELETE /group/members/:label', { params: { label } }),
+      leave: options => client.ask('POST /group/leave', { body: { ...options } })
+    },
     status: () => client.ask('GET /status'),
     stats: () => client.ask('GET /stats'),
     peers: async () => (await client.ask('GET /peers')).peers,

@@ -10,6 +10,7 @@ import type {
   FollowRequest,
   GetEvent,
   GetRequest,
+  GroupApi,
   HandOverEvent,
   HandOverRequest,
   Hit,
@@ -40,6 +41,7 @@ export interface SearchOutcome {
 
 /** What can be asked of a test node: what a user can ask. */
 export interface TestApi {
+  readonly group: Omit<GroupApi, 'current'>
   status(): Promise<Status>
   stats(): Promise<Stats>
   peers(): Promise<Peer[]>
@@ -129,6 +131,16 @@ export async function lastOf<T>(events: AsyncIterable<T>, onEvent?: (event: T) =
 export function localApi(node: NodeApi): TestApi {
   const never = new AbortController().signal
   return {
+    // A switch of networks replaces `node.group`.
+    group: {
+      create: (name, options) => node.group.create(name, options),
+      invite: label => node.group.invite(label),
+      preview: link => node.group.preview(link),
+      join: (link, options) => node.group.join(link, options),
+      members: () => node.group.members(),
+      remove: label => node.group.remove(label),
+      leave: options => node.group.leave(options)
+    },
     status: async () => node.status(),
     stats: async () => node.stats(),
     peers: async () => node.peers(),

@@ -38,6 +38,7 @@ import { NodeError } from '../../src/node/api/errors.ts'
 import type { Entry } from '../../src/wire/entry.ts'
 import { aDownload, aFollow, aHit, anAnswer, anEntry, aPeer, CID, PEER } from './api-samples.ts'
 import { fakeAccess } from './fake-access.ts'
+import { fakeGroup } from './fake-group.ts'
 import { FakeReplicas } from './fake-replicas.ts'
 
 const aDhtPeer = { peerId: PEER, id: '90', sharedBits: 3 }
@@ -51,6 +52,7 @@ export class FakeNode implements NodeApi {
     ring: () => ({ id: '80', predecessor: aDhtPeer, successor: aDhtPeer, peers: [aDhtPeer] })
   }
   readonly access = fakeAccess
+  readonly group = fakeGroup
   readonly replicas = new FakeReplicas()
   readonly drops: DropsApi = {
     async *open() {
@@ -142,6 +144,7 @@ export class FakeNode implements NodeApi {
       reachability: 'lan' as const,
       reach: { by: 'lan' as const, detail: 'from this LAN only', test: null, advice: null },
       rates: { upload: null, peerUpload: null, download: null },
+      group: null,
       warnings: []
     }
   }

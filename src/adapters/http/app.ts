@@ -22,6 +22,7 @@ import { limitBodies } from './body-timeout.ts'
 import { HEARTBEAT_MS } from './constants.ts'
 import { answerError, answerNoRequest } from './error-answers.ts'
 import { HttpError } from './errors.ts'
+import { groupHandlers } from './group/group-routes.ts'
 import { checkSite, contentTicket, pageAddress, type Site, sessionOf, ticketKey } from './guard.ts'
 import { limitNesting } from './json-nesting.ts'
 import { addAliases } from './lessons/aliases.ts'
@@ -230,6 +231,7 @@ export function buildApi(options: ApiOptions): Api {
         ...nodeHandlers(node, answers, callers),
         ...fileHandlers(node, answers, callers),
         ...accessHandlers(node),
+        ...groupHandlers(node),
         ...replicaHandlers(node, answers, roleOf),
         ...dhtHandlers(node, answers),
         ...sessionHandlers(callers),

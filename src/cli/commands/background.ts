@@ -48,12 +48,12 @@ export async function startInBackground(context: Context, options: DaemonOptions
     await delay(LOOK_EVERY_MS)
   }
   node.unref()
-  const { ready, shares } = await readyNode(context)
+  const { ready, shares, group } = await readyNode(context)
   const { SavedSettings } = await import('../../daemon/saved-settings.ts')
   const withSaved = { ...options, ...(await SavedSettings.open(options)).options() }
   const warnings = await startWarnings(context)
   out.result({ type: 'ready', ...ready, log: path, ...(warnings.length > 0 && { warnings }) }, () =>
-    readyText({ ready, shares, log: path }, withSaved, world)
+    readyText({ ready, shares, group, log: path }, withSaved, world)
   )
   for (const warning of warnings) out.warn(safe(warning))
   await explainLan(context, startedAt)
@@ -64,9 +64,9 @@ export async function startInBackground(context: Context, options: DaemonOptions
 /** What a node in another process would print when it is ready. */
 export async function readyNode({ client, dataFolder }: Context): Promise<ReadyNode> {
   const node = await client()
-  const { peerId, nickname, addresses } = await node.ask('GET /status')
+  const { peerId, nickname, addresses, group } = await node.ask('GET /status')
   const { shares } = await node.ask('GET /shares')
-  return { ready: { peerId, nickname, addresses, api: node.url, data: dataFolder }, shares }
+  return { ready: { peerId, nickname, addresses, api: node.url, data: dataFolder }, shares, group }
 }
 
 /** The warnings of a node that logs elsewhere, except those that `explainLan` prints. */

@@ -13,6 +13,7 @@ import type { Context, Runner } from '../context.ts'
 import { withInvocation } from '../invocation.ts'
 import { t } from '../language/language.ts'
 import { eventLine } from '../render/event-line.ts'
+import { networkName } from '../render/network-name.ts'
 import { peerName } from '../render/peer-name.ts'
 import { safe } from '../render/safe-text.ts'
 import { pairs, table } from '../render/table.ts'
@@ -68,6 +69,7 @@ function statusText(it: Status, now: number): string {
       t`${peerName(it)}, version ${it.version}, up for ${formatDuration(Math.max(0, now - it.startedAt))}`
     ],
     ['id', it.peerId],
+    ['network', networkName(it.group)],
     ...it.addresses.map(address => ['address', address] as [string, string]),
     ['peers', t`${it.peers} connected (${count(it.neighbours, 'neighbour')})`],
     ['reachable', it.reach.detail],

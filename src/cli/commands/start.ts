@@ -75,7 +75,11 @@ export async function runNode(
       : (await import('../config-reload.ts')).followConfig(configFile, context, flags, daemon)
 
   out.result({ type: 'ready', ...daemon.ready }, () =>
-    readyText({ ready: daemon.ready, shares: daemon.node.shares() }, { ...options, ...daemon.options }, world)
+    readyText(
+      { ready: daemon.ready, shares: daemon.node.shares(), group: daemon.node.group.current() },
+      { ...options, ...daemon.options },
+      world
+    )
   )
   if (!isLoopback(options.api.host.toLowerCase()) && options.api.tls === undefined)
     out.note(

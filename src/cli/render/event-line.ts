@@ -1,7 +1,9 @@
 /**
  * What happens in a node, one line of safe text for each event.
  */
+
 import type { NodeEvent } from '../../node/api/api.ts'
+import { networkName } from './network-name.ts'
 import { peerName } from './peer-name.ts'
 import { hashProgressText, progressText } from './progress.ts'
 import { safe } from './safe-text.ts'
@@ -48,6 +50,8 @@ function text(event: NodeEvent): string {
       return `the copies of ${event.cid} have changed`
     case 'follow:updated':
       return `follow ${event.follow.name}: ${event.removed ? 'ended' : event.follow.state}`
+    case 'group:changed':
+      return `network or members changed: ${networkName(event.group)}`
     case 'node:restarted':
       return 'restarted'
     case 'node:leaving':

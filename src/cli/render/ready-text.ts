@@ -1,13 +1,15 @@
 /**
  * What people read when their node is ready: who it is, what it offers, how others join it, how it ends.
  */
+
 import { networkInterfaces } from 'node:os'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { joinAddresses } from '../../base/join-addresses.ts'
 import type { DaemonOptions, RunningDaemon } from '../../daemon.ts'
-import type { Share } from '../../node/api/api.ts'
+import type { Group, Share } from '../../node/api/api.ts'
 import { commandFor, invocation } from '../invocation.ts'
 import type { World } from '../world.ts'
+import { networkName } from './network-name.ts'
 import { peerName } from './peer-name.ts'
 import { width } from './safe-text.ts'
 import { pairs } from './table.ts'
@@ -22,11 +24,16 @@ const SHARES = 5
 export interface ReadyNode {
   ready: RunningDaemon['ready']
   shares: readonly Share[]
+  group?: Group | null | undefined
   /** Where its log is; then it has no terminal. */
   log?: string | undefined
 }
 
-export function readyText({ ready, shares, log }: ReadyNode, options: DaemonOptions, world: World): string {
+export function readyText(
+  { ready, shares, group, log }: ReadyNode,
+  options: DaemonOptions,
+  world: World
+): string {
   const { peerId, nickname, addresses, api, data } = ready
   const command = (words: string): string => commandFor(world, data, words)
   const paths = shares.slice(0, SHARES).map(({ path }) => path)
@@ -40,6 +47,7 @@ export function readyText({ ready, shares, log }: ReadyNode, options: DaemonOpti
       ]
     ],
     ['id', [peerId]],
+    ['network', [networkName(group)]],
     ['LAN', options.lan ? lanAddresses(addresses) : ['discovery off (--no-lan)']],
     ['page', [command('open'), 'shows this node in your browser']],
     ['API', [api]],
@@ -53,8 +61,10 @@ export function readyText({ ready, shares, log }: ReadyNode, options: DaemonOpti
       'downloads',
       [options.downloads, options.reshare ? 'reshared (--no-reshare turns it off)' : 'not reshared']
     ],
-    ...(options.pledge === undefined ? [] : [roomRow(options.pledge)]),
-    ...joinLines(addresses, world).map((line, i): [string, string[]] => [i === 0 ? 'join it' : '', [line]]),
+    ...(options.pledge === undefined ? [] : [roomRow(options.pledge, group)]),
+    ...(group ? [`by invitation: ${command('group invite LABEL')}`] : joinLines(addresses, world)).map(
+      (line, i): [string, string[]] => [i === 0 ? 'join it' : '', [line]]
+    ),
     ['stop it', [log === undefined && world.stdout.isTTY === true ? 'Ctrl-C' : command('stop')]]
   ]
   return pairs(
@@ -62,12 +72,17 @@ export function readyText({ ready, shares, log }: ReadyNode, options: DaemonOpti
   )
 }
 
-function roomRow({ size, forAll, peers }: NonNullable<DaemonOptions['pledge']>): [string, string[]] {
-  const whom = forAll
-    ? 'everybody'
-    : peers.length > 0
-      ? 'trusted LANs and the peers you named'
-      : 'trusted LANs'
+function roomRow(
+  { size, forAll, peers }: NonNullable<DaemonOptions['pledge']>,
+  group: ReadyNode['group']
+): [string, string[]] {
+  const whom = group
+    ? 'members of the group'
+    : forAll
+      ? 'everybody'
+      : peers.length > 0
+        ? 'trusted LANs and the peers you named'
+        : 'trusted LANs'
   return ['room', [`${formatBytes(size)} for replicas of other nodes: ${whom} (--pledge-for)`]]
 }
 

@@ -6,6 +6,7 @@ import type { SessionEvent as SearchEvent } from '../../search/index.ts'
 import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import type { AccessApi } from './access-shapes.ts'
 import type { FollowsApi } from './follow-shapes.ts'
+import type { GroupApi } from './group-shapes.ts'
 import type { Listing, ListingRequest, SelectedFile, Selection } from './listing-shapes.ts'
 import type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
 import type {
@@ -60,6 +61,16 @@ export type {
 export type { Visit } from '../../wire/search-message.ts'
 export type { AccessApi, Block, Lan } from './access-shapes.ts'
 export type { Follow, FollowRequest, FollowsApi } from './follow-shapes.ts'
+export type {
+  Group,
+  GroupApi,
+  GroupMember,
+  GroupPreview,
+  Invitation,
+  JoinedGroup,
+  Stranded,
+  SwitchOptions
+} from './group-shapes.ts'
 export type { Listing, ListingItem, ListingRequest, Selection } from './listing-shapes.ts'
 export type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
 export type {
@@ -256,6 +267,7 @@ export interface NodeApi {
   asGuest(account: string): GuestApi
   readonly access: AccessApi
   readonly follows: FollowsApi
+  readonly group: GroupApi
   readonly settings: SettingsApi
   /** Applies saved settings. Downloads resume; sends and other running calls end. Event streams continue. */
   restart(): Promise<void>

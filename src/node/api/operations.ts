@@ -1,11 +1,13 @@
 /**
  * Every operation of the HTTP API. Routes, rights, OpenAPI and the types of all clients derive from this table.
  */
+
 import * as z from 'zod'
 import { blockSchema, lanSchema } from './access-shapes.ts'
 import * as accounts from './account-shapes.ts'
 import * as files from './file-shapes.ts'
 import { followParamsSchema, followSchema } from './follow-shapes.ts'
+import * as group from './group-shapes.ts'
 import { MAX_PARAM_LENGTH, MAX_SEND_BODY_BYTES, MAX_VALUES_BYTES } from './limits.ts'
 import { listingQuerySchema, listingSchema, selectionSchema } from './listing-shapes.ts'
 import { receiveBodySchema, receiveEventSchema } from './receive-shapes.ts'
@@ -347,6 +349,45 @@ export const OPERATIONS = {
   'GET /lan': { summary: 'present and trusted local networks', output: lanSchema },
   'POST /lan/trust': { summary: 'trusts a network that this machine is on', body: subnet, output: lanSchema },
   'POST /lan/forget': { summary: 'stops trusting a network', body: subnet, output: lanSchema },
+
+  // Groups
+  'POST /group': {
+    summary: 'creates a group, and moves the node into it',
+    body: group.groupCreateSchema,
+    status: 201,
+    output: group.groupSchema
+  },
+  'POST /group/invitations': {
+    summary: 'creates a secret invitation link',
+    body: group.groupLabelSchema,
+    status: 201,
+    output: group.invitationSchema
+  },
+  'POST /group/preview': {
+    summary: 'what joining a group would expose and strand',
+    body: group.groupPreviewBodySchema,
+    output: group.groupPreviewSchema
+  },
+  'POST /group/join': {
+    summary: 'moves the node into a group',
+    body: group.groupJoinSchema,
+    output: group.joinedGroupSchema
+  },
+  'GET /group/members': {
+    summary: 'invitations, and the devices seen for each',
+    role: 'viewer',
+    output: z.object({ members: z.array(group.groupMemberSchema) })
+  },
+  'DELETE /group/members/:label': {
+    summary: 'revokes an invitation',
+    params: group.groupLabelSchema,
+    output: group.groupMemberSchema
+  },
+  'POST /group/leave': {
+    summary: 'returns to the open network, with nothing shared',
+    body: group.groupLeaveSchema,
+    output: group.groupSchema
+  },
 
   // Replicas
   'GET /replicas': {

@@ -2,8 +2,10 @@
  * What a node answers, each shape once: the types of the library, the JSON of the HTTP API and its OpenAPI come from here.
  * The shapes of a search are those of src/search.
  */
+
 import * as z from 'zod'
 import { followSchema } from './follow-shapes.ts'
+import { groupSchema } from './group-shapes.ts'
 
 const peerId = z.string()
 /** ms since the epoch. */
@@ -32,6 +34,8 @@ export const statusSchema = z
     addresses: z.array(z.string()),
     data: z.string(),
     downloads: z.string(),
+    /** Null in the open network. */
+    group: groupSchema.nullable(),
     startedAt: time,
     peers: z.number(),
     neighbours: z.number(),
@@ -476,6 +480,8 @@ export const nodeEventSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('upload:began'), peerId, cid: z.string(), name: z.string() }),
   z.object({ type: z.literal('want:matched'), id: z.string(), text: z.string(), match: wantMatchSchema }),
   z.object({ type: z.literal('follow:updated'), follow: followSchema, removed: z.literal(true).optional() }),
+  /** The network, or the list of members. */
+  z.object({ type: z.literal('group:changed'), group: groupSchema.nullable() }),
   z.object({ type: z.literal('node:restarted') }),
   z.object({ type: z.literal('node:leaving') })
 ])

@@ -64,6 +64,7 @@ export class GuestPolicy {
       case 'replica:updated':
       case 'share:removed':
       case 'share:withheld':
+      case 'group:changed':
       case 'node:restarted':
       case 'node:leaving':
         return event

@@ -1,8 +1,10 @@
 /**
  * The access policy: which peers may connect, fetch, store and relay. Quotas and the roles of accounts are decided elsewhere.
  */
+
 import type { PeerKey } from '../../base/ports.ts'
 import type { Audience } from '../api/api.ts'
+import type { Membership } from '../group/membership.ts'
 import type { Blocks } from './blocks.ts'
 import type { LanTrust, LocalNetwork } from './lan-trust.ts'
 import { StrikeList } from './strike-list.ts'
@@ -30,6 +32,8 @@ export function allows(audience: Audience, { peer, isBlocked, lan }: Standing): 
 export interface AccessPorts {
   blocks: Blocks
   lan: LanTrust
+  /** Undefined in the open network. */
+  group?: Pick<Membership, 'isMember' | 'isRemoved' | 'onChange'> | undefined
   /** Of its open connections. */
   originsOf(peer: PeerKey): Origin[]
   runsP2pnode(peer: PeerKey): boolean
@@ -63,7 +67,7 @@ export class Access {
     )
     return {
       peer,
-      isBlocked: this.isBlocked(peer),
+      isBlocked: this.isBlocked(peer) || !this.isAdmitted(peer),
       lan: isTrusted ? 'trusted' : local.length > 0 ? 'untrusted' : undefined
     }
   }
@@ -79,7 +83,7 @@ export class Access {
 
   /** Whether an offer is left out of searches and lists, whoever reported it. */
   isHidden({ provider, cid }: { provider: PeerKey; cid: string }): boolean {
-    return this.isBlocked(provider) || this.isBlocked(cid)
+    return this.#ports.group?.isRemoved(provider) === true || this.isBlocked(provider) || this.isBlocked(cid)
   }
 
   mayConnect(peer: PeerKey, ip?: string): boolean {
@@ -87,19 +91,30 @@ export class Access {
     return !this.isBlocked(peer) && !this.strikes.isOut(peer, this.#ports.now())
   }
 
+  /** In a group, only members are. The open network admits every peer. */
+  isAdmitted(peer: PeerKey): boolean {
+    return this.#ports.group?.isMember(peer) ?? true
+  }
+
+  /** Whether `--pledge` serves a peer without naming it: a member of the group, or a peer on a trusted LAN. */
+  mayStore(peer: PeerKey): boolean {
+    return this.allows(this.#ports.group === undefined ? 'lan' : 'all', peer)
+  }
+
   /** Whether a peer may be chosen to keep copies. */
   mayHold(peer: PeerKey): boolean {
     const { isBlocked, lan } = this.standing(peer)
-    return !isBlocked && (lan !== 'untrusted' || this.named.has(peer))
+    return !isBlocked && (lan !== 'untrusted' || this.#ports.group !== undefined || this.named.has(peer))
   }
 
   mayRelay(peer: PeerKey): boolean {
-    return this.mayConnect(peer) && this.#ports.runsP2pnode(peer)
+    return this.mayConnect(peer) && this.isAdmitted(peer) && this.#ports.runsP2pnode(peer)
   }
 
-  /** Called when blocks or trust have changed, so that running work can be checked again. */
+  /** Called when blocks, trust or members have changed, so that running work can be checked again. */
   onChange(listener: () => void): void {
     this.blocks.onChange(listener)
     this.lan.onChange(listener)
+    this.#ports.group?.onChange(change => change === 'removals' && listener())
   }
 }

@@ -32,6 +32,8 @@ export interface SupervisorOptions {
   self: PeerKey
   /** Addresses that are dialled for ever. */
   bootstrap: string[]
+  /** Addresses from a group's invitation. Dialed like `bootstrap`, but members are often offline, so failures are not reported. */
+  members?: string[] | undefined
   /** False: dials nobody but `bootstrap` and `connect`. */
   dial: boolean
   /** LAN discovery is running. */
@@ -78,6 +80,12 @@ export class Supervisor {
     this.#startedAt = performance.now()
     const now = this.#options.clock.now()
     for (const address of this.#options.bootstrap) this.#addAddress(address, now)
+    // By PeerId, so that every address of a member is tried, including those learned later.
+    for (const [peer, addresses] of Map.groupBy(this.#options.members ?? [], this.#options.peerOf)) {
+      if (peer === undefined) continue
+      await this.#options.contacts.remember(peer, addresses)
+      this.#book.add({ peer, source: 'user' }, now)
+    }
     if (this.#options.dial) {
       for (const peer of await this.#options.contacts.remembered())
         this.#book.add({ peer, source: 'memory' }, now)

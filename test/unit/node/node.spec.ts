@@ -34,6 +34,7 @@ function nodeWith({ shares }: ShareFixture): P2pNode {
     catalog: { status: () => ({}), warnings: () => [] },
     machine: { run: async () => [] },
     reporters: [{ warnings: () => troublesOf(shares.list()) }],
+    group: { current: () => null },
     reach: { facts: () => ({ hasAddress: false, relays: [], isOnline: false }) },
     shares
   }

@@ -43,7 +43,10 @@ export class AccessWatch {
   }
 
   admits({ remotePeer, remoteAddr }: Connection): boolean {
-    return this.#options.access.mayConnect(remotePeer.toString(), ipOf(remoteAddr))
+    const { access } = this.#options
+    return (
+      access.mayConnect(remotePeer.toString(), ipOf(remoteAddr)) && access.isAdmitted(remotePeer.toString())
+    )
   }
 
   #enforce(connection: Connection): void {

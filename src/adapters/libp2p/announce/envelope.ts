@@ -12,9 +12,11 @@ export const HEAD_DOMAIN = 'p2pnode-head'
 export const HEAD_PAYLOAD_TYPE: Uint8Array = new TextEncoder().encode('/p2pnode/head/1')
 
 /** What is signed says what it is, so that nothing passes for something else. */
-interface Purpose {
+export interface Purpose {
   domain: string
   payloadType: Uint8Array
+  /** Of the envelope. Default: MAX_ENVELOPE_BYTES. */
+  maxBytes?: number
 }
 
 const HEAD: Purpose = { domain: HEAD_DOMAIN, payloadType: HEAD_PAYLOAD_TYPE }
@@ -50,18 +52,25 @@ export class EnvelopeSeal implements HeadSeal {
     return (await RecordEnvelope.seal(record, this.#privateKey)).marshal()
   }
 
-  async open(envelope: Uint8Array): Promise<{ signer: PeerKey; payload: Uint8Array } | undefined> {
-    if (envelope.length > MAX_ENVELOPE_BYTES) return undefined
-    try {
-      const { publicKey, payloadType, payload, ...opened } = await certify(envelope, this.#purpose.domain)
-      if (Buffer.compare(payloadType, this.#purpose.payloadType) !== 0) return undefined
-      // Other bytes for the same statement would let anybody make variants of a head that are not his.
-      if (Buffer.compare(opened.bytes, envelope) !== 0) return undefined
-      return { signer: peerIdFromPublicKey(publicKey).toString(), payload }
-    } catch {
-      // The library throws many kinds of errors for bytes that are no envelope; they all mean the same here.
-      return undefined
-    }
+  open(envelope: Uint8Array): Promise<{ signer: PeerKey; payload: Uint8Array } | undefined> {
+    return openEnvelope(envelope, this.#purpose)
+  }
+}
+
+export async function openEnvelope(
+  envelope: Uint8Array,
+  purpose: Purpose
+): Promise<{ signer: PeerKey; payload: Uint8Array } | undefined> {
+  if (envelope.length > (purpose.maxBytes ?? MAX_ENVELOPE_BYTES)) return undefined
+  try {
+    const { publicKey, payloadType, payload, ...opened } = await certify(envelope, purpose.domain)
+    if (Buffer.compare(payloadType, purpose.payloadType) !== 0) return undefined
+    // Other bytes for the same statement would let anybody make variants of a head that are not his.
+    if (Buffer.compare(opened.bytes, envelope) !== 0) return undefined
+    return { signer: peerIdFromPublicKey(publicKey).toString(), payload }
+  } catch {
+    // The library throws many kinds of errors for bytes that are no envelope; they all mean the same here.
+    return undefined
   }
 }
 

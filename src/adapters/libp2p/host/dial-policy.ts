@@ -60,6 +60,8 @@ export class DialPolicy {
       access?.mayConnect(id.toString(), connection && ipOf(connection.remoteAddr)) === false
     const isUnwanted: typeof isOut = (id, connection) =>
       isOut(id, connection) || access?.shunned.has(id.toString()) === true
+    const isRefused: typeof isOut = (id, connection) =>
+      isOut(id, connection) || access?.isAdmitted(id.toString()) === false
     return {
       denyDialMultiaddr: address => {
         if (this.isBlocked(address)) return true
@@ -73,8 +75,8 @@ export class DialPolicy {
       // Who is at an address without a PeerId shows only now, and nobody but the user names such.
       denyOutboundEncryptedConnection: isOut,
       // WebRTC skips the encrypters.
-      denyInboundUpgradedConnection: isOut,
-      denyOutboundUpgradedConnection: isOut
+      denyInboundUpgradedConnection: isRefused,
+      denyOutboundUpgradedConnection: isRefused
     }
   }
 

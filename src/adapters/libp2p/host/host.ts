@@ -27,6 +27,7 @@ import type { Datastore } from 'interface-datastore'
 import { createLibp2p } from 'libp2p'
 import { MAX_ANNOUNCEMENT_BYTES } from '../../../wire/limits.ts'
 import { ANNOUNCE_GOSSIP } from '../announce/announce-topic.ts'
+import { type Admission, type EncrypterFactory, otherNetwork } from '../group/admission.ts'
 import { withLines } from '../line/line.ts'
 import { hasZone } from './addresses.ts'
 import type { DialPolicy } from './dial-policy.ts'
@@ -106,6 +107,8 @@ export interface HostOptions {
   reach?: RelayParts
   /** TLS; the library's by default. */
   tls?: ReturnType<typeof tls>
+  /** In a group: every connection must pass it. */
+  admission?: Admission | undefined
   /** Counts what goes over the connections. */
   traffic: Metrics
   /** Name and version of the program, as peers see it. */
@@ -126,6 +129,9 @@ export async function createHost(options: HostOptions): Promise<Host> {
     maxStreamWindowSize: STREAM_WINDOW_BYTES,
     maxReadBufferLength: STREAM_READ_BUFFER_BYTES
   }
+  const { admission } = options
+  const admitted = <Components>(encrypter: EncrypterFactory<Components>): EncrypterFactory<Components> =>
+    admission?.wrap(encrypter) ?? encrypter
   const host = await createLibp2p({
     start: false,
     privateKey: options.privateKey,
@@ -147,7 +153,12 @@ export async function createHost(options: HostOptions): Promise<Host> {
       ...(options.reach === undefined || onlyInMemory ? [] : [options.reach.transport])
     ],
     // Nobody listens within a process, and where a hundred nodes share one more than half of the work would be TLS.
-    connectionEncrypters: [...(onlyInMemory ? [plaintext()] : []), options.tls ?? tls(), noise()],
+    connectionEncrypters: [
+      ...(onlyInMemory ? [admitted(plaintext())] : []),
+      admitted(options.tls ?? tls()),
+      admitted(noise()),
+      otherNetwork(admission !== undefined)
+    ],
     streamMuxers: [
       inMemory ? yamux({ streamOptions }) : withLines(yamux({ streamOptions, enableKeepAlive: false }))
     ],

@@ -7,6 +7,9 @@ import { generateKeyPair, privateKeyFromProtobuf, privateKeyToProtobuf } from '@
 import type { PrivateKey } from '@libp2p/interface'
 import { NodeError } from '../../../node/api/errors.ts'
 
+/** Precedes the key in a group's folder. Earlier releases cannot parse it, so they do not start in the open network. */
+const GROUP_MARK = Buffer.from('\x07p2pnode data folder format 4: this node is in a group\n')
+
 /**
  * Reads the Ed25519 key from `path`, or makes one there (mode 0600) when there is none.
  *
@@ -22,11 +25,28 @@ export async function loadIdentity(path: string): Promise<PrivateKey> {
     throw new NodeError({ code: 'disk', message }, { cause })
   }
   try {
-    return await checked(privateKeyFromProtobuf(bytes))
+    return await checked(privateKeyFromProtobuf(withoutMark(bytes)))
   } catch (cause) {
     const message = `the identity key ${path} is damaged: restore it from a backup, or move it away to become a new node`
     throw new NodeError({ code: 'disk', message }, { cause })
   }
+}
+
+export async function isGroupIdentity(path: string): Promise<boolean> {
+  // `loadIdentity` reports a key that cannot be read.
+  const bytes = await readFile(path).catch(() => new Uint8Array())
+  return withoutMark(bytes).length < bytes.length
+}
+
+/** Rewrites the same key for one kind of network. @throws NodeError `disk` */
+export async function markIdentity(path: string, network: 'open' | 'group'): Promise<void> {
+  if ((await isGroupIdentity(path)) === (network === 'group')) return
+  const plain = privateKeyToProtobuf(await loadIdentity(path))
+  await writeIdentity(path, network === 'group' ? Buffer.concat([GROUP_MARK, plain]) : plain)
+}
+
+function withoutMark(bytes: Uint8Array): Uint8Array {
+  return GROUP_MARK.equals(bytes.subarray(0, GROUP_MARK.length)) ? bytes.subarray(GROUP_MARK.length) : bytes
 }
 
 /** The file has both halves of the pair, and the PeerId follows from the public one: nobody would believe a wrong one. */
@@ -36,19 +56,23 @@ async function checked(key: PrivateKey): Promise<PrivateKey> {
   throw new Error('its public and private keys do not match')
 }
 
-/** The name comes when all is on the disk, so that a power cut leaves either the whole key or none. */
 async function makeIdentity(path: string): Promise<PrivateKey> {
   const key = await generateKeyPair('Ed25519')
+  await writeIdentity(path, privateKeyToProtobuf(key))
+  return key
+}
+
+/** The name comes when all is on the disk, so that a power cut leaves either the whole key or none. */
+async function writeIdentity(path: string, bytes: Uint8Array): Promise<void> {
   const temporary = `${path}.tmp`
   try {
-    await writeFile(temporary, privateKeyToProtobuf(key), { mode: 0o600, flush: true })
+    await writeFile(temporary, bytes, { mode: 0o600, flush: true })
     await rename(temporary, path)
     await syncFolder(dirname(path))
   } catch (cause) {
     const message = `the identity key ${path} cannot be written: ${(cause as Error).message}`
     throw new NodeError({ code: 'disk', message }, { cause })
   }
-  return key
 }
 
 /** Where folders can be synced, the name is now as durable as the file. */

@@ -4,7 +4,7 @@
  * Message format: libp2p specs, `discovery/mdns.md`, with a service name of our own. The library's module sends by the
  * routed interface only, so that a VPN hides the LAN and a LAN without a default route hears nothing.
  */
-import { randomBytes } from 'node:crypto'
+import { createHash, randomBytes } from 'node:crypto'
 import { createSocket, type RemoteInfo } from 'node:dgram'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import makeMdns, {
@@ -32,6 +32,12 @@ import { LanTurns } from './lan-turns.ts'
 import { withoutPeer } from './told-addresses.ts'
 
 export const LAN_SERVICE = '_p2pnode._udp.local'
+
+/** A group has its own service name, so that its members and other nodes do not dial each other. */
+export function lanService(group: string | undefined): string {
+  if (group === undefined) return LAN_SERVICE
+  return `_p2p-${createHash('sha256').update(`p2pnode-group-mdns ${group}`).digest('hex').slice(0, 11)}._udp.local`
+}
 const MDNS_PORT = 5353
 /** RFC 6762, section 3. */
 const GROUP = { IPv4: '224.0.0.251', IPv6: 'ff02::fb' }

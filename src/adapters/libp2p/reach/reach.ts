@@ -35,6 +35,8 @@ export interface ReachOptions {
   mapPorts: boolean
   /** Bytes a day that this node passes on for others. */
   relayBytes: number
+  /** Every peer is a member, and is limited only by the total. */
+  isGroup?: boolean
   isOurs(peer: PeerKey): boolean
   isNeighbour(peer: PeerKey): boolean
   /** An expected failure, such as a path that the routers do not allow. */
@@ -66,7 +68,7 @@ export class Reach {
     const isKnown = (peer: PeerKey): boolean => isNeighbour(peer) || isOurs(peer)
     const onPlace = (): void => void this.#dialer?.renewPaths()
     this.#reservations = new RelayReservations({ clock, isKnown, onPlace, onError, onDebug })
-    const quota = relayBytes > 0 ? new RelayQuota(relayBytes, clock.now()) : undefined
+    const quota = relayBytes > 0 ? new RelayQuota(relayBytes, clock.now(), options.isGroup) : undefined
     this.#quota = quota
     this.#server = new RelayServer({ quota, clock, isOurs, onDebug })
     this.#mapping = new PortMapping(onDebug)

@@ -37,7 +37,7 @@ export interface ReplicaStreamsOptions {
   dialer: Pick<Libp2p, 'dialProtocol'>
   contacts: Pick<Contacts, 'learn'> & { addressesFor(asker: PeerKey, peer: PeerKey): Promise<string[]> }
   protocols: Protocols
-  access: Pick<Access, 'allows' | 'mayHold'>
+  access: Pick<Access, 'mayStore' | 'mayHold'>
 }
 
 export class ReplicaStreams implements ReplicaLinks {
@@ -106,7 +106,7 @@ export class ReplicaStreams implements ReplicaLinks {
     const ip = ipOf(address)
     // All who come over one relay are one group: their own addresses are not known.
     return {
-      isNear: this.#options.access.allows('lan', peer),
+      isNear: this.#options.access.mayStore(peer),
       group: ip === undefined ? 'relayed' : groupOfIp(ip)
     }
   }

@@ -1,0 +1,68 @@
+/**
+ * `group.json`. Unlike other state, a damaged one is never replaced: the node would start in the open network.
+ */
+import { readFile } from 'node:fs/promises'
+import * as z from 'zod'
+import { NodeError } from '../../../node/api/errors.ts'
+import type { GroupState } from '../../../node/group/group-ports.ts'
+import { diskError, isMissing } from './disk-error.ts'
+import { JsonFile } from './state-files.ts'
+
+const bytes = z.codec(z.base64(), z.custom<Uint8Array>(), {
+  decode: text => new Uint8Array(Buffer.from(text, 'base64')),
+  encode: value => Buffer.from(value).toString('base64')
+})
+
+const SAVED = z.looseObject({
+  format: z.literal(1),
+  id: z.string(),
+  name: z.string(),
+  ticket: z.object({ invitation: bytes, membership: bytes }),
+  addresses: z.array(z.string()),
+  removals: z.array(bytes),
+  devices: z.array(z.object({ peer: z.string(), invitation: z.string() })),
+  founder: z
+    .object({ secret: bytes, invitations: z.array(z.object({ id: z.string(), label: z.string() })) })
+    .optional(),
+  isEntering: z.boolean().optional()
+})
+
+/** `isEntering`: the state of the previous network has not been cleared yet. */
+export type SavedGroup = GroupState & { isEntering?: boolean | undefined }
+
+export class GroupFile {
+  readonly path: string
+  readonly #writer: JsonFile<unknown>
+
+  constructor(path: string) {
+    this.path = path
+    this.#writer = new JsonFile(path, { schema: z.unknown(), empty: undefined, durable: true })
+  }
+
+  /** @throws NodeError `disk` */
+  async load(): Promise<SavedGroup | undefined> {
+    let text: string
+    try {
+      text = await readFile(this.path, 'utf8')
+    } catch (error) {
+      if (isMissing(error)) return undefined
+      throw diskError(error, 'read', this.path)
+    }
+    try {
+      return SAVED.parse(JSON.parse(text))
+    } catch {
+      // The parser's error may quote the group key.
+      throw this.unusable('is damaged, or was written by a newer version')
+    }
+  }
+
+  /** In the order of the calls. @throws NodeError `disk` */
+  async save(state: SavedGroup): Promise<void> {
+    await this.#writer.save(SAVED.encode({ ...state, format: 1 }))
+  }
+
+  unusable(why: string): NodeError {
+    const message = `the group file ${this.path} ${why}; restore it from a backup, or leave the group with: p2pnode group leave --force`
+    return new NodeError({ code: 'disk', message })
+  }
+}

@@ -1,0 +1,185 @@
+/**
+ * Admission to a group: after the encryption handshake and before the muxer, both sides show their tickets.
+ */
+import {
+  type ConnectionEncrypter,
+  type MessageStream,
+  type SecuredConnection,
+  serviceCapabilities
+} from '@libp2p/interface'
+import { byteStream } from '@libp2p/utils'
+import { varint } from 'multiformats'
+import type { PeerKey } from '../../../base/ports.ts'
+import type { Membership, Verdict } from '../../../node/group/membership.ts'
+import { timeLimit } from '../../../node/timing/time-limit.ts'
+import {
+  decodeGroupMessage,
+  encodeGroupMessage,
+  type GroupMessage,
+  MAX_GROUP_FRAME_BYTES,
+  MAX_TICKET_FRAME_BYTES
+} from '../../../wire/group-message.ts'
+
+/** Precedes the id of an encrypter, so that a ticket never goes to a peer that does not expect one. */
+export const ADMISSION_PREFIX = '/p2pnode/admission/1.0.0'
+const OTHER_NETWORK = '/p2pnode/other-network/1.0.0'
+const ADMISSION_MS = 15_000
+/** How long a refused peer has to read the reason and hang up, ms. */
+const REFUSAL_MS = 2_000
+const MAX_LENGTH_BYTES = 3
+
+export type EncrypterFactory<Components> = (components: Components) => ConnectionEncrypter
+
+/** Negotiated last, when a member meets a node of the open network. It only gives the dialer a precise error. */
+export function otherNetwork(isInGroup: boolean): () => ConnectionEncrypter {
+  const refuse = async (): Promise<never> => {
+    throw new Error(
+      isInGroup
+        ? 'it is in the open network, and this node is in a group'
+        : 'it is in a private group; ask its founder for an invitation'
+    )
+  }
+  return () => ({ protocol: OTHER_NETWORK, secureInbound: refuse, secureOutbound: refuse })
+}
+
+export class Admission {
+  readonly #membership: Membership
+  /** Told which removals a peer knows once it is admitted. */
+  onAdmitted: (peer: PeerKey, digest: string) => void = () => {}
+
+  constructor(membership: Membership) {
+    this.#membership = membership
+  }
+
+  wrap<Components>(factory: EncrypterFactory<Components>): EncrypterFactory<Components> {
+    return components => {
+      const inner = factory(components)
+      const wrapped: ConnectionEncrypter = {
+        protocol: ADMISSION_PREFIX + inner.protocol,
+        secureInbound: async (connection, options) =>
+          await this.#admit(await inner.secureInbound(connection, options), 'listener', options?.signal),
+        secureOutbound: async (connection, options) =>
+          await this.#admit(await inner.secureOutbound(connection, options), 'dialer', options?.signal)
+      }
+      return Object.assign(wrapped, { [serviceCapabilities]: ['@libp2p/connection-encryption'] })
+    }
+  }
+
+  /** Returns the same connection and early muxer, so that nothing stays in the data path. */
+  async #admit<Secured extends SecuredConnection>(
+    secured: Secured,
+    role: 'dialer' | 'listener',
+    signal?: AbortSignal
+  ): Promise<Secured> {
+    using limit = timeLimit(ADMISSION_MS, ...(signal ? [signal] : []))
+    const frames = new AdmissionFrames(secured.connection, limit.signal)
+    const peer = secured.remotePeer.toString()
+    try {
+      const digest = await (role === 'dialer' ? this.#asDialer(frames, peer) : this.#asListener(frames, peer))
+      this.onAdmitted(peer, digest)
+      frames.release()
+      return secured
+    } catch (error) {
+      secured.connection.abort(error as Error)
+      throw error
+    }
+  }
+
+  async #asDialer(frames: AdmissionFrames, peer: PeerKey): Promise<string> {
+    const own = this.#membership
+    this.#refuseIfRemoved()
+    await frames.write({ ticket: own.ticket, digest: own.digest, removals: [] })
+    const answer = await frames.read(MAX_GROUP_FRAME_BYTES)
+    await own.merge(answer.removals)
+    this.#refuseIfRemoved()
+    if (answer.isRefused)
+      throw new Error(
+        answer.removals.length > 0
+          ? 'it was removed from the group'
+          : 'it is in another group, or does not accept the ticket of this node'
+      )
+    await this.#enforce(frames, await own.admit(peer, answer.ticket))
+    const { digest } = own
+    await frames.write({ digest, removals: this.#removalsFor(answer) })
+    return digest
+  }
+
+  async #asListener(frames: AdmissionFrames, peer: PeerKey): Promise<string> {
+    const own = this.#membership
+    const hello = await frames.read(MAX_TICKET_FRAME_BYTES)
+    const verdict = await own.admit(peer, hello.ticket)
+    await this.#enforce(frames, verdict === 'member' && own.view().isRemoved ? 'removed' : verdict)
+    await frames.write({ ticket: own.ticket, digest: own.digest, removals: this.#removalsFor(hello) })
+    const last = await frames.read(MAX_GROUP_FRAME_BYTES)
+    await own.merge(last.removals)
+    this.#refuseIfRemoved()
+    if (last.isRefused || !own.isMember(peer)) throw new Error('the admission was refused')
+    return last.digest ?? ''
+  }
+
+  #removalsFor({ digest }: GroupMessage): Uint8Array[] {
+    return digest === this.#membership.digest ? [] : this.#membership.removals
+  }
+
+  /** A removed member gets the signed list as the reason. A stranger learns nothing. */
+  async #enforce(frames: AdmissionFrames, verdict: Verdict): Promise<void> {
+    if (verdict === 'member') return
+    await frames.write({ isRefused: true, removals: verdict === 'removed' ? this.#membership.removals : [] })
+    await frames.untilClosed()
+    throw new Error(
+      verdict === 'removed' ? 'it was removed from the group' : 'it is not a member of the group'
+    )
+  }
+
+  #refuseIfRemoved(): void {
+    const { isRemoved, name } = this.#membership.view()
+    if (isRemoved) throw new Error(`this node was removed from the group ${name}`)
+  }
+}
+
+/** Length-prefixed messages. Unlike `lpStream`, each read has its own limit. */
+class AdmissionFrames {
+  readonly #connection: MessageStream
+  readonly #bytes: ReturnType<typeof byteStream<MessageStream>>
+  readonly #signal: AbortSignal
+
+  constructor(connection: MessageStream, signal: AbortSignal) {
+    this.#connection = connection
+    this.#bytes = byteStream(connection, { maxBufferSize: 2 * MAX_GROUP_FRAME_BYTES })
+    this.#signal = signal
+  }
+
+  async write(message: GroupMessage): Promise<void> {
+    const body = encodeGroupMessage(message)
+    const length = varint.encodeTo(body.length, new Uint8Array(varint.encodingLength(body.length)))
+    await this.#bytes.write(Buffer.concat([length, body]), { signal: this.#signal })
+  }
+
+  async read(maxBytes: number): Promise<GroupMessage> {
+    const signal = this.#signal
+    let length = 0
+    for (let index = 0; index < MAX_LENGTH_BYTES; index++) {
+      const byte = (await this.#bytes.read({ bytes: 1, signal })).get(0)
+      length |= (byte & 0x7f) << (7 * index)
+      if (byte >= 0x80) continue
+      if (length === 0 || length > maxBytes) break
+      return decodeGroupMessage((await this.#bytes.read({ bytes: length, signal })).slice())
+    }
+    throw new Error('it did not send a ticket')
+  }
+
+  /** An abort could discard the refusal before the peer has read it. */
+  async untilClosed(): Promise<void> {
+    using limit = timeLimit(REFUSAL_MS, this.#signal)
+    if (this.#connection.status !== 'open' || limit.signal.aborted) return
+    await new Promise(resolve => {
+      this.#connection.addEventListener('close', resolve, { once: true })
+      limit.signal.addEventListener('abort', resolve, { once: true })
+    })
+  }
+
+  /** Bytes that arrived behind the last frame go back to the connection, for the muxer. */
+  release(): void {
+    this.#bytes.unwrap()
+  }
+}

@@ -1,0 +1,107 @@
+/**
+ * Forwards new removals to every connected peer, and closes the connections of removed members.
+ */
+import type { Connection, Libp2p, PeerId } from '@libp2p/interface'
+import type { PeerKey } from '../../../base/ports.ts'
+import type { Membership } from '../../../node/group/membership.ts'
+import { timeLimit } from '../../../node/timing/time-limit.ts'
+import {
+  decodeGroupMessage,
+  encodeGroupMessage,
+  type GroupMessage,
+  MAX_GROUP_FRAME_BYTES
+} from '../../../wire/group-message.ts'
+import type { Protocols, RequestProtocol } from '../protocols.ts'
+import type { Admission } from './admission.ts'
+
+const GROUP: RequestProtocol<GroupMessage> = {
+  id: '/p2pnode/group/1.0.0',
+  maxStreams: 8,
+  maxFrameBytes: MAX_GROUP_FRAME_BYTES,
+  timeoutMs: 10_000,
+  encode: encodeGroupMessage,
+  decode: decodeGroupMessage
+}
+/** A removed member has this long to receive the list. It is served nothing meanwhile, ms. */
+const NOTICE_MS = 1_000
+const RETRY_MS = 2_000
+
+export interface RemovalExchangeOptions {
+  host: Libp2p
+  protocols: Protocols
+  membership: Membership
+  admission: Admission
+}
+
+export class RemovalExchange {
+  readonly #options: RemovalExchangeOptions
+  /** The digest that each peer is known to have. */
+  readonly #digests = new Map<PeerKey, string>()
+  readonly #pushing = new Set<PeerKey>()
+  readonly #stopped = new AbortController()
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(options: RemovalExchangeOptions) {
+    this.#options = options
+  }
+
+  async start(): Promise<void> {
+    const { host, protocols, membership, admission } = this.#options
+    admission.onAdmitted = (peer, digest) => this.#digests.set(peer, digest)
+    membership.onChange(change => change === 'removals' && this.#syncAll())
+    host.addEventListener('connection:open', this.#onOpen)
+    host.addEventListener('peer:disconnect', this.#onDisconnect)
+    this.#timer = setInterval(() => this.#syncAll(), RETRY_MS).unref()
+    await protocols.serve(GROUP, async ({ digest, removals }, { peer }) => {
+      if (digest !== undefined) this.#digests.set(peer, digest)
+      await membership.merge(removals)
+      return { digest: membership.digest, removals: [] }
+    })
+  }
+
+  async stop(): Promise<void> {
+    const { host, protocols } = this.#options
+    clearInterval(this.#timer)
+    this.#stopped.abort()
+    host.removeEventListener('connection:open', this.#onOpen)
+    host.removeEventListener('peer:disconnect', this.#onDisconnect)
+    await protocols.unhandle(GROUP)
+  }
+
+  readonly #onOpen = ({ detail }: CustomEvent<Connection>): void => this.#sync(detail)
+  readonly #onDisconnect = ({ detail }: CustomEvent<PeerId>): void =>
+    void this.#digests.delete(detail.toString())
+
+  #syncAll(): void {
+    for (const connection of this.#options.host.getConnections()) this.#sync(connection)
+  }
+
+  #sync(connection: Connection): void {
+    const { membership } = this.#options
+    if (connection.status !== 'open' || this.#stopped.signal.aborted) return
+    const peer = connection.remotePeer.toString()
+    if (!membership.isMember(peer))
+      void this.#push(connection, NOTICE_MS).then(() => connection.abort(new Error('removed from the group')))
+    else if (this.#digests.get(peer) !== membership.digest && !this.#pushing.has(peer)) {
+      this.#pushing.add(peer)
+      void this.#push(connection, GROUP.timeoutMs).then(isDone => {
+        this.#pushing.delete(peer)
+        if (isDone) this.#sync(connection)
+      })
+    }
+  }
+
+  async #push(connection: Connection, withinMs: number): Promise<boolean> {
+    const { protocols, membership } = this.#options
+    const { digest, removals } = membership
+    using limit = timeLimit(withinMs, this.#stopped.signal)
+    try {
+      await protocols.request(connection, GROUP, { digest, removals }, limit.signal)
+      this.#digests.set(connection.remotePeer.toString(), digest)
+      return true
+    } catch {
+      // `request` has logged it, and the timer retries.
+      return false
+    }
+  }
+}

@@ -1,0 +1,200 @@
+/**
+ * Private groups: group, and group create, invite, join, members, remove, leave.
+ */
+import type { Command } from 'commander'
+import { CliError } from '../../client/errors.ts'
+import { EXIT } from '../../client/exit-codes.ts'
+import type { GroupMember, Share } from '../../node/api/api.ts'
+import type { Context, Runner } from '../context.ts'
+import { withInvocation } from '../invocation.ts'
+import { runningNode } from '../own-node.ts'
+import { networkName } from '../render/network-name.ts'
+import { peerName } from '../render/peer-name.ts'
+import { qrCode } from '../render/qr-code.ts'
+import { safe } from '../render/safe-text.ts'
+import { table } from '../render/table.ts'
+import { count } from '../render/units.ts'
+
+const MAX_INPUT_LENGTH = 8192
+const FORCE = 'proceed even if the last copy of a replicated file would be stranded'
+
+interface SwitchFlags {
+  force?: boolean
+}
+
+export function addGroupCommands(program: Command, run: Runner): void {
+  const group = program.command('group').description('create or join a private network')
+  group
+    .command('show', { isDefault: true })
+    .description('show which network this node is in')
+    .action(run(show))
+  group
+    .command('create <name>')
+    .description('create a group, and move this node into it')
+    .option('--force', FORCE)
+    .action(run(create))
+  group
+    .command('invite <label>')
+    .description("print a secret link for one person's devices")
+    .action(run(invite))
+  group
+    .command('join <link>')
+    .description('move this node into a group; - reads the link from standard input')
+    .option('--force', FORCE)
+    .action(run(join))
+  group.command('members').description('list invitations and their devices').action(run(members))
+  group
+    .command('remove <label>')
+    .description('revoke an invitation, and disconnect its devices')
+    .action(run(remove))
+  group
+    .command('leave')
+    .description('return to the open network, with nothing shared')
+    .option('--force', FORCE)
+    .action(run(leave))
+}
+
+async function show({ client, out }: Context): Promise<number> {
+  const { group = null } = await (await client()).ask('GET /status')
+  out.result({ group }, () => `${networkName(group)}\n`)
+  return EXIT.done
+}
+
+async function create(context: Context, name: string, { force }: SwitchFlags): Promise<number> {
+  const node = await context.client()
+  const group = await node.ask('POST /group', { body: { name, force } })
+  context.out.result(
+    group,
+    () => `created the group ${safe(group.name)}; this node has left the open network\n`
+  )
+  noteShares(context, (await node.ask('GET /shares')).shares)
+  await notePaused(context)
+  context.out.note('invite someone with: p2pnode group invite LABEL')
+  context.out.note('back up group.json in the data folder: without it, nobody can be invited or removed')
+  return EXIT.done
+}
+
+async function invite({ client, out, world }: Context, label: string): Promise<number> {
+  const invitation = await (await client()).ask('POST /group/invitations', { body: { label } })
+  out.result(invitation, () => `${invitation.link}\n`)
+  if (!out.json && !out.quiet && world.stdout.isTTY === true) {
+    const code = await qrCode([invitation.link], world.stdout)
+    if (code !== undefined) world.stdout.write(code)
+    else out.note('the terminal is too small for a QR code of this link')
+  }
+  out.note(
+    `this link is a secret: anyone who has it can join as ${safe(invitation.label)}. It works for all of that person's devices`
+  )
+  out.note('they run: p2pnode group join LINK')
+  return EXIT.done
+}
+
+async function join(context: Context, typed: string, { force }: SwitchFlags): Promise<number> {
+  const { out } = context
+  const node = await context.client()
+  const link = typed === '-' ? await readLink(context) : typed
+  const { shares, values } = await node.ask('POST /group/preview', { body: { link } })
+  noteShares(context, shares)
+  if (values.length > 0) out.note(`members can aggregate your values: ${safe(values.join(', '))}`)
+  const group = await node.ask('POST /group/join', { body: { link, force } })
+  out.result(group, () => `joined the group ${safe(group.name)}\n`)
+  if (!group.isReached)
+    out.warn('no member could be reached, so the invitation is not confirmed yet; the node keeps trying')
+  await notePaused(context)
+  return EXIT.done
+}
+
+/** From a terminal one line; from a pipe everything, since the link may be wrapped. */
+async function readLink({ world, out, signal }: Context): Promise<string> {
+  const { abortable } = await import('../../base/abort.ts')
+  if (world.stdin.isTTY) out.note('paste the invitation, then press Enter')
+  const read = async (): Promise<string> => {
+    let text = ''
+    for await (const chunk of world.stdin) {
+      text += String(chunk)
+      if (text.length > MAX_INPUT_LENGTH)
+        throw new CliError('bad-input', 'standard input is too long for an invitation', { field: 'link' })
+      if (world.stdin.isTTY && text.includes('\n')) break
+    }
+    return text
+  }
+  return await abortable(read(), signal)
+}
+
+function noteShares({ out }: Context, shares: readonly Pick<Share, 'path' | 'to'>[]): void {
+  const audience = (to: Share['to']): string =>
+    to === 'all' ? '' : to === 'lan' ? ' (only on trusted LANs)' : ' (only the peers that you named)'
+  if (shares.length === 0) out.note('this node shares nothing yet')
+  else
+    out.note(
+      `members will see:\n${shares.map(({ path, to }) => `  ${safe(path)}${audience(to)}`).join('\n')}`
+    )
+}
+
+async function notePaused({ client, out }: Context): Promise<void> {
+  const { downloads } = await (await client()).ask('GET /downloads')
+  const paused = downloads.filter(({ state }) => state === 'paused').length
+  if (paused > 0)
+    out.note(`${count(paused, 'download is', 'downloads are')} paused; resuming one asks this network for it`)
+}
+
+async function members({ client, out, world }: Context): Promise<number> {
+  const list = await (await client()).ask('GET /group/members')
+  const devicesOf = ({ devices }: GroupMember): string =>
+    devices.map(device => peerName(device) + (device.isConnected ? '' : ' (not connected)')).join(', ') ||
+    'none seen'
+  out.result(list, () =>
+    table(
+      list.members,
+      [
+        { title: 'INVITATION', of: ({ label, id }) => label ?? `~${id.slice(-6)}` },
+        { title: 'STATE', of: ({ isRemoved }) => (isRemoved ? 'removed' : 'member') },
+        { title: 'DEVICES', of: devicesOf }
+      ],
+      world.stdout
+    )
+  )
+  return EXIT.done
+}
+
+async function remove({ client, out }: Context, label: string): Promise<number> {
+  const member = await (await client()).ask('DELETE /group/members/:label', { params: { label } })
+  out.result(member, () => `removed ${safe(member.label ?? member.id)}\n`)
+  out.note(
+    'members that are offline learn of this when they next connect; files already fetched stay fetched'
+  )
+  return EXIT.done
+}
+
+async function leave(context: Context, { force }: SwitchFlags): Promise<number> {
+  const { out, world } = context
+  if (force === true && (await runningNode(context)) === undefined) return await leaveStopped(context)
+  const group = await (await context.client()).ask('POST /group/leave', { body: { force } })
+  out.result(group, () =>
+    withInvocation(
+      `left the group ${safe(group.name)}; nothing is shared in the open network until you run: p2pnode share FOLDER\n`,
+      world
+    )
+  )
+  if (group.isFounder)
+    out.note(
+      'the group key is kept in the data folder; joining with any invitation makes this node the founder again'
+    )
+  await notePaused(context)
+  return EXIT.done
+}
+
+/** The way out for a node that cannot start because its group file is damaged. */
+async function leaveStopped({ dataFolder, out }: Context): Promise<number> {
+  const { GroupFolder } = await import('../../daemon/group-folder.ts')
+  const { openDataFolder } = await import('../../adapters/system/data-folder.ts')
+  const folder = new GroupFolder(dataFolder)
+  if (!(await folder.isInGroup())) throw new CliError('conflict', 'this data folder is not in a group')
+  const lock = await openDataFolder(dataFolder)
+  await folder.switchTo(undefined).finally(() => lock.close())
+  out.result(
+    { left: true },
+    () => 'left the group; the node will start in the open network, with nothing shared\n'
+  )
+  return EXIT.done
+}

@@ -1,0 +1,97 @@
+/**
+ * Requests and responses of groups.
+ */
+import * as z from 'zod'
+
+const MAX_NAME_LENGTH = 64
+const MAX_LINK_LENGTH = 8192
+
+const name = z
+  .string()
+  .trim()
+  .min(1, 'must not be empty')
+  .max(MAX_NAME_LENGTH)
+  .refine(text => text.isWellFormed() && !/\p{Cc}/u.test(text), 'must be one line of text')
+  .refine(text => !/^\.\.?$/.test(text), 'must not be . or ..')
+const link = z.string().max(MAX_LINK_LENGTH)
+const force = z.boolean().optional().meta({ description: 'proceed even if a last copy would be stranded' })
+
+export const groupCreateSchema = z.strictObject({ name, force })
+export const groupLabelSchema = z.strictObject({ label: name })
+export const groupPreviewBodySchema = z.strictObject({ link })
+export const groupJoinSchema = z.strictObject({ link, force })
+export const groupLeaveSchema = z.strictObject({ force }).nullish()
+
+export const groupSchema = z
+  .object({ id: z.string(), name: z.string(), isFounder: z.boolean(), isRemoved: z.boolean() })
+  .meta({ id: 'Group' })
+export type Group = z.infer<typeof groupSchema>
+
+/** `isReached`: a member has admitted this node. Otherwise the node keeps trying. */
+export const joinedGroupSchema = groupSchema.extend({ isReached: z.boolean() })
+export type JoinedGroup = z.infer<typeof joinedGroupSchema>
+
+export const invitationSchema = z.object({ label: z.string(), link: z.string() })
+export type Invitation = z.infer<typeof invitationSchema>
+
+const strandedSchema = z.object({
+  cid: z.string(),
+  name: z.string(),
+  /** True: only other nodes have this put. False: this node may hold a peer's last copy. */
+  isOwn: z.boolean()
+})
+export type Stranded = z.infer<typeof strandedSchema>
+
+export const groupPreviewSchema = z.object({
+  id: z.string(),
+  name: z.string(),
+  /** What members will see, including reshared downloads. */
+  shares: z.array(
+    z.object({
+      name: z.string(),
+      path: z.string(),
+      to: z.union([z.enum(['all', 'lan']), z.array(z.string())])
+    })
+  ),
+  /** Names of the values that members can aggregate. */
+  values: z.array(z.string()),
+  stranded: z.array(strandedSchema)
+})
+export type GroupPreview = z.infer<typeof groupPreviewSchema>
+
+export const groupMemberSchema = z
+  .object({
+    /** Of the invitation. */
+    id: z.string(),
+    /** Only the founder knows labels. */
+    label: z.string().nullable(),
+    isRemoved: z.boolean(),
+    /** Those that this node has been connected to, and itself. */
+    devices: z.array(
+      z.object({ peerId: z.string(), nickname: z.string().nullable(), isConnected: z.boolean() })
+    )
+  })
+  .meta({ id: 'GroupMember' })
+export type GroupMember = z.infer<typeof groupMemberSchema>
+
+export interface SwitchOptions {
+  /** Proceed even if a last copy would be stranded in the old network. */
+  force?: boolean | undefined
+}
+
+/** `create`, `join` and `leave` restart the node inside its process, and pause unfinished downloads. */
+export interface GroupApi {
+  /** Null in the open network. */
+  current(): Group | null
+  create(name: string, options?: SwitchOptions): Promise<Group>
+  /** Founder only. The link is a secret, and works for any number of devices. */
+  invite(label: string): Promise<Invitation>
+  /** What joining would expose and strand. Changes nothing and dials nobody. */
+  preview(link: string): Promise<GroupPreview>
+  join(link: string, options?: SwitchOptions): Promise<JoinedGroup>
+  members(): Promise<GroupMember[]>
+  /** Founder only. Revokes an invitation, by its label or id. */
+  remove(label: string): Promise<GroupMember>
+  /** Returns to the open network with nothing shared. Resolves with the group that was left. */
+  leave(options?: SwitchOptions): Promise<Group>
+}

@@ -1,0 +1,33 @@
+/**
+ * What groups need from outside: signatures and storage.
+ */
+import type { PeerKey } from '../../base/ports.ts'
+import type { Ticket } from '../../wire/group-message.ts'
+
+/** A group and an invitation are each identified by the PeerId of their key. */
+export interface GroupState {
+  id: PeerKey
+  name: string
+  ticket: Ticket
+  /** From the invitation link; dialed after every start. */
+  addresses: string[]
+  /** Signed lists. */
+  removals: Uint8Array[]
+  /** Oldest first. */
+  devices: Array<{ peer: PeerKey; invitation: PeerKey }>
+  founder?: { secret: Uint8Array; invitations: Array<{ id: PeerKey; label: string }> } | undefined
+}
+
+export type StatementKind = 'invitation' | 'membership' | 'removals'
+
+/** A secret is the 32-byte seed of an Ed25519 key. */
+export interface GroupSeals {
+  newSecret(): Uint8Array
+  idOf(secret: Uint8Array): Promise<PeerKey>
+  seal(kind: StatementKind, secret: Uint8Array, payload: Uint8Array): Promise<Uint8Array>
+  /** Undefined for anything but a valid statement of this kind. */
+  open(
+    kind: StatementKind,
+    envelope: Uint8Array
+  ): Promise<{ signer: PeerKey; payload: Uint8Array } | undefined>
+}

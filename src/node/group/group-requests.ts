@@ -1,0 +1,269 @@
+/**
+ * The group commands.
+ */
+import type * as z from 'zod'
+import type { PeerKey } from '../../base/ports.ts'
+import { formatInvitation, MAX_INVITATION_ADDRESSES, MAX_INVITATIONS } from '../../wire/group-message.ts'
+import type { NodeApi } from '../api/api.ts'
+import { badInput, listed, NodeError } from '../api/errors.ts'
+import {
+  type Group,
+  type GroupApi,
+  type GroupMember,
+  type GroupPreview,
+  groupCreateSchema,
+  groupLabelSchema,
+  type Invitation,
+  type JoinedGroup,
+  type Stranded,
+  type SwitchOptions
+} from '../api/group-shapes.ts'
+import { refuseInvitation } from '../secrets.ts'
+import { temporaryNode } from '../temporary-node.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
+import type { GroupState } from './group-ports.ts'
+import { Membership } from './membership.ts'
+import type { Statements } from './statements.ts'
+
+const FOUNDER_LABEL = 'founder'
+
+export interface GroupRequestPorts {
+  self: PeerKey
+  isTemporary: boolean
+  /** Undefined in the open network. */
+  membership: Membership | undefined
+  statements: Statements
+  /** Outlives the restart of a switch. */
+  node(): NodeApi
+  hasContent(cid: string): boolean
+  nicknameOf(peer: PeerKey): string | undefined
+  /** Where a newcomer can reach a member, best first. */
+  addresses(): Promise<string[]>
+  isAddress(text: string): boolean
+  /** What the data folder has kept from an earlier membership. */
+  earlier(group: PeerKey): Promise<GroupState | undefined>
+  /** Shows a ticket at these addresses, from a host that serves nothing. True if a member admitted it. */
+  probe(membership: Membership, addresses: string[]): Promise<boolean>
+  /** Says goodbye, and restarts the node in this group, or in the open network. */
+  switchTo(state: GroupState | undefined): Promise<void>
+  /** Waits a few seconds for the first member after a switch. */
+  firstContact(isExpected: boolean): Promise<boolean>
+  onError(error: unknown): void
+}
+
+export class GroupRequests implements GroupApi {
+  readonly #ports: GroupRequestPorts
+  readonly #turns = new TaskLanes<'all'>(1)
+  #hasSwitched = false
+
+  constructor(ports: GroupRequestPorts) {
+    this.#ports = ports
+  }
+
+  current(): Group | null {
+    return this.#ports.membership?.view() ?? null
+  }
+
+  create(typed: string, options: SwitchOptions = {}): Promise<Group> {
+    return this.#inTurn(async () => {
+      const { statements, self } = this.#ports
+      const name = checked('name', groupCreateSchema.shape.name, typed)
+      this.#refuseOtherGroup(undefined)
+      await this.#refuseStranding(options)
+      const secret = statements.seals.newSecret()
+      const id = await statements.seals.idOf(secret)
+      const own = await statements.invite(secret)
+      const founder = { secret, invitations: [{ id: own.id, label: FOUNDER_LABEL }] }
+      const ticket = await statements.ticket(id, own, self)
+      await this.#switchTo({ id, name, ticket, addresses: [], removals: [], devices: [], founder })
+      return { id, name, isFounder: true, isRemoved: false }
+    })
+  }
+
+  invite(typed: string): Promise<Invitation> {
+    return this.#inTurn(async () => {
+      const label = checked('label', groupLabelSchema.shape.label, typed)
+      const { membership, secret, invitations } = this.#founder('invite')
+      if (invitations.some(each => each.label === label && !membership.removed.has(each.id)))
+        throw conflict(
+          `${label} already has an invitation; choose another label, or revoke it with: p2pnode group remove ${label}`
+        )
+      if (invitations.length >= MAX_INVITATIONS)
+        throw conflict(`a group can issue at most ${MAX_INVITATIONS} invitations`)
+      const { id, ...credentials } = await this.#ports.statements.invite(secret)
+      const addresses = (await this.#ports.addresses()).slice(0, MAX_INVITATION_ADDRESSES)
+      const link = formatInvitation({ ...credentials, name: membership.view().name, addresses })
+      // An invitation that is not on disk could never be revoked.
+      await membership.addInvitation(id, label)
+      return { label, link }
+    })
+  }
+
+  async preview(text: string): Promise<GroupPreview> {
+    const { group, name } = await this.#ports.statements.readLink(text)
+    this.#refuseOtherGroup(group)
+    const node = this.#ports.node()
+    return {
+      id: group,
+      name,
+      shares: node.shares().map(({ name, path, to }) => ({ name, path, to })),
+      values: [...new Set(node.values().map(({ name }) => name))],
+      stranded: this.#ports.membership === undefined ? await this.#stranded() : []
+    }
+  }
+
+  join(text: string, options: SwitchOptions = {}): Promise<JoinedGroup> {
+    return this.#inTurn(async () => {
+      const { statements, self, membership, onError } = this.#ports
+      const { group: id, name, ...link } = await statements.readLink(text)
+      this.#refuseOtherGroup(id)
+      if (membership === undefined) await this.#refuseStranding(options)
+      const earlier = membership?.state ?? (await this.#ports.earlier(id))
+      const addresses = link.addresses.filter(each => this.#ports.isAddress(each) && !each.endsWith(self))
+      const ticket = await statements.ticket(id, link, self)
+      const state = { removals: [], devices: [], ...earlier, id, name, ticket, addresses }
+      const trial = await Membership.open(state, { self, statements, save: async () => {}, onError })
+      const isAdmitted = !trial.view().isRemoved && (await this.#ports.probe(trial, addresses))
+      if (trial.view().isRemoved) throw revoked(name, 'nothing was changed')
+      await this.#switchTo(trial.state)
+      const isConnected = await this.#ports.firstContact(isAdmitted)
+      if (this.#ports.node().group.current()?.isRemoved)
+        throw revoked(
+          name,
+          'this node is now in the group without access; join with a new link, or run: p2pnode group leave'
+        )
+      return { ...trial.view(), isReached: isAdmitted || isConnected }
+    })
+  }
+
+  async members(): Promise<GroupMember[]> {
+    const { self, nicknameOf } = this.#ports
+    const membership = this.#membership()
+    const { founder, devices } = membership.state
+    const labels = new Map(founder?.invitations.map(({ id, label }) => [id, label]))
+    const seen = Map.groupBy(devices, ({ invitation }) => invitation)
+    return [...new Set([...labels.keys(), ...seen.keys()])].map(id => ({
+      id,
+      label: labels.get(id) ?? null,
+      isRemoved: membership.removed.has(id),
+      devices: (seen.get(id) ?? []).map(({ peer }) => ({
+        peerId: peer,
+        nickname: nicknameOf(peer) ?? null,
+        isConnected: peer === self || (membership.isMember(peer) && membership.isConnected(peer))
+      }))
+    }))
+  }
+
+  remove(label: string): Promise<GroupMember> {
+    return this.#inTurn(async () => {
+      refuseInvitation('label', label)
+      const { membership, secret } = this.#founder('remove')
+      const member = (await this.members()).findLast(each => each.label === label || each.id === label)
+      if (member === undefined)
+        throw new NodeError({
+          code: 'not-found',
+          message: `no invitation has the label ${label}; see: p2pnode group members`
+        })
+      if (member.id === membership.invitation)
+        throw badInput(
+          'label',
+          'this is the invitation of this node; to leave the group: p2pnode group leave'
+        )
+      const ids = new Set([...membership.removed, member.id])
+      await membership.merge([await this.#ports.statements.removalList(secret, ids)])
+      await membership.save()
+      return {
+        ...member,
+        isRemoved: true,
+        devices: member.devices.map(each => ({ ...each, isConnected: false }))
+      }
+    })
+  }
+
+  leave(options: SwitchOptions = {}): Promise<Group> {
+    return this.#inTurn(async () => {
+      const group = this.#membership().view()
+      await this.#refuseStranding(options)
+      await this.#switchTo(undefined)
+      return group
+    })
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    return this.#turns.run('all', async () => {
+      if (this.#ports.isTemporary) throw temporaryNode()
+      if (this.#hasSwitched) throw conflict('the node has just changed its network; see: p2pnode group')
+      return await work()
+    })
+  }
+
+  async #switchTo(state: GroupState | undefined): Promise<void> {
+    this.#hasSwitched = true
+    await this.#ports.switchTo(state)
+  }
+
+  #membership(): Membership {
+    if (this.#ports.membership !== undefined) return this.#ports.membership
+    throw conflict('this node is in the open network, not in a group; see: p2pnode group --help')
+  }
+
+  #founder(verb: string): NonNullable<GroupState['founder']> & { membership: Membership } {
+    const membership = this.#membership()
+    const { founder, name } = membership.state
+    if (founder !== undefined) return { ...founder, membership }
+    throw new NodeError({ code: 'forbidden', message: `only the founder of ${name} can ${verb} members` })
+  }
+
+  #refuseOtherGroup(id: PeerKey | undefined): void {
+    const group = this.current()
+    if (group === null || group.id === id) return
+    const what =
+      id === undefined ? 'this node is already' : 'this invitation is for another group, and this node is'
+    throw conflict(
+      `${what} in the group ${group.name}; leave it first (p2pnode group leave), or use another data folder (--data)`
+    )
+  }
+
+  async #stranded(): Promise<Stranded[]> {
+    const { replicas } = await this.#ports.node().replicas.list()
+    return replicas
+      .filter(({ isOwn, cid, holders }) =>
+        isOwn
+          ? holders.length > 0 && !this.#ports.hasContent(cid)
+          : this.#ports.hasContent(cid) && !holders.some(({ state }) => state === 'here')
+      )
+      .map(({ cid, name, isOwn }) => ({ cid, name, isOwn }))
+  }
+
+  async #refuseStranding({ force }: SwitchOptions): Promise<void> {
+    if (force === true) return
+    const stranded = await this.#stranded()
+    const names = (isOwn: boolean): string =>
+      listed(stranded.filter(each => each.isOwn === isOwn).map(({ name }) => name))
+    const reasons = [
+      names(true) && `only other nodes have your ${names(true)} (get them back with: p2pnode restore)`,
+      names(false) && `this node may hold the last copy of ${names(false)} (hand it over with: p2pnode leave)`
+    ].filter(Boolean)
+    if (reasons.length > 0)
+      throw conflict(
+        `changing the network would strand a last copy: ${reasons.join('; ')}; to proceed anyway, use --force`
+      )
+  }
+}
+
+function checked(field: string, schema: z.ZodType<string>, typed: string): string {
+  const { data, error } = schema.safeParse(typed)
+  if (data === undefined) throw badInput(field, `${field}: ${error?.issues[0]?.message}`)
+  return data
+}
+
+function conflict(message: string): NodeError {
+  return new NodeError({ code: 'conflict', message })
+}
+
+function revoked(name: string, outcome: string): NodeError {
+  return new NodeError({
+    code: 'forbidden',
+    message: `the founder of ${name} has revoked this invitation; ${outcome}`
+  })
+}

@@ -1,0 +1,177 @@
+/**
+ * This node's view of its group: which peers have shown a ticket, and which invitations are revoked.
+ */
+import { createHash } from 'node:crypto'
+import type { PeerKey } from '../../base/ports.ts'
+import { MAX_REMOVAL_LISTS, type Ticket } from '../../wire/group-message.ts'
+import { nodeStops } from '../api/errors.ts'
+import type { Group } from '../api/group-shapes.ts'
+import type { GroupState } from './group-ports.ts'
+import type { Statements } from './statements.ts'
+
+/** Per invitation, because its holder can make any number of tickets. */
+export const MAX_DEVICES = 256
+
+export interface MembershipPorts {
+  self: PeerKey
+  statements: Statements
+  /** Durable when it resolves, and in the order of the calls. */
+  save(state: GroupState): Promise<void>
+  onError(error: unknown): void
+}
+
+export type Verdict = 'member' | 'removed' | 'stranger'
+
+export class Membership {
+  readonly #ports: MembershipPorts
+  readonly #state: GroupState
+  /** Of this node. */
+  readonly invitation: PeerKey
+  readonly #devices: Map<PeerKey, PeerKey>
+  readonly #removed = new Set<PeerKey>()
+  readonly #listeners: Array<(change: 'devices' | 'removals') => void> = []
+  #lists: Array<{ envelope: Uint8Array; ids: PeerKey[] }> = []
+  #digest = digestOf([])
+  #saved: Promise<void> = Promise.resolve()
+  #isStopped = false
+  /** Connected devices are never forgotten. */
+  isConnected: (peer: PeerKey) => boolean = () => false
+
+  private constructor(state: GroupState, invitation: PeerKey, ports: MembershipPorts) {
+    this.#ports = ports
+    this.#state = state
+    this.invitation = invitation
+    this.#devices = new Map(state.devices.map(({ peer, invitation }) => [peer, invitation]))
+    this.#devices.set(ports.self, invitation)
+  }
+
+  /** @throws Error when a signature or key in `state` is not valid */
+  static async open(state: GroupState, ports: MembershipPorts): Promise<Membership> {
+    const { statements, self } = ports
+    const invitation = await statements.invitationOf(state.ticket, state.id, self)
+    if (invitation === undefined) throw new Error('its ticket is not valid for this node')
+    if (state.founder !== undefined && (await statements.seals.idOf(state.founder.secret)) !== state.id)
+      throw new Error('its group key does not match the group')
+    const membership = new Membership(state, invitation, ports)
+    for (const envelope of state.removals) {
+      const ids = await statements.removedBy(envelope, state.id)
+      if (ids === undefined) throw new Error('its removal list is not signed by the group')
+      membership.#add(envelope, ids)
+    }
+    return membership
+  }
+
+  get state(): GroupState {
+    const devices = [...this.#devices].map(([peer, invitation]) => ({ peer, invitation }))
+    return { ...this.#state, removals: this.removals, devices }
+  }
+
+  get ticket(): Ticket {
+    return this.#state.ticket
+  }
+
+  get removals(): Uint8Array[] {
+    return this.#lists.map(({ envelope }) => envelope)
+  }
+
+  get removed(): ReadonlySet<PeerKey> {
+    return this.#removed
+  }
+
+  /** Equal on nodes that know the same removals. */
+  get digest(): string {
+    return this.#digest
+  }
+
+  view(): Group {
+    const { id, name, founder } = this.#state
+    return { id, name, isFounder: founder !== undefined, isRemoved: this.#removed.has(this.invitation) }
+  }
+
+  /** The peer has shown a ticket, and neither its invitation nor this node's is revoked. */
+  isMember(peer: PeerKey): boolean {
+    return this.#devices.has(peer) && !this.isRemoved(peer) && !this.#removed.has(this.invitation)
+  }
+
+  isRemoved(peer: PeerKey): boolean {
+    return this.#removed.has(this.#devices.get(peer) ?? '')
+  }
+
+  /** @param peer - proven by the handshake */
+  async admit(peer: PeerKey, ticket: Ticket | undefined): Promise<Verdict> {
+    const invitation = ticket && (await this.#ports.statements.invitationOf(ticket, this.#state.id, peer))
+    if (invitation === undefined) return 'stranger'
+    if (this.#removed.has(invitation)) return 'removed'
+    const known = this.#devices.get(peer)
+    if (known === invitation) return 'member'
+    const siblings = [...this.#devices].flatMap(([other, id]) => (id === invitation ? [other] : []))
+    if (siblings.length >= MAX_DEVICES) {
+      const idle = siblings.find(other => other !== this.#ports.self && !this.isConnected(other))
+      if (idle === undefined) return 'stranger'
+      this.#devices.delete(idle)
+    }
+    this.#devices.set(peer, invitation)
+    this.#changed('devices')
+    return 'member'
+  }
+
+  /** Takes effect at once. An old list changes nothing, and one that the group has not signed is ignored. */
+  async merge(lists: readonly Uint8Array[]): Promise<void> {
+    for (const envelope of lists) {
+      const ids = await this.#ports.statements.removedBy(envelope, this.#state.id)
+      if (ids === undefined)
+        this.#ports.onError(new Error('a peer sent a removal list that the group has not signed'))
+      else if (this.#add(envelope, ids)) this.#changed('removals')
+    }
+  }
+
+  /** @throws NodeError `disk` */
+  async addInvitation(id: PeerKey, label: string): Promise<void> {
+    const invitations = this.#state.founder?.invitations ?? []
+    invitations.push({ id, label })
+    await this.save().catch(error => {
+      invitations.pop()
+      throw error
+    })
+    for (const listener of this.#listeners) listener('devices')
+  }
+
+  /** @throws NodeError `disk` */
+  async save(): Promise<void> {
+    // The folder may belong to another network by now.
+    if (this.#isStopped) throw nodeStops()
+    const saving = this.#ports.save(this.state)
+    this.#saved = saving.catch(this.#ports.onError)
+    await saving
+  }
+
+  onChange(listener: (change: 'devices' | 'removals') => void): void {
+    this.#listeners.push(listener)
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true
+    await this.#saved
+  }
+
+  /** False if the list has nothing new. */
+  #add(envelope: Uint8Array, ids: PeerKey[]): boolean {
+    if (ids.every(id => this.#removed.has(id))) return false
+    const added = new Set(ids)
+    const others = this.#lists.filter(list => list.ids.some(id => !added.has(id)))
+    this.#lists = [{ envelope, ids }, ...others].slice(0, MAX_REMOVAL_LISTS)
+    for (const id of ids) this.#removed.add(id)
+    this.#digest = digestOf([...this.#removed])
+    return true
+  }
+
+  #changed(change: 'devices' | 'removals'): void {
+    // `save` logs its failure.
+    this.save().catch(() => undefined)
+    for (const listener of this.#listeners) listener(change)
+  }
+}
+
+function digestOf(ids: PeerKey[]): string {
+  return createHash('sha256').update(ids.sort().join('')).digest('hex')
+}

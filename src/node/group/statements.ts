@@ -1,0 +1,86 @@
+/**
+ * The signed statements of a group: invitations, tickets and removal lists.
+ */
+import type { PeerKey } from '../../base/ports.ts'
+import {
+  INVITATION_SCHEME,
+  type InvitationLink,
+  parseInvitation,
+  type Ticket
+} from '../../wire/group-message.ts'
+import { peerFromBytes, peerToBytes } from '../../wire/ids.ts'
+import { badInput } from '../api/errors.ts'
+import type { GroupSeals } from './group-ports.ts'
+
+/** The PeerId of an Ed25519 key. */
+const ID_BYTES = 38
+const ID_PREFIX = Buffer.from('002408011220', 'hex')
+
+export type Credentials = Pick<InvitationLink, 'invitation' | 'secret'>
+
+export class Statements {
+  readonly seals: GroupSeals
+
+  constructor(seals: GroupSeals) {
+    this.seals = seals
+  }
+
+  async invite(groupSecret: Uint8Array): Promise<Credentials & { id: PeerKey }> {
+    const secret = this.seals.newSecret()
+    const id = await this.seals.idOf(secret)
+    return { id, secret, invitation: await this.seals.seal('invitation', groupSecret, joined([id])) }
+  }
+
+  /** @throws NodeError `bad-input`, which does not repeat the link */
+  async readLink(text: string): Promise<InvitationLink & { group: PeerKey }> {
+    if (!text.trimStart().toLowerCase().startsWith(INVITATION_SCHEME))
+      throw badInput('link', `this is not an invitation to a group; those begin with ${INVITATION_SCHEME}`)
+    let link: InvitationLink
+    try {
+      link = parseInvitation(text)
+    } catch (cause) {
+      throw badInput(
+        'link',
+        'this invitation is incomplete or damaged; copy the whole link again',
+        cause as Error
+      )
+    }
+    const opened = await this.seals.open('invitation', link.invitation)
+    if (opened === undefined || !joined([await this.seals.idOf(link.secret)]).equals(opened.payload))
+      throw badInput('link', 'this invitation was not signed by its group; ask the founder for a new one')
+    return { ...link, group: opened.signer }
+  }
+
+  async ticket(group: PeerKey, { invitation, secret }: Credentials, peer: PeerKey): Promise<Ticket> {
+    return { invitation, membership: await this.seals.seal('membership', secret, joined([group, peer])) }
+  }
+
+  /** The invitation behind a ticket; undefined unless the ticket is for this group and this peer. */
+  async invitationOf(ticket: Ticket, group: PeerKey, peer: PeerKey): Promise<PeerKey | undefined> {
+    const invitation = await this.seals.open('invitation', ticket.invitation)
+    if (invitation?.signer !== group) return undefined
+    const membership = await this.seals.open('membership', ticket.membership)
+    if (membership === undefined || !joined([group, peer]).equals(membership.payload)) return undefined
+    return joined([membership.signer]).equals(invitation.payload) ? membership.signer : undefined
+  }
+
+  removalList(groupSecret: Uint8Array, ids: Iterable<PeerKey>): Promise<Uint8Array> {
+    return this.seals.seal('removals', groupSecret, joined([...ids].sort()))
+  }
+
+  /** Undefined unless the group has signed the list. */
+  async removedBy(list: Uint8Array, group: PeerKey): Promise<PeerKey[] | undefined> {
+    const opened = await this.seals.open('removals', list)
+    if (opened?.signer !== group || opened.payload.length % ID_BYTES !== 0) return undefined
+    const ids = Array.from({ length: opened.payload.length / ID_BYTES }, (_, i) =>
+      opened.payload.subarray(i * ID_BYTES, (i + 1) * ID_BYTES)
+    )
+    return ids.every(id => ID_PREFIX.equals(id.subarray(0, ID_PREFIX.length)))
+      ? ids.map(id => peerFromBytes(id))
+      : undefined
+  }
+}
+
+function joined(ids: readonly PeerKey[]): Buffer {
+  return Buffer.concat(ids.map(id => peerToBytes(id)))
+}

@@ -1,0 +1,130 @@
+/**
+ * Messages of groups, and invitation links.
+ */
+import { createHash } from 'node:crypto'
+import { WireError } from './errors.ts'
+import {
+  addressesFromBytes,
+  addressesToBytes,
+  bytesToHex,
+  exactly,
+  hexToBytes,
+  some,
+  textFromBytes,
+  textToBytes
+} from './fields.ts'
+import { type FrameRules, parseFrame, writeFrame } from './frame.ts'
+import * as pb from './generated/group.js'
+import { HASH_BYTES } from './limits.ts'
+
+export const INVITATION_SCHEME = 'p2pnode-group:'
+export const MAX_GROUP_NAME_BYTES = 256
+export const MAX_INVITATION_ADDRESSES = 8
+/** Invitations that a founder can issue, and so the length of a removal list. */
+export const MAX_INVITATIONS = 1_000
+export const MAX_REMOVAL_LIST_BYTES = 40 * 1024
+/** There is more than one only if the founder has signed from an older backup. */
+export const MAX_REMOVAL_LISTS = 4
+/** The first frame comes from a peer that has proved nothing yet. */
+export const MAX_TICKET_FRAME_BYTES = 1024
+export const MAX_GROUP_FRAME_BYTES = MAX_REMOVAL_LISTS * MAX_REMOVAL_LIST_BYTES + MAX_TICKET_FRAME_BYTES
+const MAX_STATEMENT_BYTES = 400
+const MAX_LINK_BYTES = 4096
+const SECRET_BYTES = 32
+const CHECKSUM_BYTES = 4
+
+/** Two signed envelopes. */
+export interface Ticket {
+  invitation: Uint8Array
+  membership: Uint8Array
+}
+
+export interface GroupMessage {
+  ticket?: Ticket | undefined
+  /** Of the removals that the sender knows; hex. */
+  digest?: string | undefined
+  removals: Uint8Array[]
+  isRefused?: boolean
+}
+
+export interface InvitationLink {
+  /** A signed envelope, which also carries the group's public key. */
+  invitation: Uint8Array
+  /** Seed of the invitation's key. */
+  secret: Uint8Array
+  name: string
+  addresses: string[]
+}
+
+const MESSAGE: FrameRules<pb.GroupMessage> = {
+  field: 'frame',
+  maxBytes: MAX_GROUP_FRAME_BYTES,
+  lists: { removals: MAX_REMOVAL_LISTS }
+}
+const LINK: FrameRules<pb.InvitationLink> = {
+  field: 'link',
+  maxBytes: MAX_LINK_BYTES,
+  lists: { addresses: MAX_INVITATION_ADDRESSES }
+}
+
+export function encodeGroupMessage({
+  ticket,
+  digest,
+  removals,
+  isRefused = false
+}: GroupMessage): Uint8Array {
+  const message = {
+    ...(ticket && checkedTicket(ticket)),
+    ...(digest && { digest: hexToBytes(digest, 'digest', HASH_BYTES) }),
+    removals: removals.map(list => some(list, 'removals', MAX_REMOVAL_LIST_BYTES)),
+    refused: isRefused
+  }
+  return writeFrame(pb.GroupMessage, message, MESSAGE)
+}
+
+export function decodeGroupMessage(bytes: Uint8Array): GroupMessage {
+  const { digest, removals, refused, ...ticket } = parseFrame(pb.GroupMessage, bytes, MESSAGE)
+  return {
+    ticket: ticket.invitation.length === 0 ? undefined : checkedTicket(ticket),
+    digest: digest.length === 0 ? undefined : bytesToHex(exactly(digest, 'digest', HASH_BYTES)),
+    removals: removals.map(list => some(list, 'removals', MAX_REMOVAL_LIST_BYTES)),
+    isRefused: refused
+  }
+}
+
+function checkedTicket({ invitation, membership }: Ticket): Pick<pb.GroupMessage, keyof Ticket> {
+  return {
+    invitation: some(invitation, 'invitation', MAX_STATEMENT_BYTES),
+    membership: some(membership, 'membership', MAX_STATEMENT_BYTES)
+  }
+}
+
+export function formatInvitation({ invitation, secret, name, addresses }: InvitationLink): string {
+  const fields = {
+    invitation: some(invitation, 'invitation', MAX_STATEMENT_BYTES),
+    secret: exactly(secret, 'secret', SECRET_BYTES),
+    name: textToBytes(name, 'name', MAX_GROUP_NAME_BYTES),
+    addresses: addressesToBytes(addresses, MAX_INVITATION_ADDRESSES)
+  }
+  const body = writeFrame(pb.InvitationLink, fields, LINK)
+  return INVITATION_SCHEME + Buffer.concat([body, checksumOf(body)]).toString('base64url')
+}
+
+/** Whitespace is ignored, because mail programs wrap long lines. @throws WireError */
+export function parseInvitation(text: string): InvitationLink {
+  const bytes = Buffer.from(text.replace(/\s/g, '').slice(INVITATION_SCHEME.length), 'base64url')
+  const body = bytes.subarray(0, -CHECKSUM_BYTES)
+  if (!checksumOf(body).equals(bytes.subarray(-CHECKSUM_BYTES)))
+    throw new WireError({ code: 'malformed', field: 'link' })
+  const { invitation, secret, name, addresses } = parseFrame(pb.InvitationLink, body, LINK)
+  return {
+    invitation: some(invitation, 'invitation', MAX_STATEMENT_BYTES),
+    secret: exactly(secret, 'secret', SECRET_BYTES),
+    name: textFromBytes(name, 'name', MAX_GROUP_NAME_BYTES),
+    addresses: addressesFromBytes(addresses)
+  }
+}
+
+function checksumOf(body: Uint8Array): Buffer {
+  return createHash('sha256').update(body).digest().subarray(0, CHECKSUM_BYTES)
+}

@@ -1,0 +1,175 @@
+import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { privateKeyFromProtobuf } from '@libp2p/crypto/keys'
+import { GroupFolder } from '../../src/daemon/group-folder.ts'
+import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
+
+const TCP = { listen: ['/ip4/127.0.0.1/tcp/0'] }
+
+/** Node 0 is the founder, and the next `members` nodes join as `m1`, `m2`, … */
+async function startGroup(nodes: number, members: number, node: object = {}): Promise<Testnet> {
+  return await Testnet.start({ nodes, topology: () => [], node }, async net => {
+    await net.node(0).group.create('family')
+    for (let index = 1; index <= members; index++) {
+      const { link } = await net.node(0).group.invite(`m${index}`)
+      assert.equal((await net.node(index).group.join(link)).isReached, true)
+    }
+  })
+}
+
+async function shareText(node: TestNode, name: string, text = name): Promise<{ path: string; cid: string }> {
+  const path = join(node.folder, name)
+  await writeFile(path, text)
+  await node.share(path)
+  return { path, cid: (await eventually(() => node.link(path))).cid }
+}
+
+async function finds(node: TestNode, text: string): Promise<boolean> {
+  return (await node.search({ text, timeoutMs: 300 })).hits.length > 0
+}
+
+describe('groups', () => {
+  for (const [transport, options] of [
+    ['memory', {}],
+    ['TCP', TCP]
+  ] as const)
+    it(`lets members search, fetch and sum over ${transport}, and keeps others out`, async () => {
+      await using net = await startGroup(3, 1, options)
+      const [founder, member, outsider] = [net.node(0), net.node(1), net.node(2)]
+      const { cid } = await shareText(founder, 'holiday.txt', 'x'.repeat(3_000_000))
+      await eventually(() => finds(member, 'holiday'))
+      assert.equal((await readFile((await member.get({ target: cid })).path)).length, 3_000_000)
+      await founder.addValues('age', ['40'])
+      await member.addValues('age', ['2'])
+      assert.match(JSON.stringify(await member.aggregate({ op: 'sum', name: 'age' })), /"42"/)
+      const members = await founder.group.members()
+      assert.deepEqual(
+        members.map(({ label, devices }) => [label, devices.map(({ peerId }) => peerId)]),
+        [
+          ['founder', [founder.peerId]],
+          ['m1', [member.peerId]]
+        ]
+      )
+      await assert.rejects(member.group.invite('x'), /only the founder/)
+      await assert.rejects(outsider.connect(founder.address), /it is in a private group/)
+      await assert.rejects(founder.connect(outsider.address), /it is in the open network/)
+      await outsider.group.create('others')
+      await assert.rejects(outsider.connect(founder.address), /another group/)
+      await assert.rejects(outsider.group.join((await founder.group.invite('x')).link), /for another group/)
+      assert.deepEqual(await outsider.peers(), [])
+    })
+
+  it('cuts off a removed member everywhere, tells it why, and admits it again with a new invitation', async () => {
+    await using net = await startGroup(4, 3, TCP)
+    const [founder, other, removed, offline] = [net.node(0), net.node(1), net.node(2), net.node(3)]
+    await removed.connect(other.address)
+    await offline.stop()
+    const start = performance.now()
+    await founder.group.remove('m2')
+    await eventually(async () => {
+      for (const node of [founder, other])
+        assert.ok((await node.peers()).every(({ peerId }) => peerId !== removed.peerId))
+      assert.equal((await removed.status()).group?.isRemoved, true)
+    })
+    console.log(`      cut off after ${Math.round(performance.now() - start)} ms`)
+    assert.match((await removed.status()).warnings.join(), /founder has removed this node/)
+    await assert.rejects(removed.connect(other.address), /this node was removed/)
+
+    const { link } = await founder.group.invite('m2')
+    await founder.group.remove('m3')
+    const back = await net.restart(3)
+    await eventually(async () => (await back.status()).group?.isRemoved === true)
+    assert.equal((await removed.group.join(link)).isReached, true)
+    await other.connect(removed.address)
+  })
+
+  it('refuses bad invitations without changing the folder, and never uses one as a query', async () => {
+    await using net = await startGroup(2, 0)
+    const [founder, node] = [net.node(0), net.node(1)]
+    const { link } = await founder.group.invite('ana')
+    const { link: unused } = await founder.group.invite('bo')
+    await assert.rejects(founder.group.invite('ana'), /already has an invitation/)
+    await assert.rejects(node.group.join(link.slice(0, -9)), /incomplete or damaged/)
+    await assert.rejects(node.group.join('https://example.org'), /not an invitation/)
+    for (const asked of [() => node.search(link), () => node.addWant(link), () => node.get({ target: link })])
+      await assert.rejects(
+        asked,
+        ({ message }: Error) => /secret invitation/.test(message) && !message.includes(link)
+      )
+    await founder.group.remove('ana')
+    await assert.rejects(node.group.join(link), /revoked this invitation; nothing was changed/)
+    assert.equal((await node.status()).group, null)
+    await founder.stop()
+    assert.equal((await node.group.join(unused)).isReached, false)
+  })
+
+  it('serves nothing after leaving, even with the same --share, and keeps the group key', async () => {
+    await using net = await startGroup(2, 0)
+    const outsider = net.node(1)
+    const folder = join(net.node(0).folder, 'photos')
+    await mkdir(folder)
+    await writeFile(join(folder, 'private.txt'), 'private')
+    let founder = await net.restart(0, { shares: [folder] })
+    const { cid } = await eventually(() => founder.link(join(folder, 'private.txt')))
+    await founder.addValues('age', ['40'])
+    const { link } = await founder.group.invite('spare')
+    await assert.rejects(
+      founder.get({ target: 'bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyka', timeoutMs: 50 })
+    )
+    await founder.group.leave()
+    for (const isRestarted of [false, true]) {
+      if (isRestarted) founder = await net.restart(0, { shares: [folder] })
+      await outsider.connect(founder.address)
+      assert.deepEqual(
+        [await founder.shares(), await founder.values(), await outsider.browse(founder.peerId)],
+        [[], [], []]
+      )
+      assert.deepEqual(
+        (await founder.downloads()).map(({ state }) => state),
+        ['paused']
+      )
+    }
+    await assert.rejects(outsider.get({ target: cid, timeoutMs: 300 }))
+    assert.match((await founder.status()).warnings.join(), /has left a group/)
+    privateKeyFromProtobuf(await readFile(join(founder.folder, 'data', 'key')))
+    await founder.share(folder)
+    await eventually(() => finds(outsider, 'private'))
+    assert.equal((await founder.group.join(link)).isFounder, true)
+  })
+
+  it('stores replicas for members, and refuses to strand a last copy', async () => {
+    await using net = await startGroup(2, 1, { pledge: { size: 1_000_000, forAll: false, peers: [] } })
+    const [author, holder] = [net.node(0), net.node(1)]
+    const path = join(author.folder, 'thesis.txt')
+    await writeFile(path, 'thesis')
+    assert.equal((await author.put({ path, replicas: 1 })).state, 'safe')
+    await author.stop()
+    await assert.rejects(holder.group.leave(), /last copy of thesis.txt.*--force/)
+    await holder.group.leave({ force: true })
+    assert.deepEqual((await holder.replicas()).replicas, [])
+  })
+
+  it('does not start with a damaged or missing group file, and completes an interrupted switch', async () => {
+    await using net = await startGroup(1, 0)
+    const data = join(net.node(0).folder, 'data')
+    await shareText(net.node(0), 'private.txt')
+    await net.node(0).stop()
+    const key = await readFile(join(data, 'key'))
+    assert.throws(() => privateKeyFromProtobuf(key))
+    const file = join(data, 'group.json')
+    const text = await readFile(file, 'utf8')
+    for (const damaged of [text.slice(0, 100), text.replace(/("membership": ".{60})..../, '$1AAAA')]) {
+      await writeFile(file, damaged)
+      await assert.rejects(net.restart(0), /group file .* is damaged/)
+      assert.equal(await readFile(file, 'utf8'), damaged)
+    }
+    await rm(file)
+    await assert.rejects(net.restart(0), /group file .* is missing/)
+    await new GroupFolder(data).switchTo(undefined)
+    const node = await net.restart(0)
+    assert.deepEqual([(await node.status()).group, await node.shares()], [null, []])
+    assert.ok(!existsSync(join(data, 'group-leaving.json')))
+  })
+})

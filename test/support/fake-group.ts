@@ -1,0 +1,15 @@
+import type { GroupApi } from '../../src/node/api/api.ts'
+
+const group = { id: 'group', name: 'family', isFounder: true, isRemoved: false }
+const member = { id: 'invitation', label: 'ana', isRemoved: false, devices: [] }
+
+export const fakeGroup: GroupApi = {
+  current: () => null,
+  create: async () => group,
+  invite: async label => ({ label, link: 'p2pnode-group:secret' }),
+  preview: async () => ({ id: group.id, name: group.name, shares: [], values: [], stranded: [] }),
+  join: async () => ({ ...group, isReached: true }),
+  members: async () => [member],
+  remove: async () => ({ ...member, isRemoved: true }),
+  leave: async () => group
+}
