@@ -1,0 +1,137 @@
+/**
+ * One author and five followers in network namespaces, beside Syncthing: the first sync, and how soon a change is applied
+ * everywhere. Needs Linux, root, and Debian's iproute2 and syncthing.
+ *
+ *   npm run bench -- follow [--programs p2pnode,restricted,syncthing] [--files 10000] [--followers 5] [--runs 3]
+ */
+import { randomBytes } from 'node:crypto'
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { parseArgs } from 'node:util'
+import { eventually, Lan, type ProcessNode } from '../src/testnet/index.ts'
+import { startSyncthing } from './follow/syncthing.ts'
+import { counter, linkOf, printTable, runOn, scratch, startNodes, timed } from './lines/lab.ts'
+import { machine } from './machine.ts'
+import { median } from './transfer/peers.ts'
+
+const FOLDERS = 100
+const FILE_BYTES = 4_000
+/** Traffic is counted until this long after a change is applied, so that announcements of the copies are included. */
+const SETTLE_MS = 8_000
+const QUIET_BYTES = 20_000
+
+type Start = typeof startSyncthing
+/** Changes the folder, and returns a test of whether a copy has that change. */
+type Change = (folder: string) => (copy: string) => boolean
+
+const has = (path: string, bytes: Buffer): boolean => existsSync(path) && readFileSync(path).equals(bytes)
+const written =
+  (name: string): Change =>
+  folder => {
+    const bytes = randomBytes(FILE_BYTES)
+    writeFileSync(join(folder, name), bytes)
+    return copy => has(join(copy, name), bytes)
+  }
+const CHANGES: Record<string, Change> = {
+  added: written('new.bin'),
+  changed: written('0.bin'),
+  renamed: folder => {
+    renameSync(join(folder, '1.bin'), join(folder, 'renamed.bin'))
+    return copy => existsSync(join(copy, 'renamed.bin')) && !existsSync(join(copy, '1.bin'))
+  },
+  deleted: folder => {
+    rmSync(join(folder, '2.bin'))
+    return copy => !existsSync(join(copy, '2.bin'))
+  }
+}
+
+export async function main(args: string[]): Promise<void> {
+  const { values } = parseArgs({
+    args,
+    options: {
+      programs: { type: 'string', default: 'p2pnode,restricted,syncthing' },
+      files: { type: 'string', default: '10000' },
+      followers: { type: 'string', default: '5' },
+      runs: { type: 'string', default: '3' }
+    }
+  })
+  const starts: Record<string, Start> = {
+    p2pnode: startP2pnode(false),
+    restricted: startP2pnode(true),
+    syncthing: startSyncthing
+  }
+  console.log(`${machine()}\nChanges: median (longest) time, and the largest traffic per follower.\n`)
+  const row = printTable(['program', 'first sync', ...Object.keys(CHANGES)])
+  for (const name of values.programs.split(',')) {
+    const start = starts[name]
+    if (start === undefined) throw new Error(`no program ${name}; choose from ${Object.keys(starts)}`)
+    row(name, ...(await measure(start, Number(values.files), Number(values.followers), Number(values.runs))))
+  }
+}
+
+async function measure(start: Start, files: number, followers: number, runs: number): Promise<string[]> {
+  await using stack = new AsyncDisposableStack()
+  const folder = stack.use(await scratch()).path
+  const lan = stack.use(await Lan.create({ hosts: followers + 1 }))
+  const original = join(folder, 'original')
+  for (let i = 0; i < files; i++) {
+    mkdirSync(join(original, `${i % FOLDERS}`), { recursive: true })
+    writeFileSync(join(original, `${i % FOLDERS}`, `${Math.floor(i / FOLDERS)}.bin`), randomBytes(FILE_BYTES))
+  }
+  const traffic = async (): Promise<number> =>
+    (await Promise.all(lan.hosts.map(host => counter(host, 'tx')))).reduce((sum, bytes) => sum + bytes)
+  const untilQuiet = async (): Promise<void> => {
+    for (let before = -Infinity; (await traffic()) - before > QUIET_BYTES; await sleep(3_000))
+      before = await traffic()
+  }
+  const follow = await start(lan, folder, original, stack)
+  await untilQuiet()
+  let copies: string[] = []
+  const firstSync = await timed(async () => {
+    copies = await follow()
+    for (const copy of copies)
+      for (let i = 0; i < FOLDERS; i++) {
+        const path = join(copy, `${i}`)
+        const count = (): number =>
+          existsSync(path) ? readdirSync(path).filter(name => /^\d+\.bin$/.test(name)).length : 0
+        await until(() => count() === files / FOLDERS)
+      }
+  })
+  await sleep(SETTLE_MS)
+  const cells = [`${firstSync.toFixed(1)} s`]
+  for (const [kind, change] of Object.values(CHANGES).entries()) {
+    const [seconds, bytes]: [number[], number[]] = [[], []]
+    for (let run = 0; run < runs; run++) {
+      await untilQuiet()
+      const [before, inside] = [await traffic(), `${kind * runs + run}`]
+      const isIn = change(join(original, inside))
+      seconds.push(await timed(() => until(() => copies.every(copy => isIn(join(copy, inside))))))
+      await sleep(SETTLE_MS)
+      bytes.push(((await traffic()) - before) / followers)
+    }
+    cells.push(
+      `${median(seconds).toFixed(1)} (${Math.max(...seconds).toFixed(1)}) s, ${Math.round(Math.max(...bytes) / 1_000)} KB`
+    )
+  }
+  for (const copy of copies) await runOn(lan.hosts[0]!, 'diff', '-r', '-x', '.*', original, copy)
+  return cells
+}
+
+async function until(isDone: () => boolean): Promise<void> {
+  for (const end = performance.now() + 600_000; !isDone(); await sleep(50))
+    if (performance.now() > end) throw new Error('a copy did not converge within ten minutes')
+}
+
+function startP2pnode(isRestricted: boolean): Start {
+  return async (lan, folder, original, stack) => {
+    const [author, ...followers] = (await startNodes(lan, folder, stack)) as [ProcessNode, ...ProcessNode[]]
+    await author.share(original, { to: isRestricted ? followers.map(({ peerId }) => peerId) : 'all' })
+    await eventually(async () => (await author.shares())[0]?.state === 'ready', {
+      within: 300_000,
+      what: 'the scan'
+    })
+    const target = await linkOf(author, original)
+    return () => Promise.all(followers.map(async node => (await node.follow({ target })).path))
+  }
+}

@@ -1,0 +1,79 @@
+/**
+ * Syncthing on every host of a LAN, with static addresses. Discovery, relays, NAT traversal, upgrades and reporting are off.
+ */
+import { mkdir, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { eventually, type Lan } from '../../src/testnet/index.ts'
+import { runOn, spawnOn } from '../lines/lab.ts'
+
+/** Its shortest setting; the default is 10 s. */
+const WATCHER_DELAY_S = 1
+const OPTIONS = {
+  listenAddress: 'tcp://0.0.0.0:22000',
+  globalAnnounceEnabled: false,
+  localAnnounceEnabled: false,
+  relaysEnabled: false,
+  natEnabled: false,
+  stunKeepaliveStartS: 0,
+  autoUpgradeIntervalH: 0,
+  urAccepted: -1,
+  crashReportingEnabled: false,
+  startBrowser: false,
+  reconnectionIntervalS: 5,
+  setLowPriority: false
+}
+
+/** Resolves when the first host has scanned `original`. @returns a function that starts the others, and gives their folders */
+export async function startSyncthing(
+  lan: Lan,
+  folder: string,
+  original: string,
+  stack: AsyncDisposableStack
+): Promise<() => Promise<string[]>> {
+  const members = await Promise.all(
+    lan.hosts.map(async (host, i) => {
+      const home = join(folder, `syncthing${i}`)
+      const [id] =
+        /(\w{7}-){7}\w{7}/.exec(
+          await runOn(host, 'syncthing', 'generate', `--home=${home}`, '--no-default-folder')
+        ) ?? []
+      return { host, home, id, path: i === 0 ? original : join(home, 'copy') }
+    })
+  )
+  const start = async ({ host, home, path }: (typeof members)[number]): Promise<() => string> => {
+    await mkdir(join(path, '.stfolder'), { recursive: true })
+    const type = path === original ? 'sendonly' : 'receiveonly'
+    await writeFile(
+      join(home, 'config.xml'),
+      `<configuration version="36">
+        <folder id="bench" path="${path}" type="${type}" fsWatcherEnabled="true" fsWatcherDelayS="${WATCHER_DELAY_S}" rescanIntervalS="3600">
+          ${members.map(({ id }) => `<device id="${id}"/>`).join('')}
+        </folder>
+        ${members.map(each => `<device id="${each.id}"><address>tcp://${each.host.address}:22000</address></device>`).join('')}
+        <gui enabled="false"/>
+        <options>${Object.entries(OPTIONS)
+          .map(([name, value]) => `<${name}>${value}</${name}>`)
+          .join('')}</options>
+      </configuration>`
+    )
+    // STMONITORED: without the monitor process, whose child would outlive it.
+    const child = stack.use(
+      spawnOn(host, 'env', 'STMONITORED=1', 'syncthing', 'serve', `--home=${home}`, '--no-browser')
+    )
+    let log = ''
+    child.stdout.on('data', text => {
+      log += text
+    })
+    return () => log
+  }
+  const [author, ...followers] = members
+  const log = await start(author as (typeof members)[number])
+  await eventually(async () => log().includes('Completed initial scan'), {
+    within: 300_000,
+    what: "Syncthing's scan"
+  })
+  return async () => {
+    await Promise.all(followers.map(start))
+    return followers.map(({ path }) => path)
+  }
+}
