@@ -2,13 +2,17 @@
  * The node for a command that does not need one to run: that of the data folder, or one for as long as the command takes.
  */
 
+import { existsSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Command } from 'commander'
 import { readApiFile } from '../adapters/http/api-file.ts'
+import { realOrGiven } from '../adapters/system/home-folder.ts'
 import { scratchFolder } from '../adapters/system/scratch-folder.ts'
 import { type ApiClient, openClient } from '../client/client.ts'
 import { CliError, errorReport } from '../client/errors.ts'
 import type { DaemonOptions } from '../daemon.ts'
+import { isInside } from '../node/share/share-refusals.ts'
 import { interruptible, stopInTime, survivingBugs } from './commands/start.ts'
 import type { Context } from './context.ts'
 import { daemonOptions, type StartFlags } from './input/start-options.ts'
@@ -27,7 +31,13 @@ const TEMPORARY: Partial<DaemonOptions> = {
   aggregate: false
 }
 
-export type OwnNodeFlags = Pick<StartFlags, 'bootstrap' | 'lan' | 'listen' | 'relay'>
+export type OwnNodeFlags = Pick<StartFlags, 'bootstrap' | 'lan' | 'listen' | 'relay'> & { outside?: boolean }
+
+/** A data folder, and how to run a node on it. */
+interface Place {
+  context: Context
+  overrides: Partial<DaemonOptions>
+}
 
 export interface CommandNode extends AsyncDisposable {
   client: ApiClient
@@ -43,6 +53,10 @@ export function addOwnNodeOptions(command: Command): Command {
       'without a running node: where to listen, as HOST:PORT or a multiaddr (repeatable)',
       collect
     )
+    .option(
+      '--outside',
+      'in a group: use a code with a non-member, through a temporary node in the open network'
+    )
     .option('--no-lan', 'without a running node: do not discover nodes on the LAN')
     .option('--relay <size|off>', 'without a running node: how much to relay for peers behind routers')
 }
@@ -51,19 +65,24 @@ export function addOwnNodeOptions(command: Command): Command {
  * Runs `work` on the node of the data folder. When that node ends with another command, this command takes over the data
  * folder and runs `work` again, so `work` must be able to resume.
  *
+ * @param saves - where `work` saves files; without `output`, in the downloads folder
  * @throws CliError for a wrong flag, `interrupted`, and when no node can be started
  */
 export async function withNode<T>(
   context: Context,
   flags: OwnNodeFlags,
-  work: (node: CommandNode) => Promise<T>
+  work: (node: CommandNode) => Promise<T>,
+  saves?: { output?: string | undefined }
 ): Promise<T> {
+  const place = flags.outside === true ? await outsidePlace(context, flags, saves) : undefined
   for (;;) {
-    await using node = await nodeOfDataFolder(context, flags)
+    await using node = await nodeOfDataFolder(place?.context ?? context, flags, place?.overrides)
     try {
       if (node.owner !== 'this-command') await applyFlags(context, flags, node.client)
       return await work(node)
     } catch (error) {
+      if (flags.outside !== true && errorReport(error).code === 'no-source')
+        await noteOnlyMembers(context, node.client)
       if (node.owner !== 'other-command' || !isStopped(error)) throw error
       await wait(RETRY_MS, undefined, { signal: context.signal })
     }
@@ -72,10 +91,83 @@ export async function withNode<T>(
 
 /** A node that lasts as long as this command needs it: a code cannot move to another node. @throws as `withNode` */
 export async function nodeForSend(context: Context, flags: OwnNodeFlags): Promise<CommandNode> {
+  const place = flags.outside === true ? await outsidePlace(context, flags) : undefined
+  if (place !== undefined) {
+    const folder = await scratchFolder()
+    const options = daemonOptions(flags, context.dataFolder, context.world)
+    return await start(context, { ...options, ...place.overrides, data: folder.path }, folder)
+  }
   const node = await nodeOfDataFolder(context, flags)
-  if (node.owner === 'other-command') return await startBeside(context, flags, node.client)
-  if (node.owner === 'user') await applyFlags(context, flags, node.client)
+  // A throwaway identity has no ticket.
+  if (node.owner === 'other-command' && !(await isInGroup(context, node.client)))
+    return await startBeside(context, flags, node.client)
+  if (node.owner !== 'this-command') await applyFlags(context, flags, node.client)
   return node
+}
+
+export async function noteOnlyMembers(context: Context, client: ApiClient): Promise<void> {
+  if (await isInGroup(context, client))
+    context.out.note(t`this node is in a group and reaches only members; for anyone else, add --outside`)
+}
+
+async function isInGroup({ dataFolder }: Context, client: ApiClient): Promise<boolean> {
+  try {
+    return Boolean((await client.ask('GET /status')).group)
+  } catch (error) {
+    if (!isStopped(error)) throw error
+    return existsSync(join(dataFolder, 'group.json'))
+  }
+}
+
+/**
+ * A node in the open network, with its own identity and no shares. Its data folder lasts, so that a download can resume.
+ * Undefined when the user's node is in the open network anyway.
+ */
+async function outsidePlace(
+  context: Context,
+  flags: OwnNodeFlags,
+  saves?: { output?: string | undefined }
+): Promise<Place | undefined> {
+  const { dataFolder, world, signal } = context
+  await using main = await nodeOfDataFolder(context, flags)
+  const { group, downloads, nickname, addresses } = await main.client.ask('GET /status')
+  if (!group) return undefined
+  if (saves !== undefined) await refuseShared(main.client, saves.output ?? downloads)
+  const data = join(dataFolder, 'outside')
+  const { listen } = daemonOptions(flags, dataFolder, world)
+  return {
+    context: { ...context, dataFolder: data, client: () => openClient(data, signal, world.terminal) },
+    overrides: {
+      ...TEMPORARY,
+      ...besideOptions(listen, main.owner === 'this-command' ? [] : addresses),
+      mainData: dataFolder,
+      downloads,
+      name: nickname
+    }
+  }
+}
+
+/** The user's node would not know that these files are private, and would share them with the group. */
+async function refuseShared(main: ApiClient, output: string): Promise<void> {
+  let existing = output
+  while (!existsSync(existing) && dirname(existing) !== existing) existing = dirname(existing)
+  const real = await realOrGiven(existing)
+  const { shares } = await main.ask('GET /shares')
+  const share = shares.find(({ path, reshared }) => !reshared && isInside(path, real))
+  if (share === undefined) return
+  const message = t`${output} is inside the share ${share.path}, where members would see what arrives; choose another folder with --output`
+  throw new CliError('bad-input', message, { field: 'output' })
+}
+
+/** @param taken - addresses of the node that is running already */
+function besideOptions(listen: string[] | undefined, taken: readonly string[]): Partial<DaemonOptions> {
+  const freePort = (port: string): string =>
+    taken.some(address => address.includes(`${port}/`)) ? '/tcp/0' : port
+  return {
+    listen: listen?.map(address => address.replace(/\/tcp\/\d+/, freePort)),
+    announce: [],
+    api: { host: '127.0.0.1', port: 0, explicit: true }
+  }
 }
 
 /** The running node, or else an ordinary one with all its shares and values, which ends with the command. */
@@ -148,8 +240,6 @@ async function startBeside(context: Context, flags: OwnNodeFlags, first: ApiClie
   const { dataFolder, world } = context
   const options = daemonOptions(flags, dataFolder, world)
   const { own, dialed } = await addressesOf(first)
-  const freePort = (port: string): string =>
-    own.some(address => address.includes(`${port}/`)) ? '/tcp/0' : port
   const folder = await scratchFolder()
   const beside: DaemonOptions = {
     ...options,
@@ -157,9 +247,7 @@ async function startBeside(context: Context, flags: OwnNodeFlags, first: ApiClie
     data: folder.path,
     mainData: dataFolder,
     bootstrap: [...new Set([...options.bootstrap, ...own.slice(0, 1), ...dialed])],
-    listen: options.listen?.map(address => address.replace(/\/tcp\/\d+/, freePort)),
-    announce: [],
-    api: { host: '127.0.0.1', port: 0, explicit: true }
+    ...besideOptions(options.listen, own)
   }
   return await start(context, beside, folder)
 }

@@ -113,7 +113,7 @@ export class GroupFolder {
     const downloads = new DownloadStore(this.#in('downloads'), files.onCorrupt)
     for (const { record } of await downloads.load()) {
       if (move === 'leave' && record.owner === 'replica') await downloads.remove(record.id)
-      else if (record.state !== 'done')
+      else if (record.state === 'unfinished' || (move === 'leave' && record.finish === 'hold'))
         await downloads.save({
           ...record,
           state: record.state === 'unfinished' ? 'paused' : record.state,

@@ -49,7 +49,7 @@ export async function openIdentity(
   const privateKey = await loadIdentity(join(path, 'key'))
   if (state === undefined) return { privateKey, group: undefined }
   try {
-    for (const address of state.addresses) parseAddress(address)
+    for (const address of state.addresses) checkMemberAddress(address)
     const group = await Membership.open(state, {
       self: peerIdFromPrivateKey(privateKey).toString(),
       statements,
@@ -97,7 +97,8 @@ export function createGroup(
     addresses: () => invitationAddresses(network),
     isAddress: text => {
       try {
-        return peerOf(text) !== undefined
+        checkMemberAddress(text)
+        return true
       } catch (error) {
         onError(error)
         return false
@@ -124,6 +125,11 @@ export function createGroup(
     onError
   })
   return { api: { group: requests }, services: {}, warnings: removal }
+}
+
+/** @throws unless it is a multiaddr that ends in a valid PeerId */
+function checkMemberAddress(text: string): void {
+  peerIdFromString(peerOf(text) ?? '')
 }
 
 /** Connected members with a public address, so that the founder may be offline; then the founder's own. */

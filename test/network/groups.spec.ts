@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { privateKeyFromProtobuf } from '@libp2p/crypto/keys'
 import { GroupFolder } from '../../src/daemon/group-folder.ts'
 import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
+import { formatInvitation, parseInvitation } from '../../src/wire/group-message.ts'
 
 const TCP = { listen: ['/ip4/127.0.0.1/tcp/0'] }
 
@@ -102,7 +103,9 @@ describe('groups', () => {
     await assert.rejects(node.group.join(link), /revoked this invitation; nothing was changed/)
     assert.equal((await node.status()).group, null)
     await founder.stop()
-    assert.equal((await node.group.join(unused)).isReached, false)
+    const addresses = ['/nonsense', '/ip4/127.0.0.1/tcp/1/p2p/abc', founder.address]
+    const odd = formatInvitation({ ...parseInvitation(unused), addresses })
+    assert.equal((await node.group.join(odd)).isReached, false)
   })
 
   it('serves nothing after leaving, even with the same --share, and keeps the group key', async () => {
@@ -137,6 +140,27 @@ describe('groups', () => {
     await founder.share(folder)
     await eventually(() => finds(outsider, 'private'))
     assert.equal((await founder.group.join(link)).isFounder, true)
+  })
+
+  it('follows a folder in a group, withholds it after leaving, and catches up after joining again', async () => {
+    await using net = await startGroup(3, 1)
+    const [author, follower, outsider] = [net.node(0), net.node(1), net.node(2)]
+    const folder = join(author.folder, 'album')
+    await mkdir(folder)
+    await writeFile(join(folder, 'one.txt'), 'one')
+    await author.share(folder)
+    const { link } = await eventually(() => author.link(folder))
+    const { path } = await follower.follow({ target: link })
+    await eventually(() => readFile(join(path, 'one.txt')))
+    await follower.group.leave()
+    await outsider.connect(follower.address)
+    assert.deepEqual(await outsider.browse(follower.peerId), [])
+    await assert.rejects(
+      outsider.get({ target: link.replaceAll(author.peerId, follower.peerId), timeoutMs: 300 })
+    )
+    await writeFile(join(folder, 'two.txt'), 'two')
+    await follower.group.join((await author.group.invite('again')).link)
+    await eventually(() => readFile(join(path, 'two.txt')))
   })
 
   it('stores replicas for members, and refuses to strand a last copy', async () => {

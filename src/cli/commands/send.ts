@@ -18,7 +18,7 @@ import { confirmHome } from '../home-question.ts'
 import { typedPath } from '../input/paths.ts'
 import { expandWildcards } from '../input/wildcards.ts'
 import { t } from '../language/language.ts'
-import { addOwnNodeOptions, nodeForSend, type OwnNodeFlags } from '../own-node.ts'
+import { addOwnNodeOptions, nodeForSend, noteOnlyMembers, type OwnNodeFlags } from '../own-node.ts'
 import { bootstrapWarning } from '../reach-notes.ts'
 import { peerName } from '../render/peer-name.ts'
 import { hashProgressText, openProgressOf, type Progress, SILENT } from '../render/progress.ts'
@@ -93,6 +93,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
         clearTimeout(slowScan)
         showExceptions(context, event)
         if (!out.json && !web) world.stdout.write(`${event.command}\n`)
+        if (!web) await noteOnlyMembers(context, node.client)
         continue
       }
       if (event.type === 'web') {

@@ -141,7 +141,7 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
   const body = getRequest(target, flags, context.world)
   // Both are handed to one person, who may not be running a node.
   if (isSent || RESTRICTED_LINK.test(target))
-    return await withNode(context, flags, node => download(context, node, body, isSent))
+    return await withNode(context, flags, node => download(context, node, body, isSent), body)
   return await download(context, { client: await context.client(), owner: 'user' }, body, isSent)
 }
 

@@ -248,6 +248,10 @@ export const SPANISH: Readonly<Record<string, string>> = {
   peers: 'pares',
   reachable: 'accesible',
   network: 'red',
+  'this node is in a group and reaches only members; for anyone else, add --outside':
+    'este nodo está en un grupo y solo alcanza a sus miembros; para otra persona, añade --outside',
+  '{} is inside the share {}, where members would see what arrives; choose another folder with --output':
+    '{} está dentro de la carpeta compartida {}, donde los miembros verían lo que llegue; elige otra carpeta con --output',
   'open network': 'red abierta',
   'group {}': 'grupo {}',
   'group {} (founder)': 'grupo {} (fundador)',

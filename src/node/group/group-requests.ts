@@ -67,6 +67,7 @@ export class GroupRequests implements GroupApi {
   create(typed: string, options: SwitchOptions = {}): Promise<Group> {
     return this.#inTurn(async () => {
       const { statements, self } = this.#ports
+      refuseInvitation('name', typed)
       const name = checked('name', groupCreateSchema.shape.name, typed)
       this.#refuseOtherGroup(undefined)
       await this.#refuseStranding(options)
