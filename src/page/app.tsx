@@ -3,6 +3,7 @@
  */
 
 import { useState } from 'preact/hooks'
+import type { Group } from '../node/api/group-shapes.ts'
 import { isAdmin, isViewer, session } from './api/client.ts'
 import { found, link, moving, peers, status, wasStopped } from './api/live.ts'
 import { Closed } from './closed.tsx'
@@ -27,7 +28,8 @@ const VIEWS = {
   myShares: MyShares,
   network: Network,
   browse: lazy(async () => (await import('./browse/browse.tsx')).Browse),
-  settings: lazy(async () => (await import('./manage/manage.tsx')).Manage)
+  settings: lazy(async () => (await import('./manage/manage.tsx')).Manage),
+  group: lazy(async () => (await import('./group/group.tsx')).GroupView)
 }
 
 export function App() {
@@ -87,6 +89,7 @@ function Header() {
           </a>
         ))}
       </nav>
+      {status.value !== undefined && <NetworkLink group={status.value.group ?? undefined} />}
       {status.value !== undefined && (
         <button type="button" class="node" onClick={() => setOpen(true)} aria-haspopup="dialog">
           <Island seed={status.value.peerId} size={30} />
@@ -102,6 +105,31 @@ function Header() {
       )}
       {isOpen && <Settings onClose={() => setOpen(false)} />}
     </header>
+  )
+}
+
+function NetworkLink({ group }: { group: Group | undefined }) {
+  const w = words.value.group
+  const name = group === undefined ? w.open : group.isRemoved ? w.removedFrom(group.name) : group.name
+  return (
+    <a
+      class={group?.isRemoved ? 'net trouble' : 'net'}
+      href={pathTo('group')}
+      title={name}
+      aria-label={group?.isRemoved === false ? w.named(name) : name}
+      aria-current={place.value === 'group' ? 'page' : undefined}
+    >
+      <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true">
+        <path
+          d={
+            group === undefined
+              ? 'M1 7a6 6 0 1 0 12 0A6 6 0 1 0 1 7h12M7 1c-3 3-3 9 0 12 3-3 3-9 0-12'
+              : 'M2.5 6h9v7h-9zM4.5 6V3.5a2.5 2.5 0 0 1 5 0V6'
+          }
+        />
+      </svg>
+      <bdi>{name}</bdi>
+    </a>
   )
 }
 

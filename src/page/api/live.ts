@@ -2,8 +2,8 @@
  * The current state of the node, kept up to date by one event stream, which all visible tabs share. Only running uploads are polled.
  */
 import { batch, computed, effect, signal } from '@preact/signals'
-import type { Download, NodeEvent, Peer, Share, Status, Upload } from '../../node/api/api.ts'
-import { ApiError, ask, keyFor, session, stream } from './client.ts'
+import type { Download, Follow, NodeEvent, Peer, Share, Status, Upload } from '../../node/api/api.ts'
+import { ApiError, ask, isAdmin, keyFor, session, stream } from './client.ts'
 
 /** Pauses before the next try while the node is gone, ms. */
 const FIRST_PAUSE_MS = 500
@@ -25,10 +25,14 @@ export const peers = signal<readonly Peer[]>([])
 export const shares = signal<readonly Share[]>([])
 export const downloads = signal<readonly Download[]>([])
 export const uploads = signal<readonly Upload[]>([])
+/** Empty for roles other than admin. */
+export const follows = signal<readonly Follow[]>([])
 /** Counts the occasions on which the list of copies may have changed. */
 export const replicaChanges = signal(0)
 /** The same for the list of sends. */
 export const sendChanges = signal(0)
+/** The same for the members of the group. */
+export const groupChanges = signal(0)
 /** What a saved search has found while this page was open. */
 export const found = signal<readonly Extract<NodeEvent, { type: 'want:matched' }>[]>([])
 
@@ -133,12 +137,13 @@ async function listen(signal: AbortSignal, wasHidden: boolean): Promise<void> {
 
 /** Reads all that events only tell changes of. */
 export async function refresh(): Promise<void> {
-  const [newStatus, newPeers, newShares, newDownloads, newUploads] = await Promise.all([
+  const [newStatus, newPeers, newShares, newDownloads, newUploads, newFollows] = await Promise.all([
     ask('GET /status'),
     ask('GET /peers'),
     ask('GET /shares'),
     ask('GET /downloads'),
-    ask('GET /uploads')
+    ask('GET /uploads'),
+    isAdmin.value ? ask('GET /follows') : { follows: [] }
   ])
   batch(() => {
     status.value = newStatus
@@ -146,6 +151,7 @@ export async function refresh(): Promise<void> {
     shares.value = newShares.shares
     downloads.value = newDownloads.downloads
     uploads.value = newUploads.uploads
+    follows.value = newFollows.follows
     replicaChanges.value++
     sendChanges.value++
   })
@@ -174,7 +180,15 @@ function draw(): void {
       else if (event.type === 'want:matched') found.value = [...found.value, event].slice(-20)
       else if (event.type === 'replica:updated') replicaChanges.value++
       else if (event.type === 'sends:changed') sendChanges.value++
-      else if (event.type === 'node:restarted')
+      else if (event.type === 'follow:updated')
+        follows.value = event.removed
+          ? follows.value.filter(({ id }) => id !== event.follow.id)
+          : withItem(follows.value, event.follow)
+      else if (event.type === 'group:changed') {
+        status.value &&= { ...status.value, group: event.group }
+        groupChanges.value++
+        isNetNews = true
+      } else if (event.type === 'node:restarted')
         refresh().catch(error => console.debug('the state could not be read after a restart', error))
       else if (event.type === 'upload:began') watchUploads(true)
       else if (/^(peer|neighbour|catalogue):/.test(event.type)) isNetNews = true
@@ -253,8 +267,31 @@ export function isOnline(peer: string): boolean {
 export async function download(
   target: string,
   { signal, only }: { signal?: AbortSignal; only?: string[] } = {}
-): Promise<void> {
-  tell(await ask('POST /downloads', { body: { target, ...(only === undefined ? {} : { only }) }, signal }))
+): Promise<Download> {
+  const added = await ask('POST /downloads', {
+    body: { target, ...(only === undefined ? {} : { only }) },
+    signal
+  })
+  tell(added)
+  return added
+}
+
+export async function followFolder(target: string, only?: string[]): Promise<Follow> {
+  const added = await ask('POST /follows', { body: { target, only } })
+  // Its events may have overtaken the response.
+  if (!follows.value.some(({ id }) => id === added.id)) follows.value = [...follows.value, added]
+  return added
+}
+
+/** The download writes to a followed folder. Once it has finished, the node refuses to remove it. */
+export function isFollowed({ path }: Download): boolean {
+  return follows.value.some(follow => follow.path === path)
+}
+
+/** The latest finished update of a follow. */
+export function versionOf(followId: string): Download | undefined {
+  const path = follows.value.find(({ id }) => id === followId)?.path
+  return downloads.value.findLast(download => download.state === 'done' && download.path === path)
 }
 
 export async function pauseOrResume(id: string, verb: 'pause' | 'resume'): Promise<void> {
@@ -263,7 +300,11 @@ export async function pauseOrResume(id: string, verb: 'pause' | 'resume'): Promi
 
 /** Adds or updates a download. */
 export function tell(download: Download): void {
-  if (!removed.has(download.id)) downloads.value = withItem(downloads.value, download)
+  if (removed.has(download.id)) return
+  const all = withItem(downloads.value, download)
+  // The node drops the earlier versions of a followed folder without an event.
+  const at = download.state === 'done' && isFollowed(download) ? all.indexOf(download) : 0
+  downloads.value = all.filter(({ path, state }, i) => i >= at || path !== download.path || state !== 'done')
 }
 
 export function forget(id: string): void {

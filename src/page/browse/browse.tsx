@@ -1,10 +1,12 @@
 /**
- * Browse: the folders of a peer, of this node's shares, or of a finished download.
+ * Browse: the folders of a peer, of this node's shares, or of a finished download or a followed folder.
  */
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { folderTarget } from '../../base/hit-folders.ts'
 import type { Listing, ListingItem, ListingRequest } from '../../node/api/listing-shapes.ts'
-import { downloads, nameOf, peers, shares, status } from '../api/live.ts'
+import { downloads, nameOf, peers, shares, status, versionOf } from '../api/live.ts'
 import { hits } from '../find/search.ts'
+import { FollowButton } from '../follow/follow-button.tsx'
 import { explain } from '../ui/attempt.ts'
 import { kindOf } from '../ui/kinds.ts'
 import { Island, Wave } from '../ui/parts.tsx'
@@ -22,6 +24,8 @@ const SORTS = ['name', 'size', 'modified'] as const
 /** The node reuses a listing for at least two seconds, ms. */
 const REFRESH_MS = 2_500
 const DOWNLOAD = 'download:'
+/** Known only to the page, which lists the latest finished download of that follow. */
+const FOLLOW = 'follow:'
 
 interface Where {
   place: string
@@ -30,24 +34,34 @@ interface Where {
 
 export function Browse() {
   const { at = 'shares', path = '' } = parameters.value
-  const place = at === status.value?.peerId ? 'shares' : at
+  const version = at.startsWith(FOLLOW) ? versionOf(at.slice(FOLLOW.length)) : undefined
+  const stable = at === status.value?.peerId ? 'shares' : at
+  const place = version === undefined ? stable : DOWNLOAD + version.id
   const [playing, setPlaying] = useState<Playing>()
+  if (place.startsWith(FOLLOW))
+    return status.value === undefined ? null : (
+      <div class="closed">
+        <h1>{words.value.errors['not-found']}</h1>
+        <p>{words.value.follow.noVersion}</p>
+        <a href={pathTo('transfers')}>{words.value.transfers}</a>
+      </div>
+    )
   return (
     <div class="browse">
-      <Folder key={`${place}/${path}`} place={place} path={path} onPlay={setPlaying} />
+      <Folder key={`${stable}/${path}`} at={stable} place={place} path={path} onPlay={setPlaying} />
       {playing !== undefined && <Album playing={playing} onChange={setPlaying} />}
     </div>
   )
 }
 
-function Folder({ place, path, onPlay }: Where & { onPlay(playing: Playing): void }) {
+function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playing: Playing): void }) {
   const w = words.value
   const given = parameters.value
   const sort = SORTS.find(one => one === given.sort) ?? 'name'
   const order = given.order === 'desc' ? 'desc' : 'asc'
   const isGrid = given.view === 'pictures'
   const query: ListingRequest = { place, path, sort, order, ...(isGrid && { kind: 'image' }) }
-  const pager = usePager(query)
+  const pager = usePager(query, at)
   useEffect(() => pager.want(0, 1), [pager])
   useRefresh(pager, place)
   const listing = pager.listing.value
@@ -78,7 +92,7 @@ function Folder({ place, path, onPlay }: Where & { onPlay(playing: Playing): voi
   const folder = latest.current
   return (
     <>
-      <Heading place={place} path={path} />
+      <Heading at={at} place={place} path={path} />
       {folder !== undefined && (
         <div class="tools">
           <div class="doing">
@@ -172,7 +186,7 @@ function titleOf(place: string): string {
   )
 }
 
-function Heading({ place, path }: Where) {
+function Heading({ at, place, path }: Where & { at: string }) {
   const w = words.value
   const heading = useRef<HTMLHeadingElement>(null)
   // The link that led here is gone, and the focus with it.
@@ -180,7 +194,7 @@ function Heading({ place, path }: Where) {
   const parts = path === '' ? [] : path.split('/')
   const crumbs = [titleOf(place), ...parts].map((name, i) => ({
     name,
-    href: pathToFolder(place, parts.slice(0, i).join('/'))
+    href: pathToFolder(at, parts.slice(0, i).join('/'))
   }))
   const current = crumbs.pop()?.name
   if (place.startsWith(DOWNLOAD)) crumbs.unshift({ name: w.transfers, href: pathTo('transfers') })
@@ -227,6 +241,9 @@ function Actions({ place, path, folder, selected, onClear, onPlay }: ActionsProp
         <button type="button" class="main" onClick={() => void getAll(wanted).then(onClear, report)}>
           {isWhole ? w.getFolder : w.browse.getSelected}
         </button>
+      )}
+      {isPeer(place) && isWhole && path !== '' && (
+        <FollowButton target={folderTarget(place, path)} name={path.replace(/^.*\//s, '')} />
       )}
       <button
         type="button"

@@ -13,7 +13,7 @@ export class Pager {
   /** The latest response, for what it says about the whole folder. */
   readonly listing = signal<Listing | undefined>(undefined)
   readonly failure = signal<unknown>(undefined)
-  readonly #query: ListingRequest
+  #query: ListingRequest
   readonly #pages = signal<ReadonlyMap<number, readonly ListingItem[]>>(new Map())
   readonly #loading = new Map<number, AbortController>()
   /** Pages that are shown until they have been fetched again. */
@@ -44,6 +44,15 @@ export class Pager {
   refresh(): void {
     this.#stale = new Set(this.#pages.peek().keys())
     this.retry()
+  }
+
+  /** Lists another version of the same folder. The items stay until the new ones have arrived. */
+  moveTo(place: ListingRequest['place']): void {
+    if (place === this.#query.place) return
+    this.#query = { ...this.#query, place }
+    for (const request of this.#loading.values()) request.abort()
+    this.#loading.clear()
+    this.refresh()
   }
 
   close(): void {
@@ -85,8 +94,10 @@ export class Pager {
   }
 }
 
-export function usePager(query: ListingRequest): Pager {
-  const pager = useMemo(() => new Pager(query), [JSON.stringify(query)])
+/** @param identity - stays the same while `query.place` moves from one version of a folder to the next */
+export function usePager(query: ListingRequest, identity = query.place): Pager {
+  const pager = useMemo(() => new Pager(query), [JSON.stringify({ ...query, place: identity })])
+  useEffect(() => pager.moveTo(query.place), [pager, query.place])
   useEffect(() => () => pager.close(), [pager])
   return pager
 }

@@ -4,6 +4,7 @@
 
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { isViewer } from '../api/client.ts'
+import { divertInvitation } from '../ui/invitation.ts'
 import { kindOf } from '../ui/kinds.ts'
 import { Wave } from '../ui/parts.tsx'
 import { go, parameters } from '../ui/places.ts'
@@ -41,6 +42,7 @@ function Field({ isLarge = false }: { isLarge?: boolean }) {
   const input = useRef<HTMLInputElement>(null)
   const submit = async (event: Event): Promise<void> => {
     event.preventDefault()
+    if (divertInvitation(input.current?.value ?? '')) return
     const typed = readTyped(input.current?.value ?? '')
     // A code or a link is a secret, and stays out of the history.
     go('find', { q: typed.kind === 'words' ? typed.text : '' })
@@ -66,7 +68,7 @@ function Field({ isLarge = false }: { isLarge?: boolean }) {
             autocomplete="off"
             autocapitalize="off"
             spellcheck={false}
-            maxLength={4096}
+            maxLength={8192}
           />
           <button type="submit" class="main">
             {w.find}

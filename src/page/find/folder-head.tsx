@@ -4,6 +4,7 @@
 import { folderTarget } from '../../base/hit-folders.ts'
 import type { Hit } from '../../node/api/api.ts'
 import { download, shownName, status } from '../api/live.ts'
+import { FollowButton } from '../follow/follow-button.tsx'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { Island } from '../ui/parts.tsx'
 import { report, say } from '../ui/toast.tsx'
@@ -51,6 +52,9 @@ export function FolderHead({ hit }: { hit: Hit }) {
                 </svg>
                 {i === folders.length - 1 && w.getFolder}
               </button>
+            )}
+            {!isOwn && i === folders.length - 1 && (
+              <FollowButton target={folderTarget(peerId, path)} name={name} />
             )}
           </span>
         ))}

@@ -3,8 +3,11 @@
  */
 
 import { useEffect, useState } from 'preact/hooks'
+import { folderTarget } from '../../base/hit-folders.ts'
 import type { Hit } from '../../node/api/api.ts'
 import { stream } from '../api/client.ts'
+import { status } from '../api/live.ts'
+import { FollowButton } from '../follow/follow-button.tsx'
 import { Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import {
@@ -44,6 +47,8 @@ export function FolderTree({
     )
     return () => over.abort()
   }, [hit.path, isMine, provider])
+  // The path of a hit is that of its first provider.
+  const author = hit.providers[0]?.peerId
   const patterns = patternsOf(choice)
   const isTooMuch = (patterns?.length ?? 0) > MAX_PATTERNS
   const { files, size } = typeof root === 'string' ? { files: 0, size: hit.size } : sumOf(choice, root)
@@ -80,6 +85,14 @@ export function FolderTree({
         >
           {files === 0 ? w.getThis.folder : w.getChosen(files, w.f.bytes(size))}
         </button>
+      )}
+      {author !== undefined && author !== status.value?.peerId && (
+        <FollowButton
+          target={folderTarget(author, hit.path)}
+          name={hit.name}
+          only={patterns}
+          disabled={isTooMuch || (typeof root !== 'string' && files === 0)}
+        />
       )}
     </>
   )

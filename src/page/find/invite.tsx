@@ -8,6 +8,7 @@ import { ask } from '../api/client.ts'
 import { status } from '../api/live.ts'
 import { explain } from '../ui/attempt.ts'
 import { CopyButton } from '../ui/copy.tsx'
+import { divertInvitation } from '../ui/invitation.ts'
 import { Dialog } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 
@@ -23,6 +24,7 @@ export function Invite({ onClose }: { onClose(): void }) {
   const join = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault()
     const typed = new FormData(event.target as HTMLFormElement).get('address')
+    if (divertInvitation(String(typed))) return
     try {
       await ask('POST /peers', { body: { address: addressIn(String(typed)) } })
       setSaid(w.joined)

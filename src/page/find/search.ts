@@ -36,6 +36,9 @@ export const hasMore = signal(false)
 /** Somebody reads or points at the list: nothing in it may move. */
 export const isRead = signal(false)
 
+/** By the id of their download, so that a folder among them can be followed. */
+export const pastedLinks = new Map<string, string>()
+
 let running: AbortController | undefined
 
 export function stop(): void {
@@ -123,7 +126,10 @@ export async function fetchTarget(target: string): Promise<boolean> {
   clear()
   const { signal } = begin('fetching')
   const isOver = await download(target, { signal }).then(
-    () => true,
+    ({ id }) => {
+      if (target.startsWith('p2p:')) pastedLinks.set(id, target)
+      return true
+    },
     error => {
       if (!signal.aborted) failure.value = explain(error)
       return false

@@ -5,10 +5,22 @@
 import { useState } from 'preact/hooks'
 import type { Download, Upload } from '../../node/api/api.ts'
 import { ApiError, ask, checkTicket, isAdmin, isViewer, ticket } from '../api/client.ts'
-import { downloads, forget, isMoving, isOnline, nameOf, pauseOrResume, uploads } from '../api/live.ts'
+import {
+  downloads,
+  forget,
+  isFollowed,
+  isMoving,
+  isOnline,
+  nameOf,
+  pauseOrResume,
+  uploads
+} from '../api/live.ts'
+import { pastedLinks } from '../find/search.ts'
+import { FollowButton } from '../follow/follow-button.tsx'
 import { Explained } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { labelOf } from '../ui/kinds.ts'
+import { lazy } from '../ui/lazy.tsx'
 import { Pages, partOf } from '../ui/pages.tsx'
 import { Badge, Island, Strip } from '../ui/parts.tsx'
 import { pathTo, pathToFolder } from '../ui/places.ts'
@@ -22,10 +34,14 @@ import { awaitedSources, piecesOf, progressOf } from './progress.ts'
 const SHOWN = 50
 const SHOWN_NOTES = 10
 
+const Followed = lazy(async () => (await import('../follow/followed.tsx')).Followed)
+
 export function Transfers() {
   const w = words.value
-  const coming = downloads.value.filter(({ state }) => state !== 'done').reverse()
-  const done = downloads.value.filter(({ state }) => state === 'done').reverse()
+  // A follow reports its own outcome, and retries by itself.
+  const listed = downloads.value.filter(one => !(['done', 'failed'].includes(one.state) && isFollowed(one)))
+  const coming = listed.filter(({ state }) => state !== 'done').reverse()
+  const done = listed.filter(({ state }) => state === 'done').reverse()
   const going = uploads.value.filter(({ state }) => state === 'sending' || state === 'waiting').reverse()
   const gone = uploads.value.filter(({ state }) => state === 'sent' || state === 'arrived').reverse()
   const [page, setPage] = useState(0)
@@ -81,6 +97,7 @@ export function Transfers() {
           </>
         )}
       </section>
+      {isAdmin.value && <Followed />}
     </div>
   )
 }
@@ -93,6 +110,7 @@ function DownloadRow({ download }: { download: Download }) {
     await ask('DELETE /downloads/:id', { params: { id } })
     forget(id)
   }
+  const link = pastedLinks.get(id)
   const givers = download.sources.filter(({ rate }) => rate > 0)
   const queued = download.sources.find(({ position }) => position !== undefined)
   return (
@@ -121,6 +139,9 @@ function DownloadRow({ download }: { download: Download }) {
                 <a href={pathToFolder(`download:${id}`)} aria-label={`${w.open}: ${name}`}>
                   {w.open}
                 </a>
+              )}
+              {state === 'done' && isFolder && link !== undefined && (
+                <FollowButton target={link} name={name} class="link" />
               )}
               {!readOnly && state === 'paused' && (
                 <Act label={w.resume} name={name} onClick={() => pauseOrResume(id, 'resume')} />

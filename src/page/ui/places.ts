@@ -5,7 +5,7 @@ import { computed, signal } from '@preact/signals'
 
 /** Those in the navigation bar. */
 export const PLACES = ['find', 'transfers', 'myShares', 'network'] as const
-export type Place = (typeof PLACES)[number] | 'browse' | 'settings'
+export type Place = (typeof PLACES)[number] | 'browse' | 'settings' | 'group'
 type Parameters = Readonly<Record<string, string | undefined>>
 
 const PATHS: Readonly<Record<Place, string>> = {
@@ -14,7 +14,8 @@ const PATHS: Readonly<Record<Place, string>> = {
   myShares: '#/shares',
   network: '#/network',
   browse: '#/browse',
-  settings: '#/settings'
+  settings: '#/settings',
+  group: '#/group'
 }
 
 export const hash = signal(location.hash)
@@ -37,7 +38,7 @@ export function pathTo(to: Place, given: Parameters = {}): string {
   return query.size === 0 ? PATHS[to] : `${PATHS[to]}?${query}`
 }
 
-/** @param at - `shares`, `download:ID` or a PeerId */
+/** @param at - `shares`, `download:ID`, `follow:ID` or a PeerId */
 export function pathToFolder(at: string, path = ''): string {
   return pathTo('browse', { at, path })
 }

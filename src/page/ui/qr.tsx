@@ -2,7 +2,7 @@ import { encode } from 'uqr'
 import { words } from '../words/words.ts'
 
 /** Dark on light, also in the dark: scanners need it. */
-export function Qr({ text }: { text: string }) {
+export function Qr({ text, label = words.value.qr }: { text: string; label?: string }) {
   const { data, size } = encode(text, { border: 2 })
   const path = data.flatMap((row, y) => row.map((isDark, x) => (isDark ? `M${x} ${y}h1v1h-1z` : ''))).join('')
   return (
@@ -10,7 +10,7 @@ export function Qr({ text }: { text: string }) {
       class="qr"
       viewBox={`0 0 ${size} ${size}`}
       role="img"
-      aria-label={words.value.qr}
+      aria-label={label}
       shape-rendering="crispEdges"
     >
       <path d={path} />

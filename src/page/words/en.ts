@@ -104,6 +104,124 @@ export const en = {
     unexpected: 'Something went wrong'
   },
 
+  group: {
+    open: 'Open network',
+    named: (name: string) => `Group: ${name}`,
+    removedFrom: (name: string) => `Removed from ${name}`,
+    openHelp:
+      'Any node can connect to this one and find what you share with everyone. In a private group, only invited members can.',
+    memberHelp:
+      'This node is in a private group. Only members can connect to it, so “everyone” means all members.',
+    removedHelp:
+      'The founder has removed this node from the group, so it cannot connect to any member. Your files stay. Join with a new invitation, or leave the group.',
+    alone: 'No member is connected now. The node keeps trying.',
+    adminOnly: 'Only an administrator of this node can create, join or leave a group.',
+    founderOnly: 'Only the founder can invite and remove members.',
+    createTitle: 'Create a group',
+    createHelp: 'For a family, a class or a team. You decide who joins.',
+    name: 'Name of the group',
+    create: 'Create',
+    createNamed: (name: string) => `Create “${name}”?`,
+    createNow: 'Create the group',
+    leavesOpen: 'This node leaves the open network. Unfinished downloads and followed folders are paused.',
+    backUp: 'Back up group.json in the data folder: without it, nobody can be invited or removed.',
+    willSee: 'Members will see:',
+    seeNothing: 'You share nothing yet, so members will see no files.',
+    onlyLan: 'only on trusted local networks',
+    onlyNamed: 'only the peers that you selected',
+    values: (names: string) => `Members can aggregate your values: ${names}.`,
+    showAll: (n: number) => `Show all ${f.number(n)}`,
+    stranding: 'Changing the network would put the last copy of a file out of reach.',
+    strandedOwn: (name: string) => `Only other nodes have your ${name}. Get it back first: p2pnode restore`,
+    strandedHeld: (name: string) =>
+      `This node may hold the last copy of ${name}. Hand it over first: p2pnode leave`,
+    force: 'Proceed anyway, and accept that these files may be lost',
+    joinTitle: 'Join a group',
+    joinHelp: 'Paste your invitation. You see what members will see before you join.',
+    link: 'Invitation link',
+    check: 'Continue',
+    joinNamed: (name: string) => `Join “${name}”?`,
+    joinNow: 'Join the group',
+    joined: (name: string) => `You joined “${name}”, and a member has admitted this node.`,
+    notReached: (name: string) =>
+      `This node is now in “${name}”, but no member could be reached, so the invitation is not confirmed yet. The node keeps trying.`,
+    inviteTitle: 'Invite someone',
+    label: 'Name of the person',
+    invite: 'Invite',
+    invitationFor: (label: string) => `Invitation for ${label}`,
+    secret: 'This link is a secret: anyone who has it can join.',
+    secretHelp:
+      'It works for all of this person’s devices, and is shown only now. They paste it into the search field of their own p2pnode.',
+    qr: 'QR code of the invitation',
+    members: 'Members',
+    you: 'You',
+    unlabelled: (id: string) => `Member ${id}`,
+    noDevices: 'No device seen yet.',
+    thisDevice: 'this device',
+    connected: 'connected',
+    notConnected: 'not connected',
+    removed: 'removed',
+    removeNamed: (label: string) => `Remove ${label}?`,
+    removeNow: 'Remove from the group',
+    removeHelp:
+      'The invitation is revoked for good, and all of its devices are disconnected. They keep the files that they have fetched. A member that is offline now still admits them until it learns of the removal.',
+    leaveTitle: 'Return to the open network',
+    leave: 'Leave the group',
+    leaveNamed: (name: string) => `Leave “${name}”?`,
+    leaveNow: 'Leave',
+    leaveHelp:
+      'This node returns to the open network and stops sharing everything. Your files stay on disk. Unfinished downloads and followed folders are paused. To come back, you need an invitation link.',
+    leaveFounder:
+      'You are the founder: nobody can be invited or removed while you are away. The group key stays in the data folder, so joining with any valid invitation makes this node the founder again.',
+    left: 'You left the group. Nothing is shared until you share it again.'
+  },
+
+  follow: {
+    follow: 'Follow',
+    help: 'Download this folder and keep it up to date',
+    started: (name: string) => `Following ${name}. See its state in Transfers.`,
+    title: 'Followed folders',
+    none: 'Follow a peer’s folder, and its new files arrive automatically.',
+    byLink: 'Link of a folder',
+    asOf: (when: string) => `Up to date as of ${when}.`,
+    last: (when: string) => `Last up to date: ${when}.`,
+    pending: (size: string) => `${size} pending.`,
+    states: {
+      'up-to-date': 'Up to date.',
+      waiting: 'Waiting for the author.',
+      updating: 'Updating.',
+      'needs-confirmation': 'An update needs your confirmation.',
+      paused: 'Paused.',
+      failed: 'The update failed and will be retried.'
+    },
+    obstacles: {
+      'author-unreachable': 'The author cannot be reached.',
+      unsupported: 'The author’s p2pnode is too old to be followed, or is not fully running.',
+      'not-shared':
+        'The author does not share this folder with you. It may have been withdrawn, or the link may be outdated.',
+      unavailable: 'The author’s folder is being scanned, is empty, or is on a disk that is not mounted.',
+      unreadable: 'The author cannot read some of its files. Updates resume when that is fixed.',
+      'other-network': 'It was followed in another network.'
+    },
+    where: (author: string, path: string) => `From ${author}, in ${path}`,
+    only: (patterns: string) => `Only ${patterns}`,
+    conflict: (path: string, theirs: string) =>
+      `Conflict: your ${path} was kept; the author’s version is ${theirs}`,
+    conflictDeleted: (path: string) => `Conflict: your ${path} was kept; the author has deleted it`,
+    skipped: (path: string) => `Skipped: ${path}`,
+    andMore: (n: number) => `and ${f.number(n)} more; see p2pnode follows --json`,
+    confirm: 'Confirm',
+    confirmNamed: (name: string) => `Update ${name}?`,
+    confirmHelp:
+      'This update removes most of the folder, or exceeds the size of the trash. Removed files stay in the trash for up to 30 days.',
+    confirmNow: 'Apply the update',
+    stop: 'Stop following',
+    stopNamed: (name: string) => `Stop following ${name}?`,
+    stopHelp: (path: string) => `No more updates arrive. The files stay in ${path}`,
+    stopPending: 'The running update is cancelled, so the folder may be incomplete.',
+    noVersion: 'This folder is not followed, or its first version has not arrived yet.'
+  },
+
   findTitle: 'Find a file that others share',
   findHint: 'A word or a code',
   shared: (names: string[], more: number, n: number) => {

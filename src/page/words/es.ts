@@ -101,6 +101,124 @@ export const es: Words = {
     unexpected: 'Algo salió mal'
   },
 
+  group: {
+    open: 'Red abierta',
+    named: name => `Grupo: ${name}`,
+    removedFrom: name => `Expulsado de ${name}`,
+    openHelp:
+      'Cualquier nodo puede conectarse a este y encontrar lo que compartes con todos. En un grupo privado, solo pueden los miembros invitados.',
+    memberHelp:
+      'Este nodo está en un grupo privado. Solo los miembros pueden conectarse a él, así que «todos» significa todos los miembros.',
+    removedHelp:
+      'Quien fundó el grupo ha expulsado a este nodo, que ya no puede conectarse a ningún miembro. Conservas tus archivos. Únete con una invitación nueva o sal del grupo.',
+    alone: 'Ahora no hay ningún miembro conectado. El nodo lo sigue intentando.',
+    adminOnly: 'Solo un administrador de este nodo puede crear un grupo, unirse a uno o salir de él.',
+    founderOnly: 'Solo quien fundó el grupo puede invitar y expulsar a miembros.',
+    createTitle: 'Crear un grupo',
+    createHelp: 'Para una familia, una clase o un equipo. Tú decides quién entra.',
+    name: 'Nombre del grupo',
+    create: 'Crear',
+    createNamed: name => `¿Crear «${name}»?`,
+    createNow: 'Crear el grupo',
+    leavesOpen:
+      'Este nodo sale de la red abierta. Las descargas sin terminar y las carpetas seguidas quedan en pausa.',
+    backUp:
+      'Guarda una copia de group.json, en la carpeta de datos: sin él no se puede invitar ni expulsar a nadie.',
+    willSee: 'Los miembros verán:',
+    seeNothing: 'Aún no compartes nada, así que los miembros no verán ningún archivo.',
+    onlyLan: 'solo en redes locales de confianza',
+    onlyNamed: 'solo los nodos que elegiste',
+    values: names => `Los miembros pueden agregar tus valores: ${names}.`,
+    showAll: n => `Mostrar los ${f.number(n)}`,
+    stranding: 'Cambiar de red dejaría fuera de alcance la última copia de un archivo.',
+    strandedOwn: name => `Solo otros nodos tienen tu ${name}. Recupéralo antes: p2pnode restore`,
+    strandedHeld: name => `Este nodo quizá guarda la última copia de ${name}. Entrégala antes: p2pnode leave`,
+    force: 'Continuar de todos modos y aceptar que estos archivos pueden perderse',
+    joinTitle: 'Unirse a un grupo',
+    joinHelp: 'Pega tu invitación. Antes de unirte sabrás qué verán los miembros.',
+    link: 'Enlace de invitación',
+    check: 'Continuar',
+    joinNamed: name => `¿Unirte a «${name}»?`,
+    joinNow: 'Unirme al grupo',
+    joined: name => `Te has unido a «${name}» y un miembro ha admitido este nodo.`,
+    notReached: name =>
+      `Este nodo ya está en «${name}», pero no se pudo contactar con ningún miembro, así que la invitación aún no está confirmada. El nodo lo sigue intentando.`,
+    inviteTitle: 'Invitar a alguien',
+    label: 'Nombre de la persona',
+    invite: 'Invitar',
+    invitationFor: label => `Invitación para ${label}`,
+    secret: 'Este enlace es secreto: cualquiera que lo tenga puede unirse.',
+    secretHelp:
+      'Sirve para todos los dispositivos de esta persona y solo se muestra ahora. Debe pegarlo en el campo de búsqueda de su propio p2pnode.',
+    qr: 'Código QR de la invitación',
+    members: 'Miembros',
+    you: 'Tú',
+    unlabelled: id => `Miembro ${id}`,
+    noDevices: 'Aún no se ha visto ningún dispositivo.',
+    thisDevice: 'este dispositivo',
+    connected: 'conectado',
+    notConnected: 'sin conexión',
+    removed: 'expulsado',
+    removeNamed: label => `¿Expulsar a ${label}?`,
+    removeNow: 'Expulsar del grupo',
+    removeHelp:
+      'La invitación se revoca para siempre y todos sus dispositivos se desconectan. Conservan los archivos que ya descargaron. Un miembro que ahora esté desconectado los seguirá admitiendo hasta que reciba la expulsión.',
+    leaveTitle: 'Volver a la red abierta',
+    leave: 'Salir del grupo',
+    leaveNamed: name => `¿Salir de «${name}»?`,
+    leaveNow: 'Salir',
+    leaveHelp:
+      'Este nodo vuelve a la red abierta y deja de compartirlo todo. Tus archivos siguen en el disco. Las descargas sin terminar y las carpetas seguidas quedan en pausa. Para volver necesitas un enlace de invitación.',
+    leaveFounder:
+      'Tú fundaste el grupo: mientras no estés, no se puede invitar ni expulsar a nadie. La clave del grupo sigue en la carpeta de datos, así que con cualquier invitación válida este nodo vuelve a ser el fundador.',
+    left: 'Has salido del grupo. No se comparte nada hasta que lo vuelvas a compartir.'
+  },
+
+  follow: {
+    follow: 'Seguir',
+    help: 'Descargar esta carpeta y mantenerla al día',
+    started: name => `Siguiendo ${name}. Mira su estado en Transferencias.`,
+    title: 'Carpetas seguidas',
+    none: 'Sigue una carpeta de otro nodo y sus archivos nuevos llegarán automáticamente.',
+    byLink: 'Enlace de una carpeta',
+    asOf: when => `Al día (comprobado: ${when}).`,
+    last: when => `Última vez al día: ${when}.`,
+    pending: size => `Pendiente: ${size}.`,
+    states: {
+      'up-to-date': 'Al día.',
+      waiting: 'Esperando al autor.',
+      updating: 'Actualizando.',
+      'needs-confirmation': 'Una actualización necesita tu confirmación.',
+      paused: 'En pausa.',
+      failed: 'La actualización falló y se reintentará.'
+    },
+    obstacles: {
+      'author-unreachable': 'No se puede contactar con el autor.',
+      unsupported: 'El p2pnode del autor es demasiado antiguo para seguirlo, o no funciona por completo.',
+      'not-shared': 'El autor no comparte esta carpeta contigo. Quizá la retiró, o el enlace es antiguo.',
+      unavailable: 'La carpeta del autor se está examinando, está vacía o está en un disco sin montar.',
+      unreadable:
+        'El autor no puede leer algunos de sus archivos. Las actualizaciones se reanudan cuando lo resuelva.',
+      'other-network': 'Se empezó a seguir en otra red.'
+    },
+    where: (author, path) => `De ${author}, en ${path}`,
+    only: patterns => `Solo ${patterns}`,
+    conflict: (path, theirs) => `Conflicto: se conservó tu ${path}; la versión del autor es ${theirs}`,
+    conflictDeleted: path => `Conflicto: se conservó tu ${path}; el autor lo ha borrado`,
+    skipped: path => `Omitido: ${path}`,
+    andMore: n => `y ${f.number(n)} más; consulta p2pnode follows --json`,
+    confirm: 'Confirmar',
+    confirmNamed: name => `¿Actualizar ${name}?`,
+    confirmHelp:
+      'Esta actualización quita la mayor parte de la carpeta o supera el tamaño de la papelera. Los archivos quitados quedan en la papelera hasta 30 días.',
+    confirmNow: 'Aplicar la actualización',
+    stop: 'Dejar de seguir',
+    stopNamed: name => `¿Dejar de seguir ${name}?`,
+    stopHelp: path => `No llegarán más actualizaciones. Los archivos se quedan en ${path}`,
+    stopPending: 'La actualización en curso se cancela, así que la carpeta puede quedar incompleta.',
+    noVersion: 'No sigues esta carpeta, o su primera versión aún no ha llegado.'
+  },
+
   findTitle: 'Busca archivos que otros comparten',
   findHint: 'Palabra o código',
   shared: (names, more, n) => {

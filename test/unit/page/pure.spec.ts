@@ -16,6 +16,7 @@ import { inFinalOrder, NO_FILTER, presence, shown } from '../../../src/page/find
 import { readTyped } from '../../../src/page/find/typed.ts'
 import { leftOutText } from '../../../src/page/shares/left-out.ts'
 import { graphPaths } from '../../../src/page/transfers/graph-paths.ts'
+import { invitationIn } from '../../../src/page/ui/invitation-text.ts'
 import { kindOf, marked, viewOf } from '../../../src/page/ui/kinds.ts'
 import { islandPath, stripPaths } from '../../../src/page/ui/shapes.ts'
 import { en } from '../../../src/page/words/en.ts'
@@ -38,6 +39,16 @@ describe('the field of the page', () => {
     [`https://ipfs.io/ipfs/${cid}`, 'link']
   ] as const)
     it(`takes ${JSON.stringify(typed)} for ${kind}`, () => assert.equal(readTyped(typed).kind, kind))
+
+  it('finds an invitation in a command, in quotes and in a URL', () => {
+    for (const typed of [
+      'p2pnode group join p2pnode-group:a-B_1 ',
+      '"P2Pnode-group:a-B_1"',
+      '?q=p2pnode-group%3Aa-B_1'
+    ])
+      assert.equal(invitationIn(typed), 'p2pnode-group:a-B_1')
+    assert.equal(invitationIn('p2pnode group photos'), undefined)
+  })
 })
 
 describe('a folder to choose from', () => {

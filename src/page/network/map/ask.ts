@@ -6,6 +6,7 @@ import { signal } from '@preact/signals'
 import type { Hit } from '../../../node/api/api.ts'
 import { stream } from '../../api/client.ts'
 import { explain } from '../../ui/attempt.ts'
+import { divertInvitation } from '../../ui/invitation.ts'
 import { FAR, keepFlood } from './floods.ts'
 
 /** The question is not called back when some have answered. */
@@ -15,6 +16,7 @@ export const isAsking = signal(false)
 export const trouble = signal('')
 
 export async function askAll(text: string, ttl: number): Promise<void> {
+  if (divertInvitation(text)) return
   isAsking.value = true
   trouble.value = ''
   const hits = new Map<number, Hit>()

@@ -1,0 +1,39 @@
+import { useState } from 'preact/hooks'
+import { isAdmin } from '../api/client.ts'
+import { followFolder } from '../api/live.ts'
+import { report, say } from '../ui/toast.tsx'
+import { words } from '../words/words.ts'
+
+interface FollowButtonProps {
+  /** A link, or `PEERID/PATH`. */
+  target: string
+  name: string
+  only?: string[] | undefined
+  disabled?: boolean
+  class?: string
+}
+
+export function FollowButton({ target, name, only, ...rest }: FollowButtonProps) {
+  const w = words.value.follow
+  const [isBusy, setBusy] = useState(false)
+  if (!isAdmin.value) return null
+  const start = (): void => {
+    if (isBusy) return
+    setBusy(true)
+    followFolder(target, only)
+      .then(follow => say(w.started(follow.name)), report)
+      .finally(() => setBusy(false))
+  }
+  return (
+    <button
+      type="button"
+      {...rest}
+      title={w.help}
+      aria-label={`${w.follow}: ${name}`}
+      aria-disabled={isBusy}
+      onClick={start}
+    >
+      {w.follow}
+    </button>
+  )
+}

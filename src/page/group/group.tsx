@@ -1,0 +1,109 @@
+/**
+ * Group: which network is this node in, and who else is?
+ */
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import type { Group } from '../../node/api/group-shapes.ts'
+import { ask, isAdmin } from '../api/client.ts'
+import { shares, status } from '../api/live.ts'
+import { pastedInvitation } from '../ui/invitation.ts'
+import { say } from '../ui/toast.tsx'
+import { words } from '../words/words.ts'
+import { InviteMember } from './invite-member.tsx'
+import { Join } from './join.tsx'
+import { Members } from './members.tsx'
+import { Exposed, Switch } from './switch.tsx'
+
+export function GroupView() {
+  const w = words.value.group
+  const group = status.value?.group ?? undefined
+  const heading = useRef<HTMLHeadingElement>(null)
+  // The control that changed the network is gone, and the focus with it.
+  useLayoutEffect(() => heading.current?.focus({ preventScroll: true }), [group?.id, group?.isRemoved])
+  if (status.value === undefined) return null
+  const isMember = group?.isRemoved === false
+  return (
+    <div class="manage group">
+      <header>
+        <h1 ref={heading} tabIndex={-1}>
+          <bdi>{group?.name ?? w.open}</bdi>
+        </h1>
+        <p class={group?.isRemoved ? 'trouble' : ''}>
+          {group === undefined ? w.openHelp : isMember ? w.memberHelp : w.removedHelp}
+        </p>
+        {isMember && status.value.neighbours === 0 && !group.isFounder && <p>{w.alone}</p>}
+        {!isAdmin.value && <p>{w.adminOnly}</p>}
+      </header>
+      {isMember && <Members key={group.id} group={group} />}
+      {isAdmin.value && (!isMember || pastedInvitation.value !== '') && <Join />}
+      {isAdmin.value && (
+        <div>
+          {group === undefined && <Create />}
+          {isMember && (group.isFounder ? <InviteMember /> : <p>{w.founderOnly}</p>)}
+          {group !== undefined && <Leave group={group} />}
+        </div>
+      )}
+    </div>
+  )
+}
+
+function Create() {
+  const w = words.value.group
+  const [name, setName] = useState<string>()
+  const submit = (event: SubmitEvent): void => {
+    event.preventDefault()
+    setName(String(new FormData(event.target as HTMLFormElement).get('name')).trim())
+  }
+  return (
+    <section>
+      <h2>{w.createTitle}</h2>
+      <p>{w.createHelp}</p>
+      <form class="one-line" onSubmit={submit}>
+        <label>
+          {w.name}
+          <input name="name" required pattern=".*\S.*" maxLength={64} autocomplete="off" />
+        </label>
+        <button type="submit">{w.create}</button>
+      </form>
+      {name !== undefined && (
+        <Switch
+          title={w.createNamed(name)}
+          action={w.createNow}
+          onClose={() => setName(undefined)}
+          run={async force => void (await ask('POST /group', { body: { name, force } }))}
+        >
+          <p>{w.leavesOpen}</p>
+          <Exposed shares={shares.value} />
+          <p>{w.backUp}</p>
+        </Switch>
+      )}
+    </section>
+  )
+}
+
+function Leave({ group }: { group: Group }) {
+  const w = words.value.group
+  const [isAsking, setAsking] = useState(false)
+  const leave = async (force: boolean): Promise<void> => {
+    await ask('POST /group/leave', { body: { force } })
+    say(w.left)
+  }
+  return (
+    <section>
+      <h2>{w.leaveTitle}</h2>
+      <button type="button" aria-haspopup="dialog" onClick={() => setAsking(true)}>
+        {w.leave}
+      </button>
+      {isAsking && (
+        <Switch
+          title={w.leaveNamed(group.name)}
+          action={w.leaveNow}
+          run={leave}
+          onClose={() => setAsking(false)}
+        >
+          <p>{w.leaveHelp}</p>
+          {group.isFounder && <p>{w.leaveFounder}</p>}
+        </Switch>
+      )}
+    </section>
+  )
+}

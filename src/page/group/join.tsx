@@ -1,0 +1,75 @@
+import { useEffect, useState } from 'preact/hooks'
+import type { GroupPreview } from '../../node/api/group-shapes.ts'
+import { ask } from '../api/client.ts'
+import { status } from '../api/live.ts'
+import { Trouble } from '../manage/loaded.tsx'
+import { Explained, useAttempt } from '../ui/attempt.ts'
+import { pastedInvitation } from '../ui/invitation.ts'
+import { invitationIn } from '../ui/invitation-text.ts'
+import { report, say } from '../ui/toast.tsx'
+import { words } from '../words/words.ts'
+import { Exposed, Switch } from './switch.tsx'
+
+/** Nothing changes, and nobody is dialled, until the preview is confirmed. */
+export function Join() {
+  const w = words.value.group
+  const [typed, setTyped] = useState(pastedInvitation.value)
+  const [preview, setPreview] = useState<GroupPreview & { link: string }>()
+  const [trouble, attempt] = useAttempt()
+  const check = async (): Promise<void> => {
+    const link = invitationIn(typed) ?? typed
+    setPreview({ ...(await ask('POST /group/preview', { body: { link } })), link })
+  }
+  useEffect(() => {
+    if (typed !== '') attempt(check())
+    return () => {
+      pastedInvitation.value = ''
+    }
+  }, [])
+  const join = async (link: string, force: boolean): Promise<void> => {
+    const { name, isReached } = await ask('POST /group/join', { body: { link, force } })
+    pastedInvitation.value = ''
+    if (isReached) say(w.joined(name))
+    else report(new Explained(w.notReached(name)))
+  }
+  return (
+    <section>
+      <h2>{w.joinTitle}</h2>
+      <p>{w.joinHelp}</p>
+      <form
+        class="one-line"
+        onSubmit={event => {
+          event.preventDefault()
+          attempt(check())
+        }}
+      >
+        <label>
+          {w.link}
+          <input
+            required
+            value={typed}
+            onInput={({ currentTarget }) => setTyped(currentTarget.value)}
+            placeholder="p2pnode-group:…"
+            autocomplete="off"
+            autocapitalize="off"
+            spellcheck={false}
+          />
+        </label>
+        <button type="submit">{w.check}</button>
+      </form>
+      <Trouble text={trouble} />
+      {preview !== undefined && (
+        <Switch
+          title={w.joinNamed(preview.name)}
+          action={w.joinNow}
+          stranded={preview.stranded}
+          run={force => join(preview.link, force)}
+          onClose={() => setPreview(undefined)}
+        >
+          {!status.value?.group && <p>{w.leavesOpen}</p>}
+          <Exposed shares={preview.shares} values={preview.values} />
+        </Switch>
+      )}
+    </section>
+  )
+}

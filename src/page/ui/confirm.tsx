@@ -1,0 +1,56 @@
+import type { ComponentChildren } from 'preact'
+import { useState } from 'preact/hooks'
+import { words } from '../words/words.ts'
+import { useAttempt } from './attempt.ts'
+import { Dialog, Wave } from './parts.tsx'
+
+export interface ConfirmProps {
+  title: string
+  /** The label of the button that confirms. */
+  action: string
+  run(): Promise<unknown>
+  onClose(): void
+  /** The consequences. */
+  children: ComponentChildren
+}
+
+/** Asks before an action, and stays open until it has succeeded. */
+export function Confirm({ title, action, run, onClose, children }: ConfirmProps) {
+  const [trouble, attempt] = useAttempt()
+  const [isBusy, setBusy] = useState(false)
+  const submit = (event: SubmitEvent): void => {
+    event.preventDefault()
+    if (isBusy) return
+    setBusy(true)
+    attempt(
+      run()
+        .then(onClose)
+        .finally(() => setBusy(false))
+    )
+  }
+  return (
+    // Closing would not stop the action, and would hide its failure.
+    <Dialog title={title} class="confirm" onClose={() => isBusy || onClose()}>
+      <h2>
+        <bdi>{title}</bdi>
+      </h2>
+      <form onSubmit={submit}>
+        {children}
+        {trouble !== '' && (
+          <p class="trouble" role="alert">
+            <bdi>{trouble}</bdi>
+          </p>
+        )}
+        <div class="acts">
+          <button type="button" aria-disabled={isBusy} onClick={() => isBusy || onClose()}>
+            {words.value.cancel}
+          </button>
+          <button type="submit" class="main" aria-disabled={isBusy}>
+            {action}
+          </button>
+          {isBusy && <Wave />}
+        </div>
+      </form>
+    </Dialog>
+  )
+}

@@ -1,0 +1,43 @@
+import { findChromium } from '../support/chromium.ts'
+import { button, enter, GroupPages } from '../support/group-pages.ts'
+import { picture, writeFiles } from '../support/page-samples.ts'
+
+const chromium = await findChromium()
+
+describe(`the pages of a new group${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
+  this.timeout(120_000)
+
+  it('create it, invite, join, follow a folder, and show a new photo', async function () {
+    if (chromium === undefined) return this.skip()
+    await using resources = new AsyncDisposableStack()
+    const pages = await GroupPages.start(chromium, resources)
+    const photos = pages.path(0, 'Photos')
+    await writeFiles(photos, { 'pier.png': picture(1, 64, 48) })
+    const [ana, ben] = await Promise.all([pages.open(0), pages.open(1), pages.net.node(0).share(photos)])
+
+    await ana.getByRole('link', { name: 'Open network' }).press('Enter')
+    await enter(ana.getByLabel('Name of the group'), '<b>Family')
+    await ana.getByRole('dialog').getByText(photos).waitFor()
+    await button(ana, 'Create the group').press('Enter')
+    await enter(ana.getByLabel('Name of the person'), 'Ben')
+    await enter(
+      ben.getByRole('searchbox'),
+      await ana.getByRole('dialog').getByLabel('Invitation link').inputValue()
+    )
+    await ben.getByRole('heading', { name: 'Join “<b>Family”?' }).waitFor()
+    await button(ben, 'Join the group').press('Enter')
+    await ben.getByText('a member has admitted this node').waitFor()
+    await ben.getByRole('link', { name: 'Group: <b>Family' }).waitFor()
+
+    await ben.getByRole('link', { name: 'node0' }).press('Enter')
+    await ben.getByRole('link', { name: 'Photos' }).press('Enter')
+    await button(ben, 'Follow: Photos').press('Enter')
+    await ben.getByRole('link', { name: 'Transfers' }).press('Enter')
+    await ben.getByText('Up to date as of').waitFor()
+    await ben.getByRole('link', { name: 'Open: Photos' }).press('Enter')
+    await ben.getByText('pier.png').waitFor()
+    await writeFiles(photos, { 'port.png': picture(2, 64, 48) })
+    await ben.getByText('port.png').waitFor()
+    pages.assertClean()
+  })
+})

@@ -1,0 +1,164 @@
+/**
+ * Groups and followed folders on the page: refusals, conflicts, roles, hostile names and axe. `P2PNODE_SCREENSHOTS` names a folder for
+ * a picture of each view.
+ */
+import assert from 'node:assert/strict'
+import { mkdir, readFile, rename, symlink } from 'node:fs/promises'
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
+import type { AxeResults } from 'axe-core'
+import type { Page } from 'playwright-core'
+import { openClient } from '../../src/client/client.ts'
+import { en } from '../../src/page/words/en.ts'
+import { es } from '../../src/page/words/es.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { findChromium } from '../support/chromium.ts'
+import { button, enter, GroupPages, SOON } from '../support/group-pages.ts'
+import { writeFiles } from '../support/page-samples.ts'
+
+const GROUP = '<img src=x onerror=alert(1)> García family and friends'
+const LABEL = '<i>Ben/..'
+const FOLDER = 'Photos &amp; more'
+const chromium = await findChromium()
+const axe = await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
+
+describe(`groups and follows on the page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
+  for (const [locale, w] of [
+    ['en-GB', en],
+    ['es-ES', es]
+  ] as const)
+    it(`work by keyboard in ${locale}, from a refused join to a removal`, async function () {
+      if (chromium === undefined) return this.skip()
+      await using resources = new AsyncDisposableStack()
+      const pages = await GroupPages.start(chromium, resources)
+      const [founder, member] = [pages.net.node(0), pages.net.node(1)]
+      const look = (page: Page, view: string) => inspect(page, `${view}-${locale}`)
+      const press = (page: Page, name: string) => button(page, name).last().press('Enter')
+      const visit = (page: Page, name: string) => page.getByRole('link', { name }).first().press('Enter')
+      const photos = pages.path(0, FOLDER)
+      const old = Object.fromEntries(Array.from({ length: 30 }, (_, i) => [`old/${i}.txt`, `${i}`]))
+      await writeFiles(photos, { 'lake.txt': 'cold', ...old })
+      await founder.share(photos)
+      await writeFiles(pages.path(0, 'Notes'), { 'thesis.txt': 'three years' })
+      await member.connect(founder.address)
+      await founder.put({ path: pages.path(0, 'Notes'), replicas: 1 })
+      // The policy of the page keeps out scripts that are not its own, such as axe.
+      const options = { locale, bypassCSP: true }
+      const [ana, ben] = await Promise.all([pages.open(0, options), pages.open(1, options)])
+
+      await visit(ana, w.group.open)
+      await ana.getByLabel(w.group.name).waitFor()
+      await look(ana, 'open')
+      await enter(ana.getByLabel(w.group.name), GROUP)
+      await press(ana, w.group.createNow)
+      await enter(ana.getByLabel(w.group.label), LABEL)
+      const link = await ana.getByRole('dialog').getByLabel(w.group.link).inputValue()
+      await look(ana, 'invitation')
+      await ana.keyboard.press('Escape')
+
+      await press(ben, w.invite)
+      await enter(ben.getByLabel(w.joinHelp), link.slice(0, 80))
+      await ben.getByText(w.errors['bad-input']).waitFor()
+      await enter(ben.getByLabel(w.group.link), `p2pnode group join ${link}`)
+      await ben.getByText(w.group.strandedHeld('Notes')).waitFor()
+      await press(ben, w.group.joinNow)
+      assert.equal(await ben.locator('dialog :invalid[type=checkbox]:focus').count(), 1)
+      await look(ben, 'join')
+      await ben.getByLabel(w.group.force).press('Space')
+      await press(ben, w.group.joinNow)
+      await ben.getByText(w.group.joined(GROUP)).waitFor()
+      await ana.getByText(w.group.connected, { exact: true }).waitFor()
+      await look(ana, 'members')
+
+      await eventually(async () => (await member.search('lake')).hits.length > 0, SOON)
+      await visit(ben, w.find)
+      await enter(ben.getByRole('searchbox'), (await founder.link(pages.path(0, 'Notes'))).link)
+      await press(ben, `${w.follow.follow}: Notes`)
+      await button(ben, `${w.follow.stop}: Notes`).waitFor()
+      await visit(ben, w.find)
+      await enter(ben.getByRole('searchbox'), 'photos')
+      await press(ben, `${w.choose}: ${FOLDER}`)
+      await ben.locator('.preview .tree').waitFor()
+      await look(ben, 'hits')
+      await button(ben.locator('.preview'), `${w.follow.follow}: ${FOLDER}`).press('Enter')
+      await visit(ben, w.transfers)
+      await ben.getByRole('link', { name: `${w.open}: ${FOLDER}` }).waitFor()
+      const copy = (await member.follows()).find(({ name }) => name === FOLDER)!.path
+      await writeFiles(copy, { 'lake.txt': 'my edit' })
+      await mkdir(pages.path(1, 'outside'))
+      await symlink(pages.path(1, 'outside'), join(copy, 'linked'))
+      await writeFiles(photos, { 'lake.txt': 'warm', 'linked/x': 'x' })
+      await ben.getByText(w.follow.conflict('lake.txt', 'lake (2).txt')).waitFor()
+      await ben.getByText(w.follow.skipped('linked/x')).waitFor()
+      await rename(join(photos, 'old'), pages.path(0, 'old'))
+      await button(ben, `${w.follow.confirm}: ${FOLDER}`).waitFor()
+      assert.equal(await ben.getByText('--yes').count(), 0)
+      await look(ben, 'follows')
+      await press(ben, `${w.follow.confirm}: ${FOLDER}`)
+      await press(ben, w.follow.confirmNow)
+      await eventually(
+        async () => (await member.follows()).every(({ state }) => state === 'up-to-date'),
+        SOON
+      )
+      assert.equal(await button(ben, `${w.removeShort}: ${FOLDER}`).count(), 0)
+
+      const client = await openClient(pages.path(1, 'data'), AbortSignal.timeout(SOON.within))
+      await client.ask('POST /users', { body: { name: 'guest', password: 'blue danube', role: 'user' } })
+      const guest = await pages.open(1, options)
+      await guest.getByRole('searchbox').waitFor()
+      await guest.evaluate('localStorage.clear()')
+      await guest.reload()
+      await guest.getByText(w.account).click()
+      await guest.locator('form input').first().fill('guest')
+      await enter(guest.locator('[type=password]'), 'blue danube')
+      await visit(guest, w.group.named(GROUP))
+      await guest.getByText(w.group.adminOnly).waitFor()
+      await visit(guest, 'node0')
+      await visit(guest, FOLDER)
+      await button(guest, w.getFolder).waitFor()
+      assert.equal(await button(guest, `${w.follow.follow}: ${FOLDER}`).count(), 0)
+      await guest.close()
+
+      await press(ana, `${w.removeShort}: ${LABEL}`)
+      await press(ana, w.group.removeNow)
+      await ana.getByText(w.group.removed, { exact: true }).waitFor()
+      await ben.getByText(w.follow.obstacles['author-unreachable']).first().waitFor()
+      await press(ben, `${w.follow.stop}: ${FOLDER}`)
+      await press(ben, w.follow.stop)
+      await button(ben, `${w.removeShort}: ${FOLDER}`).waitFor()
+      await visit(ben, w.group.removedFrom(GROUP))
+      await ben.getByText(w.group.removedHelp).waitFor()
+      await look(ben, 'removed')
+      await press(ben, w.group.leave)
+      await press(ben, w.group.leaveNow)
+      await ben.getByLabel(w.group.force).press('Space')
+      await look(ben, 'leave')
+      await press(ben, w.group.leaveNow)
+      await ben.getByText(w.group.left).waitFor()
+
+      const second = await founder.group.invite('again')
+      await founder.stop()
+      await enter(ben.getByLabel(w.group.link), second.link)
+      await press(ben, w.group.joinNow)
+      await ben.getByText(w.group.notReached(GROUP)).waitFor()
+      pages.assertClean()
+    })
+})
+
+async function inspect(page: Page, view: string): Promise<void> {
+  if (await page.evaluate('!window.axe')) await page.evaluate(axe)
+  for (const [colorScheme, width] of [
+    ['dark', 390],
+    ['light', 1366]
+  ] as const) {
+    await page.emulateMedia({ colorScheme })
+    await page.setViewportSize({ width, height: 800 })
+    const { violations } = await page.evaluate<AxeResults>('axe.run()')
+    const folder = process.env.P2PNODE_SCREENSHOTS
+    if (folder) await page.screenshot({ path: join(folder, `${view}-${width}.png`), fullPage: true })
+    const found = violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`))
+    assert.deepEqual(found, [], `${view}, ${width} px`)
+    assert.ok(await page.evaluate(`document.documentElement.scrollWidth <= ${width}`), `${view} overflows`)
+    assert.equal(await page.locator('img[src=x], bdi > i').count(), 0, 'a name became markup')
+  }
+}
