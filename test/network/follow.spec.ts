@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
-import { mkdir, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises'
+import { chmod, mkdir, readdir, readFile, rename, rm, symlink, utimes, writeFile } from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { Audience, Follow } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
+import { itUnprivileged } from '../support/unprivileged.ts'
 import { SendNodes } from './send-nodes.ts'
 
 const SOON = { within: 30_000 }
@@ -121,6 +122,31 @@ describe('A followed folder', function () {
     await ana.node.unshare(original)
     await reaches(ben, { obstacle: 'not-shared' })
     assert.deepEqual(await filesIn(copy), { 'a.txt': 'a' })
+  })
+
+  itUnprivileged('keeps a file that its author cannot read, and ignores one that it never had', async () => {
+    await writeTree(original, { 'lost+found/x': 'x' })
+    await chmod(join(original, 'lost+found'), 0)
+    copy = (await ben.node.follows.add({ target: await share({ 'a.txt': 'a', 'Why?/b.txt': 'b' }) })).path
+    const files = { 'a.txt': 'a', 'Why_/b.txt': 'b' }
+    await becomes(files)
+    await chmod(join(original, 'Why?'), 0)
+    await ana.node.scan(undefined, { signal })
+    await reaches(ben, { state: 'waiting', obstacle: 'unreadable' })
+    assert.deepEqual(await filesIn(copy), files)
+    for (const name of ['lost+found', 'Why?']) await chmod(join(original, name), 0o755)
+    await ana.node.scan(undefined, { signal })
+    await becomes({ ...files, 'lost+found/x': 'x' })
+  })
+
+  it('notices an edit that keeps the size and the date', async () => {
+    await writeTree(original, { 'a.txt': 'aaa' })
+    await utimes(join(original, 'a.txt'), 1e9, 1e9)
+    await follow({})
+    await writeFile(join(copy, 'a.txt'), 'own')
+    await utimes(join(copy, 'a.txt'), 1e9, 1e9)
+    await writeTree(original, { 'a.txt': 'new' })
+    await becomes({ 'a.txt': 'own', 'a (2).txt': 'new' })
   })
 
   it('can be a subfolder, or a part, and follows an outdated link', async () => {

@@ -37,6 +37,8 @@ export interface FoundFile {
   mtimeMs: number
   /** Just before it was examined, ms since the epoch. */
   checkedAt: number
+  /** Present when it was recognised by its stamp. */
+  stamp?: string | undefined
   /** It is exactly what a download wrote. */
   isUnedited: boolean
 }
@@ -95,7 +97,21 @@ export class EarlierVersions {
     return this.#written.get(join(path))?.some(each => each.isReusable && each.cid === cid) === true
   }
 
-  /** Hashes a file once, unless its stamp shows that it is untouched. Undefined for anything but a regular file. */
+  /** Whether its stamp shows that a file is as the last update left it. `inspect` then needs no hashing. Never rejects. */
+  async isUntouched(path: string): Promise<boolean> {
+    const { files, clock, onError } = this.#ports
+    const stamped = this.#written.get(path)?.find(({ stamp }) => stamp)
+    if (stamped === undefined || this.#found.has(path)) return false
+    const checkedAt = clock.now()
+    const facts = await files.stat(path).catch(error => void onError?.(error))
+    const manifest = facts?.stamp === stamped.stamp ? manifestOf(stamped) : undefined
+    if (facts === undefined || manifest === undefined) return false
+    const { mtimeMs, stamp } = facts
+    this.#found.set(path, Promise.resolve({ manifest, mtimeMs, checkedAt, stamp, isUnedited: true }))
+    return true
+  }
+
+  /** Hashes a file once. Undefined for anything but a regular file. */
   inspect(path: string): Promise<FoundFile | undefined> {
     const found = this.#found.get(path) ?? this.#inspect(path)
     this.#found.set(path, found)
@@ -156,9 +172,7 @@ export class EarlierVersions {
     this.#signal.throwIfAborted()
     const checkedAt = clock.now()
     const facts = await files.stat(path)
-    const same = facts?.stamp && this.#written.get(path)?.find(({ stamp }) => stamp === facts.stamp)
-    const manifest =
-      (same && manifestOf(same)) || (facts && (await files.manifestOf(path, facts.size, this.#signal)))
+    const manifest = facts && (await files.manifestOf(path, facts.size, this.#signal))
     if (facts === undefined || manifest === undefined) return undefined
     const isAsWritten = ({ cid, size, placedAt }: Written): boolean =>
       cid === undefined ? size === facts.size && facts.mtimeMs < placedAt + 1 : cid === manifest.root
@@ -170,6 +184,7 @@ export class EarlierVersions {
     const { files, onError } = this.#ports
     if (this.#written.get(path)?.some(({ isReusable }) => isReusable) !== true) return undefined
     try {
+      await this.isUntouched(path)
       const found = await this.inspect(path)
       if (found === undefined || !this.hasFetched(path, found.manifest.root)) return undefined
       const placed = this.#moved.get(path) ?? path

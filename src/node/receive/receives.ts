@@ -82,6 +82,9 @@ export class Receives {
     const folder = await futureRealPath(given, scanner)
     if (isInside(await futureRealPath(dataFolder, scanner), folder))
       throw badInput('folder', `${given} is inside the data folder of this node; choose another folder`)
+    const there = await scanner.inspect(folder)
+    if (typeof there !== 'string' && there.kind === 'file')
+      throw badInput('folder', `${given} is a file, not a folder`)
     await files.removeLeftovers()
     await files.prepare(folder)
     return folder

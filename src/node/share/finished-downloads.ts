@@ -13,6 +13,9 @@ import type { ShareSync } from './share-sync.ts'
 
 export type PlacedFile = Pick<FolderFile, 'placed' | 'manifest' | 'wasThere'> & { placedAt?: number }
 
+/** With more new files, scanning the whole folder is quicker. */
+const MAX_RESCANNED_PATHS = 200
+
 type Fetched = Pick<SavedShare, 'called' | 'only' | 'cids'>
 
 export interface FinishedPorts {
@@ -85,7 +88,15 @@ export class FinishedDownloads {
       .filter(({ wasThere, manifest }) => !wasThere || holdings.isPublic(manifest.root))
       // The path of the folder may contain symlinks.
       .map(file => ({ ...file, placed: join(root.real, relative(path, file.placed)) }))
-    await cacheHashes(fetched, this.#ports)
+    // After an update, most of the files are shared already.
+    const earlier = this.#ports
+      .shares()
+      .find(({ real, finished }) => real === root.real && finished !== undefined)
+    const paths = fetched.map(({ placed }) => inNfc(root.real, placed))
+    const news = fetched.filter(
+      ({ manifest }, i) => earlier?.entries.has(paths[i] as string, manifest.root) !== true
+    )
+    await cacheHashes(news, this.#ports)
     const share =
       this.#shareWith(root.real) ?? (await this.#shareFolder(root, fetched, calledAs(target, path)))
     if (share === undefined) return undefined
@@ -93,7 +104,12 @@ export class FinishedDownloads {
     if (nodes !== undefined && cid !== undefined)
       await share.entries.fetched.add(inNfc(share.real, root.real), cid, nodes)
     share.entries.announceFolders()
-    return await this.#changed(share, root.real)
+    if (share !== earlier || news.length > MAX_RESCANNED_PATHS) return await this.#changed(share, root.real)
+    const gone = new Set(share.saved.only)
+      .difference(new Set(paths))
+      .values()
+      .map(inside => join(root.real, inside))
+    return await this.#changed(share, ...news.map(({ placed }) => placed), ...gone.take(MAX_RESCANNED_PATHS))
   }
 
   /** The download share that offers these files, new or extended. */
@@ -123,9 +139,9 @@ export class FinishedDownloads {
     return sync.view()
   }
 
-  async #changed(share: ShareSync, real: string): Promise<Share> {
+  async #changed(share: ShareSync, ...reals: string[]): Promise<Share> {
     if (share.saved.kind === 'download') await this.#ports.save(share.saved)
-    share.changed([pathInside(share.real, real)])
+    share.changed(reals.map(real => pathInside(share.real, real)))
     return share.view()
   }
 

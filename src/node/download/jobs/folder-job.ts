@@ -303,7 +303,8 @@ export class FolderJob {
   async #checkPlaced(): Promise<void> {
     const { files, clock } = this.#ports
     const changed: string[] = []
-    await forEachLimit([...this.#placed.values()], CONCURRENT_STATS, async file => {
+    const unstamped = [...this.#placed.values()].filter(({ stamp }) => stamp === undefined)
+    await forEachLimit(unstamped, CONCURRENT_STATS, async file => {
       const { placed, manifest, placedAt } = file
       this.#signal.throwIfAborted()
       this.#fedAt = clock.now()
@@ -635,7 +636,15 @@ export class FolderJob {
     this.#fedAt = this.#ports.clock.now()
     // An edit after it was examined must not pass for the download's own writing.
     const placedAt = kept?.checkedAt ?? this.#fedAt
-    this.#placed.set(wanted, { path: wanted.path, placed, manifest, placedAt, wasThere, wasDownloaded })
+    this.#placed.set(wanted, {
+      path: wanted.path,
+      placed,
+      manifest,
+      placedAt,
+      wasThere,
+      wasDownloaded,
+      stamp: kept?.stamp
+    })
     this.#failed.delete(wanted)
     if (!wasThere) this.#small?.onServed(wanted.path)
     this.#logs.get(wanted)?.close()

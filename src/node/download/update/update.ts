@@ -162,7 +162,7 @@ export class Update {
     )
     const disk = new Map<string, OnDisk>()
     await forEachLimit(paths, CONCURRENT_FILES, async path => {
-      const kind = await files.kindOf(path)
+      const kind = (await earlier.isUntouched(path)) ? 'file' : await files.kindOf(path)
       const found = kind === 'file' ? await earlier.inspect(path) : undefined
       if (kind !== undefined)
         disk.set(path, found ? { cid: found.manifest.root, isUnedited: found.isUnedited } : 'other')

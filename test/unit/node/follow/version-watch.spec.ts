@@ -1,0 +1,91 @@
+import assert from 'node:assert/strict'
+import { generateKeyPair } from '@libp2p/crypto/keys'
+import type { PrivateKey } from '@libp2p/interface'
+import { peerIdFromPrivateKey } from '@libp2p/peer-id'
+import { EnvelopeSeal, FOLDER_VERSION } from '../../../../src/adapters/libp2p/announce/envelope.ts'
+import type { SavedFollow } from '../../../../src/node/follow/ports.ts'
+import { VersionWatch } from '../../../../src/node/follow/version-watch.ts'
+import { ChangeSignal } from '../../../../src/node/timing/change-signal.ts'
+import { encodeVersion, type Version } from '../../../../src/wire/follow-message.ts'
+import { CID } from '../../../support/api-samples.ts'
+
+const [ana, mallory] = await Promise.all([generateKeyPair('Ed25519'), generateKeyPair('Ed25519')])
+const VERSION: Version = {
+  share: 's',
+  path: '',
+  seq: 5,
+  root: CID,
+  issuedAt: 1_000,
+  restricted: false,
+  unreadable: []
+}
+const signed = (key: PrivateKey, version: Partial<Version>, purpose = FOLDER_VERSION) =>
+  new EnvelopeSeal(key, purpose).seal(encodeVersion({ ...VERSION, ...version }))
+
+/** One round in which the author is offline, and a neighbour responds with `envelope`. */
+async function offered(envelope: Uint8Array, follow: Partial<SavedFollow> = {}) {
+  const author = peerIdFromPrivateKey(ana).toString()
+  const version = Buffer.from(await signed(ana, {})).toString('base64')
+  const saved = { author, cid: CID, name: 'Photos', restricted: false, peers: [], version, ...follow }
+  const seen = { asked: 0, strikes: 0 }
+  const stop = new AbortController()
+  const watch = new VersionWatch(saved as SavedFollow, {
+    links: {
+      async ask(peer) {
+        if (peer === author) throw new Error('offline')
+        seen.asked++
+        return { type: 'newer', envelope }
+      }
+    },
+    seal: new EnvelopeSeal(mallory, FOLDER_VERSION),
+    neighbours: () => ['neighbour'],
+    peerChanges: new ChangeSignal(),
+    clock: { now: () => 9_000 },
+    onForged: () => seen.strikes++,
+    onError: () => undefined
+  })
+  await watch.load()
+  await watch.run(() => stop.abort(), stop.signal)
+  return { ...seen, seq: watch.latest?.seq, confirmedAt: watch.confirmedAt }
+}
+
+describe('a version from another follower', () => {
+  const refused = { asked: 1, strikes: 1, seq: 5, confirmedAt: null }
+
+  it('is accepted when it is newer, as of the time of its author', async () => {
+    assert.deepEqual(await offered(await signed(ana, { seq: 6 })), {
+      asked: 1,
+      strikes: 0,
+      seq: 6,
+      confirmedAt: 1_000
+    })
+  })
+
+  it('is ignored when it is older', async () => {
+    assert.deepEqual(await offered(await signed(ana, { seq: 4 })), { ...refused, strikes: 0 })
+  })
+
+  it('is a strike when it is forged, altered, or of another folder or kind', async () => {
+    const altered = await signed(ana, { seq: 6 })
+    altered[altered.length - 1]! ^= 1
+    const envelopes = [
+      altered,
+      await signed(mallory, { seq: 6 }),
+      await signed(ana, { seq: 6, share: 'other' }),
+      await signed(ana, { seq: 6, path: 'sub' }),
+      await signed(ana, { seq: 6 }, { ...FOLDER_VERSION, domain: 'p2pnode-head' })
+    ]
+    for (const envelope of envelopes) assert.deepEqual(await offered(envelope), refused)
+  })
+
+  it('cannot introduce another author', async () => {
+    assert.deepEqual(await offered(await signed(mallory, {}), { version: undefined }), {
+      ...refused,
+      seq: undefined
+    })
+  })
+
+  it('is not requested for a restricted folder', async () => {
+    assert.equal((await offered(await signed(ana, { seq: 6 }), { restricted: true })).asked, 0)
+  })
+})

@@ -1,0 +1,59 @@
+import assert from 'node:assert/strict'
+import {
+  decodeFollowMessage,
+  decodeVersion,
+  encodeFollowMessage,
+  encodeVersion,
+  type FollowMessage
+} from '../../../src/wire/follow-message.ts'
+import * as pb from '../../../src/wire/generated/follow.js'
+import {
+  MAX_ENVELOPE_BYTES,
+  MAX_PATH_BYTES,
+  MAX_SHARE_ID_BYTES,
+  MAX_UNREADABLE_PATHS
+} from '../../../src/wire/limits.ts'
+import { CID, PEER } from '../../support/api-samples.ts'
+
+/** Key, signature and payload type. */
+const ENVELOPE_OVERHEAD = 160
+const LARGEST = {
+  share: 's'.repeat(MAX_SHARE_ID_BYTES),
+  path: 'p'.repeat(MAX_PATH_BYTES),
+  seq: Number.MAX_SAFE_INTEGER,
+  root: CID,
+  issuedAt: Number.MAX_SAFE_INTEGER,
+  restricted: true,
+  unreadable: Array(MAX_UNREADABLE_PATHS).fill('0123456789abcdef')
+}
+
+describe('follow messages', () => {
+  it('survive a round trip', () => {
+    const messages: FollowMessage[] = [
+      { type: 'ask', author: PEER, folder: { cid: CID, name: 'Fotos ñ' }, after: 0, wait: false },
+      { type: 'ask', author: PEER, folder: { share: 'a1', path: '2026/May' }, after: 2 ** 45, wait: true },
+      { type: 'newer', envelope: Uint8Array.of(1, 2) },
+      { type: 'no-newer', reason: 'unavailable' }
+    ]
+    for (const message of messages)
+      assert.deepEqual(decodeFollowMessage(encodeFollowMessage(message)), message)
+  })
+
+  it('fit the largest version into an envelope', () => {
+    assert.deepEqual(decodeVersion(encodeVersion(LARGEST)), LARGEST)
+    assert.ok(encodeVersion(LARGEST).length + ENVELOPE_OVERHEAD <= MAX_ENVELOPE_BYTES)
+  })
+
+  it('reject a version beyond a limit', () => {
+    const wire = pb.Version.decode(encodeVersion(LARGEST))
+    const faults = [
+      { share: new Uint8Array() },
+      { path: new Uint8Array(MAX_PATH_BYTES + 1).fill(97) },
+      { root: Uint8Array.of(1) },
+      { unreadable: [Uint8Array.of(1)] },
+      { unreadable: [...wire.unreadable, new Uint8Array(8)] }
+    ]
+    for (const fault of faults)
+      assert.throws(() => decodeVersion(pb.Version.encode({ ...wire, ...fault })), { name: 'WireError' })
+  })
+})
