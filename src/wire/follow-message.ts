@@ -21,8 +21,8 @@ import { cidFromBytes, cidToBytes, peerFromBytes, peerToBytes } from './ids.ts'
 import {
   MAX_ENVELOPE_BYTES,
   MAX_FOLLOW_FRAME_BYTES,
+  MAX_FOLLOWED_PATH_BYTES,
   MAX_NAME_BYTES,
-  MAX_PATH_BYTES,
   MAX_SHARE_ID_BYTES,
   MAX_UNREADABLE_PATHS,
   UNREADABLE_HASH_BYTES
@@ -135,13 +135,13 @@ function toWire(message: FollowMessage): Partial<pb.FollowMessage> {
 function folderToWire({ share, path }: FolderId): Pick<pb.Version, 'share' | 'path'> {
   return {
     share: textToBytes(share, 'share', MAX_SHARE_ID_BYTES),
-    path: textToBytes(path, 'path', MAX_PATH_BYTES)
+    path: textToBytes(path, 'path', MAX_FOLLOWED_PATH_BYTES)
   }
 }
 
 function folderFromWire({ share, path }: Pick<pb.Version, 'share' | 'path'>): FolderId {
   return {
     share: textFromBytes(share, 'share', MAX_SHARE_ID_BYTES),
-    path: textFromBytes(path, 'path', MAX_PATH_BYTES)
+    path: textFromBytes(path, 'path', MAX_FOLLOWED_PATH_BYTES)
   }
 }

@@ -197,6 +197,8 @@ export const MAX_SINGLE_PAGES = 64
 // Following a folder
 
 export const MAX_FOLLOW_FRAME_BYTES = 4 * 1024
+/** Of a followed subfolder inside its share. The version must fit into an envelope. */
+export const MAX_FOLLOWED_PATH_BYTES = 1024
 export const MAX_SHARE_ID_BYTES = 32
 /** Unreadable paths that a version may name; with more, none is published. */
 export const MAX_UNREADABLE_PATHS = 64

@@ -125,8 +125,8 @@ describe('A followed folder', function () {
   })
 
   itUnprivileged('keeps a file that its author cannot read, and ignores one that it never had', async () => {
-    await writeTree(original, { 'lost+found/x': 'x' })
-    await chmod(join(original, 'lost+found'), 0)
+    await writeTree(original, { 'locked/x': 'x' })
+    await chmod(join(original, 'locked'), 0)
     copy = (await ben.node.follows.add({ target: await share({ 'a.txt': 'a', 'Why?/b.txt': 'b' }) })).path
     const files = { 'a.txt': 'a', 'Why_/b.txt': 'b' }
     await becomes(files)
@@ -134,9 +134,9 @@ describe('A followed folder', function () {
     await ana.node.scan(undefined, { signal })
     await reaches(ben, { state: 'waiting', obstacle: 'unreadable' })
     assert.deepEqual(await filesIn(copy), files)
-    for (const name of ['lost+found', 'Why?']) await chmod(join(original, name), 0o755)
+    for (const name of ['locked', 'Why?']) await chmod(join(original, name), 0o755)
     await ana.node.scan(undefined, { signal })
-    await becomes({ ...files, 'lost+found/x': 'x' })
+    await becomes({ ...files, 'locked/x': 'x' })
   })
 
   it('notices an edit that keeps the size and the date', async () => {

@@ -5,7 +5,7 @@ import type { Clock, PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import type { HeadSeal } from '../../catalog/index.ts'
 import { encodeVersion, type VersionAnswer, type VersionRequest } from '../../wire/follow-message.ts'
-import { MAX_UNREADABLE_PATHS } from '../../wire/limits.ts'
+import { MAX_FOLLOWED_PATH_BYTES, MAX_UNREADABLE_PATHS } from '../../wire/limits.ts'
 import type { SharedFolder, Shares } from '../share/shares.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
@@ -72,6 +72,7 @@ export class OwnVersions {
   async #versionOf({ root, unreadable: paths, ...folder }: SharedFolder): Promise<Signed | undefined> {
     const { seal, seqStore, safeName, clock } = this.#ports
     if (root === undefined || paths.length > MAX_UNREADABLE_PATHS) return undefined
+    if (Buffer.byteLength(folder.path) > MAX_FOLLOWED_PATH_BYTES) return undefined
     const unreadable = paths.map(path => pathHash(path.split('/'), safeName)).sort()
     const key = `${folder.share}/${folder.path}`
     const state = JSON.stringify([root, folder.restricted, unreadable])

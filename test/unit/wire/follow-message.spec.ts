@@ -9,7 +9,7 @@ import {
 import * as pb from '../../../src/wire/generated/follow.js'
 import {
   MAX_ENVELOPE_BYTES,
-  MAX_PATH_BYTES,
+  MAX_FOLLOWED_PATH_BYTES,
   MAX_SHARE_ID_BYTES,
   MAX_UNREADABLE_PATHS
 } from '../../../src/wire/limits.ts'
@@ -19,7 +19,7 @@ import { CID, PEER } from '../../support/api-samples.ts'
 const ENVELOPE_OVERHEAD = 160
 const LARGEST = {
   share: 's'.repeat(MAX_SHARE_ID_BYTES),
-  path: 'p'.repeat(MAX_PATH_BYTES),
+  path: 'p'.repeat(MAX_FOLLOWED_PATH_BYTES),
   seq: Number.MAX_SAFE_INTEGER,
   root: CID,
   issuedAt: Number.MAX_SAFE_INTEGER,
@@ -48,7 +48,7 @@ describe('follow messages', () => {
     const wire = pb.Version.decode(encodeVersion(LARGEST))
     const faults = [
       { share: new Uint8Array() },
-      { path: new Uint8Array(MAX_PATH_BYTES + 1).fill(97) },
+      { path: new Uint8Array(MAX_FOLLOWED_PATH_BYTES + 1).fill(97) },
       { root: Uint8Array.of(1) },
       { unreadable: [Uint8Array.of(1)] },
       { unreadable: [...wire.unreadable, new Uint8Array(8)] }
