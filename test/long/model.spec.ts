@@ -9,8 +9,16 @@ describe(`${MINUTES} minutes of random user actions and faults`, () => {
     const counts = new Map<string, number>()
     const end = performance.now() + MINUTES * 60_000
     for (let seed = fc.readConfigureGlobal().seed!; performance.now() < end; seed++)
-      await runSequence(seed, 40, counts)
+      await runSequence(seed, 40, { counts, isGroup: seed % 3 === 0 })
     console.log(`      ${[...counts].map(([name, count]) => `${count} ${name}`).join(', ')}`)
-    assert.ok(counts.size >= 13)
+    assert.ok(counts.size >= 17)
   })
+})
+
+describe('random changes to followed folders', () => {
+  for (const isGroup of [false, true])
+    for (const offset of [0, 1, 2])
+      it(`reach every follower and lose no edit ${isGroup ? 'in a group' : 'in the open network'}, run ${offset + 1}`, async () => {
+        await runSequence(fc.readConfigureGlobal().seed! + offset, 14, { isGroup, onlyFollows: true })
+      })
 })

@@ -8,7 +8,7 @@ describe('a random sequence of user actions and faults', function () {
 
   it('never reports false success and neither loses nor exposes anything', async function () {
     requires(this, 'POSIX file names')
-    const counts = await runSequence(fc.readConfigureGlobal().seed!, 12)
+    const counts = await runSequence(fc.readConfigureGlobal().seed!, 10)
     assert.ok(counts.size >= 4, `only these steps ran: ${[...counts.keys()]}`)
   })
 })

@@ -77,13 +77,18 @@ export class AccessSteps {
 
   async assertNothingExposed(): Promise<void> {
     const { observer } = this.#world
+    const { hidden } = this.#model
     await this.#ask('POST /shares/scan', {})
     const isBlocked = this.#blocked.has(observer.peerIds[0]!)
     const nodes = [...(isBlocked ? [] : [AUTHOR]), ...HOLDERS, RECEIVER].map(i => this.#world.node(i))
     const granted = this.#secrets.filter(
       ({ to, cids }) => !isBlocked && (to === 'observer' || to === 'lan') && !this.#blocked.has(cids[0]!)
     )
-    const cids = [...this.#secrets.flatMap(({ cids }) => cids), ...this.#privateCids()]
+    const cids = [...this.#secrets.flatMap(({ cids }) => cids), ...this.#privateCids(), ...hidden.cids]
+    if (this.#world.isGroup) {
+      const members = [AUTHOR, ...HOLDERS, RECEIVER].map(i => this.#world.node(i))
+      return await observer.assertShutOut(members, [...cids, ...this.#cids.public])
+    }
     if (isBlocked) await observer.assertRefusedBy(this.#world.node(AUTHOR), cids)
     assert.deepEqual(
       await observer.obtainable(nodes, cids),
@@ -91,7 +96,7 @@ export class AccessSteps {
       'readable cids'
     )
     const unshared = [FILE, ...FOLDERS].filter(item => !this.#model.shared.has(item))
-    const names = [...this.#secrets.map(({ name }) => name), ...unshared]
+    const names = [...this.#secrets.map(({ name }) => name), ...unshared, ...hidden.names]
     const seen = await observer.names(nodes, ['dossier', 'notes', 'readme'])
     assert.deepEqual(
       names.filter(name => seen.includes(name)),

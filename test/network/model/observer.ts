@@ -73,8 +73,19 @@ export class Observer implements AsyncDisposable {
   }
 
   async assertRefusedBy({ address }: TestNode, cids: Iterable<string>): Promise<void> {
-    await assert.rejects(this.#node.connect(address), 'a blocked node has connected')
-    await assert.rejects(this.#peer.probe(address, [...cids]), 'a blocked host was answered')
+    await assert.rejects(this.#node.connect(address), 'a refused node has connected')
+    await assert.rejects(this.#peer.probe(address, [...cids]), 'a refused host was answered')
+  }
+
+  /** Outside a group, it gets no connection, name, gossip or block from any member. */
+  async assertShutOut(members: readonly TestNode[], cids: Iterable<string>): Promise<void> {
+    await Promise.all(members.map(member => this.assertRefusedBy(member, cids)))
+    const { hits } = await this.#node.search({ text: 'readme', timeoutMs: 500 })
+    assert.deepEqual(
+      [await this.#node.peers(), hits, this.gossip],
+      [[], [], ''],
+      'peers, hits and gossip of an outsider'
+    )
   }
 
   [Symbol.asyncDispose](): Promise<void> {

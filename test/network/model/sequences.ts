@@ -1,33 +1,52 @@
 /**
- * Random sequences of steps on real nodes: success is true, and nothing is lost or exposed. `P2PNODE_FUZZ_SEED` repeats a run.
+ * Random sequences of steps on real nodes: success is true, and nothing is lost or exposed. `P2PNODE_FUZZ_SEED` repeats a run,
+ * and `NODE_DEBUG=model` prints its steps.
  */
 import assert from 'node:assert/strict'
+import { debuglog } from 'node:util'
 import fc from 'fast-check'
 import { AccessSteps, AUDIENCES } from './access-steps.ts'
+import { FEED_PATHS, FEEDS, FollowSteps } from './follow-steps.ts'
 import { FILE, FOLDERS, Model, Steps } from './steps.ts'
 import { contents, paths, trees } from './trees.ts'
 import { AUTHOR, HOLDERS, RECEIVER, World } from './world.ts'
 
-type AllSteps = Omit<Steps & AccessSteps, 'assertNothingLost' | 'assertNothingExposed' | 'restore'>
+type AllSteps = Omit<
+  Steps & AccessSteps & FollowSteps,
+  'assertNothingLost' | 'assertNothingExposed' | 'restore'
+>
 type Name = keyof AllSteps
 type Arbitraries<Values> = { [I in keyof Values]: fc.Arbitrary<Values[I]> }
 interface Run {
   steps: Steps
   access: AccessSteps
+  follows: FollowSteps
   counts: Map<string, number>
 }
 
+const debug = debuglog('model')
 const item = fc.constantFrom(FILE, ...FOLDERS)
 const audience = fc.constantFrom(...AUDIENCES)
 const holder = fc.constantFrom(...HOLDERS)
 const node = fc.constantFrom(AUTHOR, ...HOLDERS, RECEIVER)
+const feed = fc.constantFrom(...FEEDS)
+const changes = fc.array(
+  fc.record({
+    verb: fc.constantFrom('write', 'rename', 'delete'),
+    which: fc.nat(99),
+    path: fc.constantFrom(...FEED_PATHS),
+    content: contents
+  }),
+  { minLength: 1, maxLength: 4 }
+)
 
 function command<N extends Name>(name: N, ...values: Arbitraries<Parameters<AllSteps[N]>>) {
   return fc.tuple(...(values as fc.Arbitrary<unknown>[])).map(
     (args): fc.AsyncCommand<Model, Run> => ({
       check: ({ puts }) => puts.size > 0 || (name !== 'drop' && name !== 'corrupt'),
-      async run(_model, { steps, access, counts }) {
-        const owner = name in steps ? steps : access
+      async run(_model, { steps, access, follows, counts }) {
+        debug('%s %j', name, args)
+        const owner = name in steps ? steps : name in access ? access : follows
         await Reflect.apply(Reflect.get(owner, name) as () => Promise<void>, owner, args)
         steps.assertNothingLost()
         await access.assertNothingExposed()
@@ -53,14 +72,45 @@ const COMMANDS = [
   command('regrant', fc.nat(99), audience),
   command('block', fc.option(fc.nat(99), { freq: 2 }))
 ]
+const FOLLOW_COMMANDS = [
+  command('publish', feed, changes),
+  command('editCopy', feed, fc.nat(99), fc.constantFrom('nothing', 'write', 'delete')),
+  command(
+    'interruptUpdate',
+    feed,
+    changes,
+    fc.constantFrom(AUTHOR, ...HOLDERS),
+    fc.constantFrom('kill', 'stop'),
+    fc.nat(400)
+  ),
+  command('catchUp', changes)
+]
 
-/** Runs one sequence. It is not shrunk: timing makes replays unreliable. @param counts - of the steps that ran, by name */
-export async function runSequence(seed: number, maxCommands: number, counts = new Map<string, number>()) {
+interface RunOptions {
+  /** All nodes but the observer are in one group. */
+  isGroup?: boolean
+  /** Leaves out the steps that do not concern follows. */
+  onlyFollows?: boolean
+  /** Of the steps that ran, by name. */
+  counts?: Map<string, number>
+}
+
+/** Runs one sequence. It is not shrunk: timing makes replays unreliable. */
+export async function runSequence(
+  seed: number,
+  maxCommands: number,
+  { isGroup = false, onlyFollows = false, counts = new Map() }: RunOptions = {}
+) {
+  const kinds = [
+    ...(onlyFollows ? [] : COMMANDS),
+    ...FOLLOW_COMMANDS,
+    ...(isGroup ? [command('expel', feed)] : [])
+  ]
   const sequences = fc
-    .commands(COMMANDS, { maxCommands, size: 'max' })
+    .commands(kinds, { maxCommands, size: 'max' })
     .filter(all => [...all].length > maxCommands / 2)
   const property = fc.asyncProperty(fc.tuple(trees, trees), sequences, async (initial, commands) => {
-    await using world = await World.start()
+    await using world = await World.start(isGroup)
     const model = new Model()
     const steps = new Steps(model, world)
     for (const [i, name] of [...FOLDERS, FILE].entries()) {
@@ -71,8 +121,14 @@ export async function runSequence(seed: number, maxCommands: number, counts = ne
     for (const to of ['friend', 'observer'] as const) await access.restrict(to)
     await access.assertNothingExposed()
     await steps.put(FOLDERS[0]!, false)
-    await fc.asyncModelRun(() => ({ model, real: { steps, access, counts } }), commands)
-    assert.notEqual(world.observer.gossip, '', 'the observer hears gossip')
+    const follows = new FollowSteps(model, world)
+    await follows.editCopy('public', 0, 'write')
+    await fc.asyncModelRun(() => ({ model, real: { steps, access, follows, counts } }), commands)
+    await follows.publish('public', [
+      { verb: 'rename', which: 0, path: 'b.txt', content: { seed: 0, size: 0 } }
+    ])
+    steps.assertNothingLost()
+    if (!isGroup) assert.notEqual(world.observer.gossip, '', 'the observer hears gossip')
     await steps.restore()
   })
   await fc.assert(property, {

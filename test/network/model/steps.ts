@@ -25,12 +25,14 @@ export const FILE = 'notes?.txt'
 export const FOLDERS = ['album', 'work: 2024']
 
 export class Model {
-  /** The files of users, by absolute path. Only `edit` may change one. */
+  /** The files of users, by absolute path. Only `edit` and `editCopy` may change one. */
   readonly files: Snapshot = new Map()
   readonly shared = new Set<string>()
   /** By cid. `stored` differs from `content` when it is encrypted. */
   readonly puts = new Map<string, { link: string; content: Snapshot; stored: Snapshot }>()
   readonly dropped = new Set<string>()
+  /** Of restricted followed folders and of local edits, which the observer must never obtain. */
+  readonly hidden = { names: new Set<string>(), cids: new Set<string>() }
 
   remember(root: string): void {
     for (const [path, state] of snapshot(root))

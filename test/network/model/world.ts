@@ -1,7 +1,8 @@
 /**
- * The system under test: an author, two holders, a receiver and an observer, as processes.
+ * The system under test: an author, two holders, a receiver and an observer, as processes. In a group, only the observer is outside.
  */
 
+import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { openClient } from '../../../src/client/client.ts'
 import { eventually, type TestNode, Testnet } from '../../../src/testnet/index.ts'
@@ -19,20 +20,27 @@ const ROLES = [{}, HOLDER, HOLDER, { reshare: false }]
 
 export class World implements AsyncDisposable {
   readonly observer: Observer
+  readonly isGroup: boolean
   readonly #net: Testnet
+  readonly #offline = new Set<number>()
   #folders = 0
 
-  private constructor(net: Testnet, observer: Observer) {
+  private constructor(net: Testnet, observer: Observer, isGroup: boolean) {
+    this.isGroup = isGroup
     this.observer = observer
     this.#net = net
   }
 
-  static async start(): Promise<World> {
+  static async start(isGroup: boolean): Promise<World> {
     const net = await Testnet.start({ nodes: 0, isolation: 'process', node: { replicaTimes } }, async net => {
-      for (const role of ROLES) await link(await net.add([], role), net)
+      for (const role of ROLES) {
+        const node = await net.add([], role)
+        if (isGroup) await (node.index === AUTHOR ? node.group.create('model') : admit(node, net))
+        await link(node, net)
+      }
       await net.add([])
     })
-    return new World(net, await Observer.start(net.node(ROLES.length)))
+    return new World(net, await Observer.start(net.node(ROLES.length)), isGroup)
   }
 
   node(index: number): TestNode {
@@ -58,9 +66,38 @@ export class World implements AsyncDisposable {
 
   /** Ends a node, does something without it, and starts it again. */
   async offline(index: number, how: 'kill' | 'stop', meanwhile?: () => Promise<unknown>): Promise<void> {
-    await this.node(index)[how]()
+    await this.end(index, how)
     await meanwhile?.()
-    await link(await this.#net.restart(index, ROLES[index]), this.#net)
+    await this.resume(index)
+  }
+
+  async end(index: number, how: 'kill' | 'stop'): Promise<void> {
+    this.#offline.add(index)
+    await this.node(index)[how]()
+  }
+
+  async resume(index: number): Promise<void> {
+    await link(await this.#net.restart(index, ROLES[index]), this.#net, this.#offline)
+    this.#offline.delete(index)
+  }
+
+  /** Removes a node from the group, does something without it, and invites it again. */
+  async expelled(index: number, meanwhile: () => Promise<void>): Promise<void> {
+    const node = this.node(index)
+    const others = this.#net.nodes.slice(0, ROLES.length).filter(each => each !== node)
+    await this.node(AUTHOR).group.remove(`node ${index}`)
+    await eventually(
+      async () => {
+        const { group } = await (await this.client(index)).ask('GET /status')
+        assert.deepEqual([group?.isRemoved, await node.peers()], [true, []])
+      },
+      { ...SOON, what: 'the removed member is cut off and knows why' }
+    )
+    for (const { address } of others)
+      await assert.rejects(node.connect(address), 'a removed member has connected')
+    await meanwhile()
+    await admit(node, this.#net)
+    await link(node, this.#net)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -69,8 +106,14 @@ export class World implements AsyncDisposable {
   }
 }
 
-async function link(node: TestNode, net: Testnet): Promise<void> {
-  for (const other of net.nodes.slice(0, ROLES.length).filter(each => each !== node))
+async function admit(node: TestNode, net: Testnet): Promise<void> {
+  await node.group.join((await net.node(AUTHOR).group.invite(`node ${node.index}`)).link)
+}
+
+async function link(node: TestNode, net: Testnet, offline: ReadonlySet<number> = new Set()): Promise<void> {
+  for (const other of net.nodes
+    .slice(0, ROLES.length)
+    .filter(each => each !== node && !offline.has(each.index)))
     await eventually(async () => {
       await node.connect(other.address)
       return (await other.peers()).some(({ peerId, neighbour }) => peerId === node.peerId && neighbour)
