@@ -15,6 +15,8 @@ import { type Change, type Diff, diff, type OnDisk } from './diff.ts'
 import { MAX_TRASH_BYTES, TRASH_FOLDER } from './trash-rules.ts'
 
 const CONCURRENT_FILES = 8
+/** On a busy machine, each round trip to the thread pool takes milliseconds. */
+const CONCURRENT_STATS = 256
 const PROTECTED_NAMES = new Set(['.git', '.p2pignore', '.p2pignore.txt', TRASH_FOLDER])
 
 export interface UpdatePorts {
@@ -160,9 +162,13 @@ export class Update {
           this.#blocked.add(folder)
       }
     )
+    const untouched = new Set<string>()
+    await forEachLimit(paths, CONCURRENT_STATS, async path => {
+      if (await earlier.isUntouched(path)) untouched.add(path)
+    })
     const disk = new Map<string, OnDisk>()
     await forEachLimit(paths, CONCURRENT_FILES, async path => {
-      const kind = (await earlier.isUntouched(path)) ? 'file' : await files.kindOf(path)
+      const kind = untouched.has(path) ? 'file' : await files.kindOf(path)
       const found = kind === 'file' ? await earlier.inspect(path) : undefined
       if (kind !== undefined)
         disk.set(path, found ? { cid: found.manifest.root, isUnedited: found.isUnedited } : 'other')
