@@ -49,8 +49,8 @@ const CONCURRENT_STATS = 32
 const FILE_PATIENCE_MS = 30_000
 /** Pause before files that nobody gave are tried again, ms. */
 const RETRY_PAUSE_MS = 10_000
-/** A file modified this recently could be written again without a new date, on disks with coarse clocks (FAT), ms. */
-const RACY_MS = 2_000
+/** A file modified this recently could be written again without a new date, ms: with dates in whole seconds (FAT), and otherwise. */
+const RACY_MS = { coarse: 2_000, fine: 20 }
 /** How often its record is saved while it runs, ms. */
 const SAVE_EVERY_MS = 2_000
 
@@ -308,8 +308,10 @@ export class FolderJob {
       const { placed, manifest, placedAt } = file
       this.#signal.throwIfAborted()
       this.#fedAt = clock.now()
+      const before = clock.now()
       const there = await files.stat(placed)
-      if (there !== undefined && Math.abs(there.mtimeMs - clock.now()) > RACY_MS) file.stamp = there.stamp
+      const racyMs = (there?.mtimeMs ?? 0) % 1_000 === 0 ? RACY_MS.coarse : RACY_MS.fine
+      if (there !== undefined && Math.abs(there.mtimeMs - before) > racyMs) file.stamp = there.stamp
       if (there?.size === manifest.size && there.mtimeMs < placedAt + 1) return
       // A later date alone proves nothing: the disk may have its own clock.
       this.#hashing++

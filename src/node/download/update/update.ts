@@ -14,7 +14,7 @@ import { type EarlierVersions, withoutNumber } from '../earlier-versions.ts'
 import { type Change, type Diff, diff, type OnDisk } from './diff.ts'
 import { MAX_TRASH_BYTES, TRASH_FOLDER } from './trash-rules.ts'
 
-const CONCURRENT_FILES = 8
+const CONCURRENT_FILES = 32
 /** On a busy machine, each round trip to the thread pool takes milliseconds. */
 const CONCURRENT_STATS = 256
 const PROTECTED_NAMES = new Set(['.git', '.p2pignore', '.p2pignore.txt', TRASH_FOLDER])
@@ -179,8 +179,10 @@ export class Update {
   async #confirm({ changes, removed, isMassDeletion }: Diff, total: number): Promise<void> {
     const { files, earlier, isConfirmed } = this.#ports
     if (isConfirmed) return
+    // A conflict's copy is not in the new version under its numbered name, but it stays.
+    const gone = removed.filter(path => changes.get(withoutNumber(path)) !== 'conflict')
     if (isMassDeletion)
-      throw new NeedsConfirmation(`would remove ${removed.length} of ${total} files from ${this.#root}`)
+      throw new NeedsConfirmation(`would remove ${gone.length} of ${total} files from ${this.#root}`)
     const old = [...removed, ...changes.keys().filter(path => changes.get(path) === 'replace')]
     if (old.length === 0) return
     let bytes = await files.trash.prune(this.#root, this.#startedAt, this.#startedAt)
@@ -224,7 +226,10 @@ export class NeedsConfirmation extends NodeError {
   readonly reason: string
 
   constructor(what: string) {
-    super({ code: 'conflict', message: `the update ${what}. Nothing was changed. To confirm, add --yes` })
+    super({
+      code: 'conflict',
+      message: `the update ${what}. Nothing was changed. To confirm, add --yes; for a followed folder, see: p2pnode follows`
+    })
     this.reason = `the update ${what}`
   }
 }
