@@ -125,10 +125,8 @@ export function createTransfer(
       allows: (audience, peer) => access.allows(audience, peer),
       nicknameOf: peer => network.links.nickname(peer) ?? catalog.sync.nickname(peer),
       useLan: async () => (temporary ? undefined : await access.lan.use()),
-      emit: event => {
-        // A file that an update has replaced is shared again when the update is done.
-        if (event.type !== 'share:withheld' || !downloads.isUpdating(event.path)) events.emit(event)
-      },
+      isUpdating: path => downloads.isUpdating(path),
+      emit: event => events.emit(event),
       onCacheError: err => log.warn({ err }, 'the cache of hashes'),
       onError: err => log.error({ err }, 'shares')
     },

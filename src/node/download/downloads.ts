@@ -162,7 +162,10 @@ export class Downloads implements BlockSource, FollowedDownloads {
   isUpdating(path: string): boolean {
     return this.#items
       .values()
-      .some(({ isRunning, record }) => isRunning && record.update && isInside(record.target, path))
+      .some(
+        ({ isRunning, record }) =>
+          isRunning && record.state === 'unfinished' && record.update && isInside(record.target, path)
+      )
   }
 
   /** The files that the last finished download to a path wrote. */

@@ -217,6 +217,8 @@ export interface EntrySink {
 }
 
 export interface SharePorts {
+  /** Whether an update is writing at or around a path. */
+  isUpdating?(path: string): boolean
   scanner: ShareScanner
   hasher: FileHasher
   cache: HashCache

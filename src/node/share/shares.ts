@@ -525,6 +525,7 @@ export class Shares {
       mimeOf,
       now: () => clock.now(),
       uptime,
+      isUpdating: () => saved.kind === 'download' && this.#ports.isUpdating?.(saved.path) === true,
       onDeleted: () => this.#inBackground(this.#onDeleted(saved)),
       onWithheld: path => this.#ports.emit({ type: 'share:withheld', id: saved.id, path }),
       onError: error => this.#ports.onError?.(error),

@@ -21,6 +21,8 @@ export interface ScanPorts extends RootPorts {
   watcher: ShareWatcher
   /** The file that was the share was deleted. */
   onDeleted(): void
+  /** An update is writing into this downloaded folder. */
+  isUpdating(): boolean
 }
 
 export class ShareScan {
@@ -66,6 +68,8 @@ export class ShareScan {
     if (this.#share.signal.aborted) return
     if (inside == null) this.#allDirty = true
     else for (const path of inside) this.#dirty.add(path)
+    // Otherwise each replaced file would be withdrawn as edited, and announced again when the update is done.
+    if (this.hasRun && this.#ports.isUpdating()) return
     this.#running ??= this.#run()
   }
 
@@ -75,7 +79,7 @@ export class ShareScan {
     // Else a look that takes longer than the pause would be followed by the next at once, for ever.
     if (this.#running != null) return
     if (this.#watching.isLookDue(this.#ports.uptime(), rescanMs)) this.changed()
-    else if (await this.root.hasChanged()) this.changed([])
+    else if (this.#allDirty || this.#dirty.size > 0 || (await this.root.hasChanged())) this.changed([])
   }
 
   /** Resolves when nothing of it runs any more. The share has ended. */
