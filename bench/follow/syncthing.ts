@@ -33,10 +33,8 @@ export async function startSyncthing(
   const members = await Promise.all(
     lan.hosts.map(async (host, i) => {
       const home = join(folder, `syncthing${i}`)
-      const [id] =
-        /(\w{7}-){7}\w{7}/.exec(
-          await runOn(host, 'syncthing', 'generate', `--home=${home}`, '--no-default-folder')
-        ) ?? []
+      await runOn(host, 'syncthing', 'generate', `--home=${home}`, '--no-default-folder')
+      const id = (await runOn(host, 'syncthing', 'serve', `--home=${home}`, '--device-id')).trim()
       return { host, home, id, path: i === 0 ? original : join(home, 'copy') }
     })
   )
