@@ -28,7 +28,11 @@ export async function namedTarget({ client }: Context, name: string): Promise<st
 }
 
 /** The target of `nickname/Music/Album`; undefined when the text names no folder of a connected peer. */
-export async function peerFolder({ client }: Context, text: string): Promise<string | undefined> {
+export async function peerFolder(
+  { client }: Context,
+  text: string,
+  { isRequired = false } = {}
+): Promise<string | undefined> {
   const [, place, path] = /^([^/:]+)\/(.+)$/s.exec(text) ?? []
   if (place === undefined || parseFolderTarget(text) !== undefined) return undefined
   try {
@@ -36,7 +40,7 @@ export async function peerFolder({ client }: Context, text: string): Promise<str
       (await (await client()).ask('GET /listing', { query: { place, path, limit: 1 } })).target ?? undefined
     )
   } catch (error) {
-    if (error instanceof CliError && error.code === 'not-found') return undefined
+    if (error instanceof CliError && error.code === 'not-found' && !isRequired) return undefined
     throw error
   }
 }

@@ -96,6 +96,11 @@ describe('A followed folder', function () {
     ])
     assert.deepEqual([skipped, await readdir(outside)], [[join(copy, 'linked/x')], []])
     assert.ok(!ben.node.entries().some(({ name }) => name === 'own.txt'))
+
+    for (const name of ['a.txt', 'b.txt']) await rm(join(copy, name))
+    await ben.node.restart()
+    await becomes({ 'a.txt': 'theirs', 'c.txt': 'later', 'own.txt': 'own' })
+    assert.deepEqual(stateOf(ben).conflicts, [])
   })
 
   it('waits for confirmation before it removes most files', async () => {
@@ -197,7 +202,7 @@ describe('A followed folder', function () {
     await assert.rejects(ben.node.follows.add({ target: link }), /only folders/)
     await assert.rejects(ben.node.follows.add({ target: '4821-apricot-fox-violin' }), /never changes/)
     await assert.rejects(ana.node.follows.add({ target }), /shared by this node/)
-    await assert.rejects(ben.node.follows.add({ target, output: join(copy, 'inside') }), /already follows/)
+    await assert.rejects(ben.node.follows.add({ target, output: join(copy, 'inside') }), /already used/)
     await assert.rejects(ben.node.follows.add({ target, output: join(nodes.folder, 'file') }), /is a file/)
     await assert.rejects(
       ben.node.follows.add({ target, output: join(nodes.folder, 'ben/data/x') }),

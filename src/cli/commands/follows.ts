@@ -20,7 +20,7 @@ const OBSTACLES: Readonly<Record<NonNullable<Follow['obstacle']>, string>> = {
     'the author does not share this folder with you; it may have been withdrawn, or the link may be outdated',
   unavailable: "the author's folder is being scanned, is empty, or is on a disk that is not mounted",
   unreadable: 'the author cannot read some of its files; updates resume when that is fixed',
-  'other-network': 'it was followed in another network'
+  'other-network': 'it belongs to another network, and resumes when this node is back there'
 }
 
 export function addFollowCommands(program: Command, run: Runner): void {
@@ -50,7 +50,7 @@ async function follow(
   flags: { output?: string; only?: string[] }
 ): Promise<number> {
   const { client, out, world } = context
-  const target = (await peerFolder(context, typed)) ?? typed
+  const target = (await peerFolder(context, typed, { isRequired: true })) ?? typed
   const output = flags.output === undefined ? undefined : typedOutput('--output', flags.output, world)
   const added = await (await client()).ask('POST /follows', { body: { target, output, only: flags.only } })
   out.result(
@@ -67,6 +67,8 @@ async function list({ client, out }: Context, flags: { confirm?: string }): Prom
     await node.ask('POST /follows/:id/confirm', { params: { id: flags.confirm } })
   const { follows } = await node.ask('GET /follows')
   out.result({ follows }, () => follows.map(followText).join('\n'))
+  if (follows.length > 0 && !out.json && (await node.ask('GET /status')).group?.isRemoved)
+    out.note('this node was removed from its group, so it gets no more updates; see: p2pnode group')
   if (follows.length === 0) out.note('no folders are followed; follow one with: p2pnode follow LINK')
   return EXIT.done
 }

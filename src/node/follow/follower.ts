@@ -27,7 +27,7 @@ const MAX_LISTED = 1_000
 export interface FollowerPorts extends WatchPorts {
   downloads: Pick<Downloads, 'add' | 'watch' | 'isStalled' | 'writtenAt' | 'cancelUnfinished'>
   finder: Pick<ProviderFinder, 'name' | 'known'>
-  files: Pick<PartFiles, 'stat' | 'checkMounted' | 'safeName'>
+  files: Pick<PartFiles, 'stat' | 'kindOf' | 'checkMounted' | 'safeName'>
   nicknameOf(peer: PeerKey): string | undefined
   /** Durable when it resolves. */
   save(): Promise<void>
@@ -158,10 +158,12 @@ export class Follower {
     if (!isApplied) await this.#ports.save()
   }
 
+  /** False when the folder is missing, or when the user has ended a conflict by deleting a file. */
   async #isThere(): Promise<boolean> {
     const { files, onError } = this.#ports
     try {
       await files.checkMounted(this.saved.path)
+      for (const { path } of this.saved.conflicts) if ((await files.kindOf(path)) === undefined) return false
       return (await files.stat(this.saved.path))?.isFolder === true
     } catch (error) {
       onError(error)

@@ -197,7 +197,7 @@ export class Follows implements FollowsApi {
         next.cid === follower.watch.latest?.root || (author === next.author && name === next.name)
       const isAlive = follower.watch.obstacle !== 'not-shared' && network === next.network
       if (other === real && isSameFolder && isAlive && String(only) === String(next.only)) return follower
-      const message = `${path} already follows ${name}; choose another folder with -o, or first run: p2pnode unfollow ${id}`
+      const message = `${path} is already used for the followed folder ${name}; choose another folder with -o, or first run: p2pnode unfollow ${id}`
       throw new NodeError({ code: 'conflict', message })
     }
     return undefined
