@@ -6,10 +6,8 @@ import { isLoopback } from '../../adapters/http/loopback.ts'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
-import { isLink } from '../../content/index.ts'
 import type { ReceiveEvent } from '../../node/api/api.ts'
 import { listed } from '../../node/api/errors.ts'
-import { isCode } from '../../send/index.ts'
 import type { Context, Runner } from '../context.ts'
 import { typedPath } from '../input/paths.ts'
 import { t } from '../language/language.ts'
@@ -39,6 +37,10 @@ export function addReceiveCommand(program: Command, run: Runner): void {
 }
 
 async function receive(context: Context, dir: string | undefined, flags: OwnNodeFlags) {
+  const [{ isLink }, { isCode }] = await Promise.all([
+    import('../../content/index.ts'),
+    import('../../send/index.ts')
+  ])
   if (dir !== undefined && (isCode(dir) || isLink(dir) || dir.startsWith('p2pe:')))
     throw new CliError('usage', 'receive takes a folder; for a code or a link, use: p2pnode get', {
       field: 'dir'
