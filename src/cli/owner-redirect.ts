@@ -4,10 +4,8 @@
  * The browser gets the address of a redirect on loopback. Other users can see that address, but the redirect responds only to
  * a socket that belongs to the same user, and only once.
  */
-import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
-import { createServer } from 'node:http'
 import type { AddressInfo, Socket } from 'node:net'
 import { endianness } from 'node:os'
 
@@ -23,9 +21,11 @@ export interface OwnerRedirect extends Disposable {
 }
 
 export async function ownerRedirect(target: string, uid: number): Promise<OwnerRedirect> {
-  const path = `/${randomBytes(16).toString('hex')}`
+  const path = `/${Buffer.from(crypto.getRandomValues(new Uint8Array(16))).toString('hex')}`
   const { promise, resolve } = Promise.withResolvers<boolean>()
   let isUsed = false
+  // Loaded only here: short commands start faster without it.
+  const { createServer } = await import('node:http')
   const server = createServer((request, response) => {
     const refuse = (reason: string): void =>
       void response.writeHead(403, { 'content-type': 'text/plain; charset=utf-8' }).end(`${reason}\n`)
