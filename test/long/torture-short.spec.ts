@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { torture } from './torture.ts'
-import { whyNoDisks } from './torture-disk.ts'
+import { torture } from '../network/torture.ts'
+import { whyNoDisks } from '../network/torture-disk.ts'
 
 /**
  * They meet every kind of source and of trouble with the disk; test/long has 200 others. Those of a line run at once: they mostly wait.
