@@ -1,5 +1,5 @@
 /**
- * The torture of test/network/torture.spec.ts with many other seeds, and with sources that are killed.
+ * The torture of torture-short.spec.ts with many other seeds, and with sources that are killed.
  */
 import { torture } from '../network/torture.ts'
 import { whyNoDisks } from '../network/torture-disk.ts'

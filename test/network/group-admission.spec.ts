@@ -30,7 +30,10 @@ const PROTOCOLS = [
   '/ipfs/ping/1.0.0',
   '/p2pnode/search/1.0.0',
   '/p2pnode/file/1.0.0',
-  '/p2pnode/group/1.0.0'
+  '/p2pnode/group/1.0.0',
+  // Every relayed connection and every WebRTC offer arrives through one of these.
+  '/libp2p/circuit/relay/0.2.0/stop',
+  '/p2pnode/direct/1.0.0'
 ]
 const statements = new Statements(GROUP_SEALS)
 // biome-ignore lint/suspicious/noExplicitAny: each encrypter takes its own components
