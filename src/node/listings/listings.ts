@@ -53,8 +53,9 @@ export class Listings {
     for (const publicOnly of [true, false]) this.#cache.delete(`${publicOnly} ${peer}`)
   }
 
-  stop(): void {
-    this.#stopped.abort(nodeStops())
+  /** Loading ends as soon as `signal` aborts: services that stop earlier may be waiting for a list. */
+  start(signal: AbortSignal): void {
+    signal.addEventListener('abort', () => this.#stopped.abort(nodeStops()), { once: true })
   }
 
   /** @throws NodeError `not-found`, or `unreachable` */
