@@ -38,7 +38,7 @@ export class VersionWatch {
   latest: SignedVersion | undefined
   /** When `latest` was last known to be the newest. */
   confirmedAt: number | null = null
-  /** Who delivered `latest` in this run. */
+  /** The peer that delivered `latest` in this run. */
   source: PeerKey | undefined
   obstacle: Follow['obstacle'] = null
   readonly #saved: SavedFollow

@@ -5,7 +5,7 @@ import type { FileToAdd } from '../api/api.ts'
 
 /** Where a browser uploads to. */
 export interface WebInbox {
-  /** Who receives. */
+  /** Of the receiving node. */
   nickname: string
   /** Aborts when the inbox closes. Bodies that are still arriving must fail then. */
   signal: AbortSignal
