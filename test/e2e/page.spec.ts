@@ -177,9 +177,20 @@ describe('the page', () => {
     const code = (await sending.locator('.spoken').textContent()) ?? ''
 
     const { page: getting } = await open(getter)
+    // The download ends before the page has the response that describes its start.
+    await getting.route('**/downloads', async route => {
+      if (route.request().method() !== 'POST') return await route.continue()
+      const response = await route.fetch()
+      await getting.getByRole('link', { name: 'Transfers' }).click()
+      await getting.getByText(/^Downloaded. 11 B/).waitFor()
+      await getting.getByRole('link', { name: 'Find' }).click()
+      await route.fulfill({ response })
+    })
     // As somebody types it who has heard it.
     await getting.getByRole('searchbox').fill(code.replaceAll('-', ' ').toUpperCase())
     await getting.keyboard.press('Enter')
+    await getting.waitForResponse(response => response.request().method() === 'POST')
+    await getting.waitForURL(/transfers/)
     await getting.getByText(/^Downloaded. 11 B/).waitFor()
     await sending.getByText('node1 received everything.').waitFor()
     assert.equal(await readFile(join(getter.folder, 'downloads/mail/letter.txt'), 'utf8'), 'dear friend')

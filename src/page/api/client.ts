@@ -45,6 +45,8 @@ export class ApiError extends Error {
 interface Options {
   signal?: AbortSignal | undefined
   headers?: Record<string, string>
+  /** Called when a stream has opened. */
+  onOpen?: () => void
 }
 
 type Call<Name extends OperationName> = Input<Name> & Options
@@ -109,6 +111,7 @@ export async function* stream<Name extends With<'events'>>(
     if (LASTING.has(name)) await reserveConnection(signal)
     const headers = { accept: 'text/event-stream', ...call.headers }
     const response = await send(name, { ...call, headers, signal })
+    call.onOpen?.()
     const events = new EventParser()
     const decoder = new TextDecoder()
     const reader = (response.body as ReadableStream<Uint8Array>).getReader()

@@ -51,6 +51,8 @@ const EVENTS_KEY = keyFor('events')
 const tabs = navigator.locks === undefined ? undefined : new BroadcastChannel(EVENTS_KEY)
 let lastId: number | undefined
 let queue: NodeEvent[] = []
+/** For each pending request, the events that were drawn since it was sent. */
+const overtaking = new Set<NodeEvent[]>()
 let asking: ReturnType<typeof setTimeout> | undefined
 let networkTimer: ReturnType<typeof setTimeout> | undefined
 let networkAt = 0
@@ -89,8 +91,11 @@ export async function follow(): Promise<void> {
       link.value = 'there'
       pauseMs = FIRST_PAUSE_MS
     }
-    // The stream is asked for before the state, so that no news falls between them.
-    const lead = (): Promise<unknown> => Promise.all([listen(signal, wasHidden), read()])
+    // The state is read once the stream is open, so that no event falls between them.
+    const lead = (): Promise<unknown> => {
+      const { promise: opened, resolve: onOpen } = Promise.withResolvers<void>()
+      return Promise.all([listen(signal, wasHidden, onOpen), opened.then(read)])
+    }
     try {
       await inOneTab(lead, read, signal)
     } catch (error) {
@@ -123,21 +128,36 @@ async function inOneTab(
 }
 
 /** Resumes where the last stream ended. */
-async function listen(signal: AbortSignal, wasHidden: boolean): Promise<void> {
+async function listen(signal: AbortSignal, wasHidden: boolean, onOpen: () => void): Promise<void> {
   // A saved search may have matched while the tab was hidden, before any event gave it an id to resume from.
   const isReplay = lastId === undefined && wasHidden
   const since = isReplay ? 0 : lastId
   const headers: Record<string, string> = since === undefined ? {} : { 'last-event-id': `${since}` }
-  for await (const { id, data: event } of stream('GET /events', { headers, signal })) {
+  for await (const { id, data: event } of stream('GET /events', { headers, signal, onOpen })) {
     if (isReplay && event.type === 'want:matched' && event.at < performance.timeOrigin) continue
     tabs?.postMessage({ id, event })
     onNews(id, event)
   }
 }
 
+/** Applies a response. It may be older than events that have overtaken it, so those are applied again. */
+async function applyResponse<Response>(
+  request: Promise<Response>,
+  apply: (response: Response) => void
+): Promise<Response> {
+  const events: NodeEvent[] = []
+  overtaking.add(events)
+  const response = await request.finally(() => overtaking.delete(events))
+  batch(() => {
+    apply(response)
+    events.forEach(updateLists)
+  })
+  return response
+}
+
 /** Reads all that events only tell changes of. */
 export async function refresh(): Promise<void> {
-  const [newStatus, newPeers, newShares, newDownloads, newUploads, newFollows] = await Promise.all([
+  const state = Promise.all([
     ask('GET /status'),
     ask('GET /peers'),
     ask('GET /shares'),
@@ -145,7 +165,7 @@ export async function refresh(): Promise<void> {
     ask('GET /uploads'),
     isAdmin.value ? ask('GET /follows') : { follows: [] }
   ])
-  batch(() => {
+  await applyResponse(state, ([newStatus, newPeers, newShares, newDownloads, newUploads, newFollows]) => {
     status.value = newStatus
     peers.value = newPeers.peers
     shares.value = newShares.shares
@@ -172,18 +192,11 @@ function draw(): void {
     for (const event of news) {
       // The status warns when a LAN share is withheld on an untrusted network.
       if ('share' in event && event.share.to === 'lan') isNetNews = true
-      if (event.type === 'download:updated' && event.removed) forget(event.download.id)
-      else if (event.type === 'download:updated') tell(event.download)
-      else if (event.type === 'share:added' || event.type === 'share:updated')
-        shares.value = withItem(shares.value, event.share)
-      else if (event.type === 'share:removed') shares.value = shares.value.filter(({ id }) => id !== event.id)
-      else if (event.type === 'want:matched') found.value = [...found.value, event].slice(-20)
+      for (const events of overtaking) events.push(event)
+      updateLists(event)
+      if (event.type === 'want:matched') found.value = [...found.value, event].slice(-20)
       else if (event.type === 'replica:updated') replicaChanges.value++
       else if (event.type === 'sends:changed') sendChanges.value++
-      else if (event.type === 'follow:updated')
-        follows.value = event.removed
-          ? follows.value.filter(({ id }) => id !== event.follow.id)
-          : withItem(follows.value, event.follow)
       else if (event.type === 'group:changed') {
         status.value &&= { ...status.value, group: event.group }
         groupChanges.value++
@@ -195,6 +208,18 @@ function draw(): void {
     }
   })
   if (isNetNews) refreshNetworkSoon()
+}
+
+function updateLists(event: NodeEvent): void {
+  if (event.type === 'download:updated' && event.removed) forget(event.download.id)
+  else if (event.type === 'download:updated') tell(event.download)
+  else if (event.type === 'share:added' || event.type === 'share:updated')
+    shares.value = withItem(shares.value, event.share)
+  else if (event.type === 'share:removed') shares.value = shares.value.filter(({ id }) => id !== event.id)
+  else if (event.type === 'follow:updated')
+    follows.value = event.removed
+      ? follows.value.filter(({ id }) => id !== event.follow.id)
+      : withItem(follows.value, event.follow)
 }
 
 /** In a large network somebody always comes or shares something. */
@@ -268,19 +293,14 @@ export async function download(
   target: string,
   { signal, only }: { signal?: AbortSignal; only?: string[] } = {}
 ): Promise<Download> {
-  const added = await ask('POST /downloads', {
-    body: { target, ...(only === undefined ? {} : { only }) },
-    signal
-  })
-  tell(added)
-  return added
+  const body = { target, ...(only === undefined ? {} : { only }) }
+  return await applyResponse(ask('POST /downloads', { body, signal }), tell)
 }
 
 export async function followFolder(target: string, only?: string[]): Promise<Follow> {
-  const added = await ask('POST /follows', { body: { target, only } })
-  // Its events may have overtaken the response.
-  if (!follows.value.some(({ id }) => id === added.id)) follows.value = [...follows.value, added]
-  return added
+  return await applyResponse(ask('POST /follows', { body: { target, only } }), added => {
+    follows.value = withItem(follows.value, added)
+  })
 }
 
 /** The download writes to a followed folder. Once it has finished, the node refuses to remove it. */
@@ -295,11 +315,15 @@ export function versionOf(followId: string): Download | undefined {
 }
 
 export async function pauseOrResume(id: string, verb: 'pause' | 'resume'): Promise<void> {
-  tell(await ask(`POST /downloads/:id/${verb}`, { params: { id } }))
+  await applyResponse(ask(`POST /downloads/:id/${verb}`, { params: { id } }), tell)
+}
+
+export async function pauseOrResumeAll(verb: 'pause' | 'resume'): Promise<void> {
+  await applyResponse(ask(`POST /downloads/${verb}`), all => all.downloads.forEach(tell))
 }
 
 /** Adds or updates a download. */
-export function tell(download: Download): void {
+function tell(download: Download): void {
   if (removed.has(download.id)) return
   const all = withItem(downloads.value, download)
   // The node drops the earlier versions of a followed folder without an event.

@@ -1,5 +1,4 @@
-import { ask } from '../api/client.ts'
-import { downloads, isMoving, tell } from '../api/live.ts'
+import { downloads, isMoving, pauseOrResumeAll } from '../api/live.ts'
 import { report } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 
@@ -10,9 +9,6 @@ export function AllDownloads() {
     pause: downloads.value.some(isMoving),
     resume: downloads.value.some(({ state }) => state === 'paused')
   }
-  const act = async (verb: 'pause' | 'resume'): Promise<void> => {
-    for (const download of (await ask(`POST /downloads/${verb}`)).downloads) tell(download)
-  }
   return (
     <span class="acts">
       {(['pause', 'resume'] as const).map(verb => (
@@ -20,7 +16,7 @@ export function AllDownloads() {
           key={verb}
           type="button"
           aria-disabled={!applies[verb]}
-          onClick={() => applies[verb] && void act(verb).catch(report)}
+          onClick={() => applies[verb] && void pauseOrResumeAll(verb).catch(report)}
         >
           {w.all[verb]}
         </button>
