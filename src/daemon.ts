@@ -28,7 +28,7 @@ import type { Feature } from './daemon/feature.ts'
 import { createFollows } from './daemon/follow.ts'
 import { createGroup, openIdentity } from './daemon/group.ts'
 import { type NodeOptions, parseOptions } from './daemon/library-options.ts'
-import { checkAddresses, withSamePorts } from './daemon/listening.ts'
+import { checkAddresses } from './daemon/listening.ts'
 import { createListings } from './daemon/listings.ts'
 import { createNetwork } from './daemon/network.ts'
 import type { NodeContext } from './daemon/node-context.ts'
@@ -149,6 +149,8 @@ async function startNode(given: ParsedOptions): Promise<StartedNode> {
   const stopSoon = (): void => void stop().catch(err => given.log?.error({ err }, 'stopping'))
   const restart: Lasting['restart'] = async between => {
     if (given.temporary) throw temporaryNode()
+    // Another restart may be in progress, and its host has no addresses yet.
+    if (runs.restarting() === undefined) listenedOn = listenAddresses(runs.parts.host).map(String)
     await runs.restart(between, err => {
       given.log?.error({ err }, 'the node could not restart')
       stopSoon()
@@ -156,12 +158,11 @@ async function startNode(given: ParsedOptions): Promise<StartedNode> {
     events.emit({ type: 'node:restarted' })
   }
   let node: P2pNode
-  let bound: string[] = []
+  let listenedOn: string[] | undefined
   const runs = new NodeRuns<Parts>(async (closing, signal, before) => {
-    const { listen, ...rest } = settings.options()
-    const options = { ...rest, ...(listen && { listen: withSamePorts(listen, bound) }) }
+    const options = settings.options()
     const lasting = { folder, events, settings, restart, stopSoon, node: () => node }
-    const parts = await makeParts(options, lasting, { closing, signal, isRestart: before !== undefined })
+    const parts = await makeParts(options, lasting, { closing, signal, listenedOn })
     if (before === undefined) node = new P2pNode(parts.api)
     else node.restartWith(parts.api)
     const reason = await whyNotWritable(options.downloads)
@@ -169,7 +170,6 @@ async function startNode(given: ParsedOptions): Promise<StartedNode> {
     return parts
   })
   await runs.start()
-  bound = listenAddresses(runs.parts.host).map(String)
   starting.defer(async () => await runs.stop())
 
   const started = starting.move()
@@ -194,6 +194,12 @@ interface Lasting extends Pick<NodeParts, 'events' | 'restart' | 'stopSoon'> {
   node(): P2pNode
 }
 
+interface Run {
+  closing: AsyncDisposableStack
+  signal: AbortSignal
+  listenedOn: string[] | undefined
+}
+
 interface Parts extends Pick<Lasting, 'node'> {
   context: NodeContext
   host: Host
@@ -207,14 +213,14 @@ interface Parts extends Pick<Lasting, 'node'> {
 async function makeParts(
   options: ParsedOptions,
   { folder, events, settings: saved, node, restart, stopSoon }: Lasting,
-  { closing, signal, isRestart }: { closing: AsyncDisposableStack; signal: AbortSignal; isRestart: boolean }
+  { closing, signal, listenedOn }: Run
 ): Promise<Parts> {
   const { clock = systemClock, random = systemRandom } = options
   const log: Log = options.log ?? pino({ level: 'silent' })
   const nickname = nicknameOf(options.name)
   const inData = (name: string): string => join(folder.path, name)
   const identity = await openIdentity(folder, options.shares ?? [], log)
-  const hostContext = { options, isRestart, nickname, ...identity, events, clock, random, log }
+  const hostContext = { options, listenedOn, nickname, ...identity, events, clock, random, log }
   const network = await createNetwork(hostContext, folder.datastore)
   const self = network.host.peerId.toString()
   const warn = (message: string): void => network.view.warn(message)

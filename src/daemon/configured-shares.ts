@@ -33,7 +33,7 @@ export class ConfiguredShares {
   async start(): Promise<void> {
     const { temporary, shares = [] } = this.#context.options
     // What the user has withdrawn since the process started stays withdrawn.
-    if (this.#context.isRestart) this.#paths = shares
+    if (this.#context.listenedOn !== undefined) this.#paths = shares
     if (!temporary) await this.set(shares)
   }
 

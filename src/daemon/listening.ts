@@ -36,17 +36,6 @@ export function defaultListen(): string[] {
   return [`/ip4/0.0.0.0/tcp/${DEFAULT_PORT}`, `/ip6/::/tcp/${DEFAULT_PORT}`]
 }
 
-/** Replaces port 0 by the port that an earlier run got, where peers will dial again. */
-export function withSamePorts(listen: readonly string[], bound: readonly string[]): string[] {
-  return listen.map(address => {
-    const host = address
-      .replace(/\/tcp\/0$/, '/tcp/')
-      .replace(/^(\/ip4\/)0\.0\.0\.0\/.*|^(\/ip6\/)::\/.*/, '$1$2')
-    const port = /\/tcp\/\d+/.exec(bound.find(each => each.startsWith(host)) ?? '')?.[0]
-    return port === undefined ? address : address.replace(/\/tcp\/0$/, port)
-  })
-}
-
 /** @throws NodeError `bad-input`, field `listen`, when an address that was asked for cannot be had */
 export async function startHost(host: Host, listen: string[] | undefined): Promise<void> {
   try {

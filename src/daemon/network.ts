@@ -96,6 +96,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     listen: options.listen ?? defaultListen(),
     announce: options.announce ?? [],
     strictListen: options.listen !== undefined,
+    listenedOn: context.listenedOn,
     onDeaf: (address, { message }) =>
       view.warn(`other nodes cannot reach this one on ${address}: ${message}`),
     dht,

@@ -11,8 +11,8 @@ import type { Log, ParsedOptions } from './options.ts'
 /** What the network is made of, too. */
 export interface HostContext {
   options: ParsedOptions
-  /** The node has run before in this process. */
-  isRestart?: boolean
+  /** The addresses of the previous run in this process; undefined unless this is a restart. */
+  listenedOn?: readonly string[] | undefined
   nickname: string
   privateKey: PrivateKey
   /** Undefined in the open network. */

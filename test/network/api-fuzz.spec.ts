@@ -105,6 +105,8 @@ describe('the HTTP API, asked at random', function () {
     }
     const text = await readText(answer.stream())
     if (statusCode >= 500 && !EXPECTED.has(statusCode)) return `${statusCode} ${text}`
+    // A failed restart stops the node, and a later request would get the blame.
+    if (name.endsWith('/restart') && statusCode !== 200) return `${statusCode} ${text}`
     if (options.method === 'HEAD') return undefined
     const said = responses.get(name)?.[statusCode]
     if (statusCode >= 400)

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
@@ -65,6 +66,19 @@ describe('Saved settings', function () {
     await eventually(async () => assert.equal(ben.node.peers()[0]?.nickname, 'anita'), { within: 30_000 })
     await ana.client.ask('POST /blocks', { body: { target: ben.peerId } })
     await eventually(async () => assert.deepEqual(ben.node.peers(), []))
+  })
+
+  it('survive a restart during which another program takes the port that the node had picked', async () => {
+    await using ana = await startDaemon(folder)
+    await using other = createServer()
+    const port = Number(/tcp\/(\d+)/.exec(ana.address)?.[1])
+    // Retries in every turn of the event loop, and so gets the port as soon as it is free.
+    const take = () => void other.listen(port, '127.0.0.1')
+    other.on('error', () => setImmediate(take))
+    take()
+    await ana.node.restart()
+    assert.ok(other.listening)
+    assert.match(ana.node.status().addresses[0] ?? '', new RegExp(`/tcp/(?!${port}/)\\d+/`))
   })
 
   it('turn resharing off when their file is damaged', async () => {

@@ -4,4 +4,4 @@
  */
 import fc from 'fast-check'
 
-fc.configureGlobal({ seed: Number(process.env.P2PNODE_FUZZ_SEED ?? 1) })
+fc.configureGlobal({ seed: Number(process.env.P2PNODE_FUZZ_SEED ?? 1), includeErrorInReport: true })

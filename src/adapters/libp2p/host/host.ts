@@ -99,6 +99,8 @@ export interface HostOptions {
   announce?: string[]
   /** Fail when one of `listen` cannot be had, instead of taking another port or going on with the others. */
   strictListen: boolean
+  /** Where the node listened before a restart. */
+  listenedOn?: readonly string[] | undefined
   /** An address of `listen` on which nobody can call. */
   onDeaf?: (address: Multiaddr, error: Error) => void
   dht: boolean
@@ -149,7 +151,9 @@ export async function createHost(options: HostOptions): Promise<Host> {
     },
     transports: [
       ...(inMemory ? [memory()] : []),
-      ...(onlyInMemory ? [] : [lanTcp({ anyPort: !options.strictListen, onDeaf: options.onDeaf })]),
+      ...(onlyInMemory
+        ? []
+        : [lanTcp({ anyPort: !options.strictListen, earlier: options.listenedOn, onDeaf: options.onDeaf })]),
       ...(options.reach === undefined || onlyInMemory ? [] : [options.reach.transport])
     ],
     // Nobody listens within a process, and where a hundred nodes share one more than half of the work would be TLS.

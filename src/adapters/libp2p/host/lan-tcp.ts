@@ -14,6 +14,8 @@ const NO_IPV6 = ['EAFNOSUPPORT', 'EADDRNOTAVAIL']
 export interface LanTcpOptions {
   /** Take any free port when the one that was asked for is taken. */
   anyPort?: boolean
+  /** The addresses of an earlier run, where peers will dial again. Port 0 prefers their port. */
+  earlier?: readonly string[] | undefined
   /** An address on which nobody can call. */
   onDeaf?: ((address: Multiaddr, error: Error) => void) | undefined
 }
@@ -36,7 +38,7 @@ export function lanTcp(options: LanTcpOptions = {}): ReturnType<typeof tcp> {
       const { server } = listener as { server?: unknown }
       // A version of the library that has another name for it is left as it is.
       if (server instanceof Server) openToLinkLocal(listener, server)
-      const listen = listener.listen.bind(listener)
+      const listen = preferring(options.earlier ?? [], listener.listen.bind(listener))
       listener.listen = async address => {
         try {
           await (options.anyPort === true ? listenFreely(listener, listen, address) : listen(address))
@@ -103,6 +105,23 @@ function freePorts(): (listener: Listener, listen: Listen, address: Multiaddr) =
     const mine = turn.then(() => onFree(listener, listen, address))
     turn = mine.catch(() => undefined)
     return mine
+  }
+}
+
+function preferring(earlier: readonly string[], listen: Listen): Listen {
+  return async address => {
+    const [, host] = /^(.*\/tcp\/)0$/.exec(address.toString()) ?? []
+    // A wildcard stands for any address of its family.
+    const prefix = host?.replace(/(?<=^\/ip[46]\/)(0\.0\.0\.0|::)\/.*/, '')
+    const same = prefix === undefined ? undefined : earlier.find(each => each.startsWith(prefix))
+    const [, port] = /\/tcp\/(\d+)/.exec(same ?? '') ?? []
+    if (port === undefined) return await listen(address)
+    try {
+      await listen(withPort(address, port))
+    } catch (err) {
+      if ((err as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw err
+      await listen(address)
+    }
   }
 }
 
