@@ -169,13 +169,11 @@ export class Downloads implements BlockSource, FollowedDownloads {
   }
 
   /** The files that the last finished download to a path wrote. */
-  async writtenAt(target: string): Promise<string[]> {
+  async writtenAt(target: string): Promise<RememberedEntry[]> {
     const last = [...this.#items.values()].findLast(
       ({ record }) => record.target === target && record.state === 'done'
     )
-    return last === undefined
-      ? []
-      : (await rememberedFiles(last.record, this.#options)).map(({ path }) => path)
+    return last === undefined ? [] : await rememberedFiles(last.record, this.#options)
   }
 
   async cancelUnfinished(target: string): Promise<void> {

@@ -10,6 +10,7 @@ import type { Downloads } from '../download/downloads.ts'
 import type { ProviderFinder } from '../download/sources/provider-finder.ts'
 import { NeedsConfirmation } from '../download/update/update.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
+import { forEachLimit } from '../timing/for-each-limit.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { SavedFollow } from './ports.ts'
 import { hidesFiles, type SignedVersion } from './version-rules.ts'
@@ -21,6 +22,10 @@ const STALL_CHECK_MS = 250
 const FIRST_RETRY_MS = 2_000
 const MAX_RETRY_MS = 5 * 60_000
 const MAX_PEERS = 8
+/** Files are checked for local changes at most this often, and for at most 1 % of the time. */
+const MIN_CHECK_PAUSE_MS = 20_000
+const CHECK_PAUSE_FACTOR = 100
+const CONCURRENT_STATS = 32
 /** Of conflicts, and of skipped paths. */
 const MAX_LISTED = 1_000
 
@@ -47,6 +52,7 @@ export class Follower {
   #confirmedRoot: string | undefined
   #running: { stop: AbortController; ended: Promise<unknown> } | undefined
   #reported = ''
+  #checkAt = 0
 
   constructor(saved: SavedFollow, ports: FollowerPorts) {
     this.saved = saved
@@ -158,17 +164,35 @@ export class Follower {
     if (!isApplied) await this.#ports.save()
   }
 
-  /** False when the folder is missing, or when the user has ended a conflict by deleting a file. */
+  /** False when the folder or one of its files was deleted or edited here. Deleting a file also ends its conflict. */
   async #isThere(): Promise<boolean> {
     const { files, onError } = this.#ports
     try {
       await files.checkMounted(this.saved.path)
       for (const { path } of this.saved.conflicts) if ((await files.kindOf(path)) === undefined) return false
-      return (await files.stat(this.saved.path))?.isFolder === true
+      return (await files.stat(this.saved.path))?.isFolder === true && !(await this.#hasLocalChanges())
     } catch (error) {
       onError(error)
       return false
     }
+  }
+
+  async #hasLocalChanges(): Promise<boolean> {
+    const { downloads, files } = this.#ports
+    const startedAt = performance.now()
+    if (startedAt < this.#checkAt) return false
+    let isChanged = false
+    await forEachLimit(await downloads.writtenAt(this.saved.path), CONCURRENT_STATS, async written => {
+      if (isChanged) return
+      const now = await files.stat(written.path)
+      // The author's clock may have given a file a later date.
+      const isTouched =
+        now !== undefined && now.mtimeMs >= written.placedAt + 1 && now.stamp !== written.stamp
+      if (isTouched || now?.size !== written.size) isChanged = true
+    })
+    const now = performance.now()
+    this.#checkAt = now + Math.max(MIN_CHECK_PAUSE_MS, CHECK_PAUSE_FACTOR * (now - startedAt))
+    return isChanged
   }
 
   async #wouldRemoveUnreadable(version: SignedVersion): Promise<boolean> {
@@ -177,7 +201,7 @@ export class Follower {
     const written = await downloads.writtenAt(this.saved.path)
     return hidesFiles(
       version,
-      written.map(path => relative(this.saved.path, path).split(sep)),
+      written.map(({ path }) => relative(this.saved.path, path).split(sep)),
       files.safeName
     )
   }
