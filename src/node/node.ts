@@ -119,8 +119,7 @@ export class P2pNode implements NodeApi {
   }
 
   get #encrypted(): EncryptedFiles {
-    const remember = async (link: string): Promise<void> =>
-      void (await this.#targets.resolve(link, undefined))
+    const remember = async (link: string): Promise<void> => void (await this.#targets.resolve(link))
     return new EncryptedFiles({ ...this.#parts, remember })
   }
 
@@ -272,7 +271,7 @@ export class P2pNode implements NodeApi {
     }
     if (isEncryptedLink(request.target)) return yield* this.#encrypted.get(request, options.signal)
     if (isCode(request.target)) return yield* receiving.get(request, options)
-    const target = await this.#targets.resolve(request.target, options.terminal)
+    const target = await this.#targets.resolve(request.target, options)
     yield* downloads.get({ ...request, target }, options)
   }
 
@@ -283,7 +282,7 @@ export class P2pNode implements NodeApi {
     if (isEncryptedLink(request.target))
       return await this.#encrypted.open(request, inner => this.openContent(inner, { signal }))
     if (isCode(request.target)) return await this.#parts.receiving.open(request, signal)
-    const target = await this.#targets.resolve(request.target, terminal)
+    const target = await this.#targets.resolve(request.target, { terminal, signal })
     const ports = {
       own,
       self,

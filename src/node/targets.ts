@@ -3,6 +3,7 @@
  */
 
 import { isAbsolute } from 'node:path'
+import { abortable } from '../base/abort.ts'
 import { parseFolderTarget } from '../base/hit-folders.ts'
 import { linkAddresses } from '../base/join-addresses.ts'
 import type { PeerKey } from '../base/ports.ts'
@@ -10,7 +11,7 @@ import type { EntryStore } from '../catalog/index.ts'
 import { ContentError, formatLink, formatPlainLink, type Link, readPasted } from '../content/index.ts'
 import type { BlockSource } from '../swarm/index.ts'
 import type { Entry } from '../wire/entry.ts'
-import type { Download, LinkView } from './api/api.ts'
+import type { AskOptions, Download, LinkView } from './api/api.ts'
 import { NodeError } from './api/errors.ts'
 import type { Target } from './download/download-record.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
@@ -90,13 +91,13 @@ export class Targets {
   }
 
   /** A row's number, a cid, a link or `PEER/PATH`, with all that is known of it. */
-  async resolve(target: string, terminal: string | undefined): Promise<Target> {
+  async resolve(target: string, { terminal, signal }: Partial<AskOptions> = {}): Promise<Target> {
     refuseInvitation('target', target)
     if (/^\d{1,6}$/.test(target)) {
       const { cid, name, restricted, from } = await this.#rows.get(Number(target), terminal)
-      return (await this.#folder(cid)) ?? { cid, name, restricted, from }
+      return (await this.#folder(cid, signal)) ?? { cid, name, restricted, from }
     }
-    const folder = await this.#folder(target)
+    const folder = await this.#folder(target, signal)
     if (folder !== undefined) return folder
     try {
       const link = readPasted(target)
@@ -110,10 +111,11 @@ export class Targets {
     }
   }
 
-  async #folder(text: string): Promise<Target | undefined> {
+  async #folder(text: string, signal: AbortSignal | undefined): Promise<Target | undefined> {
     const { peerId, path } = parseFolderTarget(text) ?? {}
-    const target = peerId && path ? await this.resolveFolder?.(peerId, path) : undefined
-    if (target === undefined || peerId === undefined) return undefined
+    if (!peerId || !path || this.resolveFolder === undefined) return undefined
+    // The listing itself continues: other callers share it.
+    const target = await abortable(this.resolveFolder(peerId, path), signal)
     const { cid, name = cid, restricted } = target
     await this.#remember({ cid, name, ...(restricted && { restricted }), addresses: [`/p2p/${peerId}`] })
     return { ...target, from: peerId }

@@ -144,6 +144,25 @@ describe('A followed folder', function () {
     await becomes({ ...files, 'locked/x': 'x' })
   })
 
+  it('restores a deleted file and reports an edited one without a new version', async () => {
+    await follow({ 'a.txt': 'a', 'b.txt': 'b' })
+    await rm(join(copy, 'b.txt'))
+    await ben.node.restart()
+    await becomes()
+    await writeFile(join(copy, 'a.txt'), 'A')
+    await ben.node.restart()
+    await becomes({ 'a.txt': 'A', 'a (2).txt': 'a', 'b.txt': 'b' })
+  })
+
+  it('is not stored when its caller gives up while the peer is listed', async () => {
+    await share({ 'sub/a.txt': 'a' })
+    const caller = new AbortController()
+    const adding = ben.node.follows.add({ target: `${ana.peerId}/Photos/sub` }, { signal: caller.signal })
+    caller.abort(new Error('Ctrl-C'))
+    await assert.rejects(adding, /Ctrl-C/)
+    assert.deepEqual(ben.node.follows.list(), [])
+  })
+
   it('notices an edit that keeps the size and the date', async () => {
     await writeTree(original, { 'a.txt': 'aaa' })
     await utimes(join(original, 'a.txt'), 1e9, 1e9)

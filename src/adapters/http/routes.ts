@@ -145,7 +145,8 @@ export function nodeHandlers(node: NodeApi, answers: Answers, { contentPath, nod
     'GET /content/:cid/ticket': request => ({ path: contentPath(request, request.params.cid) }),
 
     'GET /follows': () => ({ follows: node.follows.list() }),
-    'POST /follows': request => node.follows.add(request.body, { terminal: terminalOf(request) }),
+    'POST /follows': (request, reply) =>
+      node.follows.add(request.body, { terminal: terminalOf(request), signal: answers.signal(reply) }),
     'POST /follows/:id/confirm': ({ params }) => node.follows.confirm(params.id),
     'DELETE /follows/:id': ({ params }) => node.follows.remove(params.id),
 

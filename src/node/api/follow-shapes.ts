@@ -49,7 +49,10 @@ export interface FollowRequest {
 
 export interface FollowsApi {
   /** Resolves when the follow is stored; the node does the rest. @throws NodeError `bad-input`, `conflict` or `disk` */
-  add(request: FollowRequest, options?: { terminal?: string | undefined }): Promise<Follow>
+  add(
+    request: FollowRequest,
+    options?: { terminal?: string | undefined; signal?: AbortSignal }
+  ): Promise<Follow>
   list(): Follow[]
   /** The files stay. @param follow - its id, name or path */
   remove(follow: string): Promise<Follow>

@@ -7,10 +7,11 @@ import { parseCid } from '../../content/index.ts'
 import { isEncryptedLink } from '../../encryption/index.ts'
 import { isCode } from '../../send/index.ts'
 import type { VersionRequest } from '../../wire/follow-message.ts'
-import type { Follow, FollowRequest, FollowsApi } from '../api/api.ts'
-import { badInput, NodeError } from '../api/errors.ts'
+import type { AskOptions, Follow, FollowRequest, FollowsApi } from '../api/api.ts'
+import { badInput, NodeError, nodeStops } from '../api/errors.ts'
 import { destinationOf } from '../download/destination.ts'
 import type { PartFiles } from '../download/download-ports.ts'
+import type { Target } from '../download/download-record.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import { isInside } from '../share/share-refusals.ts'
 import type { Targets } from '../targets.ts'
@@ -44,6 +45,7 @@ export class Follows implements FollowsApi {
   readonly #ports: FollowsPorts
   readonly #followers = new Map<string, Follower>()
   readonly #changes = new TaskLanes<'all'>(1)
+  #isStopped = false
 
   constructor(ports: FollowsPorts) {
     this.#ports = ports
@@ -61,6 +63,7 @@ export class Follows implements FollowsApi {
   }
 
   async stop(): Promise<void> {
+    this.#isStopped = true
     await this.#changes.idle()
     await Promise.all([...this.#followers.values()].map(follower => follower.stop()))
     if (this.#followers.size > 0) await this.#save().catch(this.#ports.onError)
@@ -96,10 +99,19 @@ export class Follows implements FollowsApi {
     return undefined
   }
 
-  async add(request: FollowRequest, { terminal }: { terminal?: string | undefined } = {}): Promise<Follow> {
+  async add(request: FollowRequest, options: Partial<AskOptions> = {}): Promise<Follow> {
     if (this.#ports.isTemporary) throw temporaryNode()
+    if (isCode(request.target) || isEncryptedLink(request.target))
+      throw badInput(
+        'target',
+        'a code or an encrypted link never changes; only a shared folder can be followed'
+      )
+    // It may have to list a slow peer, and must not hold up other changes.
+    const target = await this.#ports.targets.resolve(request.target, options)
     return await this.#changes.run('all', async () => {
-      const saved = await this.#newFollow(request, terminal)
+      options.signal?.throwIfAborted()
+      if (this.#isStopped) throw nodeStops()
+      const saved = await this.#newFollow(target, request)
       const same = await this.#sameAs(saved)
       if (same !== undefined) return same.view()
       if (this.#followers.size >= MAX_FOLLOWS)
@@ -136,18 +148,9 @@ export class Follows implements FollowsApi {
     return follower.view()
   }
 
-  async #newFollow(
-    { target: text, output, only }: FollowRequest,
-    terminal: string | undefined
-  ): Promise<SavedFollow> {
+  async #newFollow(target: Target, { output, only }: FollowRequest): Promise<SavedFollow> {
     const { targets, finder, self, files, downloadsFolder, dataFolder, realPath, random, network } =
       this.#ports
-    if (isCode(text) || isEncryptedLink(text))
-      throw badInput(
-        'target',
-        'a code or an encrypted link never changes; only a shared folder can be followed'
-      )
-    const target = await targets.resolve(text, terminal)
     const { cid, name = cid, restricted = false } = target
     const isFile = targets.entriesOf(cid).some(({ mime }) => mime !== 'inode/directory')
     if (parseCid(cid).codec === 'raw' || isFile)

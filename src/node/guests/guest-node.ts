@@ -202,12 +202,15 @@ export class GuestNode implements GuestApi {
   }
 
   /** Row numbers refer to this account's own lists. `name` is unknown for a code or an encrypted link. */
-  async #resolve(given: string, { terminal }: AskOptions): Promise<{ target: string; name?: string }> {
+  async #resolve(
+    given: string,
+    { terminal, signal }: AskOptions
+  ): Promise<{ target: string; name?: string }> {
     if (isSecret(given)) return { target: given }
     const row = /^\d{1,6}$/.test(given) ? await this.#rows.get(Number(given), terminal) : undefined
     const target =
       row === undefined ? given : parseFolderTarget(row.cid) ? row.cid : formatLink({ ...row, addresses: [] })
-    const { cid, name = cid, restricted } = await this.#parts.targets.resolve(target, undefined)
+    const { cid, name = cid, restricted } = await this.#parts.targets.resolve(target, { signal })
     if (await this.#policy.isHidden(cid)) throw unavailable()
     // The node itself may be in the audience of a peer's restricted share. Its accounts are not.
     if (restricted && !(await this.#policy.mayRead(cid))) throw unavailable()
