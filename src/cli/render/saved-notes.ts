@@ -8,15 +8,17 @@ import { safe } from './safe-text.ts'
 /** Replaced or removed files that are named; the JSON output has all of them. */
 const MAX_LISTED = 20
 
-/** One line for each renamed or skipped file. */
+/** One line for each renamed or skipped file, and for each pattern that matches nothing. */
 export function savedNotes({
   renamed = [],
   skipped = [],
+  unmatched = [],
   updated
-}: Pick<Download, 'renamed' | 'skipped' | 'updated'>): string[] {
+}: Pick<Download, 'renamed' | 'skipped' | 'unmatched' | 'updated'>): string[] {
   // An update reports a name that is taken as a conflict.
   const shown = renamed.filter(({ path }) => !updated?.conflicts.some(({ savedAs }) => savedAs === path))
   return [
+    ...unmatched.map(pattern => t`nothing in the folder matches ${safe(pattern)}`),
     ...shown.map(({ name, path, reason }) =>
       reason === 'exists'
         ? t`${safe(name)} already exists with different content; saved the new one as ${safe(path)}`

@@ -237,6 +237,8 @@ export const downloadSchema = z
     isFolder: z.boolean().optional(),
     /** `only` excludes a part of the folder. */
     filtered: z.boolean().optional(),
+    /** Patterns of `only` that match nothing. */
+    unmatched: z.array(z.string()).optional(),
     /** `path` has the plaintext of what `cid` names. */
     decrypted: z.boolean().optional(),
     /** It came from a share for some peers: it is not offered to others from here. */

@@ -274,6 +274,7 @@ export class DownloadItem {
       ...(record.updated && { updated: record.updated }),
       ...(record.isFolder && { isFolder: true }),
       ...(record.filtered && { filtered: true }),
+      ...(record.unmatched && { unmatched: record.unmatched }),
       ...(record.skipped && { skipped: record.skipped }),
       ...(record.finish === 'keep-private' ? { restricted: true } : {})
     }

@@ -75,6 +75,8 @@ export interface DownloadRecord extends FileTask {
   only?: string[]
   /** `only` excludes something. */
   filtered?: boolean
+  /** Patterns of `only` that match nothing. */
+  unmatched?: string[] | undefined
   /** The code of its send, kept until it is done: the sender expects a receipt after a restart, too. */
   code?: string | undefined
   /** The source's name for it, when `target` has a portable form of that name. */

@@ -20,6 +20,7 @@ const SCHEMA = z.looseObject({
   isTemporary: z.boolean().optional(),
   only: z.array(z.string()).optional(),
   filtered: z.boolean().optional(),
+  unmatched: z.array(z.string()).optional(),
   code: z.string().optional(),
   restricted: z.boolean().optional(),
   from: z.string().optional(),

@@ -376,6 +376,7 @@ export class FolderJob {
     this.#total = wanted.reduce((sum, { size }) => sum + size, 0)
     this.#record.size = this.#total
     if (listing.isFiltered) this.#record.filtered = true
+    this.#record.unmatched = listing.unmatched.length > 0 ? listing.unmatched : undefined
     const { privateFolders } = listing
     const folder = await files.openFolder(
       this.#record.path ?? this.#record.target,

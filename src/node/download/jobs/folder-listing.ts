@@ -44,6 +44,8 @@ export interface Listing {
   only: string[] | undefined
   /** `only` excludes a file or an empty folder. */
   isFiltered: boolean
+  /** The patterns, as typed, that match nothing. */
+  unmatched: string[]
   /** Source paths of the subfolders and large files that `read` did not find. */
   unread: string[]
 }
@@ -116,9 +118,8 @@ export async function listFolder(
     const isWanted = wantedBy(patterns)
     return ({ path, shown }) => isWanted(path, shown)
   }
-  const only =
-    typed &&
-    insideFolder(typed, sourceName ?? root, pattern => [...allFiles, ...allFolders].some(matching([pattern])))
+  const matches = (pattern: string): boolean => [...allFiles, ...allFolders].some(matching([pattern]))
+  const only = typed && insideFolder(typed, sourceName ?? root, matches)
   const isWanted = matching(only)
   const wanted = allFiles.filter(isWanted)
   const folders = allFolders.filter(isWanted)
@@ -137,6 +138,7 @@ export async function listFolder(
     privateFolders: privateFolders.filter(path => needed.has(path)),
     only,
     isFiltered,
+    unmatched: typed?.filter((_, i) => !matches(only?.[i] as string)) ?? [],
     unread
   }
 }
