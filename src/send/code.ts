@@ -95,5 +95,5 @@ function isOneTypo(a: string, b: string): boolean {
   let end = 0
   while (end < Math.min(a.length, b.length) - start && a.at(-1 - end) === b.at(-1 - end)) end++
   const [x, y] = [a.slice(start, a.length - end), b.slice(start, b.length - end)]
-  return (x.length <= 1 && y.length <= 1) || (x.length === 2 && x === `${y[1]}${y[0]}`)
+  return (x.length <= 1 && y.length <= 1) || (y.length === 2 && x === `${y[1]}${y[0]}`)
 }

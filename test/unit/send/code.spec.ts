@@ -77,6 +77,11 @@ describe('a code', () => {
     assert.throws(() => readCode('4821-apricot-fox-philharmonic'), /"philharmonic" is not a word/)
   })
 
+  it('forgives a swap of two letters only when nothing else differs', () => {
+    assert.equal(readCode('4821-apricot-ofx-officex').secret, 'fox-office')
+    assert.throws(() => readCode('4821-apricot-violin-ofanythingx'), CodeError)
+  })
+
   it('is not taken for a row, a cid, a link or a path', () => {
     const others = [
       '7',
