@@ -10,34 +10,14 @@ import { yamux } from '@libp2p/yamux'
 import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
 import { GroupFile } from '../../src/adapters/files/common/group-file.ts'
-import {
-  ADMISSION_PREFIX,
-  Admission,
-  type EncrypterFactory
-} from '../../src/adapters/libp2p/group/admission.ts'
+import { ADMISSION_PREFIX, Admission } from '../../src/adapters/libp2p/group/admission.ts'
 import { GROUP_SEALS } from '../../src/adapters/libp2p/group/group-seals.ts'
 import { DialPolicy } from '../../src/adapters/libp2p/host/dial-policy.ts'
-import type { GroupState } from '../../src/node/group/group-ports.ts'
-import { Membership } from '../../src/node/group/membership.ts'
-import { Statements } from '../../src/node/group/statements.ts'
 import { Access } from '../../src/node/peers/access.ts'
 import { Blocks } from '../../src/node/peers/blocks.ts'
 import { withoutSecrets } from '../../src/node/secrets.ts'
 import { Testnet } from '../../src/testnet/index.ts'
-
-const PROTOCOLS = [
-  '/ipfs/id/1.0.0',
-  '/ipfs/ping/1.0.0',
-  '/p2pnode/search/1.0.0',
-  '/p2pnode/file/1.0.0',
-  '/p2pnode/group/1.0.0',
-  // Every relayed connection and every WebRTC offer arrives through one of these.
-  '/libp2p/circuit/relay/0.2.0/stop',
-  '/p2pnode/direct/1.0.0'
-]
-const statements = new Statements(GROUP_SEALS)
-// biome-ignore lint/suspicious/noExplicitAny: each encrypter takes its own components
-type Encrypter = EncrypterFactory<any>
+import { type Encrypter, GROUP_PROTOCOLS, membershipOf, statements } from '../support/group-tickets.ts'
 
 describe('admission to a group', () => {
   let net: Testnet
@@ -49,14 +29,6 @@ describe('admission to a group', () => {
   })
   after(() => net[Symbol.asyncDispose]())
 
-  async function membershipOf(key: PrivateKey, invitation = link): Promise<Membership> {
-    const { group: id, name, ...credentials } = await statements.readLink(invitation)
-    const self = peerIdFromPrivateKey(key).toString()
-    const ticket = await statements.ticket(id, credentials, self)
-    const state: GroupState = { id, name, ticket, addresses: [], removals: [], devices: [] }
-    return await Membership.open(state, { self, statements, save: async () => {}, onError: () => {} })
-  }
-
   /** How many of the founder's protocols a stock host can open. */
   async function streamsOf(encrypter: Encrypter, privateKey?: PrivateKey): Promise<number> {
     const host: Libp2p = await createLibp2p({
@@ -67,7 +39,7 @@ describe('admission to a group', () => {
     })
     const signal = AbortSignal.timeout(5_000)
     const opened = await Promise.allSettled(
-      PROTOCOLS.map(id => host.dialProtocol(multiaddr(net.node(0).address), id, { signal }))
+      GROUP_PROTOCOLS.map(id => host.dialProtocol(multiaddr(net.node(0).address), id, { signal }))
     )
     await host.stop()
     return opened.filter(({ status }) => status === 'fulfilled').length
@@ -79,7 +51,7 @@ describe('admission to a group', () => {
   ] as [string, Encrypter][])
     it(`gives streams over ${name} only to the owner of a ticket`, async () => {
       const key = await generateKeyPair('Ed25519')
-      const withTicket = new Admission(await membershipOf(key)).wrap(encrypter)
+      const withTicket = new Admission(await membershipOf(key, link)).wrap(encrypter)
       const withoutTicket = (components: unknown): ConnectionEncrypter => {
         const inner = encrypter(components)
         return Object.assign(inner, { protocol: ADMISSION_PREFIX + inner.protocol })
@@ -87,13 +59,13 @@ describe('admission to a group', () => {
       assert.equal(await streamsOf(encrypter), 0)
       assert.equal(await streamsOf(withoutTicket), 0)
       assert.equal(await streamsOf(withTicket), 0, "another peer's ticket")
-      assert.equal(await streamsOf(withTicket, key), PROTOCOLS.length)
+      assert.equal(await streamsOf(withTicket, key), GROUP_PROTOCOLS.length)
     })
 
   it('gates connections that skip the encrypters, as WebRTC does', async () => {
     const [own, member, stranger] = await Promise.all([1, 2, 3].map(() => generateKeyPair('Ed25519')))
-    const group = await membershipOf(own!)
-    await group.admit(peerIdFromPrivateKey(member!).toString(), (await membershipOf(member!)).ticket)
+    const group = await membershipOf(own!, link)
+    await group.admit(peerIdFromPrivateKey(member!).toString(), (await membershipOf(member!, link)).ticket)
     const blocks = new Blocks({ load: async () => [], save: async () => {} })
     const access = new Access({
       blocks,
@@ -117,7 +89,7 @@ describe('admission to a group', () => {
     const [a = '', b = '', c = '', d = ''] = await Promise.all(
       [1, 2, 3, 4].map(() => GROUP_SEALS.idOf(GROUP_SEALS.newSecret()))
     )
-    const group = await membershipOf(await generateKeyPair('Ed25519'))
+    const group = await membershipOf(await generateKeyPair('Ed25519'), link)
     for (const ids of [[a, b], [a], [a, c]])
       await group.merge([await statements.removalList(founder!.secret, ids)])
     await group.merge([await statements.removalList(GROUP_SEALS.newSecret(), [d]), group.ticket.invitation])

@@ -1,0 +1,32 @@
+/**
+ * Tickets for hosts that are not p2pnode, and the protocols that such hosts try to open.
+ */
+import type { PrivateKey } from '@libp2p/interface'
+import { peerIdFromPrivateKey } from '@libp2p/peer-id'
+import type { EncrypterFactory } from '../../src/adapters/libp2p/group/admission.ts'
+import { GROUP_SEALS } from '../../src/adapters/libp2p/group/group-seals.ts'
+import type { GroupState } from '../../src/node/group/group-ports.ts'
+import { Membership } from '../../src/node/group/membership.ts'
+import { Statements } from '../../src/node/group/statements.ts'
+
+export const GROUP_PROTOCOLS = [
+  '/ipfs/id/1.0.0',
+  '/ipfs/ping/1.0.0',
+  '/p2pnode/search/1.0.0',
+  '/p2pnode/file/1.0.0',
+  '/p2pnode/group/1.0.0',
+  // Every relayed connection and every WebRTC offer arrives through one of these.
+  '/libp2p/circuit/relay/0.2.0/stop',
+  '/p2pnode/direct/1.0.0'
+]
+export const statements = new Statements(GROUP_SEALS)
+// biome-ignore lint/suspicious/noExplicitAny: each encrypter takes its own components
+export type Encrypter = EncrypterFactory<any>
+
+export async function membershipOf(key: PrivateKey, invitation: string): Promise<Membership> {
+  const { group: id, name, ...credentials } = await statements.readLink(invitation)
+  const self = peerIdFromPrivateKey(key).toString()
+  const ticket = await statements.ticket(id, credentials, self)
+  const state: GroupState = { id, name, ticket, addresses: [], removals: [], devices: [] }
+  return await Membership.open(state, { self, statements, save: async () => {}, onError: () => {} })
+}
