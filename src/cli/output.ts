@@ -3,6 +3,7 @@
  */
 
 import type { ErrorReport } from '../client/errors.ts'
+import { withoutInvitations } from '../node/invitation-text.ts'
 import { withInvocation } from './invocation.ts'
 import { t } from './language/language.ts'
 import { logLine } from './render/log-line.ts'
@@ -59,18 +60,21 @@ export class Output {
   /** @param error - what `report` was made from, for its stack */
   error(report: ErrorReport, error?: unknown): void {
     if (this.json) {
-      if (this.streaming) this.#world.stdout.write(jsonLine(report))
-      this.#world.stderr.write(jsonLine(report))
+      const line = withoutInvitations(jsonLine(report))
+      if (this.streaming) this.#world.stdout.write(line)
+      this.#world.stderr.write(line)
       return
     }
     // Messages of the node are English; in another language the reason stands before them.
     const reason = t(report.code)
     const message = reason === report.code ? report.message : `${reason}: ${report.message}`
     this.#say(`p2pnode: ${message.split('\n').map(safe).join('\n')}\n`)
-    if (this.verbose && error instanceof Error) this.#world.stderr.write(`${error.stack}\n`)
+    if (this.verbose && error instanceof Error)
+      this.#world.stderr.write(withoutInvitations(`${error.stack}\n`))
   }
 
+  /** Messages repeat what was typed, which may be an invitation. */
   #say(text: string): void {
-    this.#world.stderr.write(withInvocation(text, this.#world))
+    this.#world.stderr.write(withInvocation(withoutInvitations(text), this.#world))
   }
 }

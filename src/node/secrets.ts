@@ -3,23 +3,22 @@
  */
 import { containsCode } from '../send/index.ts'
 import { badInput } from './api/errors.ts'
+import { containsInvitation, withoutInvitations } from './invitation-text.ts'
 
 /** These also match inside URLs, and never match a quote or backslash, so JSON stays valid. */
 const KEY = /(key(?:=|%3D))[\w-]{20,}/gi
 const CODE_SHAPE = /(?<!\\u?\d{0,3})\d{4}(?:(?:[-_.,+ \u2010-\u2015]|%20)+(?:yo-yo|[a-z]+)){3}/gi
-const INVITATION = /(p2pnode-group(?::|%3A))[\w-]+/gi
 const HIDDEN = '[hidden]'
 
 export function withoutSecrets(text: string): string {
-  return text
-    .replace(INVITATION, `$1${HIDDEN}`)
+  return withoutInvitations(text)
     .replace(KEY, `$1${HIDDEN}`)
     .replace(CODE_SHAPE, found => (containsCode(found.replaceAll('%20', ' ')) ? HIDDEN : found))
 }
 
 /** @throws NodeError `bad-input`, which does not repeat the text */
 export function refuseInvitation(field: string, text: string): void {
-  if (text.search(INVITATION) >= 0)
+  if (containsInvitation(text))
     throw badInput(field, 'this is a secret invitation to a group; use it with: p2pnode group join LINK')
 }
 
