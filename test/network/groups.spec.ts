@@ -99,7 +99,8 @@ describe('groups', () => {
         asked,
         ({ message }: Error) => /secret invitation/.test(message) && !message.includes(link)
       )
-    await founder.group.remove('ana')
+    assert.equal((await founder.group.remove('ana')).wasRemoved, false)
+    assert.equal((await founder.group.remove('ana')).wasRemoved, true)
     await assert.rejects(node.group.join(link), /revoked this invitation; nothing was changed/)
     assert.equal((await node.status()).group, null)
     await founder.stop()
@@ -170,7 +171,11 @@ describe('groups', () => {
     await writeFile(path, 'thesis')
     assert.equal((await author.put({ path, replicas: 1 })).state, 'safe')
     await author.stop()
-    await assert.rejects(holder.group.leave(), /last copy of thesis.txt.*--force/)
+    await assert.rejects(holder.group.leave(), {
+      code: 'conflict',
+      field: 'force',
+      message: /last copy of thesis.txt.*--force/
+    })
     await holder.group.leave({ force: true })
     assert.deepEqual((await holder.replicas()).replicas, [])
   })

@@ -7,6 +7,7 @@ import { EXIT } from '../../client/exit-codes.ts'
 import type { GroupMember, Share } from '../../node/api/api.ts'
 import type { Context, Runner } from '../context.ts'
 import { withInvocation } from '../invocation.ts'
+import { t } from '../language/language.ts'
 import { runningNode } from '../own-node.ts'
 import { networkName } from '../render/network-name.ts'
 import { peerName } from '../render/peer-name.ts'
@@ -65,12 +66,12 @@ async function create(context: Context, name: string, { force }: SwitchFlags): P
   const group = await node.ask('POST /group', { body: { name, force } })
   context.out.result(
     group,
-    () => `created the group ${safe(group.name)}; this node has left the open network\n`
+    () => `${t`created the group ${safe(group.name)}; this node has left the open network`}\n`
   )
   noteShares(context, (await node.ask('GET /shares')).shares)
   await notePaused(context)
-  context.out.note('invite someone with: p2pnode group invite LABEL')
-  context.out.note('back up group.json in the data folder: without it, nobody can be invited or removed')
+  context.out.note(t`invite someone with: p2pnode group invite LABEL`)
+  context.out.note(t`back up group.json in the data folder: without it, nobody can be invited or removed`)
   return EXIT.done
 }
 
@@ -80,12 +81,12 @@ async function invite({ client, out, world }: Context, label: string): Promise<n
   if (!out.json && !out.quiet && world.stdout.isTTY === true) {
     const code = await qrCode([invitation.link], world.stdout)
     if (code !== undefined) world.stdout.write(code)
-    else out.note('the terminal is too small for a QR code of this link')
+    else out.note(t`the terminal is too small for a QR code of this link`)
   }
   out.note(
-    `this link is a secret: anyone who has it can join as ${safe(invitation.label)}. It works for all of that person's devices`
+    t`this link is a secret: anyone who has it can join as ${safe(invitation.label)}. It works for all of that person's devices`
   )
-  out.note('they run: p2pnode group join LINK')
+  out.note(t`they run: p2pnode group join LINK`)
   return EXIT.done
 }
 
@@ -95,11 +96,11 @@ async function join(context: Context, typed: string, { force }: SwitchFlags): Pr
   const link = typed === '-' ? await readLink(context) : typed
   const { shares, values } = await node.ask('POST /group/preview', { body: { link } })
   noteShares(context, shares)
-  if (values.length > 0) out.note(`members can aggregate your values: ${safe(values.join(', '))}`)
+  if (values.length > 0) out.note(t`members can aggregate your values: ${safe(values.join(', '))}`)
   const group = await node.ask('POST /group/join', { body: { link, force } })
-  out.result(group, () => `joined the group ${safe(group.name)}\n`)
+  out.result(group, () => `${t`joined the group ${safe(group.name)}`}\n`)
   if (!group.isReached)
-    out.warn('no member could be reached, so the invitation is not confirmed yet; the node keeps trying')
+    out.warn(t`no member could be reached, so the invitation is not confirmed yet; the node keeps trying`)
   await notePaused(context)
   return EXIT.done
 }
@@ -107,13 +108,13 @@ async function join(context: Context, typed: string, { force }: SwitchFlags): Pr
 /** From a terminal one line; from a pipe everything, since the link may be wrapped. */
 async function readLink({ world, out, signal }: Context): Promise<string> {
   const { abortable } = await import('../../base/abort.ts')
-  if (world.stdin.isTTY) out.note('paste the invitation, then press Enter')
+  if (world.stdin.isTTY) out.note(t`paste the invitation, then press Enter`)
   const read = async (): Promise<string> => {
     let text = ''
     for await (const chunk of world.stdin) {
       text += String(chunk)
       if (text.length > MAX_INPUT_LENGTH)
-        throw new CliError('bad-input', 'standard input is too long for an invitation', { field: 'link' })
+        throw new CliError('bad-input', t`standard input is too long for an invitation`, { field: 'link' })
       if (world.stdin.isTTY && text.includes('\n')) break
     }
     return text
@@ -123,11 +124,11 @@ async function readLink({ world, out, signal }: Context): Promise<string> {
 
 function noteShares({ out }: Context, shares: readonly Pick<Share, 'path' | 'to'>[]): void {
   const audience = (to: Share['to']): string =>
-    to === 'all' ? '' : to === 'lan' ? ' (only on trusted LANs)' : ' (only the peers that you named)'
-  if (shares.length === 0) out.note('this node shares nothing yet')
+    to === 'all' ? '' : to === 'lan' ? t` (only on trusted LANs)` : t` (only the peers that you named)`
+  if (shares.length === 0) out.note(t`this node shares nothing yet`)
   else
     out.note(
-      `members will see:\n${shares.map(({ path, to }) => `  ${safe(path)}${audience(to)}`).join('\n')}`
+      `${t`members will see:`}\n${shares.map(({ path, to }) => `  ${safe(path)}${audience(to)}`).join('\n')}`
     )
 }
 
@@ -135,20 +136,22 @@ async function notePaused({ client, out }: Context): Promise<void> {
   const { downloads } = await (await client()).ask('GET /downloads')
   const paused = downloads.filter(({ state }) => state === 'paused').length
   if (paused > 0)
-    out.note(`${count(paused, 'download is', 'downloads are')} paused; resuming one asks this network for it`)
+    out.note(
+      t`${count(paused, 'download is', 'downloads are')} paused; resuming one asks this network for it`
+    )
 }
 
 async function members({ client, out, world }: Context): Promise<number> {
   const list = await (await client()).ask('GET /group/members')
   const devicesOf = ({ devices }: GroupMember): string =>
-    devices.map(device => peerName(device) + (device.isConnected ? '' : ' (not connected)')).join(', ') ||
-    'none seen'
+    devices.map(device => peerName(device) + (device.isConnected ? '' : t` (not connected)`)).join(', ') ||
+    t`none seen`
   out.result(list, () =>
     table(
       list.members,
       [
         { title: 'INVITATION', of: ({ label, id }) => label ?? `~${id.slice(-6)}` },
-        { title: 'STATE', of: ({ isRemoved }) => (isRemoved ? 'removed' : 'member') },
+        { title: 'STATE', of: ({ isRemoved }) => (isRemoved ? t`removed` : t`member`) },
         { title: 'DEVICES', of: devicesOf }
       ],
       world.stdout
@@ -159,10 +162,15 @@ async function members({ client, out, world }: Context): Promise<number> {
 
 async function remove({ client, out }: Context, label: string): Promise<number> {
   const member = await (await client()).ask('DELETE /group/members/:label', { params: { label } })
-  out.result(member, () => `removed ${safe(member.label ?? member.id)}\n`)
-  out.note(
-    'members that are offline learn of this when they next connect; files already fetched stay fetched'
+  const name = safe(member.label ?? member.id)
+  out.result(
+    member,
+    () => `${member.wasRemoved ? t`${name} was already removed` : t`removed ${name} from the group`}\n`
   )
+  if (!member.wasRemoved)
+    out.note(
+      t`members that are offline learn of this when they next connect; files already fetched stay fetched`
+    )
   return EXIT.done
 }
 
@@ -172,13 +180,13 @@ async function leave(context: Context, { force }: SwitchFlags): Promise<number> 
   const group = await (await context.client()).ask('POST /group/leave', { body: { force } })
   out.result(group, () =>
     withInvocation(
-      `left the group ${safe(group.name)}; nothing is shared in the open network until you run: p2pnode share FOLDER\n`,
+      `${t`left the group ${safe(group.name)}; nothing is shared in the open network until you run: p2pnode share FOLDER`}\n`,
       world
     )
   )
   if (group.isFounder)
     out.note(
-      'the group key is kept in the data folder; joining with any invitation makes this node the founder again'
+      t`the group key is kept in the data folder; joining with any invitation makes this node the founder again`
     )
   await notePaused(context)
   return EXIT.done
@@ -189,12 +197,12 @@ async function leaveStopped({ dataFolder, out }: Context): Promise<number> {
   const { GroupFolder } = await import('../../daemon/group-folder.ts')
   const { openDataFolder } = await import('../../adapters/system/data-folder.ts')
   const folder = new GroupFolder(dataFolder)
-  if (!(await folder.isInGroup())) throw new CliError('conflict', 'this data folder is not in a group')
+  if (!(await folder.isInGroup())) throw new CliError('conflict', t`this data folder is not in a group`)
   const lock = await openDataFolder(dataFolder)
   await folder.switchTo(undefined).finally(() => lock.close())
   out.result(
     { left: true },
-    () => 'left the group; the node will start in the open network, with nothing shared\n'
+    () => `${t`left the group; the node will start in the open network, with nothing shared`}\n`
   )
   return EXIT.done
 }

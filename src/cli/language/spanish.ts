@@ -274,6 +274,49 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'still incomplete': 'todavía incompleto',
   'incomplete: {} share more than this node keeps': 'incompleto: {} comparten más de lo que este nodo guarda',
 
+  // Groups
+  '{} was already removed': '{} ya estaba fuera del grupo',
+  'removed {} from the group': 'se expulsó a {} del grupo',
+  'created the group {}; this node has left the open network':
+    'se creó el grupo {}; este nodo ha salido de la red abierta',
+  'invite someone with: p2pnode group invite LABEL': 'invita a alguien con: p2pnode group invite ETIQUETA',
+  'back up group.json in the data folder: without it, nobody can be invited or removed':
+    'guarda una copia de group.json, en la carpeta de datos: sin él no se puede invitar ni expulsar a nadie',
+  'the terminal is too small for a QR code of this link':
+    'el terminal es demasiado pequeño para el código QR de este enlace',
+  "this link is a secret: anyone who has it can join as {}. It works for all of that person's devices":
+    'este enlace es secreto: quien lo tenga puede unirse como {}. Sirve para todos los dispositivos de esa persona',
+  'they run: p2pnode group join LINK': 'esa persona ejecuta: p2pnode group join ENLACE',
+  'members can aggregate your values: {}': 'los miembros pueden incluir tus valores en sus cálculos: {}',
+  'joined the group {}': 'este nodo se unió al grupo {}',
+  'no member could be reached, so the invitation is not confirmed yet; the node keeps trying':
+    'no se pudo contactar con ningún miembro, así que la invitación aún no está confirmada; el nodo sigue intentándolo',
+  'paste the invitation, then press Enter': 'pega la invitación y pulsa Intro',
+  'standard input is too long for an invitation':
+    'la entrada estándar es demasiado larga para ser una invitación',
+  ' (only on trusted LANs)': ' (solo en redes locales de confianza)',
+  ' (only the peers that you named)': ' (solo los nodos que indicaste)',
+  'this node shares nothing yet': 'este nodo aún no comparte nada',
+  'members will see:': 'los miembros verán:',
+  '{} paused; resuming one asks this network for it': '{} en pausa; al reanudar una, se pide a esta red',
+  '{} download is': '{} descarga está',
+  '{} downloads are': '{} descargas están',
+  ' (not connected)': ' (sin conexión)',
+  'none seen': 'ninguno visto',
+  removed: 'expulsado',
+  member: 'miembro',
+  INVITATION: 'INVITACIÓN',
+  DEVICES: 'DISPOSITIVOS',
+  'members that are offline learn of this when they next connect; files already fetched stay fetched':
+    'los miembros desconectados lo sabrán cuando vuelvan a conectarse; los archivos ya descargados no se retiran',
+  'left the group {}; nothing is shared in the open network until you run: p2pnode share FOLDER':
+    'este nodo salió del grupo {}; no se comparte nada en la red abierta hasta que ejecutes: p2pnode share CARPETA',
+  'the group key is kept in the data folder; joining with any invitation makes this node the founder again':
+    'la clave del grupo se conserva en la carpeta de datos; al unirse con cualquier invitación, este nodo vuelve a ser el fundador',
+  'this data folder is not in a group': 'esta carpeta de datos no está en ningún grupo',
+  'left the group; the node will start in the open network, with nothing shared':
+    'este nodo salió del grupo; se iniciará en la red abierta, sin compartir nada',
+
   // Reasons, by the code of an error
   usage: 'orden incorrecta',
   'bad-input': 'dato incorrecto',

@@ -10,7 +10,8 @@ export type NodeFault =
   | { code: 'bad-content'; message: string }
   /** `isLasting`: waiting for the disk does not help, as with a name that is too long for it. `isAway`: it is not mounted. */
   | { code: 'disk'; message: string; isLasting?: true; isAway?: true }
-  | { code: 'conflict'; message: string }
+  /** `field`: the option that overrides the refusal. */
+  | { code: 'conflict'; message: string; field?: string }
   /** It would go later: others take all the room now. */
   | { code: 'busy'; message: string }
   /** Only a part was delivered. */

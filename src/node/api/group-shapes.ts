@@ -66,6 +66,8 @@ export const groupMemberSchema = z
     /** Only the founder knows labels. */
     label: z.string().nullable(),
     isRemoved: z.boolean(),
+    /** Only in the response to a removal: the invitation was already revoked. */
+    wasRemoved: z.boolean().optional(),
     /** Those that this node has been connected to, and itself. */
     devices: z.array(
       z.object({ peerId: z.string(), nickname: z.string().nullable(), isConnected: z.boolean() })

@@ -176,6 +176,7 @@ export class GroupRequests implements GroupApi {
       return {
         ...member,
         isRemoved: true,
+        wasRemoved: member.isRemoved,
         devices: member.devices.map(each => ({ ...each, isConnected: false }))
       }
     })
@@ -246,9 +247,11 @@ export class GroupRequests implements GroupApi {
       names(false) && `this node may hold the last copy of ${names(false)} (hand it over with: p2pnode leave)`
     ].filter(Boolean)
     if (reasons.length > 0)
-      throw conflict(
-        `changing the network would strand a last copy: ${reasons.join('; ')}; to proceed anyway, use --force`
-      )
+      throw new NodeError({
+        code: 'conflict',
+        field: 'force',
+        message: `changing the network would strand a last copy: ${reasons.join('; ')}; to proceed anyway, use --force`
+      })
   }
 }
 

@@ -10,7 +10,7 @@ import { Confirm, type ConfirmProps } from '../ui/confirm.tsx'
 import { words } from '../words/words.ts'
 
 const SHOWN = 10
-/** Ends the refusal of a switch that would strand a last copy; it has no code of its own. */
+/** Advice for the command line, which the checkbox replaces. */
 const FORCE_HINT = /;[^;]*--force$/
 
 interface SwitchProps extends Omit<ConfirmProps, 'run'> {
@@ -25,7 +25,7 @@ export function Switch({ run, stranded = [], children, ...rest }: SwitchProps) {
   const [force, setForce] = useState(false)
   const change = async (): Promise<void> => {
     await run(force).catch(error => {
-      if (!(error instanceof ApiError && FORCE_HINT.test(error.message))) throw error
+      if (!(error instanceof ApiError && error.field === 'force')) throw error
       setRefused(true)
       throw new ApiError(error.code, error.message.replace(FORCE_HINT, ''))
     })

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
+import { inLanguage } from '../../../src/cli/language/language.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
 
 describe('groups on the command line', () => {
@@ -32,5 +33,20 @@ describe('groups on the command line', () => {
           out + err
         )
       }
+  })
+
+  it('says that a member was removed already', async () => {
+    const member = await cli.node.group.remove('ana')
+    await using again = await startCliNode()
+    Object.assign(again.node, { group: { remove: async () => ({ ...member, wasRemoved: true }) } })
+    const { code, out } = await again.command('group remove ana')
+    assert.deepEqual([code, out], [0, 'ana was already removed\n'])
+  })
+
+  it('speaks Spanish in the console', async () => {
+    const { out, err } = await inLanguage('es', () => cli.command('group create family'))
+    assert.match(out, /^se creó el grupo family/)
+    assert.match(err, /invita a alguien/)
+    assert.match((await inLanguage('es', () => cli.command('group members'))).out, /INVITACIÓN.*\n.*miembro/)
   })
 })
