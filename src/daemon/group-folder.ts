@@ -15,6 +15,7 @@ import { makeFolder, syncFolder } from '../adapters/files/common/sync-folder.ts'
 import { DownloadStore, JsonShareStore, JsonWantStore } from '../adapters/files/index.ts'
 import { JsonConfiguredShareStore } from '../adapters/files/share/configured-share-store.ts'
 import { isGroupIdentity, markIdentity } from '../adapters/libp2p/host/identity.ts'
+import type { DataFolder } from '../adapters/system/data-folder.ts'
 import type { PeerKey } from '../base/ports.ts'
 import type { GroupState } from '../node/group/group-ports.ts'
 import type { Log } from './options.ts'
@@ -73,28 +74,26 @@ export class GroupFolder {
    * @param configured - the `shares` option
    * @throws NodeError `disk` when the folder belongs to a group whose file is missing or damaged
    */
-  async settle(
-    datastore: Datastore,
-    configured: readonly string[],
-    log: Log
-  ): Promise<SavedGroup | undefined> {
+  async settle(data: DataFolder, configured: readonly string[], log: Log): Promise<SavedGroup | undefined> {
     const files = {
       onCorrupt: (path: string, err: unknown) => log.error({ err }, `a damaged file was set aside as ${path}`)
     }
     if (existsSync(this.#in(LEAVING))) {
-      await this.#forgetNetwork(datastore, 'leave', files)
+      await this.#forgetNetwork(data.datastore, 'leave', files)
       await this.#leave(configured, files)
     }
     const saved = await this.file.load()
     if (saved === undefined) {
       if (await this.isInGroup()) throw this.file.unusable('is missing')
+      await data.useStoreOf('open')
       return undefined
     }
     const { isEntering, ...state } = saved
     if (!existsSync(this.#in('key'))) throw this.file.unusable('has no identity key beside it')
     await markIdentity(this.#in('key'), 'group')
+    await data.useStoreOf('group')
     if (isEntering) {
-      await this.#forgetNetwork(datastore, 'enter', files)
+      await this.#forgetNetwork(data.datastore, 'enter', files)
       await this.file.save(state)
     }
     return state

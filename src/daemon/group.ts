@@ -40,13 +40,13 @@ const statements = new Statements(GROUP_SEALS)
 
 /** The identity of a data folder, and its group if it has one. @throws NodeError `disk` */
 export async function openIdentity(
-  { path, datastore }: DataFolder,
+  data: DataFolder,
   configuredShares: readonly string[],
   log: Log
 ): Promise<{ privateKey: PrivateKey; group: Membership | undefined }> {
-  const folder = new GroupFolder(path)
-  const state = await folder.settle(datastore, configuredShares, log)
-  const privateKey = await loadIdentity(join(path, 'key'))
+  const folder = new GroupFolder(data.path)
+  const state = await folder.settle(data, configuredShares, log)
+  const privateKey = await loadIdentity(join(data.path, 'key'))
   if (state === undefined) return { privateKey, group: undefined }
   try {
     for (const address of state.addresses) checkMemberAddress(address)

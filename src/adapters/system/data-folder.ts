@@ -3,8 +3,8 @@
  *
  * The lock is that of the LevelDB inside: the operating system drops it with the process, however that ends.
  */
-import { existsSync, readFileSync, renameSync } from 'node:fs'
-import { mkdir, readFile } from 'node:fs/promises'
+import { existsSync, readFileSync, renameSync, statSync } from 'node:fs'
+import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { LevelDatastore } from 'datastore-level'
 import { NodeError } from '../../node/api/errors.ts'
@@ -21,11 +21,21 @@ const DAMAGE = /: No such file or directory$|\.(ldb|sst): Invalid argument$/
 /** Why a lock cannot be had though nobody has it: ENOLCK, ENOSYS, EOPNOTSUPP. Some network disks have none. */
 const NO_LOCKS = /No locks available|Function not implemented|Operation not supported/
 
+const STORES = { open: 'datastore', group: 'group-datastore' } as const
+type NetworkKind = keyof typeof STORES
+
+/** In a group, a file with this text replaces `datastore/`. Earlier releases fail on it before they read anything else. */
+const BARRIER = `This data folder belongs to a private group, and needs a newer p2pnode.
+Do not delete this file: it keeps version 0.1.0 from publishing the group's files.
+`
+
 export interface DataFolder {
   path: string
   datastore: LevelDatastore
   /** The store of peers was damaged: it lies at `path` now, and `datastore` began anew. */
   damage?: { path: string; error: unknown }
+  /** Replaces `datastore` with that of this kind of network, if it differs. The folder stays locked. @throws NodeError */
+  useStoreOf(network: NetworkKind): Promise<void>
   close(): Promise<void>
 }
 
@@ -39,22 +49,63 @@ export async function openDataFolder(path: string): Promise<DataFolder> {
     const message = `the data folder ${path} cannot be created: ${(cause as Error).message}`
     throw new NodeError({ code: 'disk', message }, { cause })
   }
-  const store = join(path, 'datastore')
+  const isInGroup = existsSync(join(path, STORES.group)) || hasBarrier(path)
+  let current: NetworkKind = isInGroup ? 'group' : 'open'
+  const folder: DataFolder = {
+    path,
+    ...(await openOrRecreate(path, current)),
+    async useStoreOf(network) {
+      try {
+        if (network !== current) {
+          if (network === 'open' && hasBarrier(path)) await rm(join(path, STORES.open))
+          const previous = folder.datastore
+          Object.assign(folder, await openOrRecreate(path, network))
+          current = network
+          await previous.close()
+          if (network === 'open') await discard(join(path, STORES.group))
+        }
+        if (network === 'group' && !hasBarrier(path)) {
+          await discard(join(path, STORES.open))
+          await writeFile(join(path, STORES.open), BARRIER, { flush: true })
+        }
+      } catch (error) {
+        throw error instanceof NodeError ? error : await explained(path, error as Error)
+      }
+    },
+    close: async () => await folder.datastore.close()
+  }
+  return folder
+}
+
+function hasBarrier(path: string): boolean {
+  const store = join(path, STORES.open)
+  return existsSync(store) && statSync(store).isFile()
+}
+
+/** Renames first, so that a crash leaves no partial store. */
+async function discard(store: string): Promise<void> {
+  const temporary = `${store}.tmp`
+  await rm(temporary, { recursive: true, force: true })
+  if (existsSync(store)) await rename(store, temporary)
+  await rm(temporary, { recursive: true, force: true })
+}
+
+async function openOrRecreate(
+  path: string,
+  network: NetworkKind
+): Promise<Pick<DataFolder, 'datastore' | 'damage'>> {
+  const store = join(path, STORES[network])
   try {
-    return folderOf(path, await openStore(store))
+    return { datastore: await openStore(store) }
   } catch (error) {
     if (!isDamage(error) && !isWindowsDamage(error, store)) throw await explained(path, error as Error)
     try {
       const damage = { path: setAside(store), error }
-      return { ...folderOf(path, await openStore(store)), damage }
+      return { datastore: await openStore(store), damage }
     } catch (cause) {
       throw await explained(path, cause as Error)
     }
   }
-}
-
-function folderOf(path: string, datastore: LevelDatastore): DataFolder {
-  return { path, datastore, close: async () => await datastore.close() }
 }
 
 async function openStore(path: string): Promise<LevelDatastore> {
