@@ -56,8 +56,17 @@ describe(`the page as a web page${chromium === undefined ? ' [skipped: no chromi
     await tab.getByRole('button', { name: 'Get a code' }).click()
   }
 
-  it('keeps ten visible tabs up to date, also after the one with the stream closes', async () => {
-    const first = await openPage(browser, own, faults)
+  /** As over plain HTTP from another machine, which is not a secure context. */
+  const openWithoutLocks = async (): Promise<Page> => {
+    const page = await openPage(browser, own, faults)
+    await page.context().addInitScript('delete Navigator.prototype.locks')
+    await page.reload()
+    await page.locator('.node').waitFor()
+    return page
+  }
+
+  it('keeps ten visible tabs up to date, also after the one with the stream closes or hangs', async () => {
+    const first = await openWithoutLocks()
     const tabs: Page[] = []
     for (let i = 0; i < TABS; i++) tabs.push(await tabAt(first, '#/shares'))
     await searchFor(first, 'lake')
@@ -67,14 +76,25 @@ describe(`the page as a web page${chromium === undefined ? ' [skipped: no chromi
     await first.close()
     await share('After')
     for (const tab of tabs) await tab.getByRole('link', { name: 'After' }).waitFor()
+
+    const [leader, ...others] = tabs as [Page, ...Page[]]
+    for (const tab of others) await setHidden(tab, true)
+    await share('Alone')
+    await leader.getByRole('link', { name: 'Alone' }).waitFor()
+    for (const tab of others) await setHidden(tab, false)
+    const debugging = await leader.context().newCDPSession(leader)
+    await debugging.send('Debugger.enable')
+    await debugging.send('Debugger.pause')
+    await share('Hung')
+    for (const tab of others) await tab.getByRole('link', { name: 'Hung' }).waitFor()
+    await debugging.send('Debugger.disable')
+    await share('Resumed')
+    for (const tab of tabs) await tab.getByRole('link', { name: 'Resumed' }).waitFor()
   })
 
-  it('works in ten tabs without Web Locks, and a hidden tab catches up', async () => {
-    const first = await openPage(browser, own, faults)
-    await first.context().addInitScript('delete Navigator.prototype.locks')
+  it('lets a hidden tab catch up', async () => {
+    const first = await openWithoutLocks()
     await first.goto(`${own.api}/#/shares`)
-    await first.reload()
-    await first.locator('.node').waitFor()
     let last = first
     for (let i = 1; i < TABS; i++) {
       await setHidden(last, true)
@@ -91,7 +111,7 @@ describe(`the page as a web page${chromium === undefined ? ' [skipped: no chromi
   })
 
   it('sends text, and refuses a send that would use the last connection', async () => {
-    const first = await openPage(browser, own, faults)
+    const first = await openWithoutLocks()
     const [second, third] = [await tabAt(first, ''), await tabAt(first, '')]
     for (const tab of [first, second, third]) {
       await sendText(tab, 'hola <b>ñ</b>')

@@ -5,6 +5,7 @@ import { computed, signal } from '@preact/signals'
 import { EventParser } from '../../base/event-parser.ts'
 import { operationUrl, splitOperation, type UrlParts } from '../../base/operation-url.ts'
 import type { Arguments, EventOf, Input, OperationName, Output, With } from '../../node/api/operations.ts'
+import { tryLock } from './tabs.ts'
 
 /** The folder of the document: the root, or the sub-path of a proxy. */
 export const BASE = new URL('.', location.href)
@@ -14,6 +15,8 @@ const ROLE_KEY = keyFor('role')
 const LASTING: ReadonlySet<string> = new Set(['POST /sends', 'POST /drops', 'POST /receives'])
 /** All tabs share six connections to a host. One carries the events, and one stays free for requests. */
 const MAX_LASTING = 4
+/** How long other tabs have to report that they use a connection, ms. */
+const SLOT_CLAIM_MS = 300
 /** So long the page may be held up by what comes, ms. */
 const BUSY_MS = 10
 /** A stream says something every 15 s; after this silence its connection is dead, as after a sleep. */
@@ -137,21 +140,10 @@ export async function* stream<Name extends With<'events'>>(
   }
 }
 
-/** Holds a slot until `signal` aborts. Without Web Locks (plain HTTP from another machine), tabs cannot count them. */
+/** Holds a slot until `signal` aborts. */
 async function reserveConnection(signal: AbortSignal): Promise<void> {
-  if (navigator.locks === undefined) return
-  for (let slot = 0; slot < MAX_LASTING; slot++) {
-    const isReserved = await new Promise<boolean>((answer, fail) => {
-      navigator.locks
-        .request(`p2pnode-connection-${slot}`, { ifAvailable: true }, async lock => {
-          answer(lock !== null)
-          if (lock !== null && !signal.aborted)
-            await new Promise(release => signal.addEventListener('abort', release))
-        })
-        .catch(fail)
-    })
-    if (isReserved) return
-  }
+  for (let slot = 0; slot < MAX_LASTING; slot++)
+    if (await tryLock(`p2pnode-connection-${slot}`, SLOT_CLAIM_MS, signal)) return
   throw new ApiError('too-many-streams', '')
 }
 

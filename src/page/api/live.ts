@@ -4,6 +4,7 @@
 import { batch, computed, effect, signal } from '@preact/signals'
 import type { Download, Follow, NodeEvent, Peer, Share, Status, Upload } from '../../node/api/api.ts'
 import { ApiError, ask, isAdmin, keyFor, session, stream } from './client.ts'
+import { tryLock, untilRetry } from './tabs.ts'
 
 /** Pauses before the next try while the node is gone, ms. */
 const FIRST_PAUSE_MS = 500
@@ -14,6 +15,8 @@ const TOGETHER_MS = 100
 const MOVING_MS = 1_000
 /** Between two looks at who is there, ms. */
 const NETWORK_MS = 5_000
+/** How long another tab has to report that it reads the event stream, ms. */
+const CLAIM_MS = 100
 /** Names that are remembered for when their peers go offline. */
 const MAX_NAMES = 2_000
 
@@ -46,9 +49,9 @@ export const moving = computed(
 
 /** Ids of removed downloads, whose last updates may arrive after the removal. */
 const removed = new Set<string>()
-const EVENTS_KEY = keyFor('events')
+const STREAM_LOCK = keyFor('stream')
 /** The tab that reads the stream forwards its events to the others. */
-const tabs = navigator.locks === undefined ? undefined : new BroadcastChannel(EVENTS_KEY)
+const tabs = new BroadcastChannel(keyFor('events'))
 let lastId: number | undefined
 let queue: NodeEvent[] = []
 /** For each pending request, the events that were drawn since it was sent. */
@@ -70,7 +73,12 @@ effect(() => {
 
 /** Follows the node while the page is visible, and reconnects when the node was gone. */
 export async function follow(): Promise<void> {
-  tabs?.addEventListener('message', ({ data }) => onNews(data.id, data.event))
+  tabs.onmessage = ({ data }) => {
+    if (data !== 'opened') onNews(data.id, data.event)
+    // Events may have been missed while no tab had a stream.
+    else if (!document.hidden && session.value === 'open')
+      refresh().catch(error => console.debug('the state could not be read after a handover', error))
+  }
   let wasHidden = false
   for (let pauseMs = FIRST_PAUSE_MS; session.value !== 'closed'; ) {
     while (document.hidden)
@@ -92,9 +100,10 @@ export async function follow(): Promise<void> {
       pauseMs = FIRST_PAUSE_MS
     }
     // The state is read once the stream is open, so that no event falls between them.
-    const lead = (): Promise<unknown> => {
+    const lead = (held: AbortSignal): Promise<unknown> => {
       const { promise: opened, resolve: onOpen } = Promise.withResolvers<void>()
-      return Promise.all([listen(signal, wasHidden, onOpen), opened.then(read)])
+      void opened.then(() => tabs.postMessage('opened'))
+      return Promise.all([listen(held, wasHidden, onOpen), opened.then(read)])
     }
     try {
       await inOneTab(lead, read, signal)
@@ -114,17 +123,24 @@ export async function follow(): Promise<void> {
 
 /** Runs `lead` once no other tab does; a tab that has to wait runs `meanwhile`. */
 async function inOneTab(
-  lead: () => Promise<unknown>,
+  lead: (held: AbortSignal) => Promise<unknown>,
   meanwhile: () => Promise<void>,
   signal: AbortSignal
 ): Promise<unknown> {
-  const { locks } = navigator
-  if (locks === undefined) return await lead()
-  const hasLed = await locks.request(EVENTS_KEY, { ifAvailable: true }, async lock => {
-    if (lock !== null) await lead()
-    return lock !== null
-  })
-  return hasLed || (await Promise.all([locks.request(EVENTS_KEY, { signal }, lead), meanwhile()]))
+  for (let isWaiting = false; ; ) {
+    const held = await tryLock(STREAM_LOCK, CLAIM_MS, signal)
+    if (held === undefined) {
+      await Promise.all([untilRetry(STREAM_LOCK, signal), isWaiting || meanwhile()])
+      isWaiting = true
+      continue
+    }
+    try {
+      return await lead(held)
+    } catch (error) {
+      if (!held.aborted) throw error
+      isWaiting = false
+    }
+  }
 }
 
 /** Resumes where the last stream ended. */
@@ -135,7 +151,7 @@ async function listen(signal: AbortSignal, wasHidden: boolean, onOpen: () => voi
   const headers: Record<string, string> = since === undefined ? {} : { 'last-event-id': `${since}` }
   for await (const { id, data: event } of stream('GET /events', { headers, signal, onOpen })) {
     if (isReplay && event.type === 'want:matched' && event.at < performance.timeOrigin) continue
-    tabs?.postMessage({ id, event })
+    tabs.postMessage({ id, event })
     onNews(id, event)
   }
 }

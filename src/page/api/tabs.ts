@@ -1,0 +1,61 @@
+/**
+ * Locks between the tabs of a browser. Web Locks would need a secure context, which plain HTTP from another machine is not.
+ *
+ * A tab broadcasts its claim, and any older claim objects. A tab that has crashed or hangs cannot object, so it blocks nobody.
+ */
+
+/** How often a waiting tab checks that the holder still responds, ms. */
+const PROBE_MS = 2_000
+
+/**
+ * Claims a lock until `signal` aborts.
+ *
+ * @param waitMs - how long other tabs have to object
+ * @returns a signal that aborts when the lock is released, or lost to a late objection; undefined if another tab holds it
+ */
+export async function tryLock(
+  name: string,
+  waitMs: number,
+  signal: AbortSignal
+): Promise<AbortSignal | undefined> {
+  signal.throwIfAborted()
+  const channel = new BroadcastChannel(name)
+  const claimedAt = Date.now() + Math.random()
+  const lost = new AbortController()
+  const held = AbortSignal.any([signal, lost.signal])
+  channel.onmessage = ({ data }) => {
+    if (data === 'released') return
+    if (data < claimedAt) lost.abort()
+    else channel.postMessage(claimedAt)
+  }
+  held.addEventListener('abort', () => {
+    if (!lost.signal.aborted) channel.postMessage('released')
+    channel.close()
+  })
+  channel.postMessage(claimedAt)
+  await delay(waitMs, held)
+  signal.throwIfAborted()
+  return held.aborted ? undefined : held
+}
+
+/** Resolves when the lock may be free, or when `signal` aborts. */
+export async function untilRetry(name: string, signal: AbortSignal): Promise<void> {
+  const channel = new BroadcastChannel(name)
+  const released = new AbortController()
+  channel.onmessage = ({ data }) => data === 'released' && released.abort()
+  await delay(PROBE_MS, AbortSignal.any([signal, released.signal]))
+  channel.close()
+}
+
+/** Ends early when `signal` aborts. */
+function delay(ms: number, signal: AbortSignal): Promise<void> {
+  return new Promise(resolve => {
+    const end = (): void => {
+      clearTimeout(timer)
+      signal.removeEventListener('abort', end)
+      resolve()
+    }
+    const timer = setTimeout(end, signal.aborted ? 0 : ms)
+    signal.addEventListener('abort', end)
+  })
+}
