@@ -2,19 +2,25 @@
  * The accounts of this node, for its administrator.
  */
 
+import { useSignal } from '@preact/signals'
 import { useEffect, useState } from 'preact/hooks'
 import type { Role, User } from '../node/api/account-shapes.ts'
 import { ask } from './api/client.ts'
+import { newestSetter } from './api/newest.ts'
 import { useAttempt } from './ui/attempt.ts'
 import { words } from './words/words.ts'
 
 export function Accounts() {
   const w = words.value
-  const [users, setUsers] = useState<readonly User[]>([])
+  const listed = useSignal<readonly User[]>([])
+  const users = listed.value
   const [name, setName] = useState('')
   const [notice, setNotice] = useState('')
   const [trouble, attempt] = useAttempt()
-  const refresh = async (): Promise<void> => setUsers((await ask('GET /users')).users)
+  const refresh = async (): Promise<void> => {
+    const set = newestSetter()
+    set(listed, (await ask('GET /users')).users)
+  }
   useEffect(() => attempt(refresh()), [])
   const isKnown = users.some(user => user.name === name)
   const save = async (event: SubmitEvent): Promise<void> => {

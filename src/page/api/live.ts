@@ -4,6 +4,7 @@
 import { batch, computed, effect, signal } from '@preact/signals'
 import type { Download, Follow, NodeEvent, Peer, Share, Status, Upload } from '../../node/api/api.ts'
 import { ApiError, ask, isAdmin, keyFor, session, stream } from './client.ts'
+import { newestSetter } from './newest.ts'
 import { tryLock, untilRetry } from './tabs.ts'
 
 /** Pauses before the next try while the node is gone, ms. */
@@ -166,13 +167,14 @@ async function applyResponse<Response>(
   const response = await request.finally(() => overtaking.delete(events))
   batch(() => {
     apply(response)
-    events.forEach(updateLists)
+    events.forEach(updateState)
   })
   return response
 }
 
 /** Reads all that events only tell changes of. */
 export async function refresh(): Promise<void> {
+  const set = newestSetter()
   const state = Promise.all([
     ask('GET /status'),
     ask('GET /peers'),
@@ -182,12 +184,12 @@ export async function refresh(): Promise<void> {
     isAdmin.value ? ask('GET /follows') : { follows: [] }
   ])
   await applyResponse(state, ([newStatus, newPeers, newShares, newDownloads, newUploads, newFollows]) => {
-    status.value = newStatus
-    peers.value = newPeers.peers
-    shares.value = newShares.shares
-    downloads.value = newDownloads.downloads
-    uploads.value = newUploads.uploads
-    follows.value = newFollows.follows
+    set(status, newStatus)
+    set(peers, newPeers.peers)
+    set(shares, newShares.shares)
+    set(downloads, newDownloads.downloads)
+    set(uploads, newUploads.uploads)
+    set(follows, newFollows.follows)
     replicaChanges.value++
     sendChanges.value++
   })
@@ -209,12 +211,11 @@ function draw(): void {
       // The status warns when a LAN share is withheld on an untrusted network.
       if ('share' in event && event.share.to === 'lan') isNetNews = true
       for (const events of overtaking) events.push(event)
-      updateLists(event)
+      updateState(event)
       if (event.type === 'want:matched') found.value = [...found.value, event].slice(-20)
       else if (event.type === 'replica:updated') replicaChanges.value++
       else if (event.type === 'sends:changed') sendChanges.value++
       else if (event.type === 'group:changed') {
-        status.value &&= { ...status.value, group: event.group }
         groupChanges.value++
         isNetNews = true
       } else if (event.type === 'node:restarted')
@@ -226,12 +227,13 @@ function draw(): void {
   if (isNetNews) refreshNetworkSoon()
 }
 
-function updateLists(event: NodeEvent): void {
+function updateState(event: NodeEvent): void {
   if (event.type === 'download:updated' && event.removed) forget(event.download.id)
   else if (event.type === 'download:updated') tell(event.download)
   else if (event.type === 'share:added' || event.type === 'share:updated')
     shares.value = withItem(shares.value, event.share)
   else if (event.type === 'share:removed') shares.value = shares.value.filter(({ id }) => id !== event.id)
+  else if (event.type === 'group:changed') status.value &&= { ...status.value, group: event.group }
   else if (event.type === 'follow:updated')
     follows.value = event.removed
       ? follows.value.filter(({ id }) => id !== event.follow.id)
@@ -258,9 +260,11 @@ function refreshNetworkSoon(): void {
 }
 
 async function refreshNetwork(): Promise<void> {
-  const [newStatus, newPeers] = await Promise.all([ask('GET /status'), ask('GET /peers')])
-  status.value = newStatus
-  peers.value = newPeers.peers
+  const set = newestSetter()
+  await applyResponse(Promise.all([ask('GET /status'), ask('GET /peers')]), ([newStatus, newPeers]) => {
+    set(status, newStatus)
+    set(peers, newPeers.peers)
+  })
 }
 
 /** No event tells each block that goes out, so while some do, and somebody looks, the list is read again. */
@@ -273,7 +277,8 @@ function watchUploads(begins = false): void {
     if (document.hidden)
       return document.addEventListener('visibilitychange', () => watchUploads(true), { once: true })
     try {
-      uploads.value = (await ask('GET /uploads')).uploads
+      const set = newestSetter()
+      set(uploads, (await ask('GET /uploads')).uploads)
       watchUploads()
     } catch (error) {
       console.debug('the uploads could not be read', error)

@@ -42,7 +42,7 @@ export class Pager {
   }
 
   refresh(): void {
-    this.#stale = new Set(this.#pages.peek().keys())
+    this.#stale = new Set([...this.#pages.peek().keys(), ...this.#loading.keys()])
     this.retry()
   }
 
@@ -65,10 +65,11 @@ export class Pager {
       if (this.#wanted.includes(page)) continue
       request.abort()
       this.#loading.delete(page)
+      this.#stale.add(page)
     }
     if (this.failure.peek() !== undefined) return
     for (const page of this.#wanted)
-      if ((this.#stale.delete(page) || !this.#pages.peek().has(page)) && !this.#loading.has(page))
+      if (!this.#loading.has(page) && (this.#stale.delete(page) || !this.#pages.peek().has(page)))
         void this.#load(page)
   }
 
@@ -87,6 +88,7 @@ export class Pager {
       })
     } catch (error) {
       if (request.signal.aborted) return
+      this.#stale.add(page)
       this.failure.value = error
     }
     this.#loading.delete(page)

@@ -16,15 +16,17 @@ export function WantList() {
   const [wants, setWants] = useState<readonly Want[]>([])
   const isThere = link.value === 'there'
   useEffect(() => {
+    const over = new AbortController()
     if (isThere)
-      ask('GET /wants').then(
+      ask('GET /wants', { signal: over.signal }).then(
         news => setWants(news.wants),
         error => console.debug('the saved searches could not be read', error)
       )
+    return () => over.abort()
   }, [isThere])
   const end = async (id: string): Promise<void> => {
     await ask('DELETE /wants/:id', { params: { id } })
-    setWants(wants.filter(want => want.id !== id))
+    setWants(current => current.filter(want => want.id !== id))
   }
   return wants.slice(0, SHOWN).map(({ id, text, count }) => (
     <p key={id}>

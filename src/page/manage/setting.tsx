@@ -28,7 +28,8 @@ export function Setting({ setting, onSave }: { setting: SettingView; onSave(valu
   const text = draft ?? current
   const save = async (given: Value): Promise<void> => {
     await onSave(given)
-    setDraft(undefined)
+    // The user may have typed more since.
+    setDraft(latest => (latest === draft ? undefined : latest))
     setDone(true)
   }
   const saveAmount = async (amount: string, example: string): Promise<void> => {
@@ -97,7 +98,7 @@ export function Setting({ setting, onSave }: { setting: SettingView; onSave(valu
         )}
       </p>
       <p role="status">
-        <b>{needsRestart ? w.manage.afterRestart : isDone && w.manage.saved}</b>
+        <b>{needsRestart ? w.manage.afterRestart : isDone && draft === undefined && w.manage.saved}</b>
       </p>
       <Trouble text={trouble} />
     </form>

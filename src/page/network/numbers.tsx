@@ -2,9 +2,11 @@
  * Sums over all nodes, and the numbers that this one adds to them.
  */
 
+import { useSignal } from '@preact/signals'
 import { useEffect, useState } from 'preact/hooks'
 import type { AggregateAnswer, AggregateOperation, NamedValue } from '../../node/api/api.ts'
 import { ask, isViewer } from '../api/client.ts'
+import { newestSetter } from '../api/newest.ts'
 import { explain } from '../ui/attempt.ts'
 import { Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
@@ -97,9 +99,13 @@ function Answer({
 
 function Own({ name }: { name: string }) {
   const w = words.value
-  const [values, setValues] = useState<readonly NamedValue[]>([])
+  const listed = useSignal<readonly NamedValue[]>([])
+  const values = listed.value
   const [trouble, setTrouble] = useState('')
-  const load = async (): Promise<void> => setValues((await ask('GET /values', { query: { name } })).values)
+  const load = async (): Promise<void> => {
+    const set = newestSetter()
+    set(listed, (await ask('GET /values', { query: { name } })).values)
+  }
   useEffect(() => {
     load().catch(error => setTrouble(explain(error)))
   }, [name])

@@ -5,6 +5,7 @@ import { effect, signal } from '@preact/signals'
 import type { LeftOut, Replicas } from '../../node/api/api.ts'
 import { ask, stream } from '../api/client.ts'
 import { replicaChanges } from '../api/live.ts'
+import { newestSetter } from '../api/newest.ts'
 
 /** Shortest interval between two reads of the list, ms. */
 const REFRESH_MS = 500
@@ -17,7 +18,8 @@ let changesRead: number | undefined
 let isReading = false
 
 async function refresh(): Promise<void> {
-  replicas.value = await ask('GET /replicas')
+  const set = newestSetter()
+  set(replicas, await ask('GET /replicas'))
 }
 
 /** Reads the list now and after each change, until the returned function is called. */
