@@ -16,6 +16,7 @@ import { FolderPicker } from './shares/folder-picker.tsx'
 import { picking } from './shares/picking.ts'
 import { MyShares } from './shares/shares.tsx'
 import { Transfers } from './transfers/transfers.tsx'
+import { explainMessage } from './ui/attempt.ts'
 import { lazy } from './ui/lazy.tsx'
 import { Island } from './ui/parts.tsx'
 import { PLACES, pathTo, place } from './ui/places.ts'
@@ -147,7 +148,7 @@ function Notices() {
       )}
       {warnings.map(warning => (
         <p key={warning}>
-          {warning}{' '}
+          {explainMessage(warning)}{' '}
           <button type="button" class="link" onClick={() => setRead([...read, warning])}>
             {w.close}
           </button>

@@ -4,7 +4,7 @@
 
 import { useState } from 'preact/hooks'
 import { ApiError, logIn } from './api/client.ts'
-import { explain } from './ui/attempt.ts'
+import { type Explanation, explain } from './ui/attempt.ts'
 import { words } from './words/words.ts'
 
 /** The browser runs where the node does, or came through a tunnel of its owner. */
@@ -37,7 +37,7 @@ export function Closed() {
 
 function LogIn() {
   const w = words.value
-  const [trouble, setTrouble] = useState('')
+  const [trouble, setTrouble] = useState<Explanation>('')
   const submit = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault()
     const given = new FormData(event.target as HTMLFormElement)

@@ -4,7 +4,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { ListingRequest } from '../../node/api/listing-shapes.ts'
 import { ticket } from '../api/client.ts'
-import { explain } from '../ui/attempt.ts'
+import { type Explanation, explain } from '../ui/attempt.ts'
 import { say } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { usePager } from './pager.ts'
@@ -25,7 +25,7 @@ export function Album({
   const { query, index } = playing
   const pager = usePager(query)
   const [source, setSource] = useState<string>()
-  const [trouble, setTrouble] = useState('')
+  const [trouble, setTrouble] = useState<Explanation>('')
   useEffect(() => pager.want(index, index + 1), [pager, index])
   const track = pager.item(index)
   const target = track?.target ?? undefined

@@ -6,7 +6,7 @@ import { useState } from 'preact/hooks'
 import { joinAddresses } from '../../base/join-addresses.ts'
 import { ask } from '../api/client.ts'
 import { status } from '../api/live.ts'
-import { explain } from '../ui/attempt.ts'
+import { type Explanation, explain } from '../ui/attempt.ts'
 import { CopyButton } from '../ui/copy.tsx'
 import { divertInvitation } from '../ui/invitation.ts'
 import { Dialog } from '../ui/parts.tsx'
@@ -14,7 +14,7 @@ import { words } from '../words/words.ts'
 
 export function Invite({ onClose }: { onClose(): void }) {
   const w = words.value
-  const [said, setSaid] = useState('')
+  const [said, setSaid] = useState<Explanation>('')
   const { elsewhere, lan } = joinAddresses(
     status.value?.addresses ?? [],
     status.value?.reach.by === 'address'

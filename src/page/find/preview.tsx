@@ -6,7 +6,7 @@ import { useEffect, useState } from 'preact/hooks'
 import type { Hit } from '../../node/api/api.ts'
 import { read, ticket } from '../api/client.ts'
 import { downloads, peers, shownName, status } from '../api/live.ts'
-import { explain } from '../ui/attempt.ts'
+import { type Explanation, explain } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { kindOf, viewOf } from '../ui/kinds.ts'
 import { Island, Wave } from '../ui/parts.tsx'
@@ -104,7 +104,7 @@ export function View({ hit }: { hit: Shown }) {
 /** The address holds a ticket for this file alone. */
 function Media({ hit, isPicture }: { hit: Shown; isPicture: boolean }) {
   const w = words.value
-  const [trouble, setTrouble] = useState('')
+  const [trouble, setTrouble] = useState<Explanation>('')
   const [path, setPath] = useState<string>()
   const [state, setState] = useState<'coming' | 'here' | 'failed'>('coming')
   useEffect(() => {
@@ -143,17 +143,20 @@ function Media({ hit, isPicture }: { hit: Shown; isPicture: boolean }) {
 function Text({ hit }: { hit: Shown }) {
   const w = words.value
   const [text, setText] = useState<string>()
+  const [trouble, setTrouble] = useState<Explanation>('')
   useEffect(() => {
     const over = new AbortController()
     const headers = { range: `bytes=0-${TEXT_BYTES - 1}` }
+    setTrouble('')
     if (hit.size === 0) setText('')
     else
       read({ params: { cid: hit.cid }, query: { preview: true }, headers, signal: over.signal }).then(
         bytes => setText(new TextDecoder().decode(bytes)),
-        error => !over.signal.aborted && setText(explain(error))
+        error => !over.signal.aborted && setTrouble(explain(error))
       )
     return () => over.abort()
   }, [hit.cid, hit.size])
+  if (trouble !== '') return <p class="trouble">{trouble}</p>
   if (text === undefined)
     return (
       <p class="none">

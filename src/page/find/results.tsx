@@ -6,6 +6,7 @@ import { useComputed, useSignal, useSignalEffect } from '@preact/signals'
 import type { Hit } from '../../node/api/api.ts'
 import { downloads, isMoving, pauseOrResume, peers, shownName, status } from '../api/live.ts'
 import { piecesOf, progressOf } from '../transfers/progress.ts'
+import { explainMessage } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { kindOf, labelOf, marked } from '../ui/kinds.ts'
 import { Pages, partOf } from '../ui/pages.tsx'
@@ -86,6 +87,7 @@ function HitRow({ hit, self, connected }: { hit: Hit; self: string; connected: R
   const kind = kindOf(hit.mime)
   const { people, here, isGone, isMine } = presence(hit, self, connected)
   const download = downloadOf(downloads.value, hit.cid)
+  const latest = downloads.value.findLast(({ cid }) => cid === hit.cid)
   const isChosen = search.chosen.value?.row === hit.row
   const choose = (): void => {
     search.chosen.value = isChosen && !isWide.value ? undefined : hit
@@ -104,7 +106,9 @@ function HitRow({ hit, self, connected }: { hit: Hit; self: string; connected: R
         {download !== undefined && download.state !== 'done' ? (
           <>
             <Strip pieces={piecesOf(download)} />
-            <p>{progressOf(download, w)}</p>
+            <p>
+              {progressOf(download, w)} {download.error !== null && explainMessage(download.error)}
+            </p>
           </>
         ) : (
           <p>
@@ -116,6 +120,11 @@ function HitRow({ hit, self, connected }: { hit: Hit; self: string; connected: R
             ) : (
               hit.mime || labelOf(hit.name)
             )}
+          </p>
+        )}
+        {download === undefined && latest?.state === 'failed' && (
+          <p class="trouble" role="alert">
+            {w.states.failed} {latest.error !== null && explainMessage(latest.error)}
           </p>
         )}
       </div>

@@ -8,7 +8,7 @@ import type { Hit } from '../../node/api/api.ts'
 import { ApiError, stream } from '../api/client.ts'
 import { download } from '../api/live.ts'
 import { FAR, isWatched, keepFlood } from '../network/map/floods.ts'
-import { explain } from '../ui/attempt.ts'
+import { type Explanation, explain } from '../ui/attempt.ts'
 import { report } from '../ui/toast.tsx'
 import { byFolder, NO_FILTER } from './hits.ts'
 
@@ -24,7 +24,7 @@ export const phase = signal<Phase>('none')
 export const hits = signal<readonly Hit[]>([])
 export const chosen = signal<Hit | undefined>(undefined)
 export const filter = signal(NO_FILTER)
-export const failure = signal('')
+export const failure = signal<Explanation>('')
 /** The prefix query whose hits are shown because the words themselves found nothing. */
 export const similar = signal('')
 /** The user ended the search, so an empty list proves nothing. */

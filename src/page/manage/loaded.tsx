@@ -1,11 +1,11 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { useAttempt } from '../ui/attempt.ts'
+import { type Explanation, useAttempt } from '../ui/attempt.ts'
 
 interface Loaded<Value> {
   value: Value | undefined
   isLoading: boolean
   /** Why loading, or the last attempt, failed. */
-  trouble: string
+  trouble: Explanation
   attempt(work: Promise<unknown>): void
   reload(): Promise<void>
 }
@@ -36,7 +36,7 @@ export function useLoaded<Value>(load: (signal: AbortSignal) => Promise<Value>):
   return { value, isLoading, trouble, attempt, reload }
 }
 
-export function Trouble({ text }: { text: string }) {
+export function Trouble({ text }: { text: Explanation }) {
   return text === '' ? null : (
     <p class="trouble" role="alert">
       <bdi>{text}</bdi>

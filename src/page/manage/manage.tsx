@@ -6,7 +6,7 @@ import type { SettingView } from '../../node/api/setting-shapes.ts'
 import { ask } from '../api/client.ts'
 import { refresh, wasStopped } from '../api/live.ts'
 import { AllDownloads } from '../transfers/all-downloads.tsx'
-import { useAttempt } from '../ui/attempt.ts'
+import { explainMessage, useAttempt } from '../ui/attempt.ts'
 import { Wave } from '../ui/parts.tsx'
 import { say } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
@@ -99,7 +99,7 @@ function Doctor() {
             </span>
             <p>
               <b class={ok ? '' : 'trouble'}>{w.manage.checkNames[name] ?? name}</b>{' '}
-              <bdi lang="en">{detail}</bdi>
+              {explainMessage(detail, w.manage.checkResults[name]?.[ok ? 0 : 1])}
             </p>
           </li>
         ))}

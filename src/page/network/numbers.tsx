@@ -7,7 +7,7 @@ import { useEffect, useState } from 'preact/hooks'
 import type { AggregateAnswer, AggregateOperation, NamedValue } from '../../node/api/api.ts'
 import { ask, isViewer } from '../api/client.ts'
 import { newestSetter } from '../api/newest.ts'
-import { explain } from '../ui/attempt.ts'
+import { type Explanation, explain } from '../ui/attempt.ts'
 import { Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { ValuesPart } from './map-part.tsx'
@@ -19,7 +19,7 @@ export function Numbers() {
   const [op, setOp] = useState<AggregateOperation>('sum')
   const [name, setName] = useState(USUAL_NAME)
   const [answer, setAnswer] = useState<AggregateAnswer | 'asking' | undefined>()
-  const [trouble, setTrouble] = useState('')
+  const [trouble, setTrouble] = useState<Explanation>('')
   const submit = async (event: Event): Promise<void> => {
     event.preventDefault()
     setAnswer('asking')
@@ -101,7 +101,7 @@ function Own({ name }: { name: string }) {
   const w = words.value
   const listed = useSignal<readonly NamedValue[]>([])
   const values = listed.value
-  const [trouble, setTrouble] = useState('')
+  const [trouble, setTrouble] = useState<Explanation>('')
   const load = async (): Promise<void> => {
     const set = newestSetter()
     set(listed, (await ask('GET /values', { query: { name } })).values)

@@ -6,7 +6,7 @@ import { signal } from '@preact/signals'
 import type { Audience, DropEvent, SharedDrop } from '../../node/api/api.ts'
 import { ApiError, ask, stream } from '../api/client.ts'
 import { upload } from '../api/upload.ts'
-import { explain } from '../ui/attempt.ts'
+import { type Explanation, explain, joined } from '../ui/attempt.ts'
 import { go } from '../ui/places.ts'
 import { words } from '../words/words.ts'
 import { send, sent } from './sending.ts'
@@ -14,7 +14,7 @@ import { send, sent } from './sending.ts'
 export type Copying =
   | { state: 'uploading'; name: string; part: number }
   | ({ state: 'shared' } & SharedDrop)
-  | { state: 'failed'; text: string }
+  | { state: 'failed'; text: Explanation }
 
 export interface Dropped {
   file: File
@@ -81,10 +81,10 @@ export function showFailure(error: unknown): void {
   const w = words.value
   if (error instanceof ApiError && error.field === 'to') refuse(w.dropRefused.otherAudience)
   else if (error instanceof ApiError && error.code === 'conflict') refuse(w.dropRefused.insideShare)
-  else refuse(`${w.dropFailed} ${explain(error)}`)
+  else refuse(joined(w.dropFailed, explain(error)))
 }
 
-export function refuse(text: string): void {
+export function refuse(text: Explanation): void {
   copying.value = { state: 'failed', text }
 }
 

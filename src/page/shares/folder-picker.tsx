@@ -5,7 +5,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Audience } from '../../node/api/api.ts'
 import { ask } from '../api/client.ts'
-import { explain } from '../ui/attempt.ts'
+import { type Explanation, explain } from '../ui/attempt.ts'
 import { Badge, Dialog } from '../ui/parts.tsx'
 import { go } from '../ui/places.ts'
 import { words } from '../words/words.ts'
@@ -29,7 +29,7 @@ export function FolderPicker() {
   const [path, setPath] = useState<string>()
   const [listing, setListing] = useState<Listing>()
   const [chosen, setChosen] = useState<Listing>()
-  const [trouble, setTrouble] = useState('')
+  const [trouble, setTrouble] = useState<Explanation>('')
   const list = useRef<HTMLUListElement>(null)
   useEffect(() => {
     const over = new AbortController()

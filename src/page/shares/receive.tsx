@@ -4,7 +4,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { EventOf } from '../../node/api/operations.ts'
 import { ApiError, stream } from '../api/client.ts'
-import { explain } from '../ui/attempt.ts'
+import { type Explanation, explain, explainMessage } from '../ui/attempt.ts'
 import { Dialog, Strip, Wave } from '../ui/parts.tsx'
 import { Qr } from '../ui/qr.tsx'
 import { inOrder } from '../ui/shapes.ts'
@@ -21,7 +21,7 @@ interface Receiving {
   /** Newest first. */
   finished: readonly (Event<'received' | 'refused'> & { key: number })[]
   received: number
-  failure?: string
+  failure?: Explanation
 }
 
 function withEvent(now: Receiving, event: EventOf<'POST /receives'>): Receiving {
@@ -111,7 +111,9 @@ export function Receive({ onClose }: { onClose(): void }) {
               </li>
             ) : (
               <li key={file.key} class="trouble refused">
-                <bdi>{w.receive.refused(file.name, file.message)}</bdi>
+                <bdi>
+                  {w.receive.refused(file.name)} {explainMessage(file.message)}
+                </bdi>
               </li>
             )
           )}

@@ -4,6 +4,7 @@
 
 import { useEffect, useRef } from 'preact/hooks'
 import { shownName } from '../api/live.ts'
+import { explainMessage } from '../ui/attempt.ts'
 import { CopyButton } from '../ui/copy.tsx'
 import { Strip, Wave } from '../ui/parts.tsx'
 import { Qr } from '../ui/qr.tsx'
@@ -99,7 +100,7 @@ function State({ sent: { progress, isOver, failure } }: { sent: Sent }) {
   const receiver = complete.find(({ isBrowser }) => !isBrowser) ?? complete[0] ?? receivers[0]
   const name = receiver === undefined ? '' : receiver.isBrowser ? w.thePhone : shownName(receiver)
   if (receiver?.isBrowser && receiver.hasAll) return <p>{w.sentToPhone}</p>
-  if (receiver?.problem !== undefined) return <p class="trouble">{receiver.problem}</p>
+  if (receiver?.problem !== undefined) return <p class="trouble">{explainMessage(receiver.problem)}</p>
   if (isOver) return <p>{name === '' ? w.sendOver : <bdi>{w.friendHas(name)}</bdi>}</p>
   if (receiver !== undefined)
     return (

@@ -5,7 +5,7 @@
 import { signal } from '@preact/signals'
 import type { SendProgress, ShareError } from '../../node/api/api.ts'
 import { ApiError, stream } from '../api/client.ts'
-import { explain } from '../ui/attempt.ts'
+import { type Explanation, explain } from '../ui/attempt.ts'
 import { words } from '../words/words.ts'
 
 export interface Sent {
@@ -17,7 +17,7 @@ export interface Sent {
   leftOut?: ShareError[] | undefined
   progress?: SendProgress
   isOver?: boolean
-  failure?: string
+  failure?: Explanation
 }
 
 export const sent = signal<Sent | undefined>(undefined)

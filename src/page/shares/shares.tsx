@@ -6,7 +6,7 @@ import { useState } from 'preact/hooks'
 import type { Share } from '../../node/api/api.ts'
 import { ask, isAdmin, isViewer } from '../api/client.ts'
 import { nameOf, shares } from '../api/live.ts'
-import { explain } from '../ui/attempt.ts'
+import { type Explanation, explain } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { copyText } from '../ui/copy.tsx'
 import { labelOf } from '../ui/kinds.ts'
@@ -93,7 +93,7 @@ export function MyShares() {
 
 function ShareRow({ share }: { share: Share }) {
   const w = words.value
-  const [said, setSaid] = useState('')
+  const [said, setSaid] = useState<Explanation>('')
   const { id, name, path, files, bytes, cid, state, progress, warning, remarks } = share
   const attempt = (work: Promise<unknown>): void => {
     work.catch(error => setSaid(explain(error)))
@@ -122,9 +122,10 @@ function ShareRow({ share }: { share: Share }) {
         </b>
         {progress !== null && <Strip pieces={inOrder(progress.bytesDone / (bytes || 1), true)} />}
         <p>{stateOf(share, w)}</p>
-        {[share.reshared && w.served.reshared, warning, ...remarks, said].map(
+        {[share.reshared && w.served.reshared, warning, ...remarks].map(
           text => text && <p key={text}>{text}</p>
         )}
+        {said !== '' && <p>{said}</p>}
         <p class="acts">
           {cid !== null && !isViewer.value && (
             <button
@@ -200,7 +201,7 @@ function stateOf({ state, files, bytes, hashed, pending, progress }: Share, w: t
   return `${w.files(files)}, ${w.f.bytes(bytes)}.`
 }
 
-function Audience({ share, onError }: { share: Share; onError(message: string): void }) {
+function Audience({ share, onError }: { share: Share; onError(message: Explanation): void }) {
   const w = words.value
   const { id, name, to } = share
   const one = typeof to !== 'string' && to.length === 1 ? to[0] : undefined

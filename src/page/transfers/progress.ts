@@ -5,7 +5,7 @@ import type { Download } from '../../node/api/api.ts'
 import { inOrder } from '../ui/shapes.ts'
 import type { Words } from '../words/en.ts'
 
-type Progress = Pick<Download, 'size' | 'bytesDone' | 'state' | 'etaS' | 'error' | 'pieces'>
+type Progress = Pick<Download, 'size' | 'bytesDone' | 'state' | 'etaS' | 'pieces'>
 
 export function partOf({ size, bytesDone }: Pick<Download, 'size' | 'bytesDone'>): number {
   return size === null || size === 0 ? 0 : Math.min(1, bytesDone / size)
@@ -35,12 +35,11 @@ export function awaitedSources(
 
 /** @param awaited - the names of its `awaitedSources` */
 export function progressOf(download: Progress, w: Words, awaited?: string[]): string {
-  const { size, state, etaS, error } = download
+  const { size, state, etaS } = download
   const how = size === null ? '' : w.progress(Math.floor(partOf(download) * 100), w.f.bytes(size), '')
   if (awaited !== undefined)
     return `${awaited.length === 0 ? w.states.finding : w.waitingOffline(awaited)}${how === '' ? '' : ` ${how}.`}`
   if (state === 'downloading' && size !== null && etaS !== null) return how + w.left(w.f.duration(etaS))
   const why = state === 'done' ? '' : w.states[state]
-  const reason = error === null ? '' : ` ${error}`
-  return `${why}${reason}${how === '' || state === 'queued' ? '' : ` ${how}.`}`
+  return `${why}${how === '' || state === 'queued' ? '' : ` ${how}.`}`
 }

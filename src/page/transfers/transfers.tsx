@@ -17,7 +17,7 @@ import {
 } from '../api/live.ts'
 import { pastedLinks } from '../find/search.ts'
 import { FollowButton } from '../follow/follow-button.tsx'
-import { Explained } from '../ui/attempt.ts'
+import { Explained, explainMessage } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { labelOf } from '../ui/kinds.ts'
 import { lazy } from '../ui/lazy.tsx'
@@ -162,6 +162,7 @@ function DownloadRow({ download }: { download: Download }) {
             <Strip pieces={piecesOf(download)} />
             <p class={state === 'failed' ? 'trouble' : ''}>
               <bdi>{progressOf(download, w, awaitedSources(download, isOnline)?.map(nameOf))}</bdi>{' '}
+              {download.error !== null && <bdi>{explainMessage(download.error)} </bdi>}
               {givers.length > 0 && (
                 <>
                   {w.fromPeers}{' '}

@@ -1,26 +1,45 @@
 /**
  * Failures, in the language of the page.
  */
+import { Fragment, h, type VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { ApiError } from '../api/client.ts'
-import { words } from '../words/words.ts'
+import { language, words } from '../words/words.ts'
 
 /** An error whose message is already complete and translated. */
 export class Explained extends Error {}
 
-/** The translated meaning of the error's code, followed by the node's own message. */
-export function explain(error: unknown): string {
+/** Translated text, which may contain English details. Empty when there is nothing to report. */
+export type Explanation = string | VNode
+
+/** The translated cause, or else the meaning of the error's code, followed by the node's own message. */
+export function explain(error: unknown): Explanation {
   if (error instanceof Explained) return error.message
-  const { errors } = words.value
+  const { errors, causeOf } = words.value
   const code = error instanceof ApiError && error.code in errors ? error.code : 'unexpected'
   const meaning = errors[code as keyof typeof errors]
   const detail = error instanceof Error ? error.message : String(error)
-  return detail === '' ? `${meaning}.` : `${meaning}: ${detail}`
+  if (detail === '') return `${meaning}.`
+  return causeOf(detail) === undefined ? joined(`${meaning}:`, english(detail)) : explainMessage(detail)
+}
+
+/** For a message of the node that has no error code. @param otherwise - used when its cause has no translation */
+export function explainMessage(message: string, otherwise?: string): Explanation {
+  const cause = words.value.causeOf(message) ?? otherwise
+  return cause === undefined ? english(message) : joined(`${cause}.`, english(message))
+}
+
+export function joined(first: string, second: Explanation): Explanation {
+  return typeof second === 'string' ? `${first} ${second}` : h(Fragment, null, `${first} `, second)
+}
+
+function english(text: string): Explanation {
+  return language.value === 'en' ? text : (h('bdi', { lang: 'en' }, text) as VNode)
 }
 
 /** Why the last attempt failed, or an empty text; and the function that follows an attempt. */
-export function useAttempt(): [trouble: string, attempt: (work: Promise<unknown>) => void] {
-  const [trouble, setTrouble] = useState('')
+export function useAttempt(): [trouble: Explanation, attempt: (work: Promise<unknown>) => void] {
+  const [trouble, setTrouble] = useState<Explanation>('')
   const attempt = (work: Promise<unknown>): void => {
     setTrouble('')
     work.catch(error => setTrouble(explain(error)))

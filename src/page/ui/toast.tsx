@@ -5,13 +5,13 @@ import { signal } from '@preact/signals'
 import type { ComponentChildren } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { words } from '../words/words.ts'
-import { explain } from './attempt.ts'
+import { type Explanation, explain } from './attempt.ts'
 
 export const SHORT_MS = 6_000
 /** For a message that reports a problem. */
 export const LONG_MS = 20_000
 
-const message = signal<{ text: string; isTrouble: boolean } | undefined>(undefined)
+const message = signal<{ text: Explanation; isTrouble: boolean } | undefined>(undefined)
 
 export function say(text: string): void {
   message.value = { text, isTrouble: false }

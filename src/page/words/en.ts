@@ -83,6 +83,8 @@ export const en = {
   reload: 'Reload',
   copyByHand: 'The browser blocked the clipboard. Copy the text from here:',
   /** By the code of the error. The node's own message follows. */
+  /** Translates the cause in a message of the node. */
+  causeOf: (_message: string): string | undefined => undefined,
   errors: {
     'bad-input': 'Invalid input',
     'not-authorised': 'You are not logged in',
@@ -382,7 +384,7 @@ export const en = {
     savedIn: (folder: string) => `Files are saved in ${folder}.`,
     waiting: 'Waiting for files. Keep this window open.',
     received: (n: number) => `${files(n)} received.`,
-    refused: (name: string, reason: string) => `${name} was not saved: ${reason}`,
+    refused: (name: string) => `${name} was not saved:`,
     stopped: 'Receiving ended because the node stopped.',
     stop: 'Stop receiving',
     stopSure: 'Stop receiving? Unfinished uploads are discarded.'
@@ -422,6 +424,7 @@ export const en = {
     checks: 'Checks',
     checking: 'Checking…',
     checkAgain: 'Check again',
+    checkResults: {} as Readonly<Record<string, readonly [passed: string, failed: string]>>,
     checkNames: {} as Readonly<Record<string, string>>,
     problems: (n: number): string =>
       n === 0 ? 'No problems found.' : n === 1 ? '1 problem found.' : `${n} problems found.`,

@@ -2,6 +2,7 @@
  * All that the page says, in Spanish.
  */
 import type { Words } from './en.ts'
+import { causeOf } from './es-causes.ts'
 import { formatFor } from './format.ts'
 
 const f = formatFor('es')
@@ -80,6 +81,7 @@ export const es: Words = {
   notLoaded: 'No se pudo cargar esta parte de la página.',
   reload: 'Recargar',
   copyByHand: 'El navegador bloqueó el portapapeles. Copia el texto desde aquí:',
+  causeOf,
   errors: {
     'bad-input': 'Entrada no válida',
     'not-authorised': 'No has iniciado sesión',
@@ -386,7 +388,7 @@ export const es: Words = {
     savedIn: folder => `Los archivos se guardan en ${folder}.`,
     waiting: 'Esperando archivos. Deja esta ventana abierta.',
     received: n => `${files(n)} ${n === 1 ? 'recibido' : 'recibidos'}.`,
-    refused: (name, reason) => `${name} no se guardó: ${reason}`,
+    refused: name => `${name} no se guardó:`,
     stopped: 'La recepción terminó porque el nodo se detuvo.',
     stop: 'Dejar de recibir',
     stopSure: '¿Dejar de recibir? Las subidas sin terminar se descartan.'
@@ -429,6 +431,20 @@ export const es: Words = {
     checks: 'Comprobaciones',
     checking: 'Comprobando…',
     checkAgain: 'Comprobar de nuevo',
+    checkResults: {
+      'data folder': ['Se puede escribir en ella', 'No se puede escribir en ella'],
+      downloads: ['Se puede escribir en la carpeta', 'No se puede escribir en la carpeta'],
+      bootstrap: ['Algún nodo de arranque no responde', 'No se pudo conectar con el nodo de arranque'],
+      listening: ['El nodo acepta conexiones', 'El nodo no acepta conexiones de otros equipos'],
+      neighbours: [
+        'Hay conexión con otros nodos',
+        'Aún no hay vecinos: inicia otro nodo en esta red o conéctate a uno'
+      ],
+      reachable: [
+        'No se detectó ningún fallo de acceso',
+        'Otro nodo no pudo conectarse a este: revisa el router y el cortafuegos'
+      ]
+    },
     checkNames: {
       'data folder': 'carpeta de datos',
       downloads: 'descargas',

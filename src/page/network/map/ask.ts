@@ -5,7 +5,7 @@
 import { signal } from '@preact/signals'
 import type { Hit } from '../../../node/api/api.ts'
 import { stream } from '../../api/client.ts'
-import { explain } from '../../ui/attempt.ts'
+import { type Explanation, explain } from '../../ui/attempt.ts'
 import { divertInvitation } from '../../ui/invitation.ts'
 import { FAR, keepFlood } from './floods.ts'
 
@@ -13,7 +13,7 @@ import { FAR, keepFlood } from './floods.ts'
 const ALL = 1_000
 
 export const isAsking = signal(false)
-export const trouble = signal('')
+export const trouble = signal<Explanation>('')
 
 export async function askAll(text: string, ttl: number): Promise<void> {
   if (divertInvitation(text)) return
