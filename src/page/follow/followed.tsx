@@ -6,7 +6,7 @@ import type { Follow } from '../../node/api/api.ts'
 import { ask } from '../api/client.ts'
 import { followFolder, follows, refresh, shownName, versionOf } from '../api/live.ts'
 import { Trouble } from '../manage/loaded.tsx'
-import { useAttempt } from '../ui/attempt.ts'
+import { type Explanation, explainMessage, useAttempt } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { divertInvitation } from '../ui/invitation.ts'
 import { Badge } from '../ui/parts.tsx'
@@ -105,7 +105,7 @@ function FollowRow({ follow }: { follow: Follow }) {
         </p>
         <Lines
           lines={[
-            ...(error === null ? [] : [error]),
+            ...(error === null ? [] : [explainMessage(error)]),
             ...(obstacle === null ? [] : [w.obstacles[obstacle]]),
             w.where(shownName(author), path),
             ...(only === undefined ? [] : [w.only(only.join(', '))])
@@ -135,18 +135,18 @@ function FollowRow({ follow }: { follow: Follow }) {
           onClose={() => setAsking(undefined)}
         >
           <p>{w.confirmHelp}</p>
-          <Lines lines={error === null ? [] : [error]} />
+          <Lines lines={error === null ? [] : [explainMessage(error)]} />
         </Confirm>
       )}
     </li>
   )
 }
 
-function Lines({ lines, class: className }: { lines: readonly string[]; class?: string }) {
+function Lines({ lines, class: className }: { lines: readonly Explanation[]; class?: string }) {
   return (
     <>
       {lines.slice(0, SHOWN_PATHS).map(line => (
-        <p key={line} class={className}>
+        <p key={String(line)} class={className}>
           <bdi>{line}</bdi>
         </p>
       ))}
