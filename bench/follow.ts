@@ -62,7 +62,7 @@ export async function main(args: string[]): Promise<void> {
     syncthing: startSyncthing
   }
   console.log(`${machine()}\nChanges: median (longest) time, and the largest traffic per follower.\n`)
-  const row = printTable(['program', 'first sync', ...Object.keys(CHANGES)])
+  const row = printTable(['program', 'first sync', 'next change', ...Object.keys(CHANGES)])
   for (const name of values.programs.split(',')) {
     const start = starts[name]
     if (start === undefined) throw new Error(`no program ${name}; choose from ${Object.keys(starts)}`)
@@ -98,8 +98,11 @@ async function measure(start: Start, files: number, followers: number, runs: num
         await until(() => count() === files / FOLDERS)
       }
   })
+  // The nodes are still busy announcing their copies.
+  const isNextIn = written('next.bin')(original)
+  const next = await timed(() => until(() => copies.every(isNextIn)))
   await sleep(SETTLE_MS)
-  const cells = [`${firstSync.toFixed(1)} s`]
+  const cells = [firstSync, next].map(seconds => `${seconds.toFixed(1)} s`)
   for (const [kind, change] of Object.values(CHANGES).entries()) {
     const [seconds, bytes]: [number[], number[]] = [[], []]
     for (let run = 0; run < runs; run++) {

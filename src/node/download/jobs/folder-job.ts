@@ -412,6 +412,7 @@ export class FolderJob {
     this.#hashing++
     const matches = wantedBy(only)
     const isWanted = (path: string): boolean => {
+      if (only === undefined) return true
       const inside = relative(root, withoutNumber(path)).replaceAll(sep, '/')
       return matches(inside, inside)
     }
