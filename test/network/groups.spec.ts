@@ -88,6 +88,20 @@ describe('groups', () => {
     await other.connect(removed.address)
   })
 
+  it('reports a replaced invitation, and tells a founder how to remove the one that it uses', async () => {
+    await using net = await startGroup(1, 0)
+    const founder = net.node(0)
+    const { link } = await founder.group.invite('bea')
+    await founder.group.leave()
+    assert.equal((await founder.group.join(link)).replacedInvitation, undefined)
+    assert.equal((await founder.group.join(link)).replacedInvitation, undefined)
+    await assert.rejects(founder.group.remove('bea'), /group invite NEW-LABEL.*group join LINK/)
+    const own = await founder.group.invite('me')
+    assert.equal((await founder.group.join(own.link)).replacedInvitation, true)
+    assert.deepEqual((await founder.group.remove('bea')).devices, [])
+    assert.equal((await founder.status()).group?.isRemoved, false)
+  })
+
   it('refuses bad invitations without changing the folder, and never uses one as a query', async () => {
     await using net = await startGroup(2, 0)
     const [founder, node] = [net.node(0), net.node(1)]

@@ -63,7 +63,7 @@ async function show({ client, out }: Context): Promise<number> {
 
 async function create(context: Context, name: string, { force }: SwitchFlags): Promise<number> {
   const node = await context.client()
-  const group = await node.ask('POST /group', { body: { name, force } })
+  const group = await switching(context, node.ask('POST /group', { body: { name, force } }))
   context.out.result(
     group,
     () => `${t`created the group ${safe(group.name)}; this node has left the open network`}\n`
@@ -97,12 +97,26 @@ async function join(context: Context, typed: string, { force }: SwitchFlags): Pr
   const { shares, values } = await node.ask('POST /group/preview', { body: { link } })
   noteShares(context, shares)
   if (values.length > 0) out.note(t`members can aggregate your values: ${safe(values.join(', '))}`)
-  const group = await node.ask('POST /group/join', { body: { link, force } })
+  const group = await switching(context, node.ask('POST /group/join', { body: { link, force } }))
   out.result(group, () => `${t`joined the group ${safe(group.name)}`}\n`)
+  if (group.replacedInvitation)
+    out.warn(
+      t`this link replaced this node's earlier invitation; removing that one no longer removes this node`
+    )
   if (!group.isReached)
     out.warn(t`no member could be reached, so the invitation is not confirmed yet; the node keeps trying`)
   await notePaused(context)
   return EXIT.done
+}
+
+/** Ctrl-C ends only the wait: the node does not abandon a change of network. */
+async function switching<T>({ out, signal }: Context, request: Promise<T>): Promise<T> {
+  try {
+    return await request
+  } catch (error) {
+    if (signal.aborted) out.warn(t`the node may still complete this change; check with: p2pnode group`)
+    throw error
+  }
 }
 
 /** From a terminal one line; from a pipe everything, since the link may be wrapped. */
@@ -167,17 +181,23 @@ async function remove({ client, out }: Context, label: string): Promise<number> 
     member,
     () => `${member.wasRemoved ? t`${name} was already removed` : t`removed ${name} from the group`}\n`
   )
-  if (!member.wasRemoved)
-    out.note(
-      t`members that are offline learn of this when they next connect; files already fetched stay fetched`
+  if (member.wasRemoved) return EXIT.done
+  if (member.devices.length === 0)
+    out.warn(
+      t`this node has seen no device with that invitation; to see which one each device uses: p2pnode group members`
     )
+  else out.note(t`this node has seen ${count(member.devices.length, 'device')} with that invitation`)
+  out.note(
+    t`members that are offline learn of this when they next connect; files already fetched stay fetched`
+  )
   return EXIT.done
 }
 
 async function leave(context: Context, { force }: SwitchFlags): Promise<number> {
   const { out, world } = context
   if (force === true && (await runningNode(context)) === undefined) return await leaveStopped(context)
-  const group = await (await context.client()).ask('POST /group/leave', { body: { force } })
+  const node = await context.client()
+  const group = await switching(context, node.ask('POST /group/leave', { body: { force } }))
   out.result(group, () =>
     withInvocation(
       `${t`left the group ${safe(group.name)}; nothing is shared in the open network until you run: p2pnode share FOLDER`}\n`,

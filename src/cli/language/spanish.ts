@@ -289,6 +289,15 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'they run: p2pnode group join LINK': 'esa persona ejecuta: p2pnode group join ENLACE',
   'members can aggregate your values: {}': 'los miembros pueden incluir tus valores en sus cálculos: {}',
   'joined the group {}': 'este nodo se unió al grupo {}',
+  "this link replaced this node's earlier invitation; removing that one no longer removes this node":
+    'este enlace sustituyó la invitación anterior de este nodo; revocar aquella ya no expulsa a este nodo',
+  'the node may still complete this change; check with: p2pnode group':
+    'el nodo aún puede completar este cambio; compruébalo con: p2pnode group',
+  'this node has seen no device with that invitation; to see which one each device uses: p2pnode group members':
+    'este nodo no ha visto ningún dispositivo con esa invitación; para ver cuál usa cada uno: p2pnode group members',
+  'this node has seen {} with that invitation': 'este nodo ha visto {} con esa invitación',
+  '{} device': '{} dispositivo',
+  '{} devices': '{} dispositivos',
   'no member could be reached, so the invitation is not confirmed yet; the node keeps trying':
     'no se pudo contactar con ningún miembro, así que la invitación aún no está confirmada; el nodo sigue intentándolo',
   'paste the invitation, then press Enter': 'pega la invitación y pulsa Intro',

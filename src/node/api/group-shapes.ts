@@ -28,7 +28,11 @@ export const groupSchema = z
 export type Group = z.infer<typeof groupSchema>
 
 /** `isReached`: a member has admitted this node. Otherwise the node keeps trying. */
-export const joinedGroupSchema = groupSchema.extend({ isReached: z.boolean() })
+export const joinedGroupSchema = groupSchema.extend({
+  isReached: z.boolean(),
+  /** Present if the node was already in the group, with another invitation. */
+  replacedInvitation: z.boolean().optional()
+})
 export type JoinedGroup = z.infer<typeof joinedGroupSchema>
 
 export const invitationSchema = z.object({ label: z.string(), link: z.string() })

@@ -133,7 +133,12 @@ export class GroupRequests implements GroupApi {
           name,
           'this node is now in the group without access; join with a new link, or run: p2pnode group leave'
         )
-      return { ...trial.view(), isReached: isAdmitted || isConnected }
+      const isReplaced = membership !== undefined && membership.invitation !== trial.invitation
+      return {
+        ...trial.view(),
+        isReached: isAdmitted || isConnected,
+        ...(isReplaced && { replacedInvitation: true })
+      }
     })
   }
 
@@ -168,7 +173,7 @@ export class GroupRequests implements GroupApi {
       if (member.id === membership.invitation)
         throw badInput(
           'label',
-          'this is the invitation of this node; to leave the group: p2pnode group leave'
+          'this is the invitation of this node; to revoke it, first move this node to a new one (p2pnode group invite NEW-LABEL, then p2pnode group join LINK) and repeat this command; to leave the group: p2pnode group leave'
         )
       const ids = new Set([...membership.removed, member.id])
       await membership.merge([await this.#ports.statements.removalList(secret, ids)])

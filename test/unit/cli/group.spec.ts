@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { inLanguage } from '../../../src/cli/language/language.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
+import { fakeGroup } from '../../support/fake-group.ts'
 
 describe('groups on the command line', () => {
   let cli: CliNode
@@ -42,6 +43,40 @@ describe('groups on the command line', () => {
     const { code, out } = await again.command('group remove ana')
     assert.deepEqual([code, out], [0, 'ana was already removed\n'])
   })
+
+  it('says that a join replaced the invitation of this node', async () => {
+    await using again = await startCliNode()
+    assert.doesNotMatch((await again.command('group join LINK')).err, /replaced/)
+    const joined = { ...(await fakeGroup.join('')), replacedInvitation: true }
+    Object.assign(again.node, { group: { ...fakeGroup, join: async () => joined } })
+    assert.match((await again.command('group join LINK')).err, /replaced this node's earlier invitation/)
+  })
+
+  it('says how many devices were seen with a removed invitation', async () => {
+    await using again = await startCliNode()
+    assert.match((await again.command('group remove ana')).err, /seen no device with that invitation/)
+    const devices = ['a', 'b'].map(peerId => ({ peerId, nickname: null, isConnected: false }))
+    const member = { ...(await fakeGroup.remove('ana')), devices }
+    Object.assign(again.node, { group: { remove: async () => member } })
+    assert.match((await again.command('group remove ana')).err, /seen 2 devices with that invitation/)
+  })
+
+  for (const line of ['create family', 'join LINK', 'leave'])
+    it(`says that an interrupted ${line} may still complete`, async () => {
+      await using again = await startCliNode()
+      const interrupt = new AbortController()
+      const ended = Promise.withResolvers<void>()
+      const slow = async () => {
+        interrupt.abort()
+        await ended.promise
+        return await fakeGroup.join('')
+      }
+      Object.assign(again.node, { group: { ...fakeGroup, create: slow, join: slow, leave: slow } })
+      const { code, err } = await again.command(`group ${line}`, { signal: interrupt.signal })
+      ended.resolve()
+      assert.equal(code, 130)
+      assert.match(err, /may still complete .*: p2pnode group\n/)
+    })
 
   it('speaks Spanish in the console', async () => {
     const { out, err } = await inLanguage('es', () => cli.command('group create family'))
