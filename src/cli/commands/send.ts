@@ -17,6 +17,7 @@ import type { Context, Runner } from '../context.ts'
 import { confirmHome } from '../home-question.ts'
 import { typedPath } from '../input/paths.ts'
 import { expandWildcards } from '../input/wildcards.ts'
+import { quoted } from '../invocation.ts'
 import { t } from '../language/language.ts'
 import { addOwnNodeOptions, nodeForSend, noteOnlyMembers, type OwnNodeFlags } from '../own-node.ts'
 import { bootstrapWarning } from '../reach-notes.ts'
@@ -93,6 +94,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
         clearTimeout(slowScan)
         showExceptions(context, event)
         if (!out.json && !web) world.stdout.write(`${event.command}\n`)
+        if (!web) noteBootstrap(context, event.command, flags)
         if (!web) await noteOnlyMembers(context, node.client)
         continue
       }
@@ -114,6 +116,15 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
     progress.stop()
   }
   throw new CliError('not-running', 'the node stopped, and the code ended with it')
+}
+
+/** A separate line: scripts and the page read everything after `get` on the first one as the code. */
+function noteBootstrap({ out, world }: Context, command: string, { bootstrap }: SendFlags): void {
+  const flags = [bootstrap ?? []].flat().map(address => ` --bootstrap ${quoted(String(address), world)}`)
+  if (flags.length > 0)
+    out.note(
+      t`a receiver on another network needs your bootstrap address too: ${command + safe(flags.join(''))}`
+    )
 }
 
 /** Printed even with --quiet: the user may delete the originals afterwards. */

@@ -218,6 +218,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'waiting for data': 'esperando datos',
   'the source no longer offers it; looking for another': 'la fuente ya no lo ofrece; buscando otra',
   'the relay has used up its daily quota': 'el relé ha agotado su cuota diaria',
+  'a receiver on another network needs your bootstrap address too: {}':
+    'un destinatario en otra red necesita también tu dirección de arranque: {}',
   'cannot reach the bootstrap address {} yet, so a receiver on another network may not find you; check the address, that its node is running, and its firewall':
     'aún no se puede conectar con la dirección de arranque {}, así que un receptor de otra red quizá no te encuentre; comprueba la dirección, que su nodo esté en marcha y su cortafuegos',
   'the source does not answer; retrying': 'la fuente no responde; reintentando',

@@ -25,6 +25,15 @@ describe('send', () => {
     assert.match(err, /^photo\.jpg has arrived: bob~/m)
   })
 
+  it('tells the receiver the same --bootstrap addresses, except in JSON', async () => {
+    const line = 'send photo.jpg --bootstrap 127.0.0.1:4801 --bootstrap [::1]:4801'
+    const command = `p2pnode get ${EXAMPLE_CODE}`
+    const { out, err } = await cli.command(line, { platform: 'linux' })
+    assert.equal(out, `${command}\n`)
+    assert.ok(err.includes(`${command} --bootstrap 127.0.0.1:4801 --bootstrap '[::1]:4801'\n`), err)
+    assert.equal((await cli.command(`${line} --json`)).objects()[0].command, command)
+  })
+
   it('prints the code first and `done` last with --json', async () => {
     const { out, err } = await cli.command('send photo.jpg --json')
     const lines = out
