@@ -70,11 +70,11 @@ export function addTransferCommands(program: Command, run: Runner): void {
   program
     .command('pause <id-or-name>')
     .description('pause a download')
-    .action(run(change('POST /downloads/:id/pause')))
+    .action(run(change('POST /downloads/:id/pause', ['queued', 'finding', 'downloading', 'verifying'])))
   program
     .command('resume <id-or-name>')
     .description('resume a download')
-    .action(run(change('POST /downloads/:id/resume')))
+    .action(run(change('POST /downloads/:id/resume', ['paused', 'failed'])))
   program
     .command('cancel <id-or-name>')
     .description('cancel a download, or remove a finished one from the list')
@@ -215,6 +215,10 @@ async function download(
       } else {
         progress.stop()
         if (!out.json) for (const line of savedNotes(event)) world.stderr.write(`${line}\n`)
+        if (body.only !== undefined && event.isFolder !== true)
+          out.warn(
+            t`--only applies only to folders; ${safe(event.name)} is a single file, so it was not filtered`
+          )
         if (body.update && event.updated === undefined)
           out.note(t`there was nothing to update, so this is a new download`)
         if (!out.json) world.stdout.write(`${safe(event.path)}\n`)
@@ -295,10 +299,13 @@ function downloadTable(downloads: readonly Download[], screen: Screen): string {
 }
 
 const change =
-  (operation: `POST /downloads/:id/${'pause' | 'resume'}` | 'DELETE /downloads/:id') =>
+  (
+    operation: `POST /downloads/:id/${'pause' | 'resume'}` | 'DELETE /downloads/:id',
+    actsOn?: readonly Download['state'][]
+  ) =>
   async ({ client, out }: Context, named: string) => {
     const node = await client()
-    const id = await downloadCalled(node, named)
+    const id = await downloadCalled(node, named, actsOn)
     const download = await node.ask(operation, { params: { id } })
     const { state } = download
     const removed = state === 'done' ? 'removed from the list; the file stays where it is' : 'cancelled'
@@ -309,11 +316,26 @@ const change =
     return EXIT.done
   }
 
-/** Id of the download with this id or name. What is neither goes to the node, which says so. */
-async function downloadCalled(node: ApiClient, text: string): Promise<string> {
+/**
+ * Id of the download with this id or name. What is neither goes to the node, which says so.
+ *
+ * @param actsOn - the states that the command changes; without it, all
+ */
+async function downloadCalled(
+  node: ApiClient,
+  text: string,
+  actsOn?: readonly Download['state'][]
+): Promise<string> {
   const { downloads } = await node.ask('GET /downloads')
   if (downloads.some(({ id }) => id === text)) return text
-  const [found, ...others] = downloads.filter(({ name }) => name === text)
+  let named = downloads.filter(({ name }) => name === text)
+  if (actsOn !== undefined && named.length > 1) {
+    const changeable = named.filter(({ state }) => actsOn.includes(state))
+    // Repeating a pause or a resume succeeds, as it does by id.
+    named = changeable.length > 0 ? changeable : named.filter(({ state }) => state !== 'done')
+    if (named.length === 0) throw new CliError('conflict', `every download called ${text} is done`)
+  }
+  const [found, ...others] = named
   if (others.length === 0) return found?.id ?? text
   const message = `${others.length + 1} downloads are called ${text}: give the id that \`p2pnode downloads\` prints`
   throw new CliError('conflict', message)

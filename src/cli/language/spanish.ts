@@ -195,6 +195,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
     '{} ya existe con otro contenido; el nuevo se guardó como {}',
   '{} would be invalid or clash with another name on some systems; saved as {}':
     '{} no es un nombre válido o único en algunos sistemas; se guardó como {}',
+  '--only applies only to folders; {} is a single file, so it was not filtered':
+    '--only solo se aplica a carpetas; {} es un solo archivo, así que no se filtró',
   'nothing in the folder matches {}': 'nada en la carpeta coincide con {}',
   'skipped {}: it already exists': 'se omitió {}: ya existe',
   'skipped {}: updates do not change .git, .p2pignore or the trash':

@@ -69,6 +69,40 @@ describe('commands that move files', () => {
     assert.match((await cli.command('cancel film.mkv')).out, /removed from the list; the file stays/)
   })
 
+  it('pause and resume by name consider only the downloads that they can act on', async () => {
+    await using cli = await startCliNode()
+    const cases = [
+      ['pause', ['done', 'downloading', 'failed', 'paused'], 'd1'],
+      ['resume', ['done', 'downloading', 'paused'], 'd2'],
+      ['resume', ['failed', 'done'], 'd0'],
+      ['pause', ['done', 'paused', 'done'], 'd1'],
+      ['pause', ['done', 'queued', 'finding'], /2 downloads are called Work/],
+      ['resume', ['done', 'done'], /every download called Work is done/]
+    ] as const
+    for (const [verb, states, expected] of cases) {
+      cli.node.running = states.map((state, index) => aDownload({ id: `d${index}`, name: 'Work', state }))
+      const { code, err, objects } = await cli.command(`${verb} Work --json`)
+      assert.equal(code, typeof expected === 'string' ? 0 : 2, err)
+      if (typeof expected === 'string') assert.equal(objects()[0].id, expected)
+      else assert.match(err, expected)
+    }
+  })
+
+  it('get warns that --only does not apply to a single file', async () => {
+    await using cli = await startCliNode()
+    for (const [line, isFolder, isWarned] of [
+      ['get 1 --only *.png', false, true],
+      ['get 1 --only *.png', true, false],
+      ['get 1', false, false]
+    ] as const) {
+      cli.node.get = async function* () {
+        yield { type: 'done', ...aDownload({ state: 'done', ...(isFolder && { isFolder }) }) }
+      }
+      const { code, err } = await cli.command(line)
+      assert.deepEqual([code, /^warning: --only applies only to folders/m.test(err)], [0, isWarned], line)
+    }
+  })
+
   it('get says at which place of a queue it waits', async () => {
     await using cli = await startCliNode()
     const busy = { peerId: 'bob', bytes: 0, rate: 0, state: 'busy' }
