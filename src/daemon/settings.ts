@@ -86,7 +86,7 @@ export const SETTINGS = {
   relay: {
     argument: '<size|off>',
     help: 'how much to relay each day for peers behind routers (1GiB)',
-    parse: (field, text) => (/^off$/i.test(text.trim()) ? 0 : parseSizeBytes(field, text)),
+    parse: parseRelay,
     format: (bytes: number) => (bytes === 0 ? 'off' : `${bytes}`),
     default: DEFAULT_RELAY_BYTES
   },
@@ -250,4 +250,16 @@ function timesText(times: Partial<ReplicaOptions>): string {
   return Object.entries(times)
     .map(pair => pair.join('='))
     .join(',')
+}
+
+function parseRelay(field: string, text: string): number {
+  if (/^off$/i.test(text.trim())) return 0
+  const isAddress = /^\/|:\d+$|^\d+(\.\d+){3}$|\.[a-z]{2,}$/i.test(text.trim())
+  if (!isAddress) return parseSizeBytes(field, text)
+  throw badValue(
+    field,
+    text,
+    'a size or off',
+    '1GiB; to use another node as a relay, give its address to --bootstrap'
+  )
 }

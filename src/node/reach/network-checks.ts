@@ -20,6 +20,8 @@ export function networkChecks(
   const listening = addresses.join(', ') || 'on no address: check --listen, and whether the port is in use'
   // Loopback is a valid choice for a node that has neighbours there.
   const isIsolated = facts.isLoopbackOnly === true && !facts.hasAddress && neighbours === 0
+  // The neighbours or bootstrap check already reports an unreached address.
+  const advice = reach.advice === unreached ? null : reach.advice
   return [
     {
       name: 'listening',
@@ -37,7 +39,7 @@ export function networkChecks(
     {
       name: 'reachable',
       ok: reach.test?.succeeded !== false || reach.by === 'relay',
-      detail: reach.advice === null ? reach.detail : `${reach.detail}. To improve this, ${reach.advice}`
+      detail: advice === null ? reach.detail : `${reach.detail}. To improve this, ${advice}`
     },
     ...warnings.map(detail => ({ name: 'warning', ok: false, detail }))
   ]

@@ -87,7 +87,8 @@ export function quotaWarnings({
   isTotalUsedUp,
   networksUsedUp
 }: QuotaUse): string[] {
-  const effect = 'so relayed downloads may fail; to raise it, restart with a larger --relay SIZE'
+  const effect =
+    'so relayed downloads may fail; to raise it, stop the node and start it with a larger --relay SIZE'
   if (isTotalUsedUp)
     return [`the relay has nearly or fully used its daily quota of ${formatBytes(totalBytes)}, ${effect}`]
   if (networksUsedUp === 0) return []

@@ -57,6 +57,25 @@ describe('daemonOptions', () => {
     assert.deepEqual(rates, { upload: 2_000_000, peerUpload: 1_048_576, download: 500_000 })
   })
 
+  it('points to --bootstrap when --relay is given an address', () => {
+    for (const relay of [
+      '10.0.0.1:4801',
+      '10.0.0.1',
+      'hub.example:4801',
+      'hub.example',
+      '[::1]:4801',
+      ADDRESS
+    ])
+      assert.throws(() => daemonOptions({ relay }, '/data', aWorld()), {
+        code: 'bad-input',
+        field: 'relay',
+        message: /--bootstrap/
+      })
+    for (const relay of ['much', '1.5XB'])
+      assert.throws(() => daemonOptions({ relay }, '/data', aWorld()), { message: /^(?!.*--bootstrap)/ })
+    assert.equal(daemonOptions({ relay: '1.5GB' }, '/data', aWorld()).relay, 1_500_000_000)
+  })
+
   const wrong: [object, Record<string, string>, string][] = [
     [{ bootstrap: ['10.0.0:4801'] }, {}, 'bootstrap'],
     [{ listen: ['4801'] }, {}, 'listen'],

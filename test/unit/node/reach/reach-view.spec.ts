@@ -133,6 +133,22 @@ describe('doctor names the obstacle', () => {
   }
 })
 
+describe('doctor with a dead bootstrap address', () => {
+  const bootstrap = [{ address: '/ip4/11.1.0.1/tcp/4801', isConnected: false }]
+  for (const neighbours of [0, 1])
+    for (const hasAddress of [false, true])
+      it(`reports it once, as a failure: ${neighbours} neighbours, public address ${hasAddress}`, () => {
+        const facts = { ...none, bootstrap, hasAddress }
+        const reach = reachView(facts, String, NOW)
+        const status = { addresses: ['here'], neighbours, reach, warnings: [] } as unknown as Status
+        const reports = networkChecks(status, facts).filter(({ detail }) => /cannot reach/.test(detail))
+        assert.deepEqual(
+          reports.map(({ ok }) => ok),
+          [false]
+        )
+      })
+})
+
 describe('the owner of a relay', () => {
   const MIB = 1024 * 1024
 
@@ -148,6 +164,9 @@ describe('the owner of a relay', () => {
   it('is warned when the total is used up', () => {
     const quota = new RelayQuota(10 * MIB, 0)
     quota.spend(['5.6.7.8'], 10 * MIB, 0)
-    assert.match(quotaWarnings(quota.use(NOW)).join(), /its daily quota of 10 MiB.*--relay SIZE/)
+    assert.match(
+      quotaWarnings(quota.use(NOW)).join(),
+      /its daily quota of 10 MiB.*stop the node and start it with a larger --relay SIZE/
+    )
   })
 })
