@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -123,6 +124,26 @@ describe('Folders of a peer', function () {
         .sort()
     )
     assert.equal(ben.node.downloads().length, before)
+  })
+
+  it('start as a ZIP before a large file has arrived', async () => {
+    await using nodes = new AsyncDisposableStack()
+    await mkdir(join(folder, 'Films'))
+    await writeFile(join(folder, 'Films/film.bin'), randomBytes(1_500_000))
+    const cy = await startDaemon(join(folder, 'cy'), { name: 'cy', share: [join(folder, 'Films')] })
+    nodes.defer(() => cy.stop())
+    const dan = await startDaemon(join(folder, 'dan'), { name: 'dan', bootstrap: [cy.address] })
+    nodes.defer(() => dan.stop())
+    const body = { place: cy.peerId, path: 'Films' }
+    await eventually(async () =>
+      assert.equal((await dan.client.ask('GET /listing', { query: body })).total, 1)
+    )
+    const { path } = await dan.client.ask('POST /archives', { body })
+    const header = await fetch(dan.ready.api + path, { headers: { range: 'bytes=0-29' } })
+    const hasDescriptor = (Buffer.from(await header.arrayBuffer()).readUInt16LE(6) & 8) !== 0
+    assert.ok(hasDescriptor, 'the first header must not wait for the checksum')
+    await writeFile(join(folder, 'b.zip'), await (await fetch(dan.ready.api + path)).bytes())
+    assert.equal((await zipEntries(join(folder, 'b.zip')))['film.bin']?.size, 1_500_000)
   })
 
   it('can be read after an unshared download, as they are on disk', async () => {

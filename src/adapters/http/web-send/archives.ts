@@ -7,6 +7,7 @@ import type { Content, GuestApi } from '../../../node/api/api.ts'
 import { NodeError } from '../../../node/api/errors.ts'
 import type { SelectedFile, Selection } from '../../../node/api/listing-shapes.ts'
 import type { OfferedItem } from '../../../node/send/send-ports.ts'
+import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { zipOf } from './zip.ts'
 
 const PREFIX = 'zip:'
@@ -33,7 +34,10 @@ export class Archives {
     const { path = '', names = [] } = selection
     const download = node.downloads().find(({ id }) => selection.place === `download:${id}`)
     const name = (names.length === 1 ? names[0] : path.split('/').at(-1)) || download?.name || 'files'
-    return { ...(await zipOf(items, name, Date.now())), mime: 'application/zip', close: () => undefined }
+    const isLocal = selection.place === 'shares' || download !== undefined
+    // A peer's file arrives block by block, so waiting for the checksum of one block adds no delay.
+    const archive = await zipOf(items, name, Date.now(), isLocal ? undefined : BLOCK_BYTES)
+    return { ...archive, mime: 'application/zip', close: () => undefined }
   }
 }
 

@@ -22,12 +22,27 @@ interface Segment {
   read(range: ByteRange): AsyncIterable<Uint8Array>
 }
 
-/** The `cid` of the result identifies its exact bytes. @param now - ms since the epoch; later dates are replaced by it */
-export function zipOf(items: readonly OfferedItem[], name: string, now: number): Promise<OfferedContent> {
-  return runInSlices(layOut(items, name, now))
+/**
+ * The `cid` of the result identifies its exact bytes.
+ *
+ * @param now - ms since the epoch; later dates are replaced by it
+ * @param maxPrereadBytes - lower for content that is slow to read
+ */
+export function zipOf(
+  items: readonly OfferedItem[],
+  name: string,
+  now: number,
+  maxPrereadBytes = MAX_PREREAD_BYTES
+): Promise<OfferedContent> {
+  return runInSlices(layOut(items, name, now, maxPrereadBytes))
 }
 
-function* layOut(items: readonly OfferedItem[], name: string, now: number): Generator<void, OfferedContent> {
+function* layOut(
+  items: readonly OfferedItem[],
+  name: string,
+  now: number,
+  maxPrereadBytes: number
+): Generator<void, OfferedContent> {
   const segments: Segment[] = []
   const directory: Segment[] = []
   const identity = createHash('sha256')
@@ -37,7 +52,7 @@ function* layOut(items: readonly OfferedItem[], name: string, now: number): Gene
     size += segment.size
   }
   for (const item of items) {
-    const entry = entryOf(item, size, now)
+    const entry = entryOf(item, size, now, maxPrereadBytes)
     const data = new EntryData(item.content)
     append(record(crc => localHeader(entry, crc), entry.hasDescriptor ? undefined : data))
     append(data)
@@ -68,7 +83,12 @@ async function* readSegments(segments: readonly Segment[], range: ByteRange): As
   }
 }
 
-function entryOf({ path, mode, modified, content }: OfferedItem, offset: number, now: number): ZipEntry {
+function entryOf(
+  { path, mode, modified, content }: OfferedItem,
+  offset: number,
+  now: number,
+  maxPrereadBytes: number
+): ZipEntry {
   const size = content?.size ?? 0
   const earliest = new Date(1980, 0, 1).getTime()
   return {
@@ -77,7 +97,7 @@ function entryOf({ path, mode, modified, content }: OfferedItem, offset: number,
     mode: mode | (content === undefined ? constants.S_IFDIR : constants.S_IFREG),
     modified: new Date(Math.max(earliest, Math.min(modified, now))),
     offset,
-    hasDescriptor: size > MAX_PREREAD_BYTES
+    hasDescriptor: size > maxPrereadBytes
   }
 }
 
