@@ -122,6 +122,42 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     await page.getByText('IMG_1.png was moved, changed or deleted').waitFor()
   })
 
+  it('closes a picture with Back, and leaves no history entry for it', async () => {
+    for (const name of ['node0', 'Pictures', 'Lisbon']) await page.getByRole('link', { name }).click()
+    await page.locator('.tabs').getByText('Pictures').click()
+    const grid = page.url()
+    for (const close of [() => page.goBack(), () => page.keyboard.press('Escape')]) {
+      await page.getByRole('button', { name: 'IMG_2.png' }).click()
+      await page.getByRole('dialog').waitFor()
+      await close()
+      assert.equal(page.url(), grid)
+      await page.getByRole('dialog').waitFor({ state: 'detached' })
+    }
+    await page.goBack()
+    await lists('.items .name', ['IMG_1.png', 'IMG_2.png', 'IMG_10.png', 'notes.txt'])
+  })
+
+  it('names a failed ZIP download after the archive', async () => {
+    for (const name of ['node0', 'Pictures', 'Lisbon']) await page.getByRole('link', { name }).click()
+    await page.getByRole('heading', { name: 'Lisbon' }).waitFor()
+    const json = { path: `/api/v1/content/zip:${'0'.repeat(32)}` }
+    await page.route('**/archives', route => route.fulfill({ json }), { times: 1 })
+    const saving = page.waitForEvent('download')
+    await page.getByRole('button', { name: 'Save as ZIP' }).click()
+    assert.notEqual(await (await saving).failure(), null)
+    assert.equal((await saving).suggestedFilename(), 'Lisbon.zip')
+  })
+
+  it('follows the language that is chosen in another tab', async () => {
+    await using first = await openPage(browser, own, faults)
+    await using second = await first.context().newPage()
+    await second.goto(own.api)
+    await second.getByRole('link', { name: /^Transfers/ }).waitFor()
+    await first.locator('.node').click()
+    await first.getByLabel('Language').selectOption('es')
+    await eventually(async () => (await second.locator('html').getAttribute('lang')) === 'es', within)
+  })
+
   it('groups hits by folder, gets an album with one click, and plays it in order', async () => {
     await eventually(async () => (await own.search('tide')).hits.length === TRACKS.length, within)
     await searchFor(page, 'tid')

@@ -14,12 +14,13 @@ export async function getAll(items: readonly { name: string; target: string | nu
 }
 
 export async function saveZip(body: Selection, isRemote: boolean): Promise<void> {
-  save(resolve((await ask('POST /archives', { body })).path))
+  const name = (body.names?.length === 1 ? body.names[0] : body.path?.split('/').at(-1)) || 'files'
+  save(resolve((await ask('POST /archives', { body })).path), `${name}.zip`)
   const { browse } = words.value
   say(isRemote ? `${browse.savingZip} ${browse.zipNeedsPeer}` : browse.savingZip)
 }
 
-/** Unlike a navigation, this leaves the page's streams open. */
-export function save(href: string): void {
-  Object.assign(document.createElement('a'), { href, download: '' }).click()
+/** Unlike a navigation, this leaves the page's streams open. @param name - used if the response has none, as when it fails */
+export function save(href: string, name = ''): void {
+  Object.assign(document.createElement('a'), { href, download: name }).click()
 }

@@ -15,6 +15,7 @@ import { report } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { getAll, saveZip } from './actions.ts'
 import { Album, type Playing } from './album.tsx'
+import { useCloseOnBack } from './close-on-back.ts'
 import { Line, Tile } from './items.tsx'
 import { indexOf, type Pager, usePager } from './pager.ts'
 import { Viewer } from './viewer.tsx'
@@ -70,6 +71,7 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
   latest.current = listing ?? latest.current
   const [selected, setSelected] = useState<ReadonlyMap<string, ListingItem>>(new Map())
   const [viewed, setViewed] = useState<number>()
+  const closeViewer = useCloseOnBack(viewed !== undefined, () => setViewed(undefined))
   const toggle = (item: ListingItem): void => {
     const next = new Map(selected)
     if (!next.delete(item.name)) next.set(item.name, item)
@@ -147,7 +149,7 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
           first={isGrid ? 0 : listing.counts.folders}
           total={listing.total}
           isRemote={isPeer(place)}
-          onClose={() => setViewed(undefined)}
+          onClose={closeViewer}
         />
       )}
     </>

@@ -15,6 +15,11 @@ effect(() => {
   document.documentElement.lang = language.value
 })
 
+addEventListener('storage', ({ key }) => {
+  // The key is null when another tab has cleared the storage.
+  if (key === KEY || key === null) language.value = chosen()
+})
+
 export function speak(name: string): void {
   localStorage.setItem(KEY, name)
   language.value = name
