@@ -28,6 +28,27 @@ describe('Files of shares that are replaced by others of the same size and time'
     assert.deepEqual(cids, [cidOf('new'), cidOf('new')], `inode ${ino}, then ${(await stat(a)).ino}`)
   })
 
+  it('are hashed again when they were overwritten in place, also while the node was stopped', async function () {
+    requires(this, 'file creation times')
+    const before = await ShareFixture.start()
+    const a = await before.folder.write('s/a', '')
+    const overwrite = async (content: string) => {
+      // The ctime has the resolution of a timer tick.
+      for (const { ctimeMs } = await stat(a); (await stat(a)).ctimeMs === ctimeMs; ) await unpack(a, content)
+    }
+    await unpack(a, 'old')
+    await before.shares.share(before.folder.join('s'))
+    await before.scan()
+    await overwrite('new')
+    await before.scan()
+    const whileRunning = before.announced.get('s/a')?.cid
+    await before.stop()
+    await overwrite('end')
+    await using net = await ShareFixture.start({ folder: before.folder })
+    await net.scan()
+    assert.deepEqual([whileRunning, net.announced.get('s/a')?.cid], [cidOf('new'), cidOf('end')])
+  })
+
   it('are hashed again when they got another name while nobody looked', async () => {
     const before = await ShareFixture.start()
     const a = await before.folder.write('s/a', '')

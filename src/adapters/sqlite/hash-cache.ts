@@ -19,7 +19,8 @@ const KEEP_FORGOTTEN_MS = 24 * 60 * 60_000
 /**
  * `stamp` is size, mtime (ns), inode and birthtime (ns): the state of the content, whatever the file is called. As text, because
  * inodes of 64 bits do not fit SQLite's integers. `digests`: of files with more than one block; the cid of the others
- * says it. `gone_at`: when the file was last shared, ms; null while it is.
+ * says it. `gone_at`: when the file was last shared, ms; null while it is. `status`: as in `FileFacts`, in a table of its own
+ * because released versions insert into `file` by position.
  */
 const SCHEMA = `
   pragma journal_mode = wal;
@@ -29,6 +30,7 @@ const SCHEMA = `
   ) strict, without rowid;
   create index if not exists file_by_stamp on file (stamp);
   create index if not exists file_by_gone on file (gone_at) where gone_at is not null;
+  create table if not exists file_status (path text primary key, status text not null) strict, without rowid;
 `
 
 interface Statements {
@@ -36,6 +38,8 @@ interface Statements {
   byStamp: StatementSync
   digests: StatementSync
   put: StatementSync
+  putStatus: StatementSync
+  pruneStatus: StatementSync
   copy: StatementSync
   shared: StatementSync
   forget: StatementSync
@@ -69,14 +73,17 @@ export class SqliteHashCache implements HashCache {
       const stamp = stampOf(file)
       const own = sql.byPath.get(file.absolute)
       if (own?.stamp === stamp) {
+        if (mayBeRewritten(own.status as string | null, file.status)) return undefined
+        if (own.status !== file.status) tryWrite(() => putStatus(sql, file))
         if (own.gone_at != null) tryWrite(() => sql.revive.run(file.absolute))
         return own.root as string
       }
       const moved = sql.byStamp.get(stamp)
       if (moved == null) return undefined
-      tryWrite(() =>
+      tryWrite(() => {
         sql.blocks.around(file.absolute, () => sql.copy.run(file.absolute, moved.path as string))
-      )
+        putStatus(sql, file)
+      })
       return moved.root as string
     })
   }
@@ -102,6 +109,7 @@ export class SqliteHashCache implements HashCache {
       for (const { file, root, digests } of files) {
         const packed = file.size <= BLOCK_BYTES ? null : digests
         sql.blocks.around(file.absolute, () => sql.put.run(file.absolute, stampOf(file), root, packed))
+        putStatus(sql, file)
       }
     })
   }
@@ -115,6 +123,7 @@ export class SqliteHashCache implements HashCache {
     this.#inTransaction(sql => {
       for (const path of absolute) sql.forget.run(now, path)
       for (const { path } of sql.prunable.all(now - KEEP_FORGOTTEN_MS)) sql.blocks.remove(path as string)
+      sql.pruneStatus.run(now - KEEP_FORGOTTEN_MS)
       sql.prune.run(now - KEEP_FORGOTTEN_MS)
     })
   }
@@ -152,13 +161,19 @@ export class SqliteHashCache implements HashCache {
     if (this.#options.onNetwork === true) database.exec('pragma locking_mode = exclusive')
     database.exec(SCHEMA)
     this.#prepared = {
-      byPath: database.prepare('select stamp, root, gone_at from file where path = ?'),
+      byPath: database.prepare(
+        'select stamp, root, gone_at, status from file left join file_status using (path) where path = ?'
+      ),
       byStamp: database.prepare('select path, root from file where stamp = ? limit 1'),
       // Also under an earlier name: a full disk may have kept the new one from being written.
       digests: database.prepare(
         'select root, digests from file where stamp = ? order by path = ? desc limit 1'
       ),
       put: database.prepare('insert or replace into file values (?, ?, ?, ?, null)'),
+      putStatus: database.prepare('insert or replace into file_status values (?, ?)'),
+      pruneStatus: database.prepare(
+        'delete from file_status where path in (select path from file where gone_at < ?)'
+      ),
       copy: database.prepare(
         'insert or replace into file select ?, stamp, root, digests, null from file where path = ?'
       ),
@@ -188,6 +203,15 @@ function tryWrite(write: () => void): void {
   } catch (error) {
     if (isUnusable(error)) throw error
   }
+}
+
+function putStatus(sql: Statements, { absolute, status }: FileFacts): void {
+  if (status !== undefined) sql.putStatus.run(absolute, status)
+}
+
+/** The ctime has changed, and no chmod, chown or hard link explains it. */
+function mayBeRewritten(before: string | null, now: string | undefined): boolean {
+  return before != null && now !== undefined && before !== now && before.split(' ')[1] === now.split(' ')[1]
 }
 
 function stampOf({ size, mtimeNs, inode, birthtimeNs }: FileFacts): string {

@@ -18,6 +18,11 @@ export interface FileFacts {
   inode: bigint
   /** When it was made, whatever it was called then; 0 where the file system does not say. */
   birthtimeNs: bigint
+  /**
+   * The ctime, a space, and the attributes whose change also sets it. A new ctime with the same attributes suggests a write
+   * that has preserved the size and `mtimeNs`.
+   */
+  status?: string
 }
 
 /** A file on disk whose cid is known. */

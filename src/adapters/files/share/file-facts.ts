@@ -5,8 +5,10 @@ import { type BigIntStats, constants, openSync, readSync } from 'node:fs'
 import type { FileFacts } from '../../../node/share/share-ports.ts'
 
 export function factsOf(absolute: string, stats: BigIntStats): FileFacts {
-  const { size, mtimeNs, ino: inode, birthtimeNs } = stats
-  return { absolute, size: Number(size), mtimeNs, inode, birthtimeNs }
+  const { size, mtimeNs, ino: inode, birthtimeNs, ctimeNs, mode, nlink, uid, gid } = stats
+  // Joined, because a concatenation would keep all its parts in memory.
+  const status = [ctimeNs, `${mode}-${nlink}-${uid}-${gid}`].join(' ')
+  return { absolute, size: Number(size), mtimeNs, inode, birthtimeNs, status }
 }
 
 /** Permission bits, and the modification time in ms since the epoch. */

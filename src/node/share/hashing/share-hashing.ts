@@ -37,6 +37,14 @@ export class ShareHashing {
     else this.#entries.add(known, known.file, cid)
   }
 
+  /** Whether a file that looks the same must be hashed again, because only its ctime shows a write. */
+  mayBeRewritten(known: KnownFile, now: FileFacts): boolean {
+    if (now.status === undefined || now.status === known.file.status) return false
+    if (this.#ports.batches.recall(now) !== known.entry?.cid) return true
+    known.file.status = now.status
+    return false
+  }
+
   /** Nothing is left to be hashed. */
   rest(): void {
     this.#meter = undefined
@@ -75,7 +83,7 @@ export class ShareHashing {
       const { file, digests } = outcome
       const { seen } = known
       delete known.seen
-      if (seen != null && !isSameState(seen, file)) {
+      if (seen != null && (!isSameState(seen, file) || seen.status !== file.status)) {
         this.#enqueue(known, seen)
         return
       }

@@ -219,7 +219,8 @@ export class ShareScan {
       const isPending = isSamePlace && known.entry == null && !known.failed
       // It is hashed again when that is done, if it is another one by then.
       if (isPending) known.seen = found.file
-      if (isPending || (!known.failed && isSameState(known.file, found.file))) {
+      const looksSame = !known.failed && isSameState(known.file, found.file)
+      if (isPending || (looksSame && !this.#hashing.mayBeRewritten(known, found.file))) {
         files.onSeen(known, scan)
         return
       }
