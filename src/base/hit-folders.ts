@@ -4,7 +4,7 @@
 
 interface Placed {
   path: string
-  providers: readonly { peerId: string; confirmed: boolean }[]
+  providers: readonly { peerId: string; confirmed: boolean; path?: string | undefined }[]
 }
 
 export interface HitFolder<Hit> {
@@ -21,13 +21,21 @@ const FOLDER_TARGET = /^(12D3KooW\w{44})\/(.+)$/s
 export const compareNames: (a: string, b: string) => number = new Intl.Collator('en', { numeric: true })
   .compare
 
+/** Whose folder a hit is shown in. A connected peer's comes before this node's, which may be a partial download of it. */
+export function placeOf<Hit extends Placed>(
+  hit: Hit
+): { provider: Hit['providers'][number] | undefined; path: string } {
+  const peer = hit.providers.find(({ path, confirmed }) => confirmed && path?.includes('/'))
+  return { provider: peer ?? hit.providers[0], path: peer?.path ?? hit.path }
+}
+
 /** Folders in the order of their first hit; their hits in natural order. */
 export function hitFolders<Hit extends Placed>(hits: Iterable<Hit>): HitFolder<Hit>[] {
   const folders = new Map<string, HitFolder<Hit>>()
   for (const hit of hits) {
-    const path = hit.path.slice(0, Math.max(0, hit.path.lastIndexOf('/')))
-    // The path of a hit is that of its first provider.
-    const peerId = hit.providers[0]?.peerId ?? ''
+    const place = placeOf(hit)
+    const path = place.path.slice(0, Math.max(0, place.path.lastIndexOf('/')))
+    const peerId = place.provider?.peerId ?? ''
     const key = path === '' ? '' : folderTarget(peerId, path)
     const folder = folders.get(key) ?? { path, peerId, hits: [] }
     folders.set(key, folder)

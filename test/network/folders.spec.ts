@@ -90,6 +90,28 @@ describe('Folders between nodes', () => {
     })
   })
 
+  it("gives the peer's whole folder for a folder row after a part of it was fetched", async () => {
+    await using net = await Testnet.start({ nodes: 2, topology: line })
+    const [ann, bob] = [net.node(0), net.node(1)]
+    const files = { 'a.wav': 'a', 'b.wav': 'b', 'c.mp3': 'c' }
+    await write(join(ann.folder, 'Album'), files)
+    const target = await shareReady(ann, join(ann.folder, 'Album'))
+    await net.caughtUp(4)
+    await bob.get({ target, only: ['*.wav'] })
+    await eventually(async () => {
+      const { hits } = await bob.search({ text: 'wav' })
+      assert.deepEqual(
+        hits.map(({ providers }) => providers.map(({ how }) => how === 'own')),
+        [
+          [true, false],
+          [true, false]
+        ]
+      )
+    })
+    const { path } = await bob.get({ target: '3' })
+    assert.deepEqual(await readTree(path), files)
+  })
+
   it('fetches a folder inside a share, also by a link of version 0.1.0, which gave one of many folders another cid', async () => {
     await using net = await Testnet.start({ nodes: 2, topology: line })
     const [ann, bob] = [net.node(0), net.node(1)]

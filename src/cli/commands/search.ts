@@ -5,7 +5,7 @@
 import { writeFile } from 'node:fs/promises'
 import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
-import { hitFolders } from '../../base/hit-folders.ts'
+import { hitFolders, placeOf } from '../../base/hit-folders.ts'
 import { asPrefixQuery } from '../../base/prefix-query.ts'
 import { nicknames } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
@@ -230,7 +230,7 @@ function folderLine(
   hits: readonly Hit[],
   screen: Screen
 ): string {
-  const provider = hits.find(({ providers }) => providers[0]?.peerId === peerId)?.providers[0]
+  const provider = hits.map(hit => placeOf(hit).provider).find(each => each?.peerId === peerId)
   const who = provider === undefined || provider.how === 'own' ? t`this node` : peerName(provider)
   return lineOf([row, t`folder`, `${name}/`, count(files, 'hit'), who, path], screen)
 }

@@ -26,7 +26,9 @@ const providerSchema = z
     nickname: z.string(),
     how: z.enum(['own', 'known', 'index']),
     confirmed: z.boolean(),
-    denied: z.literal(true).optional()
+    denied: z.literal(true).optional(),
+    /** Where it has a file that this node has too. The path of such a hit is this node's. */
+    path: z.string().optional()
   })
   .meta({ id: 'Provider' }) satisfies z.ZodType<Provider>
 

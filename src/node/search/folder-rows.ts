@@ -2,7 +2,7 @@
  * Row numbers for subfolders, which have no entry. They follow those of the entries, which scripts rely on. The node and the
  * command line both derive them from the same list. Pure.
  */
-import { compareNames, folderTarget } from '../../base/hit-folders.ts'
+import { compareNames, folderTarget, placeOf } from '../../base/hit-folders.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Hit } from '../api/api.ts'
@@ -24,9 +24,14 @@ type Listed = Pick<Entry, 'path' | 'size' | 'mime'>
 /** The folders above hits, except those that are hits themselves, and whole shares with a single hit. */
 export function hitFolderRows(hits: Iterable<Hit>): FolderRow[] {
   const all = [...hits]
-  const rows = Map.groupBy(all, ({ providers }) => providers[0]?.peerId ?? '')
+  const rows = Map.groupBy(all, hit => placeOf(hit).provider?.peerId ?? '')
     .entries()
-    .flatMap(([peerId, own]) => subfolderRows(own, peerId))
+    .flatMap(([peerId, own]) =>
+      subfolderRows(
+        own.map(hit => ({ ...hit, path: placeOf(hit).path })),
+        peerId
+      )
+    )
     .filter(({ path, files }) => path.includes('/') || files > 1)
     .toArray()
   const last = Math.max(0, ...all.map(({ row }) => row))

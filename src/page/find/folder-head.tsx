@@ -1,7 +1,7 @@
 /**
  * The heading of the hits in one folder. Each folder of its path can be opened or downloaded.
  */
-import { folderTarget } from '../../base/hit-folders.ts'
+import { folderTarget, placeOf } from '../../base/hit-folders.ts'
 import type { Hit } from '../../node/api/api.ts'
 import { download, shownName, status } from '../api/live.ts'
 import { FollowButton } from '../follow/follow-button.tsx'
@@ -16,8 +16,8 @@ const MAX_PARTS = 8
 /** @param hit - any hit in the folder */
 export function FolderHead({ hit }: { hit: Hit }) {
   const w = words.value
-  const [provider] = hit.providers
-  const parts = hit.path.split('/').slice(0, -1)
+  const { provider, path: hitPath } = placeOf(hit)
+  const parts = hitPath.split('/').slice(0, -1)
   if (provider === undefined || parts.length === 0) return <li class="folder-head loose">{w.notInFolder}</li>
   const { peerId } = provider
   const isOwn = peerId === status.value?.peerId

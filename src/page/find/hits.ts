@@ -1,7 +1,7 @@
 /**
  * What of the hits is shown, and in what order. Pure.
  */
-import { hitFolders } from '../../base/hit-folders.ts'
+import { hitFolders, placeOf } from '../../base/hit-folders.ts'
 import type { Download, Hit } from '../../node/api/api.ts'
 import { type Kind, kindOf } from '../ui/kinds.ts'
 
@@ -78,7 +78,8 @@ export function oneOfEachFolder(hits: readonly Hit[]): Hit[] {
 
 /** Equal for the hits of one folder; empty for those that are shares themselves. */
 export function folderKey(hit: Hit): string {
-  return folderOf(hit) === '' ? '' : `${hit.providers[0]?.peerId}/${folderOf(hit)}`
+  const place = placeOf(hit)
+  return folderOf(place) === '' ? '' : `${place.provider?.peerId}/${folderOf(place)}`
 }
 
 /** The folder in which a file lies at its provider; none for what is shared alone. */

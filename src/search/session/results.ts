@@ -16,6 +16,8 @@ export interface RowProvider {
   confirmed: boolean
   /** It was asked and does not have it. */
   denied?: true | undefined
+  /** Where it has a file that this node has too. */
+  path?: string | undefined
 }
 
 /** An entry that fits the query, as a peer sent it or as the catalog has it. */

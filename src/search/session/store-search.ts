@@ -75,9 +75,13 @@ export class StoreSearch {
     const live = this.#options.livePeers()
     return Array.from(Map.groupBy(offers, ({ entry }) => entry.cid).values(), same => {
       // Ourselves first: an answer names at most a few.
-      const peers = new Set(same.map(({ provider }) => provider))
-      const inOrder = peers.delete(self) ? [self, ...peers] : [...peers]
-      const providers = inOrder.map(peer => this.#provider(peer, live))
+      const paths = new Map(same.map(({ provider, entry }) => [provider, entry.path]))
+      const isOwn = paths.delete(self)
+      const others = [...paths].map(([peer, path]) => ({
+        ...this.#provider(peer, live),
+        ...(isOwn && { path })
+      }))
+      const providers = isOwn ? [this.#provider(self, live), ...others] : others
       return { entry: bestNamed(same, self), providers, from: (same[0] as Offer).provider }
     })
   }
