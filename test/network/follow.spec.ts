@@ -6,6 +6,7 @@ import type { RunningNode } from '../../src/daemon.ts'
 import type { Audience, Follow } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
+import { requires } from '../support/platform.ts'
 import { itUnprivileged } from '../support/unprivileged.ts'
 import { SendNodes } from './send-nodes.ts'
 
@@ -152,6 +153,13 @@ describe('A followed folder', function () {
     await writeFile(join(copy, 'a.txt'), 'A')
     await ben.node.restart()
     await becomes({ 'a.txt': 'A', 'a (2).txt': 'a', 'b.txt': 'b' })
+  })
+
+  it('lists the files that it saves under a portable name', async function () {
+    requires(this, 'POSIX file names')
+    copy = (await ben.node.follows.add({ target: await share({ 'a:b.txt': 'a' }) })).path
+    await becomes({ 'a_b.txt': 'a' })
+    assert.deepEqual(stateOf(ben).renamed, [{ name: 'a:b.txt', path: join(copy, 'a_b.txt') }])
   })
 
   it('is not stored when its caller gives up while the peer is listed', async () => {

@@ -107,6 +107,7 @@ export function aFollow(given: Partial<Follow> = {}): Follow {
     error: null,
     pending: null,
     conflicts: [],
+    renamed: [],
     skipped: [],
     ...given
   }

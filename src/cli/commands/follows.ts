@@ -18,9 +18,11 @@ const OBSTACLES: Readonly<Record<NonNullable<Follow['obstacle']>, string>> = {
   unsupported: "the author's p2pnode is too old to be followed, or is not fully running",
   'not-shared':
     'the author does not share this folder with you; it may have been withdrawn, or the link may be outdated',
-  unavailable: "the author's folder is being scanned, is empty, or is on a disk that is not mounted",
+  unavailable:
+    "the author's folder is being scanned, is empty, was renamed or deleted, or is on a disk that is not mounted",
   unreadable: 'the author cannot read some of its files; updates resume when that is fixed',
-  'other-network': 'it belongs to another network, and resumes when this node is back there'
+  'other-network':
+    'it belongs to another network, and resumes when this node is back there; to follow it here, unfollow it first'
 }
 
 export function addFollowCommands(program: Command, run: Runner): void {
@@ -85,7 +87,7 @@ async function unfollow({ client, out, world }: Context, named: string): Promise
 }
 
 function followText(follow: Follow): string {
-  const { id, name, author, path, obstacle, conflicts, skipped } = follow
+  const { id, name, author, path, obstacle, conflicts, skipped, renamed } = follow
   const some = (lines: string[]): string[] =>
     lines.length > MAX_SHOWN_PATHS
       ? [...lines.slice(0, MAX_SHOWN_PATHS), `and ${lines.length - MAX_SHOWN_PATHS} more`]
@@ -96,10 +98,11 @@ function followText(follow: Follow): string {
     ...some(
       conflicts.map(
         ({ path, savedAs }) =>
-          `conflict: your ${path} was kept; ${savedAs === null ? 'the author has deleted it' : `the author's version is ${savedAs}`}`
+          `conflict: your ${path} was kept; ${savedAs === null ? "the author's folder has no such file" : `the author's version is ${savedAs}`}`
       )
     ),
-    ...some(skipped.map(path => `skipped: ${path}`))
+    ...some(skipped.map(path => `skipped: ${path}`)),
+    ...some(renamed.map(({ name, path }) => `renamed: ${name} is not a portable name; saved as ${path}`))
   ]
   return [`${id}  ${name} from ${peerName(author)} in ${path}`, ...details.map(line => `  ${line}`)]
     .map(line => `${safe(line)}\n`)

@@ -23,10 +23,12 @@ export const followSchema = z
     error: z.string().nullable(),
     /** The download that applies a newer version. `bytes` is null until the version is listed. */
     pending: z.object({ download: z.string(), bytes: z.number().nullable() }).nullable(),
-    /** Local edits that were kept. `savedAs`: the author's version; null when the author has deleted the file. */
+    /** Local edits that were kept. `savedAs`: the author's version; null when the author's version has no such file. */
     conflicts: z.array(z.object({ path: z.string(), savedAs: z.string().nullable() })),
     /** Paths that updates never write, such as those through a symlink. */
-    skipped: z.array(z.string())
+    skipped: z.array(z.string()),
+    /** Files and folders whose names some systems would reject or confuse. `name` is the author's path; `path` is where it was saved. */
+    renamed: z.array(z.object({ name: z.string(), path: z.string() }))
   })
   .meta({ id: 'Follow' })
 export type Follow = z.infer<typeof followSchema>

@@ -26,7 +26,7 @@ const MAX_PEERS = 8
 const MIN_CHECK_PAUSE_MS = 20_000
 const CHECK_PAUSE_FACTOR = 100
 const CONCURRENT_STATS = 32
-/** Of conflicts, and of skipped paths. */
+/** Of conflicts, of skipped paths, and of renamed ones. */
 const MAX_LISTED = 1_000
 
 export interface FollowerPorts extends WatchPorts {
@@ -84,7 +84,7 @@ export class Follower {
   }
 
   view(): Follow {
-    const { id, name, path, author, only, asOf, conflicts, skipped } = this.saved
+    const { id, name, path, author, only, asOf, conflicts, skipped, renamed } = this.saved
     const download = this.#download
     const left = download?.size == null ? null : Math.max(0, download.size - download.bytesDone)
     this.saved.nickname = this.#ports.nicknameOf(author) ?? this.saved.nickname
@@ -100,7 +100,8 @@ export class Follower {
       error: download?.error ?? this.#error(),
       pending: download === undefined ? null : { download: download.id, bytes: left },
       conflicts,
-      skipped
+      skipped,
+      renamed
     }
   }
 
@@ -241,7 +242,7 @@ export class Follower {
     }
   }
 
-  async #onApplied(root: string, { updated, skipped = [], path }: Download): Promise<void> {
+  async #onApplied(root: string, { updated, skipped = [], renamed = [], path }: Download): Promise<void> {
     const { saved } = this
     if (path !== saved.path)
       throw new Error(`${saved.path} is not a folder, so the files were saved in ${path}`)
@@ -256,6 +257,9 @@ export class Follower {
         conflicts.set(earlier.path, earlier)
     saved.conflicts = [...conflicts.values()].slice(0, MAX_LISTED)
     saved.skipped = skipped.slice(0, MAX_LISTED)
+    saved.renamed = renamed
+      .flatMap(({ name, path, reason }) => (reason === 'not-portable' ? { name, path } : []))
+      .slice(0, MAX_LISTED)
     saved.applied = root
     this.#confirmedRoot = undefined
   }

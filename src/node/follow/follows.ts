@@ -185,7 +185,8 @@ export class Follows implements FollowsApi {
       peers: [],
       asOf: null,
       conflicts: [],
-      skipped: []
+      skipped: [],
+      renamed: []
     }
   }
 

@@ -6,7 +6,7 @@ import type { VersionAnswer, VersionRequest } from '../../wire/follow-message.ts
 import type { Follow } from '../api/api.ts'
 
 export interface SavedFollow
-  extends Pick<Follow, 'id' | 'name' | 'path' | 'only' | 'asOf' | 'conflicts' | 'skipped'> {
+  extends Pick<Follow, 'id' | 'name' | 'path' | 'only' | 'asOf' | 'conflicts' | 'skipped' | 'renamed'> {
   /** Until the first version arrives, the peer that the link names. */
   author: PeerKey
   nickname?: string | undefined

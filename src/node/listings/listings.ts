@@ -103,7 +103,9 @@ export class Listings {
 
   async #folder(place: string, path = '', { signal, publicOnly = false }: AskOptions): Promise<TreeFolder> {
     const item = (await abortable(this.#tree(place, publicOnly), signal)).at(path)
-    return item instanceof TreeFolder ? item : missing(path)
+    if (item instanceof TreeFolder) return item
+    if (item === undefined) missing(path)
+    throw new NodeError({ code: 'not-found', message: `${path} is a file, not a folder` })
   }
 
   #tree(place: string, publicOnly: boolean): Promise<TreeFolder> {

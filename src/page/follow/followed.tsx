@@ -113,6 +113,7 @@ function FollowRow({ follow }: { follow: Follow }) {
         />
         <Lines lines={conflicts} class="trouble" />
         <Lines lines={follow.skipped.map(file => w.skipped(inside(file)))} />
+        <Lines lines={follow.renamed.map(file => words.value.savedAs(file.name, inside(file.path)))} />
         {state === 'needs-confirmation' && (
           <button type="button" aria-label={`${w.confirm}: ${name}`} onClick={() => setAsking('confirm')}>
             {w.confirm}

@@ -201,7 +201,8 @@ export const en = {
       unsupported: 'The author’s p2pnode is too old to be followed, or is not fully running.',
       'not-shared':
         'The author does not share this folder with you. It may have been withdrawn, or the link may be outdated.',
-      unavailable: 'The author’s folder is being scanned, is empty, or is on a disk that is not mounted.',
+      unavailable:
+        'The author’s folder is being scanned, is empty, was renamed or deleted, or is on a disk that is not mounted.',
       unreadable: 'The author cannot read some of its files. Updates resume when that is fixed.',
       'other-network': 'It was followed in another network.'
     },
@@ -209,7 +210,8 @@ export const en = {
     only: (patterns: string) => `Only ${patterns}`,
     conflict: (path: string, theirs: string) =>
       `Conflict: your ${path} was kept; the author’s version is ${theirs}`,
-    conflictDeleted: (path: string) => `Conflict: your ${path} was kept; the author has deleted it`,
+    conflictDeleted: (path: string) =>
+      `Conflict: your ${path} was kept; the author’s folder has no such file`,
     skipped: (path: string) => `Skipped: ${path}`,
     andMore: (n: number) => `and ${f.number(n)} more; see p2pnode follows --json`,
     confirm: 'Confirm',

@@ -198,7 +198,8 @@ export const es: Words = {
       'author-unreachable': 'No se puede contactar con el autor.',
       unsupported: 'El p2pnode del autor es demasiado antiguo para seguirlo, o no funciona por completo.',
       'not-shared': 'El autor no comparte esta carpeta contigo. Quizá la retiró, o el enlace es antiguo.',
-      unavailable: 'La carpeta del autor se está examinando, está vacía o está en un disco sin montar.',
+      unavailable:
+        'La carpeta del autor se está examinando, está vacía, se ha renombrado o borrado, o está en un disco sin montar.',
       unreadable:
         'El autor no puede leer algunos de sus archivos. Las actualizaciones se reanudan cuando lo resuelva.',
       'other-network': 'Se empezó a seguir en otra red.'
@@ -206,7 +207,7 @@ export const es: Words = {
     where: (author, path) => `De ${author}, en ${path}`,
     only: patterns => `Solo ${patterns}`,
     conflict: (path, theirs) => `Conflicto: se conservó tu ${path}; la versión del autor es ${theirs}`,
-    conflictDeleted: path => `Conflicto: se conservó tu ${path}; el autor lo ha borrado`,
+    conflictDeleted: path => `Conflicto: se conservó tu ${path}; la carpeta del autor no tiene ese archivo`,
     skipped: path => `Omitido: ${path}`,
     andMore: n => `y ${f.number(n)} más; consulta p2pnode follows --json`,
     confirm: 'Confirmar',

@@ -20,7 +20,8 @@ const FOLLOW = z.object({
   peers: z.array(z.string()),
   asOf: z.number().nullable(),
   conflicts: z.array(z.object({ path: z.string(), savedAs: z.string().nullable() })),
-  skipped: z.array(z.string())
+  skipped: z.array(z.string()),
+  renamed: z.array(z.object({ name: z.string(), path: z.string() })).default([])
 })
 
 export class JsonFollowStore extends JsonList<SavedFollow> implements FollowStore {
