@@ -76,6 +76,18 @@ describe('a send to a browser', () => {
     )
   })
 
+  it('gives the entries of an archive portable, unique names', async function () {
+    requires(this, 'POSIX tools')
+    const folder = dirname(await nodes.write('names/a:b.txt', 'x'))
+    await nodes.write('names/a_b.txt', 'xx')
+    await mkdir(join(folder, 'a?'))
+    const { body } = await request(await offer(folder))
+    assert.deepEqual(
+      Object.keys(await zipEntries(await nodes.write('names.zip', body))),
+      ['a_b (2).txt', 'a_/', 'a_b.txt'].map(name => `names/${name}`)
+    )
+  })
+
   it('refuses to resume an archive after a file changed', async () => {
     await nodes.write('notes/a', 'a')
     const path = await nodes.write('notes/b', 'b')

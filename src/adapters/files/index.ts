@@ -2,6 +2,7 @@
  * Files on disk: what is shared, how it is hashed and watched, and where downloads are written.
  */
 
+export { numberedName, safeName } from '../../content/safe-name.ts'
 export { BlockFile, TrustFile } from './common/access-files.ts'
 export { JsonFolderStore } from './common/folder-store.ts'
 export { JsonGuestItemStore } from './common/guest-item-store.ts'
@@ -22,7 +23,6 @@ export { MountedDisks } from './download/mounted-disks.ts'
 export { deletePart, openPartFile, partPath } from './download/part-file.ts'
 export { diskPartFiles } from './download/part-files.ts'
 export { DiskReceivedFiles } from './download/received-files.ts'
-export { numberedName, safeName } from './download/safe-name.ts'
 export { DiskReader } from './share/disk-reader.ts'
 export { HashPool } from './share/hash-pool.ts'
 export { mimeType } from './share/mime-type.ts'

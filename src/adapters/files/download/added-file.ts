@@ -5,6 +5,7 @@
 import { randomBytes } from 'node:crypto'
 import { open, statfs, unlink } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { safeName } from '../../../content/safe-name.ts'
 import { badInput, NodeError } from '../../../node/api/errors.ts'
 import type { FileWriter } from '../../../node/share/added-files.ts'
 import { diskError } from '../common/disk-error.ts'
@@ -13,7 +14,6 @@ import { roomFault } from './free-room.ts'
 import type { MountedDisks } from './mounted-disks.ts'
 import { partPath } from './part-file.ts'
 import { placeFile } from './place-file.ts'
-import { safeName } from './safe-name.ts'
 
 /** The disk is looked at again after so many bytes, and must have room for as many more, or for the rest. */
 const LOOK_BYTES = 64 * 1024 * 1024

@@ -5,11 +5,11 @@
 import { lstatSync, renameSync } from 'node:fs'
 import { lstat, mkdir, open, readdir, realpath, rm, writeFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
+import { numberedName } from '../../../content/safe-name.ts'
 import type { AddedFolders } from '../../../node/share/added-files.ts'
 import { diskError, errorCode } from '../common/disk-error.ts'
 import { ensureFolder } from '../common/sync-folder.ts'
 import type { MountedDisks } from './mounted-disks.ts'
-import { numberedName } from './safe-name.ts'
 
 const EXCLUDE_ALL =
   '# Added by p2pnode: these files are shared one by one, never with a folder above them.\n*\n'

@@ -6,6 +6,7 @@
 import { hash } from 'node:crypto'
 import { type FileHandle, open, readdir, statfs, unlink } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
+import { safeName } from '../../../content/safe-name.ts'
 import type { OnExists } from '../../../node/api/api.ts'
 import { NodeError } from '../../../node/api/errors.ts'
 import type { Placed, StrayParts } from '../../../node/download/download-ports.ts'
@@ -16,7 +17,6 @@ import { makeFolder, syncFolder } from '../common/sync-folder.ts'
 import { applyKey } from './apply-key.ts'
 import { PRIVATE_FILE_MODE, whereModesExist } from './file-traits.ts'
 import { roomFault } from './free-room.ts'
-import { safeName } from './safe-name.ts'
 import type { WriteThread } from './write-thread.ts'
 
 /** Of a download's id in the name of its part file: enough to tell two downloads of one name apart, and whose it is. */

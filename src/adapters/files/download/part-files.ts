@@ -5,6 +5,7 @@
 import { chmod, lstat, open, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { blockCount, buildManifest, type Manifest, sha256 } from '../../../content/index.ts'
+import { numberedName, safeName } from '../../../content/safe-name.ts'
 import type { PartFiles } from '../../../node/download/download-ports.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
@@ -14,7 +15,6 @@ import { PRIVATE_FOLDER_MODE, traitsOf, whereModesExist } from './file-traits.ts
 import { diskOf } from './free-room.ts'
 import type { MountedDisks } from './mounted-disks.ts'
 import { deletePart, deletePartsIn, deleteStrayParts, openPartFile, partPath } from './part-file.ts'
-import { numberedName, safeName } from './safe-name.ts'
 import { diskTrash } from './trash.ts'
 import { WriteThread } from './write-thread.ts'
 

@@ -4,11 +4,11 @@
  */
 import { closeSync, linkSync, openSync, renameSync, unlinkSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { numberedName } from '../../../content/safe-name.ts'
 import type { OnExists } from '../../../node/api/api.ts'
 import { NodeError } from '../../../node/api/errors.ts'
 import type { Placed } from '../../../node/download/download-ports.ts'
 import { errorCode } from '../common/disk-error.ts'
-import { numberedName } from './safe-name.ts'
 
 /** Numbers tried for `name (2).ext`. A guess. */
 const MAX_NUMBER = 10_000

@@ -7,6 +7,7 @@ import { access, constants, unlink } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import * as z from 'zod'
 import { blockCount, buildManifest } from '../../../content/index.ts'
+import { safeName } from '../../../content/safe-name.ts'
 import type { ReceivedFile, ReceivedFiles } from '../../../node/receive/receive-ports.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
@@ -16,7 +17,6 @@ import { checkRoom, newPartPath, writePart } from './added-file.ts'
 import type { MountedDisks } from './mounted-disks.ts'
 import { OriginMarks } from './origin-marks.ts'
 import { placeFile } from './place-file.ts'
-import { safeName } from './safe-name.ts'
 
 interface Options extends StateFileOptions {
   self: string

@@ -59,7 +59,5 @@ function itemOf(
       content.close()
     }
   }
-  // Extractors on Windows take a backslash for a separator, and a colon for a drive.
-  const safePath = path.replace(/[\\:]/g, '_')
-  return { path: safePath, mode: FILE_MODE, modified, content: { cid, name: path, size, read } }
+  return { path, mode: FILE_MODE, modified, content: { cid, name: path, size, read } }
 }

@@ -8,6 +8,7 @@ import { crc32 } from 'node:zlib'
 import type { OfferedContent, OfferedItem } from '../../../node/send/send-ports.ts'
 import { runInSlices } from '../../../node/timing/run-in-slices.ts'
 import type { ByteRange } from '../byte-range.ts'
+import { withPortablePaths } from './portable-paths.ts'
 import { centralHeader, dataDescriptor, endRecords, localHeader, type ZipEntry } from './zip-records.ts'
 
 /**
@@ -51,7 +52,7 @@ function* layOut(
     segments.push(segment)
     size += segment.size
   }
-  for (const item of items) {
+  for (const item of yield* withPortablePaths(items)) {
     const entry = entryOf(item, size, now, maxPrereadBytes)
     const data = new EntryData(item.content)
     append(record(crc => localHeader(entry, crc), entry.hasDescriptor ? undefined : data))

@@ -2,7 +2,7 @@
  * What is to be fetched of a folder: all files of its tree, or those that were asked for.
  */
 
-import { cidText, type DirectoryLink, fileSizeOf } from '../../../content/index.ts'
+import { cidText, fileSizeOf } from '../../../content/index.ts'
 import { MAX_DIRECTORY_ENTRIES, MAX_PATH_DEPTH, MAX_REQUESTS_PER_STREAM } from '../../../wire/limits.ts'
 import type { RenamedFile } from '../../api/api.ts'
 import { NodeError } from '../../api/errors.ts'
@@ -157,10 +157,10 @@ export function renamedIn({ files, folders }: Listing, root: string): RenamedFil
  * Names for this disk. Some systems take `A` and `a` for the same name, so one of them gets a number. Names that are valid on
  * every disk are given out first: `a:b.txt`, which has to change, must not take the name of `a_b.txt`.
  */
-function named(
-  links: readonly DirectoryLink[],
+export function named<Link extends { name: string }>(
+  links: readonly Link[],
   files: Pick<PartFiles, 'safeName' | 'numberedName'>
-): Array<{ name: string; link: DirectoryLink }> {
+): Array<{ name: string; link: Link }> {
   const taken = new Set<string>()
   const numbers = new Map<string, number>()
   const all = links.map(link => ({ name: files.safeName(link.name), link }))

@@ -1,7 +1,7 @@
 /**
  * Names from strangers, made into names of files that every common system takes.
  */
-import { MAX_NAME_BYTES } from '../../../wire/limits.ts'
+import { MAX_NAME_BYTES } from '../wire/limits.ts'
 
 /** What a name becomes of which nothing is left. */
 const NAMELESS = 'unnamed'
