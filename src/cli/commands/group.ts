@@ -101,7 +101,7 @@ async function join(context: Context, typed: string, { force }: SwitchFlags): Pr
   out.result(group, () => `${t`joined the group ${safe(group.name)}`}\n`)
   if (group.replacedInvitation)
     out.warn(
-      t`this link replaced this node's earlier invitation; removing that one no longer removes this node`
+      t`this link replaced this node's earlier invitation; revoking the earlier one no longer removes this node`
     )
   if (!group.isReached)
     out.warn(t`no member could be reached, so the invitation is not confirmed yet; the node keeps trying`)
@@ -184,7 +184,7 @@ async function remove({ client, out }: Context, label: string): Promise<number> 
   if (member.wasRemoved) return EXIT.done
   if (member.devices.length === 0)
     out.warn(
-      t`this node has seen no device with that invitation; to see which one each device uses: p2pnode group members`
+      t`this node has seen no device with that invitation; to see which invitation each device uses, run: p2pnode group members`
     )
   else out.note(t`this node has seen ${count(member.devices.length, 'device')} with that invitation`)
   out.note(

@@ -285,7 +285,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'se creó el grupo {}; este nodo ha salido de la red abierta',
   'invite someone with: p2pnode group invite LABEL': 'invita a alguien con: p2pnode group invite ETIQUETA',
   'back up group.json in the data folder: without it, nobody can be invited or removed':
-    'guarda una copia de group.json, en la carpeta de datos: sin él no se puede invitar ni expulsar a nadie',
+    'guarda una copia de group.json (está en la carpeta de datos): sin él no se puede invitar ni expulsar a nadie',
   'the terminal is too small for a QR code of this link':
     'el terminal es demasiado pequeño para el código QR de este enlace',
   "this link is a secret: anyone who has it can join as {}. It works for all of that person's devices":
@@ -293,12 +293,12 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'they run: p2pnode group join LINK': 'esa persona ejecuta: p2pnode group join ENLACE',
   'members can aggregate your values: {}': 'los miembros pueden incluir tus valores en sus cálculos: {}',
   'joined the group {}': 'este nodo se unió al grupo {}',
-  "this link replaced this node's earlier invitation; removing that one no longer removes this node":
-    'este enlace sustituyó la invitación anterior de este nodo; revocar aquella ya no expulsa a este nodo',
+  "this link replaced this node's earlier invitation; revoking the earlier one no longer removes this node":
+    'este enlace sustituyó la invitación anterior de este nodo; revocar la anterior ya no expulsa a este nodo',
   'the node may still complete this change; check with: p2pnode group':
     'el nodo aún puede completar este cambio; compruébalo con: p2pnode group',
-  'this node has seen no device with that invitation; to see which one each device uses: p2pnode group members':
-    'este nodo no ha visto ningún dispositivo con esa invitación; para ver cuál usa cada uno: p2pnode group members',
+  'this node has seen no device with that invitation; to see which invitation each device uses, run: p2pnode group members':
+    'este nodo no ha visto ningún dispositivo con esa invitación; para ver qué invitación usa cada dispositivo, ejecuta: p2pnode group members',
   'this node has seen {} with that invitation': 'este nodo ha visto {} con esa invitación',
   '{} device': '{} dispositivo',
   '{} devices': '{} dispositivos',

@@ -11,7 +11,7 @@ const CAUSES: ReadonlyArray<readonly [message: RegExp, cause: string]> = [
   [/^someone else has used this code/, 'Otra persona ya usó este código: pide uno nuevo'],
   [/^(this|the) code no longer works/, 'El código ya no sirve: hace falta uno nuevo'],
   [/^others are trying this code/, 'Otras personas están probando este código: inténtalo de nuevo'],
-  [/^nobody is sending with/, 'Nadie envía con este código: revisa el número y la primera palabra'],
+  [/^nobody is sending with/, 'Nadie está enviando con este código: revisa el número y la primera palabra'],
   [/^the sender has stopped/, 'El remitente detuvo el envío'],
   [
     /^(the sender was not|no other node was) found/,
@@ -37,7 +37,7 @@ const CAUSES: ReadonlyArray<readonly [message: RegExp, cause: string]> = [
     /, but both nodes are behind routers/,
     'Los routers de ambos nodos bloquean las conexiones entrantes: hace falta un nodo público común'
   ],
-  [/, but cannot be reached through your relay/, 'No se llega a la fuente a través de tu relé'],
+  [/, but cannot be reached through your relay/, 'No se puede conectar con la fuente a través de tu relé'],
   [/, but the relay between you has used up/, 'El relé agotó su cuota diaria: prueba más tarde'],
   [/^no (source|reachable node) /, 'No se pudo conectar con nadie que lo tenga'],
   [/ is blocked on this node; /, 'Este contenido está bloqueado en este nodo'],
@@ -46,7 +46,7 @@ const CAUSES: ReadonlyArray<readonly [message: RegExp, cause: string]> = [
   [/^\S+ must be a size/, 'El tamaño no es válido: escribe, por ejemplo, 10MB'],
   [
     /^\S+ must be an absolute path| is not an absolute path$/,
-    'La ruta debe ser completa, desde la raíz del disco'
+    'La ruta debe ser absoluta, desde la raíz del disco'
   ],
   [/^name must be 1 to 64 bytes/, 'El nombre debe ocupar de 1 a 64 bytes, sin caracteres de control'],
   [/^name: must be 1 to 32 letters/, 'El nombre debe tener de 1 a 32 letras o cifras, sin espacios'],
