@@ -35,7 +35,9 @@ const STEPS: Record<string, (node: NodeApi, signal: AbortSignal) => Promise<unkn
     const events = await Array.fromAsync(node.search({ text: 'worksheet' }, { signal }))
     const hit = events.find(event => event.type === 'hit')
     if (hit?.type !== 'hit') throw new Error('not found')
-    const done = (await Array.fromAsync(node.get({ target: hit.cid }, { signal }))).at(-1)!
+    // With a hundred nodes on two cores, a first handshake can take longer than the default timeout of 30 s.
+    const request = { target: hit.cid, timeoutMs: 120_000 }
+    const done = (await Array.fromAsync(node.get(request, { signal }))).at(-1)!
     return (await readFile(done.path)).length
   }
 }
