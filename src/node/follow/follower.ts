@@ -152,7 +152,8 @@ export class Follower {
   async #reach(version: SignedVersion, signal: AbortSignal): Promise<void> {
     const { saved } = this
     const { confirmedAt } = this.watch
-    const isApplied = saved.applied === version.root && (await this.#isThere())
+    const isApplied = saved.applied === version.root && (await this.#isThere(signal))
+    signal.throwIfAborted()
     this.#hidesFiles = !isApplied && (await this.#wouldRemoveUnreadable(version))
     this.#failure = undefined
     if (this.#hidesFiles || !(isApplied || (await this.#update(version, signal)))) return
@@ -166,25 +167,25 @@ export class Follower {
   }
 
   /** False when the folder or one of its files was deleted or edited here. Deleting a file also ends its conflict. */
-  async #isThere(): Promise<boolean> {
+  async #isThere(signal: AbortSignal): Promise<boolean> {
     const { files, onError } = this.#ports
     try {
       await files.checkMounted(this.saved.path)
       for (const { path } of this.saved.conflicts) if ((await files.kindOf(path)) === undefined) return false
-      return (await files.stat(this.saved.path))?.isFolder === true && !(await this.#hasLocalChanges())
+      return (await files.stat(this.saved.path))?.isFolder === true && !(await this.#hasLocalChanges(signal))
     } catch (error) {
       onError(error)
       return false
     }
   }
 
-  async #hasLocalChanges(): Promise<boolean> {
+  async #hasLocalChanges(signal: AbortSignal): Promise<boolean> {
     const { downloads, files } = this.#ports
     const startedAt = performance.now()
     if (startedAt < this.#checkAt) return false
     let isChanged = false
     await forEachLimit(await downloads.writtenAt(this.saved.path), CONCURRENT_STATS, async written => {
-      if (isChanged) return
+      if (isChanged || signal.aborted) return
       const now = await files.stat(written.path)
       // The author's clock may have given a file a later date.
       const isTouched =
