@@ -138,8 +138,10 @@ function usageError(error: CommanderError, command: Command, path: string): CliE
   const meant = Object.keys(MEANT).find(right => MEANT[right]?.split(' ').includes(word ?? ''))
   const isMeant = command.parent === null && meant !== undefined
   const told = isMeant ? `${message.split('\n')[0]}\n(Did you mean ${meant}?)` : message
+  // Only the start of the quoted option is its name: the rest can be a value, or a pasted secret.
   const field =
-    /option '[^']*--([\w-]+)/.exec(message)?.[1] ?? /missing required argument '([\w-]+)'/.exec(message)?.[1]
+    /option '(?:-\w, )?--([\w-]+)/.exec(message)?.[1] ??
+    /missing required argument '([\w-]+)'/.exec(message)?.[1]
   return new CliError('usage', `${told}\nhelp: ${path} --help`, { field, cause: error })
 }
 

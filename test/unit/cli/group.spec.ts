@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { randomBytes } from 'node:crypto'
 import { inLanguage } from '../../../src/cli/language/language.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
 import { fakeGroup } from '../../support/fake-group.ts'
@@ -12,7 +11,8 @@ describe('groups on the command line', () => {
   after(() => cli[Symbol.asyncDispose]())
 
   it('does not repeat an invitation that was pasted in the wrong place', async () => {
-    const secret = randomBytes(240).toString('base64url')
+    // Base64url text can contain two hyphens, like the start of an option.
+    const secret = `${'Zq7_kW-x'.repeat(20)}--${'pB4-9nJr'.repeat(20)}`
     const lines = [
       'LINK',
       'help LINK',
