@@ -27,6 +27,7 @@ import { ConfiguredShares } from './daemon/configured-shares.ts'
 import type { Feature } from './daemon/feature.ts'
 import { createFollows } from './daemon/follow.ts'
 import { createGroup, openIdentity } from './daemon/group.ts'
+import { guardedNode } from './daemon/guarded-node.ts'
 import { type NodeOptions, parseOptions } from './daemon/library-options.ts'
 import { checkAddresses } from './daemon/listening.ts'
 import { createListings } from './daemon/listings.ts'
@@ -180,8 +181,12 @@ async function startNode(given: ParsedOptions): Promise<StartedNode> {
     return stopped
   }
   const { context, node: api } = runs.parts
+  const guarded = guardedNode(api(), {
+    isStopped: () => stopped !== undefined,
+    restarting: () => runs.restarting()
+  })
   return {
-    running: { node: api(), peerId: context.self, closed, stop, [Symbol.asyncDispose]: stop },
+    running: { node: guarded, peerId: context.self, closed, stop, [Symbol.asyncDispose]: stop },
     runs,
     settings
   }

@@ -7,6 +7,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { mock } from 'node:test'
+import { setTimeout } from 'node:timers/promises'
 import { createNode, type RunningNode } from '../../src/daemon.ts'
 import { eventually } from '../../src/testnet/eventually.ts'
 import { freePort } from '../support/free-port.ts'
@@ -94,6 +95,50 @@ describe('a node that starts again', function () {
     assert.equal(again.peerId, id)
     assert.ok(existsSync(`${catalogue}.corrupt-1`))
     assert.ok(again.node.status().warnings.some(warning => warning.includes('catalogue.db.corrupt-1')))
+  })
+
+  it('refuses calls on the stopped node, which would overwrite the state of its successor', async () => {
+    const first = await start()
+    const { node } = first
+    const { access } = node
+    await first.stop()
+    await using again = await start()
+    await again.node.addValues('age', ['7'])
+    await again.node.access.block('10.1.0.0/16')
+
+    const stopping = { name: 'NodeError', code: 'stopping' }
+    await assert.rejects(node.addValues('age', ['8']), stopping)
+    await assert.rejects(access.block('10.2.0.0/16'), stopping)
+    const signal = AbortSignal.timeout(10_000)
+    await assert.rejects(Array.fromAsync(node.search({ text: 'pear' }, { signal })), stopping)
+    assert.throws(() => node.entries(), stopping)
+    assert.equal(node.status().peerId, again.peerId)
+
+    await again.node.restart()
+    assert.deepEqual(again.node.values(), [{ name: 'age', value: '7' }])
+    assert.deepEqual(
+      again.node.access.blocks().map(({ target }) => target),
+      ['10.1.0.0/16']
+    )
+  })
+
+  it('keeps every change that is requested during a restart', async () => {
+    await using running = await start()
+    const { node } = running
+    const { access } = node
+    let isRestarting = true
+    const restarted = node.restart().finally(() => {
+      isRestarting = false
+    })
+    const calls: Promise<unknown>[] = []
+    while (isRestarting && calls.length < 100) {
+      calls.push(node.addValues('n', [`${calls.length}`]))
+      await setTimeout(5)
+    }
+    await Promise.all([restarted, ...calls])
+    await access.block('10.1.0.0/16')
+    assert.equal(node.values().length, calls.length)
+    assert.equal(node.access.blocks().length, 1)
   })
 })
 

@@ -1,0 +1,101 @@
+/**
+ * The node as its callers see it. The parts of a stopped run must not be used: they hold outdated state, and would write it
+ * over that of the next run, or into a data folder that another node has opened since.
+ */
+import type { NodeApi } from '../node/api/api.ts'
+import { nodeStops } from '../node/api/errors.ts'
+
+export interface Availability {
+  isStopped(): boolean
+  /** Resolves when no restart is in progress; undefined when none is. */
+  restarting(): Promise<void> | undefined
+}
+
+type Method = (...args: unknown[]) => unknown
+
+/** The names of the methods that do not return a promise, such as `status` and `group.current`. */
+type Immediate<Api, Prefix extends string = ''> = {
+  [Key in keyof Api & string]: Api[Key] extends (...args: never[]) => infer Result
+    ? Result extends Promise<unknown>
+      ? never
+      : `${Prefix}${Key}`
+    : Immediate<Api[Key], `${Key}.`>
+}[keyof Api & string]
+
+/**
+ * - `always`: reads only memory, so it also works without a run
+ * - `now`: needs a run and cannot wait for one
+ * - `stream`: waits for a restart, like the methods that return a promise
+ */
+const KINDS: Readonly<Record<Immediate<NodeApi> | 'leave', 'always' | 'now' | 'stream'>> = {
+  status: 'always',
+  stats: 'always',
+  peers: 'always',
+  shares: 'always',
+  downloads: 'always',
+  uploads: 'always',
+  wants: 'always',
+  values: 'always',
+  events: 'always',
+  asGuest: 'always',
+  leave: 'always',
+  'access.blocks': 'always',
+  'dht.table': 'always',
+  'dht.ring': 'always',
+  'follows.list': 'always',
+  'group.current': 'always',
+  'settings.list': 'always',
+  entries: 'now',
+  entriesOf: 'now',
+  pauseHashing: 'now',
+  resumeHashing: 'now',
+  previewShare: 'stream',
+  send: 'stream',
+  receive: 'stream',
+  search: 'stream',
+  browse: 'stream',
+  get: 'stream',
+  'drops.open': 'stream',
+  'replicas.put': 'stream',
+  'replicas.handOver': 'stream',
+  'replicas.restore': 'stream'
+}
+
+/** Calls wait for a restart to end. After `stop` they fail with `stopping`. */
+export function guardedNode(node: NodeApi, { isStopped, restarting }: Availability): NodeApi {
+  const isRunning = (): boolean => !isStopped() && restarting() === undefined
+
+  async function whenRunning<T>(call: () => T): Promise<T> {
+    while (!isRunning()) {
+      if (isStopped()) throw nodeStops()
+      await restarting()
+    }
+    return call()
+  }
+
+  async function* stream(call: () => unknown): AsyncGenerator<unknown> {
+    yield* (await whenRunning(call)) as AsyncIterable<unknown>
+  }
+
+  function invoke(name: string, call: () => unknown): unknown {
+    const kind = KINDS[name as keyof typeof KINDS]
+    if (kind === 'always' || isRunning()) return call()
+    if (kind === 'now') throw nodeStops()
+    return kind === 'stream' ? stream(call) : whenRunning(call)
+  }
+
+  /** @param current - evaluated for each call, because a restart replaces `node.group` and its siblings */
+  function guard<Api extends object>(current: () => Api, prefix: string): Api {
+    return new Proxy(current(), {
+      get(_first, key) {
+        const member: unknown = Reflect.get(current(), key)
+        if (typeof key === 'symbol' || key in Object.prototype || member === undefined) return member
+        if (typeof member !== 'function') return guard(() => Reflect.get(current(), key) as object, `${key}.`)
+        return (...args: unknown[]) =>
+          invoke(`${prefix}${key}`, () => (Reflect.get(current(), key) as Method).apply(current(), args))
+      }
+    })
+  }
+
+  return guard(() => node, '')
+}
