@@ -4,6 +4,8 @@
 import type { DoctorCheck, Status } from '../api/api.ts'
 import { bootstrapAdvice, firewallAdvice, LISTEN, mayBeFirewalled, type ReachFacts } from './reach-view.ts'
 
+const ONLINE = 'not needed now, because other peers connect this node. For later starts, '
+
 export function networkChecks(
   { addresses, neighbours, reach, warnings }: Status,
   facts: ReachFacts
@@ -34,7 +36,13 @@ export function networkChecks(
       detail: neighbours > 0 ? `${neighbours}` : `none yet: ${none}`
     },
     ...(neighbours > 0 && unreached !== undefined
-      ? [{ name: 'bootstrap', ok: facts.isOnline, detail: unreached }]
+      ? [
+          {
+            name: 'bootstrap',
+            ok: facts.isOnline,
+            detail: facts.isOnline ? `${ONLINE}${unreached}` : unreached
+          }
+        ]
       : []),
     {
       name: 'reachable',

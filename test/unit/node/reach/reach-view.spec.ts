@@ -147,6 +147,15 @@ describe('doctor with a dead bootstrap address', () => {
           [false]
         )
       })
+
+  it('explains why it is no failure while other peers connect the node', () => {
+    const facts = { ...none, bootstrap, isOnline: true }
+    const reach = reachView(facts, String, NOW)
+    const status = { addresses: ['here'], neighbours: 1, reach, warnings: [] } as unknown as Status
+    const check = networkChecks(status, facts).find(({ name }) => name === 'bootstrap')
+    assert.equal(check?.ok, true)
+    assert.match(check.detail, /^not needed now, .*cannot reach/)
+  })
 })
 
 describe('the owner of a relay', () => {
