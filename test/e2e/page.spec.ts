@@ -6,6 +6,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { homedir, tmpdir } from 'node:os'
 import { join, sep } from 'node:path'
 import type { Browser, Locator, Page } from 'playwright-core'
+import { createNode } from '../../src/index.ts'
 import { eventually, line, type ProcessNode, ProgramRun, runCli, Testnet } from '../../src/testnet/index.ts'
 import { findChromium, launchChromium } from '../support/chromium.ts'
 import { freePort } from '../support/free-port.ts'
@@ -195,6 +196,22 @@ describe('the page', () => {
     await sending.getByText('node1 received everything.').waitFor()
     assert.equal(await readFile(join(getter.folder, 'downloads/mail/letter.txt'), 'utf8'), 'dear friend')
   }).timeout(120_000)
+
+  it('joins the bootstrap node of a pasted command to find the sender', async () => {
+    const path = join(sharer.folder, 'far.txt')
+    await writeFile(path, 'from afar')
+    const [data, downloads] = [join(sharer.folder, 'far-data'), join(sharer.folder, 'far-downloads')]
+    await using sender = await createNode({ data, downloads, lan: false, listen: '127.0.0.1:0' })
+    const [address] = sender.node.status().addresses
+    const { page } = await open(getter)
+    const signal = AbortSignal.timeout(WITHIN_MS)
+    for await (const event of sender.node.send({ paths: [path] }, { signal })) {
+      if (event.type !== 'code') continue
+      await page.getByRole('searchbox').fill(`${event.command} --bootstrap ${address}`)
+      await page.keyboard.press('Enter')
+    }
+    assert.equal(await readFile(join(getter.folder, 'downloads/far.txt'), 'utf8'), 'from afar')
+  })
 
   it('asks before it shares a drop, lists each item, and keeps a withdrawn one withdrawn', async () => {
     const { page } = await open(sharer)

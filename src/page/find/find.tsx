@@ -48,7 +48,7 @@ function Field({ isLarge = false }: { isLarge?: boolean }) {
     go('find', { q: typed.kind === 'words' ? typed.text : '' })
     if (typed.kind === 'nothing') search.clear()
     else if (typed.kind === 'words') await search.search(typed.text)
-    else if (await search.fetchTarget(typed.target)) go('transfers')
+    else if (await search.fetchTarget(typed.target, typed.bootstrap)) go('transfers')
   }
   const text = search.text.value
   useLayoutEffect(() => {

@@ -5,7 +5,7 @@
 import { signal } from '@preact/signals'
 import { asPrefixQuery } from '../../base/prefix-query.ts'
 import type { Hit } from '../../node/api/api.ts'
-import { ApiError, stream } from '../api/client.ts'
+import { ApiError, ask, stream } from '../api/client.ts'
 import { download } from '../api/live.ts'
 import { FAR, isWatched, keepFlood } from '../network/map/floods.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
@@ -122,10 +122,12 @@ export function sort(): void {
 }
 
 /** Fetches what a code or a link names. False when that could not begin. */
-export async function fetchTarget(target: string): Promise<boolean> {
+export async function fetchTarget(target: string, bootstrap: readonly string[]): Promise<boolean> {
   clear()
   const { signal } = begin('fetching')
-  const isOver = await download(target, { signal }).then(
+  const connected = Promise.all(bootstrap.map(address => ask('POST /peers', { body: { address }, signal })))
+  const begun = connected.then(() => download(target, { signal }))
+  const isOver = await begun.then(
     ({ id }) => {
       if (target.startsWith('p2p:')) pastedLinks.set(id, target)
       return true

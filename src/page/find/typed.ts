@@ -5,20 +5,29 @@ export type Typed =
   | { kind: 'nothing' }
   | { kind: 'words'; text: string }
   /** What `p2pnode send` printed at a friend's. */
-  | { kind: 'code'; target: string }
+  | { kind: 'code'; target: string; bootstrap: string[] }
   /** A link, a cid or an address of IPFS. */
-  | { kind: 'link'; target: string }
+  | { kind: 'link'; target: string; bootstrap: string[] }
 
 const CODE = /^(\d{4})((?:[\s.,_–—-]+\p{L}+){3})$/u
 const LINK =
   /^(p2pe?:|ipfs:|(https?:\/\/[^/]+)?\/ipfs\/|https?:\/\/\w+\.ipfs\.|baf[a-z2-7]{50,}$|Qm[1-9A-Za-z]{44}$)/
+/** People paste the whole command, however the sender starts the program. */
+const COMMAND = /^(?:.*p2pnode\S*\s+)?get\s+/
+const BOOTSTRAP = /\s--bootstrap[\s=]+(\S+)/g
 
 export function readTyped(typed: string): Typed {
-  // People copy the whole command.
-  const text = typed.trim().replace(/^(\S*p2pnode\s+)?get\s+(?=\d{4}\b|p2p:)/, '')
+  const text = typed.trim()
   if (text === '') return { kind: 'nothing' }
-  const [, number, rest = ''] = CODE.exec(text) ?? []
-  if (number !== undefined)
-    return { kind: 'code', target: [number, ...(rest.match(/\p{L}+/gu) ?? [])].join('-').toLowerCase() }
-  return LINK.test(text) ? { kind: 'link', target: text } : { kind: 'words', text }
+  const bootstrap = [...text.matchAll(BOOTSTRAP)].map(([, address = '']) => unquoted(address))
+  const target = unquoted(text.replace(COMMAND, '').replace(BOOTSTRAP, '').trim())
+  const [, number, rest = ''] = CODE.exec(target) ?? []
+  const code = [number, ...(rest.match(/\p{L}+/gu) ?? [])].join('-').toLowerCase()
+  // Quotation marks make a phrase of a search.
+  if (number !== undefined && !text.startsWith('"')) return { kind: 'code', target: code, bootstrap }
+  return LINK.test(target) ? { kind: 'link', target, bootstrap } : { kind: 'words', text }
+}
+
+function unquoted(text: string): string {
+  return text.replace(/^(["'])(.*)\1$/, '$2')
 }

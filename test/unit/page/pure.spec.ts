@@ -40,6 +40,25 @@ describe('the field of the page', () => {
   ] as const)
     it(`takes ${JSON.stringify(typed)} for ${kind}`, () => assert.equal(readTyped(typed).kind, kind))
 
+  it('reads the target and the bootstrap addresses of a pasted command', () => {
+    const target = '4821-maple-ocean-violet'
+    assert.deepEqual(
+      readTyped(`npx p2pnode get ${target} --bootstrap a.example:4801 --bootstrap '[::1]:9'`),
+      {
+        kind: 'code',
+        target,
+        bootstrap: ['a.example:4801', '[::1]:9']
+      }
+    )
+    assert.deepEqual(readTyped(`bin/p2pnode get "p2p:${cid}"`), {
+      kind: 'link',
+      target: `p2p:${cid}`,
+      bootstrap: []
+    })
+    for (const text of ['get lucky', '"2024 summer in iceland"'])
+      assert.deepEqual(readTyped(text), { kind: 'words', text })
+  })
+
   it('finds an invitation in a command, in quotes and in a URL', () => {
     for (const typed of [
       'p2pnode group join p2pnode-group:a-B_1 ',
