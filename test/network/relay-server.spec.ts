@@ -12,13 +12,14 @@ import { loadIdentity } from '../../src/adapters/libp2p/host/identity.ts'
 import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
 import { RelayServer } from '../../src/adapters/libp2p/reach/relay-server.ts'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
+import { directTls } from '../../src/adapters/tls/index.ts'
 import { MAX_CIRCUITS_FROM_PEER } from '../../src/reach/relay-circuits.ts'
 import { RelayQuota } from '../../src/reach/relay-quota.ts'
 import { eventually } from '../../src/testnet/eventually.ts'
 
 const policy = new DialPolicy({ dial: true })
 const CLIENT: RelayParts = {
-  transport: circuitRelayTransport(),
+  transport: circuitRelayTransport({ reservationCompletionTimeout: 30_000 }),
   service: () => ({}),
   gater: () => ({}),
   addresses: () => []
@@ -35,6 +36,7 @@ async function startHost(
   resources.defer(() => folder.close())
   const host = await createHost({
     traffic: new Traffic(),
+    tls: directTls(),
     privateKey: await loadIdentity(join(path, 'key')),
     datastore: folder.datastore,
     listen: ['/ip4/127.0.0.1/tcp/0', ...listen],
@@ -66,12 +68,14 @@ it('a relay limits the circuits of one peer, even when all are requested at once
   const called = await startHost(resources, CLIENT, place)
   const caller = await startHost(resources, CLIENT)
   await caller.dial(relay.getMultiaddrs())
-  const others = await Promise.all(
-    Array.from({ length: MAX_CIRCUITS_FROM_PEER + 1 }, () => startHost(resources, CLIENT, place))
-  )
-  const dial = ({ peerId }: Host) => caller.dial(multiaddr(`${place}/p2p/${peerId}`))
+  const others: Host[] = []
+  // One at a time: on a busy machine, simultaneous reservations time out.
+  while (others.length <= MAX_CIRCUITS_FROM_PEER) others.push(await startHost(resources, CLIENT, place))
+  const dial = ({ peerId }: Host) =>
+    caller.dial(multiaddr(`${place}/p2p/${peerId}`), { signal: AbortSignal.timeout(30_000) })
   const calls = await Promise.allSettled(others.map(dial))
-  assert.equal(calls.filter(({ status }) => status === 'fulfilled').length, MAX_CIRCUITS_FROM_PEER)
+  const refusals = calls.flatMap(call => (call.status === 'rejected' ? String(call.reason) : []))
+  assert.equal(refusals.length, 1, refusals.join('\n'))
   // Fresh connections talk for a moment, and are idle only after that.
   const dialLater = async (): Promise<void> => {
     now += 60_000
