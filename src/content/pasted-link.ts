@@ -5,6 +5,7 @@
  * cut still leads there. Otherwise they say the same as `p2p:<cid>?…`, with `:` for `%`, and addresses without their first
  * slash, which Git Bash takes for a folder of Windows.
  */
+import { withoutSentence } from '../base/without-sentence.ts'
 import { parseCid } from './cid.ts'
 import { ContentError } from './errors.ts'
 import { isLink, type Link, parseLink } from './link.ts'
@@ -36,7 +37,8 @@ export function formatPlainLink({ cid, name, size, restricted, addresses }: Link
  * @throws ContentError `bad-link` or `bad-cid`
  */
 export function readPasted(text: string): Link {
-  const told = decodeWhole(text.replace(STRAY, '').replace(MARKS, '').replaceAll('&amp;', '&'))
+  const bare = withoutSentence(text).replace(STRAY, '').replace(MARKS, '')
+  const told = decodeWhole(bare.replaceAll('&amp;', '&'))
   if (isLink(told)) return parseLink(told.includes('?') ? told : inOldForm(told))
   const [, cid = told, path = ''] = IPFS.exec(told) ?? []
   if (/\/[^/]/.test(path)) throw bad(`it names something inside a folder; use ${cid} with --only`)

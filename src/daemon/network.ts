@@ -2,6 +2,7 @@
  * The network as the other parts see it: the host, its contacts and neighbours, and who is dialled.
  */
 
+import { peerIdFromString } from '@libp2p/peer-id'
 import type { Datastore } from 'interface-datastore'
 import { CATALOG_PROTOCOL } from '../adapters/libp2p/announce/catalog-exchange.ts'
 import { FOLLOW } from '../adapters/libp2p/follow/follow-streams.ts'
@@ -256,5 +257,8 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
 
 /** The PeerId at the end of a multiaddr. */
 export function peerOf(address: string): string | undefined {
-  return peerAtEnd(parseAddress(address))
+  const peer = peerAtEnd(parseAddress(address))
+  // A multiaddr may end in a truncated PeerId.
+  if (peer !== undefined) peerIdFromString(peer)
+  return peer
 }

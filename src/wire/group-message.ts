@@ -1,7 +1,9 @@
 /**
  * Messages of groups, and invitation links.
  */
+
 import { createHash } from 'node:crypto'
+import { withoutSentence } from '../base/without-sentence.ts'
 import { WireError } from './errors.ts'
 import {
   addressesFromBytes,
@@ -112,7 +114,8 @@ export function formatInvitation({ invitation, secret, name, addresses }: Invita
 
 /** Whitespace is ignored, because mail programs wrap long lines. @throws WireError */
 export function parseInvitation(text: string): InvitationLink {
-  const bytes = Buffer.from(text.replace(/\s/g, '').slice(INVITATION_SCHEME.length), 'base64url')
+  const link = withoutSentence(text).replace(/\s/g, '')
+  const bytes = Buffer.from(link.slice(INVITATION_SCHEME.length), 'base64url')
   const body = bytes.subarray(0, -CHECKSUM_BYTES)
   if (!checksumOf(body).equals(bytes.subarray(-CHECKSUM_BYTES)))
     throw new WireError({ code: 'malformed', field: 'link' })

@@ -27,6 +27,16 @@ describe('Links between nodes that do not know each other', () => {
     }
   })
 
+  it('report a missing source when they are cut inside the PeerId', async () => {
+    await using net = await Testnet.start({ nodes: 2 })
+    const path = join(net.node(0).folder, 'recipe.txt')
+    await writeFile(path, 'recipe')
+    await net.node(0).share(path)
+    const { plainLink } = await eventually(() => net.node(0).link(path), { within: 10_000 })
+    const target = plainLink.slice(0, plainLink.indexOf('/p2p/') + 25)
+    await assert.rejects(net.node(1).get({ target, timeoutMs: 200 }), { code: 'no-source' })
+  })
+
   it('find what they name where somebody searches for them, or wants them', async () => {
     await using net = await Testnet.start({ nodes: 2 })
     const [ann, bob] = [net.node(0), net.node(1)]

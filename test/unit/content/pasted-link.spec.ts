@@ -41,6 +41,12 @@ describe('links that are pasted', () => {
     )
   })
 
+  it('end where a sentence follows them', () => {
+    for (const link of [PLAIN, `${PLAIN.slice(0, -20)}\n${PLAIN.slice(-20)}`, formatLink(LINK)])
+      assert.deepEqual(readPasted(`${link}\nthe terminal is too small for a QR code`), LINK)
+    assert.equal(readPasted(`p2p:${CID}?name=my own tax papers&restricted=1`).restricted, true)
+  })
+
   it('lead there when they are cut, wherever that is', () => {
     for (let end = `p2p:${CID}`.length; end < PLAIN.length; end++) {
       const { cid, addresses } = readPasted(PLAIN.slice(0, end))
