@@ -4,7 +4,7 @@
 import type { DoctorCheck, Status } from '../api/api.ts'
 import { bootstrapAdvice, firewallAdvice, LISTEN, mayBeFirewalled, type ReachFacts } from './reach-view.ts'
 
-const ONLINE = 'not needed now, because other peers connect this node. For later starts, '
+const ONLINE = 'not needed now, because this node is connected to other peers. Before the next start, '
 
 export function networkChecks(
   { addresses, neighbours, reach, warnings }: Status,

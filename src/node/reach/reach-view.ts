@@ -41,7 +41,6 @@ export interface ReachFacts extends HostFacts {
   port?: number | undefined
 }
 
-const FORWARD = 'forward TCP and UDP port 4801 to this machine, and start with --announce YOUR-PUBLIC-IP:4801'
 const INSTALL =
   'install the package node-datachannel with its binary for this system, which connects most home networks directly'
 const RELAY_ON = 'start without --relay off'
@@ -141,20 +140,21 @@ function adviceFor(facts: ReachFacts, by: ReachView['by']): string | null {
   if (isLoopbackOnly) return LISTEN
   if (by === 'lan' && !isOnline) {
     if (unreached !== undefined) return unreached
-    if (bootstrap.length === 0) return router === undefined ? JOIN : `${JOIN}; or ${routerAdvice(router)}`
+    if (bootstrap.length === 0) return router === undefined ? JOIN : `${JOIN}; or ${routerAdvice(facts)}`
   }
-  return findsPaths ? routerAdvice(router) : `${INSTALL}; or ${routerAdvice(router)}`
+  return findsPaths ? routerAdvice(facts) : `${INSTALL}; or ${routerAdvice(facts)}`
 }
 
-function routerAdvice(router: RouterObstacle | undefined): string {
+function routerAdvice({ router, port = 4801 }: ReachFacts): string {
+  const forward = `forward TCP and UDP port ${port} to this machine, and start with --announce YOUR-PUBLIC-IP:${port}`
   if (router?.kind === 'refused')
-    return `allow port mapping for this device in your router, which refused it (${router.reason}); or ${FORWARD}`
-  if (router?.kind !== 'double-nat') return `turn on UPnP in your router; or ${FORWARD}`
+    return `allow port mapping for this device in your router, which refused it (${router.reason}); or ${forward}`
+  if (router?.kind !== 'double-nat') return `turn on UPnP in your router; or ${forward}`
   if (router.ip === undefined)
     return 'check the uplink of your router: it reports no public address, so it is offline or behind another NAT (double NAT)'
   return CARRIER_GRADE.test(router.ip)
     ? `ask your provider for a public IPv4 address: your router is behind carrier-grade NAT (${router.ip}), where port forwarding has no effect`
-    : `put one of your two routers in bridge mode (double NAT: the inner one has the private address ${router.ip}); or, on both routers, ${FORWARD}`
+    : `put one of your two routers in bridge mode (double NAT: the inner one has the private address ${router.ip}); or, on both routers, ${forward}`
 }
 
 const JOIN = 'start with --bootstrap and the address of a publicly reachable node'

@@ -133,6 +133,11 @@ describe('doctor names the obstacle', () => {
   }
 })
 
+it('advises forwarding the port that the node listens on', () => {
+  const { advice } = reachView({ ...none, isOnline: true, port: 5903 }, String, NOW)
+  assert.match(advice ?? '', /port 5903 .*YOUR-PUBLIC-IP:5903$/)
+})
+
 describe('doctor with a dead bootstrap address', () => {
   const bootstrap = [{ address: '/ip4/11.1.0.1/tcp/4801', isConnected: false }]
   for (const neighbours of [0, 1])
