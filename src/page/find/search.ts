@@ -125,15 +125,19 @@ export function sort(): void {
 export async function fetchTarget(target: string, bootstrap: readonly string[]): Promise<boolean> {
   clear()
   const { signal } = begin('fetching')
-  const connected = Promise.all(bootstrap.map(address => ask('POST /peers', { body: { address }, signal })))
-  const begun = connected.then(() => download(target, { signal }))
-  const isOver = await begun.then(
+  // The sender may be reachable without them.
+  const dials = await Promise.allSettled(
+    bootstrap.map(address => ask('POST /peers', { body: { address }, signal }))
+  )
+  const unreached = dials.find(dial => dial.status === 'rejected')
+  const isOver = await download(target, { signal }).then(
     ({ id }) => {
       if (target.startsWith('p2p:')) pastedLinks.set(id, target)
       return true
     },
     error => {
-      if (!signal.aborted) failure.value = explain(error)
+      const isNotFound = error instanceof ApiError && error.code === 'no-source'
+      if (!signal.aborted) failure.value = explain(isNotFound && unreached ? unreached.reason : error)
       return false
     }
   )

@@ -13,13 +13,17 @@ const CODE = /^(\d{4})((?:[\s.,_–—-]+\p{L}+){3})$/u
 const LINK =
   /^(p2pe?:|ipfs:|(https?:\/\/[^/]+)?\/ipfs\/|https?:\/\/\w+\.ipfs\.|baf[a-z2-7]{50,}$|Qm[1-9A-Za-z]{44}$)/
 /** People paste the whole command, however the sender starts the program. */
-const COMMAND = /^(?:.*p2pnode\S*\s+)?get\s+/
+const COMMAND = /^(?:.*p2pnode\S*\s+)?get\s+/i
+/** In any text around the command, such as the whole output of `send`. */
+const COMMAND_CODE = /p2pnode\S*\s+get\s+["']?(\d{4}(?:-[a-z]+){3,6})/i
 const BOOTSTRAP = /\s--bootstrap[\s=]+(\S+)/g
 
 export function readTyped(typed: string): Typed {
   const text = typed.trim()
   if (text === '') return { kind: 'nothing' }
   const bootstrap = [...text.matchAll(BOOTSTRAP)].map(([, address = '']) => unquoted(address))
+  const [, named] = COMMAND_CODE.exec(text) ?? []
+  if (named !== undefined) return { kind: 'code', target: named.toLowerCase(), bootstrap }
   const target = unquoted(text.replace(COMMAND, '').replace(BOOTSTRAP, '').trim())
   const [, number, rest = ''] = CODE.exec(target) ?? []
   const code = [number, ...(rest.match(/\p{L}+/gu) ?? [])].join('-').toLowerCase()

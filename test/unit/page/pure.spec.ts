@@ -55,6 +55,11 @@ describe('the field of the page', () => {
       target: `p2p:${cid}`,
       bootstrap: []
     })
+    for (const text of [
+      `P2PNODE GET ${target.toUpperCase()}.`,
+      `p2pnode get ${target} --outside waiting for the receiver`
+    ])
+      assert.deepEqual(readTyped(text), { kind: 'code', target, bootstrap: [] })
     for (const text of ['get lucky', '"2024 summer in iceland"'])
       assert.deepEqual(readTyped(text), { kind: 'words', text })
   })
