@@ -121,7 +121,7 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
     },
     setShares: paths => runs.parts.configured.set(paths),
     stop: async () => {
-      if (stopped === undefined) await running.node.leave()
+      if (stopped === undefined) await runs.parts.node().leave()
       await stop()
     }
   }
@@ -170,6 +170,7 @@ async function startNode(given: ParsedOptions): Promise<StartedNode> {
     if (reason !== undefined) tellWarning(parts.context, `nothing can be downloaded: ${reason}`)
     return parts
   })
+  starting.defer(() => events.close())
   await runs.start()
   starting.defer(async () => await runs.stop())
 
@@ -183,7 +184,9 @@ async function startNode(given: ParsedOptions): Promise<StartedNode> {
   const { context, node: api } = runs.parts
   const guarded = guardedNode(api(), {
     isStopped: () => stopped !== undefined,
-    restarting: () => runs.restarting()
+    restarting: () => runs.restarting(),
+    isChangingNetwork: () => runs.parts.isChangingNetwork(),
+    closed
   })
   return {
     running: { node: guarded, peerId: context.self, closed, stop, [Symbol.asyncDispose]: stop },
@@ -212,6 +215,7 @@ interface Parts extends Pick<Lasting, 'node'> {
   configured: ConfiguredShares
   features: Feature[]
   api: NodeParts
+  isChangingNetwork(): boolean
 }
 
 /** Each feature is built on earlier ones, and registers itself with their hooks. */
@@ -301,7 +305,16 @@ async function makeParts(
     restart,
     stopSoon
   }
-  return { context, host: network.host, transfer, configured, features, api, node }
+  return {
+    context,
+    host: network.host,
+    transfer,
+    configured,
+    features,
+    api,
+    node,
+    isChangingNetwork: group.isChanging
+  }
 }
 
 function settingsApi(

@@ -67,7 +67,7 @@ export function createGroup(
   network: Network,
   { api: { holdings, targets } }: Transfer,
   lasting: Pick<NodeParts, 'restart'> & { node(): NodeApi; goodbye(): Promise<unknown> }
-): Feature<'group'> {
+): Feature<'group'> & { isChanging(): boolean } {
   const { self, nickname, group: membership, privateKey, options, events, log } = context
   const { node } = lasting
   const folder = new GroupFolder(context.dataFolder)
@@ -124,7 +124,7 @@ export function createGroup(
     },
     onError
   })
-  return { api: { group: requests }, services: {}, warnings: removal }
+  return { api: { group: requests }, services: {}, warnings: removal, isChanging: () => requests.isChanging }
 }
 
 /** @throws unless it is a multiaddr that ends in a valid PeerId */

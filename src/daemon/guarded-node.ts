@@ -3,12 +3,15 @@
  * over that of the next run, or into a data folder that another node has opened since.
  */
 import type { NodeApi } from '../node/api/api.ts'
-import { nodeStops } from '../node/api/errors.ts'
+import { NodeError, nodeStops } from '../node/api/errors.ts'
 
 export interface Availability {
   isStopped(): boolean
   /** Resolves when no restart is in progress; undefined when none is. */
   restarting(): Promise<void> | undefined
+  /** From the request to create, join or leave a group until the node runs in its new network. */
+  isChangingNetwork(): boolean
+  closed: Promise<void>
 }
 
 type Method = (...args: unknown[]) => unknown
@@ -27,7 +30,7 @@ type Immediate<Api, Prefix extends string = ''> = {
  * - `now`: needs a run and cannot wait for one
  * - `stream`: waits for a restart, like the methods that return a promise
  */
-const KINDS: Readonly<Record<Immediate<NodeApi> | 'leave', 'always' | 'now' | 'stream'>> = {
+const KINDS: Readonly<Record<Immediate<NodeApi>, 'always' | 'now' | 'stream'>> = {
   status: 'always',
   stats: 'always',
   peers: 'always',
@@ -38,7 +41,6 @@ const KINDS: Readonly<Record<Immediate<NodeApi> | 'leave', 'always' | 'now' | 's
   values: 'always',
   events: 'always',
   asGuest: 'always',
-  leave: 'always',
   'access.blocks': 'always',
   'dht.table': 'always',
   'dht.ring': 'always',
@@ -61,8 +63,29 @@ const KINDS: Readonly<Record<Immediate<NodeApi> | 'leave', 'always' | 'now' | 's
   'replicas.restore': 'stream'
 }
 
+/** These reveal a name or content to the network. During a change of network, timing alone would decide to which one. */
+const REVEALING: ReadonlySet<string> = new Set([
+  'share',
+  'setAudience',
+  'addFile',
+  'send',
+  'search',
+  'get',
+  'openContent',
+  'resume',
+  'addWant',
+  'addValues',
+  'aggregate',
+  'dht.closest',
+  'dht.providers',
+  'drops.share',
+  'follows.add',
+  'replicas.put'
+])
+
 /** Calls wait for a restart to end. After `stop` they fail with `stopping`. */
-export function guardedNode(node: NodeApi, { isStopped, restarting }: Availability): NodeApi {
+export function guardedNode(node: NodeApi, availability: Availability): NodeApi {
+  const { isStopped, restarting, isChangingNetwork, closed } = availability
   const isRunning = (): boolean => !isStopped() && restarting() === undefined
 
   async function whenRunning<T>(call: () => T): Promise<T> {
@@ -73,15 +96,21 @@ export function guardedNode(node: NodeApi, { isStopped, restarting }: Availabili
     return call()
   }
 
-  async function* stream(call: () => unknown): AsyncGenerator<unknown> {
-    yield* (await whenRunning(call)) as AsyncIterable<unknown>
+  /** Like `stop`, it may be repeated, and resolves when the data folder is free. */
+  async function leave(): Promise<void> {
+    while (!isStopped() && !isRunning()) await restarting()
+    if (!isStopped()) await node.leave()
+    await closed
   }
 
   function invoke(name: string, call: () => unknown): unknown {
     const kind = KINDS[name as keyof typeof KINDS]
-    if (kind === 'always' || isRunning()) return call()
+    const isRefused = REVEALING.has(name) && isChangingNetwork()
+    if (name === 'leave') return leave()
+    if (kind === 'always' || (isRunning() && !isRefused)) return call()
     if (kind === 'now') throw nodeStops()
-    return kind === 'stream' ? stream(call) : whenRunning(call)
+    const result = (): Promise<unknown> => (isRefused ? Promise.reject(changingNetwork()) : whenRunning(call))
+    return kind === 'stream' ? streamOf(result) : result()
   }
 
   /** @param current - evaluated for each call, because a restart replaces `node.group` and its siblings */
@@ -98,4 +127,13 @@ export function guardedNode(node: NodeApi, { isStopped, restarting }: Availabili
   }
 
   return guard(() => node, '')
+}
+
+async function* streamOf(result: () => Promise<unknown>): AsyncGenerator<unknown> {
+  yield* (await result()) as AsyncIterable<unknown>
+}
+
+function changingNetwork(): NodeError {
+  const message = 'the node is changing its network; try again in a few seconds'
+  return new NodeError({ code: 'conflict', message })
 }

@@ -21,17 +21,13 @@ export async function startMemoryNode({ index, folder, node }: StartOptions): Pr
     name: `node${index}`,
     ...node
   })
-  const stop = async (): Promise<void> => {
-    await running.node.leave()
-    await running.closed
-  }
   return {
     ...localApi(running.node),
     index,
     peerId: running.peerId,
     address: running.node.status().addresses[0] ?? '',
     folder,
-    stop,
+    stop: () => running.node.leave(),
     kill: running.stop,
     [Symbol.asyncDispose]: running.stop
   }

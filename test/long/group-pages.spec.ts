@@ -23,6 +23,26 @@ const chromium = await findChromium()
 const axe = await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
 
 describe(`groups and follows on the page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
+  it('closes the question who may see a file when the node changes its network', async function () {
+    if (chromium === undefined) return this.skip()
+    await using resources = new AsyncDisposableStack()
+    const pages = await GroupPages.start(chromium, resources)
+    await pages.net.node(0).group.create('family')
+    const page = await pages.open(0)
+    await page.getByRole('link', { name: 'family' }).waitFor()
+    const dataTransfer = await page.evaluateHandle(`(() => {
+      const dropped = new DataTransfer()
+      dropped.items.add(new File(['secret'], 'diary.txt'))
+      return dropped
+    })()`)
+    await page.locator('main').dispatchEvent('drop', { dataTransfer })
+    const question = page.getByRole('heading', { name: en.ask.title('diary.txt') })
+    await question.waitFor()
+    await pages.net.node(0).group.leave()
+    await question.waitFor({ state: 'detached' })
+    assert.deepEqual(await pages.net.node(0).shares(), [])
+  })
+
   for (const [locale, w] of [
     ['en-GB', en],
     ['es-ES', es]

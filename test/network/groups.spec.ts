@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import { privateKeyFromProtobuf } from '@libp2p/crypto/keys'
 import { LevelDatastore } from 'datastore-level'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
@@ -63,6 +64,33 @@ describe('groups', () => {
       await assert.rejects(outsider.group.join((await founder.group.invite('x')).link), /for another group/)
       assert.deepEqual(await outsider.peers(), [])
     })
+
+  it('refuses to share or search while the node changes its network', async () => {
+    await using net = await startGroup(2, 0)
+    const node = net.node(1)
+    const path = join(node.folder, 'for the family.txt')
+    await writeFile(path, 'secret')
+    const { link } = await net.node(0).group.invite('m1')
+    const isIn = async () => Boolean((await node.status()).group)
+    for (const change of [
+      () => node.group.join(`${link}\nthis link is a secret`),
+      () => node.group.leave()
+    ]) {
+      const wasIn = await isIn()
+      const changed = change()
+      do {
+        const refusal = { code: 'conflict', message: /changing its network/ }
+        await Promise.all(
+          [node.share(path), node.search('family')].map(call => assert.rejects(call, refusal))
+        )
+        await setTimeout(5)
+      } while ((await isIn()) === wasIn)
+      await changed
+      assert.deepEqual(await node.shares(), [])
+    }
+    await assert.rejects(node.group.leave(), /not in a group/)
+    await node.share(path)
+  })
 
   it('cuts off a removed member everywhere, tells it why, and admits it again with a new invitation', async () => {
     await using net = await startGroup(4, 3, TCP)

@@ -122,6 +122,16 @@ describe('a node that starts again', function () {
     )
   })
 
+  it('ends its events and frees the data folder when it leaves, also during a restart', async () => {
+    const { node } = await start()
+    const events = Array.fromAsync(node.events({ signal: new AbortController().signal }))
+    await Promise.all([node.restart(), node.leave()])
+    await using _again = await start()
+    const types = (await events).map(({ event }) => event.type).filter(type => type.startsWith('node:'))
+    assert.deepEqual(types.sort(), ['node:leaving', 'node:restarted'])
+    await node.leave()
+  })
+
   it('keeps every change that is requested during a restart', async () => {
     await using running = await start()
     const { node } = running

@@ -114,7 +114,8 @@ async function switching<T>({ out, signal }: Context, request: Promise<T>): Prom
   try {
     return await request
   } catch (error) {
-    if (signal.aborted) out.warn(t`the node may still complete this change; check with: p2pnode group`)
+    if (signal.aborted)
+      out.warn(t`the node may still complete this change; wait a few seconds, then check with: p2pnode group`)
     throw error
   }
 }

@@ -295,8 +295,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'joined the group {}': 'este nodo se unió al grupo {}',
   "this link replaced this node's earlier invitation; revoking the earlier one no longer removes this node":
     'este enlace sustituyó la invitación anterior de este nodo; revocar la anterior ya no expulsa a este nodo',
-  'the node may still complete this change; check with: p2pnode group':
-    'el nodo aún puede completar este cambio; compruébalo con: p2pnode group',
+  'the node may still complete this change; wait a few seconds, then check with: p2pnode group':
+    'el nodo aún puede completar este cambio; espera unos segundos y compruébalo con: p2pnode group',
   'this node has seen no device with that invitation; to see which invitation each device uses, run: p2pnode group members':
     'este nodo no ha visto ningún dispositivo con esa invitación; para ver qué invitación usa cada dispositivo, ejecuta: p2pnode group members',
   'this node has seen {} with that invitation': 'este nodo ha visto {} con esa invitación',

@@ -18,6 +18,7 @@ export class EventLog {
    * machine would have done nothing else.
    */
   #lastId: number
+  readonly #closing = new AbortController()
 
   constructor(clock: Clock) {
     this.#clock = clock
@@ -29,6 +30,11 @@ export class EventLog {
     this.#remembered.push(numbered)
     if (this.#remembered.length > MAX_REMEMBERED) this.#remembered.shift()
     for (const listener of this.#listeners) listener(numbered)
+  }
+
+  /** Ends every `follow` after the events that it has not yielded yet. */
+  close(): void {
+    this.#closing.abort()
   }
 
   /** Calls `onEvent` from within `emit`, until `signal` aborts. */
@@ -54,7 +60,8 @@ export class EventLog {
     }
     const onAbort = (): void => wake?.()
     this.#listeners.add(onEvent)
-    signal.addEventListener('abort', onAbort)
+    const ended = AbortSignal.any([signal, this.#closing.signal])
+    ended.addEventListener('abort', onAbort)
     try {
       while (!signal.aborted) {
         const next = queue.shift()
@@ -62,13 +69,14 @@ export class EventLog {
           yield next
           continue
         }
+        if (ended.aborted) return
         await new Promise<void>(resolve => {
           wake = resolve
         })
       }
     } finally {
       this.#listeners.delete(onEvent)
-      signal.removeEventListener('abort', onAbort)
+      ended.removeEventListener('abort', onAbort)
     }
   }
 }

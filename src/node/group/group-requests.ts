@@ -55,9 +55,15 @@ export class GroupRequests implements GroupApi {
   readonly #ports: GroupRequestPorts
   readonly #turns = new TaskLanes<'all'>(1)
   #hasSwitched = false
+  #pendingChanges = 0
 
   constructor(ports: GroupRequestPorts) {
     this.#ports = ports
+  }
+
+  /** A create, join or leave has been requested, and has not ended. */
+  get isChanging(): boolean {
+    return this.#pendingChanges > 0
   }
 
   current(): Group | null {
@@ -65,7 +71,7 @@ export class GroupRequests implements GroupApi {
   }
 
   create(typed: string, options: SwitchOptions = {}): Promise<Group> {
-    return this.#inTurn(async () => {
+    return this.#change(async () => {
       const { statements, self } = this.#ports
       refuseInvitation('name', typed)
       const name = checked('name', groupCreateSchema.shape.name, typed)
@@ -87,7 +93,7 @@ export class GroupRequests implements GroupApi {
       const { membership, secret, invitations } = this.#founder('invite')
       if (invitations.some(each => each.label === label && !membership.removed.has(each.id)))
         throw conflict(
-          `${label} already has an invitation; choose another label, or revoke it with: p2pnode group remove ${label}`
+          `${label} already has an invitation; choose another label, or revoke it with: p2pnode group remove ${/^[\w.-]+$/.test(label) ? label : 'LABEL'}`
         )
       if (invitations.length >= MAX_INVITATIONS)
         throw conflict(`a group can issue at most ${MAX_INVITATIONS} invitations`)
@@ -114,7 +120,7 @@ export class GroupRequests implements GroupApi {
   }
 
   join(text: string, options: SwitchOptions = {}): Promise<JoinedGroup> {
-    return this.#inTurn(async () => {
+    return this.#change(async () => {
       const { statements, self, membership, onError } = this.#ports
       const { group: id, name, ...link } = await statements.readLink(text)
       this.#refuseOtherGroup(id)
@@ -188,12 +194,21 @@ export class GroupRequests implements GroupApi {
   }
 
   leave(options: SwitchOptions = {}): Promise<Group> {
-    return this.#inTurn(async () => {
+    return this.#change(async () => {
       const group = this.#membership().view()
       await this.#refuseStranding(options)
       await this.#switchTo(undefined)
       return group
     })
+  }
+
+  async #change<T>(work: () => Promise<T>): Promise<T> {
+    this.#pendingChanges++
+    try {
+      return await this.#inTurn(work)
+    } finally {
+      this.#pendingChanges--
+    }
   }
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {

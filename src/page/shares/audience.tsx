@@ -1,10 +1,10 @@
 /**
  * Choosing who may see a share.
  */
-import { useState } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import type { Audience } from '../../node/api/api.ts'
 import { isAdmin } from '../api/client.ts'
-import { nameOf, peers } from '../api/live.ts'
+import { nameOf, peers, status } from '../api/live.ts'
 import { useAttempt } from '../ui/attempt.ts'
 import { Dialog } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
@@ -55,6 +55,12 @@ export function AudienceDialog({ name, holdsHome = false, onShare, onSend, onClo
   const [chosen, setChosen] = useState<string>()
   const [isConfirmed, setConfirmed] = useState(!holdsHome)
   const [trouble, attempt] = useAttempt()
+  const network = status.value?.group?.id
+  const [askedIn] = useState(network)
+  // "Everyone" was chosen for one network, and means other people in the next.
+  useEffect(() => {
+    if (network !== askedIn) onClose()
+  }, [network])
   return (
     <Dialog title={w.ask.title(name)} onClose={onClose}>
       <h2>
