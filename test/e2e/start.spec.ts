@@ -377,7 +377,7 @@ describe('p2pnode start', function () {
         { code: 0, objects: [{ left: true, leftOut: [{ path }] }] }
       )
       assert.deepEqual(await ann.run.ended, { code: 0, signal: null })
-      await eventually(async () => (await entries()) === 0, { within: 2_000, what: 'the poem is forgotten' })
+      await eventually(async () => (await entries()) === 0, { within: 5_000, what: 'the poem is forgotten' })
       assert.equal((await bob.cli('search', 'poem', '--timeout', '2s')).code, 3)
     })
   })

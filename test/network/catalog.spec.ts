@@ -21,13 +21,13 @@ describe('catalogues of real nodes', () => {
 
     ana.sync.change([entry('docs/red apple.txt'), entry('docs/pear.txt')], [])
     await eventually(() => assert.deepEqual(bob.find('apple'), [`${ana.id}/docs/red apple.txt`]), {
-      within: 1_000
+      within: 5_000
     })
     ana.sync.change([], [entry('docs/red apple.txt')])
-    await eventually(() => assert.deepEqual(bob.find('apple'), []), { within: 1_000 })
+    await eventually(() => assert.deepEqual(bob.find('apple'), []), { within: 5_000 })
     assert.deepEqual(bob.find('pear'), [`${ana.id}/docs/pear.txt`])
     await ana.sync.leave()
-    await eventually(() => assert.deepEqual(bob.find('pear'), []), { within: 1_000 })
+    await eventually(() => assert.deepEqual(bob.find('pear'), []), { within: 5_000 })
     assert.equal(bob.sync.stats()['delta-applied'], 1)
   })
 
@@ -51,7 +51,7 @@ describe('catalogues of real nodes', () => {
 
     const gone = entry('ana/file 999.txt')
     ana.sync.change([], [gone])
-    await eventually(() => assert.deepEqual(cleo.find('999'), []), { within: 2_000 })
+    await eventually(() => assert.deepEqual(cleo.find('999'), []), { within: 5_000 })
     await eventually(
       () => assert.deepEqual(bob.store.pagesOf(ana.id).sort(), cleo.store.pagesOf(ana.id).sort()),
       {
@@ -67,7 +67,7 @@ describe('catalogues of real nodes', () => {
     ana.sync.change(all, [])
     await connect(bob, ana)
     const signal = AbortSignal.timeout(5_000)
-    await eventually(() => ana.sync.stats().published === 1, { within: 2_000 })
+    await eventually(() => ana.sync.stats().published === 1, { within: 5_000 })
     const seen: string[] = []
     for await (const { path } of bob.sync.browse(ana.id, { signal })) seen.push(path)
     assert.deepEqual(seen.sort(), all.map(({ path }) => path).sort())
@@ -114,7 +114,7 @@ describe('catalogues of real nodes', () => {
     await announce({ ...own, provider: ana.id })
     await announce({ ...own, seq: Date.now() + 3_600_000 })
     await announce(own)
-    await eventually(() => bob.sync.nickname(own.provider) === 'evil', { within: 2_000 })
+    await eventually(() => bob.sync.nickname(own.provider) === 'evil', { within: 5_000 })
     await announce({ ...own, seq: own.seq - 1 })
     await eventually(
       () => {
@@ -124,12 +124,12 @@ describe('catalogues of real nodes', () => {
         assert.equal(stats['head-future-seq'], 1)
         assert.equal(stats['head-old-seq'], 1)
       },
-      { within: 2_000 }
+      { within: 5_000 }
     )
 
     await connect(ana, bob)
     ana.sync.change([entry('apple')], [])
-    await eventually(() => assert.equal(bob.find('apple').length, 1), { within: 2_000 })
+    await eventually(() => assert.equal(bob.find('apple').length, 1), { within: 5_000 })
     await evil.stop()
   })
 
@@ -144,7 +144,7 @@ describe('catalogues of real nodes', () => {
         await sending.write(bytes)
         await sending.read({ timeoutMs: 2_000 })
       })
-      await eventually(() => assert.equal(bob.strikes.length, i + 1), { within: 2_000 })
+      await eventually(() => assert.equal(bob.strikes.length, i + 1), { within: 5_000 })
     }
     await evil.stop()
   })

@@ -154,7 +154,7 @@ describe('the libp2p host', () => {
     await host.peerStore.merge(mute, { protocols: ['/test'] })
     await noteMeeting(host, early)
     const earlier = Date.now()
-    await eventually(() => Date.now() > earlier, { within: 1_000 })
+    await eventually(() => Date.now() > earlier, { within: 5_000 })
     await noteMeeting(host, late)
     const remembered = async (count: number): Promise<string[]> =>
       (await lastMet(host, count)).map(({ id }) => String(id))

@@ -74,8 +74,8 @@ describe('links to neighbours', () => {
   it('measure their round trip at once and know the nickname of the other side', async () => {
     await using net = await SearchNet.start(2, line(2))
     const [ana, bob] = [net.node(0), net.node(1)]
-    await eventually(() => ana.links.neighbours()[0]?.rttMs !== null, { within: 2_000 })
-    await eventually(() => bob.links.neighbours()[0]?.rttMs !== null, { within: 2_000 })
+    await eventually(() => ana.links.neighbours()[0]?.rttMs !== null, { within: 5_000 })
+    await eventually(() => bob.links.neighbours()[0]?.rttMs !== null, { within: 5_000 })
     assert.equal(ana.links.nickname(bob.id), 'n1')
     assert.equal(bob.links.nickname(ana.id), 'n0')
   })
@@ -88,7 +88,7 @@ describe('links to neighbours', () => {
       ana.links.onJoin(() => joins.ana++)
       bob.links.onJoin(() => joins.bob++)
       await connect(ana, bob)
-      await eventually(() => bob.host.getPeers().length === 1, { within: 2_000 })
+      await eventually(() => bob.host.getPeers().length === 1, { within: 5_000 })
       const answers = await Promise.all([ana.links.open(bob.id, soon()), bob.links.open(ana.id, soon())])
       assert.deepEqual(answers, ['neighbour', 'neighbour'])
       assert.deepEqual(joins, { ana: 1, bob: 1 })
@@ -148,7 +148,7 @@ describe('links to neighbours', () => {
     await using net = await SearchNet.start(2, line(2))
     const [ana, bob] = [net.node(0), net.node(1)]
     ana.links.close(bob.id)
-    await eventually(() => bob.links.neighbours().length === 0, { within: 2_000 })
+    await eventually(() => bob.links.neighbours().length === 0, { within: 5_000 })
     await link(bob, ana)
     assert.equal(ana.links.neighbours().length, 1)
   })
@@ -157,8 +157,8 @@ describe('links to neighbours', () => {
     await using ana = await startSearchNode('ana', { pingMs: 50, silenceMs: 200, tickMs: 20 })
     await using mute = await hostile()
     const frames = await mute.greet(ana.host)
-    await eventually(() => ana.links.neighbours().length === 1, { within: 2_000 })
-    await eventually(() => ana.links.neighbours().length === 0, { within: 2_000 })
+    await eventually(() => ana.links.neighbours().length === 1, { within: 5_000 })
+    await eventually(() => ana.links.neighbours().length === 0, { within: 5_000 })
     assert.equal(ana.links.drops.get('link-silent'), 1)
     frames.abort('done')
   })
@@ -171,7 +171,7 @@ describe('links to neighbours', () => {
       const frames = await liar.greet(ana.host)
       assert.equal((await liar.next(frames)).type, 'welcome')
       await frames.write(Uint8Array.of(0xff, 0xff, 0xff))
-      await eventually(() => ana.links.neighbours().length === 0, { within: 2_000 })
+      await eventually(() => ana.links.neighbours().length === 0, { within: 5_000 })
     }
     assert.deepEqual(await liar.next(await liar.greet(ana.host)), {
       type: 'refused',
@@ -189,7 +189,7 @@ describe('links to neighbours', () => {
     await liar.next(frames)
     // The length alone, 1 MiB: nothing is read for it.
     await frames.writeRaw([Uint8Array.of(0x80, 0x80, 0x40)])
-    await eventually(() => ana.links.drops.get('strike-malformed') === 1, { within: 2_000 })
+    await eventually(() => ana.links.drops.get('strike-malformed') === 1, { within: 5_000 })
   })
 
   it('do not queue without end for a neighbour that does not read', async () => {

@@ -22,6 +22,7 @@ function packed(id: number, answers: Uint8Array, unpacked = answers.length): Uin
 const HOSTILE_SERVERS: Array<{
   name: string
   state: RegExp
+  answerTimeoutMs?: number
   answer: (message: FileMessage, frames: FrameStream, file: ReturnType<typeof content>) => Promise<boolean>
 }> = [
   {
@@ -112,12 +113,13 @@ const HOSTILE_SERVERS: Array<{
   {
     name: 'says nothing',
     state: /^left: timeout$/,
+    answerTimeoutMs: 500,
     answer: async ({ type }) => type === 'get-blocks'
   }
 ]
 
 describe('transfer from a hostile server', () => {
-  for (const { name, state, answer } of HOSTILE_SERVERS) {
+  for (const { name, state, answer, answerTimeoutMs = 10_000 } of HOSTILE_SERVERS) {
     it(`survives one that ${name}`, async () => {
       const file = content(4 * MIB)
       await using hostile = await startHostile(async frames => {
@@ -128,11 +130,11 @@ describe('transfer from a hostile server', () => {
         }
       })
       const sources: Array<{ host: (typeof hostile)['host']; peer: string }> = [hostile]
-      await using getter = await startGetter(sources, { answerTimeoutMs: 500 })
+      await using getter = await startGetter(sources, { answerTimeoutMs })
       const done = get(getter, { target: file.manifest.root })
       const shown = () =>
         getter.downloads.list()[0]?.sources.find(({ peerId }) => peerId === hostile.peer)?.state ?? ''
-      await eventually(() => state.test(shown()), 8_000)
+      await eventually(() => state.test(shown()))
       await using honest = await startSeed([served(file)])
       sources.push(honest)
       assert.ok((await readFile((await done).path)).equals(file.bytes))

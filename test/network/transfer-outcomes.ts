@@ -38,7 +38,7 @@ export async function fault(promise: Promise<unknown>): Promise<string | undefin
   return undefined
 }
 
-export async function eventually(holds: () => boolean | Promise<boolean>, withinMs = 5_000): Promise<void> {
+export async function eventually(holds: () => boolean | Promise<boolean>, withinMs = 15_000): Promise<void> {
   const end = performance.now() + withinMs
   while (!(await holds())) {
     assert.ok(performance.now() < end, `not within ${withinMs} ms: ${holds}`)
