@@ -13,7 +13,7 @@ import { entries, entry } from '../unit/catalog/fixtures.ts'
 import { connect, hearEachOther, startBareHost, startCatalogNode } from './catalog-hosts.ts'
 
 describe('catalogues of real nodes', () => {
-  it('have a shared file within a second, lose it within a second, and everything at goodbye', async () => {
+  it('learn of a shared file and of its removal, and forget everything at goodbye', async () => {
     await using ana = await startCatalogNode('ana')
     await using bob = await startCatalogNode('bob')
     await connect(ana, bob)
