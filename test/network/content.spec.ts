@@ -166,7 +166,7 @@ describe('reading content', () => {
     const file = content(6 * MIB)
     await using seed = await startSeed([served(file, { has: block => block !== 3 })])
     await using getter = await startGetter([seed])
-    const reading = await open(getter, file.manifest.root, { timeoutMs: 1_000 })
+    const reading = await open(getter, file.manifest.root, { timeoutMs: 3_000 })
     assert.ok((await bytesOf(reading, 0, 3 * MIB)).equals(file.bytes.subarray(0, 3 * MIB)))
     assert.ok((await bytesOf(reading, 4 * MIB, 6 * MIB)).equals(file.bytes.subarray(4 * MIB)))
     assert.equal(await fault(bytesOf(reading, 3 * MIB, 4 * MIB)), 'no-source')

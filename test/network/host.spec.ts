@@ -68,6 +68,8 @@ describe('the libp2p host', () => {
     await using resources = new AsyncDisposableStack()
     const [ann, bob] = [await startHost(resources), await startHost(resources)]
     const connection = await ann.dial(bob.getMultiaddrs())
+    // A dial can resolve before the other side has registered the connection.
+    await eventually(() => bob.getConnections(ann.peerId).length > 0)
     // The monitor pings every connection every 10 s, the DHT those of its contacts of which it is not sure.
     await Promise.all([
       ...Array.from({ length: 3 }, () => ann.services.ping.ping(bob.peerId)),

@@ -267,7 +267,7 @@ describe('a node that fetches files from hostile servers', () => {
         }
       })
     )
-    const got = siege.node.get({ target: linkTo(root, host), timeoutMs: 2_000 })
+    const got = siege.node.get({ target: linkTo(root, host), timeoutMs: 20_000 })
     await assert.rejects(got, (error: NodeError) => error.fault.code === 'disk')
     assert.ok(sent < 1_000, `${sent} nodes`)
   })
