@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import { link, mkdir, mkdtemp, open, rm, stat, utimes } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
 import type { Download, DownloadSource } from '../../src/node/api/api.ts'
 import { eventually, type ProcessNode, startProcessNode } from '../../src/testnet/index.ts'
 import { sha256Of, writeNoise } from '../support/noise-file.ts'
@@ -141,6 +142,7 @@ export async function sourceLies(test: PerTest, size: number): Promise<void> {
   const cid = await yard.cid(honest)
   await first.stop()
   await spoil(yard.copyOf('liar'), size)
+  forgetCtimes(first)
   const liar = await yard.start('liar', { shares: [yard.copyOf('liar')] })
   assert.equal(await yard.cid(liar), cid, 'the node believes that nothing has changed')
   const getter = await yard.start('getter', { bootstrap: [liar.address, honest.address] })
@@ -152,7 +154,13 @@ export async function sourceLies(test: PerTest, size: number): Promise<void> {
   assert.equal(of(done.sources, honest)?.bytes, size)
 }
 
-/** Changes a byte of every block and nothing that a file system tells. */
+/** As on a file system whose ctime shows nothing. */
+function forgetCtimes({ data }: ProcessNode): void {
+  using database = new DatabaseSync(join(data, 'hashes.db'))
+  database.exec('delete from file_status')
+}
+
+/** Changes a byte of every block, and keeps the size and the mtime. */
 async function spoil(path: string, size: number): Promise<void> {
   const file = await open(path, 'r+')
   for (let at = 0; at < size; at += MIB) {
