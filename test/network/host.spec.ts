@@ -78,6 +78,19 @@ describe('the libp2p host', () => {
     assert.equal(connection.status, 'open')
   })
 
+  it('advertises a protocol again that it has stopped serving for a while', async () => {
+    await using resources = new AsyncDisposableStack()
+    const [ann, bob] = [await startHost(resources), await startHost(resources)]
+    const protocol = '/relay-like/1.0.0'
+    // As after a crash, the peer store knows the protocol before it is registered.
+    await ann.peerStore.merge(ann.peerId, { protocols: [protocol] })
+    await ann.handle(protocol, () => {})
+    await ann.unhandle(protocol)
+    await ann.handle(protocol, () => {})
+    await bob.dial(ann.getMultiaddrs())
+    await eventually(async () => (await bob.peerStore.get(ann.peerId)).protocols.includes(protocol))
+  })
+
   it('writes nothing into the peer store for a ping', async () => {
     await using resources = new AsyncDisposableStack()
     const written: string[] = []

@@ -207,7 +207,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
         : {})
     }
   })
-  skipIdleWrites(host.peerStore)
+  skipIdleWrites(host.peerStore, host.peerId)
   return host as unknown as Host
 }
 
