@@ -263,7 +263,8 @@ export class GroupRequests implements GroupApi {
     const names = (isOwn: boolean): string =>
       listed(stranded.filter(each => each.isOwn === isOwn).map(({ name }) => name))
     const reasons = [
-      names(true) && `only other nodes have your ${names(true)} (get them back with: p2pnode restore)`,
+      names(true) &&
+        `only other nodes are known to have your ${names(true)} (get them back with: p2pnode replicas --restore DIR)`,
       names(false) && `this node may hold the last copy of ${names(false)} (hand it over with: p2pnode leave)`
     ].filter(Boolean)
     if (reasons.length > 0)

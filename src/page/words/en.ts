@@ -134,7 +134,8 @@ export const en = {
     values: (names: string) => `Members can aggregate your values: ${names}.`,
     showAll: (n: number) => `Show all ${f.number(n)}`,
     stranding: 'Changing the network would put the last copy of a file out of reach.',
-    strandedOwn: (name: string) => `Only other nodes have your ${name}. Get it back first: p2pnode restore`,
+    strandedOwn: (name: string) =>
+      `Only other nodes have your ${name}. Get it back first: p2pnode replicas --restore DIR`,
     strandedHeld: (name: string) =>
       `This node may hold the last copy of ${name}. Hand it over first: p2pnode leave`,
     force: 'Proceed anyway, and accept that these files may be lost',

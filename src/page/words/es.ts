@@ -133,7 +133,8 @@ export const es: Words = {
     values: names => `Los miembros pueden agregar tus valores: ${names}.`,
     showAll: n => `Mostrar los ${f.number(n)}`,
     stranding: 'Cambiar de red dejaría fuera de alcance la última copia de un archivo.',
-    strandedOwn: name => `Solo otros nodos tienen tu ${name}. Recupéralo antes: p2pnode restore`,
+    strandedOwn: name =>
+      `Solo otros nodos tienen tu ${name}. Recupéralo antes: p2pnode replicas --restore CARPETA`,
     strandedHeld: name => `Este nodo quizá guarda la última copia de ${name}. Entrégala antes: p2pnode leave`,
     force: 'Continuar de todos modos y aceptar que estos archivos pueden perderse',
     joinTitle: 'Unirse a un grupo',
