@@ -3,7 +3,7 @@
  */
 
 /** Also matches inside URLs, and never matches a quote or backslash, so JSON stays valid. */
-const INVITATION = /(p2pnode-group(?::|%3A))[\w-]+/gi
+const INVITATION = /(p2pnode-\s?group(?::|%3A))[\w-]+/gi
 
 export function containsInvitation(text: string): boolean {
   return text.search(INVITATION) >= 0

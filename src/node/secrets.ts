@@ -25,6 +25,12 @@ export function refuseInvitation(field: string, text: string): void {
 /** Checks a text that other nodes would receive. @throws NodeError `bad-input`, which does not repeat the text */
 export function refuseSecrets(field: string, text: string): void {
   refuseInvitation(field, text)
+  // Longer than any file name.
+  if (/[\w-]{256}/.test(text))
+    throw badInput(
+      field,
+      'this looks like part of a secret invitation; use the whole link with: p2pnode group join LINK'
+    )
   if (/p2pe(?::|%3A)/i.test(text) || text.search(KEY) >= 0)
     throw badInput(
       field,

@@ -3,7 +3,6 @@
  */
 
 import { createHash } from 'node:crypto'
-import { withoutSentence } from '../base/without-sentence.ts'
 import { WireError } from './errors.ts'
 import {
   addressesFromBytes,
@@ -112,14 +111,24 @@ export function formatInvitation({ invitation, secret, name, addresses }: Invita
   return INVITATION_SCHEME + Buffer.concat([body, checksumOf(body)]).toString('base64url')
 }
 
-/** Whitespace is ignored, because mail programs wrap long lines. @throws WireError */
+/** An invitation anywhere in a message. Mail programs wrap and quote long lines, also at the hyphen. */
+export const PASTED_INVITATION = /p2pnode-[\s>]{0,8}group:([\w\s>-]{0,8192})/i
+
+/** The checksum shows where a wrapped link ends, and the words after it begin. @throws WireError */
+function invitationBody(text: string): Buffer {
+  let link = ''
+  for (const piece of PASTED_INVITATION.exec(text)?.[1]?.match(/[\w-]+/g) ?? []) {
+    link += piece
+    const bytes = Buffer.from(link, 'base64url')
+    const body = bytes.subarray(0, -CHECKSUM_BYTES)
+    if (checksumOf(body).equals(bytes.subarray(-CHECKSUM_BYTES))) return body
+  }
+  throw new WireError({ code: 'malformed', field: 'link' })
+}
+
+/** @throws WireError */
 export function parseInvitation(text: string): InvitationLink {
-  const link = withoutSentence(text).replace(/\s/g, '')
-  const bytes = Buffer.from(link.slice(INVITATION_SCHEME.length), 'base64url')
-  const body = bytes.subarray(0, -CHECKSUM_BYTES)
-  if (!checksumOf(body).equals(bytes.subarray(-CHECKSUM_BYTES)))
-    throw new WireError({ code: 'malformed', field: 'link' })
-  const { invitation, secret, name, addresses } = parseFrame(pb.InvitationLink, body, LINK)
+  const { invitation, secret, name, addresses } = parseFrame(pb.InvitationLink, invitationBody(text), LINK)
   return {
     invitation: some(invitation, 'invitation', MAX_STATEMENT_BYTES),
     secret: exactly(secret, 'secret', SECRET_BYTES),

@@ -5,6 +5,7 @@ import type { PeerKey } from '../../base/ports.ts'
 import {
   INVITATION_SCHEME,
   type InvitationLink,
+  PASTED_INVITATION,
   parseInvitation,
   type Ticket
 } from '../../wire/group-message.ts'
@@ -33,7 +34,7 @@ export class Statements {
 
   /** @throws NodeError `bad-input`, which does not repeat the link */
   async readLink(text: string): Promise<InvitationLink & { group: PeerKey }> {
-    if (!text.trimStart().toLowerCase().startsWith(INVITATION_SCHEME))
+    if (!PASTED_INVITATION.test(text))
       throw badInput('link', `this is not an invitation to a group; those begin with ${INVITATION_SCHEME}`)
     let link: InvitationLink
     try {

@@ -16,17 +16,22 @@ const LINK =
 const COMMAND = /^(?:.*p2pnode\S*\s+)?get\s+/i
 /** In any text around the command, such as the whole output of `send`. */
 const COMMAND_CODE = /p2pnode\S*\s+get\s+["']?(\d{4}(?:-[a-z]+){3,6})/i
+/** With the punctuation of a chat message. */
+const MARKED_CODE = /^["'`“(<]*(\d{4}(?:-[a-z]+){3})["'`”)>.,!?]+$/i
+/** The node ignores marks and a sentence after a link. */
+const LINK_IN_TEXT = /\bp2pe?:baf[a-z2-7]{50}.*/s
 const BOOTSTRAP = /\s--bootstrap[\s=]+(\S+)/g
 
 export function readTyped(typed: string): Typed {
   const text = typed.trim()
   if (text === '') return { kind: 'nothing' }
   const bootstrap = [...text.matchAll(BOOTSTRAP)].map(([, address = '']) => unquoted(address))
-  const [, named] = COMMAND_CODE.exec(text) ?? []
+  const [, named] = COMMAND_CODE.exec(text) ?? MARKED_CODE.exec(text) ?? []
   if (named !== undefined) return { kind: 'code', target: named.toLowerCase(), bootstrap }
-  const target = unquoted(text.replace(COMMAND, '').replace(BOOTSTRAP, '').trim())
-  const [, number, rest = ''] = CODE.exec(target) ?? []
-  const code = [number, ...(rest.match(/\p{L}+/gu) ?? [])].join('-').toLowerCase()
+  const rest = unquoted(text.replace(COMMAND, '').replace(BOOTSTRAP, '').trim())
+  const target = LINK_IN_TEXT.exec(rest)?.[0] ?? rest
+  const [, number, words = ''] = CODE.exec(target) ?? []
+  const code = [number, ...(words.match(/\p{L}+/gu) ?? [])].join('-').toLowerCase()
   // Quotation marks make a phrase of a search.
   if (number !== undefined && !text.startsWith('"')) return { kind: 'code', target: code, bootstrap }
   return LINK.test(target) ? { kind: 'link', target, bootstrap } : { kind: 'words', text }

@@ -35,6 +35,8 @@ describe('the field of the page', () => {
     ['4821 Maple Ocean Violet', 'code'],
     ['p2pnode get 4821-maple-ocean-violet', 'code'],
     [`p2p:${cid}+size=7`, 'link'],
+    ['"4821-maple-ocean-violet".', 'code'],
+    [`Ana: <p2p:${cid}+size=7>`, 'link'],
     [cid, 'link'],
     [`https://ipfs.io/ipfs/${cid}`, 'link']
   ] as const)
@@ -71,6 +73,8 @@ describe('the field of the page', () => {
       '?q=p2pnode-group%3Aa-B_1'
     ])
       assert.equal(invitationIn(typed), 'p2pnode-group:a-B_1')
+    assert.equal(invitationIn('p2pnode- group:a-B_1'), 'p2pnode-group:a-B_1')
+    assert.equal(invitationIn('aB_1'.repeat(80)), `p2pnode-group:${'aB_1'.repeat(80)}`)
     assert.equal(invitationIn('p2pnode group photos'), undefined)
   })
 })
