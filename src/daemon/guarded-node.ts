@@ -88,12 +88,14 @@ export function guardedNode(node: NodeApi, availability: Availability): NodeApi 
   const { isStopped, restarting, isChangingNetwork, closed } = availability
   const isRunning = (): boolean => !isStopped() && restarting() === undefined
 
-  async function whenRunning<T>(call: () => T): Promise<T> {
-    while (!isRunning()) {
+  async function whenRunning<T>(call: () => T, isRefused: () => boolean): Promise<T> {
+    for (;;) {
       if (isStopped()) throw nodeStops()
+      // Also after the wait: a change of network may have waited for the same restart.
+      if (isRefused()) throw changingNetwork()
+      if (isRunning()) return call()
       await restarting()
     }
-    return call()
   }
 
   /** Like `stop`, it may be repeated, and resolves when the data folder is free. */
@@ -105,11 +107,11 @@ export function guardedNode(node: NodeApi, availability: Availability): NodeApi 
 
   function invoke(name: string, call: () => unknown): unknown {
     const kind = KINDS[name as keyof typeof KINDS]
-    const isRefused = REVEALING.has(name) && isChangingNetwork()
+    const isRefused = (): boolean => REVEALING.has(name) && isChangingNetwork()
     if (name === 'leave') return leave()
-    if (kind === 'always' || (isRunning() && !isRefused)) return call()
+    if (kind === 'always' || (isRunning() && !isRefused())) return call()
     if (kind === 'now') throw nodeStops()
-    const result = (): Promise<unknown> => (isRefused ? Promise.reject(changingNetwork()) : whenRunning(call))
+    const result = (): Promise<unknown> => whenRunning(call, isRefused)
     return kind === 'stream' ? streamOf(result) : result()
   }
 
@@ -134,6 +136,6 @@ async function* streamOf(result: () => Promise<unknown>): AsyncGenerator<unknown
 }
 
 function changingNetwork(): NodeError {
-  const message = 'the node is changing its network; try again in a few seconds'
-  return new NodeError({ code: 'conflict', message })
+  const message = 'the node is switching networks; try again in a few seconds'
+  return new NodeError({ code: 'conflict', field: 'network', message })
 }

@@ -7,6 +7,7 @@ import { privateKeyFromProtobuf } from '@libp2p/crypto/keys'
 import { LevelDatastore } from 'datastore-level'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
 import { GroupFolder } from '../../src/daemon/group-folder.ts'
+import { createNode } from '../../src/index.ts'
 import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
 import { formatInvitation, parseInvitation } from '../../src/wire/group-message.ts'
 
@@ -79,7 +80,7 @@ describe('groups', () => {
       const wasIn = await isIn()
       const changed = change()
       do {
-        const refusal = { code: 'conflict', message: /changing its network/ }
+        const refusal = { code: 'conflict', message: /switching networks/ }
         await Promise.all(
           [node.share(path), node.search('family')].map(call => assert.rejects(call, refusal))
         )
@@ -90,6 +91,31 @@ describe('groups', () => {
     }
     await assert.rejects(node.group.leave(), /not in a group/)
     await node.share(path)
+  })
+
+  it('refuses a share that waited for the same restart as a change of network', async () => {
+    await using net = await Testnet.start({ nodes: 1 })
+    const { folder } = net.node(0)
+    const [data, downloads, path] = [join(folder, 'own'), join(folder, 'got'), join(folder, 'secret.txt')]
+    await writeFile(path, 'secret')
+    await using running = await createNode({ data, downloads, lan: false, listen: '127.0.0.1:0' })
+    const { node } = running
+    await Promise.all([
+      node.restart(),
+      node.group.create('family'),
+      assert.rejects(node.share(path), /switching networks/)
+    ])
+  })
+
+  it('finds an invitation in a message, and never searches for one', async () => {
+    await using net = await startGroup(2, 0)
+    const { link } = await net.node(0).group.invite('m1')
+    const quoted = link.replace(/.{60}/g, '$&\r\n> ')
+    const broken = link.replace('-', '-\n')
+    for (const text of [`Hi Ana,\n${link}\nlove, Mum`, `<${link}>`, `> ${quoted}\nthanks`, broken])
+      assert.equal((await net.node(1).group.preview(text)).name, 'family')
+    for (const text of [broken, link.slice(link.indexOf(':') + 1)])
+      await assert.rejects(net.node(1).search(text), /secret invitation/)
   })
 
   it('cuts off a removed member everywhere, tells it why, and admits it again with a new invitation', async () => {

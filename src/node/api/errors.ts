@@ -10,7 +10,7 @@ export type NodeFault =
   | { code: 'bad-content'; message: string }
   /** `isLasting`: waiting for the disk does not help, as with a name that is too long for it. `isAway`: it is not mounted. */
   | { code: 'disk'; message: string; isLasting?: true; isAway?: true }
-  /** `field`: the option that overrides the refusal. */
+  /** `field`: the option that overrides the refusal, or `network` while the node switches networks. */
   | { code: 'conflict'; message: string; field?: string }
   /** It would go later: others take all the room now. */
   | { code: 'busy'; message: string }

@@ -23,7 +23,7 @@ const CAUSES: ReadonlyArray<readonly [message: RegExp, cause: string]> = [
   ],
   [/ is not a content id|^this p2pe?: link /, 'El enlace no es válido o está incompleto: cópialo de nuevo'],
   [/^this is not an invitation/, 'Esto no es una invitación a un grupo'],
-  [/^the node is changing its network/, 'El nodo está cambiando de red: inténtalo de nuevo en unos segundos'],
+  [/^the node is switching networks/, 'El nodo está cambiando de red: inténtalo de nuevo en unos segundos'],
   // Addresses and sources
   [/^\S+ must be HOST:PORT| is not a multiaddr/, 'La dirección no es válida: usa la forma 192.168.1.5:4801'],
   [
