@@ -1,4 +1,4 @@
-/** The invitation in a text, which may be a whole command or message. A wrapped link contains spaces, and a double click selects it without its prefix. */
+/** The invitation in a text, which may be a whole command or message. It may be wrapped, or copied without its prefix. */
 export function invitationIn(typed: string): string | undefined {
   const [, rest] =
     /p2pnode-\s*group(?::|%3A)([\w\s>-]*)/i.exec(typed) ?? /^\s*([\w-]{256,})\s*$/.exec(typed) ?? []
