@@ -116,6 +116,8 @@ describe('publishing through the API', () => {
 
   it('names the files of a restricted drop that are already public', async () => {
     await drop(['menu.txt', 'cafe/map.txt'], 'all')
+    // A public drop returns before its files are hashed.
+    await until(async () => (await announced()).join() === 'map.txt,menu.txt')
     const { json } = await drop(['menu.txt', 'cafe/map.txt', 'cafe/rent.txt'], 'lan')
     assert.deepEqual(json.alreadyPublic, ['cafe/map.txt', 'menu.txt'])
   })
