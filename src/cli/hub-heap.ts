@@ -7,13 +7,16 @@ import type { NodeApi } from '../node/api/api.ts'
 import { MAX_CHOSEN_NEIGHBOURS } from '../node/peers/supervisor.ts'
 
 /** V8 reads them at each collection, so they apply to a running process. */
+const USUAL_GROWTH_FLAG = '--heap-growing-percent=100'
 const GROWTH_FLAG = '--heap-growing-percent=20'
 const FLAGS = ['--semi-space-growth-factor=1', GROWTH_FLAG, '--optimize-for-size']
-const LARGE_HEAP_BYTES = 160 * 2 ** 20
+const LARGE_HEAP_BYTES = 96 * 2 ** 20
 const CHECK_MS = 1_000
 
 /** The flags hold for the whole process, so the library leaves them to its host. Ends when `signal` aborts. */
 export async function limitHeapOfHub(node: NodeApi, signal: AbortSignal): Promise<void> {
+  // A limit of four times the live size, which is V8's own choice, would still apply after the heap has become large.
+  setFlagsFromString(USUAL_GROWTH_FLAG)
   using _large = setInterval(() => {
     if (getHeapStatistics().used_heap_size > LARGE_HEAP_BYTES) setFlagsFromString(GROWTH_FLAG)
   }, CHECK_MS).unref()

@@ -11,9 +11,6 @@ import type { World } from './world.ts'
 /** bin/p2pnode, two folders up from src/cli and from dist/program alike. */
 export const PROGRAM = fileURLToPath(new URL('../../bin/p2pnode', import.meta.url))
 
-/** For nodes that run for days: without it, V8's young generation takes 50 MiB more after long downloads (decision 19). */
-export const HEAP_FLAG = '--max-semi-space-size=8'
-
 const SUGGESTED_COMMAND = /(?<=[:,] |[`(]|^ +|\b(?:or|then|run) )p2pnode(?= [a-z-])/gm
 
 type Place = Pick<World, 'env' | 'cwd' | 'platform' | 'home'>

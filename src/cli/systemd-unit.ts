@@ -2,8 +2,9 @@
  * The unit file of a node that systemd runs for a user: systemd.service(5), systemd.syntax(7).
  */
 import { dirname, join } from 'node:path'
+import { HEAP_FLAG } from '../adapters/os/programs.ts'
 import { EXIT } from '../client/exit-codes.ts'
-import { HEAP_FLAG, invocation, PROGRAM, shellFolders } from './invocation.ts'
+import { invocation, PROGRAM, shellFolders } from './invocation.ts'
 import type { World } from './world.ts'
 
 export const UNIT = 'p2pnode.service'

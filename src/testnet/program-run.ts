@@ -3,7 +3,7 @@
  */
 
 import { fileURLToPath } from 'node:url'
-import { type ChildProcess, spawn } from '../adapters/os/programs.ts'
+import { type ChildProcess, HEAP_FLAG, spawn } from '../adapters/os/programs.ts'
 
 export const BIN = fileURLToPath(new URL('../../bin/p2pnode', import.meta.url))
 
@@ -38,7 +38,9 @@ export class ProgramRun implements AsyncDisposable {
   #news = Promise.withResolvers<void>()
 
   constructor(args: readonly string[], { prefix = [], env = {}, cwd }: RunOptions = {}) {
-    const [command, ...rest] = [...prefix, process.execPath, BIN, ...args] as [string, ...string[]]
+    // With a channel open, the program cannot restart itself with this flag.
+    const flags = args[0] === 'start' ? [HEAP_FLAG] : []
+    const [command, ...rest] = [...prefix, process.execPath, ...flags, BIN, ...args] as [string, ...string[]]
     const child = spawn(command, rest, {
       // bin/p2pnode ends when the channel breaks: a node goes on without its reader, and must not without this process.
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],

@@ -79,3 +79,6 @@ function isExecutable(path: string): boolean {
     return false
   }
 }
+
+/** For each process that runs a node: without it, V8's young generation grows to 128 MiB (decision 19). */
+export const HEAP_FLAG = '--max-semi-space-size=8'
