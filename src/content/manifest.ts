@@ -4,7 +4,7 @@
  */
 import { equals } from 'multiformats/bytes'
 import { BLOCK_BYTES, HASH_BYTES, MAX_NODE_LINKS } from '../wire/limits.ts'
-import { type Codec, cidText, sha256, sha256OfPieces } from './cid.ts'
+import { type Codec, cidText, parseCid, sha256, sha256OfPieces } from './cid.ts'
 import { blockCount, blockLength, innerLevels, linkSizes, nodesOnLevel } from './dag-shape.ts'
 import { encodeInnerNode, type NodeLink } from './inner-node.ts'
 
@@ -36,22 +36,58 @@ export function buildManifest(digests: Uint8Array | readonly Uint8Array[], size:
   if (packed.length !== blocks * HASH_BYTES) {
     throw new RangeError(`${size} bytes have ${blocks} blocks, got ${packed.length / HASH_BYTES} digests`)
   }
-  const digest = (index: number): Uint8Array => {
-    if (index < 0 || index >= blocks) throw new RangeError(`block ${index} of ${blocks}`)
-    return packed.subarray(index * HASH_BYTES, (index + 1) * HASH_BYTES)
+  return blocks === 1 ? new LeafManifest(cidText('raw', packed), size) : new TreeManifest(packed, size)
+}
+
+class TreeManifest implements Manifest {
+  readonly root: string
+  readonly size: number
+  readonly blocks: number
+  readonly digests: Uint8Array
+
+  constructor(digests: Uint8Array, size: number) {
+    this.root = cidText('dag-pb', sha256(encodeLevels(digests, size)[0]!))
+    this.size = size
+    this.blocks = blockCount(size)
+    this.digests = digests
   }
-  const root =
-    blocks === 1 ? cidText('raw', packed) : cidText('dag-pb', sha256(encodeLevels(packed, size)[0]!))
-  return {
-    root,
-    size,
-    blocks,
-    digests: packed,
-    digest,
-    get innerNodes() {
-      return blocks === 1 ? [] : encodeLevels(packed, size)
-    }
+
+  get innerNodes(): Uint8Array[] {
+    return encodeLevels(this.digests, this.size)
   }
+
+  digest(index: number): Uint8Array {
+    return digestOf(this, index)
+  }
+}
+
+/** Keeps only the cid, which contains the one digest: a folder download holds a manifest for each of its files. */
+class LeafManifest implements Manifest {
+  readonly root: string
+  readonly size: number
+  readonly blocks = 1
+
+  constructor(root: string, size: number) {
+    this.root = root
+    this.size = size
+  }
+
+  get digests(): Uint8Array {
+    return parseCid(this.root).digest
+  }
+
+  get innerNodes(): Uint8Array[] {
+    return []
+  }
+
+  digest(index: number): Uint8Array {
+    return digestOf(this, index)
+  }
+}
+
+function digestOf({ blocks, digests }: Manifest, index: number): Uint8Array {
+  if (index < 0 || index >= blocks) throw new RangeError(`block ${index} of ${blocks}`)
+  return digests.subarray(index * HASH_BYTES, (index + 1) * HASH_BYTES)
 }
 
 /**

@@ -160,7 +160,7 @@ describe('a founder on a new machine', function () {
   })
 
   for (const key of ['missing', 'new'])
-    it(`is still the founder with only group.json and a ${key} key, while a member is told how to rejoin`, async () => {
+    it(`is still the founder with only group.json and a ${key} key, while a member gets instructions to rejoin`, async () => {
       let ben = await member('ben')
       for (const name of ['ana', 'ben']) {
         await mkdir(dataOf(`${name}2`), { recursive: true })

@@ -145,6 +145,8 @@ export class SqlitePlacedIndex implements PlacedIndex {
         for (const source of change.dropped ?? [])
           run('delete from files where copy = ? and source = ?', source)
         for (const row of change.rows ?? []) run(PUT, ...valuesOf(row))
+        for (const { source, placing } of change.placing ?? [])
+          run('update files set placing = ?3 where copy = ?1 and source = ?2', source, placing)
         for (const folder of change.cleared ?? [])
           run('delete from nodes where copy = ? and folder = ?', folder)
         for (const { folder, slots, bytes } of change.nodes ?? [])

@@ -254,7 +254,8 @@ export class DownloadItem {
     this.job = job
     if (job instanceof DownloadJob) for (const [reader, block] of this.#readers) job.readAt(reader, block)
     const running = job.run(this.#halt.signal)
-    this.#running = running.catch(() => undefined)
+    // Without the result, which has an entry for each file of a folder.
+    this.#running = Promise.allSettled([running]).then(() => undefined)
     try {
       return { result: await running, placement: job.placement as Placement }
     } finally {

@@ -621,7 +621,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     const { record } = item
     // In this order: a file that the index has settled is not part of a later result.
     await this.#withhold(item, result)
-    placement.record()
+    await placement.record()
     // A file that was already there may be private.
     const isFetched = 'files' in result || result.outcome === 'written'
     const isHeld = item.isListed && record.finish === 'hold' && isFetched

@@ -20,13 +20,34 @@ export interface HoldTerms {
   onStale?: ((absolute: string) => void) | undefined
 }
 
-interface Holding {
-  content: HeldFile | ServedFile
-  terms: HoldTerms
+/** A class, not closures: a share has one for each of its files. */
+class Holding implements Disposable {
+  readonly content: HeldFile | ServedFile
+  readonly terms: HoldTerms
+  /** Other holdings of the same cid. */
+  older: Holding | undefined
+  newer: Holding | undefined
+  #remove: ((holding: Holding) => void) | undefined
+
+  constructor(content: HeldFile | ServedFile, terms: HoldTerms, remove: (holding: Holding) => void) {
+    this.content = content
+    this.terms = terms
+    this.#remove = remove
+  }
+
+  get isActive(): boolean {
+    return this.#remove !== undefined
+  }
+
+  [Symbol.dispose](): void {
+    const remove = this.#remove
+    this.#remove = undefined
+    remove?.(this)
+  }
 }
 
-/** By cid. The same content may be held at several paths, and one path by several owners. */
-type Index = Map<string, Holding[]>
+/** The newest holding of each cid. The same content may be held at several paths, and one path by several owners. */
+type Index = Map<string, Holding>
 
 export class Holdings implements BlockSource {
   readonly #self: PeerKey
@@ -46,14 +67,18 @@ export class Holdings implements BlockSource {
 
   /** Serves content from now until the result is disposed. Other holdings of the same content are unaffected. */
   hold({ files = [], folders = [] }: HeldTree, terms: HoldTerms): Disposable {
-    const held = [...files, ...folders].map(content => ({ content, terms }))
-    for (const holding of held) this.#add(holding)
+    const held = [...files, ...folders].map(content => this.#add(content, terms, this.#remove))
     return {
       [Symbol.dispose]: () => {
-        for (const holding of held.splice(0).reverse()) this.#remove(holding)
+        for (const holding of held.splice(0)) holding[Symbol.dispose]()
         this.#onWithdrawn?.()
       }
     }
+  }
+
+  /** As `hold`, with a third of the memory. */
+  holdFile(file: HeldFile, terms: HoldTerms): Disposable {
+    return this.#add(file, terms, this.#withdraw)
   }
 
   /** Prefers the newest content held for `asker` in particular, so that a send delivers its own dates and modes. */
@@ -90,7 +115,7 @@ export class Holdings implements BlockSource {
 
   /** Whether a cid is public, or in a restricted share. Sends are neither. */
   isShared(cid: string): boolean {
-    return this.isPublic(cid) || this.#private.get(cid)?.some(({ terms }) => terms.isShare) === true
+    return this.isPublic(cid) || newestFirst(this.#private.get(cid)).some(({ terms }) => terms.isShare)
   }
 
   hasPath(absolute: string): boolean {
@@ -105,20 +130,29 @@ export class Holdings implements BlockSource {
     return 'file' in content ? await this.#reader.open(content, terms.onStale) : content
   }
 
-  #add(holding: Holding): void {
+  #add(content: Holding['content'], terms: HoldTerms, remove: (holding: Holding) => void): Holding {
+    const holding = new Holding(content, terms, remove)
     const [index, cid] = this.#slotOf(holding)
-    const others = index.get(cid)
-    if (others === undefined) index.set(cid, [holding])
-    else others.push(holding)
-    if ('file' in holding.content) this.#countPath(holding.content.file.absolute, 1)
+    holding.older = index.get(cid)
+    if (holding.older !== undefined) holding.older.newer = holding
+    index.set(cid, holding)
+    if ('file' in content) this.#countPath(content.file.absolute, 1)
+    return holding
   }
 
-  #remove(holding: Holding): void {
+  readonly #remove = (holding: Holding): void => {
     const [index, cid] = this.#slotOf(holding)
-    const others = index.get(cid)
-    others?.splice(others.lastIndexOf(holding), 1)
-    if (others?.length === 0) index.delete(cid)
-    if ('file' in holding.content) this.#countPath(holding.content.file.absolute, -1)
+    const { content, older, newer } = holding
+    if (older !== undefined) older.newer = newer
+    if (newer !== undefined) newer.older = older
+    else if (older !== undefined) index.set(cid, older)
+    else index.delete(cid)
+    if ('file' in content) this.#countPath(content.file.absolute, -1)
+  }
+
+  readonly #withdraw = (holding: Holding): void => {
+    this.#remove(holding)
+    this.#onWithdrawn?.()
   }
 
   #slotOf({ content, terms }: Holding): [Index, string] {
@@ -137,7 +171,8 @@ export class Holdings implements BlockSource {
   }
 }
 
-/** Without copying: one cid may have thousands of holdings. The list may shrink meanwhile. */
-function* newestFirst(holdings: readonly Holding[] = []): Generator<Holding> {
-  for (let i = holdings.length - 1; i >= 0; i = Math.min(i, holdings.length) - 1) yield holdings[i] as Holding
+/** Without copying: one cid may have thousands of holdings. Some may end meanwhile. */
+function* newestFirst(newest: Holding | undefined): Generator<Holding> {
+  for (let holding = newest; holding !== undefined; holding = holding.older)
+    if (holding.isActive) yield holding
 }

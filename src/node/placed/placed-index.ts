@@ -39,7 +39,7 @@ export interface FollowTerms {
 }
 
 /**
- * Who may learn that this node has some content.
+ * The peers to whom this node may reveal that it has a file's content.
  *
  * - `public`: anyone
  * - `from PEER…`: the peers that sent it privately
@@ -110,6 +110,8 @@ export interface StoredNode {
 export interface IndexChange {
   copy?: Partial<Copy>
   rows?: Iterable<Row>
+  /** Existing rows of which only `placing` has changed. */
+  placing?: Iterable<Pick<Row, 'source' | 'placing'>>
   /** Sources. */
   dropped?: Iterable<string>
   /** Folders whose nodes are deleted before `nodes` are written. */

@@ -28,9 +28,11 @@ export class FinishedFiles {
     )
   }
 
-  isChanged(path: string): boolean {
+  /** `changed`: other bytes have been there since. Undefined if nothing was fetched to this path. */
+  stateAt(path: string): 'fetched' | 'changed' | undefined {
     const rows = this.#rowsAt(path)
-    return rows.length > 0 && rows.every(({ row }) => row.origin === 'changed')
+    if (rows.length === 0) return undefined
+    return rows.every(({ row }) => row.origin === 'changed') ? 'changed' : 'fetched'
   }
 
   /** Absolute. */

@@ -71,7 +71,7 @@ export class ShareFiles {
   readonly #known = new Map<string, KnownFile>()
   /** Of those that lie elsewhere in the share: path, and where that is. */
   readonly #links = new Map<string, string>()
-  /** By path. Each is told once however often it is found. */
+  /** By path, without duplicates. */
   readonly #errors = new Map<string, KnownError[]>()
   /** Includes every folder that has errors below it. */
   readonly #errorFolders = new Set<string>()

@@ -20,6 +20,7 @@ import {
   placeOf,
   type Row
 } from '../../placed/placed-index.ts'
+import { writeInSlices } from '../../placed/write-in-slices.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { DownloadsOptions, FileResult } from '../download-ports.ts'
@@ -116,7 +117,7 @@ export class Placement {
       Object.assign(row, { state: 'pending', note: row.note === 'empty' ? row.note : null })
     const follow = this.copy.follow && { ...this.copy.follow, isAdopting: false }
     const copy = { ...change.copy, cid: this.#record.cid, origin: originOf(this.#record), follow }
-    this.#ports.placed.write(this.copy.id, { ...change, copy, rows })
+    await writeInSlices(this.#ports.placed, this.copy.id, { ...change, copy, rows }, this.#signal)
     await forEachLimit(wanted, CONCURRENT_FILES, step => this.#recognise(step))
     for (const [step, donor] of moves) await this.#move(donor, step)
   }
@@ -148,7 +149,7 @@ export class Placement {
   announce(targets: readonly string[]): void {
     const rows = targets.flatMap(target => this.#wanted.get(target)?.row ?? [])
     for (const row of rows) row.placing = row.wanted?.cid ?? null
-    this.#ports.placed.write(this.copy.id, { rows })
+    this.#ports.placed.write(this.copy.id, { placing: rows })
   }
 
   /** Call it just before a file gets its name. @returns how to place it @throws NodeError `disk` */
@@ -218,8 +219,8 @@ export class Placement {
       await files.trash.prune(this.copy.root, clock.now(), this.#startedAt).catch(onError)
   }
 
-  /** Writes the outcome of every step. Durable when it returns. @throws NodeError `disk` */
-  record(): void {
+  /** Writes the outcome of every step. Durable when it resolves. @throws NodeError `disk` */
+  async record(): Promise<void> {
     const isDropped = ({ action }: Step): boolean =>
       action === 'forget' || action === 'remove' || (action === 'orphan' && this.copy.follow === undefined)
     const steps = [...this.#wanted.values(), ...this.#gone.filter(step => !isDropped(step))]
@@ -232,12 +233,13 @@ export class Placement {
         state: null,
         written: row.wanted && { ...row.wanted, stamp: null, digests: null }
       })
-    this.#ports.placed.write(this.copy.id, {
+    const outcome = {
       copy: { hasFinished: true, origin: originOf(this.#record) },
       dropped: [...this.#gone.filter(isDropped).map(({ row }) => row), ...gone].map(({ source }) => source),
-      rows: [...kept, ...steps.map(step => this.#settled(step))],
+      rows: [...steps, ...kept].values().map(each => ('action' in each ? this.#settled(each) : each)),
       isDurable: true
-    })
+    }
+    await writeInSlices(this.#ports.placed, this.copy.id, outcome, this.#signal)
   }
 
   /** Absolute paths that no longer hold a file of the version. */

@@ -186,8 +186,7 @@ export class EntryBatches {
     this.#removed = new Map()
     this.#views = new Map()
     for (const { entry, file, terms } of added)
-      if (file != null)
-        this.#held.set(entry, this.#ports.holdings.hold({ files: [{ cid: entry.cid, file }] }, terms))
+      if (file != null) this.#held.set(entry, this.#ports.holdings.holdFile({ cid: entry.cid, file }, terms))
     const announced = added.filter(isPublic).map(({ entry }) => entry)
     if (announced.length > 0 || removed.length > 0) {
       for (const { entry, reason } of this.#announce(announced, removed))

@@ -255,10 +255,10 @@ export class ShareScan {
         for (const known of this.#knownAt(new Set([found.unsure]))) files.onSeen(known, scan)
       return
     }
-    if (files.finished?.has(found.path) === false) return
-    if (files.finished?.isChanged(found.path)) {
-      files.addChanged(found.path)
-      return
+    if (files.finished !== undefined) {
+      const state = files.finished.stateAt(found.path)
+      if (state === 'changed') files.addChanged(found.path)
+      if (state !== 'fetched') return
     }
     const known = files.get(found.path)
     if (known != null) {

@@ -1,0 +1,30 @@
+/**
+ * Writes a large change to the index in several transactions, so that the node keeps answering meanwhile.
+ */
+import { setImmediate as yieldTurn } from 'node:timers/promises'
+import type { IndexChange, PlacedIndex, Row } from './placed-index.ts'
+
+export const SLICE_ROWS = 2_000
+
+/**
+ * Until the last transaction, the copy counts as unfinished: after a crash, the next run compares every row with its version.
+ *
+ * @param rows - read one slice at a time
+ * @throws NodeError `disk`, or the reason of `signal`
+ */
+export async function writeInSlices(
+  placed: PlacedIndex,
+  id: string,
+  { rows, ...change }: IndexChange & { rows: Iterable<Row> },
+  signal: AbortSignal
+): Promise<void> {
+  const hasFinished = placed.copy(id)?.hasFinished
+  const slice: Row[] = []
+  for (const row of rows) {
+    if (slice.push(row) < SLICE_ROWS) continue
+    placed.write(id, { copy: { hasFinished: false }, rows: slice.splice(0) })
+    await yieldTurn()
+    signal.throwIfAborted()
+  }
+  placed.write(id, { ...change, copy: { hasFinished, ...change.copy }, rows: slice })
+}
