@@ -52,6 +52,7 @@ export function createFollows(
     finder,
     files: transfer.partFiles,
     placed: transfer.placed,
+    folders: transfer.folders,
     watcher: new Watcher(),
     realPath: path => futureRealPath(path, scanner),
     downloadsFolder: options.downloads,

@@ -91,6 +91,15 @@ describe('bin/p2pnode', () => {
     assert.equal(JSON.parse(err).code, 'not-running')
   })
 
+  it('runs a node with a limited young generation, and other commands without a restart', async function () {
+    requires(this, 'POSIX signals')
+    const report = join(folder, 'report.cjs')
+    await writeFile(report, "process.on('exit', () => console.error(process.execArgv.join(' ')))")
+    const isLimited = async (...args: string[]) =>
+      /--max-semi-space-size=8/.test((await run([BIN, ...args], { NODE_OPTIONS: `--require ${report}` })).err)
+    assert.deepEqual([await isLimited('start', '--help'), await isLimited('peers')], [true, false])
+  })
+
   it('finds its sources through a symbolic link', async function () {
     requires(this, 'symbolic links')
     const link = join(folder, 'link')

@@ -312,6 +312,57 @@ describe('A followed folder', function () {
       assert.deepEqual(stateOf(ben).conflicts, [])
     })
 
+  for (const to of ['all', 'ben'])
+    it(`tells edits from updates after its index is lost and both sides have changed files, shared with ${to}`, async () => {
+      const files = { 'a.txt': 'a', 'b.txt': 'b', 'both.txt': 'old', 'sub/c.txt': 'c', 'same.txt': 'same' }
+      await follow(files, to === 'all' ? to : [ben.peerId])
+      await writeTree(copy, { 'both.txt': 'mine' })
+      await writeTree(original, { 'both.txt': 'second' })
+      await becomes({ ...files, 'both.txt': 'mine', 'both (2).txt': 'second' })
+      await ben.stop()
+      await rm(join(nodes.folder, 'ben/data/placed.db'))
+      await writeTree(copy, { 'sub/c.txt': 'my c', 'own.txt': 'own' })
+      await rm(join(original, 'b.txt'))
+      await writeTree(original, { 'a.txt': 'changed', 'both.txt': 'third' })
+      await ana.node.scan(undefined, { signal })
+      ben = await nodes.start('ben', [ana])
+      const mine = { 'sub/c.txt': 'my c', 'own.txt': 'own', 'both.txt': 'mine' }
+      await becomes({ ...mine, 'a.txt': 'changed', 'both (2).txt': 'third', 'same.txt': 'same' })
+      const { conflicts, edited, extra } = stateOf(ben)
+      assert.deepEqual(
+        [conflicts.map(({ path }) => path), edited, extra],
+        ['both.txt', 'sub/c.txt', 'own.txt'].map(name => [join(copy, name)])
+      )
+    })
+
+  it('continues in a copy that was moved under another name, but not in a folder that only contains some equal files', async () => {
+    const target = await follow({ 'a.txt': 'a', 'b.txt': 'b', 'c.txt': 'c' })
+    const [moved, other] = [join(nodes.folder, 'Holiday'), join(nodes.folder, 'Pictures')]
+    await ben.node.follows.remove('Photos')
+    await rename(copy, moved)
+    await cp(moved, other, { recursive: true })
+    await writeTree(original, { 'a.txt': 'changed' })
+    assert.equal((await ben.node.follows.add({ target, output: moved })).path, moved)
+    await becomes()
+    assert.equal((await ben.node.follows.add({ target, output: other })).path, join(other, 'Photos'))
+  })
+
+  it("gives an author's file the name that the copy of a conflict had", async () => {
+    await follow({ 'a.txt': 'a' })
+    await writeTree(copy, { 'a.txt': 'mine' })
+    await writeTree(original, { 'a.txt': 'second' })
+    await becomes({ 'a.txt': 'mine', 'a (2).txt': 'second' })
+    await writeTree(original, { 'a (2).txt': 'another' })
+    await becomes({ 'a.txt': 'mine', 'a (2).txt': 'another', 'a (3).txt': 'second' })
+    const { conflicts, renamed } = stateOf(ben)
+    assert.deepEqual(
+      [conflicts, renamed],
+      [[{ path: join(copy, 'a.txt'), savedAs: join(copy, 'a (3).txt') }], []]
+    )
+    await ben.node.follows.resolve({ path: 'a.txt', keep: 'theirs' })
+    await becomes()
+  })
+
   it('lists the files that it saves under a portable name', async function () {
     requires(this, 'POSIX file names')
     copy = (await ben.node.follows.add({ target: await share({ 'a:b.txt': 'a' }) })).path

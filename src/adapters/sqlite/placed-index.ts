@@ -3,7 +3,9 @@
  */
 import { existsSync } from 'node:fs'
 import type { DatabaseSync, SQLInputValue, SQLOutputValue, StatementSync } from 'node:sqlite'
+import { cidText, sha256 } from '../../content/index.ts'
 import { NodeError } from '../../node/api/errors.ts'
+import type { FolderNodes } from '../../node/holdings/ports.ts'
 import {
   type Copy,
   type IndexChange,
@@ -236,6 +238,12 @@ export class SqlitePlacedIndex implements PlacedIndex {
   nodes(id: string, folder: string): Uint8Array[] {
     const sql = 'select bytes from nodes where copy = ? and folder = ? order by length(slots), slots'
     return this.#select(id, sql, folder).map(({ bytes }) => bytes as Uint8Array)
+  }
+
+  allNodes(id: string): FolderNodes {
+    const folders = this.#select(id, 'select distinct folder from nodes where copy = ? order by folder')
+    const all = folders.map(({ folder }) => this.nodes(id, folder as string))
+    return new Map(all.map(nodes => [cidText('dag-pb', sha256(nodes[0] as Uint8Array)), nodes]))
   }
 
   #where(id: string, condition: string, ...values: SQLInputValue[]): Row[] {

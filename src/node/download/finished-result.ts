@@ -4,8 +4,7 @@
 
 import { basename, dirname, join } from 'node:path'
 import type { RenamedFile } from '../api/api.ts'
-import type { FolderNodes } from '../holdings/ports.ts'
-import { type Copy, isFolderRow, type PlacedIndex, placeOf } from '../placed/placed-index.ts'
+import { type Copy, type PlacedIndex, placeOf } from '../placed/placed-index.ts'
 import type { PlacedFile, Reshared } from '../share/finished-downloads.ts'
 import type { DownloadResult } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
@@ -61,15 +60,7 @@ export function resharedOf(
     copy: copy.id,
     target: record.sourceName === undefined ? record.target : join(dirname(record.target), record.name),
     withdrawn: placement.withdrawn(),
-    nodes: needsNodes ? (isUpdate ? nodesOf(copy, placed) : result.nodes) : undefined,
+    nodes: needsNodes ? (isUpdate ? placed.allNodes(copy.id) : result.nodes) : undefined,
     isUpdate
   }
-}
-
-/** The root comes first. */
-function nodesOf({ id }: Copy, placed: PlacedIndex): FolderNodes {
-  const nodes = new Map<string, Uint8Array[]>()
-  for (const row of placed.rows(id))
-    if (isFolderRow(row) && row.wanted) nodes.set(row.wanted.cid, placed.nodes(id, row.source))
-  return nodes
 }

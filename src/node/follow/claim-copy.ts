@@ -13,7 +13,10 @@ import { lookAt } from '../download/placing/on-disk.ts'
 import { type Copy, newRow, type Row } from '../placed/placed-index.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
 import type { SavedFollow } from './ports.ts'
+import type { TreeBackup } from './tree-backup.ts'
 import type { SignedVersion } from './version-rules.ts'
+
+const SAMPLED_FILES = 100
 
 export interface ClaimPorts extends Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'> {
   downloads: Pick<Downloads, 'recordsAt'>
@@ -23,7 +26,7 @@ export interface ClaimPorts extends Pick<DownloadsOptions, 'files' | 'placed' | 
 export async function claimCopy(
   saved: SavedFollow,
   version: SignedVersion,
-  ports: ClaimPorts,
+  ports: ClaimPorts & { backup: TreeBackup },
   signal: AbortSignal
 ): Promise<Copy> {
   const { placed, files } = ports
@@ -39,7 +42,8 @@ export async function claimCopy(
   if (!isKept && (await files.stat(saved.path))?.isFolder) {
     const moved = placed.copies().findLast(copy => saved.isNew && copy.follow !== undefined && isSame(copy))
     // A file that equals an earlier version of the author's is outdated, not edited.
-    for (const row of moved ? placed.rows(moved.id) : await provenRows(saved, version, ports, signal))
+    const known = moved ? [...placed.rows(moved.id)] : await provenRows(saved, version, ports, signal)
+    for (const row of known.length > 0 ? known : await ports.backup.rows(signal))
       rows.push({ ...row, wanted: null, state: 'pending' })
   }
   if (!saved.isNew) for (const row of unlistedRows(saved, id, ports)) rows.push(row)
@@ -51,6 +55,22 @@ export async function claimCopy(
   const follow = { id: saved.id, cid: '', marks: [], keepsDeleted: saved.keepDeleted === true, isAdopting }
   placed.write(id, { copy: { follow, identity, hasFinished: false }, rows, isDurable: true })
   return placed.copy(id) as Copy
+}
+
+/** Whether `path` is a former copy of the folder with this identity, moved or renamed within its disk. */
+export async function isMovedCopy(
+  path: string,
+  identity: string | undefined,
+  { placed, files, onError }: Pick<ClaimPorts, 'placed' | 'files' | 'onError'>
+): Promise<boolean> {
+  for (const copy of placed.copies())
+    if (identity !== undefined && copy.identity === identity)
+      for (const row of Iterator.from(placed.rows(copy.id))
+        .filter(({ written }) => written?.stamp)
+        .take(SAMPLED_FILES))
+        if ((await files.lstat(join(path, row.path)).catch(onError))?.stamp === row.written?.stamp)
+          return true
+  return false
 }
 
 function releasedCopy({ name, path }: SavedFollow, { downloads, placed }: ClaimPorts): Copy | undefined {

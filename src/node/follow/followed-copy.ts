@@ -10,6 +10,7 @@ import { type Copy, isFolderRow, placeOf, type Row, type RowState } from '../pla
 import type { ShareWatch, ShareWatcher } from '../share/share-ports.ts'
 import { type ClaimPorts, claimCopy } from './claim-copy.ts'
 import type { SavedFollow } from './ports.ts'
+import { type BackupPorts, TreeBackup } from './tree-backup.ts'
 import type { SignedVersion } from './version-rules.ts'
 
 /** All files are checked at most this often, and for at most 1 % of the time; or for 20 % after more changes than a watch can list. */
@@ -18,7 +19,7 @@ const PAUSE_FACTOR = { periodic: 100, changed: 4 }
 /** Paths in each list. */
 const MAX_LISTED = 1_000
 
-export interface CopyPorts extends ClaimPorts {
+export interface CopyPorts extends ClaimPorts, BackupPorts {
   watcher: ShareWatcher
 }
 
@@ -28,6 +29,7 @@ export class FollowedCopy {
   differences: Differences = { edited: [], waiting: [], unavailable: [], extra: [] }
   /** When `check` will next look at every file, by `performance.now`. */
   checkAt = 0
+  readonly backup: TreeBackup
   readonly #saved: SavedFollow
   readonly #ports: CopyPorts
   readonly #onChange: () => void
@@ -42,6 +44,7 @@ export class FollowedCopy {
     this.#saved = saved
     this.#ports = ports
     this.#onChange = onChange
+    this.backup = new TreeBackup(saved, ports)
   }
 
   /** Every file has been checked since the node started. */
@@ -63,7 +66,7 @@ export class FollowedCopy {
     await files.checkMounted(this.#saved.path)
     let copy = this.#copy()
     if (copy === undefined) {
-      copy = await claimCopy(this.#saved, version, this.#ports, signal)
+      copy = await claimCopy(this.#saved, version, { ...this.#ports, backup: this.backup }, signal)
       this.checkAt = 0
     }
     const terms = {
@@ -107,6 +110,7 @@ export class FollowedCopy {
         this.#extra.add(path)
       }
     if (isFull) {
+      await this.backUp()
       const endedAt = performance.now()
       this.#lastCheck = { endedAt, ms: endedAt - startedAt }
       this.checkAt = endedAt + Math.max(MIN_CHECK_PAUSE_MS, PAUSE_FACTOR.periodic * this.#lastCheck.ms)
@@ -183,6 +187,13 @@ export class FollowedCopy {
     })
     this.list()
     this.#onChanged([row.path])
+  }
+
+  /** Does nothing while the files are between two versions. */
+  async backUp(): Promise<void> {
+    const copy = this.#copy()
+    const isSettled = copy?.hasFinished && this.#ports.placed.withState(copy.id, ['pending'], 1).length === 0
+    if (isSettled) await this.backup.save(copy)
   }
 
   async close(): Promise<void> {

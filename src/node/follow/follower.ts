@@ -68,6 +68,7 @@ export class Follower {
   async stop(): Promise<void> {
     this.#running?.stop.abort(new Error('the folder is no longer followed'))
     await this.#running?.ended
+    if (this.#running !== undefined) await this.copy.backUp().catch(this.#ports.onError)
     await this.copy.close()
   }
 

@@ -16,6 +16,7 @@ import { isInside } from '../share/share-refusals.ts'
 import { checkedTarget, type Targets } from '../targets.ts'
 import { temporaryNode } from '../temporary-node.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
+import { isMovedCopy } from './claim-copy.ts'
 import { Follower, type FollowerPorts } from './follower.ts'
 import { identifyFolder } from './identify-folder.ts'
 import type { FollowStore, SavedFollow } from './ports.ts'
@@ -155,6 +156,7 @@ export class Follows implements FollowsApi {
         throw error
       })
       await follower.stop()
+      await follower.copy.backup.remove()
       await this.#ports.downloads.cancelUnfinished(view.path)
       this.#ports.onUpdated(view, true)
       return view
@@ -242,8 +244,9 @@ export class Follows implements FollowsApi {
     // `-o` may name the existing copy itself.
     const isCopy =
       output !== undefined &&
-      basename(resolve(output)) === basename(named) &&
-      (await files.lstat(named)) === undefined
+      (await files.lstat(named)) === undefined &&
+      (basename(resolve(output)) === basename(named) ||
+        (await isMovedCopy(resolve(output), identityOf(target), this.#ports)))
     const first = isCopy ? resolve(output) : named
     const isTaken = async (path: string): Promise<boolean> =>
       !this.isFollowed(path) &&

@@ -1,6 +1,7 @@
 /**
  * The one record of what downloads and follows have written to disk. It decides what may be replaced, removed, reused and reshared.
  */
+import type { FolderNodes } from '../holdings/ports.ts'
 
 /** The files of one owner: a download with its updates, or a follow. */
 export interface Copy {
@@ -145,6 +146,8 @@ export interface PlacedIndex {
   node(id: string, folder: string, slots: string): Uint8Array | undefined
   /** Breadth first. */
   nodes(id: string, folder: string): Uint8Array[]
+  /** The root comes first. */
+  allNodes(id: string): FolderNodes
 }
 
 export function newRow(source: string, path: string): Row {

@@ -150,7 +150,7 @@ async function hashExisting(
 ): Promise<Manifest | undefined> {
   const facts = await lstat(path).catch(() => undefined)
   if (facts?.isFile() !== true || facts.size !== size) return undefined
-  const handle = await open(path, 'r')
+  const handle = await open(path, 'r').catch(error => Promise.reject(diskError(error, 'read', path)))
   try {
     const memory = Buffer.allocUnsafe(Math.min(size, BLOCK_BYTES))
     const digests: Uint8Array[] = []

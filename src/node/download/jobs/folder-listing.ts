@@ -248,7 +248,10 @@ function placesOf(
   const isTaken = (name: string): boolean =>
     base
       ?.at(inside(name))
-      .some(({ wanted, source }) => wanted !== null && !isGone(posix.basename(source))) === true
+      .some(
+        ({ wanted, savedAs, source }) =>
+          wanted !== null && savedAs === null && !isGone(posix.basename(source))
+      ) === true
   const fresh = all.filter(each => each.path === undefined)
   for (const { name, link: entry } of named(fresh, names, isTaken)) entry.path = inside(name)
   return all.map(({ name, link, source, path = '' }) => ({

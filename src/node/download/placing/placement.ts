@@ -94,7 +94,10 @@ export class Placement {
     const wanted = steps.filter(({ row }) => row.wanted !== null)
     this.#gone = steps.filter(({ row }) => row.wanted === null)
     if (isEmpty) for (const { row } of steps) row.savedAs = null
-    else await this.#planner.examine(steps)
+    else {
+      await this.#planner.freeNames(rows)
+      await this.#planner.examine(steps)
+    }
     const donors = this.#donorsFor(wanted)
     await this.#confirm(wanted, new Set(donors.values().flatMap(same => same.values())))
     if (await this.#clearTheWay(wanted, donors))
@@ -293,9 +296,10 @@ export class Placement {
     if (this.#record.update?.isConfirmed !== false) return
     const removed = this.#gone.filter(step => step.action === 'remove' && !donors.has(step))
     const isPart = this.#record.only !== undefined && this.copy.follow === undefined
+    const unrecorded = [...wanted, ...this.#gone].filter(({ row }) => !row.written && row.placing !== null)
     const total = isPart
       ? this.#gone.length + wanted.filter(({ row }) => row.written).length
-      : placed.totals(id).written
+      : placed.totals(id).written + unrecorded.length
     if (isMassDeletion(removed.length, total))
       throw new NeedsConfirmation(`would remove ${removed.length} of ${total} files from ${root}`)
     const old = [...removed, ...wanted.filter(({ action }) => action === 'replace')]
@@ -448,6 +452,8 @@ export class Placement {
       const state = row.savedAs === null ? null : 'conflict'
       return { ...row, wanted, placing: null, origin: origin ?? originOf(this.#record), state }
     }
+    // So that the file is recognised if the user undoes the edit.
+    if (action === 'edited') row.written ??= row.wanted && { ...row.wanted, stamp: null, digests: null }
     if (action === 'failed') return { ...row, state: 'waiting', note: JSON.stringify(problemOf(error)) }
     const state = (['edited', 'skipped', 'orphan', 'unavailable', 'kept'] as const).find(
       each => each === action

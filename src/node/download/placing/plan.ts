@@ -1,6 +1,6 @@
 /**
  * The first stage of a download: compares the listed changes with the index and the disk, and decides on a step for each path.
- * It changes nothing, except that it ends the conflicts which the user has settled.
+ * It changes nothing, except for conflicts: it ends those that the user has settled, and renumbers copies that are in the way.
  */
 
 import { basename, join, posix } from 'node:path'
@@ -30,7 +30,7 @@ export interface Step {
   error?: unknown
 }
 
-export interface PlanPorts extends Pick<DownloadsOptions, 'files' | 'placed' | 'clock'> {
+export interface PlanPorts extends Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'> {
   earlier: EarlierFiles
   /** Moves a file of the copy to the trash. */
   discard(path: string): Promise<void>
@@ -72,16 +72,41 @@ export class Planner {
 
   /** Gives each new conflict the name of its copy. */
   async nameCopies(steps: readonly Step[]): Promise<void> {
-    const { files, placed } = this.#ports
     for (const step of steps.filter(({ action }) => action === 'conflict')) {
-      const { row } = step
-      for (let number = 2; row.savedAs === null; number++) {
-        const path = posix.join(posix.dirname(row.path), files.numberedName(posix.basename(row.path), number))
-        const isTaken = this.#reserved.has(pathKey(path)) || placed.at(this.#copy.id, path).length > 0
-        if (!isTaken && (await files.lstat(this.#absolute(path))) === undefined) row.savedAs = path
-      }
-      this.#reserved.add(pathKey(row.savedAs))
+      step.row.savedAs ??= await this.#freeName(step.row)
+      this.#reserved.add(pathKey(step.row.savedAs))
       Object.assign(step, { action: 'add', local: step.found, found: undefined })
+    }
+  }
+
+  /** Renumbers the copy of a conflict when the author adds a file or folder with that name. */
+  async freeNames(rows: readonly Row[]): Promise<void> {
+    const { placed, onError } = this.#ports
+    const copies = this.#record.update === undefined ? [] : placed.withState(this.#copy.id, ['conflict'])
+    if (copies.length === 0) return
+    for (const { path, wanted } of rows) if (wanted) this.#reserved.add(pathKey(path))
+    for (const stored of copies.filter(row => this.#reserved.has(pathKey(placeOf(row))))) {
+      // If the copy cannot be moved, the author's new file becomes a conflict with it.
+      const savedAs = await this.#renumber(stored).catch(error => void onError?.(error))
+      if (savedAs === undefined) continue
+      placed.write(this.#copy.id, { rows: [{ ...stored, savedAs }] })
+      Object.assign(rows.find(({ source }) => source === stored.source) ?? {}, { savedAs })
+    }
+  }
+
+  async #renumber(row: Row): Promise<string | undefined> {
+    if (await this.isBlocked(posix.dirname(row.path))) return undefined
+    const savedAs = await this.#freeName(row)
+    await this.#ports.files.move(this.#absolute(placeOf(row)), this.#absolute(savedAs))
+    return savedAs
+  }
+
+  async #freeName({ path: taken }: Row): Promise<string> {
+    const { files, placed } = this.#ports
+    for (let number = 2; ; number++) {
+      const path = posix.join(posix.dirname(taken), files.numberedName(posix.basename(taken), number))
+      const isTaken = this.#reserved.has(pathKey(path)) || placed.at(this.#copy.id, path).length > 0
+      if (!isTaken && (await files.lstat(this.#absolute(path))) === undefined) return path
     }
   }
 

@@ -1,0 +1,79 @@
+/**
+ * A second copy of a follow's directory nodes. If the index is lost, it says which files on disk are the author's.
+ */
+import { join, relative, sep } from 'node:path'
+import type { DownloadsOptions } from '../download/download-ports.ts'
+import type { FolderStore } from '../holdings/ports.ts'
+import { verifyFolder } from '../holdings/verified-folder.ts'
+import { type Copy, newRow, pathKey, type Row } from '../placed/placed-index.ts'
+import { forEachLimit } from '../timing/for-each-limit.ts'
+import type { SavedFollow } from './ports.ts'
+
+const CONCURRENT_FILES = 32
+
+export interface BackupPorts extends Pick<DownloadsOptions, 'files' | 'placed' | 'onError'> {
+  folders: FolderStore
+}
+
+/** A failure only makes a later recovery less precise, so no method rejects for it. */
+export class TreeBackup {
+  readonly #saved: SavedFollow
+  readonly #ports: BackupPorts
+  readonly #key: string
+  #cid: string | undefined
+
+  constructor(saved: SavedFollow, ports: BackupPorts) {
+    this.#saved = saved
+    this.#ports = ports
+    this.#key = `follow.${saved.id}`
+  }
+
+  /** Its cost grows with the size of the folder, so do not call it for each version. */
+  async save({ id, cid }: Copy): Promise<void> {
+    const { folders, placed, onError } = this.#ports
+    if (cid === this.#cid) return
+    try {
+      await folders.save(this.#key, placed.allNodes(id))
+      this.#cid = cid
+    } catch (error) {
+      onError?.(error)
+    }
+  }
+
+  async remove(): Promise<void> {
+    await this.#ports.folders.remove(this.#key).catch(this.#ports.onError)
+  }
+
+  /** A row for each file that is still at its path. The next update hashes it, and takes it as its own only if it has that cid. */
+  async rows(signal: AbortSignal): Promise<Row[]> {
+    const { files, onError } = this.#ports
+    const { path: root, conflicts } = this.#saved
+    const beside = new Map(conflicts.map(({ path, savedAs }) => [path, savedAs]))
+    const listed = (await this.#files().catch(onError)) ?? []
+    const all = listed.map(({ path: source, cid }): Row => {
+      const path = source.split('/').map(files.safeName).join('/')
+      const savedAs = beside.get(join(root, path))
+      return {
+        ...newRow(source, path),
+        savedAs: savedAs == null ? null : relative(root, savedAs).replaceAll(sep, '/'),
+        placing: cid
+      }
+    })
+    // Of names that some disks confuse, one has a number, and it is not known which.
+    const distinct = Map.groupBy(all, ({ path }) => pathKey(path))
+      .values()
+      .flatMap(same => (same.length === 1 ? same : []))
+    const rows: Row[] = []
+    await forEachLimit([...distinct], CONCURRENT_FILES, async row => {
+      signal.throwIfAborted()
+      if ((await files.lstat(join(root, row.path)).catch(onError))?.kind === 'file') rows.push(row)
+    })
+    return rows
+  }
+
+  async #files(): Promise<Array<{ path: string; cid: string }>> {
+    const nodes = await this.#ports.folders.load(this.#key)
+    const [cid] = nodes?.keys() ?? []
+    return nodes === undefined || cid === undefined ? [] : (await verifyFolder(cid, nodes)).files
+  }
+}

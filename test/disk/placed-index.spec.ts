@@ -1,0 +1,84 @@
+import assert from 'node:assert/strict'
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { SqlitePlacedIndex } from '../../src/adapters/sqlite/index.ts'
+import type { DownloadRecord } from '../../src/node/download/download-record.ts'
+import { changesOf, MAX_FOLLOWED_FILES } from '../../src/node/download/jobs/folder-changes.ts'
+import type { Listing } from '../../src/node/download/jobs/folder-listing.ts'
+import { type Copy, newRow, type Row } from '../../src/node/placed/placed-index.ts'
+import { SLICE_ROWS, writeInSlices } from '../../src/node/placed/write-in-slices.ts'
+
+const rowsOf = (count: number, prefix = ''): Row[] =>
+  Array.from({ length: count }, (_, i) => ({
+    ...newRow(`${prefix}${i}`, `${prefix}${i}`),
+    wanted: { cid: `cid ${i}`, size: 10 }
+  }))
+
+describe('The index of placed files', () => {
+  let folder: string
+  let placed: SqlitePlacedIndex
+  const reopen = (onCorrupt?: (path: string) => void) => {
+    placed.close()
+    placed = new SqlitePlacedIndex(join(folder, 'placed.db'), onCorrupt)
+  }
+
+  beforeEach(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'p2pnode-placed-'))
+    placed = new SqlitePlacedIndex(join(folder, 'placed.db'))
+    placed.create({ id: 'a', target: '/a', root: '/a', isFolder: true, hasFinished: true })
+  })
+  afterEach(async () => {
+    placed.close()
+    await rm(folder, { recursive: true })
+  })
+
+  it('lists and counts each row once across pages, per copy', () => {
+    placed.create({ id: 'b', target: '/b', root: '/b', isFolder: true })
+    placed.write('a', { rows: [...rowsOf(1_001, 'Sub/'), ...rowsOf(1, 'Sub2/')] })
+    placed.write('b', { rows: rowsOf(3, 'Sub/') })
+    placed.write('a', { dropped: ['Sub/7'], rows: rowsOf(2, 'Sub/') })
+    reopen()
+    assert.equal(new Set([...placed.below('a', 'sub')].map(({ source }) => source)).size, 1_000)
+    assert.equal([...placed.rows('a', 'Sub/')].length, 1_000)
+    assert.deepEqual(placed.totals('a'), { files: 1_001, bytes: 10_010, written: 0 })
+  })
+
+  it('is set aside when it is damaged', async () => {
+    const damaged: string[] = []
+    reopen(path => damaged.push(path))
+    await writeFile(join(folder, 'placed.db'), 'not a database'.repeat(100))
+    assert.deepEqual([placed.copies(), damaged.length], [[], 1])
+  })
+
+  it('counts a copy as unfinished if a large change is interrupted', async () => {
+    const change = { copy: { cid: 'next' }, rows: rowsOf(2 * SLICE_ROWS) }
+    const stop = new AbortController()
+    const writing = writeInSlices(placed, 'a', change, stop.signal)
+    stop.abort(new Error('stopped'))
+    await assert.rejects(writing, /stopped/)
+    reopen()
+    assert.deepEqual([placed.copy('a')?.hasFinished, placed.copy('a')?.cid], [false, undefined])
+  })
+
+  it('keeps a copy finished after a large change', async () => {
+    const change = { copy: { cid: 'next' }, rows: rowsOf(SLICE_ROWS + 1) }
+    await writeInSlices(placed, 'a', change, new AbortController().signal)
+    assert.partialDeepStrictEqual(placed.copy('a'), { cid: 'next', hasFinished: true })
+    assert.equal(placed.totals('a').files, SLICE_ROWS + 1)
+  })
+
+  it('refuses the version that takes a follow past its limit, but not that of a download', () => {
+    placed.totals = () => ({ files: MAX_FOLLOWED_FILES - 1, bytes: 0, written: 0 })
+    const adding = (count: number, follow: boolean) => () => {
+      const files = rowsOf(count).map(row => ({ ...row, ...row.wanted }))
+      const empty = { allFolders: [], folders: [], removed: [], unmatched: [], stored: [] }
+      const listing = { ...empty, files, hasBase: true, isDifference: true } as unknown as Listing
+      const copy = { ...placed.copy('a'), follow: follow ? {} : undefined } as Copy
+      changesOf({ name: 'Photos' } as DownloadRecord, copy, listing, placed)
+    }
+    assert.doesNotThrow(adding(1, true))
+    assert.throws(adding(2, true), /Photos has more than 250,000 files/)
+    assert.doesNotThrow(adding(2, false))
+  })
+})

@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { MAX_FOLLOWED_FILES } from '../../src/node/download/jobs/folder-changes.ts'
+import { eventually, Testnet } from '../../src/testnet/index.ts'
+
+const LONG = { within: 900_000 }
+const FILES = 200_000
+
+function fill(root: string, from: number, to: number): void {
+  for (let i = from; i < to; i++) {
+    const folder = join(root, `${Math.floor(i / 500)}`)
+    if (i % 500 === 0) mkdirSync(folder, { recursive: true })
+    writeFileSync(join(folder, `${i}.txt`), `file ${i}`)
+  }
+}
+
+describe('A follow of 200,000 files', () => {
+  it('is updated, and refuses a version above the limit unless a part is selected', async function () {
+    if (process.platform === 'win32') this.skip()
+    await using net = await Testnet.start({ nodes: 2, isolation: 'process' })
+    const [author, follower] = [net.node(0), net.node(1)]
+    const original = join(net.folder, 'Archive')
+    fill(original, 0, FILES)
+    await author.share(original)
+    const { link } = await eventually(() => author.link(original), LONG)
+    const { path } = await follower.follow({ target: link })
+    const reaches = (state: string, index = 0) =>
+      eventually(async () => assert.equal((await follower.follows())[index]?.state, state), LONG)
+    await reaches('up-to-date')
+
+    rmSync(join(original, '399/199999.txt'))
+    writeFileSync(join(original, '300/150000.txt'), 'changed')
+    await eventually(() => assert.equal(readFileSync(join(path, '300/150000.txt'), 'utf8'), 'changed'), LONG)
+    await reaches('up-to-date')
+    execFileSync('diff', ['-r', '-x', '.p2pnode-trash', original, path])
+
+    fill(original, FILES, MAX_FOLLOWED_FILES + 2)
+    await reaches('failed')
+    assert.match((await follower.follows())[0]?.error ?? '', /Archive has more than 250,000 files.*--only/)
+
+    const part = await follower.follow({ target: link, only: ['7/**'], output: join(net.folder, 'Part') })
+    await reaches('up-to-date', 1)
+    assert.equal(readdirSync(join(part.path, '7')).length, 500)
+  })
+})
