@@ -15,6 +15,8 @@ import {
   writeFile
 } from 'node:fs/promises'
 import { join, relative } from 'node:path'
+import { mock } from 'node:test'
+import { ShardTree } from '../../src/content/shard-tree.ts'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { Audience, Follow } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -361,6 +363,25 @@ describe('A followed folder', function () {
     )
     await ben.node.follows.resolve({ path: 'a.txt', keep: 'theirs' })
     await becomes()
+  })
+
+  it('does not make the author encode all shards of a large folder for one change', async () => {
+    const nameOf = (i: number) => `${i}`.padEnd(150, 'x')
+    await follow(Object.fromEntries(Array.from({ length: 1_400 }, (_, i) => [nameOf(i), `${i}`])))
+    const [all, single] = [
+      mock.method(ShardTree.prototype, 'nodes'),
+      mock.method(ShardTree.prototype, 'node')
+    ]
+    try {
+      await writeTree(original, { [nameOf(7)]: 'changed' })
+      await eventually(
+        async () => assert.equal(await readFile(join(copy, nameOf(7)), 'utf8'), 'changed'),
+        SOON
+      )
+      assert.deepEqual([all.mock.callCount(), single.mock.callCount() > 0], [0, true])
+    } finally {
+      mock.restoreAll()
+    }
   })
 
   it('lists the files that it saves under a portable name', async function () {

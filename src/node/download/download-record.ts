@@ -132,6 +132,8 @@ export function newRecord(
     key,
     code: request.code,
     path: null,
+    // Otherwise the run would start by requesting all nodes of the root, to learn whether it is a file.
+    ...(request.copy !== undefined && { isFolder: true }),
     onExists,
     sequential: sequential ?? (owner === 'reader' || owner === 'preview'),
     only,

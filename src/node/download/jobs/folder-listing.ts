@@ -136,6 +136,7 @@ class TreeWalk {
     const read = await this.#read(item.cid, old)
     if (read === undefined) return void found.unread.push(item.source)
     if (read.kind === 'file') {
+      if (item.source === '') throw refused(`${this.#root} is not a folder`)
       if (old !== undefined) found.removed.push(folder)
       return void files.push({ ...item, size: fileSizeOf(read.root), isLarge: true, firstNode: read.root })
     }

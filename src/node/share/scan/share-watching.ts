@@ -6,8 +6,8 @@ import type { ShareWatch, ShareWatcher } from '../share-ports.ts'
 
 /** Pause between two looks at everything while the system does not tell of all changes, ms. */
 const POLL_MS = 60_000
-/** The pause takes at least so many times what the look took: a slow disk is read a fifth of the time at most. A guess. */
-const PAUSE_PER_LOOK = 4
+/** The pause is at least this multiple of the last scan's duration: 1 % of the time with a watch, and a fifth without one. */
+const PAUSE_PER_LOOK = { watched: 100, polled: 4 }
 /** Longest pause for that reason, ms: the machine may have slept during the look. */
 const MAX_SLOW_PAUSE_MS = 60 * 60_000
 
@@ -45,7 +45,8 @@ export class ShareWatching {
   /** @param rescanMs - pause between two looks while the system tells of all changes */
   isLookDue(now: number, rescanMs: number): boolean {
     const pauseMs = this.warning == null ? rescanMs : Math.min(rescanMs, POLL_MS)
-    const slowPauseMs = Math.min(PAUSE_PER_LOOK * this.#lookMs, MAX_SLOW_PAUSE_MS)
+    const factor = PAUSE_PER_LOOK[this.warning == null ? 'watched' : 'polled']
+    const slowPauseMs = Math.min(factor * this.#lookMs, MAX_SLOW_PAUSE_MS)
     return now - this.#lookedAt >= Math.max(pauseMs, slowPauseMs)
   }
 
