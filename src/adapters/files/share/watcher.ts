@@ -130,7 +130,8 @@ class TreeWatch implements ShareWatch {
   }
 
   #onEvent(prefix: string, type: 'change' | 'rename', name: string | null): void {
-    const inside = name == null ? undefined : prefix + name.split(sep).join('/')
+    // An event of the watched folder itself has an empty name.
+    const inside = name == null ? undefined : (prefix + name.split(sep).join('/')).replace(/\/$/, '')
     if (inside == null || isIgnoreFile(basename(inside))) this.#noteAll()
     else if (!this.#isIgnored(prefix, inside)) this.#note(inside, type === 'rename')
   }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { closeSync, openSync, writeSync } from 'node:fs'
-import { appendFile, mkdir, rename, rm } from 'node:fs/promises'
+import { appendFile, chmod, mkdir, rename, rm } from 'node:fs/promises'
 import { Watcher } from '../../../../src/adapters/files/index.ts'
 import { networkDisk } from '../../../../src/adapters/files/share/network-disk.ts'
 import { requires } from '../../../support/platform.ts'
@@ -54,6 +54,27 @@ describe('Watcher', () => {
       await rm(folder.join('sub/old'))
       await told.until('sub/old')
     })
+  })
+
+  it('reports each file under one path after the mode of its folder has changed', async function () {
+    requires(this, 'change events from subfolders')
+    await using folder = await temporaryFolder()
+    await folder.write('sub/a')
+    const all: Array<string | undefined> = []
+    const told = new Told()
+    const watch = await new Watcher().watch(folder.path, inside => {
+      all.push(...(inside ?? []))
+      told.listener(inside)
+    })
+    try {
+      await chmod(folder.join('sub'), 0o700)
+      await told.until('sub')
+      await appendFile(folder.join('sub/a'), 'x')
+      await told.until('sub/a')
+    } finally {
+      await watch.close()
+    }
+    assert.deepEqual(new Set(all), new Set(['sub', 'sub/a']))
   })
 
   it('keeps watching folders that are new, renamed, or replaced', async function () {
