@@ -1,3 +1,6 @@
+import assert from 'node:assert/strict'
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { findChromium } from '../support/chromium.ts'
 import { button, enter, GroupPages } from '../support/group-pages.ts'
 import { picture, writeFiles } from '../support/page-samples.ts'
@@ -7,7 +10,7 @@ const chromium = await findChromium()
 describe(`the pages of a new group${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
   this.timeout(120_000)
 
-  it('create it, invite, join, follow a folder, and show a new photo', async function () {
+  it('create it, invite, join, follow a folder, show a new photo, and end conflicts', async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()
     const pages = await GroupPages.start(chromium, resources)
@@ -38,6 +41,20 @@ describe(`the pages of a new group${chromium === undefined ? ' [skipped: no chro
     await ben.getByText('pier.png').waitFor()
     await writeFiles(photos, { 'port.png': picture(2, 64, 48) })
     await ben.getByText('port.png').waitFor()
+
+    const copy = (await pages.net.node(1).follows())[0]!.path
+    await writeFiles(copy, { 'pier.png': 'my pier', 'port.png': 'my port' })
+    await writeFiles(photos, { 'pier.png': 'new pier', 'port.png': 'new port' })
+    await ben.getByRole('link', { name: 'Transfers' }).first().press('Enter')
+    await button(ben, 'Keep mine: pier.png').press('Enter')
+    await ben.getByText('Conflict: your pier.png').waitFor({ state: 'detached' })
+    await button(ben, 'Keep the author’s: port.png').press('Enter')
+    await ben.getByText('Conflict: your port.png').waitFor({ state: 'detached' })
+    const names = readdirSync(copy).filter(name => name.endsWith('.png'))
+    assert.deepEqual(
+      names.sort().map(name => readFileSync(join(copy, name), 'utf8')),
+      ['my pier', 'new port']
+    )
     pages.assertClean()
   })
 })

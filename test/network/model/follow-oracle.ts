@@ -39,7 +39,7 @@ export function unlisted(version: Snapshot, disk: Snapshot, follow: Follow): Fin
 /** Listed differences that the user has not caused. @param edits - the paths inside that the user has written */
 export function unfounded(follow: Follow, edits: ReadonlySet<string>): Finding[] {
   const { conflicts, skipped, edited = [], waiting = [], unavailable = [], extra = [] } = follow
-  // The author may add a file with the name of a conflict's copy.
+  // The author may add a file with the name of a conflict's copy that cannot be renumbered yet.
   const copies = new Set(conflicts.map(({ savedAs }) => savedAs))
   const lists = {
     conflicts: conflicts.map(({ path }) => path).filter(path => !copies.has(path)),
