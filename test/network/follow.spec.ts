@@ -384,6 +384,61 @@ describe('A followed folder', function () {
     }
   })
 
+  async function shareAgain(files: Record<string, string>): Promise<string> {
+    await ben.node.follows.remove('Photos')
+    await ana.node.unshare(original)
+    return await share(files)
+  }
+
+  it('continues in the folder that -o names after the author has shared it again', async () => {
+    await follow({ 'a.txt': 'a', 'b.txt': 'b' })
+    await writeTree(copy, { 'b.txt': 'mine' })
+    const target = await shareAgain({ 'a.txt': 'changed' })
+    assert.equal((await ben.node.follows.add({ target, output: copy })).path, copy)
+    await becomes({ 'a.txt': 'changed', 'b.txt': 'mine' })
+    assert.deepEqual([stateOf(ben).conflicts, stateOf(ben).edited], [[], [join(copy, 'b.txt')]])
+  })
+
+  it('returns to its numbered folder, and does not take an outdated file elsewhere for an edit', async () => {
+    await follow({ 'a.txt': 'a', 'b.txt': 'b' })
+    const carried = join(nodes.folder, 'Photos from a disk', 'Photos')
+    await cp(copy, carried, { recursive: true })
+    const target = await shareAgain({ 'a.txt': 'changed' })
+    for (const _ of [1, 2]) {
+      assert.equal((await ben.node.follows.add({ target })).path, `${copy} (2)`)
+      await becomes()
+      await ben.node.follows.remove('Photos')
+    }
+    await ben.node.follows.add({ target, output: carried })
+    await becomes({ 'a.txt': 'a', 'a (2).txt': 'changed', 'b.txt': 'b' })
+  })
+
+  it('renumbers a kept file that is in the way of a folder, and keeps such files after keepDeleted ends', async () => {
+    const target = await share({ a: 'a', b: 'b', c: 'c', d: 'd' })
+    copy = (await ben.node.follows.add({ target, keepDeleted: true })).path
+    await becomes()
+    for (const name of 'bc') await rm(join(original, name))
+    await reaches(ben, { state: 'up-to-date', extra: [join(copy, 'b'), join(copy, 'c')] })
+    await rm(join(original, 'a'))
+    await writeTree(original, { 'a/in': 'in a', 'b/in': 'in b' })
+    const expected = { 'a (2)': 'a', 'a/in': 'in a', 'b (2)': 'b', 'b/in': 'in b', c: 'c', d: 'd' }
+    await becomes(expected)
+    await ben.node.follows.remove('Photos')
+    await ben.node.follows.add({ target })
+    await becomes(expected)
+    assert.deepEqual(
+      stateOf(ben).extra?.toSorted(),
+      ['a (2)', 'b (2)', 'c'].map(name => join(copy, name))
+    )
+  })
+
+  it('makes the author report a second name that differs only in its Unicode form', async function () {
+    if (process.platform === 'darwin') this.skip()
+    await share({ 'caf\u00e9': 'first' })
+    await writeTree(original, { 'cafe\u0301': 'second' })
+    await eventually(() => assert.match(ana.node.shares()[0]?.errors[0]?.message ?? '', /accents/), SOON)
+  })
+
   it('lists the files that it saves under a portable name', async function () {
     requires(this, 'POSIX file names')
     copy = (await ben.node.follows.add({ target: await share({ 'a:b.txt': 'a' }) })).path

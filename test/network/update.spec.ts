@@ -49,6 +49,19 @@ describe('a new version of a download', () => {
     }
   }
 
+  it("leaves the files of another author's download of the same name alone", async () => {
+    const cleo = await net.start('cleo')
+    await ben.get({ target: await publish('album', { x: 'x', gone: 'gone', both: 'from ana' }) })
+    const other = await publish('album', { y: 'y', both: 'from cleo' }, cleo)
+    await ben.get({ target: other })
+    await update(other)
+    await update(await publish('album', { x: 'new x', both: 'from ana' }))
+    assert.deepEqual(await saved(), {
+      files: { x: 'new x', y: 'y', both: 'from ana', 'both (2)': 'from cleo' },
+      trash: ['gone', 'x']
+    })
+  })
+
   it('replaces and removes what the author changed, keeps it in the trash, and reports it', async () => {
     await ben.get({ target: await publish('album', { same: 'same', changed: 'old', 'sub/gone': 'gone' }) })
     await net.write('ben/downloads/album/mine', 'mine')

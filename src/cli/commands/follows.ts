@@ -19,7 +19,7 @@ const OBSTACLES: Readonly<Record<NonNullable<Follow['obstacle']>, string>> = {
   'author-unreachable': 'the author cannot be reached',
   unsupported: "the author's p2pnode is too old to be followed, or is not fully running",
   'not-shared':
-    'the author does not share this folder with you; it may have been withdrawn, or the link may be outdated; ask for a new link, or use PEER/PATH',
+    'the author does not share this folder with you; it may have been withdrawn, or the link may be outdated; to continue with a new link or PEER/PATH, unfollow it, then follow that with -o and the path of this copy',
   unavailable:
     "the author's folder is being scanned, is empty, was renamed or deleted, or is on a disk that is not mounted",
   unreadable: 'the author cannot offer some files now; all other files are updated',
@@ -125,6 +125,7 @@ function followText(follow: Follow): string {
       : lines
   const details = [
     stateText(follow),
+    ...(follow.only ? [`only: ${follow.only.join(', ')}`] : []),
     ...(follow.keepDeleted ? ['files that the author deletes are kept'] : []),
     ...(obstacle === null ? [] : [OBSTACLES[obstacle] + (obstacle === 'blocked' ? ` ${author.peerId}` : '')]),
     ...some(
@@ -139,7 +140,12 @@ function followText(follow: Follow): string {
     ...some(unavailable.map(path => `kept, because the author cannot offer it now: ${path}`)),
     ...some(extra.map(path => `not in the author's folder: ${path}`)),
     ...some(skipped.map(path => `skipped: ${path}`)),
-    ...some(renamed.map(({ name, path }) => `renamed: ${name} is not a portable name; saved as ${path}`))
+    ...some(
+      renamed.map(
+        ({ name, path }) =>
+          `renamed: ${name} is not a portable name, or clashes with another; saved as ${path}`
+      )
+    )
   ]
   return [`${id}  ${name} from ${peerName(author)} in ${path}`, ...details.map(line => `  ${line}`)]
     .map(line => `${safe(line)}\n`)

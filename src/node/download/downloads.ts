@@ -37,7 +37,7 @@ import { deviationsOf, filesOf, resharedOf } from './finished-result.ts'
 import { IdleReaderTimeout } from './idle-reader-timeout.ts'
 import { localPorts } from './job-ports.ts'
 import { FolderJob } from './jobs/folder-job.ts'
-import { followed, freeDestination, replacedBy } from './owners.ts'
+import { continuedBy, followed, freeDestination, predecessorsOf } from './owners.ts'
 import { dropUnused, SINGLE_FILE } from './placing/copies.ts'
 import { isUnchanged } from './placing/local-changes.ts'
 import { migrate } from './placing/migration.ts'
@@ -461,7 +461,8 @@ export class Downloads implements BlockSource, FollowedDownloads {
       return item
     }
     if (record.update !== undefined) {
-      record.copy = request.copy ?? replacedBy(destination, this.#records())?.copy ?? id
+      record.peers = [...(await this.#options.finder.known(record.cid))]
+      record.copy = request.copy ?? continuedBy(record, this.#records())?.copy ?? id
       // The folder of an ended follow is the user's to update.
       if (request.copy === undefined && this.#options.placed.copy(record.copy)?.follow !== undefined)
         this.#options.placed.write(record.copy, { copy: { follow: undefined } })
@@ -591,9 +592,11 @@ export class Downloads implements BlockSource, FollowedDownloads {
     const local = await localContentFor(item.record, this.#options)
     if (local.isPrivate) this.#onRestricted(item)
     await this.#withhold(item)
+    const earlier = item.record.update === undefined ? [] : predecessorsOf(item.record, this.#records())
+    const replaceable = new Set(earlier.map(({ copy, id }) => copy ?? id))
     return {
       ...this.#options,
-      ...(await localPorts(item.record, local, this.#options, item.halted)),
+      ...(await localPorts(item.record, local, { ...this.#options, replaceable }, item.halted)),
       ...(item.isReplica && { client: publicOnly(client), limit: limit?.background() }),
       onRestricted: () => this.#onRestricted(item),
       secret: item.secret,

@@ -5,7 +5,7 @@ import type { DownloadsOptions, JobPorts, PlannedFolder } from './download-ports
 import type { DownloadRecord } from './download-record.ts'
 import { changesOf } from './jobs/folder-changes.ts'
 import { openCopy, placeOneFile } from './placing/copies.ts'
-import { EarlierFiles } from './placing/earlier-files.ts'
+import { EarlierFiles, type EarlierPorts } from './placing/earlier-files.ts'
 import { checkFiles, spellingIn } from './placing/local-changes.ts'
 import { Placement } from './placing/placement.ts'
 import type { LocalContent } from './sources/usable-content.ts'
@@ -13,7 +13,7 @@ import type { LocalContent } from './sources/usable-content.ts'
 export async function localPorts(
   record: DownloadRecord,
   local: LocalContent,
-  options: DownloadsOptions,
+  options: DownloadsOptions & Pick<EarlierPorts, 'replaceable'>,
   signal: AbortSignal
 ): Promise<Pick<JobPorts, 'earlier' | 'own' | 'plan' | 'publicBlock'>> {
   const { placed, holdings } = options

@@ -4,19 +4,22 @@
  */
 import { join, posix, relative, sep } from 'node:path'
 import { setImmediate as yieldTurn } from 'node:timers/promises'
+import type { PeerKey } from '../../base/ports.ts'
 import type { DownloadsOptions } from '../download/download-ports.ts'
 import { identityOf } from '../download/download-record.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { replacedBy } from '../download/owners.ts'
 import { entriesIn } from '../download/placing/local-changes.ts'
-import { lookAt } from '../download/placing/on-disk.ts'
-import { type Copy, newRow, type Row } from '../placed/placed-index.ts'
+import { isIntact, lookAt } from '../download/placing/on-disk.ts'
+import { type Copy, isFolderRow, newRow, placeOf, type Row } from '../placed/placed-index.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
+import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { SavedFollow } from './ports.ts'
 import type { TreeBackup } from './tree-backup.ts'
 import type { SignedVersion } from './version-rules.ts'
 
 const SAMPLED_FILES = 100
+const CONCURRENT_FILES = 32
 
 export interface ClaimPorts extends Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'> {
   downloads: Pick<Downloads, 'recordsAt'>
@@ -33,18 +36,22 @@ export async function claimCopy(
   const identity = identityOf({ from: version.signer, folder: version })
   const isSame = (copy: Copy): boolean =>
     copy.isFolder && (copy.identity === identity || copy.cid === version.root || copy.cid === saved.cid)
-  const earlier = saved.isNew
-    ? placed.copies({ target: saved.path }).findLast(isSame)
-    : releasedCopy(saved, ports)
+  const here = placed.copies({ target: saved.path })
+  // Another share of the author's is here only if the user has named this folder.
+  const isEnded = (copy: Copy): boolean => copy.follow !== undefined && isBy(version.signer, copy)
+  const earlier = saved.isNew ? (here.findLast(isSame) ?? here.findLast(isEnded)) : releasedCopy(saved, ports)
   const isKept = earlier?.root === saved.path && placed.totals(earlier.id).written > 0
   const id = isKept ? earlier.id : `follow-${saved.id}`
   const rows: Row[] = []
   if (!isKept && (await files.stat(saved.path))?.isFolder) {
-    const moved = placed.copies().findLast(copy => saved.isNew && copy.follow !== undefined && isSame(copy))
+    const moved = saved.isNew ? await movedCopy(saved.path, version.signer, ports) : undefined
+    const other = placed.copies().findLast(copy => saved.isNew && copy.follow !== undefined && isSame(copy))
     // A file that equals an earlier version of the author's is outdated, not edited.
-    const known = moved ? [...placed.rows(moved.id)] : await provenRows(saved, version, ports, signal)
-    for (const row of known.length > 0 ? known : await ports.backup.rows(signal))
-      rows.push({ ...row, wanted: null, state: 'pending' })
+    let known = moved ? [...placed.rows(moved.id)] : await provenRows(saved, version, ports, signal)
+    if (known.length === 0)
+      known = other ? await equalRows(other, saved.path, ports, signal) : await ports.backup.rows(signal)
+    for (const row of known)
+      rows.push({ ...row, wanted: null, state: row.state === 'kept' ? 'kept' : 'pending' })
   }
   if (!saved.isNew) for (const row of unlistedRows(saved, id, ports)) rows.push(row)
   if (!isKept) {
@@ -57,20 +64,35 @@ export async function claimCopy(
   return placed.copy(id) as Copy
 }
 
-/** Whether `path` is a former copy of the folder with this identity, moved or renamed within its disk. */
-export async function isMovedCopy(
+/** The copy from this author whose files are now at `path`, because it was moved or renamed within its disk. */
+export async function movedCopy(
   path: string,
-  identity: string | undefined,
+  author: PeerKey | undefined,
   { placed, files, onError }: Pick<ClaimPorts, 'placed' | 'files' | 'onError'>
-): Promise<boolean> {
-  for (const copy of placed.copies())
-    if (identity !== undefined && copy.identity === identity)
-      for (const row of Iterator.from(placed.rows(copy.id))
-        .filter(({ written }) => written?.stamp)
-        .take(SAMPLED_FILES))
-        if ((await files.lstat(join(path, row.path)).catch(onError))?.stamp === row.written?.stamp)
-          return true
-  return false
+): Promise<Copy | undefined> {
+  for (const copy of placed.copies().filter(copy => isBy(author, copy))) {
+    const stamped = Iterator.from(placed.rows(copy.id)).filter(({ written }) => written?.stamp)
+    for (const { path: inside, written } of stamped.take(SAMPLED_FILES))
+      if ((await files.lstat(join(path, inside)).catch(onError))?.stamp === written?.stamp) return copy
+  }
+  return undefined
+}
+
+function isBy(author: PeerKey | undefined, { identity }: Copy): boolean {
+  return identity !== undefined && JSON.parse(identity)[0] === author
+}
+
+/** The rows of a copy elsewhere whose files are in `root` too. A file that differs may be older, so it is no edit. */
+async function equalRows(copy: Copy, root: string, ports: ClaimPorts, signal: AbortSignal): Promise<Row[]> {
+  const rows: Row[] = []
+  await forEachLimit([...ports.placed.rows(copy.id)], CONCURRENT_FILES, async row => {
+    signal.throwIfAborted()
+    if (isFolderRow(row)) return void rows.push(row)
+    const found = await lookAt(join(root, placeOf(row)), row, ports, signal).catch(ports.onError)
+    if (typeof found === 'object' && isIntact(found, row.written))
+      rows.push({ ...row, written: found.content })
+  })
+  return rows
 }
 
 function releasedCopy({ name, path }: SavedFollow, { downloads, placed }: ClaimPorts): Copy | undefined {

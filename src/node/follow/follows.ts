@@ -10,13 +10,13 @@ import { badInput, NodeError, nodeStops } from '../api/errors.ts'
 import type { ResolveRequest } from '../api/follow-shapes.ts'
 import { destinationOf } from '../download/destination.ts'
 import { type DownloadRecord, identityOf, type Target } from '../download/download-record.ts'
-import { numbered } from '../download/owners.ts'
+import { cameFrom, numbered } from '../download/owners.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import { isInside } from '../share/share-refusals.ts'
 import { checkedTarget, type Targets } from '../targets.ts'
 import { temporaryNode } from '../temporary-node.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
-import { isMovedCopy } from './claim-copy.ts'
+import { movedCopy } from './claim-copy.ts'
 import { Follower, type FollowerPorts } from './follower.ts'
 import { identifyFolder } from './identify-folder.ts'
 import type { FollowStore, SavedFollow } from './ports.ts'
@@ -246,14 +246,16 @@ export class Follows implements FollowsApi {
       output !== undefined &&
       (await files.lstat(named)) === undefined &&
       (basename(resolve(output)) === basename(named) ||
-        (await isMovedCopy(resolve(output), identityOf(target), this.#ports)))
-    const first = isCopy ? resolve(output) : named
-    const isTaken = async (path: string): Promise<boolean> =>
-      !this.isFollowed(path) &&
-      (await files.lstat(path)) !== undefined &&
-      (path !== first || downloads.recordsAt(path).some(record => isUnrelated(record, target)))
-    const names = numbered(first, files)
-    let path = first
+        (await movedCopy(resolve(output), target.from, this.#ports)) !== undefined ||
+        downloads.recordsAt(resolve(output)).some(record => record.name === target.name && record.isFolder))
+    if (isCopy) return resolve(output)
+    const isTaken = async (path: string): Promise<boolean> => {
+      if (this.isFollowed(path) || (await files.lstat(path)) === undefined) return false
+      const records = downloads.recordsAt(path)
+      return (path !== named && records.length === 0) || records.some(record => isUnrelated(record, target))
+    }
+    const names = numbered(named, files)
+    let path = named
     while (await isTaken(path)) path = names.next().value as string
     return path
   }
@@ -273,7 +275,9 @@ export class Follows implements FollowsApi {
           : next.cid === latest?.root || (author === next.author && next.cid === cid)
       const isAlive = follower.watch.obstacle !== 'not-shared' && network === next.network
       if (other === real && isSame && isAlive && String(only) === String(next.only)) return follower
-      const message = `${path} is already used for the followed folder ${name}; choose another folder with -o, or first run: p2pnode unfollow ${id}`
+      const patterns = only === undefined ? 'without --only' : `with --only ${only.join(' --only ')}`
+      const used = isSame && isAlive && other === real ? `${name}, ${patterns}` : name
+      const message = `${path} is already used for the followed folder ${used}; choose another folder with -o, or first run: p2pnode unfollow ${id}`
       throw new NodeError({ code: 'conflict', message })
     }
     return undefined
@@ -303,15 +307,12 @@ export class Follows implements FollowsApi {
 }
 
 /** A download that does not say which folder it is may be an earlier version, if it came publicly from the same author. */
-function isUnrelated(
-  { cid, identity, finish, peers = [], sources, update }: DownloadRecord,
-  target: Target
-): boolean {
+function isUnrelated(record: DownloadRecord, target: Target): boolean {
+  const { cid, identity, finish, update } = record
   const wanted = identityOf(target)
   if (cid === target.cid || (identity !== undefined && identity === wanted)) return false
-  const isAuthors = [...peers, ...sources.map(({ peerId }) => peerId)].includes(target.from ?? '')
   return (
-    !isAuthors ||
+    !cameFrom(record, target.from ?? '') ||
     (identity !== undefined && wanted !== undefined) ||
     (finish !== 'hold' && update === undefined)
   )

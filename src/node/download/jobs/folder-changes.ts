@@ -21,7 +21,7 @@ export const MAX_FOLLOWED_FILES = 250_000
 
 /** A follow checks its other rows when their files change. */
 const RETRIED: readonly RowState[] = ['pending', 'waiting', 'skipped', 'unavailable']
-const UNSETTLED: readonly RowState[] = [...RETRIED, 'edited', 'conflict', 'orphan', 'kept']
+const UNSETTLED: readonly RowState[] = [...RETRIED, 'edited', 'conflict', 'orphan']
 
 /** What the listing may rely on. Undefined while the copy has no rows. */
 export function baseOf(
@@ -68,8 +68,9 @@ export function changesOf(
   const empty = new Set(listing.folders.flatMap(({ source, isEmpty }) => (isEmpty ? source : [])))
   for (const row of rows.values()) if (isFolderRow(row)) row.note = empty.has(row.source) ? 'empty' : null
   const isWanted = wantedBy(listing.only)
+  // A file that was kept when the author deleted it stays, whatever the terms are now.
   const isOpen = (row: Row): boolean =>
-    !rows.has(row.source) && (isFolderRow(row) || isWanted(row.path, row.source))
+    !rows.has(row.source) && row.state !== 'kept' && (isFolderRow(row) || isWanted(row.path, row.source))
   for (const row of goneRows(copy, listing, placed)) if (isOpen(row)) want(row, null)
   if (listing.isDifference)
     for (const row of placed.withState(copy.id, copy.follow ? RETRIED : UNSETTLED))

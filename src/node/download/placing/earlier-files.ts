@@ -15,18 +15,21 @@ import { mayReuse } from './origins.ts'
 /** Copies at one destination that are consulted, newest first. */
 const MAX_COPIES = 8
 
-type Ports = Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'>
+export interface EarlierPorts extends Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'> {
+  /** Ids of the copies whose files an update may replace. */
+  replaceable: ReadonlySet<string>
+}
 
 export class EarlierFiles {
   readonly #record: DownloadRecord
-  readonly #ports: Ports
+  readonly #ports: EarlierPorts
   readonly #signal: AbortSignal
   readonly #copies: Copy[]
   readonly #trashed = new Map<string, string>()
   /** The last one only: a large file is asked for several times in a row. */
   #last: { key: string; opened: Promise<{ file: ServedFile; manifest: Manifest } | undefined> } | undefined
 
-  constructor(record: DownloadRecord, ports: Ports, signal: AbortSignal) {
+  constructor(record: DownloadRecord, ports: EarlierPorts, signal: AbortSignal) {
     this.#record = record
     this.#ports = ports
     this.#signal = signal
@@ -39,12 +42,19 @@ export class EarlierFiles {
 
   /** The row of another download that wrote this content at an absolute path. */
   wrote(path: string, cid: string | undefined): Row | undefined {
-    return this.rowsAt(path).find(({ written }) => written?.cid === cid)
+    return this.#rowsIn(this.#copies, path).find(({ written }) => written?.cid === cid)
   }
 
-  /** Of other downloads. */
+  /** Of other downloads that this update may replace. */
   rowsAt(path: string): Row[] {
-    const others = this.#copies.filter(({ id }) => id !== this.#record.copy)
+    return this.#rowsIn(
+      this.#copies.filter(({ id }) => this.#ports.replaceable.has(id)),
+      path
+    )
+  }
+
+  #rowsIn(copies: readonly Copy[], path: string): Row[] {
+    const others = copies.filter(({ id }) => id !== this.#record.copy)
     return others
       .flatMap(copy => this.#rowsAt(copy, path))
       .filter(({ isUsers, written }) => written && !isUsers)

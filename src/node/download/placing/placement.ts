@@ -96,6 +96,7 @@ export class Placement {
     if (isEmpty) for (const { row } of steps) row.savedAs = null
     else {
       await this.#planner.freeNames(rows)
+      await this.#planner.freeFolderNames(rows)
       await this.#planner.examine(steps)
     }
     const donors = this.#donorsFor(wanted)

@@ -1,12 +1,12 @@
 /**
  * The first stage of a download: compares the listed changes with the index and the disk, and decides on a step for each path.
- * It changes nothing, except for conflicts: it ends those that the user has settled, and renumbers copies that are in the way.
+ * It changes nothing, except for conflicts: it ends those that the user has settled, and renumbers copies and kept files that are in the way.
  */
 
 import { basename, join, posix } from 'node:path'
 import { parseCid } from '../../../content/index.ts'
 import { isMarked } from '../../placed/marks.ts'
-import { type Copy, pathKey, placeOf, type Row } from '../../placed/placed-index.ts'
+import { type Copy, isFolderRow, pathKey, placeOf, type Row } from '../../placed/placed-index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
@@ -91,6 +91,24 @@ export class Planner {
       if (savedAs === undefined) continue
       placed.write(this.#copy.id, { rows: [{ ...stored, savedAs }] })
       Object.assign(rows.find(({ source }) => source === stored.source) ?? {}, { savedAs })
+    }
+  }
+
+  /** Renumbers a deleted file that is kept when the author adds a folder with its name. It is then the user's. */
+  async freeFolderNames(rows: readonly Row[]): Promise<void> {
+    const { files, placed, onError } = this.#ports
+    const { id, follow } = this.#copy
+    if (this.#record.update === undefined) return
+    const isKept = (row: Row): boolean =>
+      row.state === 'kept' ||
+      (follow?.keepsDeleted === true && !isFolderRow(row) && row.written !== null && !row.isUsers)
+    for (const folder of rows.filter(row => isFolderRow(row) && row.wanted !== null)) {
+      const row = placed
+        .at(id, folder.path)
+        .find(each => each.source === folder.source.slice(0, -1) && isKept(each))
+      if (row === undefined || (await files.lstat(this.#absolute(row.path)))?.kind !== 'file') continue
+      for (const { path } of this.#reserved.size === 0 ? rows : []) this.#reserved.add(pathKey(path))
+      if (await this.#renumber(row).catch(onError)) placed.write(id, { dropped: [row.source] })
     }
   }
 

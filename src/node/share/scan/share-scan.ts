@@ -264,6 +264,9 @@ export class ShareScan {
     if (known != null) {
       // Under another spelling of its name, or where a link leads now, it is another one: the one before may be gone.
       const isSamePlace = known.file.absolute === found.file.absolute
+      // Only a scan of everything notices, and reports, that both spellings exist.
+      const isRespelled = !isSamePlace && known.file.absolute.normalize() === found.file.absolute.normalize()
+      if (isRespelled) this.#allDirty = true
       const isPending = isSamePlace && known.entry == null && !known.failed
       // It is hashed again when that is done, if it is another one by then.
       if (isPending) known.seen = found.file
