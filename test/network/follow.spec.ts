@@ -399,6 +399,15 @@ describe('A followed folder', function () {
     assert.deepEqual([stateOf(ben).conflicts, stateOf(ben).edited], [[], [join(copy, 'b.txt')]])
   })
 
+  it("is saved inside, not over, the author's other folder that -o names", async () => {
+    await follow({ 'a.txt': 'a' })
+    await ben.node.follows.remove('Photos')
+    original = join(nodes.folder, 'Music')
+    await ben.node.follows.add({ target: await share({ 'song.txt': 'song' }), output: copy })
+    await becomes()
+    assert.deepEqual(await filesIn(copy), { 'a.txt': 'a', 'Music/song.txt': 'song' })
+  })
+
   it('returns to its numbered folder, and does not take an outdated file elsewhere for an edit', async () => {
     await follow({ 'a.txt': 'a', 'b.txt': 'b' })
     const carried = join(nodes.folder, 'Photos from a disk', 'Photos')

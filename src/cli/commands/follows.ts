@@ -19,7 +19,7 @@ const OBSTACLES: Readonly<Record<NonNullable<Follow['obstacle']>, string>> = {
   'author-unreachable': 'the author cannot be reached',
   unsupported: "the author's p2pnode is too old to be followed, or is not fully running",
   'not-shared':
-    'the author does not share this folder with you; it may have been withdrawn, or the link may be outdated; to continue with a new link or PEER/PATH, unfollow it, then follow that with -o and the path of this copy',
+    'the author does not share this folder with you; it may have been withdrawn, or the link may be outdated; to keep updating this copy, unfollow the folder, then follow a new link or PEER/PATH with -o set to the path of this copy',
   unavailable:
     "the author's folder is being scanned, is empty, was renamed or deleted, or is on a disk that is not mounted",
   unreadable: 'the author cannot offer some files now; all other files are updated',
@@ -125,7 +125,7 @@ function followText(follow: Follow): string {
       : lines
   const details = [
     stateText(follow),
-    ...(follow.only ? [`only: ${follow.only.join(', ')}`] : []),
+    ...(follow.only ? [`only files that match: ${follow.only.join(', ')}`] : []),
     ...(follow.keepDeleted ? ['files that the author deletes are kept'] : []),
     ...(obstacle === null ? [] : [OBSTACLES[obstacle] + (obstacle === 'blocked' ? ` ${author.peerId}` : '')]),
     ...some(
@@ -143,7 +143,7 @@ function followText(follow: Follow): string {
     ...some(
       renamed.map(
         ({ name, path }) =>
-          `renamed: ${name} is not a portable name, or clashes with another; saved as ${path}`
+          `renamed: ${name} is not a portable name or clashes with another name; saved as ${path}`
       )
     )
   ]

@@ -2,9 +2,8 @@
  * Finds the rows of the index that a follow starts from: those of a released version, of an earlier download of the same folder, or
  * what hashing can explain after the index was lost.
  */
-import { join, posix, relative, sep } from 'node:path'
+import { basename, join, posix, relative, sep } from 'node:path'
 import { setImmediate as yieldTurn } from 'node:timers/promises'
-import type { PeerKey } from '../../base/ports.ts'
 import type { DownloadsOptions } from '../download/download-ports.ts'
 import { identityOf } from '../download/download-record.ts'
 import type { Downloads } from '../download/downloads.ts'
@@ -38,13 +37,13 @@ export async function claimCopy(
     copy.isFolder && (copy.identity === identity || copy.cid === version.root || copy.cid === saved.cid)
   const here = placed.copies({ target: saved.path })
   // Another share of the author's is here only if the user has named this folder.
-  const isEnded = (copy: Copy): boolean => copy.follow !== undefined && isBy(version.signer, copy)
+  const isEnded = (copy: Copy): boolean => isFormerFollow(copy, identity)
   const earlier = saved.isNew ? (here.findLast(isSame) ?? here.findLast(isEnded)) : releasedCopy(saved, ports)
   const isKept = earlier?.root === saved.path && placed.totals(earlier.id).written > 0
   const id = isKept ? earlier.id : `follow-${saved.id}`
   const rows: Row[] = []
   if (!isKept && (await files.stat(saved.path))?.isFolder) {
-    const moved = saved.isNew ? await movedCopy(saved.path, version.signer, ports) : undefined
+    const moved = saved.isNew ? await movedCopy(saved.path, { identity, name: saved.name }, ports) : undefined
     const other = placed.copies().findLast(copy => saved.isNew && copy.follow !== undefined && isSame(copy))
     // A file that equals an earlier version of the author's is outdated, not edited.
     let known = moved ? [...placed.rows(moved.id)] : await provenRows(saved, version, ports, signal)
@@ -64,13 +63,15 @@ export async function claimCopy(
   return placed.copy(id) as Copy
 }
 
-/** The copy from this author whose files are now at `path`, because it was moved or renamed within its disk. */
+/** The copy of this folder whose files are now at `path`, because it was moved or renamed within its disk. */
 export async function movedCopy(
   path: string,
-  author: PeerKey | undefined,
+  { identity, name }: { identity: string | undefined; name: string | undefined },
   { placed, files, onError }: Pick<ClaimPorts, 'placed' | 'files' | 'onError'>
 ): Promise<Copy | undefined> {
-  for (const copy of placed.copies().filter(copy => isBy(author, copy))) {
+  const isMeant = (copy: Copy): boolean =>
+    copy.identity === identity || (isFormerFollow(copy, identity) && basename(copy.root) === name)
+  for (const copy of identity === undefined ? [] : placed.copies().filter(isMeant)) {
     const stamped = Iterator.from(placed.rows(copy.id)).filter(({ written }) => written?.stamp)
     for (const { path: inside, written } of stamped.take(SAMPLED_FILES))
       if ((await files.lstat(join(path, inside)).catch(onError))?.stamp === written?.stamp) return copy
@@ -78,8 +79,11 @@ export async function movedCopy(
   return undefined
 }
 
-function isBy(author: PeerKey | undefined, { identity }: Copy): boolean {
-  return identity !== undefined && JSON.parse(identity)[0] === author
+/** It has the same author and path. The share may be another one, as after the author has shared the folder again. */
+function isFormerFollow(copy: Copy, identity: string | undefined): boolean {
+  if (copy.follow === undefined || copy.identity === undefined || identity === undefined) return false
+  const [[author, , path], [otherAuthor, , otherPath]] = [JSON.parse(identity), JSON.parse(copy.identity)]
+  return author === otherAuthor && path === otherPath
 }
 
 /** The rows of a copy elsewhere whose files are in `root` too. A file that differs may be older, so it is no edit. */

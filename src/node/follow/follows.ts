@@ -241,14 +241,7 @@ export class Follows implements FollowsApi {
     const named = resolve(
       (await destinationOf({ target, output }, { folder: downloadsFolder, files })).target
     )
-    // `-o` may name the existing copy itself.
-    const isCopy =
-      output !== undefined &&
-      (await files.lstat(named)) === undefined &&
-      (basename(resolve(output)) === basename(named) ||
-        (await movedCopy(resolve(output), target.from, this.#ports)) !== undefined ||
-        downloads.recordsAt(resolve(output)).some(record => record.name === target.name && record.isFolder))
-    if (isCopy) return resolve(output)
+    if (output !== undefined && (await this.#isCopyAt(resolve(output), named, target))) return resolve(output)
     const isTaken = async (path: string): Promise<boolean> => {
       if (this.isFollowed(path) || (await files.lstat(path)) === undefined) return false
       const records = downloads.recordsAt(path)
@@ -258,6 +251,18 @@ export class Follows implements FollowsApi {
     let path = named
     while (await isTaken(path)) path = names.next().value as string
     return path
+  }
+
+  /** Whether `output` is an existing copy, and not the folder in which to create `inside`. */
+  async #isCopyAt(output: string, inside: string, target: Target): Promise<boolean> {
+    const { files, downloads } = this.#ports
+    const folder = { identity: identityOf(target), name: target.name }
+    if ((await files.lstat(inside)) !== undefined) return false
+    return (
+      basename(output) === basename(inside) ||
+      downloads.recordsAt(output).some(({ name, isFolder }) => isFolder && name === folder.name) ||
+      (await movedCopy(output, folder, this.#ports)) !== undefined
+    )
   }
 
   /** @throws NodeError `conflict` when another follow writes in or around the same folder */
@@ -276,7 +281,7 @@ export class Follows implements FollowsApi {
       const isAlive = follower.watch.obstacle !== 'not-shared' && network === next.network
       if (other === real && isSame && isAlive && String(only) === String(next.only)) return follower
       const patterns = only === undefined ? 'without --only' : `with --only ${only.join(' --only ')}`
-      const used = isSame && isAlive && other === real ? `${name}, ${patterns}` : name
+      const used = isSame && isAlive && other === real ? `${name} (followed ${patterns})` : name
       const message = `${path} is already used for the followed folder ${used}; choose another folder with -o, or first run: p2pnode unfollow ${id}`
       throw new NodeError({ code: 'conflict', message })
     }
