@@ -408,6 +408,26 @@ describe('A followed folder', function () {
     assert.deepEqual(await filesIn(copy), { 'a.txt': 'a', 'Music/song.txt': 'song' })
   })
 
+  it('becomes up to date when it selects a part of a moved copy', async () => {
+    const target = await follow({ 'a.txt': 'a', 'b.jpg': 'b' })
+    const output = join(nodes.folder, 'Holiday')
+    await ben.node.follows.remove('Photos')
+    await rename(copy, output)
+    await ben.node.follows.add({ target, output, only: ['*.txt'] })
+    await becomes()
+  })
+
+  it("does not take over an ended follow's files by its name once its downloads are cancelled", async () => {
+    await follow({ 'a.txt': 'a' })
+    await ben.node.follows.remove('Photos')
+    for (const { id } of ben.node.downloads()) await ben.node.cancel(id)
+    await ana.node.unshare(original)
+    original = join(nodes.folder, 'other/Photos')
+    await ben.node.follows.add({ target: await share({ 'b.txt': 'b' }) })
+    await becomes()
+    assert.deepEqual(await filesIn(copy), { 'a.txt': 'a' })
+  })
+
   it('returns to its numbered folder, and does not take an outdated file elsewhere for an edit', async () => {
     await follow({ 'a.txt': 'a', 'b.txt': 'b' })
     const carried = join(nodes.folder, 'Photos from a disk', 'Photos')

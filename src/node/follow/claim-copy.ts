@@ -49,9 +49,11 @@ export async function claimCopy(
     let known = moved ? [...placed.rows(moved.id)] : await provenRows(saved, version, ports, signal)
     if (known.length === 0)
       known = other ? await equalRows(other, saved.path, ports, signal) : await ports.backup.rows(signal)
-    for (const row of known)
-      rows.push({ ...row, wanted: null, state: row.state === 'kept' ? 'kept' : 'pending' })
+    for (const row of known) rows.push({ ...row, wanted: null, state: row.state === 'kept' ? 'kept' : null })
   }
+  // The first update checks every selected row. A pending one that `only` excludes would never be settled.
+  if (isKept)
+    for (const row of placed.withState(id, ['pending', 'waiting'])) rows.push({ ...row, state: null })
   if (!saved.isNew) for (const row of unlistedRows(saved, id, ports)) rows.push(row)
   if (!isKept) {
     placed.drop(id)

@@ -244,6 +244,11 @@ export class Follows implements FollowsApi {
     if (output !== undefined && (await this.#isCopyAt(resolve(output), named, target))) return resolve(output)
     const isTaken = async (path: string): Promise<boolean> => {
       if (this.isFollowed(path) || (await files.lstat(path)) === undefined) return false
+      // Its downloads may have been removed from the list. Only `-o` continues the copy of another share.
+      const folder = { identity: identityOf(target), name: target.name }
+      const former = await movedCopy(path, folder, this.#ports)
+      if (former !== undefined && former.identity !== folder.identity && former.cid !== target.cid)
+        return true
       const records = downloads.recordsAt(path)
       return (path !== named && records.length === 0) || records.some(record => isUnrelated(record, target))
     }
