@@ -1,5 +1,5 @@
 /**
- * Stable codes for the causes of errors and warnings; docs/errors.md describes each. Messages may be reworded, so programs
+ * Stable codes for the causes of errors and warnings; docs/reference/errors.md describes each. Messages may be reworded, so programs
  * and translations depend on these instead. A released reason is never renamed or removed.
  */
 export const REASONS = [

@@ -1,5 +1,5 @@
 /**
- * p2pnode, the program: reads the command line, does it, ends with an exit code of docs/command-line.md.
+ * p2pnode, the program: reads the command line, does it, ends with an exit code of docs/reference/scripting.md.
  */
 import { CommanderError } from 'commander'
 import { CliError, errorReport } from '../client/errors.ts'

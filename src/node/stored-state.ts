@@ -1,5 +1,5 @@
 /**
- * Everything that is stored in a data folder. docs/data-folder.md describes each entry, and a test compares the two.
+ * Everything that is stored in a data folder. docs/reference/data-folder.md describes each entry, and a test compares the two.
  */
 import { basename, join } from 'node:path'
 

@@ -21,7 +21,7 @@ describe('the HTTP API', () => {
     test.use(await Testnet.start({ nodes: 1, isolation: 'process', node: { dht: true } }))
       .nodes[0] as ProcessNode
 
-  it('does what docs/api.md says', async function () {
+  it('does what docs/reference/api.md says', async function () {
     requires(this, 'a POSIX shell')
     if (spawnSync('curl', ['--version']).status !== 0) {
       ;(this.test as { title: string }).title += ' [skipped: no curl]'
@@ -31,7 +31,7 @@ describe('the HTTP API', () => {
     const friend = test
       .use(await Testnet.start({ nodes: 1, node: { dht: true, listen: ['/ip4/127.0.0.1/tcp/0'] } }))
       .node(0)
-    const text = await readFile('docs/api.md', 'utf8')
+    const text = await readFile('docs/reference/api.md', 'utf8')
     const lines = [...text.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, block]) => block).join('echo\n')
     const env = { ...process.env, friend: friend.address, P2PNODE_DATA: join(node.folder, 'data') }
     const { stdout } = await promisify(execFile)('bash', ['-ec', lines], { cwd: node.folder, env })

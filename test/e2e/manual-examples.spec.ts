@@ -1,5 +1,5 @@
 /**
- * Runs the code blocks of docs/testnet.md and docs/library.md as printed, in a project that has this package installed.
+ * Runs the code blocks of docs/teaching/testnet.md and docs/reference/library.md as printed, in a project that has this package installed.
  */
 import assert from 'node:assert/strict'
 import { execFile, spawnSync } from 'node:child_process'
@@ -34,8 +34,8 @@ async function project(sources: string[]): Promise<AsyncDisposable & { path: str
   return { path: folder.path, files, [Symbol.asyncDispose]: () => folder.remove() }
 }
 
-const tests = await blocks('testnet.md', 'ts')
-const programs = await blocks('library.md', 'ts')
+const tests = await blocks('teaching/testnet.md', 'ts')
+const programs = await blocks('reference/library.md', 'ts')
 
 // The examples are mocha tests: importing them adds them to this run. Wine cannot link the package into their project.
 if (!IS_WINE) {
@@ -47,7 +47,7 @@ describe('the manuals of the library and of test networks', function () {
   if (IS_WINE) requires(this, 'symbolic links')
   it('show programs that print the documented output', async () => {
     await using examples = await project(programs)
-    const outputs = await blocks('library.md', 'text')
+    const outputs = await blocks('reference/library.md', 'text')
     const flags = IS_BUILT ? [] : ['--conditions=p2pnode-source']
     for (const [i, file] of examples.files.entries()) {
       const { stdout } = await run(process.execPath, [...flags, file], {
@@ -61,7 +61,7 @@ describe('the manuals of the library and of test networks', function () {
   it(`pass a type check with the documented tsconfig${IS_BUILT ? '' : ' (skipped: needs the build)'}`, async function () {
     if (!IS_BUILT) this.skip()
     await using examples = await project([...tests, ...programs])
-    const config = JSON.parse((await blocks('library.md', 'json'))[0] as string)
+    const config = JSON.parse((await blocks('reference/library.md', 'json'))[0] as string)
     config.compilerOptions.types.push('mocha')
     await writeFile(join(examples.path, 'tsconfig.json'), JSON.stringify(config))
     const tsc = [join(ROOT, 'node_modules/typescript/bin/tsc'), '-p', examples.path]
@@ -72,7 +72,7 @@ describe('the manuals of the library and of test networks', function () {
   it(`show a shell script that sums over a network${hasTools ? '' : ' (skipped: needs sh, curl and jq)'}`, async function () {
     if (!hasTools) this.skip()
     await using folder = await project([])
-    const [script] = (await blocks('testnet.md', 'sh')) as [string]
+    const [script] = (await blocks('teaching/testnet.md', 'sh')) as [string]
     const PATH = [join(ROOT, 'bin'), dirname(process.execPath), process.env.PATH].join(delimiter)
     const options = { cwd: folder.path, env: { ...process.env, PATH }, timeout: 50_000 }
     assert.match((await run('sh', ['-ec', script], options)).stdout, /^42\n$/m)

@@ -129,11 +129,11 @@ describe('the README', function () {
     await eventually(hasFetched, { within: 60_000, what: 'the file' })
     assert.match(output, /architecture\.md .*1 of 1 reachable/)
     const got = await readFile(join(folder, 'bob-got/architecture.md'))
-    assert.deepEqual(got, await readFile(join(ROOT, 'docs/architecture.md')))
+    assert.deepEqual(got, await readFile(join(ROOT, 'docs/internals/architecture.md')))
   }).timeout(120_000)
 
   it('leads to a ring of three that adds up, from any of them', async () => {
-    const [ring] = (await blocks('sh', 'docs/sums.md')) as [string]
+    const [ring] = (await blocks('sh', 'docs/teaching/sums.md')) as [string]
     const shell = paste(ring, { PATH: `${join(ROOT, 'bin')}:${process.env.PATH}` })
     assert.equal(await ends(shell), 0, shell.output())
     assert.deepEqual(shell.output().match(/^108\.75$/gm)?.length, 3, shell.output())

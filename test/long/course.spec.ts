@@ -1,5 +1,5 @@
 /**
- * Runs docs/course.md as printed. Its ports are fixed, so it gets a network namespace.
+ * Runs docs/teaching/course.md as printed. Its ports are fixed, so it gets a network namespace.
  */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
@@ -14,7 +14,7 @@ const whyNot = await whyNoNamespaces()
 describe(`the course workflows${whyNot === undefined ? '' : ` (skipped: ${whyNot})`}`, () => {
   it('run as the manual prints them', async function () {
     if (whyNot !== undefined) this.skip()
-    const page = await readFile(join(import.meta.dirname, '../../docs/course.md'), 'utf8')
+    const page = await readFile(join(import.meta.dirname, '../../docs/teaching/course.md'), 'utf8')
     const script = [...page.matchAll(/^```sh\n([\s\S]*?)^```$/gm)].map(match => match[1]).join('')
     await using lan = await Lan.create({ hosts: 1, number: 32 })
     const prefix = ['ip', 'netns', 'exec', lan.hosts[0]!.namespace]

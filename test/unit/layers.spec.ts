@@ -1,5 +1,5 @@
 /**
- * The layers of docs/architecture.md, checked: who may import whom, and that what is pure stays pure.
+ * The layers of docs/internals/architecture.md, checked: who may import whom, and that what is pure stays pure.
  */
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'

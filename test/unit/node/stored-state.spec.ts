@@ -6,8 +6,10 @@ import { STATE } from '../../../src/node/stored-state.ts'
 const ROOT = join(import.meta.dirname, '../../..')
 
 describe('the table of stored state', () => {
-  it('has the files of docs/data-folder.md, with the same durability', () => {
-    const [, page = ''] = readFileSync(join(ROOT, 'docs/data-folder.md'), 'utf8').split('\n## Files\n')
+  it('has the files of docs/reference/data-folder.md, with the same durability', () => {
+    const [, page = ''] = readFileSync(join(ROOT, 'docs/reference/data-folder.md'), 'utf8').split(
+      '\n## Files\n'
+    )
     const documented = new Map<string, boolean>()
     // Of a folder, the first row counts.
     for (const [, name = '', durable] of page.matchAll(/^\| `([\w.-]+)[^|]*\|[^|]*\|[^|]*\| ([^|]*) \|/gm))

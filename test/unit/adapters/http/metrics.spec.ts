@@ -57,7 +57,7 @@ describe('/metrics', () => {
 
   it('has all that the dashboard shows', async () => {
     const { body } = await scrape()
-    const dashboard = readFileSync('docs/grafana.json', 'utf8')
+    const dashboard = readFileSync('docs/reference/grafana.json', 'utf8')
     const shown = new Set(dashboard.match(/\b(p2pnode|process)_[a-z_]+/g))
     assert.ok(shown.size > 10)
     for (const name of shown) assert.ok(body.includes(`# TYPE ${name} `), name)
