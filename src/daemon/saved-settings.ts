@@ -80,7 +80,7 @@ export class SavedSettings {
     return ROWS.map(row => ({
       name: row.name,
       kind: row.savedAs ?? 'text',
-      help: row.savedHelp ?? row.help,
+      help: row.onHelp ?? row.help,
       value: this.isInEffect(row) ? (this.#texts[row.name] ?? null) : textOf(next?.[row.key]),
       fixedBy: this.#fixedBy(row) ?? null,
       isSaved: row.name in this.#texts,

@@ -33,6 +33,8 @@ export interface SettingRow<Item = unknown> {
   /** The inverse of `parse`; `String` by default. */
   format?(value: Item): string
   default: unknown
+  /** The default as the help and the reference state it. Omitted for "none" and for a `--no-` flag. */
+  defaultText?: string
   /** The flag may be repeated, and a variable separates its values with commas. */
   isList?: true
   /** The text is made an absolute path before it is parsed. */
@@ -41,8 +43,8 @@ export interface SettingRow<Item = unknown> {
   isLive?: true
   /** `config set` and the page can save it, as this kind of field. */
   savedAs?: SettingView['kind']
-  /** Where `help` describes a `--no-` flag. */
-  savedHelp?: string
+  /** What the setting does when it is on, where `help` describes its `--no-` flag. */
+  onHelp?: string
 }
 
 const PATH = { isPath: true, parse: (_: string, path: string): string => path, default: undefined } as const
@@ -50,7 +52,14 @@ const SWITCH = {
   parse: (field: string, text: string): boolean => parseYesNo(field, text) ?? true,
   default: true
 } as const
-const RATE = { argument: '<rate>', parse: parseRate, default: null, isLive: true, savedAs: 'rate' } as const
+const RATE = {
+  argument: '<rate>',
+  parse: parseRate,
+  default: null,
+  defaultText: 'unlimited',
+  isLive: true,
+  savedAs: 'rate'
+} as const
 const COUNT = { argument: '<n>', help: '', parse: parseCount, default: undefined } as const
 const LIST = { isList: true, default: [] as never[] } as const
 
@@ -58,7 +67,7 @@ export const SETTINGS = {
   bootstrap: {
     ...LIST,
     argument: '<addr>',
-    help: 'a node to join: HOST:PORT, or a multiaddr as id prints it',
+    help: 'a node to connect to at startup: HOST:PORT or a multiaddr',
     parse: (field, text) => checkMultiaddr(field, text, EXAMPLE_ADDRESS),
     isLive: true,
     savedAs: 'list'
@@ -72,7 +81,8 @@ export const SETTINGS = {
   },
   listen: {
     argument: '<addr>',
-    help: `where to listen for peers, instead of TCP port ${DEFAULT_PORT}: HOST:PORT or a multiaddr`,
+    help: 'where to listen for peers: HOST:PORT or a multiaddr',
+    defaultText: `TCP port ${DEFAULT_PORT}, or a free port`,
     parse: parseListen,
     isList: true,
     default: undefined
@@ -85,14 +95,15 @@ export const SETTINGS = {
   },
   relay: {
     argument: '<size|off>',
-    help: 'how much to relay each day for peers behind routers (1GiB)',
+    help: 'daily limit on traffic relayed for peers behind NAT',
+    defaultText: `${DEFAULT_RELAY_BYTES / 2 ** 30}GiB`,
     parse: parseRelay,
     format: (bytes: number) => (bytes === 0 ? 'off' : `${bytes}`),
     default: DEFAULT_RELAY_BYTES
   },
   pledge: {
     argument: '<size>',
-    help: 'disk space for replicas of other nodes, such as 10GB (none)',
+    help: 'disk space for replicas of other nodes, such as 10GB',
     parse: parseSizeBytes,
     savedAs: 'size',
     default: undefined
@@ -100,7 +111,8 @@ export const SETTINGS = {
   pledgeFor: {
     ...LIST,
     argument: '<who>',
-    help: 'who may use that space: lan (the default), all, or a PeerId',
+    help: 'who may use the pledged space: lan, all, or a PeerId',
+    defaultText: 'lan',
     parse: parsePledgeAudience
   },
   trustLan: {
@@ -119,52 +131,61 @@ export const SETTINGS = {
   downloads: {
     ...PATH,
     argument: '<dir>',
-    help: 'where downloads are saved (p2pnode in your downloads folder)',
+    help: 'where downloads are saved',
+    defaultText: 'p2pnode in your downloads folder',
     savedAs: 'path'
   },
   reshare: {
     ...SWITCH,
     help: 'do not share downloaded files',
     savedAs: 'switch',
-    savedHelp: 'share downloaded files'
+    onHelp: 'share downloaded files'
   },
   name: {
     argument: '<nick>',
-    help: 'nickname (the name of this machine)',
+    help: 'nickname of this node',
+    defaultText: 'the host name',
     parse: parseName,
     savedAs: 'text',
     default: undefined
   },
   api: {
     argument: '<host:port>',
-    help: 'where the HTTP API listens (127.0.0.1:4800, or a free port near it)',
+    help: 'where the HTTP API listens',
+    defaultText: '127.0.0.1:4800, or a free port near it',
     parse: parseHostPort,
     format: hostPort,
     default: undefined
   },
   apiCert: { ...PATH, argument: '<file>', help: 'TLS certificate of the API (PEM)' },
-  apiKey: { ...PATH, argument: '<file>', help: 'private key of that certificate (PEM)' },
+  apiKey: { ...PATH, argument: '<file>', help: 'private key of the TLS certificate (PEM)' },
   apiOrigin: {
     argument: '<url>',
     help: 'URL at which browsers reach the API, behind a proxy or a container host',
     parse: parseOrigin,
     default: undefined
   },
-  lan: { ...SWITCH, help: 'do not discover nodes on the LAN' },
-  dht: { ...SWITCH, help: 'do not join the DHT' },
-  dial: { ...SWITCH, help: 'connect only to nodes that you name (--bootstrap, connect, a link)' },
+  lan: { ...SWITCH, help: 'do not discover nodes on the LAN', onHelp: 'discover nodes on the LAN' },
+  dht: { ...SWITCH, help: 'do not join the DHT', onHelp: 'join the DHT' },
+  dial: {
+    ...SWITCH,
+    help: 'connect only to nodes that you name (--bootstrap, connect, a link)',
+    onHelp: 'dial nodes that were discovered, not only those that you name'
+  },
   aggregate: {
     ...SWITCH,
     argument: '<on|off>',
-    help: 'take part in network-wide sums (on)',
+    help: 'take part in network-wide sums',
+    defaultText: 'on',
     format: (isOn: boolean) => (isOn ? 'on' : 'off')
   },
-  uploadRate: { ...RATE, help: 'upload limit for all peers together, per second: 500KB, 2MiB' },
+  uploadRate: { ...RATE, help: 'total upload limit per second, such as 500KB or 2MiB' },
   peerUploadRate: { ...RATE, help: 'upload limit for each peer' },
   downloadRate: { ...RATE, help: 'download limit' },
   logLevel: {
     argument: '<level>',
-    help: 'silent, fatal, error, warn, info, debug or trace (info)',
+    help: 'silent, fatal, error, warn, info, debug or trace',
+    defaultText: 'info',
     parse: (field, text): string => parseChoice(field, text, LOG_LEVELS),
     default: 'info',
     isLive: true

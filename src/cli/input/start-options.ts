@@ -18,17 +18,22 @@ export type StartFlags = { [Key in SettingKey]?: string | string[] | boolean } &
   yes?: boolean
 }
 
+export const VARIABLES_HELP =
+  'Each flag also has an environment variable:\n  P2PNODE_NAME=ana, P2PNODE_BOOTSTRAP=A,B, P2PNODE_NO_LAN=1'
+
 export function addStartOptions(command: Command): Command {
-  for (const { name, argument, help, isList } of SETTING_ROWS) {
-    const flag = argument === undefined ? `--no-${name}` : `--${name} ${argument}`
-    const option = new Option(flag, isList ? `${help} (repeatable)` : help).hideHelp(help === '')
+  for (const row of SETTING_ROWS) {
+    const { help, isList, defaultText } = row
+    const remarks = [isList && 'repeatable', defaultText && `default: ${defaultText}`]
+      .filter(Boolean)
+      .join('; ')
+    const option = new Option(flagOf(row), remarks === '' ? help : `${help} (${remarks})`).hideHelp(
+      help === ''
+    )
     command.addOption(isList ? option.argParser(collect) : option)
   }
   command.addOption(new Option('--default-downloads <dir>').hideHelp())
-  return command.addHelpText(
-    'after',
-    '\nEach flag also has an environment variable:\n  P2PNODE_NAME=ana, P2PNODE_BOOTSTRAP=A,B, P2PNODE_NO_LAN=1'
-  )
+  return command.addHelpText('after', `\n${VARIABLES_HELP}`)
 }
 
 /** @throws NodeError `bad-input` that names the flag, the variable or the line */
@@ -61,6 +66,11 @@ export function givenSetting(row: NamedSetting, flags: StartFlags, world: World)
   if (isDenied === true || (isDenied === false && !world.env[variableOf(name)]))
     return { field: no, value: isDenied ? 'off' : 'on' }
   return settingOf(variableOf(name), world)
+}
+
+/** `--name <nick>`, or `--no-lan` for a switch. */
+export function flagOf({ name, argument }: NamedSetting): string {
+  return argument === undefined ? `--no-${name}` : `--${name} ${argument}`
 }
 
 export function variableOf(name: string): string {

@@ -2,10 +2,10 @@
  * The manual page, p2pnode(1), in roff.
  */
 import { EXIT } from '../../client/exit-codes.ts'
-import { type Flag, placesOf, type Word } from './words.ts'
+import { commandsOf, type Flag, sentenceOf, type Word } from './words.ts'
 
-const EXIT_MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
-  done: 'done',
+const MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
+  done: 'success',
   unexpected: 'unexpected error',
   usage: 'usage error: the message names the flag or argument',
   nothingFound: 'nothing found',
@@ -14,22 +14,22 @@ const EXIT_MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
   disk: 'the disk is full, or permission was denied',
   notRunning: 'no node is running',
   notAuthorised: 'not authorised',
-  partlyDone: 'partly done',
+  partlyDone: 'partial success',
   interrupted: 'interrupted'
 }
 
+export const EXIT_MEANINGS: ReadonlyArray<[code: number, meaning: string]> = Object.entries(EXIT).map(
+  ([name, code]) => [code, MEANINGS[name as keyof typeof EXIT]]
+)
+
 /** @param date - of this version: 2026-01-31 */
 export function manualPage(program: Word, version: string, date: string): string {
-  const commands = placesOf(program)
-    .slice(1)
-    // An alias has its words in the heading of the command.
-    .filter(([place, { names }]) => place.endsWith(` ${names[0]}`))
-    .flatMap(([place, word]) => [
-      `.SS ${bold(`p2pnode${place}`)} ${text(word.usage)}`,
-      aliases(word),
-      sentence(word),
-      ...word.flags.map(flag)
-    ])
+  const commands = commandsOf(program).flatMap(([place, word]) => [
+    `.SS ${bold(`p2pnode${place}`)} ${text(word.usage)}`,
+    aliases(word),
+    text(sentenceOf(word)),
+    ...word.flags.map(flag)
+  ])
   return [
     `.TH P2PNODE 1 ${date} "p2pnode ${version}"`,
     '.SH NAME',
@@ -41,19 +41,13 @@ export function manualPage(program: Word, version: string, date: string): string
     '.SH COMMANDS',
     ...commands.filter(line => line !== ''),
     '.SH EXIT STATUS',
-    ...Object.entries(EXIT).map(
-      ([name, code]) => `.TP\n${bold(String(code))}\n${text(EXIT_MEANINGS[name as keyof typeof EXIT])}`
-    ),
+    ...EXIT_MEANINGS.map(([code, meaning]) => `.TP\n${bold(String(code))}\n${text(meaning)}`),
     ''
   ].join('\n')
 }
 
 function aliases({ names }: Word): string {
   return names.length < 2 ? '' : `Also: ${names.slice(1).map(bold).join(', ')}.\n.PP`
-}
-
-function sentence({ description }: Word): string {
-  return text(`${description.charAt(0).toUpperCase()}${description.slice(1)}.`)
 }
 
 function flag({ names, value, description }: Flag): string {

@@ -1,7 +1,8 @@
 /**
- * The commands and flags as a plain tree: what completion scripts and the manual page are made of.
+ * The commands and flags as a plain tree: the source of the completion scripts, the manual page and the reference pages.
  */
-import type { Command, Option } from 'commander'
+import { EventEmitter } from 'node:events'
+import type { Argument, Command, Help, Option } from 'commander'
 
 export interface Flag {
   /** `--output` and perhaps `-o`, the long one first. */
@@ -17,6 +18,10 @@ export interface Word {
   /** What follows it: `<path...>`. */
   usage: string
   description: string
+  /** The heading under which the help lists it. Empty for a subcommand. */
+  group: string
+  /** What its help prints after the flags: examples and remarks, preformatted. */
+  notes: string
   flags: readonly Flag[]
   words: readonly Word[]
 }
@@ -29,20 +34,49 @@ function wordOf(command: Command): Word {
   const help = command.createHelp()
   return {
     names: [command.name(), ...command.aliases()],
-    usage: command.registeredArguments.map(given => help.argumentTerm(given)).join(' '),
+    usage: command.registeredArguments.map(argumentOf).join(' '),
     description: command.description(),
-    flags: help.visibleOptions(command).map(flagOf),
+    group: command.helpGroup(),
+    notes: notesOf(command),
+    flags: help.visibleOptions(command).map(option => flagOf(option, help)),
     words: help.visibleCommands(command).map(wordOf)
   }
 }
 
-function flagOf({ long, short, flags, description }: Option): Flag {
+function argumentOf(argument: Argument): string {
+  const name = `${argument.name()}${argument.variadic ? '...' : ''}`
+  return argument.required ? `<${name}>` : `[${name}]`
+}
+
+/** Commander keeps the text of `addHelpText` only in a listener, which writes it when the help is printed. */
+function notesOf(command: Command): string {
+  let notes = ''
+  const write = (text: string): void => {
+    notes += text
+  }
+  if (command instanceof EventEmitter) command.emit('afterHelp', { command, error: false, write })
+  return notes.replace(/^\n+/, '').trimEnd()
+}
+
+function flagOf(option: Option, help: Help): Flag {
+  const { long, short, flags } = option
   const names = [long, short].filter(name => name != null)
-  return { names, description, value: /<.*>/.exec(flags)?.[0] }
+  return { names, description: help.optionDescription(option), value: /<.*>/.exec(flags)?.[0] }
 }
 
 /** Every command with the words before it: `['', program]`, `[' want', …]`, `[' want add', …]`. */
 export function placesOf(word: Word, place = ''): Array<[place: string, word: Word]> {
   const below = word.words.flatMap(inner => inner.names.flatMap(name => placesOf(inner, `${place} ${name}`)))
   return [[place, word], ...below]
+}
+
+/** Every command below `word` once, under its main name. */
+export function commandsOf(word: Word, place = ''): Array<[place: string, word: Word]> {
+  return placesOf(word, place)
+    .slice(1)
+    .filter(([inner, { names }]) => inner.endsWith(` ${names[0]}`))
+}
+
+export function sentenceOf({ description }: Word): string {
+  return `${description.charAt(0).toUpperCase()}${description.slice(1)}.`
 }

@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
+import { existsSync, readFileSync } from 'node:fs'
 import { run } from '../../../src/cli/main.ts'
 import { buildProgram } from '../../../src/cli/program.ts'
 import { manualPage } from '../../../src/cli/reference/manual.ts'
+import { referencePages } from '../../../src/cli/reference/pages.ts'
 import { wordsOf } from '../../../src/cli/reference/words.ts'
+import type { World } from '../../../src/cli/world.ts'
 import { aWorld } from '../../support/cli-world.ts'
 
 async function script(shell: string): Promise<string> {
@@ -74,5 +77,29 @@ describe('the manual page', () => {
       this.skip()
     }
     assert.equal(stdout, '')
+  })
+})
+
+describe('the generated reference pages', () => {
+  const pagesIn = (world: World): Record<string, string> =>
+    referencePages(wordsOf(buildProgram(world, () => async () => undefined)))
+
+  it('are up to date', () => {
+    for (const [path, text] of Object.entries(pagesIn(aWorld()))) {
+      const file = new URL(`../../../${path}`, import.meta.url)
+      const committed = existsSync(file) ? readFileSync(file, 'utf8') : ''
+      assert.equal(committed, text, `${path} is out of date; run: npm run docs`)
+    }
+  })
+
+  it('do not depend on the platform, home folder, environment or terminal width', () => {
+    const other: World = {
+      ...aWorld(),
+      platform: 'win32',
+      home: 'C:\\Users\\ana',
+      env: { P2PNODE_LANG: 'es', P2PNODE_NAME: 'ana' },
+      stdout: { write: () => true, isTTY: true, columns: 40 }
+    }
+    assert.deepEqual(pagesIn(other), pagesIn(aWorld()))
   })
 })
