@@ -8,7 +8,6 @@ const SCRIPT = fileURLToPath(new URL('few-watches.ts', import.meta.url))
 
 describe('Shares where the system has too few watches', () => {
   it('say so, and watch the rest once there are more', async function () {
-    this.timeout(30_000)
     try {
       await run('unshare', [
         '--user',

@@ -44,7 +44,7 @@ describe('Shares on a network disk', () => {
     await net.scan()
     scanner.slow = net.folder.join('slow')
     const { id } = await net.shares.share(scanner.slow)
-    await net.shares.scan(id, { signal: AbortSignal.timeout(10_000) })
+    await net.shares.scan(id, { signal: AbortSignal.timeout(30_000) })
     assert.equal(net.shares.list()[1]?.state, 'ready')
     const { looks } = scanner
     // The pause begins when the look ends, and is longer after a long one.

@@ -116,7 +116,7 @@ describe('Shares whose disk goes or fails', () => {
     await folder.write('disk/Music/a', 'x')
     await symlink('disk/Music', folder.join('Music'))
     await symlink('disk', folder.join('other'))
-    const signal = AbortSignal.timeout(15_000)
+    const signal = AbortSignal.timeout(30_000)
     const [real, given, another] = ['disk/Music', 'Music', 'other/Music'].map(path => folder.join(path))
     const { id } = await shares.share(`${given}/`)
     for (const path of [real, given, another, `${given}/`, `${folder.path}/disk/../Music`]) {

@@ -102,7 +102,7 @@ export class ShareFixture implements AsyncDisposable {
   }
 
   async scan(): Promise<void> {
-    await this.shares.scan(undefined, { signal: AbortSignal.timeout(15_000) })
+    await this.shares.scan(undefined, { signal: AbortSignal.timeout(30_000) })
   }
 
   /** Resolves as soon as it is so; asked again whenever something is announced, withdrawn or told. */

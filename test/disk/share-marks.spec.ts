@@ -9,8 +9,7 @@ import type { FileHasher } from '../../src/node/share/share-ports.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { cidOf, only, ShareFixture } from './share-fixture.ts'
 
-describe('Published paths that are absent', function () {
-  this.timeout(30_000)
+describe('Published paths that are absent', () => {
   let net: ShareFixture
   let root: string
   let pool: HashPool
@@ -81,7 +80,7 @@ describe('Published paths that are absent', function () {
     ])
     assert.equal((await net.shares.locate(root)).unavailable, 1)
     beforeHash = () => {}
-    await net.shares.settled(root, { signal: AbortSignal.timeout(15_000) })
+    await net.shares.settled(root, { signal: AbortSignal.timeout(30_000) })
     assert.deepEqual([marks(), net.paths.length, only(net).waiting], [[], 4, undefined])
   })
 

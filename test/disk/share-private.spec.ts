@@ -7,8 +7,7 @@ import type { ShareOptions } from '../../src/node/share/shares.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { cidOf, only, ShareFixture } from './share-fixture.ts'
 
-describe('Private downloads in a share', function () {
-  this.timeout(30_000)
+describe('Private downloads in a share', () => {
   let net: ShareFixture
   let root: string
   const ports = { isFollowed: (path: string) => path.endsWith('followed') }

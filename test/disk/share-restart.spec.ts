@@ -36,7 +36,7 @@ describe('Shares after a restart', () => {
     const net = await ShareFixture.start({ folder })
     const cache = new SqliteHashCache(folder.join('data/hashes.db'))
     const known = (): string[] => cache.sharedAfter('').map(({ absolute }) => absolute)
-    await eventually(() => known().length === 1, { within: 5_000 })
+    await eventually(() => known().length === 1)
     assert.deepEqual(known(), [folder.join('s/kept')])
     cache.close()
     await net.stop()

@@ -178,7 +178,7 @@ describe('Shares', () => {
           await net.scan()
         }
         const asked = when === 'before' ? { secrets } : {}
-        for await (const _ of net.shares.preview(path, { signal: AbortSignal.timeout(5_000), ...asked }));
+        for await (const _ of net.shares.preview(path, { signal: AbortSignal.timeout(30_000), ...asked }));
       }
       await net.shares.unshare(path)
       assert.deepEqual(new Set(told.splice(0)), new Set([secrets !== true]))

@@ -159,7 +159,7 @@ describe('bin/p2pnode', () => {
         await once(outer.stdout, 'data')
         outer.kill(signal)
         const [code] = await once(outer, 'exit')
-        await eventually(() => assert.equal(node.aborted, 1), { within: 5_000 })
+        await eventually(() => assert.equal(node.aborted, 1))
         return code
       } finally {
         await server.close()

@@ -46,7 +46,7 @@ describe('p2pnode cat', function () {
     const { id } = await sharer.share(path)
     const hashed = async (): Promise<string | false> =>
       (await sharer.shares()).find(share => share.id === id)?.cid ?? false
-    const cid = (await eventually(hashed, { within: 20_000 })) as string
+    const cid = (await eventually(hashed)) as string
     await net.caughtUp(1)
 
     const early = await cat(reader, [cid], MIB)
@@ -57,7 +57,7 @@ describe('p2pnode cat', function () {
     await reader.search('film')
     assert.equal((await cat(reader, ['1'])).sha256, sha256)
     assert.equal((await cat(sharer, [cid])).sha256, sha256)
-    await eventually(async () => (await reader.downloads())[0]?.state === 'done', { within: 10_000 })
+    await eventually(async () => (await reader.downloads())[0]?.state === 'done')
 
     const unknown = 'bafkreidgvpkjawlxz6sffxzwgooowe5yt7i6wsyg236mfoks77nywkptdq'
     assert.equal((await cat(reader, [unknown, '--timeout', '300ms'])).code, 4)

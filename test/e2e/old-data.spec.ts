@@ -49,14 +49,11 @@ describe('A data folder that version 0.1.0 left when it was killed', function ()
   })
 
   it('has all shares, with who may see them', async () => {
-    const ready = await eventually(
-      async () => {
-        const shares = await bob.shares()
-        assert.ok(shares.every(({ cid, state }) => cid !== null && state === 'ready'))
-        return shares
-      },
-      { within: 20_000 }
-    )
+    const ready = await eventually(async () => {
+      const shares = await bob.shares()
+      assert.ok(shares.every(({ cid, state }) => cid !== null && state === 'ready'))
+      return shares
+    })
     assert.deepEqual(ready.map(({ name, to, files }) => [name, to, files]).sort(), [
       ['friends', [ANN], 1],
       ['notes', 'all', 2],

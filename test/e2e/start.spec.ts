@@ -120,7 +120,10 @@ describe('p2pnode start', function () {
       const { run, cli } = await start('ann')
       await cli('share', path)
       await cli('search', 'poem')
-      await run.line(({ type, share }) => type === 'share:updated' && (share as Printed).cid !== null, 10_000)
+      await run.line(
+        ({ type, share }) => type === 'share:updated' && (share as Printed).cid !== null,
+        READY_MS
+      )
       assert.deepEqual(await run.end('SIGTERM'), { code: 0, signal: null })
       const types = run.lines.map(line => {
         const object = JSON.parse(line) as Printed
@@ -137,7 +140,7 @@ describe('p2pnode start', function () {
     it('listens on a free port when another program has 4801', async () => {
       await using resources = new AsyncDisposableStack()
       // A node of another test may have it for a moment. Whoever keeps it is the other program.
-      await eventually(() => occupy(4801, '0.0.0.0'), { within: 20_000 }).then(
+      await eventually(() => occupy(4801, '0.0.0.0')).then(
         occupied => resources.use(occupied),
         () => undefined
       )
@@ -327,7 +330,7 @@ describe('p2pnode start', function () {
       )
       const get = new ProgramRun(['get', cid, '--data', bob.data, '--json'])
       runs.push(get)
-      await get.line(({ bytesDone }) => (bytesDone as number) > 0, 20_000)
+      await get.line(({ bytesDone }) => (bytesDone as number) > 0, READY_MS)
       for (const { run } of [bob, ann]) {
         const at = performance.now()
         assert.deepEqual(await run.end('SIGTERM'), { code: 0, signal: null })
@@ -360,7 +363,7 @@ describe('p2pnode start', function () {
       const status = async () => (await runCli([], ['status', '--data', join(folder, 'ann')])).code
       assert.equal(await status(), 0)
       outer.kill('SIGKILL')
-      await eventually(async () => assert.equal(await status(), 7), { within: 20_000 })
+      await eventually(async () => assert.equal(await status(), 7))
     })
 
     it('with 0 on `leave`, and others forget its files at once', async () => {
@@ -370,14 +373,14 @@ describe('p2pnode start', function () {
       const bob = await start('bob', [...LOOPBACK, '--bootstrap', ann.ready.addresses[0] as string])
       const api = await bob.api()
       const entries = async (): Promise<number> => (await api.status()).catalogue.entries
-      await eventually(async () => (await entries()) === 1, { within: 20_000, what: 'the poem is known' })
+      await eventually(async () => (await entries()) === 1, { what: 'the poem is known' })
       const { code, objects } = await ann.cli('leave')
       assert.partialDeepStrictEqual(
         { code, objects },
         { code: 0, objects: [{ left: true, leftOut: [{ path }] }] }
       )
       assert.deepEqual(await ann.run.ended, { code: 0, signal: null })
-      await eventually(async () => (await entries()) === 0, { within: 5_000, what: 'the poem is forgotten' })
+      await eventually(async () => (await entries()) === 0, { what: 'the poem is forgotten' })
       assert.equal((await bob.cli('search', 'poem', '--timeout', '2s')).code, 3)
     })
   })

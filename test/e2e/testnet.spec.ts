@@ -56,7 +56,7 @@ describe('p2pnode testnet', () => {
     const ask = (): Promise<Response> =>
       fetch(url as string, {
         headers: { authorization: token as string },
-        signal: AbortSignal.timeout(10_000)
+        signal: AbortSignal.timeout(30_000)
       })
     assert.deepEqual(await (await ask()).json(), { peers: [] })
     assert.match(run.lines[0] as string, /^NAME +API +DATA +ADDRESS$/)

@@ -21,7 +21,7 @@ describe(`two nodes on a LAN whose cable is pulled${ifLan}`, function () {
 
   skipWithoutLan()
 
-  it('are neighbours again within 30 s of a cable being plugged in again', async () => {
+  it('are neighbours again once the cable is plugged back in', async () => {
     const net = test.use(await LanNodes.create())
     const [first, second] = [await net.start(0), await net.start(1)]
     await findOneAnother(first, second)

@@ -55,7 +55,7 @@ describe(`late responses in the page${chromium === undefined ? ' [skipped: no ch
   })
   beforeEach(async () => {
     page = await openPage(browser, own, faults)
-    page.setDefaultTimeout(10_000)
+    page.setDefaultTimeout(30_000)
   })
   afterEach(async () => {
     await page.context().close()

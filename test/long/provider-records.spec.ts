@@ -39,14 +39,14 @@ describe('provider records in the DHT', () => {
       const path = join(ann.folder, 'unheard.txt')
       await writeFile(path, 'nobody was told')
       await ann.share(path)
-      await eventually(async () => (await ann.shares())[0]?.cid != null, { within: 10_000 })
+      await eventually(async () => (await ann.shares())[0]?.cid != null)
       cid = (await ann.shares())[0]?.cid ?? ''
       const isProvided = async () => ((await ann.stats())['provider-records']?.provided ?? 0) > 0
       await eventually(isProvided, { within: 30_000, what: 'a record' })
     })
     // Without neighbours it hears no heads, and what was announced before it came it has missed.
     const late = await net.add([3], { maxNeighbours: 0 })
-    await eventually(async () => (await late.status()).peers > 0, { within: 10_000 })
+    await eventually(async () => (await late.status()).peers > 0)
     const done = await late.get({ target: cid, timeoutMs: 30_000 })
     assert.equal(await readFile(done.path, 'utf8'), 'nobody was told')
     assert.equal((await late.status()).catalogue.entries, 0)

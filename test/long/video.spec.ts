@@ -25,7 +25,7 @@ async function shared(node: ProcessNode, path: string): Promise<string> {
   const { id } = await node.share(path)
   const hashed = async (): Promise<string | false> =>
     (await node.shares()).find(share => share.id === id)?.cid ?? false
-  return (await eventually(hashed, { within: 20_000, what: `${path} hashed` })) as string
+  return (await eventually(hashed, { what: `${path} hashed` })) as string
 }
 
 /** A path that a `<video>` can play, for whoever has the token. */
@@ -76,7 +76,7 @@ describe('a video in Chromium', () => {
           assert.ok(now.at > seconds, JSON.stringify(now))
           return now
         },
-        { within: 20_000, what: `it plays beyond ${seconds} s` }
+        { what: `it plays beyond ${seconds} s` }
       )
 
     await page.evaluate(`play(${JSON.stringify(path)})`)
@@ -94,6 +94,6 @@ describe('a video in Chromium', () => {
 
     await page.goto(`${api.url}${path}`)
     const canPlay = (): Promise<boolean> => page.evaluate("document.querySelector('video').readyState > 0")
-    await eventually(canPlay, { within: 10_000, what: 'it plays in a page of its own' })
+    await eventually(canPlay, { what: 'it plays in a page of its own' })
   }).timeout(60_000)
 })

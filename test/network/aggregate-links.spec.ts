@@ -66,10 +66,7 @@ class Pair implements AsyncDisposable {
   }
 
   async hears(i: number, count: number): Promise<void> {
-    await eventually(() => this.heard[i]?.length === count, {
-      within: 10_000,
-      what: `${count} messages at ${i}`
-    })
+    await eventually(() => this.heard[i]?.length === count, { what: `${count} messages at ${i}` })
   }
 
   /** Streams that are open between the two. */
@@ -129,7 +126,7 @@ describe('streams for questions', () => {
       await new Promise(resolve => setTimeout(resolve, 60))
       assert.equal(pair.streams(), 1, 'not yet')
       pair.now += 1
-      await eventually(() => pair.streams() === 0, { within: 10_000, what: 'the end of the stream' })
+      await eventually(() => pair.streams() === 0, { what: 'the end of the stream' })
     }
     assert.deepEqual([pair.opened(0), pair.opened(1), pair.broken], [2, 1, 0])
   })
@@ -155,7 +152,7 @@ describe('streams for questions', () => {
     pair.send(0, DECLINED)
     await pair.hears(1, 1)
     pair.node(0).links.close(pair.node(1).id)
-    await eventually(() => pair.streams() === 0, { within: 10_000 })
+    await eventually(() => pair.streams() === 0)
     assert.ok(!pair.send(0, DECLINED))
   })
 
@@ -167,7 +164,7 @@ describe('streams for questions', () => {
       for (const stream of streams)
         if (stream.protocol === AGGREGATE_PROTOCOL) stream.abort(new Error('test'))
     }
-    await eventually(() => pair.broken === 2, { within: 10_000 })
+    await eventually(() => pair.broken === 2)
     pair.send(0, QUESTION)
     await pair.hears(1, 2)
     assert.equal(pair.opened(0), 2)

@@ -76,7 +76,7 @@ describe('a question to a ring of three', () => {
     await net.node(1).share(closed, { to: [net.node(0).peerId] })
     for (const node of [net.node(0), net.node(1)]) {
       const isReady = async (): Promise<boolean> => (await node.shares()).every(share => share.files === 1)
-      await eventually(isReady, { within: 10_000, what: `the file of node ${node.index}` })
+      await eventually(isReady, { what: `the file of node ${node.index}` })
     }
     const ask = async (op: 'sum' | 'count', name: string) => (await net.node(2).aggregate({ op, name })).value
     assert.deepEqual(
@@ -144,7 +144,7 @@ describe('a question to a network in trouble', () => {
     await using net = await Testnet.start({ nodes: 2, node: onTcp })
     await using silent = await HostileHost.start()
     await silentNeighbour(silent, net.node(1))
-    await eventually(async () => (await net.node(1).status()).neighbours === 2, { within: 10_000 })
+    await eventually(async () => (await net.node(1).status()).neighbours === 2)
     const { nodes, missing, failedLinks, elapsedMs } = await net.node(0).aggregate({
       op: 'count',
       name: 'nodes',
@@ -158,7 +158,7 @@ describe('a question to a network in trouble', () => {
   it('names at once a node that takes no part, and cannot be asked there', async () => {
     await using net = await Testnet.start({ nodes: 2 })
     const off = await net.add([0, 1], { aggregate: false })
-    await eventually(async () => (await off.status()).neighbours === 2, { within: 10_000 })
+    await eventually(async () => (await off.status()).neighbours === 2)
     await off.addValues(undefined, ['1'])
     const { nodes, complete, missing, elapsedMs } = await net
       .node(0)

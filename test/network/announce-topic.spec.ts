@@ -43,7 +43,7 @@ async function startMembers(resources: AsyncDisposableStack, judges: Judge[]): P
     members.push({ pubsub, id: host.peerId.toString(), topic, heard })
   }
   const others = members.length - 1
-  await eventually(() => members.every(({ topic }) => topic.mesh().length === others), { within: 20_000 })
+  await eventually(() => members.every(({ topic }) => topic.mesh().length === others))
   return members
 }
 
@@ -57,7 +57,7 @@ describe('the announcement topic', () => {
     const [ann, bob, cid] = await startMembers(resources, [accept, accept, judge])
     assert.ok(ann !== undefined && bob !== undefined && cid !== undefined)
     await ann.topic.publish(Buffer.from('news'))
-    await eventually(() => assert.equal(cid.heard.length, 2), { within: 10_000, what: 'a second copy' })
+    await eventually(() => assert.equal(cid.heard.length, 2), { what: 'a second copy' })
     assert.deepEqual(cid.heard.toSorted(), [`news ${ann.id}`, `news ${bob.id}`].toSorted())
   })
 
@@ -68,7 +68,7 @@ describe('the announcement topic', () => {
     assert.ok(ann !== undefined && bob !== undefined)
     assert.equal(bob.pubsub.getScore(ann.id), 0)
     for (let i = 1; i <= 3; i++) await ann.topic.publish(Buffer.from(`bad ${i}`))
-    await eventually(() => assert.ok(bob.pubsub.getScore(ann.id) < GRAYLIST), { within: 10_000 })
-    await eventually(() => assert.deepEqual(bob.topic.mesh(), []), { within: 10_000 })
+    await eventually(() => assert.ok(bob.pubsub.getScore(ann.id) < GRAYLIST))
+    await eventually(() => assert.deepEqual(bob.topic.mesh(), []))
   })
 })

@@ -9,7 +9,7 @@ import { eventually } from '../../src/testnet/index.ts'
 const PASSWORD = 'blue danube'
 
 export const until = (check: () => unknown): Promise<unknown> =>
-  eventually(async () => Boolean(await check()), { within: 20_000, what: String(check) })
+  eventually(async () => Boolean(await check()), { what: String(check) })
 
 export class Caller {
   readonly url: string

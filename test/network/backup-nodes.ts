@@ -15,7 +15,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { lastOf, localApi, type TestApi } from '../../src/testnet/test-node.ts'
 import { aWorld } from '../support/cli-world.ts'
 
-export const WITHIN = { within: 20_000 }
+export const WITHIN = { within: 30_000 }
 export const HOLDER = { pledge: { size: 100_000_000, forAll: false, peers: [] } }
 export const FAST = { replicaTimes: { pollMs: 100, checkMs: 200 } }
 

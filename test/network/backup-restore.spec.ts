@@ -92,7 +92,7 @@ describe('restoring and dropping copies', () => {
     const ana = await net.start('ana')
     const { cid } = await ana.backUp(await net.write('ana/a.txt', 'a'))
     const request = { target: cid, output: `${net.path('back')}/` }
-    const get = () => Array.fromAsync(ana.api.get(request, { signal: AbortSignal.timeout(20_000) }))
+    const get = () => Array.fromAsync(ana.api.get(request, { signal: AbortSignal.timeout(30_000) }))
     await get()
     await rm(net.path('back/a.txt'))
     await Promise.all([get(), get(), get()])

@@ -18,7 +18,7 @@ describe('a client written from the specification alone', () => {
     const file = join(folder, 'holiday film.bin')
     await writeFile(file, randomBytes(3_000_000))
     await node.share(folder)
-    await eventually(async () => (await node.status()).catalogue.entries === 2, { within: 10_000 })
+    await eventually(async () => (await node.status()).catalogue.entries === 2)
 
     const client = spawn(process.execPath, [CLIENT, node.address, 'holiday', file])
     try {

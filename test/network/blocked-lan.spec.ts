@@ -18,9 +18,7 @@ describe(`a node whose firewall blocks multicast DNS${ifLan || (hasNft ? '' : ' 
     nft(BLOCK)
     const node = await net.start(0)
     const warnings = async (): Promise<string> => JSON.stringify((await node.status()).warnings)
-    await eventually(async () => (await warnings()).includes(`cannot send from ${address} (EPERM)`), {
-      within: 20_000
-    })
+    await eventually(async () => (await warnings()).includes(`cannot send from ${address} (EPERM)`))
     nft('delete table inet block')
     await eventually(async () => assert.doesNotMatch(await warnings(), /LAN discovery/), { within: 70_000 })
   })

@@ -37,12 +37,12 @@ describe('a bystander', () => {
     if (!('' in files)) await mkdir(path)
     for (const [inside, bytes] of Object.entries(files)) await writeFile(join(path, inside), bytes)
     await ann.share(path, { to })
-    const link = await eventually(() => ann.link(path), { within: 10_000, what: `${name} hashed` })
+    const link = await eventually(() => ann.link(path), { what: `${name} hashed` })
     // What is shared after it is announced when that is served.
     await writeFile(join(ann.folder, 'later'), 'later')
     await ann.share(join(ann.folder, 'later'))
     const isServed = async () => (await bob.browse(ann.peerId)).some(entry => entry.path === 'later')
-    await eventually(isServed, { within: 10_000, what: `${name} served` })
+    await eventually(isServed, { what: `${name} served` })
     return link.link
   }
 

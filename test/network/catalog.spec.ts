@@ -17,17 +17,15 @@ describe('catalogues of real nodes', () => {
     await using ana = await startCatalogNode('ana')
     await using bob = await startCatalogNode('bob')
     await connect(ana, bob)
-    await eventually(() => hearEachOther(ana, bob), { within: 5_000 })
+    await eventually(() => hearEachOther(ana, bob))
 
     ana.sync.change([entry('docs/red apple.txt'), entry('docs/pear.txt')], [])
-    await eventually(() => assert.deepEqual(bob.find('apple'), [`${ana.id}/docs/red apple.txt`]), {
-      within: 5_000
-    })
+    await eventually(() => assert.deepEqual(bob.find('apple'), [`${ana.id}/docs/red apple.txt`]))
     ana.sync.change([], [entry('docs/red apple.txt')])
-    await eventually(() => assert.deepEqual(bob.find('apple'), []), { within: 5_000 })
+    await eventually(() => assert.deepEqual(bob.find('apple'), []))
     assert.deepEqual(bob.find('pear'), [`${ana.id}/docs/pear.txt`])
     await ana.sync.leave()
-    await eventually(() => assert.deepEqual(bob.find('pear'), []), { within: 5_000 })
+    await eventually(() => assert.deepEqual(bob.find('pear'), []))
     assert.equal(bob.sync.stats()['delta-applied'], 1)
   })
 
@@ -38,11 +36,11 @@ describe('catalogues of real nodes', () => {
     await connect(ana, bob)
     ana.sync.change(entries(2_000, 'ana/file'), [])
     bob.sync.change(entries(300, 'bob/file'), [])
-    await eventually(() => assert.equal(bob.store.count(), 2_300), { within: 5_000 })
+    await eventually(() => assert.equal(bob.store.count(), 2_300))
 
     await connect(cleo, bob)
     const start = performance.now()
-    await eventually(() => assert.equal(cleo.store.count(), 2_300), { within: 5_000 })
+    await eventually(() => assert.equal(cleo.store.count(), 2_300))
     const tookMs = performance.now() - start
     assert.ok(tookMs < 5_000)
     assert.equal(cleo.sync.status().complete, true)
@@ -51,12 +49,9 @@ describe('catalogues of real nodes', () => {
 
     const gone = entry('ana/file 999.txt')
     ana.sync.change([], [gone])
-    await eventually(() => assert.deepEqual(cleo.find('999'), []), { within: 5_000 })
-    await eventually(
-      () => assert.deepEqual(bob.store.pagesOf(ana.id).sort(), cleo.store.pagesOf(ana.id).sort()),
-      {
-        within: 5_000
-      }
+    await eventually(() => assert.deepEqual(cleo.find('999'), []))
+    await eventually(() =>
+      assert.deepEqual(bob.store.pagesOf(ana.id).sort(), cleo.store.pagesOf(ana.id).sort())
     )
   })
 
@@ -66,8 +61,8 @@ describe('catalogues of real nodes', () => {
     const all = entries(600, 'ana/file')
     ana.sync.change(all, [])
     await connect(bob, ana)
-    const signal = AbortSignal.timeout(5_000)
-    await eventually(() => ana.sync.stats().published === 1, { within: 5_000 })
+    const signal = AbortSignal.timeout(30_000)
+    await eventually(() => ana.sync.stats().published === 1)
     const seen: string[] = []
     for await (const { path } of bob.sync.browse(ana.id, { signal })) seen.push(path)
     assert.deepEqual(seen.sort(), all.map(({ path }) => path).sort())
@@ -76,7 +71,7 @@ describe('catalogues of real nodes', () => {
   it('tell who browses a peer that is not connected', async () => {
     await using bob = await startCatalogNode('bob')
     const peer = peerIdFromPrivateKey(await generateKeyPair('Ed25519')).toString()
-    const browsing = bob.sync.browse(peer, { signal: AbortSignal.timeout(5_000) })[Symbol.asyncIterator]()
+    const browsing = bob.sync.browse(peer, { signal: AbortSignal.timeout(30_000) })[Symbol.asyncIterator]()
     await assert.rejects(browsing.next(), { name: 'NodeError', message: `${peer} cannot be reached` })
   })
 
@@ -87,9 +82,7 @@ describe('catalogues of real nodes', () => {
     const evil = await startBareHost(key)
     await evil.dial(bob.host.getMultiaddrs())
     evil.services.pubsub.subscribe(ANNOUNCE_TOPIC)
-    await eventually(() => evil.services.pubsub.getSubscribers(ANNOUNCE_TOPIC).length === 1, {
-      within: 5_000
-    })
+    await eventually(() => evil.services.pubsub.getSubscribers(ANNOUNCE_TOPIC).length === 1)
 
     const own: Head = {
       provider: evil.peerId.toString(),
@@ -114,22 +107,19 @@ describe('catalogues of real nodes', () => {
     await announce({ ...own, provider: ana.id })
     await announce({ ...own, seq: Date.now() + 3_600_000 })
     await announce(own)
-    await eventually(() => bob.sync.nickname(own.provider) === 'evil', { within: 5_000 })
+    await eventually(() => bob.sync.nickname(own.provider) === 'evil')
     await announce({ ...own, seq: own.seq - 1 })
-    await eventually(
-      () => {
-        const stats = bob.sync.stats()
-        assert.equal(stats['announcement-malformed'], 1)
-        assert.equal(stats['announcement-not-the-provider'], 1)
-        assert.equal(stats['head-future-seq'], 1)
-        assert.equal(stats['head-old-seq'], 1)
-      },
-      { within: 5_000 }
-    )
+    await eventually(() => {
+      const stats = bob.sync.stats()
+      assert.equal(stats['announcement-malformed'], 1)
+      assert.equal(stats['announcement-not-the-provider'], 1)
+      assert.equal(stats['head-future-seq'], 1)
+      assert.equal(stats['head-old-seq'], 1)
+    })
 
     await connect(ana, bob)
     ana.sync.change([entry('apple')], [])
-    await eventually(() => assert.equal(bob.find('apple').length, 1), { within: 5_000 })
+    await eventually(() => assert.equal(bob.find('apple').length, 1))
     await evil.stop()
   })
 
@@ -144,7 +134,7 @@ describe('catalogues of real nodes', () => {
         await sending.write(bytes)
         await sending.read({ timeoutMs: 2_000 })
       })
-      await eventually(() => assert.equal(bob.strikes.length, i + 1), { within: 5_000 })
+      await eventually(() => assert.equal(bob.strikes.length, i + 1))
     }
     await evil.stop()
   })

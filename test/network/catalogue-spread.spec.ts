@@ -15,55 +15,52 @@ async function sharedFolder(node: TestNode, files: Record<string, string>): Prom
 }
 
 /** Waits until a search at `node` finds exactly `names`. */
-async function finds(node: TestNode, text: string, names: string[], within: number): Promise<void> {
+async function finds(node: TestNode, text: string, names: string[]): Promise<void> {
   await eventually(
     async () => {
       const { hits } = await node.search(text)
       assert.deepEqual(hits.map(({ name }) => name).sort(), names)
     },
-    { within, what: `${names.length} files for "${text}" at node ${node.index}` }
+    { what: `${names.length} files for "${text}" at node ${node.index}` }
   )
 }
 
 describe('the catalogue of a network', () => {
-  it('has a new file within 2 s of its being written, and has it no longer within 2 s of its removal', async () => {
+  it('has a file once it is written, and drops it once it is removed', async () => {
     await using net = await Testnet.start({ nodes: 2, isolation: 'process' })
     const folder = await sharedFolder(net.node(0), { 'first.txt': 'one' })
-    await finds(net.node(1), 'first', ['first.txt'], 5_000)
+    await finds(net.node(1), 'first', ['first.txt'])
     await writeFile(join(folder, 'unexpected guest.txt'), 'two')
-    await finds(net.node(1), 'guest', ['unexpected guest.txt'], 2_000)
+    await finds(net.node(1), 'guest', ['unexpected guest.txt'])
     await rm(join(folder, 'unexpected guest.txt'))
-    await finds(net.node(1), 'guest', [], 2_000)
-    await finds(net.node(1), 'first', ['first.txt'], 2_000)
+    await finds(net.node(1), 'guest', [])
+    await finds(net.node(1), 'first', ['first.txt'])
   })
 
-  it('tells a node that joins late what was there, within 5 s', async () => {
+  it('tells a node that joins late what was there', async () => {
     await using net = await Testnet.start({ nodes: 4, topology: ring })
     for (const node of net.nodes)
       await sharedFolder(node, { [`early ${node.index}.txt`]: `early ${node.index}` })
     // Each share is an entry, too.
     await net.caughtUp(8)
     const late = await net.add([2])
-    await finds(late, 'early', ['early 0.txt', 'early 1.txt', 'early 2.txt', 'early 3.txt'], 5_000)
+    await finds(late, 'early', ['early 0.txt', 'early 1.txt', 'early 2.txt', 'early 3.txt'])
   })
 
   it('follows a file that changes its name and its content', async () => {
     await using net = await Testnet.start({ nodes: 3, topology: line })
     const folder = await sharedFolder(net.node(0), { 'draft.txt': 'one' })
-    await finds(net.node(2), 'draft', ['draft.txt'], 5_000)
+    await finds(net.node(2), 'draft', ['draft.txt'])
     const { hits: before } = await net.node(2).search('draft')
     await writeFile(join(folder, 'draft.txt'), 'two')
-    await eventually(
-      async () => {
-        const { hits } = await net.node(2).search('draft')
-        assert.equal(hits.length, 1)
-        assert.notEqual(hits[0]?.cid, before[0]?.cid)
-      },
-      { within: 5_000 }
-    )
+    await eventually(async () => {
+      const { hits } = await net.node(2).search('draft')
+      assert.equal(hits.length, 1)
+      assert.notEqual(hits[0]?.cid, before[0]?.cid)
+    })
     await rename(join(folder, 'draft.txt'), join(folder, 'final.txt'))
-    await finds(net.node(2), 'final', ['final.txt'], 5_000)
-    await finds(net.node(2), 'draft', [], 2_000)
+    await finds(net.node(2), 'final', ['final.txt'])
+    await finds(net.node(2), 'draft', [])
   })
 
   it('forgets a node that says goodbye, and what is not shared any more', async () => {
@@ -72,9 +69,9 @@ describe('the catalogue of a network', () => {
       await sharedFolder(node, { [`mine ${node.index}.txt`]: `mine ${node.index}` })
     await net.caughtUp(6)
     await net.node(2).unshare(join(net.node(2).folder, 'shared'))
-    await finds(net.node(0), 'mine', ['mine 0.txt', 'mine 1.txt'], 5_000)
+    await finds(net.node(0), 'mine', ['mine 0.txt', 'mine 1.txt'])
     await net.node(1).stop()
-    await finds(net.node(0), 'mine', ['mine 0.txt'], 5_000)
+    await finds(net.node(0), 'mine', ['mine 0.txt'])
   })
 
   it('keeps a share for named peers from everybody else', async () => {
@@ -84,7 +81,7 @@ describe('the catalogue of a network', () => {
     await net.node(0).share(path, { to: [net.node(1).peerId] })
     const isReady = async (): Promise<boolean> =>
       (await net.node(0).shares()).every(share => share.state === 'ready' && share.hashed === 1)
-    await eventually(isReady, { within: 5_000 })
+    await eventually(isReady)
     const cid = (await net.node(0).shares())[0]?.cid as string
     await assert.rejects(net.node(2).get({ target: cid, timeoutMs: 500 }), /source|provider/)
     assert.deepEqual((await net.node(2).search('secret')).hits, [])

@@ -105,13 +105,13 @@ describe('reading content', () => {
     const reading = await open(getter, file.manifest.root)
     await bytesOf(reading, 0, 2 * MIB)
     reading.leave()
-    await eventually(() => assert.equal(only(getter).state, 'paused'), { within: 5_000 })
+    await eventually(() => assert.equal(only(getter).state, 'paused'))
     const { bytesDone } = only(getter)
     assert.ok(bytesDone < 24 * MIB, `${bytesDone}`)
     const again = await open(getter, file.manifest.root)
     assert.ok((await bytesOf(again, 0, 24 * MIB)).equals(file.bytes))
     again.close()
-    await eventually(() => assert.equal(only(getter).state, 'done'), { within: 5_000 })
+    await eventually(() => assert.equal(only(getter).state, 'done'))
     const sent = seed.uploads.list()[0]?.bytes ?? 0
     assert.ok(sent <= 28 * MIB, `${sent} bytes were sent: what had come was kept`)
   })
@@ -127,7 +127,7 @@ describe('reading content', () => {
       assert.deepEqual(await readdir(join(getter.folder, 'files')), [])
       assert.deepEqual(await readdir(join(getter.folder, 'downloads')), [])
     }
-    await eventually(left, { within: 5_000 })
+    await eventually(left)
   })
 
   it('does not end a download that was asked for when its reader leaves', async () => {
@@ -136,9 +136,9 @@ describe('reading content', () => {
     await using getter = await startGetter([seed], { idleReaderMs: 1 })
     const target = file.manifest.root
     const got = Array.fromAsync(
-      getter.downloads.get({ target: readPasted(target) }, { signal: AbortSignal.timeout(15_000) })
+      getter.downloads.get({ target: readPasted(target) }, { signal: AbortSignal.timeout(30_000) })
     )
-    await eventually(() => only(getter).bytesDone > 0, { within: 5_000 })
+    await eventually(() => only(getter).bytesDone > 0)
     const reading = await open(getter, target)
     assert.ok((await bytesOf(reading, 5 * MIB, 6 * MIB)).equals(file.bytes.subarray(5 * MIB, 6 * MIB)))
     reading.leave()
@@ -151,15 +151,15 @@ describe('reading content', () => {
     await using getter = await startGetter([seed], { idleReaderMs: 1 })
     const target = file.manifest.root
     const got = Array.fromAsync(
-      getter.downloads.get({ target: readPasted(target) }, { signal: AbortSignal.timeout(15_000) })
+      getter.downloads.get({ target: readPasted(target) }, { signal: AbortSignal.timeout(30_000) })
     )
     got.catch(() => undefined)
-    await eventually(() => only(getter).state === 'downloading', { within: 5_000 })
+    await eventually(() => only(getter).state === 'downloading')
     await getter.downloads.pause(only(getter).id)
     const reading = await open(getter, target)
     assert.notEqual(only(getter).state, 'paused')
     reading.leave()
-    await eventually(() => only(getter).state === 'paused', { within: 5_000 })
+    await eventually(() => only(getter).state === 'paused')
   })
 
   it('gives what is there of a file of which nobody has the rest, and says so when that is reached', async () => {
@@ -210,7 +210,7 @@ describe('reading content', () => {
     const first = await open(getter, file.manifest.root)
     await bytesOf(first, 0, 3 * MIB)
     first.close()
-    await eventually(() => assert.equal(only(getter).state, 'done'), { within: 5_000 })
+    await eventually(() => assert.equal(only(getter).state, 'done'))
     const sent = seed.uploads.list()[0]?.bytes
     const again = await open(getter, file.manifest.root)
     assert.ok((await bytesOf(again, MIB, 2 * MIB)).equals(file.bytes.subarray(MIB, 2 * MIB)))

@@ -21,7 +21,7 @@ describe('a stranger who names a provider in the DHT', () => {
         }
       }
       const records = new DhtRecords(host as unknown as Host, dht as never, {} as never)
-      const found = await Array.fromAsync(records.find(content(5).manifest.root, AbortSignal.timeout(5_000)))
+      const found = await Array.fromAsync(records.find(content(5).manifest.root, AbortSignal.timeout(30_000)))
       assert.deepEqual(found, [PEER])
       const { addresses } = await host.peerStore.get(provider)
       assert.deepEqual(

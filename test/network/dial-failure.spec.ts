@@ -48,7 +48,7 @@ describe('connect', () => {
   const placeOf = ({ node }: RunningNode): string =>
     (node.status().addresses[0] as string).replace(/\/p2p\/.*/, '')
   const failure = async (address: string): Promise<string> => {
-    const error = await ann.node.connect(address, { signal: AbortSignal.timeout(20_000) }).then(
+    const error = await ann.node.connect(address, { signal: AbortSignal.timeout(30_000) }).then(
       () => undefined,
       reason => reason
     )
@@ -84,7 +84,7 @@ describe('connect', () => {
     await host.start()
     try {
       const contacts = new HostContacts({ host, policy, protocol: '', events: undefined as never })
-      const signal = AbortSignal.timeout(20_000)
+      const signal = AbortSignal.timeout(30_000)
       const id = peerIdFromString(bob.peerId)
       await host.peerStore.merge(id, { multiaddrs: [multiaddr('/ip4/127.0.0.1/tcp/1')] })
       const [automatic, named] = await Promise.allSettled([

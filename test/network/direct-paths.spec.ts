@@ -40,7 +40,7 @@ describe(`two homes behind routers${ifRouters}`, function () {
     const film = join(offline.folder, 'film.mov')
     const sum = await writeNoise(film, 1_000, 1)
     await offline.share(film)
-    const { link } = await eventually(async () => await offline.link(film), { within: 10_000 })
+    const { link } = await eventually(async () => await offline.link(film))
     assert.doesNotMatch(link, /circuit/)
     await offline.run.end('SIGTERM')
     const [ana, ben] = await Promise.all([

@@ -87,15 +87,12 @@ describe('TLS on the handle of the socket', () => {
     for (const socket of ann.taken) traffic.follow(socket)
     await echo(connection, garbage(3 * MIB))
     await connection.close()
-    await eventually(
-      () => {
-        for (const way of ['sent', 'received']) {
-          const bytes = traffic.toJSON()[`${way} wire`] ?? 0
-          assert.ok(bytes > 3 * MIB && bytes < 3.2 * MIB, `${way} ${bytes}`)
-        }
-      },
-      { within: 5_000 }
-    )
+    await eventually(() => {
+      for (const way of ['sent', 'received']) {
+        const bytes = traffic.toJSON()[`${way} wire`] ?? 0
+        assert.ok(bytes > 3 * MIB && bytes < 3.2 * MIB, `${way} ${bytes}`)
+      }
+    })
   })
 
   it('leaves those alone who speak noise only', async () => {
@@ -150,7 +147,7 @@ describe('TLS on the handle of the socket', () => {
     await connection.close()
     await ended.promise
     assert.equal(received, 200_000)
-    await eventually(() => assert.equal(bob.host.getConnections().length, 0), { within: 5_000 })
+    await eventually(() => assert.equal(bob.host.getConnections().length, 0))
     for (const socket of [...ann.taken, ...bob.taken]) assert.ok(socket.destroyed)
   })
 
@@ -172,13 +169,10 @@ describe('TLS on the handle of the socket', () => {
         await first
         end(connection, ann.taken[0] as Socket)
         await closed
-        await eventually(
-          () => {
-            assert.equal(ann.host.getConnections().length, 0)
-            assert.equal(bob.host.getConnections().length, 0)
-          },
-          { within: 5_000 }
-        )
+        await eventually(() => {
+          assert.equal(ann.host.getConnections().length, 0)
+          assert.equal(bob.host.getConnections().length, 0)
+        })
         assert.ok(Buffer.from(garbage(9)).equals(await echo(await dial(ann, bob), garbage(9))))
       })
     }
@@ -208,7 +202,7 @@ describe('TLS on the handle of the socket', () => {
       await new Promise(resolve => setTimeout(resolve, 50))
     }
     assert.equal(connection.status, 'open')
-    await eventually(() => assert.equal(bob.host.getConnections().length, 0), { within: 5_000 })
+    await eventually(() => assert.equal(bob.host.getConnections().length, 0))
     assert.notEqual(connection.status, 'open')
   })
 
@@ -258,8 +252,8 @@ describe('TLS on the handle of the socket', () => {
         await using crook = await start('direct', { certificate })
         await assert.rejects(dial(honest, crook))
         await dial(crook, honest).catch(() => undefined)
-        await eventually(() => assert.equal(honest.host.getConnections().length, 0), { within: 5_000 })
-        await eventually(() => assert.ok(honest.taken.every(socket => socket.destroyed)), { within: 5_000 })
+        await eventually(() => assert.equal(honest.host.getConnections().length, 0))
+        await eventually(() => assert.ok(honest.taken.every(socket => socket.destroyed)))
         assert.equal(honest.taken.length, 2)
         await using other = await start('stock')
         assert.ok(Buffer.from(garbage(9)).equals(await echo(await dial(other, honest), garbage(9))))
@@ -283,7 +277,7 @@ describe('TLS on the handle of the socket', () => {
       await using ann = await start(dialler)
       await using bob = await start('direct', { isUnwanted: peer => peer.equals(ann.host.peerId) })
       await dial(ann, bob).catch(() => undefined)
-      await eventually(() => assert.equal(ann.host.getConnections().length, 0), { within: 5_000 })
+      await eventually(() => assert.equal(ann.host.getConnections().length, 0))
       assert.ok(bob.taken[0]?.destroyed)
       await using other = await start('stock')
       assert.ok(Buffer.from(garbage(9)).equals(await echo(await dial(other, bob), garbage(9))))
@@ -303,7 +297,7 @@ describe('TLS on the handle of the socket', () => {
       await using ann = await start('direct')
       const address = multiaddr(`/ip4/127.0.0.1/tcp/${(mute.address() as AddressInfo).port}`)
       await assert.rejects(ann.host.dial(address, { signal: AbortSignal.timeout(500) }))
-      await eventually(() => assert.ok(ann.taken.every(socket => socket.destroyed)), { within: 5_000 })
+      await eventually(() => assert.ok(ann.taken.every(socket => socket.destroyed)))
       assert.equal(ann.taken.length, 1)
     } finally {
       for (const socket of sockets) socket.destroy()
@@ -330,9 +324,9 @@ describe('TLS on the handle of the socket', () => {
         })
         // Whether the server has taken the client's part shows only in what it sends next.
         await once(client, 'data')
-        await eventually(() => assert.equal(bob.host.getConnections().length, 1), { within: 5_000 })
+        await eventually(() => assert.equal(bob.host.getConnections().length, 1))
         client.destroy()
-        await eventually(() => assert.equal(bob.host.getConnections().length, 0), { within: 5_000 })
+        await eventually(() => assert.equal(bob.host.getConnections().length, 0))
       }
     })
   }

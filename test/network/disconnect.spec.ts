@@ -33,7 +33,7 @@ describe('a peer that the user disconnected', () => {
     await using bob = await start('bob')
     await ann.node.connect(addressOf(bob), { signal })
     await ann.node.disconnect(bob.peerId)
-    await eventually(async () => assert.deepEqual(await peersOf(bob), []), { within: 10_000 })
+    await eventually(async () => assert.deepEqual(await peersOf(bob), []))
     await assert.rejects(
       bob.node.connect(addressOf(ann), { signal }),
       /cannot connect to .*closed the connection immediately/

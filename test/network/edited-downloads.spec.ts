@@ -11,19 +11,16 @@ describe('What somebody writes into a form that he fetched', () => {
     const form = join(ann.folder, 'form.txt')
     await writeFile(form, 'Name: ____')
     await ann.share(form)
-    const { link } = await eventually(() => ann.link(form), { within: 15_000 })
+    const { link } = await eventually(() => ann.link(form))
     const { path } = await bob.get({ target: link })
     const offered = async (): Promise<string[]> => (await ann.browse(bob.peerId)).map(({ cid }) => cid)
-    await eventually(async () => assert.deepEqual(await offered(), [cidOf('Name: ____')]), { within: 15_000 })
+    await eventually(async () => assert.deepEqual(await offered(), [cidOf('Name: ____')]))
     await writeFile(path, 'Name: Bob')
-    await eventually(
-      async () => {
-        const [share] = await bob.shares()
-        assert.match(share?.errors[0]?.message ?? '', /changed since it was downloaded/)
-      },
-      { within: 15_000 }
-    )
-    await eventually(async () => assert.deepEqual(await offered(), []), { within: 15_000 })
+    await eventually(async () => {
+      const [share] = await bob.shares()
+      assert.match(share?.errors[0]?.message ?? '', /changed since it was downloaded/)
+    })
+    await eventually(async () => assert.deepEqual(await offered(), []))
     const target = `p2p:${cidOf('Name: Bob')}?p=${bob.address}`
     await assert.rejects(ann.get({ target, timeoutMs: 500 }), /not shared with you/)
   }).timeout(60_000)

@@ -25,9 +25,9 @@ describe('Files that are fetched', () => {
       await utimes(join(folder, name), SUMMER / 1_000, SUMMER / 1_000)
     }
     await ann.share(folder)
-    const { link } = await eventually(() => ann.link(folder), { within: 10_000 })
+    const { link } = await eventually(() => ann.link(folder))
     const { path } = await bob.get({ target: link })
-    const single = await eventually(() => ann.link(join(folder, 'film.mkv')), { within: 10_000 })
+    const single = await eventually(() => ann.link(join(folder, 'film.mkv')))
     const alone = await bob.get({ target: single.link, output: join(bob.folder, 'film.mkv') })
     for (const [name, , mode] of files) {
       const facts = await stat(join(path, name))

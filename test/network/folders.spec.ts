@@ -53,13 +53,10 @@ describe('Folders between nodes', () => {
     assert.deepEqual(await readTree(done.path), await readTree(join(ann.folder, 'tree')))
     assert.equal((await bob.downloads()).length, 1)
     assert.ok(done.sources.some(source => source.peerId === ann.peerId && source.bytes > large.length))
-    await eventually(async () => (await bob.shares())[0]?.cid === cid, { within: 10_000, what: 'shared on' })
+    await eventually(async () => (await bob.shares())[0]?.cid === cid, { what: 'shared on' })
     // What somebody puts there later is nobody else's.
     await write(done.path, { 'private.txt': 'mine' })
-    await eventually(async () => (await bob.shares())[0]?.state === 'ready', {
-      within: 10_000,
-      what: 'ready'
-    })
+    await eventually(async () => (await bob.shares())[0]?.state === 'ready', { what: 'ready' })
     assert.equal((await bob.shares())[0]?.files, 5)
     const { shares } = await bob.stats()
     const bytes = large.length + 3
@@ -81,10 +78,7 @@ describe('Folders between nodes', () => {
     assert.deepEqual([all.path, await readTree(all.path)], [some.path, files])
     const sent = (await ann.uploads()).reduce((sum, { bytes }) => sum + bytes, 0)
     assert.equal(sent, 5, 'what was there is not fetched again')
-    await eventually(async () => (await bob.shares())[0]?.cid === target, {
-      within: 10_000,
-      what: 'shared on'
-    })
+    await eventually(async () => (await bob.shares())[0]?.cid === target, { what: 'shared on' })
     await assert.rejects(bob.get({ target, only: ['*.mp3'], output: join(bob.folder, 'none') }), {
       message: /nothing in the folder matches \*\.mp3/
     })
@@ -171,7 +165,7 @@ describe('Folders between nodes', () => {
     const { path } = await bob.get({ target, output: bob.folder, onExists: 'skip' })
     assert.equal(path, join(bob.folder, 'out'))
     assert.deepEqual(await readTree(path), { 'a.txt': 'X', 'in/b.txt': 'b' })
-    await eventually(async () => (await bob.shares())[0]?.state === 'ready', { within: 10_000 })
+    await eventually(async () => (await bob.shares())[0]?.state === 'ready')
     assert.equal((await bob.shares())[0]?.files, 1)
   })
 
@@ -241,7 +235,7 @@ describe('Folders between nodes', () => {
       const names = (await bob.downloads()).filter(({ state }) => state === 'done').map(({ name }) => name)
       return names.includes('holiday pictures')
     }
-    await eventually(isThere, { within: 20_000, what: 'the wanted folder' })
+    await eventually(isThere, { what: 'the wanted folder' })
     const matches = (await bob.wants())[0]!.matches.filter(match => match.peerId === ann.peerId)
     assert.equal(matches.length, 3)
     assert.deepEqual(await readdir(join(bob.folder, 'downloads')), ['holiday pictures'])

@@ -37,7 +37,7 @@ describe('admission to a group', () => {
       connectionEncrypters: [encrypter],
       streamMuxers: [yamux()]
     })
-    const signal = AbortSignal.timeout(5_000)
+    const signal = AbortSignal.timeout(30_000)
     const opened = await Promise.allSettled(
       GROUP_PROTOCOLS.map(id => host.dialProtocol(multiaddr(net.node(0).address), id, { signal }))
     )

@@ -102,15 +102,12 @@ describe('the libp2p host', () => {
     await ann.dial(bob.getMultiaddrs())
     const ping = (): Promise<number> => ann.services.ping.ping(bob.peerId)
     // The first one says that the other knows the protocol, and identify may still be at work.
-    await eventually(
-      async () => {
-        written.length = 0
-        await ping()
-        await ping()
-        assert.deepEqual(written, [])
-      },
-      { within: 5_000 }
-    )
+    await eventually(async () => {
+      written.length = 0
+      await ping()
+      await ping()
+      assert.deepEqual(written, [])
+    })
   })
 
   it('writes nothing into the peer store for a dial that fails, and for what it knows', async () => {
@@ -169,7 +166,7 @@ describe('the libp2p host', () => {
     await host.peerStore.merge(mute, { protocols: ['/test'] })
     await noteMeeting(host, early)
     const earlier = Date.now()
-    await eventually(() => Date.now() > earlier, { within: 5_000 })
+    await eventually(() => Date.now() > earlier)
     await noteMeeting(host, late)
     const remembered = async (count: number): Promise<string[]> =>
       (await lastMet(host, count)).map(({ id }) => String(id))
@@ -231,20 +228,20 @@ describe('the libp2p host', () => {
       const found = await locateInDht(
         ann.services.dht as SingleKadDHT,
         String(peer),
-        AbortSignal.timeout(10_000)
+        AbortSignal.timeout(30_000)
       )
       return (found?.addresses ?? []).map(address => address.replace(/\/p2p\/.*/, '')).sort()
     }
     const isTold = async (): Promise<boolean> => `${await told()}` === `${near}`
-    await eventually(isTold, { within: 10_000, what: 'what one on this machine says' })
+    await eventually(isTold, { what: 'what one on this machine says' })
     const kept = async (): Promise<string[]> =>
       (await ann.peerStore.get(peer)).addresses.map(({ multiaddr: address }) => String(address)).sort()
-    await eventually(async () => assert.deepEqual(await kept(), near.map(String)), { within: 5_000 })
+    await eventually(async () => assert.deepEqual(await kept(), near.map(String)))
     await ann.peerStore.delete(peer)
     // From now on he seems to be far away.
     connection.remoteAddr = multiaddr('/ip4/9.9.9.9/tcp/9')
     assert.deepEqual(await told(), ['/ip4/8.8.4.4/tcp/9'])
-    await eventually(async () => assert.deepEqual(await kept(), ['/ip4/8.8.4.4/tcp/9']), { within: 5_000 })
+    await eventually(async () => assert.deepEqual(await kept(), ['/ip4/8.8.4.4/tcp/9']))
   })
 
   it('finds in the DHT where somebody is of whom it knows nothing, and dials only what it was told by one that may', async () => {
@@ -263,14 +260,14 @@ describe('the libp2p host', () => {
       dial: true,
       isInUse: () => false
     })
-    const signal = AbortSignal.timeout(10_000)
+    const signal = AbortSignal.timeout(30_000)
     const found = await eventually(
       async () => {
         const answer = await locateInDht(cid.services.dht as SingleKadDHT, peer, signal)
         assert.ok(answer !== undefined)
         return answer
       },
-      { within: 10_000, what: 'an address' }
+      { what: 'an address' }
     )
     assert.equal(found.from, bob.peerId.toString())
     const stranger = peerIdFromPrivateKey(await generateKeyPair('Ed25519')).toString()
@@ -295,7 +292,7 @@ describe('the libp2p host', () => {
     await bob.peerStore.merge(ann.peerId, { multiaddrs: ann.getMultiaddrs() })
     assert.equal(exchange.canReach(peer), false)
     assert.equal(await exchange.recall(peer), true)
-    await exchange.reach(peer, AbortSignal.timeout(10_000))
+    await exchange.reach(peer, AbortSignal.timeout(30_000))
     assert.equal(exchange.isConnected(peer), true)
   })
 })

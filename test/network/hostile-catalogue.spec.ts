@@ -22,7 +22,7 @@ describe('the catalogue and hostile providers', () => {
   })
   after(async () => await siege[Symbol.asyncDispose]())
   afterEach(async () => {
-    await eventually(knowsNothingElse, { within: 10_000 })
+    await eventually(knowsNothingElse)
     await siege.lift()
   })
 
@@ -86,7 +86,7 @@ describe('the catalogue and hostile providers', () => {
     const hostile = await provider()
     const old = await hostile.state([PAGE])
     await hostile.announce(old)
-    await eventually(async () => (await siege.node.status()).catalogue.entries === 4, { within: 5_000 })
+    await eventually(async () => (await siege.node.status()).catalogue.entries === 4)
     await hostile.withdraw()
     assert.equal((await siege.node.status()).catalogue.entries, 2)
     const again = {
@@ -104,7 +104,7 @@ describe('the catalogue and hostile providers', () => {
     const hostile = await provider()
     const first = await hostile.state([PAGE])
     await hostile.push([first.envelope])
-    await eventually(async () => (await siege.node.status()).catalogue.entries === 4, { within: 5_000 })
+    await eventually(async () => (await siege.node.status()).catalogue.entries === 4)
     const other = pageOf([rawEntry('bait/other.txt')])
     const second = await hostile.state([other], { seq: first.head.seq })
     await siege.counted('catalogue', { 'head-old-seq': 1 }, () => hostile.push([second.envelope]))
@@ -116,12 +116,12 @@ describe('the catalogue and hostile providers', () => {
     const hostile = await provider()
     const base = await hostile.state([PAGE])
     await hostile.push([base.envelope])
-    await eventually(async () => (await siege.node.status()).catalogue.entries === 4, { within: 5_000 })
+    await eventually(async () => (await siege.node.status()).catalogue.entries === 4)
     const truth = await hostile.state([pageOf([rawEntry('bait/three.txt')])])
     await siege.counted('catalogue', { 'delta-misfit': 1 }, () =>
       hostile.announce(truth, { baseSeq: base.head.seq, added: [rawEntry('bait/lie.txt')] })
     )
-    await eventually(async () => (await siege.node.status()).catalogue.entries === 3, { within: 5_000 })
+    await eventually(async () => (await siege.node.status()).catalogue.entries === 3)
     assert.equal((await siege.node.search({ text: 'lie', ttl: 1 })).hits.length, 0)
     assert.equal((await siege.node.search({ text: 'three', ttl: 1 })).hits.length, 1)
     await hostile.withdraw()
@@ -133,7 +133,7 @@ describe('the catalogue and hostile providers', () => {
     const more = join(siege.node.folder, 'more.txt')
     await writeFile(more, 'more')
     await siege.node.share(more)
-    await eventually(async () => (await siege.honest.status()).catalogue.entries === 3, { within: 10_000 })
+    await eventually(async () => (await siege.honest.status()).catalogue.entries === 3)
     const current = await ownHead(hostile, siege.node.peerId)
     assert.ok(current.seq > old.seq)
     await siege.counted('catalogue', { 'head-own': 2 }, async () => {
@@ -142,7 +142,7 @@ describe('the catalogue and hostile providers', () => {
     assert.deepEqual(await ownHead(hostile, siege.node.peerId), current)
     assert.equal((await siege.node.status()).catalogue.entries, 3)
     await siege.node.unshare(more)
-    await eventually(async () => (await siege.honest.status()).catalogue.entries === 2, { within: 10_000 })
+    await eventually(async () => (await siege.honest.status()).catalogue.entries === 2)
   })
 
   it('keeps what the honest neighbour says when others replay its old heads', async () => {
@@ -151,11 +151,11 @@ describe('the catalogue and hostile providers', () => {
     const more = join(siege.honest.folder, 'more.txt')
     await writeFile(more, 'more')
     await siege.honest.share(more)
-    await eventually(async () => (await siege.node.status()).catalogue.entries === 3, { within: 10_000 })
+    await eventually(async () => (await siege.node.status()).catalogue.entries === 3)
     await siege.counted('catalogue', { 'head-old-seq': 1 }, () => hostile.push([old.envelope]))
     assert.equal((await siege.node.status()).catalogue.entries, 3)
     await siege.honest.unshare(more)
-    await eventually(async () => (await siege.node.status()).catalogue.entries === 2, { within: 10_000 })
+    await eventually(async () => (await siege.node.status()).catalogue.entries === 2)
   })
 
   it('keeps one head and one set of entries of a provider that announces for ever', async () => {
@@ -170,9 +170,7 @@ describe('the catalogue and hostile providers', () => {
     })
     await siege.unharmed()
     const grown = (key: string, now: Counts): number => (now[key] ?? 0) - (before[key] ?? 0)
-    await eventually(async () => grown('announcement-over-rate', await siege.counts('catalogue')) > 50, {
-      within: 10_000
-    })
+    await eventually(async () => grown('announcement-over-rate', await siege.counts('catalogue')) > 50)
     const now = await siege.counts('catalogue')
     assert.equal(grown('heads', now), 1)
     assert.ok(grown('entries', now) <= 1)
@@ -196,14 +194,12 @@ describe('the catalogue and hostile providers', () => {
       crowd.push((await stalling.state([PAGE], head)).envelope)
     }
     await stalling.push(crowd, 0)
-    await eventually(() => stalling.asked > 0, { within: 5_000 })
+    await eventually(() => stalling.asked > 0)
     const honest = await provider()
     const { envelope } = await honest.state([pageOf([rawEntry('fine/one.txt')])])
     const start = performance.now()
     await honest.push([envelope])
-    await eventually(async () => (await siege.node.search({ text: 'fine', ttl: 1 })).hits.length === 1, {
-      within: 10_000
-    })
+    await eventually(async () => (await siege.node.search({ text: 'fine', ttl: 1 })).hits.length === 1)
     assert.ok(performance.now() - start < 5_000)
     await honest.withdraw()
   })
@@ -224,19 +220,16 @@ describe('the catalogue and hostile providers', () => {
     const extra = await host.open(CATALOG)
     assert.equal(await extra.ended, 'reset')
     for (const stream of streams) stream.reset()
-    await eventually(
-      async () => {
-        const one = await host.open(CATALOG)
-        one.sendFrame(
-          pb.CatalogMessage.encode({
-            getPages: { single: [], provider: multihash(siege.node.peerId), hashes }
-          })
-        )
-        await one.close()
-        assert.equal(decodeCatalogMessage((await one.frame())!).type, 'page')
-      },
-      { within: 5_000 }
-    )
+    await eventually(async () => {
+      const one = await host.open(CATALOG)
+      one.sendFrame(
+        pb.CatalogMessage.encode({
+          getPages: { single: [], provider: multihash(siege.node.peerId), hashes }
+        })
+      )
+      await one.close()
+      assert.equal(decodeCatalogMessage((await one.frame())!).type, 'page')
+    })
   })
 })
 

@@ -91,7 +91,7 @@ describe('a node and hostile connections', () => {
     // Whoever sends that is not heard on the topic any more; others are.
     const honest = await HostileProvider.on(await siege.attacker())
     await honest.announce(await honest.state([pageOf([rawEntry('fine/one.txt')])]))
-    await eventually(async () => (await siege.node.status()).catalogue.entries === 3, { within: 5_000 })
+    await eventually(async () => (await siege.node.status()).catalogue.entries === 3)
     await honest.withdraw()
   })
 
@@ -100,7 +100,7 @@ describe('a node and hostile connections', () => {
     await siege.counted('connections', { 'too-many-of-peer': 16 }, async () => {
       for (let i = 0; i < 19; i++) await host.connectAgain().catch(() => undefined)
     })
-    await eventually(() => host.host.getConnections().length === 4, { within: 5_000 })
+    await eventually(() => host.host.getConnections().length === 4)
   })
 
   it('lets newcomers in, and keeps its neighbours, when a crowd opens 320 connections', async function () {
@@ -112,10 +112,10 @@ describe('a node and hostile connections', () => {
         crowd.push(host)
         // The node takes 50 a second of one IP, so some must be tried again.
         const dial = () => host.dial(multiaddr(siege.node.address), { force: true })
-        for (let j = 0; j < 4; j++) await eventually(dial, { within: 10_000 })
+        for (let j = 0; j < 4; j++) await eventually(dial)
       }
       const newcomer = await siege.stranger()
-      await eventually(() => newcomer.connect(siege.node.address), { within: 5_000 })
+      await eventually(() => newcomer.connect(siege.node.address))
       await siege.link(newcomer)
       await siege.unharmed()
       assert.ok(((await siege.counts('connections')).idle ?? 0) >= 320 - MAX_GUARDED_CONNECTIONS)
@@ -127,11 +127,11 @@ describe('a node and hostile connections', () => {
   it('goes on while a peer comes, says hello and goes, fifty times', async () => {
     const host = await siege.stranger()
     for (let i = 0; i < 50; i++) {
-      await eventually(() => host.connect(siege.node.address), { within: 5_000 })
+      await eventually(() => host.connect(siege.node.address))
       await siege.link(host)
       for (const connection of host.host.getConnections()) connection.abort(new Error('gone'))
     }
-    await eventually(async () => !(await siege.isNeighbour(host)), { within: 5_000 })
+    await eventually(async () => !(await siege.isNeighbour(host)))
   })
 
   it('lets newcomers in while a hundred sockets say nothing, and some talk nonsense', async () => {
@@ -168,16 +168,14 @@ describe('a node and hostile connections', () => {
     await host.serve(FILE, () => new Promise(() => {}))
     const { envelope } = await stalling.state([pageOf([rawEntry('never/comes.txt')])])
     await stalling.push([envelope])
-    await eventually(() => stalling.asked > 0, { within: 5_000 })
+    await eventually(() => stalling.asked > 0)
     const cid = 'bafkreidgvpkjawlxz6sffxzwgooowe5yt7i6wsyg236mfoks77nywkptdq'
     const got = other.node.get({
       target: `p2p:${cid}?p=${host.address}`,
       output: join(other.node.folder, 'never')
     })
     const failed = assert.rejects(got)
-    await eventually(async () => (await other.node.downloads()).some(({ sources }) => sources.length > 0), {
-      within: 5_000
-    })
+    await eventually(async () => (await other.node.downloads()).some(({ sources }) => sources.length > 0))
     const start = performance.now()
     await other.node.stop()
     const ms = performance.now() - start
@@ -204,8 +202,8 @@ describe('the connection guard', () => {
         await host.host.dial(multiaddr(owner.address))
         if (host === busy) await host.host.dialProtocol(multiaddr(owner.address), FILE)
       }
-      await eventually(() => guard.drops.get('idle') === 4, { within: 5_000 })
-      await eventually(() => owner.host.getConnections().length === 4, { within: 5_000 })
+      await eventually(() => guard.drops.get('idle') === 4)
+      await eventually(() => owner.host.getConnections().length === 4)
       const left = new Set(owner.host.getConnections().map(({ remotePeer }) => remotePeer.toString()))
       assert.deepEqual(
         crowd.filter(({ peerId }) => left.has(peerId)).map(host => crowd.indexOf(host)),

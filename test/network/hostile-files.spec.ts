@@ -77,9 +77,8 @@ describe('a node that serves files to hostile clients', () => {
     const secret = join(siege.node.folder, 'secret.txt')
     await writeFile(secret, 'for honest eyes only')
     const { id } = await siege.node.share(secret, { to: [siege.honest.peerId] })
-    await eventually(
-      async () => (await siege.node.shares()).some(share => share.id === id && share.cid !== null),
-      { within: 5_000 }
+    await eventually(async () =>
+      (await siege.node.shares()).some(share => share.id === id && share.cid !== null)
     )
     const hidden = (await siege.node.shares()).find(share => share.id === id)!.cid!
     const stream = await (await siege.attacker()).open(FILE)
@@ -128,9 +127,7 @@ describe('a node that serves files to hostile clients', () => {
     for (const stream of streams) stream.send(blocks(1_000, root, 0, 1))
     await siege.unharmed()
     // The promise for all transfers together; asked for were 1,400 MiB.
-    await eventually(() => assert.ok(heldMiB() - before < 96, `${Math.round(heldMiB() - before)} MiB`), {
-      within: 5_000
-    })
+    await eventually(() => assert.ok(heldMiB() - before < 96, `${Math.round(heldMiB() - before)} MiB`))
   })
 
   it('gives the slots of those who take nothing to those who wait', async () => {
@@ -144,9 +141,8 @@ describe('a node that serves files to hostile clients', () => {
       late.send(blocks(id, root, 1))
       return await answer(late)
     }
-    await eventually(
-      async () => assert.deepEqual(await busy(1), { type: 'refused', id: 1, reason: 'busy', position: 2 }),
-      { within: 5_000 }
+    await eventually(async () =>
+      assert.deepEqual(await busy(1), { type: 'refused', id: 1, reason: 'busy', position: 2 })
     )
     laterMs += 11_000
     assert.equal((await busy(2)).type, 'block')
@@ -224,7 +220,7 @@ describe('a node that fetches files from hostile servers', () => {
             const sources = (await download())?.sources ?? []
             assert.match(sources.find(({ peerId }) => peerId === host.peerId)?.state ?? '', state)
           },
-          { within: 10_000, what: `${state}` }
+          { what: `${state}` }
         )
         enough.abort()
         await got
@@ -247,7 +243,7 @@ describe('a node that fetches files from hostile servers', () => {
     await siege.honest.share(path)
     const { root } = offer.manifest
     const host = await server(offer, BAD_SERVERS[0]!.lie)
-    await eventually(async () => (await siege.node.status()).catalogue.entries === 3, { within: 10_000 })
+    await eventually(async () => (await siege.node.status()).catalogue.entries === 3)
     const got = await siege.node.get({ target: linkTo(root, host, 'wanted.bin') })
     assert.ok((await readFile(got.path)).equals(offer.bytes))
     await siege.honest.unshare(path)
@@ -292,9 +288,7 @@ describe('a node that fetches files from hostile servers', () => {
       })
       const { envelope } = await provider.state([pageOf([entry])])
       await provider.push([envelope])
-      await eventually(async () => (await siege.node.search({ text: 'loot', limit: 1 })).hits.length === 1, {
-        within: 5_000
-      })
+      await eventually(async () => (await siege.node.search({ text: 'loot', limit: 1 })).hits.length === 1)
       const { path } = await siege.node.get({ target: '1' })
       assert.equal(dirname(path), join(siege.node.folder, 'downloads'))
       assert.ok((await readdir(dirname(path))).includes(basename(path)))

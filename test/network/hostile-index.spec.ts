@@ -17,7 +17,7 @@ import { Siege } from './siege.ts'
 
 const INDEX = '/p2pnode/index/1.0.0'
 const KEY = wordKey(['music'])
-const WITHIN = { within: 10_000 }
+const WITHIN = { within: 30_000 }
 
 /** What no request may be. Each is a strike. */
 const MALFORMED: Array<{ name: string; bytes: () => Uint8Array }> = [

@@ -190,9 +190,7 @@ describe('a search link with a hostile peer', () => {
     // So many that a busy machine, too, takes them faster than 512/s make up for.
     for (let i = 0; i < 10_000; i++) link.sendFrame(query({ text: text('nothing') }))
     await siege.unharmed()
-    await eventually(async () => ((await siege.counts('search'))['over-rate'] ?? 0) > wasDropped, {
-      within: 10_000
-    })
+    await eventually(async () => ((await siege.counts('search'))['over-rate'] ?? 0) > wasDropped)
     assert.deepEqual((await siege.counts('links'))['strike-flooding'] ?? 0, before['strike-flooding'] ?? 0)
     assert.ok(await siege.isNeighbour(host))
     // 41 x 513 is just above four times 512/s for 10 s.
@@ -209,14 +207,12 @@ describe('a search link with a hostile peer', () => {
       pageOf(Array.from({ length: 256 }, (_, i) => rawEntry(`common alpha beta ${page} ${i}.txt`)))
     )
     await provider.push([(await provider.state(pages)).envelope])
-    await eventually(async () => (await siege.node.status()).catalogue.entries > 6_000, { within: 10_000 })
+    await eventually(async () => (await siege.node.status()).catalogue.entries > 6_000)
     const before = (await siege.counts('search'))['no-time'] ?? 0
     // Each looks at 5,000 entries and finds nothing.
     for (let i = 0; i < 500; i++) link.sendFrame(query({ text: text('"beta alpha"') }))
     await siege.unharmed()
-    await eventually(async () => ((await siege.counts('search'))['no-time'] ?? 0) > before + 100, {
-      within: 10_000
-    })
+    await eventually(async () => ((await siege.counts('search'))['no-time'] ?? 0) > before + 100)
     assert.ok(await siege.isNeighbour(host))
     await provider.withdraw()
   })
@@ -247,7 +243,7 @@ describe('a search link with a hostile peer', () => {
     await mkdir(folder, { recursive: true })
     for (let i = 0; i < 80; i++) await writeFile(join(folder, `${'y'.repeat(120)} ${i}.txt`), `${i}`)
     const share = await siege.node.share(join(siege.node.folder, 'deep'))
-    await eventually(async () => (await siege.node.status()).catalogue.entries >= 82, { within: 10_000 })
+    await eventually(async () => (await siege.node.status()).catalogue.entries >= 82)
     const { host, link } = await siege.neighbour()
     link.stopReading()
     await siege.counted('links', { 'link-stalled': 1 }, async () => {
@@ -276,7 +272,7 @@ describe('a node and peers that it has no use for', () => {
         await link.ended
       }
     })
-    await eventually(() => !host.isConnected(), { within: 5_000, what: 'the end of the connection' })
+    await eventually(() => !host.isConnected(), { what: 'the end of the connection' })
     await assert.rejects(async () => {
       await host.connect(siege.node.address)
       await Promise.race([(await host.open(CATALOG)).ended, sleep(2_000)])
@@ -293,7 +289,7 @@ describe('a node and peers that it has no use for', () => {
       // 40 x 513 is just above four times 512/s for 10 s.
       for (let i = 0; i < 3 * 40; i++) link.sendFrame(query({ ttl: 7, budget: 512 }))
     })
-    await eventually(() => !host.isConnected(), { within: 5_000, what: 'the end of the connection' })
+    await eventually(() => !host.isConnected(), { what: 'the end of the connection' })
     await siege.unharmed()
   })
 
@@ -304,7 +300,7 @@ describe('a node and peers that it has no use for', () => {
       stream.sendFrame(garbage(100))
       await stream.ended
     }
-    await eventually(() => !host.isConnected(), { within: 5_000, what: 'the end of the connection' })
+    await eventually(() => !host.isConnected(), { what: 'the end of the connection' })
   })
 
   it('refuses the 33rd neighbour, names others to it, and takes it when somebody left', async () => {
@@ -319,7 +315,7 @@ describe('a node and peers that it has no use for', () => {
     assert.deepEqual(refused.addresses, [siege.honest.address])
     assert.equal(await link.ended, 'closed')
     crowd[0]?.link.reset()
-    await eventually(async () => (await siege.node.status()).neighbours === 31, { within: 5_000 })
+    await eventually(async () => (await siege.node.status()).neighbours === 31)
     await siege.link(late)
   })
 })
@@ -351,7 +347,7 @@ async function reconnected(host: HostileHost, siege: Siege): Promise<HostileHost
       await host.connect(siege.node.address)
       await (await host.open(CATALOG)).close()
     },
-    { within: 5_000, what: 'another connection' }
+    { what: 'another connection' }
   )
   return host
 }

@@ -77,9 +77,9 @@ describe('a code among hostile peers', function () {
     })
     await befriend(mallory, bob, claim(mallory))
     const getting = getSent(bob, sent.code)
-    await eventually(async () => tags > 0, { within: 10_000, what: 'a tag for mallory' })
+    await eventually(async () => tags > 0, { what: 'a tag for mallory' })
     const address = ann.node.status().addresses[0] as string
-    await bob.node.connect(address, { signal: AbortSignal.timeout(10_000) })
+    await bob.node.connect(address, { signal: AbortSignal.timeout(30_000) })
     assert.equal(await readFile((await getting).path, 'utf8'), 'dear bob')
     assert.equal(tags, 1)
   })
@@ -112,7 +112,7 @@ describe('a code among hostile peers', function () {
     const told = sent.last()
     assert.ok(told.type === 'progress')
     assert.deepEqual([told.wrongCodes, told.receivers], [1, []])
-    await bob.node.connect(ann.node.status().addresses[0] as string, { signal: AbortSignal.timeout(10_000) })
+    await bob.node.connect(ann.node.status().addresses[0] as string, { signal: AbortSignal.timeout(30_000) })
     assert.equal((await getSent(bob, sent.code)).type, 'done')
   })
 
@@ -136,10 +136,7 @@ describe('a code among hostile peers', function () {
     const all = Buffer.concat(recorded)
     // It does hear who looks for whom.
     const address = addressCid(readCode(sent.code))
-    await eventually(async () => Buffer.concat(recorded).includes(address), {
-      within: 10_000,
-      what: 'the query'
-    })
+    await eventually(async () => Buffer.concat(recorded).includes(address), { what: 'the query' })
     const secrets = [
       ...['plans', 'dawn', done.cid, String(size), ...sent.code.split('-').slice(2)].map(text =>
         Buffer.from(text)

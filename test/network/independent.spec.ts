@@ -49,7 +49,7 @@ describe('a client that was written from the specification alone', () => {
       assert.deepEqual(entries.map(({ path, size, mime }) => [path, size, mime]).sort(), expected)
     }
     // The head comes up to 500 ms after what it is about.
-    await eventually(listed, { within: 10_000 })
+    await eventually(listed)
     const { hits, nodes } = await client.search(node.address, '"summer tour" beach ext:txt')
     assert.equal(nodes, 1)
     assert.deepEqual(

@@ -114,7 +114,7 @@ export async function finds(asker: ProcessNode, owner: ProcessNode): Promise<voi
     assert.equal(hit?.providers[0]?.peerId, owner.peerId)
     return hit
   }
-  const hit = await eventually(isFound, { within: 10_000, what: `the letter of node ${owner.index}` })
+  const hit = await eventually(isFound, { what: `the letter of node ${owner.index}` })
   const { path } = await asker.get({ target: hit?.cid as string })
   assert.equal(await readFile(path, 'utf8'), `A letter of node ${owner.index}.\n`)
 }

@@ -60,7 +60,7 @@ describe(`trusted networks${ifLan}`, function () {
     const [owner, guest] = await Promise.all([net.start(0, { dial: false }), net.start(1, { dial: false })])
     await guest.connect('/ip6/fd00::1/tcp/4801')
     assert.equal((await owner.cli('block', '10.77.0.2')).code, 0)
-    await eventually(async () => (await owner.peers()).length === 0, { within: 10_000 })
+    await eventually(async () => (await owner.peers()).length === 0)
     await assert.rejects(guest.connect('/ip6/fd00::1/tcp/4801'))
   })
 

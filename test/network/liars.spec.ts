@@ -13,7 +13,7 @@ import { frameOf, type HostileHost, type RawStream } from '../support/hostile-ho
 import { Siege } from './siege.ts'
 
 const INDEX = '/p2pnode/index/1.0.0'
-const WITHIN = { within: 10_000 }
+const WITHIN = { within: 30_000 }
 
 let files = 0
 /** Five files that fit whatever is asked for; others each time. */

@@ -119,7 +119,7 @@ describe('private members of the libp2p packages', () => {
     const [, port] = /\/tcp\/(\d+)/.exec(`${bob.getMultiaddrs()[0]}`) ?? []
     const options = {
       host: '127.0.0.1',
-      signal: AbortSignal.timeout(10_000),
+      signal: AbortSignal.timeout(30_000),
       upgrader: { upgradeOutbound: async (raw: unknown) => raw }
     }
     const transport = tcp()({ logger: ann.logger })

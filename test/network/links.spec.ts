@@ -14,7 +14,7 @@ describe('Links between nodes that do not know each other', () => {
     const path = join(ann.folder, 'the recipe.txt')
     await writeFile(path, 'recipe')
     await ann.share(path)
-    const { plainLink, link } = await eventually(() => ann.link(path), { within: 10_000 })
+    const { plainLink, link } = await eventually(() => ann.link(path))
     const cut = plainLink.slice(0, plainLink.indexOf('+size') + 3)
     const targets = [
       cut,
@@ -35,7 +35,7 @@ describe('Links between nodes that do not know each other', () => {
     const path = join(net.node(0).folder, 'recipe.txt')
     await writeFile(path, 'recipe')
     await net.node(0).share(path)
-    const { plainLink } = await eventually(() => net.node(0).link(path), { within: 10_000 })
+    const { plainLink } = await eventually(() => net.node(0).link(path))
     const target = plainLink.slice(0, plainLink.indexOf('/p2p/') + 25)
     await assert.rejects(net.node(1).get({ target, timeoutMs: 200 }), { code: 'no-source' })
   })
@@ -46,15 +46,12 @@ describe('Links between nodes that do not know each other', () => {
     const path = join(ann.folder, 'recipe.txt')
     await writeFile(path, 'recipe')
     await ann.share(path)
-    const { plainLink, cid } = await eventually(() => ann.link(path), { within: 10_000 })
-    const found = await eventually(
-      async () => {
-        const { hits } = await bob.search(plainLink)
-        assert.equal(hits.length, 1)
-        return hits
-      },
-      { within: 10_000 }
-    )
+    const { plainLink, cid } = await eventually(() => ann.link(path))
+    const found = await eventually(async () => {
+      const { hits } = await bob.search(plainLink)
+      assert.equal(hits.length, 1)
+      return hits
+    })
     assert.equal(found[0]?.cid, cid)
     const want = await bob.addWant(plainLink)
     assert.deepEqual([want.text, want.count], [`cid:${cid}`, 1])

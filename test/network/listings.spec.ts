@@ -51,7 +51,7 @@ describe('Folders of a peer', function () {
     await ana.node.share(join(folder, 'Tax'), { to: [ben.peerId] })
     await eventually(async () =>
       assert.equal(
-        (await Array.fromAsync(ben.node.browse('ana', { signal: AbortSignal.timeout(5_000) }))).length,
+        (await Array.fromAsync(ben.node.browse('ana', { signal: AbortSignal.timeout(30_000) }))).length,
         FILES.length + 2
       )
     )
@@ -154,7 +154,7 @@ describe('Folders of a peer', function () {
     assert.equal(await (await read()).text(), await readFile(join(folder, ALBUM, 'cover.jpg'), 'utf8'))
     await writeFile(join(path, 'cover.jpg'), 'my own notes')
     assert.equal(await (await read()).text(), 'my own notes')
-    const options = { signal: AbortSignal.timeout(10_000) }
+    const options = { signal: AbortSignal.timeout(30_000) }
     await assert.rejects(
       ben.node.asGuest('').openContent({ target: items[0]!.target! }, options),
       /was changed/
@@ -177,9 +177,8 @@ describe('Folders of a peer', function () {
     await mkdir(join(folder, 'other/Music'), { recursive: true })
     await writeFile(join(folder, 'other/Music/x'), 'x')
     const { id } = await ana.node.share(join(folder, 'other/Music'))
-    await eventually(
-      async () => assert.match((await ben.command('get', 'ana/Music')).err, /several shares are named Music/),
-      { within: 20_000 }
+    await eventually(async () =>
+      assert.match((await ben.command('get', 'ana/Music')).err, /several shares are named Music/)
     )
     await ana.node.unshare(id)
   })

@@ -63,14 +63,11 @@ describe('a node whose machine moves from Wi-Fi to a cable', () => {
     const line = await startLine(Number(ipv4?.getComponents()[1]?.value))
     test.use(line)
     await bob.dial(multiaddr(`/ip4/127.0.0.1/tcp/${line.port}`))
-    await eventually(() => ann.getConnections().length === 1, { within: 10_000, what: 'the call' })
+    await eventually(() => ann.getConnections().length === 1, { what: 'the call' })
     const [old] = ann.getConnections()
     line.goDead()
     await bob.dial(ipv6 as never, { force: true })
-    await eventually(() => old !== undefined && !isOpen(old), {
-      within: 15_000,
-      what: 'the end of the old one'
-    })
+    await eventually(() => old !== undefined && !isOpen(old), { what: 'the end of the old one' })
     assert.equal(ann.getConnections(bob.peerId).filter(isOpen).length, 1)
   })
 })

@@ -10,14 +10,11 @@ describe('A node that dials nobody', () => {
     const path = join(ann.folder, 'recipe.txt')
     await writeFile(path, 'recipe')
     await ann.share(path)
-    const hit = await eventually(
-      async () => {
-        const [found] = (await cid.search('recipe')).hits
-        assert.ok(found !== undefined)
-        return found
-      },
-      { within: 10_000 }
-    )
+    const hit = await eventually(async () => {
+      const [found] = (await cid.search('recipe')).hits
+      assert.ok(found !== undefined)
+      return found
+    })
     await assert.rejects(cid.get({ target: hit.cid }), /does not dial the peers that have .*--no-dial/)
     const { link } = await ann.link(path)
     assert.equal((await cid.get({ target: link })).name, 'recipe.txt')

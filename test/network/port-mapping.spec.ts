@@ -126,7 +126,7 @@ describe(`who answers in place of a router${process.platform === 'linux' ? '' : 
         response.end()
       })
       await answerSearches(stack, ROUTER, await serve(stack, ROUTER, answer(other)))
-      await assert.rejects(findUpnp(HOME, AbortSignal.timeout(20_000), ignore))
+      await assert.rejects(findUpnp(HOME, AbortSignal.timeout(30_000), ignore))
       assert.deepEqual(asked, [])
     })
   }
@@ -140,7 +140,7 @@ describe(`who answers in place of a router${process.platform === 'linux' ? '' : 
     })
     await answerSearches(stack, ROUTER, other)
     await answerSearches(stack, OTHER, other)
-    await assert.rejects(findUpnp(HOME, AbortSignal.timeout(20_000), ignore), /TimeoutError|longer than/)
+    await assert.rejects(findUpnp(HOME, AbortSignal.timeout(30_000), ignore), /TimeoutError|longer than/)
     assert.deepEqual(asked, [])
   })
 
@@ -151,7 +151,7 @@ describe(`who answers in place of a router${process.platform === 'linux' ? '' : 
     socket.bind(5351, ROUTER)
     await once(socket, 'listening')
     stack.defer(() => void socket.close())
-    await assert.rejects(findNatPmp(HOME, AbortSignal.timeout(20_000)), /longer than/)
+    await assert.rejects(findNatPmp(HOME, AbortSignal.timeout(30_000)), /longer than/)
   })
 })
 
@@ -209,7 +209,7 @@ describe(`port mapping${process.platform === 'linux' ? '' : ' (skipped: needs 12
   let router: MockRouter
   let keeper: MappingKeeper
   const refresh = (minute: number): Promise<void> =>
-    keeper.refresh(HOME, minute * MINUTE, AbortSignal.timeout(20_000))
+    keeper.refresh(HOME, minute * MINUTE, AbortSignal.timeout(30_000))
   const heldPorts = (): string[] => [`TCP ${keeper.held?.port}`, `UDP ${keeper.held?.port}`]
 
   before(function () {

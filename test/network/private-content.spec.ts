@@ -34,7 +34,7 @@ describe('private content', () => {
   }
 
   const get = ({ downloads }: Getter, request: DownloadRequest) =>
-    Array.fromAsync(downloads.get({ timeoutMs: 700, ...request }, { signal: AbortSignal.timeout(20_000) }))
+    Array.fromAsync(downloads.get({ timeoutMs: 700, ...request }, { signal: AbortSignal.timeout(30_000) }))
   const NO_SOURCE = /not shared with you|no source/
   const target = { cid: SECRET.manifest.root }
 

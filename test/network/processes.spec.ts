@@ -22,10 +22,10 @@ describe('nodes that are processes', () => {
       })
     )
     const isJoined = (): boolean => run.lines.some(line => /new neighbour node0~/.test(line))
-    await eventually(isJoined, { within: 15_000, what: 'the second node has the first for a neighbour' })
+    await eventually(isJoined, { what: 'the second node has the first for a neighbour' })
     const isSeen = async (): Promise<boolean> =>
       (await first.peers()).some(peer => peer.nickname === 'second')
-    await eventually(isSeen, { within: 5_000, what: 'the first has the second' })
+    await eventually(isSeen, { what: 'the first has the second' })
   }).timeout(60_000)
 
   it('find and fetch from one another, 3 of them started in any order, and still when the first is killed', () =>

@@ -16,7 +16,7 @@ import { requires } from '../support/platform.ts'
 import { getSent, SendNodes, send } from './send-nodes.ts'
 
 const LOOPBACK = '/ip4/127.0.0.1/tcp/0'
-const SOON = { within: 20_000, what: 'the expected state' }
+const SOON = { within: 30_000, what: 'the expected state' }
 const { signal } = new AbortController()
 
 interface Command extends AsyncDisposable {

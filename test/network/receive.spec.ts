@@ -40,10 +40,7 @@ describe('receiving from a browser', () => {
     return { url, next, stop: () => events.return?.() }
   }
   const hasFiles = (count: number): Promise<unknown> =>
-    eventually(async () => (await readdir(folder)).length === count, {
-      within: 10_000,
-      what: `${count} files`
-    })
+    eventually(async () => (await readdir(folder)).length === count, { what: `${count} files` })
   const shared = async (): Promise<string[]> => {
     await ann.node.scan(undefined, never)
     return ann.node.entries().flatMap(({ name }) => (name === 'files' ? [] : name))

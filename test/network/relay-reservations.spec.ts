@@ -13,7 +13,6 @@ import { RelayReservations } from '../../src/adapters/libp2p/reach/relay-reserva
 import { eventually } from '../../src/testnet/eventually.ts'
 
 const HOUR_MS = 60 * 60_000
-const WITHIN = { within: 10_000 }
 
 /** A guest, and a mock relay on loopback that grants two hours by its own clock. */
 class Pair implements AsyncDisposable {
@@ -57,7 +56,7 @@ class Pair implements AsyncDisposable {
     await eventually(async () => {
       await this.reservations.follow(false)
       return isDone()
-    }, WITHIN)
+    })
   }
 
   hasReservation(granted: number): Promise<void> {

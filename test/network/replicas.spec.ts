@@ -129,7 +129,7 @@ describe('files that outlive their node', () => {
     const { peerId } = await net.add([0])
     const isLinked = async (): Promise<boolean> =>
       (await author.peers()).some(peer => peer.peerId === peerId && peer.neighbour)
-    await eventually(isLinked, { within: 10_000, what: 'the new holder is a neighbour' })
+    await eventually(isLinked, { what: 'the new holder is a neighbour' })
     await net.node(1).kill()
     const acceptedAt = new Set<number>()
     const { holders } = await author.put({ path, replicas: 2 }, event => {

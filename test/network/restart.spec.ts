@@ -46,7 +46,7 @@ describe('a node that starts again', function () {
       .sort()
   const offers = async (running: RunningNode, names: string[]): Promise<void> => {
     const isSo = async (): Promise<boolean> => `${files(running)}` === `${names}`
-    await eventually(isSo, { within: 25_000, what: `${names} are offered` })
+    await eventually(isSo, { what: `${names} are offered` })
   }
   const ALL = ['green apple.txt', 'pear.txt', 'red apple.txt']
 
@@ -68,7 +68,7 @@ describe('a node that starts again', function () {
     await offers(again, ['green apple.txt', 'red apple.txt'])
     const size = async (): Promise<boolean> =>
       again.node.entries().some(({ name, size }) => name === 'red apple.txt' && size === 13)
-    await eventually(size, { within: 25_000, what: 'the new red apple is offered' })
+    await eventually(size, { what: 'the new red apple is offered' })
     await offers(again, ['green apple.txt', 'red apple.txt'])
   })
 
@@ -79,7 +79,7 @@ describe('a node that starts again', function () {
     await rm(share, { recursive: true })
     await using again = await start()
     const isPaused = async (): Promise<boolean> => again.node.shares()[0]?.state === 'paused'
-    await eventually(isPaused, { within: 25_000, what: 'the share is paused' })
+    await eventually(isPaused, { what: 'the share is paused' })
     assert.deepEqual(files(again), ALL)
   })
 
@@ -109,7 +109,7 @@ describe('a node that starts again', function () {
     const stopping = { name: 'NodeError', code: 'stopping' }
     await assert.rejects(node.addValues('age', ['8']), stopping)
     await assert.rejects(access.block('10.2.0.0/16'), stopping)
-    const signal = AbortSignal.timeout(10_000)
+    const signal = AbortSignal.timeout(30_000)
     await assert.rejects(Array.fromAsync(node.search({ text: 'pear' }, { signal })), stopping)
     assert.throws(() => node.entries(), stopping)
     assert.equal(node.status().peerId, again.peerId)
@@ -188,7 +188,7 @@ describe('two friends who are off for weeks', function () {
       }
       const areNeighbours = async (): Promise<boolean> =>
         [ann, bob].every(({ node }) => node.peers().some(({ neighbour }) => neighbour))
-      await eventually(areNeighbours, { within: 25_000, what: `meeting ${meeting + 1}` })
+      await eventually(areNeighbours, { what: `meeting ${meeting + 1}` })
       await ann.stop()
       await bob.stop()
       mock.timers.tick(20 * DAY_MS)

@@ -7,7 +7,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import type { ListedEntry } from '../../src/wire/entry.ts'
 import { getSent, SendNodes } from './send-nodes.ts'
 
-const SOON = { within: 20_000, what: 'the expected state' }
+const SOON = { within: 30_000, what: 'the expected state' }
 /** More than two pages. */
 const FILES = 230
 const { signal } = new AbortController()

@@ -32,7 +32,7 @@ describe('What came from a share for some', () => {
         assert.ok(share?.cid != null && share.state === 'ready')
         return share.cid
       },
-      { within: 10_000, what: `${path} hashed` }
+      { what: `${path} hashed` }
     )
   }
 
@@ -65,7 +65,7 @@ describe('What came from a share for some', () => {
             assert.ok(entries.some(entry => entry.cid === later))
             return entries
           },
-          { within: 10_000, what: `${later} announced` }
+          { what: `${later} announced` }
         )
         assert.deepEqual(
           entries.filter(({ path }) => path.split('/')[0] === what),
@@ -86,7 +86,7 @@ describe('A link to a share for some', () => {
     await writeFile(path, 'dear diary')
     await net.node(0).share(path, { to: [net.node(1).peerId] })
     const link = async () => (await net.node(0).link(path)).link
-    const target = await eventually(link, { within: 10_000, what: 'hashed' })
+    const target = await eventually(link, { what: 'hashed' })
     await net.node(0).stop()
     await assert.rejects(net.node(1).get({ target, timeoutMs: 100 }), /no source/)
     await net.node(1).stop()
@@ -106,7 +106,7 @@ describe('A download of which a source says that it is for some', () => {
     let last: Download | undefined
     for await (const event of downloads.get(
       { target: readPasted(target) },
-      { signal: AbortSignal.timeout(15_000) }
+      { signal: AbortSignal.timeout(30_000) }
     )) {
       last = event
       if ((await onEvent?.(event)) === 'enough') break

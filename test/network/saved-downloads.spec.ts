@@ -16,14 +16,13 @@ import { requires } from '../support/platform.ts'
 import { SmallDisk, whyNoDisks } from './torture-disk.ts'
 
 const MIB = 1024 * 1024
-const SOON = { within: 20_000 }
 const ODD = { 'Why?.mp3': 'why', '10:30/notes.txt': 'notes', 'A.txt': 'upper', 'a.txt': 'lower' }
 const SAVED = { 'Why_.mp3': 'why', '10_30/notes.txt': 'notes', 'A.txt': 'upper', 'a (2).txt': 'lower' }
 
 async function shared(node: TestNode, name: string, tree: Parameters<typeof writeTree>[1], inside = '') {
   const path = await writeTree(join(node.folder, name), tree)
   await node.share(path)
-  await eventually(async () => (await node.shares()).every(({ state }) => state === 'ready'), SOON)
+  await eventually(async () => (await node.shares()).every(({ state }) => state === 'ready'))
   return await node.link(join(path, inside))
 }
 
@@ -57,13 +56,13 @@ describe('a download', () => {
       await net.node(0).stop()
       await net.node(1).stop()
       const getter = await net.restart(1, { bootstrap: [] })
-      await eventually(() => announces(getter, cid), SOON)
+      await eventually(() => announces(getter, cid))
       const third = await net.add([1])
       assert.deepEqual(await readTree((await third.get({ target: cid })).path), SAVED)
       if (!isInShare) assert.equal((await getter.link(got.path)).cid, cid)
       await third.stop()
       await writeFile(join(got.path, 'Why_.mp3'), 'edited')
-      await eventually(async () => !(await announces(getter, cid)), SOON)
+      await eventually(async () => !(await announces(getter, cid)))
     })
   }
 
@@ -122,12 +121,12 @@ describe('a download', () => {
     await shared(net.node(1), 'downloads', { 'pay/may.txt': 'mine', 'pay/same.txt': 'same' })
     const path = await writeTree(join(net.folder, 'pay'), { 'may.txt': 'private', 'same.txt': 'same' })
     await net.node(0).share(path, { to: [net.node(1).peerId] })
-    const { link } = await eventually(() => net.node(0).link(path), SOON)
+    const { link } = await eventually(() => net.node(0).link(path))
     const got = await net.node(1).get({ target: link })
     await net.node(1).stop()
     await writeTree(got.path, { 'may (2).txt': 'private, edited', 'later.txt': 'mine, too' })
     const getter = await net.restart(1)
-    await eventually(async () => (await getter.shares())[0]?.state === 'ready', SOON)
+    await eventually(async () => (await getter.shares())[0]?.state === 'ready')
     const [share] = await getter.shares()
     assert.deepEqual([share?.files, share?.errors.map(({ path }) => path)], [3, ['pay/may (2).txt']])
   })
@@ -156,7 +155,7 @@ describe('a download', () => {
     )
     await slow.kill()
     const getter = await net.restart(1)
-    await eventually(async () => (await getter.downloads())[0]?.state === 'done', SOON)
+    await eventually(async () => (await getter.downloads())[0]?.state === 'done')
     const [download] = await getter.downloads()
     assert.equal(download?.sources[0]?.bytes, plain.length, 'no block is fetched twice')
     assert.ok(plain.equals(await readFile(join(output, 'diary.bin'))))
@@ -179,12 +178,12 @@ describe('a download', () => {
     const path = await writeTree(join(author.folder, 'films'), { 'Why?.mp4': randomBytes(4 * MIB) })
     const putting = author.put({ path, replicas: 1 })
     const copy = async () => (await author.replicas()).replicas[0]
-    await eventually(async () => (await copy())?.holders[0]?.bytes === MIB, SOON)
+    await eventually(async () => (await copy())?.holders[0]?.bytes === MIB)
     assert.deepEqual([await holder.downloads(), await holder.shares()], [[], []])
     await holder.kill()
     await net.restart(1)
     await putting
-    await eventually(async () => (await copy())?.state === 'safe', SOON)
+    await eventually(async () => (await copy())?.state === 'safe')
   })
 
   it('waits for its disk instead of writing under the mount point', async function () {
@@ -204,10 +203,10 @@ describe('a download', () => {
     const getter = await net.restart(1)
     assert.match((await getter.status()).warnings.join(), /is not mounted/)
     const getting = getter.get({ target: link })
-    await eventually(async () => /is not mounted/.test((await getter.downloads())[0]?.error ?? ''), SOON)
+    await eventually(async () => /is not mounted/.test((await getter.downloads())[0]?.error ?? ''))
     assert.deepEqual(await readdir(usb), [])
     test.use(await SmallDisk.mount(usb, MIB))
     assert.deepEqual(await readTree((await getting).path), { 'a.txt': 'a' })
-    await eventually(async () => !/is not mounted/.test((await getter.status()).warnings.join()), SOON)
+    await eventually(async () => !/is not mounted/.test((await getter.status()).warnings.join()))
   })
 })

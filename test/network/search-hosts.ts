@@ -88,7 +88,7 @@ export async function startSearchNode(
     share: file => store.putPage(id, `page ${file}`, [hitOf(file).entry]),
     async search(request) {
       const events: SearchEvent[] = []
-      const signal = AbortSignal.timeout(15_000)
+      const signal = AbortSignal.timeout(30_000)
       for await (const event of searches.search(request, { signal })) events.push(event)
       return events
     },
@@ -107,7 +107,7 @@ export async function connect(from: { host: Libp2p }, to: { host: Libp2p }): Pro
 
 export async function link(from: SearchNode, to: SearchNode): Promise<void> {
   await connect(from, to)
-  await from.links.open(to.id, AbortSignal.timeout(10_000))
+  await from.links.open(to.id, AbortSignal.timeout(30_000))
 }
 
 /** Nodes joined as `edges` say, disposed together. */

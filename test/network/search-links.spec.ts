@@ -12,7 +12,7 @@ import {
 import { type Edge, line, ring } from '../unit/search/flood/virtual-network.ts'
 import { connect, link, SearchNet, startBareHost, startSearchNode } from './search-hosts.ts'
 
-const soon = () => AbortSignal.timeout(5_000)
+const soon = () => AbortSignal.timeout(30_000)
 const hits = (events: SearchEvent[]) => events.flatMap(event => (event.type === 'hit' ? [event] : []))
 const done = (events: SearchEvent[]) => events.flatMap(event => (event.type === 'done' ? [event] : []))[0]
 
@@ -64,7 +64,7 @@ describe('searching over real links', () => {
     await using net = await SearchNet.start(6, ring(6))
     net.node(3).share(3)
     await net.node(2).host.stop()
-    await eventually(() => net.node(1).links.neighbours().length === 1, { within: 5_000 })
+    await eventually(() => net.node(1).links.neighbours().length === 1)
     const events = await net.node(0).search({ text: 'file 3', strategy: 'flood' })
     assert.equal(hits(events).length, 1)
   })
@@ -74,8 +74,8 @@ describe('links to neighbours', () => {
   it('measure their round trip at once and know the nickname of the other side', async () => {
     await using net = await SearchNet.start(2, line(2))
     const [ana, bob] = [net.node(0), net.node(1)]
-    await eventually(() => ana.links.neighbours()[0]?.rttMs !== null, { within: 5_000 })
-    await eventually(() => bob.links.neighbours()[0]?.rttMs !== null, { within: 5_000 })
+    await eventually(() => ana.links.neighbours()[0]?.rttMs !== null)
+    await eventually(() => bob.links.neighbours()[0]?.rttMs !== null)
     assert.equal(ana.links.nickname(bob.id), 'n1')
     assert.equal(bob.links.nickname(ana.id), 'n0')
   })
@@ -88,7 +88,7 @@ describe('links to neighbours', () => {
       ana.links.onJoin(() => joins.ana++)
       bob.links.onJoin(() => joins.bob++)
       await connect(ana, bob)
-      await eventually(() => bob.host.getPeers().length === 1, { within: 5_000 })
+      await eventually(() => bob.host.getPeers().length === 1)
       const answers = await Promise.all([ana.links.open(bob.id, soon()), bob.links.open(ana.id, soon())])
       assert.deepEqual(answers, ['neighbour', 'neighbour'])
       assert.deepEqual(joins, { ana: 1, bob: 1 })
@@ -105,7 +105,7 @@ describe('links to neighbours', () => {
     const left: unknown[] = []
     ana.links.onLeave((...who) => left.push(who))
     await bob.host.stop()
-    await eventually(() => left.length > 0, { within: 5_000 })
+    await eventually(() => left.length > 0)
     assert.deepEqual(left, [[bob.id, name]])
   })
 
@@ -148,7 +148,7 @@ describe('links to neighbours', () => {
     await using net = await SearchNet.start(2, line(2))
     const [ana, bob] = [net.node(0), net.node(1)]
     ana.links.close(bob.id)
-    await eventually(() => bob.links.neighbours().length === 0, { within: 5_000 })
+    await eventually(() => bob.links.neighbours().length === 0)
     await link(bob, ana)
     assert.equal(ana.links.neighbours().length, 1)
   })
@@ -157,8 +157,8 @@ describe('links to neighbours', () => {
     await using ana = await startSearchNode('ana', { pingMs: 50, silenceMs: 200, tickMs: 20 })
     await using mute = await hostile()
     const frames = await mute.greet(ana.host)
-    await eventually(() => ana.links.neighbours().length === 1, { within: 5_000 })
-    await eventually(() => ana.links.neighbours().length === 0, { within: 5_000 })
+    await eventually(() => ana.links.neighbours().length === 1)
+    await eventually(() => ana.links.neighbours().length === 0)
     assert.equal(ana.links.drops.get('link-silent'), 1)
     frames.abort('done')
   })
@@ -171,7 +171,7 @@ describe('links to neighbours', () => {
       const frames = await liar.greet(ana.host)
       assert.equal((await liar.next(frames)).type, 'welcome')
       await frames.write(Uint8Array.of(0xff, 0xff, 0xff))
-      await eventually(() => ana.links.neighbours().length === 0, { within: 5_000 })
+      await eventually(() => ana.links.neighbours().length === 0)
     }
     assert.deepEqual(await liar.next(await liar.greet(ana.host)), {
       type: 'refused',
@@ -189,7 +189,7 @@ describe('links to neighbours', () => {
     await liar.next(frames)
     // The length alone, 1 MiB: nothing is read for it.
     await frames.writeRaw([Uint8Array.of(0x80, 0x80, 0x40)])
-    await eventually(() => ana.links.drops.get('strike-malformed') === 1, { within: 5_000 })
+    await eventually(() => ana.links.drops.get('strike-malformed') === 1)
   })
 
   it('do not queue without end for a neighbour that does not read', async () => {

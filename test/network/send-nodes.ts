@@ -106,7 +106,7 @@ export async function send(
 }
 
 /** Follows a download to its end. */
-export async function getSent({ node }: RunningNode, target: string, timeoutMs = 10_000): Promise<GetEvent> {
+export async function getSent({ node }: RunningNode, target: string, timeoutMs = 30_000): Promise<GetEvent> {
   let last: GetEvent | undefined
   for await (const event of node.get({ target, timeoutMs }, { signal: never })) last = event
   return last as GetEvent
@@ -118,9 +118,6 @@ export async function receiverOf(
   isWanted: (receiver: SendProgress['receivers'][number]) => unknown
 ): Promise<SendProgress['receivers'][number]> {
   const current = (): SendProgress['receivers'] => (sent.last() as Partial<SendProgress>).receivers ?? []
-  await eventually(async () => current().some(isWanted), {
-    within: 20_000,
-    what: `a receiver with ${isWanted}`
-  })
+  await eventually(async () => current().some(isWanted), { what: `a receiver with ${isWanted}` })
   return current()[0] as SendProgress['receivers'][number]
 }

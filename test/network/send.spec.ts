@@ -122,7 +122,7 @@ describe('what is sent with a code', function () {
       const last = kept.last()
       return last.type === 'progress' && last.receivers.filter(({ hasAll }) => hasAll).length === 2
     }
-    await eventually(async () => arrivals(), { within: 10_000, what: 'both arrivals' })
+    await eventually(async () => arrivals(), { what: 'both arrivals' })
     kept.stop()
     await assert.rejects(kept.ended, /enough/)
     await assert.rejects(getSent(carl, kept.code, 1_000), /nobody is sending with this code/)
@@ -173,7 +173,7 @@ describe('a code', function () {
       const last = sent.last()
       return last.type === 'progress' && last.state === 'sending'
     }
-    await eventually(async () => isSending(), { within: 10_000, what: 'the first bytes' })
+    await eventually(async () => isSending(), { what: 'the first bytes' })
     await assert.rejects(getSent(carl, sent.code), /someone else has used this code: ask for a new one/)
     assert.equal((await getting).type, 'done')
   })

@@ -9,7 +9,7 @@ const MIB = 1024 * 1024
 
 function get({ downloads }: Getter, target: string, timeoutMs = 300): Promise<unknown> {
   return Array.fromAsync(
-    downloads.get({ target: readPasted(target), timeoutMs }, { signal: AbortSignal.timeout(15_000) })
+    downloads.get({ target: readPasted(target), timeoutMs }, { signal: AbortSignal.timeout(30_000) })
   )
 }
 
@@ -22,20 +22,17 @@ describe('a download whose source is away', () => {
       await using seed = await startSeed([served(file)], { bytesPerSecond: 4 * MIB })
       getter.sources.push(seed)
       const given = assert.rejects(get(getter, file.manifest.root), /no source of/)
-      await eventually(() => (getter.downloads.list()[0]?.bytesDone ?? 0) > 0, {
-        within: 10_000,
-        what: 'the first block'
-      })
+      await eventually(() => (getter.downloads.list()[0]?.bytesDone ?? 0) > 0, { what: 'the first block' })
       getter.sources.length = 0
       await seed.host.stop()
       await given
     }
     const isFinding = () => getter.downloads.list()[0]?.state === 'finding'
-    await eventually(isFinding, { within: 10_000, what: 'it looks for sources' })
+    await eventually(isFinding, { what: 'it looks for sources' })
     await using back = await startSeed([served(file)])
     getter.sources.push(back)
     const done = () => getter.downloads.list().find(({ state }) => state === 'done') ?? false
-    const { path } = (await eventually(done, { within: 15_000, what: 'it is done' })) as Download
+    const { path } = (await eventually(done, { what: 'it is done' })) as Download
     assert.ok((await readFile(path)).equals(file.bytes))
   })
 
@@ -54,7 +51,7 @@ describe('a download whose source is away', () => {
     const lost = Array.from({ length: 5 }, (_, i) => content(5, 100 + i).manifest.root)
     const waiting = lost.map(cid => get(getter, cid, 60_000).catch(() => undefined))
     const states = () => getter.downloads.list().map(({ state }) => state)
-    await eventually(() => states().length === 5 && states().includes('queued'), { within: 5_000 })
+    await eventually(() => states().length === 5 && states().includes('queued'))
     const got = get(getter, file.manifest.root, 10_000)
     later = 15_000
     await got

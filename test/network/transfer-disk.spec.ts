@@ -59,7 +59,7 @@ describe('a download whose disk is full', () => {
   const target = file.manifest.root
   let disk: SickDisk
   const tried = (times: number) =>
-    eventually(() => disk.opened >= times, { within: 10_000, what: `it is tried ${times} times` })
+    eventually(() => disk.opened >= times, { what: `it is tried ${times} times` })
 
   beforeEach(() => {
     disk = new SickDisk()
@@ -103,7 +103,7 @@ describe('a download whose disk is full', () => {
     await tried(3)
     assert.ok(!isDone())
     disk.room = Number.POSITIVE_INFINITY
-    await eventually(isDone, { within: 15_000, what: 'it is there' })
+    await eventually(isDone, { what: 'it is there' })
   })
 
   it('hashes again what somebody has written to meanwhile', async () => {
@@ -111,7 +111,7 @@ describe('a download whose disk is full', () => {
     await using getter = await startGetter([seed], { files: disk.files, diskRetryMs: 1_000 })
     const done = begin(getter, target)
     const isWaiting = () => getter.downloads.list()[0]?.state === 'paused'
-    await eventually(isWaiting, { within: 10_000, what: 'it waits for the disk' })
+    await eventually(isWaiting, { what: 'it waits for the disk' })
     const folder = join(getter.folder, 'files')
     const [part] = await readdir(folder)
     const handle = await open(join(folder, part as string), 'r+')
@@ -129,7 +129,7 @@ describe('a download whose disk is full', () => {
     await using getter = await startGetter([seed], { files: disk.files, diskRetryMs: 60_000 })
     const done = begin(getter, target)
     const isWaiting = () => getter.downloads.list()[0]?.state === 'paused'
-    await eventually(isWaiting, { within: 10_000, what: 'it waits for the disk' })
+    await eventually(isWaiting, { what: 'it waits for the disk' })
     disk.room = Number.POSITIVE_INFINITY
     await begin(getter, other.manifest.root)
     assert.ok((await readFile((await done)?.path as string)).equals(file.bytes))

@@ -27,7 +27,7 @@ describe('a folder that is fetched, on the disk', () => {
     await using getter = await startGetter([seed], { files: { ...disk, place } })
     const getting = fetched(getter, folder.cid).catch(error => error)
     const isPaused = () => getter.downloads.list()[0]?.state === 'paused'
-    await eventually(isPaused, { within: 10_000, what: 'it waits for the disk' })
+    await eventually(isPaused, { what: 'it waits for the disk' })
     const [{ id, error }] = getter.downloads.list() as [Download]
     assert.equal(error, 'the disk is full')
     const before = calls
@@ -62,7 +62,7 @@ describe('a folder that is fetched, on the disk', () => {
       diskRetryMs: 50
     })
     const getting = fetched(getter, folder.cid)
-    await eventually(() => tries >= 4, { within: 10_000, what: 'it is tried again' })
+    await eventually(() => tries >= 4, { what: 'it is tried again' })
     isFull = false
     await assertSame((await getting).path, files)
     await disk.stop()

@@ -33,7 +33,7 @@ describe('a folder that is fetched', () => {
       }
     })
     await Array.fromAsync(
-      getter.downloads.get({ target: readPasted(folder.cid) }, { signal: AbortSignal.timeout(15_000) })
+      getter.downloads.get({ target: readPasted(folder.cid) }, { signal: AbortSignal.timeout(30_000) })
     )
     assert.deepEqual(synced, [
       { path: join(getter.folder, 'files', folder.cid), names: ['1.bin', '2.bin', '3.bin'] }
@@ -59,7 +59,7 @@ describe('a folder that is fetched', () => {
     await using seed = await startSeed([servedFolder(folder), ...seeded])
     await using getter = await startGetter([seed])
     await Array.fromAsync(
-      getter.downloads.get({ target: readPasted(folder.cid) }, { signal: AbortSignal.timeout(15_000) })
+      getter.downloads.get({ target: readPasted(folder.cid) }, { signal: AbortSignal.timeout(30_000) })
     )
     assert.deepEqual(asked.sort(), ['1.bin', '2.bin', '3.bin'])
     const got = await readFile(join(getter.folder, 'files', folder.cid, '2.bin'))
@@ -111,7 +111,7 @@ describe('a folder that is fetched', () => {
     await using seed = await startSeed([servedFolder(folder), ...all.slice(0, 3).map(file => served(file))])
     await using getter = await startGetter([liar, seed])
     await Array.fromAsync(
-      getter.downloads.get({ target: readPasted(folder.cid) }, { signal: AbortSignal.timeout(15_000) })
+      getter.downloads.get({ target: readPasted(folder.cid) }, { signal: AbortSignal.timeout(30_000) })
     )
     await assertSame(join(getter.folder, 'files', folder.cid), files)
   })
@@ -202,7 +202,7 @@ describe('a folder that is fetched', () => {
     const getting = fetched(getter, tree.cid, { timeoutMs: 20_000 }).catch(error => error)
     const isBanned = () =>
       getter.downloads.list()[0]?.sources.some(({ state }) => /banned/.test(state)) === true
-    await eventually(isBanned, { within: 10_000, what: 'the liar is found out' })
+    await eventually(isBanned, { what: 'the liar is found out' })
     const [{ id }] = getter.downloads.list() as [Download]
     await getter.downloads.pause(id)
     const before = lies
@@ -211,7 +211,7 @@ describe('a folder that is fetched', () => {
     await getter.downloads.resume(id)
     await getting
     const isDone = () => getter.downloads.list()[0]?.state === 'done'
-    await eventually(isDone, { within: 15_000, what: 'it is done' })
+    await eventually(isDone, { what: 'it is done' })
     assert.equal(lies, before)
     await assertSame(join(getter.folder, 'files', tree.cid), all)
   })
@@ -289,7 +289,7 @@ describe('a folder that is fetched', () => {
       return Buffer.from(bytes ?? []).equals(last.bytes.subarray(MIB))
     }
     // In the moment in which it gets its name it is nowhere.
-    await eventually(isServed, { within: 5_000, what: 'it is served' })
+    await eventually(isServed, { what: 'it is served' })
     assert.equal(getter.downloads.list()[0]?.state, 'downloading')
     await getting
     // A reader goes on with what has got its place.

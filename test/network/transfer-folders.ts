@@ -48,7 +48,7 @@ export function numbered(count: number, size: number): Record<string, Content> {
 
 export async function begun({ downloads }: Getter): Promise<void> {
   const hasBytes = () => downloads.list().some(({ bytesDone }) => bytesDone > 0)
-  await eventually(hasBytes, { within: 10_000, what: 'bytes have come' })
+  await eventually(hasBytes, { what: 'bytes have come' })
 }
 
 /** What the download came to. */

@@ -5,10 +5,11 @@ import { peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
 import { FrameStream, frame } from '../../src/adapters/libp2p/streams.ts'
 import { FILE_PROTOCOL } from '../../src/adapters/libp2p/transfer/file-server.ts'
+import { eventually } from '../../src/testnet/index.ts'
 import { decodeFileMessage, encodeFileMessage, type FileMessage } from '../../src/wire/file-message.ts'
 import { BLOCK_BYTES, MAX_CONTROL_FRAME_BYTES } from '../../src/wire/limits.ts'
 import { content, served, startGetter, startHost, startHostile, startSeed } from './transfer-hosts.ts'
-import { eventually, get, MIB } from './transfer-outcomes.ts'
+import { get, MIB } from './transfer-outcomes.ts'
 
 function packed(id: number, answers: Uint8Array, unpacked = answers.length): Uint8Array {
   const bytes = zstdCompressSync(answers)

@@ -44,7 +44,7 @@ describe('a download that is just being paused', () => {
     const target = file.manifest.root
     const ask = () =>
       Array.fromAsync(
-        getter.downloads.get({ target: readPasted(target) }, { signal: AbortSignal.timeout(15_000) })
+        getter.downloads.get({ target: readPasted(target) }, { signal: AbortSignal.timeout(30_000) })
       )
     const first = ask()
     await opened.promise

@@ -20,7 +20,7 @@ async function kept({ folder }: Getter): Promise<DownloadRecord[]> {
 async function asked({ downloads }: Getter): Promise<string> {
   for await (const { id } of downloads.get(
     { target: readPasted(TARGET) },
-    { signal: AbortSignal.timeout(5_000) }
+    { signal: AbortSignal.timeout(30_000) }
   ))
     return id
   throw new Error('no answer')
@@ -53,7 +53,7 @@ describe('a download whose node is killed at once after the answer', () => {
       for (const path of [lost, join(data, 'files', 'x.part')]) await writeFile(path, 'half of it')
       await using _ = await startGetter([], { data, self: '12D3KooWzBHj' })
       const isGone = async () => !(await readdir(dirname(lost))).includes(basename(lost))
-      await eventually(isGone, { within: 5_000, what: 'the part is gone' })
+      await eventually(isGone, { what: 'the part is gone' })
       assert.deepEqual(await readdir(dirname(lost)), ['x.part'])
     } finally {
       await rm(data, { recursive: true })

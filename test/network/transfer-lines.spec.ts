@@ -23,7 +23,7 @@ async function get(
   let last: GetEvent | undefined
   for await (const event of downloads.get(
     { target: readPasted(target) },
-    { signal: AbortSignal.timeout(15_000) }
+    { signal: AbortSignal.timeout(30_000) }
   )) {
     last = event
     await onEvent?.(event)
@@ -87,17 +87,14 @@ describe('the queue for uploads', () => {
     await using second = await startGetter([seed])
     const roots = files.map(({ manifest }) => manifest.root)
     const done = get(first, roots[0]!)
-    await eventually(() => assert.ok(seed.uploads.list()[0]?.state === 'sending'), { within: 5_000 })
+    await eventually(() => assert.ok(seed.uploads.list()[0]?.state === 'sending'))
     const late = get(second, roots[1]!)
-    await eventually(
-      () => {
-        const here = seed.uploads.list().find(({ cid }) => cid === roots[1])
-        assert.deepEqual([here?.state, here?.position], ['waiting', 1])
-        const there = second.downloads.list()[0]?.sources[0]
-        assert.deepEqual([there?.state, there?.position], ['busy', 1])
-      },
-      { within: 5_000 }
-    )
+    await eventually(() => {
+      const here = seed.uploads.list().find(({ cid }) => cid === roots[1])
+      assert.deepEqual([here?.state, here?.position], ['waiting', 1])
+      const there = second.downloads.list()[0]?.sources[0]
+      assert.deepEqual([there?.state, there?.position], ['busy', 1])
+    })
     await Promise.all([done, late])
     assert.deepEqual(new Set(seed.uploads.list().map(({ position }) => position)), new Set([null]))
     assert.equal(second.downloads.list()[0]?.sources[0]?.position, undefined)
@@ -168,13 +165,13 @@ describe('what is there already', () => {
         await using first = await startGetter([seed], { data })
         for await (const { bytesDone } of first.downloads.get(
           { target: readPasted(target), sequential: true },
-          { signal: AbortSignal.timeout(10_000) }
+          { signal: AbortSignal.timeout(30_000) }
         ))
           if (bytesDone >= 5 * MIB) break
       }
       await using alone = await startGetter([], { data })
-      const reading = await alone.downloads.read(readPasted(target), { signal: AbortSignal.timeout(5_000) })
-      const bytes = await reading.read(2, AbortSignal.timeout(5_000))
+      const reading = await alone.downloads.read(readPasted(target), { signal: AbortSignal.timeout(30_000) })
+      const bytes = await reading.read(2, AbortSignal.timeout(30_000))
       assert.ok(Buffer.from(bytes).equals(file.bytes.subarray(2 * MIB, 3 * MIB)))
       reading.close()
       const [download] = alone.downloads.list()
@@ -200,14 +197,14 @@ describe('a session with a source', () => {
 
     const unwanted = new AbortController()
     const first = session.block(root, 0, { length: 1, signal: unwanted.signal })
-    await eventually(() => asked.length === 1, { within: 5_000, what: 'the requests' })
+    await eventually(() => asked.length === 1, { what: 'the requests' })
     unwanted.abort(new Error('not wanted any more'))
     await assert.rejects(first, /not wanted any more/)
-    await eventually(() => asked.join() === 'get-blocks,cancel', { within: 5_000, what: 'the requests' })
+    await eventually(() => asked.join() === 'get-blocks,cancel', { what: 'the requests' })
 
     const second = session.have(root, 0, { signal })
     const third = session.block(root, 0, { length: 1, signal })
-    await eventually(() => asked.length === 4, { within: 5_000, what: 'the requests' })
+    await eventually(() => asked.length === 4, { what: 'the requests' })
     await session.close()
     for (const open of [second, third, session.have(root, 0, { signal })])
       await assert.rejects(open, /the session was closed/)

@@ -19,7 +19,7 @@ export async function get(
   let last: GetEvent | undefined
   for await (const event of downloads.get(
     { ...request, target: readPasted(request.target) },
-    { signal: AbortSignal.timeout(15_000) }
+    { signal: AbortSignal.timeout(30_000) }
   )) {
     last = event
     await onEvent?.(event)
@@ -36,12 +36,4 @@ export async function fault(promise: Promise<unknown>): Promise<string | undefin
     return error.fault.code
   }
   return undefined
-}
-
-export async function eventually(holds: () => boolean | Promise<boolean>, withinMs = 15_000): Promise<void> {
-  const end = performance.now() + withinMs
-  while (!(await holds())) {
-    assert.ok(performance.now() < end, `not within ${withinMs} ms: ${holds}`)
-    await new Promise(resolve => setTimeout(resolve, 10))
-  }
 }

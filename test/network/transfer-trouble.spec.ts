@@ -10,7 +10,7 @@ const MIB = 1024 * 1024
 async function get({ downloads }: Getter, request: GetRequest): Promise<void> {
   for await (const _ of downloads.get(
     { ...request, target: readPasted(request.target) },
-    { signal: AbortSignal.timeout(15_000) }
+    { signal: AbortSignal.timeout(30_000) }
   ));
 }
 

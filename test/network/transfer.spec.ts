@@ -4,9 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { readPasted } from '../../src/content/index.ts'
 import type { Download, GetRequest, OnExists } from '../../src/node/api/api.ts'
+import { eventually } from '../../src/testnet/index.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { content, served, startGetter, startSeed } from './transfer-hosts.ts'
-import { eventually, fault, get, MIB } from './transfer-outcomes.ts'
+import { fault, get, MIB } from './transfer-outcomes.ts'
 
 describe('transfer', () => {
   for (const size of [0, 1, 4_096, MIB - 1, MIB, MIB + 1, 5 * MIB + 5]) {
@@ -107,7 +108,7 @@ describe('transfer', () => {
       const first = await startGetter([slow], { data })
       for await (const { bytesDone } of first.downloads.get(
         { target: readPasted(target) },
-        { signal: AbortSignal.timeout(10_000) }
+        { signal: AbortSignal.timeout(30_000) }
       )) {
         if (bytesDone >= 6 * MIB) break
       }

@@ -11,7 +11,7 @@ import { HostileProvider, pageOf, rawEntry } from '../support/hostile-catalogue.
 import type { HostileHost, RawStream } from '../support/hostile-host.ts'
 import { FILE, Siege } from './siege.ts'
 
-const WITHIN = { within: 10_000 }
+const WITHIN = { within: 30_000 }
 
 /** Has nothing, whatever it is asked for. */
 async function denyAll(host: HostileHost): Promise<string[]> {

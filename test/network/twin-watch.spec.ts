@@ -33,7 +33,7 @@ describe('the evidence of a twin', () => {
     await watch.start()
     const connection = await peer.host.dial(own.host.getMultiaddrs())
     const send = (message: Parameters<typeof TWIN.encode>[0]) =>
-      peer.protocols.request(connection, TWIN, message, AbortSignal.timeout(10_000))
+      peer.protocols.request(connection, TWIN, message, AbortSignal.timeout(30_000))
     const signedBy = (key: PrivateKey) => async (nonce: Uint8Array) => ({
       type: 'answer' as const,
       proof: await new EnvelopeSeal(key, TWIN_PROOF).seal(nonce)

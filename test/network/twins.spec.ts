@@ -5,7 +5,6 @@ import type { RunningNode } from '../../src/daemon.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { SendNodes } from './send-nodes.ts'
 
-const SOON = { within: 20_000 }
 const TCP = { listen: ['/ip4/127.0.0.1/tcp/0'], dial: true }
 const { signal } = new AbortController()
 const warns = ({ node }: RunningNode): boolean => /same identity/.test(node.status().warnings.join())
@@ -29,19 +28,19 @@ describe('one identity on two machines', function () {
       await cp(dataOf('ana'), dataOf('copy'), { recursive: true })
       ana = await nodes.start('ana', [ben], TCP)
       let copy = await nodes.start('copy', [], { ...TCP, bootstrap: ben.node.status().addresses })
-      await eventually(async () => warns(ana) && warns(copy), SOON)
+      await eventually(async () => warns(ana) && warns(copy))
       const checks = await ana.node.doctor({ signal })
       assert.partialDeepStrictEqual(checks, [{ ok: false, reason: 'duplicate-identity' }])
       const hearsOfFile = (): boolean => ben.node.status().catalogue.entries > 0
-      await eventually(async () => hearsOfFile(), SOON)
+      await eventually(async () => hearsOfFile())
       // Its goodbye withdraws the files of both.
       await copy.node.leave()
-      await eventually(async () => !warns(ana) && hearsOfFile(), SOON)
+      await eventually(async () => !warns(ana) && hearsOfFile())
       await rm(join(dataOf('copy'), 'shares.json'))
       await rm(join(dataOf('copy'), 'key'))
       copy = await nodes.start('copy', [ben], TCP)
       assert.deepEqual([ana, ben, copy].filter(warns), [])
-      await eventually(async () => copy.node.status().catalogue.providers > 0, SOON)
+      await eventually(async () => copy.node.status().catalogue.providers > 0)
       assert.equal(copy.node.status().catalogue.entries, 1, 'its former entries are gone')
     })
 })

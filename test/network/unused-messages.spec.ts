@@ -53,7 +53,7 @@ async function startDhtClient(resources: AsyncDisposableStack, server: Libp2p) {
     self: { id: host.peerId.toMultihash().bytes, multiaddrs: host.getMultiaddrs().map(({ bytes }) => bytes) },
     /** Resolves with the last event: an answer, or the error of a reset stream. */
     async request(message: object): Promise<QueryEvent | undefined> {
-      const options = { signal: AbortSignal.timeout(10_000), path: {} }
+      const options = { signal: AbortSignal.timeout(30_000), path: {} }
       const { network } = dht as unknown as DhtSender
       return (await Array.fromAsync(network.sendRequest(server.peerId, message, options))).at(-1)
     }

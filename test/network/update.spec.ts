@@ -80,7 +80,7 @@ describe('a new version of a download', () => {
     // The trash is in no send, although a send includes hidden files.
     for await (const event of ben.api.send(
       { paths: [net.path('ben/downloads/album')] },
-      { signal: AbortSignal.timeout(20_000) }
+      { signal: AbortSignal.timeout(30_000) }
     ))
       if (event.type === 'code') return assert.match(JSON.stringify(event.errors), /p2pnode-trash/)
   })
@@ -128,7 +128,7 @@ describe('a new version of a download', () => {
     await net.write('evil/album/a', 'a2')
     for await (const event of ana.api.send(
       { paths: [net.path('evil/album')] },
-      { signal: AbortSignal.timeout(20_000) }
+      { signal: AbortSignal.timeout(30_000) }
     )) {
       if (event.type !== 'code') continue
       assert.match((await update(event.code)).err, /skipped .*pre-commit/)

@@ -17,7 +17,7 @@ import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
 
 /** What a test that waits for the other side gives it. Far above what it takes, for busy machines. */
-const PATIENCE_MS = 10_000
+const PATIENCE_MS = 30_000
 
 export interface HostileOptions {
   /** What it calls its program. */

@@ -143,7 +143,7 @@ describe('SqliteEntryStore', () => {
     store.putPage('ana', '01', entries(300, 'apple'))
     store.dropPage('ana', '01')
     const isEmpty = async (): Promise<boolean> => rows('select count(*) as n from entry') === 0
-    await eventually(isEmpty, { within: 15_000, what: 'entries of the dropped page are deleted' })
+    await eventually(isEmpty, { what: 'entries of the dropped page are deleted' })
   })
 
   it('keeps its log short while it is written to all the time, though nobody tidies up', () => {
@@ -172,9 +172,7 @@ describe('SqliteEntryStore', () => {
     store.putPage('ana', '02', entries(300, 'after'))
     store.dropPage('ana', '02')
     store.putPage('ana', '03', entries(4, 'last'))
-    await eventually(() => assert.equal(rows("select count(*) n from page where hash = '02'"), 0), {
-      within: 10_000
-    })
+    await eventually(() => assert.equal(rows("select count(*) n from page where hash = '02'"), 0))
     assert.equal(find(store, 'before').length, 3)
     await store.close()
     assert.equal(open({ onNetwork: true }).count('ana'), 7)

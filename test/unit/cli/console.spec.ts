@@ -36,7 +36,7 @@ describe('p2pnode console', () => {
     const world = aWorld({ stdin, env: { TERM: 'dumb' }, home: data, ...given })
     const ended = run(['console', '--data', data], world)
     const says = (pattern: RegExp) =>
-      eventually(() => assert.match(world.printed.out + world.printed.err, pattern), { within: 10_000 })
+      eventually(() => assert.match(world.printed.out + world.printed.err, pattern))
     return {
       world,
       ended,
@@ -242,7 +242,7 @@ describe('p2pnode console', () => {
     await talk.says(/Press Enter for the prompt/)
     talk.type('\n')
     await talk.says(/continues in the background.*\ncancel it with: .*\np2pnode> $/)
-    await eventually(() => assert.equal(node.aborted, 1), { within: 5_000 })
+    await eventually(() => assert.equal(node.aborted, 1))
     talk.type('quit\n')
     assert.equal(await talk.ended, 0)
   })
@@ -259,7 +259,7 @@ describe('p2pnode console', () => {
     talk.type('get 1\n')
     await talk.says(/a\.txt: finding/)
     talk.type('sum\nquit\n')
-    await eventually(() => assert.equal(talk.unread(), 0), { within: 10_000 })
+    await eventually(() => assert.equal(talk.unread(), 0))
     arrives.resolve()
     assert.equal(await talk.ended, 0)
     assert.equal(talk.world.printed.out, '/tmp/a.txt\n8.5\n')
@@ -284,10 +284,10 @@ describe('p2pnode console', () => {
     const talk = typed({ stdout, env: { TERM: 'xterm' } })
     await talk.says(/quit ends/)
     talk.type('search a\r')
-    await eventually(() => assert.equal(node.asked.length, 1), { within: 10_000 })
+    await eventually(() => assert.equal(node.asked.length, 1))
     talk.type('\x03')
     assert.equal(await talk.ended, 130)
-    await eventually(() => assert.equal(node.aborted, 1), { within: 10_000 })
+    await eventually(() => assert.equal(node.aborted, 1))
   })
 
   it('ends with 0 at the end of the input', async () => {

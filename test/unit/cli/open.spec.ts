@@ -31,10 +31,7 @@ describe('open', () => {
       const env = { PATH: `${folder}:/usr/bin:/bin`, DISPLAY: ':0' }
       const { code, out } = await cli.command('open', { env, platform: 'linux', home: folder })
       assert.equal(code, 0)
-      const opened = await eventually(() => readFile(seen, 'utf8'), {
-        within: 10_000,
-        what: 'the browser is called'
-      })
+      const opened = await eventually(() => readFile(seen, 'utf8'), { what: 'the browser is called' })
       assert.equal((await stat(opened)).mode & 0o777, 0o600)
       const page = await readFile(opened, 'utf8')
       assert.ok(codeIn(out))
@@ -53,7 +50,7 @@ describe('open', () => {
     await writeFile(join(cli.data, 'xdg-open'), script, { mode: 0o755 })
     const env = { PATH: `${cli.data}:/usr/bin:/bin`, DISPLAY: ':0' }
     const opening = cli.command('open', { env, platform: 'linux', home: cli.data })
-    const opened = await eventually(() => readFile(seen, 'utf8'), { within: 10_000, what: 'the browser' })
+    const opened = await eventually(() => readFile(seen, 'utf8'), { what: 'the browser' })
     assert.match(opened, /^http:\/\/127\.0\.0\.1:\d+\/[0-9a-f]{32}$/)
     assert.equal((await fetch(`${opened}0`, { redirect: 'manual' })).status, 403)
     const { headers } = await fetch(opened, { redirect: 'manual' })

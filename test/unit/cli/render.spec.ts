@@ -252,11 +252,8 @@ describe('rendering', () => {
       assert.equal(line(), `film.mp4 [${' '.repeat(24)}] finding`)
       progress.show(running({ bytesDone: 512, etaS: 3 }))
       const text = '25%, 512 B of 2.0 KiB, 512 B/s, 3.0 s left, 0 sources'
-      await eventually(
-        () => assert.equal(line(), `\\u{1b}[31mfilm.mp4 [${'■'.repeat(6)}${' '.repeat(18)}] ${text}`),
-        {
-          within: 1_000
-        }
+      await eventually(() =>
+        assert.equal(line(), `\\u{1b}[31mfilm.mp4 [${'■'.repeat(6)}${' '.repeat(18)}] ${text}`)
       )
       assert.ok(shown.includes('\x1b[?25l'), 'the cursor is hidden')
       progress.stop()

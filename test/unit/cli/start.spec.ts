@@ -55,15 +55,14 @@ describe('start', () => {
     })
     const running = start(false)
     try {
-      await eventually(
-        async () => /from other networks: .* --bootstrap 11\.2\.0\.1:4801\n/.test(world.printed.out),
-        { within: 8_000 }
+      await eventually(async () =>
+        /from other networks: .* --bootstrap 11\.2\.0\.1:4801\n/.test(world.printed.out)
       )
     } finally {
       interrupt.abort()
       await running
     }
-  }).timeout(10_000)
+  })
 
   it('prints ready, then events, and done at the end', async () => {
     node.happened = [{ type: 'neighbour:left', peerId: PEER, nickname: 'bob' }]

@@ -170,7 +170,7 @@ describe('Bad input', () => {
     await net.folder.write('s/.p2pignore', 'huge')
     await net.until(() => net.shares.list()[0]!.files === 0)
     // Workers end when they have had nothing to do for a while.
-    await eventually(() => net.pool.threads === 0, { within: 10_000 })
+    await eventually(() => net.pool.threads === 0)
   })
 
   it('goes on when the clock jumps, forwards and back', async () => {

@@ -66,7 +66,7 @@ describe('GET content', () => {
     return { status: response.statusCode, headers: response.headers, body }
   }
 
-  const closed = () => eventually(() => assert.equal(node.closed, 1), { within: 5_000 })
+  const closed = () => eventually(() => assert.equal(node.closed, 1))
 
   it('gives all, with its length, its type, and its cid as ETag', async () => {
     const { status, headers, body } = await ask()

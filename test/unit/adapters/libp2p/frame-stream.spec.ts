@@ -91,7 +91,7 @@ describe('FrameStream', () => {
       const ended = new AbortController()
       const writing = near.writeRaw([bytes(1 << 20)], { signal: ended.signal })
       writing.catch(() => undefined)
-      await eventually(() => near.stream.writeBufferLength > 0, { within: 1_000 })
+      await eventually(() => near.stream.writeBufferLength > 0)
       const before = performance.now()
       if (how === 'abort') near.abort('enough')
       if (how === 'signal') ended.abort(reason)

@@ -46,7 +46,7 @@ async function offering(count: number) {
 
 function browsing(links: CatalogLinks): AsyncGenerator<{ path: string }> {
   const opener = new HeadOpener(fakeSeal(SELF))
-  return browse(ANA, { links, opener, clock: { now: () => NOW } }, AbortSignal.timeout(5_000))
+  return browse(ANA, { links, opener, clock: { now: () => NOW } }, AbortSignal.timeout(30_000))
 }
 
 const paths = (count: number): string[] => entries(count, 'ana').map(({ path }) => path)

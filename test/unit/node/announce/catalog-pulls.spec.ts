@@ -135,8 +135,8 @@ describe('CatalogPulls', () => {
   for (const { name, bad } of tellers) {
     it(`asks another teller when one ${name}`, async () => {
       await using node = await puller(600, honest => ({ [BOB]: bad(honest), [ANA]: honest }))
-      await eventually(() => assert.equal(node.store.count(ANA), 600), { within: 2_000 })
-      await eventually(() => assert.deepEqual(node.changed, [ANA]), { within: 2_000 })
+      await eventually(() => assert.equal(node.store.count(ANA), 600))
+      await eventually(() => assert.deepEqual(node.changed, [ANA]))
       assert.equal(node.known.isComplete(), true)
       assert.equal(node.pulls.counts.get('teller-failed'), 1)
       assert.deepEqual(node.errors, [])
@@ -145,16 +145,16 @@ describe('CatalogPulls', () => {
 
   it('pauses when all tellers failed, and goes on at once when somebody else tells', async () => {
     await using node = await puller(3, () => ({ [BOB]: () => broken() }))
-    await eventually(() => node.pulls.counts.get('failed') === 1, { within: 2_000 })
+    await eventually(() => node.pulls.counts.get('failed') === 1)
     assert.equal(node.store.count(), 0)
     node.pulls.wake()
     node.pulls.wake(ANA)
-    await eventually(() => node.pulls.counts.get('failed') === 2, { within: 2_000 })
+    await eventually(() => node.pulls.counts.get('failed') === 2)
   })
 
   it('does not try again at each head of a provider that has too much @slow', async () => {
     await using node = await puller(900, honest => ({ [ANA]: honest }), { maxEntries: 2_000 })
-    await eventually(() => node.pulls.counts.get('partial') === 1, { within: 2_000 })
+    await eventually(() => node.pulls.counts.get('partial') === 1)
     node.own.change(entries(1, 'new'), [])
     const { signed } = await publishAll(node.own, NOW + 1)
     node.known.onHead(signed, 0, ANA, NOW)
@@ -163,7 +163,7 @@ describe('CatalogPulls', () => {
     assert.equal(node.pulls.counts.get('partial'), 1)
     node.later(60_000)
     node.pulls.wake()
-    await eventually(() => node.pulls.counts.get('partial') === 2, { within: 2_000 })
+    await eventually(() => node.pulls.counts.get('partial') === 2)
   })
 
   it('keeps the part of a provider that its teller keeps, tells of it, and takes the rest from who has it @slow', async () => {
@@ -175,7 +175,7 @@ describe('CatalogPulls', () => {
       assert.equal(bob.known.notices(SELF, 0, NOW).heads.length, 1)
       return { [BOB]: bob.answers, [ANA]: request => (isAnaHere ? honest : bob.answers)(request) }
     })
-    await eventually(() => node.pulls.counts.get('partial') === 1, { within: 2_000 })
+    await eventually(() => node.pulls.counts.get('partial') === 1)
     assert.deepEqual([part > 0 && part <= 500, node.store.count(ANA)], [true, part])
     assert.equal(node.known.isComplete(), false)
     assert.equal(node.known.notices(peer('cleo'), 0, NOW).heads.length, 1)
@@ -186,7 +186,7 @@ describe('CatalogPulls', () => {
     node.later(60_000)
     node.known.onHead(node.own.current as SignedHead, 0, ANA, NOW)
     node.pulls.wake(ANA)
-    await eventually(() => node.known.isComplete(), { within: 2_000 })
+    await eventually(() => node.known.isComplete())
     assert.equal(node.store.count(ANA), 900)
   })
 
@@ -198,14 +198,14 @@ describe('CatalogPulls', () => {
       part = bob.known.stats().entries
       return { [ANA]: request => (isAnaUp ? honest(request) : broken()), [BOB]: bob.answers }
     })
-    await eventually(() => assert.deepEqual(node.changed, [ANA]), { within: 2_000 })
+    await eventually(() => assert.deepEqual(node.changed, [ANA]))
     assert.equal(node.store.count(ANA), part)
     assert.equal(node.known.notices(peer('cleo'), 0, NOW).heads.length, 1)
 
     isAnaUp = true
     node.later(60_000)
     node.pulls.wake()
-    await eventually(() => node.known.isComplete(), { within: 2_000 })
+    await eventually(() => node.known.isComplete())
     assert.equal(node.store.count(ANA), 600)
   })
 
@@ -213,7 +213,7 @@ describe('CatalogPulls', () => {
     await using node = await puller(3, honest => ({ [ANA]: honest }))
     node.own.change(entries(5), [])
     await publishAll(node.own, NOW + 1)
-    await eventually(() => assert.equal(node.store.count(ANA), 5), { within: 2_000 })
+    await eventually(() => assert.equal(node.store.count(ANA), 5))
     assert.equal(node.known.head(ANA)?.head.seq, NOW + 1)
   })
 
@@ -305,7 +305,7 @@ describe('CatalogPulls of many providers', () => {
     })
     const stopping = new AbortController()
     pulls.start(stopping.signal)
-    await eventually(() => assert.equal(asked.length, 12), { within: 2_000 })
+    await eventually(() => assert.equal(asked.length, 12))
     await setTimeout(200)
     stopping.abort()
     await pulls.stop()

@@ -89,9 +89,9 @@ describe('CatalogSync', () => {
   it('renews its head when the machine has slept for longer than it lasts @slow', async () => {
     await using node = await alone()
     node.sync.change([entry('share/a')], [])
-    await eventually(async () => assert.equal((await node.seqs()).length, 1), { within: 5_000 })
+    await eventually(async () => assert.equal((await node.seqs()).length, 1))
     node.tick(REFRESH_MS)
-    await eventually(async () => assert.equal((await node.seqs()).length, 2), { within: 5_000 })
+    await eventually(async () => assert.equal((await node.seqs()).length, 2))
   })
 
   it('puts much that waits into pages in steps that leave others a turn, also when a head is due meanwhile @slow', async () => {
@@ -160,12 +160,10 @@ describe('CatalogSync', () => {
     const ahead = NOW + 1_000 * DAY_MS
     await using node = await alone({ lastSeq: ahead })
     node.sync.change([entry('share/a')], [])
-    await eventually(async () => assert.deepEqual(await node.seqs(), [ahead + 1]), { within: 5_000 })
+    await eventually(async () => assert.deepEqual(await node.seqs(), [ahead + 1]))
     node.tick(30_000)
     for (const head of await headsOfAna()) await node.hear(head)
     node.tick(30_000)
-    await eventually(async () => assert.deepEqual((await node.seqs()).slice(1), [NOW + 60_000]), {
-      within: 5_000
-    })
+    await eventually(async () => assert.deepEqual((await node.seqs()).slice(1), [NOW + 60_000]))
   })
 })

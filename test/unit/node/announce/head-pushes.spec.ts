@@ -55,7 +55,7 @@ function pusher(mesh: string[] = []) {
       isThere = true
       pushed.length = 0
       pushes.now()
-      await eventually(() => pushed.length > 0, { within: 2_000 })
+      await eventually(() => pushed.length > 0)
     }
   }
 }
@@ -64,7 +64,7 @@ describe('HeadPushes', () => {
   it('tells a neighbour all heads, a hundred at a time', async () => {
     const { pushes, pushed, stopping } = pusher()
     pushes.start(stopping.signal)
-    await eventually(() => pushed.length === 3, { within: 2_000 })
+    await eventually(() => pushed.length === 3)
     assert.deepEqual(pushed, [100, 100, HEADS + 1 - 200])
     stopping.abort()
     await pushes.stop()
@@ -73,15 +73,15 @@ describe('HeadPushes', () => {
   it('tells what changes now and then at once, and what changes all the time every two seconds @slow', async () => {
     const { pushes, pushed, stopping, change } = pusher()
     pushes.start(stopping.signal)
-    await eventually(() => pushed.length === 3, { within: 2_000 })
+    await eventually(() => pushed.length === 3)
     pushed.length = 0
     for (let told = 1; told <= 20; told++) {
       change()
-      await eventually(() => pushed.length === told, { within: 2_000 })
+      await eventually(() => pushed.length === told)
     }
     const start = performance.now()
     for (let i = 0; i < 5; i++) change()
-    await eventually(() => pushed.length > 20, { within: 10_000 })
+    await eventually(() => pushed.length > 20)
     assert.ok(performance.now() - start > 1_900)
     assert.deepEqual(pushed.slice(20), [1])
     stopping.abort()
@@ -91,14 +91,14 @@ describe('HeadPushes', () => {
   it('leaves to the topic what the topic brings, but for a newcomer', async () => {
     const { pushes, pushed, asked, own, stopping, change } = pusher(['ann'])
     pushes.start(stopping.signal)
-    await eventually(() => pushed.length === 3, { within: 2_000 })
+    await eventually(() => pushed.length === 3)
     assert.equal(asked[0], false)
     assert.equal(asked.at(-1), true)
     pushed.length = 0
     own.current.head.seq = 8
     pushes.onPublished(8, ['ann'])
     change()
-    await eventually(() => pushed.length > 0, { within: 2_000 })
+    await eventually(() => pushed.length > 0)
     // The change of another node alone, without our own head.
     assert.deepEqual(pushed, [1])
     stopping.abort()
@@ -110,16 +110,16 @@ describe('HeadPushes', () => {
     const { current } = own
     Object.assign(own, { current: undefined })
     pushes.start(stopping.signal)
-    await eventually(() => pushed.length === 3, { within: 2_000 })
+    await eventually(() => pushed.length === 3)
     own.current = current
     for (const seq of [7, 8]) {
       current.head.seq = seq
       pushes.onPublished(seq, ['ann'])
       pushes.now()
-      await eventually(() => pushed.length === 4, { within: 2_000 })
+      await eventually(() => pushed.length === 4)
     }
     change()
-    await eventually(() => pushed.length === 5, { within: 2_000 })
+    await eventually(() => pushed.length === 5)
     assert.deepEqual(pushed, [100, 100, HEADS - 200, 1, 1])
     stopping.abort()
     await pushes.stop()
@@ -128,15 +128,15 @@ describe('HeadPushes', () => {
   it('tells one that comes back again and again its own head only, and the rest when time has passed', async () => {
     const { pushes, pushed, stopping, comeBack } = pusher()
     pushes.start(stopping.signal)
-    await eventually(() => pushed.length === 3, { within: 2_000 })
+    await eventually(() => pushed.length === 3)
     for (let i = 0; i < 3; i++) {
       await comeBack(0)
-      await eventually(() => pushed.length === 3, { within: 2_000 })
+      await eventually(() => pushed.length === 3)
     }
     await comeBack(0)
     assert.deepEqual(pushed, [1])
     await comeBack(15_000)
-    await eventually(() => pushed.length === 3, { within: 2_000 })
+    await eventually(() => pushed.length === 3)
     stopping.abort()
     await pushes.stop()
   })

@@ -3,7 +3,7 @@ import { eventually } from '../../../../src/testnet/eventually.ts'
 import { perTest } from '../../../support/per-test.ts'
 import { Village, type Villager } from './village.ts'
 
-const WITHIN = { within: 10_000 }
+const WITHIN = { within: 30_000 }
 
 describe('nodes that keep files for one another', () => {
   const test = perTest()

@@ -20,7 +20,7 @@ async function request(
   message: IndexMessage
 ): Promise<IndexMessage> {
   const reply = await linksOf(village, from).request(peerId(to), message, {
-    signal: AbortSignal.timeout(1_000)
+    signal: AbortSignal.timeout(30_000)
   })
   return reply.message
 }

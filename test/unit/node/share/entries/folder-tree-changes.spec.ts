@@ -140,7 +140,7 @@ describe('FolderTree: changes', () => {
         }
       }
       assert.ok(crossings.has('true to false') && crossings.has('false to true'), [...crossings].join())
-    }).timeout(30_000)
+    })
   }
 
   it('give the cid of ipfs-unixfs-importer as a sharded folder grows and shrinks @slow', async () => {
@@ -159,7 +159,7 @@ describe('FolderTree: changes', () => {
       }
       assert.equal(build(tree).root, (await importTree(files)).cids.get('')!.cid)
     }
-  }).timeout(30_000)
+  })
 
   for (const { title, count, suffix, most } of [
     { title: 'files', count: 6_000, suffix: '', most: 4 },
@@ -179,7 +179,7 @@ describe('FolderTree: changes', () => {
         const encoded = hashedNodes(() => assert.ok([...tree.build()].length < 10))
         assert.ok(encoded >= 2 && encoded <= most, `${encoded} nodes`)
       }
-    }).timeout(10_000)
+    })
   }
 
   it('end the serving of the version before, and a path without a shard has no node', async () => {
