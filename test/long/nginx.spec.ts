@@ -1,5 +1,5 @@
 /**
- * The nginx block of docs/guides/server.md, in front of a real node.
+ * The nginx block of docs/reference/api.md, in front of a real node.
  */
 import assert from 'node:assert/strict'
 import { spawn, spawnSync } from 'node:child_process'
@@ -43,7 +43,7 @@ describe(`a node below a path of nginx${NGINX ? '' : ' [skipped: needs nginx]'}`
     const node = running.use(new ProgramRun(['start', '--json', ...flags], { env }))
     const { api } = await node.line<{ api: string }>(({ type }) => type === 'ready', SOON_MS)
 
-    const manual = await readFile(new URL('../../docs/guides/server.md', import.meta.url), 'utf8')
+    const manual = await readFile(new URL('../../docs/reference/api.md', import.meta.url), 'utf8')
     const block = /```nginx\r?\n([^`]+)```/.exec(manual)?.[1] ?? assert.fail('no nginx block')
     const { cert, key } = await selfSigned(folder, 'files.example.org')
     const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(

@@ -1,5 +1,5 @@
 /**
- * Makes a node that nobody can call reachable over relays: keeps a place on up to two of the peers that offer one.
+ * Makes a node that nobody can call reachable over relays: keeps a place on up to three of the peers that offer one.
  *
  * Reservations are requested and renewed here, not by the library (see reserve.ts). The library would also advertise whatever
  * addresses a relay reports; ours are built from the address at which we reached the relay.

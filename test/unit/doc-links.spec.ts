@@ -1,0 +1,60 @@
+import assert from 'node:assert/strict'
+import { existsSync, globSync, readFileSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
+
+const ROOT = resolve(import.meta.dirname, '../..')
+const PAGES = globSync(['README.md', 'CONTRIBUTING.md', 'src/wire/SPEC.md', 'docs/**/*.md'], { cwd: ROOT })
+
+/** The text of a page without its fenced code blocks. */
+function prose(path: string): string {
+  return readFileSync(path, 'utf8').replace(/^ *```[\s\S]*?^ *```/gm, '')
+}
+
+/** The anchors that GitHub gives to the headings of a page. */
+function anchors(path: string): Set<string> {
+  const found = new Set<string>()
+  for (const [, heading = ''] of prose(path).matchAll(/^#+ (.*)$/gm)) {
+    const slug = heading
+      .toLowerCase()
+      .replace(/[^\p{L}\p{N} _-]/gu, '')
+      .replaceAll(' ', '-')
+    let anchor = slug
+    for (let n = 1; found.has(anchor); n++) anchor = `${slug}-${n}`
+    found.add(anchor)
+  }
+  return found
+}
+
+/** The relative links of a page, with their absolute targets. */
+function links(page: string): { text: string; path: string; anchor: string | undefined }[] {
+  const from = join(ROOT, page)
+  const withoutCode = prose(from).replace(/`[^`\n]*`/g, '')
+  return [...withoutCode.matchAll(/\]\((?!\w+:)([^)\s]+)\)/g)].map(([, target = '']) => {
+    const [file, anchor] = target.split('#')
+    return { text: `${page}: ${target}`, path: file ? resolve(dirname(from), file) : from, anchor }
+  })
+}
+
+describe('links in the documentation', () => {
+  it('lead to existing files and headings', () => {
+    const all = PAGES.flatMap(links)
+    assert.notEqual(all.length, 0)
+    const broken = all.filter(
+      ({ path, anchor }) => !existsSync(path) || (anchor !== undefined && !anchors(path).has(anchor))
+    )
+    assert.deepEqual(
+      broken.map(({ text }) => text),
+      []
+    )
+  })
+
+  it('lead from the README to every page of the manual', () => {
+    const linked = new Set(links('README.md').map(({ path }) => path))
+    assert.deepEqual(
+      PAGES.filter(
+        page => page !== 'README.md' && !page.includes('decisions') && !linked.has(join(ROOT, page))
+      ),
+      []
+    )
+  })
+})
