@@ -191,11 +191,11 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     await page.route('**/search?*', route => route.abort(), { times: 1 })
     await searchFor(page, 'tide')
     await page.getByText('The search failed. The connection to p2pnode was lost.').waitFor()
-    assert.equal(await page.getByText('Nobody here has').count(), 0)
-    await page.getByRole('button', { name: 'Try again' }).click()
+    assert.equal(await page.getByText('No results for').count(), 0)
+    await page.getByRole('button', { name: 'Retry' }).click()
     await lists('.hit .name', TRACKS)
     await page.goBack()
-    await page.getByRole('heading', { name: 'Share yours' }).waitFor()
+    await page.getByRole('heading', { name: 'Drop files here' }).waitFor()
   })
 
   it('takes files from a phone, through the file input and through the receive page', async () => {

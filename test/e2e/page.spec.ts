@@ -172,8 +172,8 @@ describe('the page', () => {
     await sending.mouse.click(5, 5)
     await picker.waitFor({ state: 'detached' })
     await choose.click()
-    await navigate(sending, 'Hand over', path)
-    await picker.getByRole('button', { name: 'Hand over mail' }).click()
+    await navigate(sending, 'Send', path)
+    await picker.getByRole('button', { name: 'Send mail' }).click()
     await sending.getByText('mail/.env was left out because it may contain credentials.').waitFor()
     const code = (await sending.locator('.spoken').textContent()) ?? ''
 
@@ -227,7 +227,7 @@ describe('the page', () => {
     assert.equal(await audienceOf('postcard.txt'), undefined)
     await shareWith(page, 'Everyone')
     await page.getByText('2 files copied and shared.').waitFor()
-    await page.getByLabel('Who sees it: postcard.txt').selectOption('lan')
+    await page.getByLabel('Visible to: postcard.txt').selectOption('lan')
     await page.getByRole('button', { name: 'Stop sharing: payslip.txt' }).click()
     await page.getByText('payslip.txt').waitFor({ state: 'detached' })
 
@@ -273,7 +273,7 @@ describe('the page', () => {
     await page.getByText('Who may see Taxes?').waitFor()
     assert.equal(await audienceOf('Taxes'), undefined)
     await shareWith(page, 'Only node1')
-    await page.getByLabel('Who sees it: Taxes').waitFor()
+    await page.getByLabel('Visible to: Taxes').waitFor()
     assert.deepEqual(await audienceOf('Taxes'), [getter.peerId])
   }).timeout(120_000)
 

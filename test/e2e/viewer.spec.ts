@@ -61,12 +61,12 @@ describe('an account on the page', () => {
     await page.getByLabel('Password').fill(ANA.password)
     await page.keyboard.press('Enter')
 
-    await page.getByRole('heading', { name: 'Look around' }).waitFor()
+    await page.getByRole('heading', { name: 'View-only access' }).waitFor()
     assert.equal(await page.getByRole('searchbox').count(), 0)
     await page.getByRole('link', { name: 'My shares' }).click()
     await page.getByText('lake.txt').waitFor()
     assert.deepEqual(await page.locator('main').getByRole('button').allTextContents(), [])
-    await page.getByText('Who sees it: Everyone').waitFor()
+    await page.getByText('Visible to: Everyone').waitFor()
     await page.evaluate(`{
       const dataTransfer = new DataTransfer()
       dataTransfer.items.add(new File([], 'a.txt'))

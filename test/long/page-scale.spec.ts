@@ -87,7 +87,7 @@ describe(`the page and a large peer${chromium === undefined ? ' [skipped: no chr
     }
     assert.equal(await page.evaluate('document.activeElement.ariaLabel'), `Select note ${FILES - 60}.txt`)
     await page.getByRole('link', { name: 'Transfers' }).dispatchEvent('click')
-    await page.getByText('Nothing is coming in.').waitFor()
+    await page.getByText('No downloads.').waitFor()
     await page.goBack()
     await page.getByText(`note ${FILES - 60}.txt`).waitFor()
     await page.reload()

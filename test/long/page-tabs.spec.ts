@@ -101,13 +101,13 @@ describe(`the page as a web page${chromium === undefined ? ' [skipped: no chromi
       last = await tabAt(first, '')
     }
     await searchFor(last, 'glacier')
-    await last.getByRole('button', { name: 'Tell me' }).click()
+    await last.getByRole('button', { name: 'Notify me' }).click()
     await peer.share(await writeFiles(join(peer.folder, 'Ice'), { 'glacier.txt': 'cold' }))
-    await last.getByText('glacier.txt has appeared.').waitFor()
+    await last.getByText('glacier.txt is now available.').waitFor()
     await share('Meanwhile')
     await setHidden(first, false)
     await first.getByRole('link', { name: 'Meanwhile' }).waitFor()
-    await first.getByText('glacier.txt has appeared.').waitFor()
+    await first.getByText('glacier.txt is now available.').waitFor()
   })
 
   it('sends text, and refuses a send that would use the last connection', async () => {

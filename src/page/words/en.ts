@@ -25,24 +25,24 @@ export const en = {
   places: 'Places',
   neighbours: (n: number) =>
     n === 0 ? 'No peers connected' : n === 1 ? '1 neighbour' : `${f.number(n)} neighbours`,
-  skip: 'Go to the content',
+  skip: 'Skip to content',
 
   gone: 'p2pnode is not responding.',
   stopped: 'The node has stopped.',
   goneHelp: 'Start it again, and this page will reconnect.',
   closed: 'Log in to use this node',
-  closedHelp: 'Type this in a terminal on the computer where p2pnode runs, and the page opens:',
+  closedHelp: 'To log in, run this command on the computer where p2pnode is running:',
   account: 'I have an account on this node',
   closedElsewhere: 'Log in to this node',
-  noAccount: 'You have no account? Whoever runs this node can give you one.',
-  readableLogin: 'This connection is not encrypted: others in this network could read your password.',
-  viewerTitle: 'Look around',
+  noAccount: 'Ask the administrator for an account.',
+  readableLogin: 'This connection is not encrypted: others on this network could read your password.',
+  viewerTitle: 'View-only access',
   viewerHelp:
-    'You see what this computer shares, what it transfers, and who is connected. To search and get files you need more rights: whoever runs this node can give them to you.',
+    'You can view this node’s shares, transfers and peers. To search and download files, ask the administrator for permission.',
   roles: {
-    viewer: 'You are logged in to look around.',
-    user: 'You are logged in to find, get and add files.',
-    admin: 'You may change everything here.'
+    viewer: 'You have view-only access.',
+    user: 'You can search, download and upload files.',
+    admin: 'You have administrator access.'
   } as Readonly<Record<string, string>>,
   user: 'Name',
   password: 'Password',
@@ -50,18 +50,18 @@ export const en = {
 
   settings: 'This node',
   reach: {
-    lan: 'Others can reach it only from this network. For friends elsewhere, connect to a node with a public address.',
+    lan: 'Others can reach it only from this network. To reach other networks, connect to a node with a public address.',
     relay:
-      'Others can reach it from the Internet with the help of another node. Turn on UPnP in your router to do without.',
+      'Others can reach it from the Internet through a relay. Enable UPnP on your router to connect directly.',
     address: 'Others can reach it from the Internet.'
   },
   tested: (name: string, time: string, succeeded: boolean) =>
-    `${name} tried its public address (${time}) and ${succeeded ? 'got through' : 'got no answer'}.`,
+    `${name} tested its public address (${time}) and ${succeeded ? 'connected' : 'got no response'}.`,
   accounts: {
     title: 'Accounts',
     help: 'Other people log in to this page with an account. To change a password, type the name of its account.',
     role: 'Role',
-    roles: { user: 'Find, get and add files', viewer: 'View only', admin: 'Administrator' },
+    roles: { user: 'Search, download and upload', viewer: 'View only', admin: 'Administrator' },
     add: 'Add account',
     setPassword: 'Change password',
     passwordChanged: (name: string) => `The password of ${name} was changed.`,
@@ -72,7 +72,7 @@ export const en = {
   languageLabel: 'Language',
   colours: 'Colours',
   colourNames: { auto: 'Same as the system', light: 'Light', dark: 'Dark' },
-  downloadsFolder: 'What you get is saved in',
+  downloadsFolder: 'Downloads are saved in',
   version: 'Version',
   leave: 'Log out',
   close: 'Close',
@@ -90,8 +90,8 @@ export const en = {
     'not-authorised': 'You are not logged in',
     forbidden: 'Permission denied',
     'not-found': 'Not found',
-    conflict: 'This is not possible now',
-    incomplete: 'Only a part arrived',
+    conflict: 'This action is not possible right now',
+    incomplete: 'The transfer is incomplete',
     'too-large': 'Too large',
     'unsupported-type': 'Unsupported type',
     'too-many-tries': 'Too many attempts; try again later',
@@ -136,12 +136,12 @@ export const en = {
     showAll: (n: number) => `Show all ${f.number(n)}`,
     stranding: 'Changing the network would put the last copy of a file out of reach.',
     strandedOwn: (name: string) =>
-      `Only other nodes have your ${name}. Get it back first: p2pnode replicas --restore DIR`,
+      `Only other nodes have your ${name}. Restore it first: p2pnode replicas --restore DIR`,
     strandedHeld: (name: string) =>
       `This node may hold the last copy of ${name}. Hand it over first: p2pnode leave`,
     force: 'Proceed anyway, and accept that these files may be lost',
     joinTitle: 'Join a group',
-    joinHelp: 'Paste your invitation. You see what members will see before you join.',
+    joinHelp: 'Paste your invitation. Before you join, you can review what members will see.',
     link: 'Invitation link',
     check: 'Continue',
     joinNamed: (name: string) => `Join “${name}”?`,
@@ -168,9 +168,9 @@ export const en = {
     removeNamed: (label: string) => `Remove ${label}?`,
     removeNow: 'Remove from the group',
     removeHelp:
-      'The invitation is revoked for good, and all of its devices are disconnected. They keep the files that they have fetched. A member that is offline now still admits them until it learns of the removal.',
+      'The invitation is permanently revoked, and all of its devices are disconnected. They keep the files that they have downloaded. A member that is offline now still admits them until it learns of the removal.',
     removeStrands:
-      'This member holds the last copy of one of your files. Get it back first: p2pnode replicas --restore DIR',
+      'This member holds the last copy of one of your files. Restore it first: p2pnode replicas --restore DIR',
     confirmed: (n: number, all: number) =>
       `${f.number(n)} of ${f.number(all)} other members confirmed the removal.`,
     unconfirmed:
@@ -214,7 +214,7 @@ export const en = {
         'The author does not share this folder with you. It may have been withdrawn, or the link may be outdated. Ask for a new link.',
       unavailable:
         'The author’s folder is being scanned, is empty, was renamed or deleted, or is on a disk that is not mounted.',
-      unreadable: 'The author cannot offer some files now. All other files are updated.',
+      unreadable: 'Some of the author’s files are temporarily unavailable. All other files are updated.',
       blocked: 'You have blocked the author. Updates resume when you remove the block.',
       removed: 'The author was removed from the group. Updates resume if they join again.',
       'other-network': 'It was followed in another network.'
@@ -225,7 +225,7 @@ export const en = {
     keepsDeleted: 'Files that the author deletes are kept.',
     edited: (path: string) => `Edited here: ${path}`,
     waiting: (path: string) => `Waiting: ${path}`,
-    unavailable: (path: string) => `Kept, because the author cannot offer it now: ${path}`,
+    unavailable: (path: string) => `Kept, because the author’s file is temporarily unavailable: ${path}`,
     extra: (path: string) => `Not in the author’s folder: ${path}`,
     keep: { mine: 'Keep mine', theirs: 'Keep the author’s' },
     conflict: (path: string, theirs: string) =>
@@ -241,7 +241,7 @@ export const en = {
     confirmNow: 'Apply the update',
     stop: 'Stop following',
     stopNamed: (name: string) => `Stop following ${name}?`,
-    stopHelp: (path: string) => `No more updates arrive. The files stay in ${path}`,
+    stopHelp: (path: string) => `The folder will no longer be updated. The files stay in ${path}`,
     stopPending: 'The running update is cancelled, so the folder may be incomplete.',
     noVersion: 'This folder is not followed, or its first version has not arrived yet.'
   },
@@ -251,10 +251,11 @@ export const en = {
   shared: (names: string[], more: number, n: number) => {
     const all = f.list(more > 0 ? [...names, others(more)] : names)
     const isOne = names.length + more === 1
-    if (n === 0) return `${all} ${isOne ? 'is' : 'are'} here, and ${isOne ? 'shares' : 'share'} nothing yet.`
+    if (n === 0)
+      return `${all} ${isOne ? 'is' : 'are'} connected, and ${isOne ? 'shares' : 'share'} nothing yet.`
     return `${all} ${isOne ? 'shares' : 'share'} ${entries(n)} with you.`
   },
-  nobodyYet: 'Nobody else is here yet. On the same Wi-Fi, others appear by themselves within seconds.',
+  nobodyYet: 'No peers are connected yet. Nodes on the same Wi-Fi appear automatically within seconds.',
   invite: 'Connect by address',
   inviteHelp: 'They install p2pnode and start it with this command:',
   inviteUnreachable:
@@ -263,13 +264,14 @@ export const en = {
   joinHelp: 'Or type the address that their node prints after “join it”:',
   join: 'Connect',
   joined: 'Connected.',
-  dropTitle: 'Share yours: drop files anywhere here',
+  dropTitle: 'Drop files here to share them',
   dropHelp:
-    'You choose who may see them first. Dropped files are copied; a folder that you choose is shared in place.',
+    'First you choose who can see them. Dropped files are copied; a folder that you choose is shared in place.',
   userDropHelp: 'Dropped files are copied to this node and shared with everyone.',
   chooseFolder: 'Choose a folder',
   handTitle: 'Send a file to one person',
-  handHelp: 'Drop it here to get a short code. Your friend types it on their page, and the file arrives.',
+  handHelp:
+    'Drop it here to get a short code. The recipient enters the code on their page to download the file.',
   chooseFile: 'Choose a file',
   addFiles: 'Upload files',
   sendFiles: 'Upload and send',
@@ -282,19 +284,19 @@ export const en = {
   soFar: (counted: string) => `${counted} so far.`,
   searchFailed: 'The search failed.',
   searchStopped: 'The search was stopped.',
-  asking: 'Asking the others…',
+  asking: 'Searching the network…',
   stop: 'Stop',
   findMore: 'Find more',
   over: (counted: string) => `${counted} found.`,
-  none: (text: string) => `Nobody here has “${text}” now.`,
-  noneHelp: 'Do you want to know when it appears?',
-  tellMe: 'Tell me',
-  told: 'This page will tell you when it appears.',
+  none: (text: string) => `No results for “${text}”.`,
+  noneHelp: 'Get a notification when it becomes available.',
+  tellMe: 'Notify me',
+  told: 'This page will notify you when it becomes available.',
   waitingFor: (text: string) => `Waiting for “${text}”`,
-  appeared: (name: string) => `${name} has appeared.`,
-  notAQuery: 'A code or a link is not searched for. Paste it under Find.',
-  codeSearch: 'Looking for your friend. Their p2pnode must be sending now…',
-  linkSearch: 'Looking for somebody who has it…',
+  appeared: (name: string) => `${name} is now available.`,
+  notAQuery: 'A code or a link cannot be used as a search. Paste it under Find.',
+  codeSearch: 'Looking for the sender. Their p2pnode must be running…',
+  linkSearch: 'Looking for sources…',
   results: 'Files found',
   kinds: {
     all: 'All',
@@ -305,11 +307,11 @@ export const en = {
     text: 'Text',
     other: 'Other'
   },
-  kindLabel: 'Kind of file',
+  kindLabel: 'File type',
   hideMine: 'Hide what I have',
   sizeLabel: 'Size',
   sizes: { any: 'Any size', small: 'Under 10 MB', medium: '10 MB to 1 GB', large: 'Over 1 GB' },
-  noMatch: 'None of them matches the filters.',
+  noMatch: 'No results match the filters.',
   showAll: 'Show all',
   sort: 'Group by folder',
   pageOf: (from: number, to: number, n: number) => `${f.number(from)} to ${f.number(to)} of ${f.number(n)}`,
@@ -324,7 +326,7 @@ export const en = {
         : here === all
           ? `All ${all} online`
           : `${here} of ${all} online`,
-  goneHit: 'Nobody has this file any more.',
+  goneHit: 'This file is no longer available.',
   onThisComputer: 'on this computer',
   youHaveIt: 'You have it',
   get: 'Get',
@@ -345,22 +347,22 @@ export const en = {
   away: 'away',
   denied: 'no longer has it',
   preview: 'Preview',
-  loadingPreview: 'The first pieces are on their way…',
-  noPreview: 'This kind of file can only be downloaded: a browser would run it or cannot show it.',
-  tooLarge: 'This is too large to show before you have it.',
-  textStart: 'The beginning:',
-  folderLoading: 'Reading the list of files…',
-  folderAway: 'Nobody who has this folder is here now, so its list cannot be read.',
+  loadingPreview: 'Loading the preview…',
+  noPreview: 'This file type cannot be previewed. Download it instead.',
+  tooLarge: 'Too large to preview.',
+  textStart: 'Start of the file:',
+  folderLoading: 'Loading the file list…',
+  folderAway: 'This folder cannot be listed, because none of its sources is online.',
   getChosen: (n: number, bytes: string) => `Get ${files(n)}, ${bytes}`,
-  tooManyChoices: 'These are too many single choices: take whole folders.',
-  refusedHelp: 'Your account may not open this. Whoever runs this node can give you more rights.',
+  tooManyChoices: 'Too many files selected. Select whole folders instead.',
+  refusedHelp: 'You do not have permission to open this. Ask the administrator for access.',
   similar: (text: string, prefixes: string) =>
     `No exact match for “${text}”. These are the matches for “${prefixes}”.`,
-  notInFolder: 'Shared on their own',
+  notInFolder: 'Shared individually',
   openFolder: 'open the folder',
   getFolder: 'Get folder',
   getFolderNamed: (name: string) => `Get folder ${name}`,
-  previewFailed: 'This file could not be fetched, or this browser cannot show it.',
+  previewFailed: 'This file could not be downloaded, or this browser cannot display it.',
   fromPeers: 'From',
   all: { pause: 'Pause all', resume: 'Resume all' },
 
@@ -475,49 +477,49 @@ export const en = {
 
   comingIn: 'Downloads',
   goingOut: 'Uploads',
-  comingInRate: 'coming in',
-  goingOutRate: 'going out',
+  comingInRate: 'download',
+  goingOutRate: 'upload',
   minutesAgo: (n: number) => (n === 0 ? 'now' : `${n} min`),
-  graph: (down: string, up: string) => `The last five minutes. Now ${down} a second come in, ${up} go out.`,
-  nothingIn: 'Nothing is coming in.',
+  graph: (down: string, up: string) =>
+    `Transfer rates over the last five minutes. Download: ${down}/s. Upload: ${up}/s.`,
+  nothingIn: 'No downloads.',
   findSome: 'Find a file',
   nothingOut: 'Nobody is downloading from you right now.',
   pause: 'Pause',
   resume: 'Resume',
-  retry: 'Try again',
+  retry: 'Retry',
   removeShort: 'Remove',
   progress: (percent: number, size: string, left: string) => `${percent} % of ${size}${left}`,
   left: (duration: string) => `, ${duration} left.`,
   to: (name: string) => `To ${name}.`,
   states: {
     queued: 'Queued.',
-    finding: 'Looking for somebody who has it.',
+    finding: 'Looking for sources.',
     downloading: 'Starting.',
-    verifying: 'Checking it.',
+    verifying: 'Verifying.',
     paused: 'Paused.',
-    failed: 'It did not arrive.'
+    failed: 'The download failed.'
   },
   waitingOffline: ([first = '', ...rest]: string[]) =>
     rest.length === 0
       ? `Waiting for ${first}, who is offline.`
       : `Waiting for ${first} and ${others(rest.length)}, who are offline.`,
   fileMissing: (name: string) => `${name} was moved, changed or deleted after it was downloaded.`,
-  inQueue: (name: string, before: number) =>
-    `${name} sends to ${others(before)} first. Then it is your turn.`,
+  inQueue: (name: string, before: number) => `Queued behind ${others(before)} at ${name}.`,
   arrived: (size: string, folder: string) => `Downloaded. ${size}, in ${folder}.`,
   savedPartly: (folder: string) => `Saved in ${folder}, except:`,
   savedAs: (name: string, path: string) => `${name} was saved as ${path}`,
   skippedFile: (path: string) => `${path} already exists and was not replaced`,
   andMoreFiles: (n: number) => `and ${n} more; see p2pnode downloads --json`,
   sentNow: (size: string) => `${size} sent`,
-  waitsInQueue: (place: number) => `Waiting, number ${place} in line.`,
-  gotFromYou: 'What others got from you',
-  got: 'got',
+  waitsInQueue: (place: number) => `Queued at position ${place}.`,
+  gotFromYou: 'Recent uploads',
+  got: 'downloaded',
 
   youShare: (n: number) =>
     n === 0 ? 'You share nothing yet' : n === 1 ? '1 share' : `${f.number(n)} shares`,
   shareHelp: 'Drop files anywhere here, or choose a folder to share it in place.',
-  seenBy: 'Who sees it',
+  seenBy: 'Visible to',
   audience: { all: 'Everyone', lan: 'This network', some: 'Selected peers' },
   onlyFor: (name: string) => `Only ${name}`,
   shareSure: {
@@ -526,7 +528,7 @@ export const en = {
     peer: (name: string, peer: string) => `Share ${name} only with ${peer}?`
   },
   reading: (done: string, all: string, left: string) =>
-    `Reading ${done} of ${all}${left}. Others can find what has been read.`,
+    `Hashed ${done} of ${all}${left}. Others can already find the hashed files.`,
   readingLeft: (duration: string) => `, ${duration} left`,
   received: {
     release: 'Share this file',
@@ -545,7 +547,7 @@ export const en = {
   waitingFiles: {
     why: {
       busy: 'It is being written.',
-      hashing: 'It is being read.',
+      hashing: 'It is being hashed.',
       unreadable: 'It cannot be read.',
       withheld: 'It is withheld.',
       'disk-missing': 'Its disk is not connected.'
@@ -556,7 +558,7 @@ export const en = {
     forgetSure: (path: string) => `Followers will delete their copies of the files in ${path}. Continue?`
   },
   awayShare: 'Not found on disk. If it is on an external drive, connect the drive.',
-  hashingPaused: 'Reading is paused.',
+  hashingPaused: 'Hashing is paused.',
   unshare: 'Stop sharing',
   unshareSure: (name: string) => `Stop sharing ${name}? Its files stay where they are.`,
   unshareDropSure: (name: string, path: string) => `Stop sharing ${name}? Its copy stays in ${path}.`,
@@ -564,7 +566,7 @@ export const en = {
   linkCopied: 'Link copied.',
   notShared: (n: number) =>
     n === 1 ? '1 file could not be shared' : `${f.number(n)} files could not be shared`,
-  tryNow: 'Try now',
+  tryNow: 'Retry now',
   dropHere: { share: 'Drop, then choose who may see it', send: 'Drop to get a code for one person' },
   items: ([first = '', ...rest]: string[]) =>
     rest.length === 0 ? first : `${first} and ${f.number(rest.length)} more`,
@@ -581,8 +583,8 @@ export const en = {
   },
   served: {
     title: 'Also available from this computer',
-    send: 'Only for whoever has its code.',
-    download: 'Downloading. Anyone can fetch the parts that have arrived.',
+    send: 'Available only with its code.',
+    download: 'Downloading. Anyone can download the completed parts.',
     reshared: 'Shared because you downloaded it.'
   },
   dropFailed: 'The dropped files could not be added.',
@@ -622,12 +624,12 @@ export const en = {
     order: 'Keep copies elsewhere',
     ownTitle: 'Copies on other computers',
     putAt: (time: string) => `Version from ${time}.`,
-    old: 'Old version: a newer one was put since.',
+    old: 'A newer version exists.',
     changed: 'The original has changed since.',
     damaged: 'has a damaged or incomplete copy.',
     leftOut: (names: string) => `Not in the copies: ${names}`,
     ownHelp:
-      'Copies stay available for up to 90 days while you are away. Anyone in the network can find and read them, unless they are encrypted.',
+      'Copies stay available for up to 90 days while you are offline. Anyone in the network can find and read them, unless they are encrypted.',
     stayPublic: 'Copies kept by other nodes stay public until you choose “Delete the copies”.',
     keptTitle: 'Copies you keep for others',
     room: (used: string, free: string) => `${used} used, ${free} free.`,
@@ -635,13 +637,14 @@ export const en = {
     states: {
       safe: '',
       copying: 'Copying…',
-      short: 'No other computer has room right now. A computer offers room with: p2pnode start --pledge SIZE',
+      short:
+        'No other computer has space right now. A computer offers space with: p2pnode start --pledge SIZE',
       lost: 'Unavailable: this node no longer shares this version, and no reachable holder has an intact copy.'
     },
     holders: {
       here: (since: string) => `has had it since ${since}.`,
-      coming: (since: string) => `has been fetching it since ${since}.`,
-      away: (since: string) => `has had it since ${since}, but is away.`
+      coming: (since: string) => `has been downloading it since ${since}.`,
+      away: (since: string) => `has had it since ${since}, but is offline.`
     },
     checked: (time: string) => `Last checked: ${time}.`,
     keptFor: (size: string, name: string) => `${size}, for ${name}.`,
@@ -652,31 +655,32 @@ export const en = {
   },
 
   pickFolder: 'Choose a folder to share',
-  pickSend: 'Choose what to hand over',
+  pickSend: 'Choose what to send',
   pickHere: (name: string) => `Share ${name}`,
-  sendHere: (name: string) => `Hand over ${name}`,
+  sendHere: (name: string) => `Send ${name}`,
   up: 'Up',
-  emptyFolder: 'There is nothing in this folder.',
+  emptyFolder: 'This folder is empty.',
   moreFiles: (n: number) => `And ${f.number(n)} more.`,
 
   sending: 'Sending',
-  tellCode: 'Tell your friend this code',
+  tellCode: 'Give this code to the recipient',
   typeIt: 'They type it on their own page, under Find.',
   orCommand: 'Or in a terminal:',
   scanTitle: 'Or scan it with a phone',
-  scanHelp: 'The phone needs no program, only this Wi-Fi. Others on this Wi-Fi could read the file, too.',
+  scanHelp:
+    'The phone needs no app, but must be on this Wi-Fi. Others on this Wi-Fi could read the file, too.',
   thePhone: 'The phone',
   copyCode: 'Copy the code',
   copy: 'Copy',
   copied: 'Copied',
   stopSending: 'Stop sending',
   preparing: 'Reading the files…',
-  waitFriend: 'Waiting for your friend. The code works once and expires in 24 hours. Keep this page open.',
+  waitFriend: 'Waiting for the recipient. The code works once and expires in 24 hours. Keep this page open.',
   friendGets: (name: string) => `${name} is downloading it.`,
   friendHas: (name: string) => `${name} received everything.`,
   notSent: 'Not sent:',
   sentToPhone: 'Sent to the phone. Check there that it was saved.',
-  sendOver: 'It has arrived.',
+  sendOver: 'Transfer complete.',
   sendStopped: 'The send ended because the node stopped.',
   guesses: (n: number) => (n === 1 ? 'One wrong code was tried.' : `${n} wrong codes were tried.`),
   sendAnother: 'Send something else',
@@ -686,34 +690,33 @@ export const en = {
   numbers: 'Numbers',
   map: 'Map',
   views: 'Views',
-  computers: (n: number) =>
-    n === 1 ? '1 other computer is here' : `${f.number(n)} other computers are here`,
-  columns: { name: 'Name', files: 'Items', way: 'How', answer: 'Answers in', since: 'Here since' },
+  computers: (n: number) => (n === 1 ? '1 peer connected' : `${f.number(n)} peers connected`),
+  columns: { name: 'Name', files: 'Items', way: 'Connection', answer: 'Latency', since: 'Connected since' },
   ways: {
     lan: 'same network',
     direct: 'Internet',
     mapped: 'Internet',
     punched: 'Internet',
-    relayed: 'through others'
+    relayed: 'relayed'
   },
   disconnect: 'Disconnect',
-  sumTitle: 'Everybody’s numbers, added up',
-  sumHelp: 'Each computer holds numbers that its owner has typed. Ask for the sum of all.',
-  sumViewer: 'Each computer holds numbers that its owner has typed.',
-  operations: { sum: 'Sum', count: 'Count', mean: 'Mean', min: 'Smallest', max: 'Largest' },
+  sumTitle: 'Network-wide aggregates',
+  sumHelp: 'Each computer holds numbers entered by its owner. Query their sum across the network.',
+  sumViewer: 'Each computer holds numbers entered by its owner.',
+  operations: { sum: 'Sum', count: 'Count', mean: 'Mean', min: 'Minimum', max: 'Maximum' },
   of: 'of',
-  operation: 'What to ask',
+  operation: 'Operation',
   valueName: 'Name of the numbers',
-  askAll: 'Ask everybody',
-  askingAll: 'Asking everybody…',
+  askAll: 'Query all nodes',
+  askingAll: 'Querying all nodes…',
   onComputers: (n: number) => (n === 1 ? 'on 1 computer.' : `on ${f.number(n)} computers.`),
   incomplete: (n: number) =>
     n === 1
-      ? '1 connection failed, so others may be missing.'
-      : `${f.number(n)} connections failed, so others may be missing.`,
-  noNumbers: 'Nobody has numbers with this name.',
+      ? '1 connection failed, so some nodes may be missing.'
+      : `${f.number(n)} connections failed, so some nodes may be missing.`,
+  noNumbers: 'No node has numbers with this name.',
   ownNumbers: 'Your own numbers',
-  ownHelp: 'Others can add them up, too.',
+  ownHelp: 'Other nodes can include them in their queries.',
   add: 'Add',
   removeNumber: (value: string) => `Remove ${value}`
 }

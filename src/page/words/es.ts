@@ -33,15 +33,15 @@ export const es: Words = {
   closedHelp: 'Escribe esto en una terminal del equipo donde funciona p2pnode y la página se abrirá:',
   account: 'Tengo una cuenta en este nodo',
   closedElsewhere: 'Entra en este nodo',
-  noAccount: '¿No tienes cuenta? Quien lleva este nodo puede darte una.',
+  noAccount: 'Pide una cuenta al administrador.',
   readableLogin: 'Esta conexión no está cifrada: otros en esta red podrían leer tu contraseña.',
-  viewerTitle: 'Echa un vistazo',
+  viewerTitle: 'Acceso de solo lectura',
   viewerHelp:
     'Puedes ver qué comparte este equipo, qué se está transfiriendo y quién está conectado. Para buscar y obtener archivos necesitas más permisos: te los puede dar quien lleva este nodo.',
   roles: {
-    viewer: 'Has entrado para mirar.',
-    user: 'Has entrado para buscar, obtener y añadir archivos.',
-    admin: 'Aquí puedes cambiarlo todo.'
+    viewer: 'Tienes acceso de solo lectura.',
+    user: 'Puedes buscar, descargar y subir archivos.',
+    admin: 'Tienes acceso de administrador.'
   },
   user: 'Nombre',
   password: 'Contraseña',
@@ -49,9 +49,9 @@ export const es: Words = {
 
   settings: 'Este nodo',
   reach: {
-    lan: 'Solo es accesible desde esta red. Para llegar a amigos de fuera, conéctate a un nodo con dirección pública.',
+    lan: 'Solo es accesible desde esta red. Para llegar a otras redes, conéctate a un nodo con dirección pública.',
     relay:
-      'Es accesible desde Internet con ayuda de otro nodo. Activa UPnP en tu router para no depender de él.',
+      'Es accesible desde Internet a través de un relé. Activa UPnP en tu router para conectar directamente.',
     address: 'Es accesible desde Internet.'
   },
   tested: (name, time, succeeded) =>
@@ -60,7 +60,7 @@ export const es: Words = {
     title: 'Cuentas',
     help: 'Otras personas entran en esta página con una cuenta. Para cambiar una contraseña, escribe el nombre de su cuenta.',
     role: 'Rol',
-    roles: { user: 'Buscar, obtener y añadir archivos', viewer: 'Solo lectura', admin: 'Administrador' },
+    roles: { user: 'Buscar, descargar y subir', viewer: 'Solo lectura', admin: 'Administrador' },
     add: 'Añadir cuenta',
     setPassword: 'Cambiar contraseña',
     passwordChanged: name => `Se cambió la contraseña de ${name}.`,
@@ -88,7 +88,7 @@ export const es: Words = {
     forbidden: 'Permiso denegado',
     'not-found': 'No se encontró',
     conflict: 'Ahora no es posible',
-    incomplete: 'Solo llegó una parte',
+    incomplete: 'La transferencia está incompleta',
     'too-large': 'Demasiado grande',
     'unsupported-type': 'Tipo no admitido',
     'too-many-tries': 'Demasiados intentos; prueba más tarde',
@@ -260,7 +260,7 @@ export const es: Words = {
   joinHelp: 'O escribe la dirección que su nodo muestra junto a «join it»:',
   join: 'Conectar',
   joined: 'Conectado.',
-  dropTitle: 'Comparte lo tuyo: suelta archivos aquí',
+  dropTitle: 'Suelta archivos aquí para compartirlos',
   dropHelp:
     'Primero eliges quién puede verlos. Lo que sueltas se copia; una carpeta elegida se comparte donde está.',
   userDropHelp: 'Los archivos que sueltas se copian a este nodo y se comparten con todos.',
@@ -280,11 +280,11 @@ export const es: Words = {
   soFar: counted => `${counted} hasta ahora.`,
   searchFailed: 'La búsqueda falló.',
   searchStopped: 'La búsqueda se detuvo.',
-  asking: 'Preguntando a los demás…',
+  asking: 'Buscando en la red…',
   stop: 'Parar',
   findMore: 'Buscar más',
   over: counted => `Resultado: ${counted}.`,
-  none: text => `Nadie tiene «${text}» ahora.`,
+  none: text => `No hay resultados para «${text}».`,
   noneHelp: '¿Quieres saber cuándo aparece?',
   tellMe: 'Avisarme',
   told: 'Esta página te avisará cuando aparezca.',
@@ -292,7 +292,7 @@ export const es: Words = {
   appeared: name => `Ha aparecido ${name}.`,
   notAQuery: 'Los códigos y enlaces no se buscan. Pégalo en Buscar.',
   codeSearch: 'Buscando a la otra persona. Su p2pnode tiene que estar enviando ahora…',
-  linkSearch: 'Buscando a alguien que lo tenga…',
+  linkSearch: 'Buscando fuentes…',
   results: 'Archivos encontrados',
   kinds: {
     all: 'Todo',
@@ -348,14 +348,14 @@ export const es: Words = {
   away: 'ausente',
   denied: 'ya no lo tiene',
   preview: 'Vista previa',
-  loadingPreview: 'Los primeros trozos están en camino…',
-  noPreview: 'Este tipo de archivo solo se puede descargar: un navegador lo ejecutaría o no sabe mostrarlo.',
-  tooLarge: 'Es demasiado grande para verlo antes de tenerlo.',
+  loadingPreview: 'Cargando la vista previa…',
+  noPreview: 'Este tipo de archivo no tiene vista previa. Descárgalo.',
+  tooLarge: 'Demasiado grande para la vista previa.',
   textStart: 'El principio:',
   folderLoading: 'Leyendo la lista de archivos…',
-  folderAway: 'Nadie que tenga esta carpeta está aquí ahora, así que no se puede leer su lista.',
+  folderAway: 'No se puede listar esta carpeta, porque ninguna de sus fuentes está en línea.',
   getChosen: (n, bytes) => `Obtener ${files(n)}, ${bytes}`,
-  tooManyChoices: 'Son demasiados archivos sueltos: elige carpetas enteras.',
+  tooManyChoices: 'Demasiados archivos seleccionados. Selecciona carpetas enteras.',
   refusedHelp: 'Tu cuenta no puede abrir esto. Quien administra este nodo puede darte más permisos.',
   similar: (text, prefixes) =>
     `No hay coincidencias exactas con «${text}». Estos son los resultados de «${prefixes}».`,
@@ -506,11 +506,11 @@ export const es: Words = {
 
   comingIn: 'Descargas',
   goingOut: 'Subidas',
-  comingInRate: 'de entrada',
-  goingOutRate: 'de salida',
+  comingInRate: 'de descarga',
+  goingOutRate: 'de subida',
   minutesAgo: n => (n === 0 ? 'ahora' : `${n} min`),
-  graph: (down, up) => `Los últimos cinco minutos. Ahora entran ${down} por segundo y salen ${up}.`,
-  nothingIn: 'No estás recibiendo nada.',
+  graph: (down, up) => `Velocidad en los últimos cinco minutos. Descarga: ${down}/s. Subida: ${up}/s.`,
+  nothingIn: 'No hay descargas.',
   findSome: 'Buscar un archivo',
   nothingOut: 'Nadie está recibiendo nada de ti ahora.',
   pause: 'Pausar',
@@ -522,11 +522,11 @@ export const es: Words = {
   to: name => `Para ${name}.`,
   states: {
     queued: 'En cola.',
-    finding: 'Buscando a alguien que lo tenga.',
+    finding: 'Buscando fuentes.',
     downloading: 'Empezando.',
-    verifying: 'Comprobándolo.',
+    verifying: 'Verificando.',
     paused: 'En pausa.',
-    failed: 'No ha llegado.'
+    failed: 'La descarga falló.'
   },
   waitingOffline: ([first = '', ...rest]) =>
     rest.length === 0
@@ -534,7 +534,7 @@ export const es: Words = {
       : `Esperando a ${first} y ${f.number(rest.length)} más, que están sin conexión.`,
   fileMissing: name => `${name} se movió, cambió o se eliminó después de descargarse.`,
   inQueue: (name, before) =>
-    `${name} envía antes a ${before === 1 ? 'otra persona' : `otras ${f.number(before)} personas`}. Después te toca a ti.`,
+    `En la cola de ${name}, detrás de ${before === 1 ? 'otra persona' : `otras ${f.number(before)} personas`}.`,
   arrived: (size, folder) => `Descargado. ${size}, en ${folder}.`,
   savedPartly: folder => `Guardado en ${folder}, excepto:`,
   savedAs: (name, path) => `${name} se guardó como ${path}`,
@@ -542,8 +542,8 @@ export const es: Words = {
   andMoreFiles: n => `y ${n} más; consulta p2pnode downloads --json`,
   sentNow: size => `${size} enviados`,
   waitsInQueue: place => `En espera, número ${place} de la cola.`,
-  gotFromYou: 'Lo que otros recibieron de ti',
-  got: 'recibió',
+  gotFromYou: 'Subidas recientes',
+  got: 'descargó',
 
   youShare: n =>
     n === 0
@@ -694,9 +694,9 @@ export const es: Words = {
   },
 
   pickFolder: 'Elige una carpeta para compartir',
-  pickSend: 'Elige qué quieres pasar',
+  pickSend: 'Elige qué enviar',
   pickHere: name => `Compartir ${name}`,
-  sendHere: name => `Pasar ${name}`,
+  sendHere: name => `Enviar ${name}`,
   up: 'Subir',
   emptyFolder: 'No hay nada en esta carpeta.',
   moreFiles: n => `Y ${f.number(n)} más.`,
@@ -720,7 +720,7 @@ export const es: Words = {
   friendHas: name => `${name} lo recibió todo.`,
   notSent: 'No se envía:',
   sentToPhone: 'Enviado al móvil. Comprueba allí que se ha guardado.',
-  sendOver: 'Ha llegado.',
+  sendOver: 'Transferencia completada.',
   sendStopped: 'El envío terminó porque el nodo se detuvo.',
   guesses: n => (n === 1 ? 'Alguien probó un código equivocado.' : `Se probaron ${n} códigos equivocados.`),
   sendAnother: 'Enviar otra cosa',
@@ -730,25 +730,31 @@ export const es: Words = {
   numbers: 'Números',
   map: 'Mapa',
   views: 'Vistas',
-  computers: n => (n === 1 ? 'Hay 1 equipo más aquí' : `Hay ${f.number(n)} equipos más aquí`),
-  columns: { name: 'Nombre', files: 'Elementos', way: 'Cómo', answer: 'Responde en', since: 'Aquí desde' },
+  computers: n => (n === 1 ? '1 nodo conectado' : `${f.number(n)} nodos conectados`),
+  columns: {
+    name: 'Nombre',
+    files: 'Elementos',
+    way: 'Conexión',
+    answer: 'Latencia',
+    since: 'Conectado desde'
+  },
   ways: {
     lan: 'misma red',
     direct: 'Internet',
     mapped: 'Internet',
     punched: 'Internet',
-    relayed: 'a través de otros'
+    relayed: 'por relé'
   },
   disconnect: 'Desconectar',
-  sumTitle: 'Los números de todos, sumados',
+  sumTitle: 'Agregados de toda la red',
   sumHelp: 'Cada equipo guarda números que ha escrito su dueño. Pide la suma de todos.',
   sumViewer: 'Cada equipo guarda números que ha escrito su dueño.',
   operations: { sum: 'Suma', count: 'Cantidad', mean: 'Media', min: 'Mínimo', max: 'Máximo' },
   of: 'de',
-  operation: 'Qué preguntar',
+  operation: 'Operación',
   valueName: 'Nombre de los números',
-  askAll: 'Preguntar a todos',
-  askingAll: 'Preguntando a todos…',
+  askAll: 'Consultar todos los nodos',
+  askingAll: 'Consultando todos los nodos…',
   onComputers: n => (n === 1 ? 'en 1 equipo.' : `en ${f.number(n)} equipos.`),
   incomplete: n =>
     n === 1
