@@ -59,7 +59,10 @@ export function addOwnNodeOptions(command: Command): Command {
       'in a group: use a code with a non-member, through a temporary node in the open network'
     )
     .option('--no-lan', 'without a running node: do not discover nodes on the LAN')
-    .option('--relay <size|off>', 'without a running node: how much to relay for peers behind routers')
+    .option(
+      '--relay <size|off>',
+      'without a running node: daily limit on traffic relayed for peers behind NAT'
+    )
 }
 
 /**

@@ -16,7 +16,7 @@ export async function noteOnlyLan(node: ApiClient, out: Output, addresses: reado
   const { reach, peers } = await look(node)
   if (reach.unreachedBootstrap === undefined && peers.every(({ path }) => path === 'lan')) return
   if (reach.by === 'lan' && reach.advice !== null)
-    out.note(`only nodes on this LAN can fetch it from here; for others, ${safe(reach.advice)}`)
+    out.note(`only nodes on this LAN can download it from this node; for others, ${safe(reach.advice)}`)
   else if (addresses.length > 0 && joinAddresses(addresses).elsewhere === undefined)
     out.note(
       'this link contains only LAN addresses; a node elsewhere must already be connected to your peers to use it'

@@ -33,7 +33,7 @@ Environment=NODE_OPTIONS=${HEAP_FLAG}
 ExecStart=/usr/bin/env ${command.join(' ')}
 Restart=on-failure
 RestartSec=10
-# A flag that is wrong, or another node with the same data folder: trying again changes nothing.
+# Do not retry after an invalid flag, or when another node uses the data folder.
 RestartPreventExitStatus=${EXIT.usage}
 
 [Install]

@@ -240,7 +240,7 @@ export class GroupBackups {
       throw new NodeError({
         code: 'conflict',
         field: 'force',
-        message: `a restore changes the identity or the network of this node, which would strand its replicas of ${listed(names)} (get your own back with: p2pnode replicas --restore DIR, or use another data folder); to proceed anyway, use --force`
+        message: `a restore changes the identity or the network of this node, which would cut it off from its replicas of ${listed(names)} (get your own back with: p2pnode replicas --restore DIR, or use another data folder); to proceed anyway, use --force`
       })
   }
 

@@ -97,7 +97,7 @@ export class SavedSettings {
     if (fixedBy !== undefined && text !== undefined)
       throw new NodeError({
         code: 'conflict',
-        message: `${row.name} is fixed by ${fixedBy}; to save a value, start the node without that`
+        message: `${row.name} is set by ${fixedBy}; to save a value, start the node without it`
       })
     const { [row.name]: before, ...others } = this.#texts
     this.#texts = text === undefined ? others : { ...others, [row.name]: text }
@@ -168,7 +168,7 @@ function rowNamed(typed: string): NamedSetting {
   const elsewhere = /^(trust|lan)/.test(name) ? 'lan trust' : name.startsWith('block') ? 'block' : undefined
   const advice = elsewhere
     ? `use: p2pnode ${elsewhere}`
-    : `these can: ${ROWS.map(each => each.name).join(', ')}`
+    : `valid settings: ${ROWS.map(each => each.name).join(', ')}`
   throw badInput('name', `${typed} cannot be saved as a setting; ${advice}`)
 }
 

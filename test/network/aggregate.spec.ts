@@ -83,7 +83,7 @@ describe('a question to a ring of three', () => {
       [await ask('sum', 'files'), await ask('sum', 'bytes'), await ask('count', 'nodes')],
       ['1', '12', '3']
     )
-    await assert.rejects(ask('count', 'files'), /"sum files" adds them up/)
+    await assert.rejects(ask('count', 'files'), /"sum files" for the total/)
   })
 
   it('sees a value that another node added a moment ago', async () => {

@@ -148,7 +148,7 @@ describe('restoring and dropping copies', () => {
     await net.start('ben', HOLDER)
     await eventually(() => ben.held().length === 0, WITHIN)
     assert.equal(await ana.replica(cid), undefined)
-    assert.match(err, /is away; it deletes its copy when it is back/)
+    assert.match(err, /is offline; it deletes its copy when it reconnects/)
   })
 
   it('keeps a file dropped among holders and in a recovered list, until it is put again', async () => {

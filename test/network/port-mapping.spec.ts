@@ -140,7 +140,7 @@ describe(`who answers in place of a router${process.platform === 'linux' ? '' : 
     })
     await answerSearches(stack, ROUTER, other)
     await answerSearches(stack, OTHER, other)
-    await assert.rejects(findUpnp(HOME, AbortSignal.timeout(30_000), ignore), /TimeoutError|longer than/)
+    await assert.rejects(findUpnp(HOME, AbortSignal.timeout(30_000), ignore), /TimeoutError|timed out after/)
     assert.deepEqual(asked, [])
   })
 
@@ -151,7 +151,7 @@ describe(`who answers in place of a router${process.platform === 'linux' ? '' : 
     socket.bind(5351, ROUTER)
     await once(socket, 'listening')
     stack.defer(() => void socket.close())
-    await assert.rejects(findNatPmp(HOME, AbortSignal.timeout(30_000)), /longer than/)
+    await assert.rejects(findNatPmp(HOME, AbortSignal.timeout(30_000)), /timed out after/)
   })
 })
 

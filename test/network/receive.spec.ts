@@ -121,7 +121,7 @@ describe('receiving from a browser', () => {
     const sending = beginUpload(target)
     await hasFiles(1)
     sending.destroy()
-    const message = 'the connection broke during the upload'
+    const message = 'the connection was lost during the upload'
     assert.deepEqual(await next('refused'), { type: 'refused', name: 'film.mp4', message })
     assert.deepEqual(await resultOf(target), { failure: 'broken' })
     assert.deepEqual(await readdir(folder), [])

@@ -22,7 +22,7 @@ describe('Saved settings', function () {
     await using ana = await startDaemon(folder, { uploadRate: '1MB' })
     const { nickname, rates } = ana.node.status()
     assert.deepEqual([nickname, rates.upload], ['Ana María', 1e6])
-    assert.match((await config('set', 'upload-rate', '3MB')).err, /fixed by --upload-rate/)
+    assert.match((await config('set', 'upload-rate', '3MB')).err, /set by --upload-rate/)
   })
 
   it('refuse wrong names and values, and keep what was saved', async () => {

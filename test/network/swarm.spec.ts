@@ -57,7 +57,7 @@ describe('transfers between real nodes', () => {
       const seed = await net.start('seed', { rates: { upload: MIB } })
       const { cid, link } = await publish(seed, 'album')
       const ben = await net.start('ben', { reshare })
-      const stranded = assert.rejects(ben.get({ target: link, timeoutMs: 1_000 }), /could not be fetched/)
+      const stranded = assert.rejects(ben.get({ target: link, timeoutMs: 1_000 }), /could not be downloaded/)
       await eventually(async () => (await bytesDone(ben)) > 0, WITHIN)
       await seed.kill()
       await stranded

@@ -181,7 +181,7 @@ describe('a folder that is fetched', () => {
     await using getter = await startGetter([seed])
     await assert.rejects(fetched(getter, folder.cid, { timeoutMs: 1_500 }), {
       name: 'NodeError',
-      message: /^3 of 200 files could not be fetched: no source/
+      message: /^3 of 200 files could not be downloaded: no source/
     })
     await assertSame(join(getter.folder, 'files', folder.cid), Object.fromEntries(there))
   })

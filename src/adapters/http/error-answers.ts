@@ -51,7 +51,7 @@ function asProblem(body: ErrorBody, status: number): ErrorBody & z.infer<typeof 
 
 function reasonOf(code: string | undefined): [status: number, code: ErrorBody['code'], message: string] {
   if (code === 'ERR_HTTP_REQUEST_TIMEOUT')
-    return [408, 'bad-input', `the request was not complete within ${REQUEST_TIMEOUT_MS / 1_000} s`]
-  if (code === 'HPE_HEADER_OVERFLOW') return [431, 'too-large', 'the headers of the request are too long']
+    return [408, 'bad-input', `the request timed out after ${REQUEST_TIMEOUT_MS / 1_000} s`]
+  if (code === 'HPE_HEADER_OVERFLOW') return [431, 'too-large', 'the request headers are too large']
   return [400, 'bad-input', 'this is not an HTTP/1.1 request']
 }

@@ -133,7 +133,7 @@ function invalidInput({ validation, validationContext }: Invalid, request: Fasti
 
   const field = validation[0]?.instancePath.split('/')[1] ?? ''
   const why = validation[0]?.message ?? 'wrong'
-  if (field === '') return { type: 'error', code: 'bad-input', message: `the body of the request: ${why}` }
+  if (field === '') return { type: 'error', code: 'bad-input', message: `request body: ${why}` }
   const isMissing = (came as Record<string, unknown> | null | undefined)?.[field] === undefined
   // It would stand on a screen, and in logs.
   if (field === 'password')

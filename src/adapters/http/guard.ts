@@ -101,7 +101,7 @@ export function sessionOf(
   const advice = 'send the token of api.json or of POST /login: Authorization: Bearer TOKEN'
   throw new HttpError(
     'not-authorised',
-    given ? `this token is wrong, or its session has ended; ${advice}` : advice
+    given ? `this token is invalid, or its session has ended; ${advice}` : advice
   )
 }
 

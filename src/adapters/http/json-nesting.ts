@@ -10,7 +10,7 @@ export function limitNesting(app: Api): void {
   const parse = app.getDefaultJsonParser('error', 'error')
   app.addContentTypeParser('application/json', { parseAs: 'string' }, (request, body: string, done) => {
     if (!isTooDeep(body)) return parse(request, body, done)
-    done(new HttpError('bad-input', `the body of the request is nested more than ${MAX_DEPTH} levels deep`))
+    done(new HttpError('bad-input', `the request body is nested more than ${MAX_DEPTH} levels deep`))
   })
 }
 

@@ -133,7 +133,7 @@ export function nodeHandlers(node: NodeApi, answers: Answers, { contentPath, nod
     },
     'POST /content/:cid/receipt': async (request, reply) => {
       if (parseTarget(request.params.cid).kind !== 'code')
-        throw badInput('cid', 'only the code of a send takes a receipt')
+        throw badInput('cid', 'a receipt requires the code of a send')
       const content = await nodeFor(request).openContent(
         { target: request.params.cid, timeoutMs: request.query.timeoutMs },
         { signal: answers.signal(reply) }
@@ -161,7 +161,7 @@ export function nodeHandlers(node: NodeApi, answers: Answers, { contentPath, nod
       if (values === undefined)
         throw badInput(
           'values',
-          'values: say which ones to remove, or all; for example: /api/v1/values?name=temperature&values=12'
+          'values: specify which ones to remove, or all; for example: /api/v1/values?name=temperature&values=12'
         )
       return { values: await node.removeValues(name, values === 'all' ? values : [values].flat()) }
     },

@@ -48,6 +48,6 @@ function parsed<T>(field: string, path: string, what: string, parse: () => T): T
   try {
     return parse()
   } catch (cause) {
-    throw badInput(field, `${path} holds no ${what} in PEM format`, cause as Error)
+    throw badInput(field, `${path} contains no ${what} in PEM format`, cause as Error)
   }
 }

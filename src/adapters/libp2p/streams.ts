@@ -318,7 +318,7 @@ export class FrameStream {
     const { signal, timeoutMs } = options
     const left = timeoutMs === undefined ? RECHECK_MS : timeoutMs - (performance.now() - start)
     if (left <= 0) {
-      const message = `the peer was silent for ${timeoutMs} ms`
+      const message = `timed out: the peer sent nothing for ${timeoutMs} ms`
       throw new StreamError({ code: 'timeout', message, afterMs: timeoutMs as number })
     }
     const { promise, resolve } = Promise.withResolvers<void>()

@@ -48,12 +48,11 @@ export async function peerOfCertificate(
   // The start date is not checked. Other implementations set it to an hour before their own time, so it would only reject
   // peers whose clock is ahead of ours; the signatures below prove the identity.
   if (certificate.validToDate.getTime() < Date.now()) refuse('the certificate of the peer has expired')
-  if (!certificate.verify(certificate.publicKey))
-    refuse('the certificate of the peer is not signed by itself')
+  if (!certificate.verify(certificate.publicKey)) refuse('the certificate of the peer is not self-signed')
   const { certificateKey, peerKey, signature } = proofIn(certificate.raw)
   const key = readKey(peerKey)
   if (!(await key.verify(Buffer.concat([Buffer.from(SIGNED_PREFIX), certificateKey]), signature)))
-    refuse('the certificate of the peer is not signed by its peer')
+    refuse('the certificate of the peer is not signed by its identity key')
   const peer = peerIdFromPublicKey(key)
   if (expected?.equals(peer) === false) throw new UnexpectedPeerError()
   return peer
@@ -70,14 +69,13 @@ function proofIn(raw: Uint8Array): PeerProof {
     const id = Buffer.from(fields.find(({ tag }) => tag === TAG.object)?.content ?? []).toString('hex')
     // A third field says `critical`, and false is never written.
     if (id === PEER_EXTENSION) proof = fields.find(({ tag }) => tag === TAG.octets)?.content
-    else if (fields.length > 2)
-      refuse('the certificate of the peer has a critical extension that is not known here')
+    else if (fields.length > 2) refuse('the certificate of the peer has an unknown critical extension')
   }
   const [sequence] = readDer(proof ?? new Uint8Array())
   const [peerKey, signature] = readDer(sequence?.content ?? new Uint8Array())
   const certificateKey = parts[KEY_PLACE]
   if (peerKey === undefined || signature === undefined || certificateKey?.tag !== TAG.sequence)
-    refuse('the certificate of the peer names no peer')
+    refuse('the certificate of the peer contains no peer identity')
   return { certificateKey: certificateKey.whole, peerKey: peerKey.content, signature: signature.content }
 }
 

@@ -171,7 +171,8 @@ class DirectTls implements ConnectionEncrypter {
 /** Resolves when keys are agreed upon; that says nothing yet of who the other side is. */
 async function handshake(socket: TLSSocket, signal: AbortSignal | undefined): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<void>()
-  const onClose = (): void => reject(new InvalidCryptoExchangeError('the connection ended in the handshake'))
+  const onClose = (): void =>
+    reject(new InvalidCryptoExchangeError('the connection closed during the handshake'))
   socket.once('secure', resolve).once('error', reject).once('close', onClose)
   try {
     await abortable(promise, signal)

@@ -31,9 +31,7 @@ const EFFECTS: Partial<Record<SettingKey, (options: DaemonOptions) => unknown>> 
 }
 
 export function addConfigCommand(program: Command, run: Runner): void {
-  const config = program
-    .command('config')
-    .description('settings of a node: flags, variables and the file of --config')
+  const config = program.command('config').description('show, save or reset the settings of a node')
   addStartOptions(
     config
       .command('show', { isDefault: true })

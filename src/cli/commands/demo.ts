@@ -13,7 +13,7 @@ const MAX_NODES = 64
 export function addDemoCommand(program: Command, run: Runner): void {
   program
     .command('demo [nodes]')
-    .description(`watch ${DEFAULT_NODES} (or N) nodes find and fetch files`)
+    .description(`watch ${DEFAULT_NODES} (or N) nodes find and download files`)
     .action(run(demo, { stream: true }))
 }
 

@@ -18,7 +18,7 @@ export function addDhtCommands(program: Command, run: Runner): void {
   const dht = program.command('dht').description('inspect the distributed hash table')
   dht
     .command('table', { isDefault: true })
-    .description('the routing table of this node, nearest peers first')
+    .description('show the routing table of this node, nearest peers first')
     .action(run(showTable))
   dht
     .command('closest <key>')
@@ -38,7 +38,7 @@ export function addDhtCommands(program: Command, run: Runner): void {
     )
   program
     .command('ring')
-    .description('known peers in the order of their ids, with predecessor and successor')
+    .description('list known peers in id order, with predecessor and successor')
     .action(run(ring))
 }
 

@@ -22,7 +22,7 @@ const OBSTACLES: Readonly<Record<NonNullable<Follow['obstacle']>, string>> = {
     'the author does not share this folder with you; it may have been withdrawn, or the link may be outdated; to keep updating this copy, unfollow the folder, then follow a new link or PEER/PATH with -o set to the path of this copy',
   unavailable:
     "the author's folder is being scanned, is empty, was renamed or deleted, or is on a disk that is not mounted",
-  unreadable: 'the author cannot offer some files now; all other files are updated',
+  unreadable: 'some files are temporarily unavailable from the author; all other files are updated',
   blocked: 'you have blocked the author; updates resume after: p2pnode unblock',
   removed: 'the author was removed from the group; updates resume if it joins again',
   'other-network':
@@ -45,7 +45,7 @@ export function addFollowCommands(program: Command, run: Runner): void {
       '--confirm <id-or-name>',
       'allow an update that removes most of a folder or exceeds the trash limit'
     )
-    .option('--resolve <path>', 'end a conflict or discard an edit; the other version goes to the trash')
+    .option('--resolve <path>', 'resolve a conflict or discard an edit; the other version goes to the trash')
     .addOption(
       new Option('--keep <version>', 'with --resolve: the version to keep').choices(['mine', 'theirs'])
     )
@@ -134,10 +134,12 @@ function followText(follow: Follow): string {
           `conflict: your ${path} was kept; ${savedAs === null ? "the author's folder has no such file" : `the author's version is ${savedAs}`}`
       )
     ),
-    ...(conflicts.length > 0 ? ['to end a conflict: p2pnode follows --resolve PATH --keep mine|theirs'] : []),
+    ...(conflicts.length > 0
+      ? ['to resolve a conflict: p2pnode follows --resolve PATH --keep mine|theirs']
+      : []),
     ...some(edited.map(path => `edited here: ${path}`)),
     ...some(waiting.map(({ path, message }) => `waiting: ${path}: ${message}`)),
-    ...some(unavailable.map(path => `kept, because the author cannot offer it now: ${path}`)),
+    ...some(unavailable.map(path => `kept, because it is temporarily unavailable from the author: ${path}`)),
     ...some(extra.map(path => `not in the author's folder: ${path}`)),
     ...some(skipped.map(path => `skipped: ${path}`)),
     ...some(

@@ -20,7 +20,7 @@ import { safe } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
 import { count } from '../render/units.ts'
 
-const FORCE = 'proceed even if the last copy of a replicated file would be stranded'
+const FORCE = 'proceed even if the last copy of a replicated file would become unreachable'
 
 interface SwitchFlags {
   force?: boolean
@@ -230,7 +230,7 @@ async function remove({ client, out }: Context, label: string, { force }: Switch
     )
   else out.note(t`this node has seen ${count(devices.length, 'device')} with that invitation`)
   out.note(
-    t`members that are offline learn of this when they next connect; files already fetched stay fetched`
+    t`members that are offline learn of this when they next connect; the removed devices keep the files that they have downloaded`
   )
   return EXIT.done
 }

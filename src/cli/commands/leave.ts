@@ -33,7 +33,7 @@ export function addLeaveCommand(program: Command, run: Runner): void {
     .description('hand over your replicated files, then stop the node')
     .option('--all-shares', 'also hand over public shares that no other node has a verified copy of')
     .option('--within <time>', 'stop after this time at the latest, such as 10m; the rarest files go first')
-    .option('--now', 'hand over nothing, as stop does')
+    .option('--now', 'skip the hand-over, like stop')
     .addHelpText(
       'after',
       '\nCtrl-C cancels, and the node keeps running. Finished copies stay where they are.'
@@ -92,7 +92,7 @@ async function handOver({ client, out, world }: Context, body: HandOverRequest):
   if (last?.type !== 'done')
     throw new CliError('not-running', 'the node stopped before the hand-over was complete')
   if (last.missing.length === 0 && last.filesDone < last.files)
-    out.note(`${count(last.files - last.filesDone, 'file has', 'files have')} fewer copies than were ordered`)
+    out.note(`${count(last.files - last.filesDone, 'file has', 'files have')} fewer copies than requested`)
   return last
 }
 

@@ -24,9 +24,12 @@ const STOP_WITHIN_MS = 15_000
 const LOOK_EVERY_MS = 100
 
 export function addNodeCommands(program: Command, run: Runner): void {
-  program.command('id').description('name, PeerId and addresses of this node').action(run(id))
-  program.command('status').description('summary of this node').action(run(status))
-  program.command('stats').description('counters: what was sent, received and dropped').action(run(stats))
+  program.command('id').description('show the name, PeerId and addresses of this node').action(run(id))
+  program.command('status').description('show a summary of this node').action(run(status))
+  program
+    .command('stats')
+    .description('show counters of sent, received and dropped messages')
+    .action(run(stats))
   program
     .command('events')
     .description('show events live')
@@ -57,7 +60,7 @@ async function status({ client, out, world }: Context) {
 function completeness({ complete, partial }: Status['catalogue']): string {
   if (complete) return t`complete`
   if (partial === 0) return t`still incomplete`
-  return t`incomplete: ${count(partial, 'peer')} share more than this node keeps`
+  return t`incomplete: truncated for ${count(partial, 'peer')}`
 }
 
 function statusText(it: Status, now: number): string {

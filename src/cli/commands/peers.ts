@@ -101,7 +101,9 @@ async function browse({ client, out, world }: Context, typed: string) {
           world.stdout.write(
             entryRow([String(folder.row), formatBytes(folder.size), '', '', `${folder.path}/`], world.stdout)
           )
-      out.note(event.entries === 0 ? 'this peer shares no files with you' : 'fetch one with: p2pnode get ROW')
+      out.note(
+        event.entries === 0 ? 'this peer shares no files with you' : 'download one with: p2pnode get ROW'
+      )
       return EXIT.done
     }
     const { type: _, ...entry } = event

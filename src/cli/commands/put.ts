@@ -31,15 +31,15 @@ export function addPutCommand(program: Command, run: Runner): void {
   program
     .command('put <path>')
     .description('share a file or folder with everyone, and have other nodes keep public copies')
-    .option('--replicas <n>', 'copies on other nodes', '3')
+    .option('--replicas <n>', 'number of copies on other nodes', '3')
     .option('--encrypt', 'encrypt the copies; the link holds the key, so keep it')
     .option('--yes', 'allow your entire home folder without asking')
     .addHelpText(
       'after',
       `
-Copies go to nodes that offer room (start --pledge). Anyone in the network can
+Copies go to nodes that offer space (start --pledge). Anyone in the network can
 find and read them, unless you use --encrypt.
-Copies expire after this node is away for 90 days.`
+Copies expire after this node has been offline for 90 days.`
     )
     .action(run(put, { stream: true }))
 }
@@ -94,7 +94,7 @@ async function put(
           ? `keep the link somewhere else: without it nobody can read the copies\nthis node shows it again with: p2pnode replicas ${event.cid}`
           : 'anyone in the network can find and read these files; --encrypt prevents that'
       )
-      out.note('copies expire after this node is away for 90 days')
+      out.note('copies expire after this node has been offline for 90 days')
       await explainLan(context, startedAt)
       return event.copies < event.wanted ? EXIT.partlyDone : EXIT.done
     }

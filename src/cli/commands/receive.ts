@@ -91,7 +91,7 @@ async function follow(
   } finally {
     progress.stop()
   }
-  throw new CliError('not-running', 'the node stopped, and the upload page with it')
+  throw new CliError('not-running', 'the node stopped, so the upload page is closed')
 }
 
 async function showReady(context: Context, { url, folder }: Extract<ReceiveEvent, { type: 'ready' }>) {

@@ -53,7 +53,7 @@ async function replicas(
     if (dropped.replicas.some(({ isOwn }) => isOwn))
       out.note('this does not unshare the original; for that, use: p2pnode unshare PATH')
     for (const holder of away)
-      out.note(`${safe(peerName(holder))} is away; it deletes its copy when it is back`)
+      out.note(`${safe(peerName(holder))} is offline; it deletes its copy when it reconnects`)
     return EXIT.done
   }
   const all = await node.ask('GET /replicas', { query: { cid } })

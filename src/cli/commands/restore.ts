@@ -38,7 +38,7 @@ export async function restore(context: Context, typed: string): Promise<number> 
   } finally {
     progress.stop()
   }
-  throw new CliError('not-running', 'the node stopped; run the same command again to continue')
+  throw new CliError('not-running', 'the node stopped; run the same command again to resume')
 }
 
 function progressText({ state, bytesDone, size }: Of<'progress'>): string {

@@ -54,12 +54,12 @@ const OTHER_COLUMNS = 3 + 8 + 18 + 16 + 4 * 2
 const BEGINNING = /[\p{L}\p{N}\p{M}]\*(?:\s|$)/u
 const HELP = `
   words          all of them must be in the name or path
-  "a phrase"     words next to one another, also quoted inside one argument
-  -word          leave out files with this word
-  holid*         words that begin with these letters, three or more
+  "a phrase"     adjacent words; the quotes may also be inside one argument
+  -word          exclude files with this word
+  holid*         words with this prefix of at least three letters
   mime:video  ext:jpg,png  size:>10MB  newer:7d
 
-  search has no one-letter flags: -word always leaves out a word.
+  search has no one-letter flags: -word always excludes a word.
   To download row N of the last search in this terminal: p2pnode get N
   Several rows: p2pnode get 1-12. A folder's row downloads the whole folder.`
 
@@ -70,8 +70,8 @@ export function addSearchCommands(program: Command, run: Runner): void {
     .option('--ttl <n>', `hop limit of a flood, 1 to ${MAX_QUERY_REACH}`)
     .option('--strategy <s>', 'auto, flood or index')
     .option('--wide', 'flood even when there are results')
-    .option('--limit <n>', 'stop after this many results (50)')
-    .option('--timeout <t>', 'stop after this time: 10s, 2m (10s)')
+    .option('--limit <n>', 'stop after this many results (default: 50)')
+    .option('--timeout <t>', 'time limit, such as 10s or 2m (default: 10s)')
     .option('--explain', 'show what each stage found and cost, how far it reached and what was dropped')
     .option('--trace', 'ask every node that the flood reaches to report, for --explain and --svg')
     .option('--svg <file>', 'draw the flood as a picture; implies --trace')
@@ -116,14 +116,14 @@ async function search(context: Context, words: string[], flags: SearchFlags) {
     const hasSimilar = prefixes !== undefined && (await showSimilar(context, request, prefixes))
     const isAlone =
       event.hits === 0 && !out.json && (await (await client()).ask('GET /status')).neighbours === 0
-    if (hasSimilar) out.note(t`fetch one with: p2pnode get ROW`)
+    if (hasSimilar) out.note(t`download one with: p2pnode get ROW`)
     else if (isAlone)
       out.note(t`nothing found here, and this node has no neighbours to ask; see why with: p2pnode status`)
     else out.note(summary(event))
     if (isCatalogueCut(event))
       out.note(t`too many files match to check them all: add a word, size: or newer:`)
     if (event.wholeWordsOnly && (event.hits === 0 || BEGINNING.test(request.text)))
-      out.note(t`most of this network finds whole words only: write them in full`)
+      out.note(t`most nodes in this network match whole words only: type the complete words`)
     if (request.text.includes('\ufffd'))
       out.note('\ufffd stands for letters that were not UTF-8: type them again')
     if (svg !== undefined) {
@@ -263,5 +263,5 @@ function summary(done: SearchDone): string {
   const { hits, truncated, elapsedMs } = done
   const cut = truncated && !isCatalogueCut(done) ? t`, only part of the network was asked` : ''
   if (hits === 0) return t`nothing found in ${formatDuration(elapsedMs)}${cut}`
-  return t`${count(hits, 'hit')} in ${formatDuration(elapsedMs)}${cut}; fetch one with: p2pnode get ROW`
+  return t`${count(hits, 'hit')} in ${formatDuration(elapsedMs)}${cut}; download one with: p2pnode get ROW`
 }

@@ -46,12 +46,15 @@ export function addSendCommand(program: Command, run: Runner): void {
   const command = program
     .command('send [path...]')
     .description('send files, folders or piped text with a short code')
-    .option('--keep', 'let several people get it, until Ctrl-C')
+    .option('--keep', 'allow several receivers, until Ctrl-C')
     .option('--web', 'for a phone on this network without p2pnode; not encrypted')
     .option('--with-secrets', 'also send private keys, .env, .ssh and the like from inside folders')
     .option('--yes', 'allow sending your entire home folder')
   addOwnNodeOptions(command)
-    .addHelpText('after', '\nThe other person types what it prints: p2pnode get 4821-apricot-fox-violin')
+    .addHelpText(
+      'after',
+      '\nThe receiver runs the printed command, such as: p2pnode get 4821-apricot-fox-violin'
+    )
     .action(run(send, { stream: true }))
 }
 
@@ -116,7 +119,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
   } finally {
     progress.stop()
   }
-  throw new CliError('not-running', 'the node stopped, and the code ended with it')
+  throw new CliError('not-running', 'the node stopped, so the code is no longer valid')
 }
 
 /** A separate line: scripts and the page read everything after `get` on the first one as the code. */
@@ -171,7 +174,7 @@ function shownOf(
   if (!keep && receivers.some(({ hasAll }) => hasAll))
     return { ...shown, state: 'sent', text: t`waiting 30 s in case the browser requests it again` }
   if (state !== 'hashing')
-    return { ...shown, text: web ? t`waiting for a browser` : t`waiting for somebody with the code` }
+    return { ...shown, text: web ? t`waiting for a browser` : t`waiting for the receiver` }
   if (isPaused) return { ...shown, state: 'paused', text: t`waiting, because hashing is paused on this node` }
   const isMoving = hashing !== null && hashing.bytesDone > 0
   return { ...shown, text: isMoving ? t`reading: ${hashProgressText(hashing)}` : t`reading` }

@@ -91,7 +91,9 @@ async function remove(context: Context) {
   await rm(path, { force: true })
   await systemctl(context, 'daemon-reload')
   context.out.result({ removed: wasThere }, () =>
-    wasThere ? 'the service was stopped and removed; data and downloads stay\n' : 'there is no service\n'
+    wasThere
+      ? 'the service was stopped and removed; data and downloads stay\n'
+      : 'the service is not installed\n'
   )
   return EXIT.done
 }

@@ -50,7 +50,7 @@ export function renderNat({ strategies }: SimReport, nat: NatReport, screen: Scr
       },
       { title: 'DIRECT', of: ({ direct }) => percent(direct), right: true },
       { title: 'RELAYED', of: ({ relayed }) => percent(relayed), right: true },
-      { title: 'NOT AT ALL', of: ({ none }) => percent(none), right: true }
+      { title: 'UNREACHABLE', of: ({ none }) => percent(none), right: true }
     ],
     screen
   )

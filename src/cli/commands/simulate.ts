@@ -55,7 +55,7 @@ export function addSimulateCommand(program: Command, run: Runner): void {
     .option('--nat <percent>', 'nodes behind NAT; also reports downloads and the load on public nodes')
     .option('--strategies <list>', 'auto, index, flood-1 to flood-7, or all', 'auto')
     .option('--queries <n>', `queries of each class (default ${DEFAULT_QUERIES})`)
-    .option('--flood-queries <n>', 'fewer for floods, which cost more (default: a few)')
+    .option('--flood-queries <n>', 'queries of each class for floods, which cost more (default: a few)')
     .option(
       '--files <n>',
       `average number of files that a node shares (default ${WORLD_DEFAULTS.filesPerNode})`

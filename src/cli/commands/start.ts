@@ -116,7 +116,7 @@ function printPublicAddress({ world }: Context, { node, ready }: RunningDaemon):
 /** What nobody caught is a bug of ours or of a library. It is told, and does not cost all others their node. */
 export function survivingBugs(out: Context['out']): Disposable {
   const onBug = (error: unknown): void =>
-    out.note(`a bug, please report it: ${error instanceof Error ? error.stack : error}`)
+    out.note(`internal error, please report it: ${error instanceof Error ? error.stack : error}`)
   process.on('unhandledRejection', onBug).on('uncaughtException', onBug)
   return {
     [Symbol.dispose]: () => void process.off('unhandledRejection', onBug).off('uncaughtException', onBug)
@@ -154,6 +154,6 @@ async function tellEvents(
     }
   } catch (error) {
     // The stream ends with the node; how it ends says nothing new.
-    if (!signal.aborted) out.note(`cannot follow events any more: ${(error as Error).message}`)
+    if (!signal.aborted) out.note(`the event stream failed: ${(error as Error).message}`)
   }
 }

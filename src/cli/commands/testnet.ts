@@ -34,7 +34,7 @@ export function addTestnetCommand(program: Command, run: Runner): void {
   program
     .command('testnet <nodes>')
     .description('run a network of local nodes until Ctrl-C')
-    .option('--topology <shape>', `${SHAPES.join(', ')} (complete)`)
+    .option('--topology <shape>', `${SHAPES.join(', ')} (default: complete)`)
     .action(run(testnet, { stream: true }))
 }
 

@@ -46,14 +46,17 @@ export function addTransferCommands(program: Command, run: Runner): void {
     .command('get <target...>')
     .description('download by code, link, cid, name, PEER/PATH or search rows (3, 1-12)')
     .option('-o, --output <path>', 'destination path, or a folder to save into')
-    .option('--on-exists <how>', 'rename, skip, overwrite or fail (rename)')
+    .option(
+      '--on-exists <how>',
+      'if the destination exists: rename, skip, overwrite or fail (default: rename)'
+    )
     .option(
       '--update',
       'update an earlier download to this version; your edits are kept, and old files go to .p2pnode-trash'
     )
     .option('--yes', 'confirm an update that removes more than half of the files or exceeds the trash limit')
     .option('--only <pattern>', 'only matching files of a folder: *.jpg, docs/** (repeatable)', collect)
-    .option('--sequential', 'download from beginning to end')
+    .option('--sequential', 'download the blocks in order')
     .option(
       '--timeout <t>',
       'how long to look for a source: 30s, 5m (default: 30s; 5m after a transfer by code has started)'
@@ -62,7 +65,7 @@ export function addTransferCommands(program: Command, run: Runner): void {
   const printing = program
     .command('cat <target...>')
     .description('print a file while it downloads; takes the same targets as get')
-    .option('--timeout <t>', 'how long to wait for a source: 30s, 5m (30s)')
+    .option('--timeout <t>', 'how long to wait for a source: 30s, 5m (default: 30s)')
   addOwnNodeOptions(printing).action(run(print))
   program.command('downloads').description('list downloads, including finished ones').action(run(downloads))
   program
@@ -151,7 +154,7 @@ async function getRows(context: Context, rows: number[], flags: GetFlags): Promi
     try {
       await work
     } catch (error) {
-      if (signal.aborted) out.note(t`the other rows continue too`)
+      if (signal.aborted) out.note(t`the other downloads also continue`)
       if (!(error instanceof CliError) || signal.aborted || error.code === 'not-running') throw error
       if (body === highest && error.code === 'bad-input') throw error
       failures.set(body, error)
@@ -232,7 +235,7 @@ async function download(
   }
   throw new CliError(
     'not-running',
-    'the node stopped during the download, which continues when the node runs again'
+    'the node stopped during the download, which resumes when the node is restarted'
   )
 }
 

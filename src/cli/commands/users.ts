@@ -11,7 +11,7 @@ import { safe } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
 
 const PASSWORD_HELP = `
-The password is asked for, or is the first line of standard input:
+The command prompts for the password, or reads the first line of standard input:
   p2pnode user add ana < password.txt`
 
 export function addUserCommands(program: Command, run: Runner): void {
@@ -19,7 +19,7 @@ export function addUserCommands(program: Command, run: Runner): void {
   user
     .command('add <name>')
     .description('add an account')
-    .option('--role <role>', 'viewer (sees the node), user (also searches and downloads) or admin', 'user')
+    .option('--role <role>', 'viewer (view-only), user (also searches and downloads) or admin', 'user')
     .addHelpText('after', PASSWORD_HELP)
     .action(run(add))
   user.command('ls', { isDefault: true }).alias('list').description('list the accounts').action(run(list))

@@ -31,14 +31,14 @@ interface ValueList {
 
 const OPERATIONS: Readonly<Record<AggregateOperation, string>> = {
   sum: 'add up the values of all nodes',
-  count: 'count the values of all nodes; count nodes: the nodes',
-  mean: 'mean of the values of all nodes',
-  min: 'smallest value of all nodes',
-  max: 'largest value of all nodes'
+  count: 'count the values of all nodes; `count nodes` counts nodes',
+  mean: 'compute the mean of the values of all nodes',
+  min: 'find the smallest value of all nodes',
+  max: 'find the largest value of all nodes'
 }
 const HELP = `
-  Names are those of value add --as; without one, unnamed values count.
-  Every node has these by itself: nodes, files, bytes.
+  A name selects the values added with value add --as; the default is the unnamed values.
+  Built-in names: nodes, files, bytes.
   Exit status 9: some nodes may be missing; the failed links are listed.`
 
 export function addValueCommands(program: Command, run: Runner): void {
@@ -72,7 +72,7 @@ export function addValueCommands(program: Command, run: Runner): void {
       .command(`${operation} [names...]`)
       .description(description)
       .option('--audit', 'show the values of each node')
-      .option('--timeout <t>', 'stop after this time: 10s, 1m (10s)')
+      .option('--timeout <t>', 'time limit, such as 10s or 1m (default: 10s)')
       .addHelpText('after', HELP)
       .action(run(ask(operation as AggregateOperation)))
   }
@@ -160,7 +160,7 @@ function remarks(answer: AggregateAnswer): string[] {
   ]
   if (complete) return [parts.join(', ')]
   return [
-    t`${parts.join(', ')}; not complete: ${count(failedLinks.length + moreFailedLinks, 'link')} failed`,
+    t`${parts.join(', ')}; incomplete: ${count(failedLinks.length + moreFailedLinks, 'link')} failed`,
     ...failedLinks.map(({ from, to, reason }) => `  ${safe(t`${t(reason)}: ${to}, asked by ${from}`)}`),
     ...(moreFailedLinks > 0 ? [t`  and ${moreFailedLinks} more`] : [])
   ]

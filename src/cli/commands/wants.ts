@@ -18,7 +18,9 @@ import type { Screen } from '../world.ts'
 const SHOWN = 3
 
 export function addWantCommands(program: Command, run: Runner): void {
-  const want = program.command('want').description('saved searches that also match files shared later')
+  const want = program
+    .command('want')
+    .description('manage saved searches, which also match files shared later')
   want
     .command('add <words...>')
     .description('save a search; words and filters as in search')

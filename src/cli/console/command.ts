@@ -24,7 +24,7 @@ export function addConsoleCommand(program: Command, run: Runner): void {
   }
   const command = program
     .command('console')
-    .description('a menu and a prompt; starts a node if none is running')
-    .option('--lang <language>', 'en or es (from the locale)')
+    .description('open an interactive console; starts a node if none is running')
+    .option('--lang <language>', 'language: en or es (default: from the locale)')
   addStartOptions(command).action(run(converse))
 }

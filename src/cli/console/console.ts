@@ -68,8 +68,8 @@ export async function runConsole(
 function welcome({ context: { out }, language, input }: Talk, status: Status): void {
   out.note(safe(t`Connected to ${peerName(status)}, which has ${count(status.peers, 'peer')}.`))
   if (input.isTyped) out.note(menuText(language))
-  const tab = input.tabIsTyped ? t`Tab and Enter list what you can type there.` : t`Tab completes.`
-  const howTo = t`Type a number or a word: help shows the menu, quit ends.`
+  const tab = input.tabIsTyped ? t`Press Tab, then Enter, to list the completions.` : t`Tab completes.`
+  const howTo = t`Type a number or a word: help shows the menu, quit exits.`
   out.note(input.isTyped ? `${howTo} ${tab}` : howTo)
 }
 

@@ -49,11 +49,11 @@ export const MENU = {
   },
   count: {
     takes: 'names',
-    en: { words: ['count'], takes: '[rain]', about: 'count the numbers; count nodes: the nodes' },
+    en: { words: ['count'], takes: '[rain]', about: 'count the numbers; count nodes counts nodes' },
     es: {
       words: ['cuenta', 'contar'],
       takes: '[lluvia]',
-      about: 'contar los números; cuenta nodes: los nodos'
+      about: 'contar números; cuenta nodes cuenta nodos'
     }
   },
   mean: {
@@ -104,7 +104,7 @@ export const MENU = {
     es: { words: ['ayuda', 'menú'], about: 'este menú; --help: todas las órdenes' }
   },
   quit: {
-    en: { words: ['quit', 'exit', 'bye', 'q'], about: 'leave the console' },
+    en: { words: ['quit', 'exit', 'bye', 'q'], about: 'exit the console' },
     es: { words: ['salir', 'adiós', 'fin'], about: 'salir de la consola' }
   }
 } satisfies Record<string, Item>

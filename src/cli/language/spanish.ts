@@ -4,7 +4,7 @@
 export const SPANISH: Readonly<Record<string, string>> = {
   // The console
   'Connected to {}, which has {}.': 'Conectado a {}, que tiene {}.',
-  'Type a number or a word: help shows the menu, quit ends.':
+  'Type a number or a word: help shows the menu, quit exits.':
     'Escribe un número o una palabra: ayuda muestra el menú, salir termina.',
   'No node was running, so this console started one. It stops when you quit.':
     'No había ningún nodo en marcha, así que esta consola inició uno. Se detiene al salir.',
@@ -13,7 +13,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'nothing found here, and this node has no neighbours to ask; see why with: p2pnode status':
     'no se encontró nada aquí, y este nodo no tiene vecinos a los que preguntar; consulta el motivo con: p2pnode status',
   'Tab completes.': 'Tab autocompleta.',
-  'Tab and Enter list what you can type there.': 'Tab e Intro muestran lo que puedes escribir ahí.',
+  'Press Tab, then Enter, to list the completions.': 'Tab e Intro muestran lo que puedes escribir ahí.',
   'There is no command "{}"; help shows the menu.': 'No existe la orden "{}"; ayuda muestra el menú.',
   '"{}" could be: {}.': '"{}" puede ser: {}.',
   'Nothing was done.': 'No se hizo nada.',
@@ -68,7 +68,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{} ago': 'hace {}',
   '{} reported only in subtotals of other nodes': '{} solo según la suma de otros',
   rounded: 'redondeado',
-  '{}; not complete: {} failed': '{}; incompleto: {} con fallos',
+  '{}; incomplete: {} failed': '{}; incompleto: {} con fallos',
   '{}: {}, asked by {}': '{}: {}, a quien preguntó {}',
   '  and {} more': '  y {} más',
   silent: 'no respondió',
@@ -135,7 +135,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'ya hay un nodo en marcha: --listen, --no-lan y --relay no cambian nada',
   'code: ': 'código: ',
   'looking for the sender': 'buscando a quien lo envía',
-  'waiting for somebody with the code': 'esperando a alguien con el código',
+  'waiting for the receiver': 'esperando al destinatario',
   reading: 'leyendo',
   'reading: {}': 'leyendo: {}',
   '{}, {}, to {}': '{}, {}, a {}',
@@ -173,19 +173,19 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{} of {} reachable': '{} de {} en línea',
   'this node': 'este nodo',
   folder: 'carpeta',
-  'fetch one with: p2pnode get ROW': 'descarga uno con: bajar FILA',
+  'download one with: p2pnode get ROW': 'descarga uno con: bajar FILA',
   'nothing matches {}; these match {}:': 'nada coincide con {}; estos coinciden con {}:',
-  'the other rows continue too': 'las demás filas también continúan',
+  'the other downloads also continue': 'las demás descargas también continúan',
   'row {}: {}': 'fila {}: {}',
   '{} of {} rows were not downloaded': 'no se descargaron {} de {} filas',
   'saved; to apply it now: p2pnode restart': 'guardado; para aplicarlo ahora: p2pnode restart',
   'not available': 'ya no disponible',
   'nothing found in {}{}': 'nada encontrado en {}{}',
-  '{} in {}{}; fetch one with: p2pnode get ROW': '{} en {}{}; descarga uno con: bajar FILA',
+  '{} in {}{}; download one with: p2pnode get ROW': '{} en {}{}; descarga uno con: bajar FILA',
   ', only part of the network was asked': ', solo en una parte de la red',
   'too many files match to check them all: add a word, size: or newer:':
     'coinciden demasiados archivos para verlos todos: añade una palabra, size: o newer:',
-  'most of this network finds whole words only: write them in full':
+  'most nodes in this network match whole words only: type the complete words':
     'casi toda esta red solo encuentra palabras enteras: escríbelas completas',
 
   // Downloads
@@ -238,7 +238,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'un destinatario en otra red necesita también tu dirección de arranque: {}',
   'cannot reach the bootstrap address {} yet, so a receiver on another network may not find you; check the address, that its node is running, and its firewall':
     'aún no se puede conectar con la dirección de arranque {}, así que un receptor de otra red quizá no te encuentre; comprueba la dirección, que su nodo esté en marcha y su cortafuegos',
-  'the source does not answer; retrying': 'la fuente no responde; reintentando',
+  'the source is not responding; retrying': 'la fuente no responde; reintentando',
   'waiting for a browser': 'esperando a un navegador',
   'reading standard input; the code follows when it ends':
     'leyendo la entrada estándar; el código aparecerá cuando termine',
@@ -291,7 +291,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{}, from this node and {}, {}': '{}, de este nodo y de {}, {}',
   complete: 'completo',
   'still incomplete': 'todavía incompleto',
-  'incomplete: {} share more than this node keeps': 'incompleto: {} comparten más de lo que este nodo guarda',
+  'incomplete: truncated for {}': 'incompleto: truncado para {}',
 
   // Groups
   '{} was already removed': '{} ya estaba fuera del grupo',
@@ -359,7 +359,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   member: 'miembro',
   INVITATION: 'INVITACIÓN',
   DEVICES: 'DISPOSITIVOS',
-  'members that are offline learn of this when they next connect; files already fetched stay fetched':
+  'members that are offline learn of this when they next connect; the removed devices keep the files that they have downloaded':
     'los miembros desconectados lo sabrán cuando vuelvan a conectarse; los archivos ya descargados no se retiran',
   'left the group {}; nothing is shared in the open network until you run: p2pnode share FOLDER':
     'este nodo salió del grupo {}; no se comparte nada en la red abierta hasta que ejecutes: p2pnode share CARPETA',

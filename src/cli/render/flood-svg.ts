@@ -64,11 +64,11 @@ function summary({ places }: FloodPlan, visits: readonly Visit[]): string {
 }
 
 const LEGEND = [
-  ['asker', 'the node that asked'],
+  ['asker', 'origin of the query'],
   ['hit', 'answered with hits'],
   ['node', 'answered without hits'],
   ['copy', 'copy of the query'],
-  ['again', 'copy to a node that had it already'],
+  ['again', 'duplicate copy'],
   ['ring', 'one hop further']
 ]
   .map(([kind, words], i) => {

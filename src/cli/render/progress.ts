@@ -73,7 +73,7 @@ function whyFinding({ sources }: Download): string {
   if (isAny(/^left: (changed|not-found)/))
     return `: ${t`the source no longer offers it; looking for another`}`
   if (isAny(/^left: relay-used-up/)) return `: ${t`the relay has used up its daily quota`}`
-  return isAny(/^left/) ? `: ${t`the source does not answer; retrying`}` : ''
+  return isAny(/^left/) ? `: ${t`the source is not responding; retrying`}` : ''
 }
 
 /** How hashing goes on: `1.2 GiB, 340 files/s, 210 MiB/s, 12 s left`. */

@@ -49,7 +49,7 @@ export async function* browse(peer: PeerKey, init: BrowseInit, signal: AbortSign
     if (lists === MAX_LISTS)
       throw new NodeError({
         code: 'bad-content',
-        message: `${peer} sent only a part of its list of files: try again`
+        message: `${peer} sent an incomplete file list: try again`
       })
   }
 }
@@ -80,12 +80,15 @@ async function check(
 ): Promise<void> {
   const opened = await opener.open(list.envelope)
   if (opened.kind === 'bad' || opened.signed.head.provider !== peer) {
-    throw new NodeError({ code: 'bad-content', message: `${peer} sent a list of files that it did not sign` })
+    throw new NodeError({
+      code: 'bad-content',
+      message: `${peer} sent a file list without a valid signature`
+    })
   }
   if (Buffer.compare(pagesRoot(list.hashes), opened.signed.head.pagesRoot) !== 0) {
     throw new NodeError({
       code: 'bad-content',
-      message: `${peer} sent pages that do not belong to its list of files`
+      message: `${peer} sent pages that do not belong to its file list`
     })
   }
 }
@@ -101,7 +104,7 @@ async function pageListOf(peer: PeerKey, request: CatalogLinks['request'], signa
   } catch (error) {
     throw unreachable(peer, signal, error)
   }
-  throw new NodeError({ code: 'unreachable', message: `${peer} did not send its list of files` })
+  throw new NodeError({ code: 'unreachable', message: `${peer} did not send its file list` })
 }
 
 /** Pages in the order of `hashes`; ends early when the peer has one no more. */

@@ -33,7 +33,7 @@ const newPassword = z
     examples: ['correct horse battery staple']
   })
 const role = z.enum(ROLES).meta({
-  description: 'viewer: sees the node; user: also searches, downloads and adds files; admin: everything',
+  description: 'viewer: view-only; user: also searches, downloads and adds files; admin: everything',
   examples: ['user']
 })
 

@@ -125,7 +125,7 @@ export function noSource(name: string, trouble: SourceTrouble, who = 'somebody')
     return new NodeError({
       code: 'bad-content',
       reason: 'corrupt-sources',
-      message: `every source of ${name} sent wrong bytes`
+      message: `every source of ${name} sent corrupt data`
     })
   const messages = {
     refused: `${name} has changed or is not shared with you; search for it again`,

@@ -23,7 +23,7 @@ export const addFileQuerySchema = z.object({
     .string()
     .min(1)
     .max(MAX_PARAM_LENGTH)
-    .meta({ description: 'its name, with folders before it', examples: ['Iceland/lake.jpg'] }),
+    .meta({ description: 'the file name, optionally preceded by folders', examples: ['Iceland/lake.jpg'] }),
   replicas: z.coerce
     .number()
     .int()

@@ -17,7 +17,10 @@ const name = z
   .refine(text => text.isWellFormed() && !/\p{Cc}/u.test(text), 'must be one line of text')
   .refine(text => !/^\.\.?$/.test(text), 'must not be . or ..')
 const link = z.string().max(MAX_LINK_LENGTH)
-const force = z.boolean().optional().meta({ description: 'proceed even if a last copy would be stranded' })
+const force = z
+  .boolean()
+  .optional()
+  .meta({ description: 'proceed even if a last copy would become unreachable' })
 
 export const groupCreateSchema = z.strictObject({ name, force })
 export const groupLabelSchema = z.strictObject({ label: name })
@@ -30,7 +33,10 @@ export const groupMemberParamsSchema = z.strictObject({
     .meta({ description: 'a label, the id of an invitation, or the name of one of its devices' })
 })
 export const groupRemoveQuerySchema = z.object({
-  force: z.stringbool().optional().meta({ description: 'proceed even if a last copy would be stranded' })
+  force: z
+    .stringbool()
+    .optional()
+    .meta({ description: 'proceed even if a last copy would become unreachable' })
 })
 export const groupPreviewBodySchema = z.strictObject({ link })
 export const groupJoinSchema = z.strictObject({ link, force })

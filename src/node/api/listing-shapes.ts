@@ -17,7 +17,7 @@ const folderSchema = z.object({
     .string()
     .max(MAX_PARAM_LENGTH)
     .optional()
-    .meta({ description: 'a folder, as browse prints it; the top by default', examples: ['Music/Albums'] })
+    .meta({ description: 'a folder, as browse prints it; the root by default', examples: ['Music/Albums'] })
 })
 
 export const listingQuerySchema = folderSchema.extend({

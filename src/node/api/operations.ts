@@ -84,7 +84,7 @@ export const OPERATIONS = {
     output: z.object({ restarted: z.literal(true) })
   },
   'GET /settings': {
-    summary: 'settings that can be saved, and what fixes them',
+    summary: 'settings that can be saved, and what overrides them',
     output: z.object({ settings: z.array(settingSchema) })
   },
   'PUT /settings/:name': {
@@ -149,7 +149,7 @@ export const OPERATIONS = {
     events: searchEventSchema
   },
   'GET /lookup': {
-    summary: 'the different files that have a name',
+    summary: 'the distinct files with a given name',
     role: 'user',
     query: requests.lookupQuerySchema,
     output: z.object({ files: z.array(namedFileSchema) })
@@ -212,13 +212,13 @@ export const OPERATIONS = {
     output: download
   },
   'POST /sends': {
-    summary: 'sends files to the holder of a code, for as long as the client listens',
+    summary: 'sends files to the holder of a code, while the client stays connected',
     body: requests.sendBodySchema,
     maxBodyBytes: MAX_SEND_BODY_BYTES,
     events: shapes.sendEventSchema
   },
   'POST /receives': {
-    summary: 'opens an upload page for browsers on the LAN, for as long as the client listens',
+    summary: 'opens an upload page for browsers on the LAN, while the client stays connected',
     body: receiveBodySchema.nullish(),
     events: receiveEventSchema
   },
@@ -257,12 +257,12 @@ export const OPERATIONS = {
     output: followSchema
   },
   'POST /follows/resolve': {
-    summary: 'ends a conflict in a followed folder; the other version goes to the trash',
+    summary: 'resolves a conflict in a followed folder; the other version goes to the trash',
     body: resolveBodySchema,
     output: followSchema
   },
   'POST /follows/:id/confirm': {
-    summary: 'allows an update that removes most of a folder or overflows the trash',
+    summary: 'allows an update that removes most of a folder or exceeds the trash limit',
     params: followParamsSchema,
     output: followSchema
   },
@@ -274,13 +274,13 @@ export const OPERATIONS = {
 
   // Values
   'GET /values': {
-    summary: 'numbers of this node',
+    summary: 'values of this node',
     role: 'viewer',
     query: requests.valuesQuerySchema,
     output: valueList
   },
   'POST /values': {
-    summary: 'adds values, all or none',
+    summary: 'adds values atomically',
     role: 'user',
     body: requests.addValuesBodySchema,
     maxBodyBytes: MAX_VALUES_BYTES,
@@ -288,7 +288,7 @@ export const OPERATIONS = {
     output: valueList
   },
   'DELETE /values': {
-    summary: 'removes the values in the body or the query, all or none',
+    summary: 'removes the values in the body or the query atomically',
     role: 'user',
     query: requests.removeValuesQuerySchema,
     body: requests.removeValuesBodySchema.nullish(),
@@ -325,7 +325,7 @@ export const OPERATIONS = {
     output: files.folderSchema
   },
   'POST /drops': {
-    summary: 'opens a private upload area, for as long as the client listens',
+    summary: 'opens a private upload area, while the client stays connected',
     role: 'user',
     events: shapes.dropEventSchema
   },
@@ -380,7 +380,7 @@ export const OPERATIONS = {
     output: group.invitationSchema
   },
   'POST /group/preview': {
-    summary: 'what joining a group would expose and strand',
+    summary: 'what joining a group would expose or make unreachable',
     body: group.groupPreviewBodySchema,
     output: group.groupPreviewSchema
   },

@@ -44,7 +44,7 @@ export const searchQuerySchema = z.object({
       error: `must be at most ${MAX_TYPED_QUERY_BYTES} bytes of UTF-8`
     })
     .meta({
-      description: 'words, beginnings of words (holid*), "a phrase", -not, mime:, ext:, size:, newer:',
+      description: 'words, prefixes (holid*), "a phrase", -not, mime:, ext:, size:, newer:',
       examples: ['summer -winter ext:jpg']
     }),
   ttl: z.coerce
@@ -53,7 +53,7 @@ export const searchQuerySchema = z.object({
     .min(hops.min)
     .max(hops.max)
     .optional()
-    .meta({ description: 'hops of the flood', examples: [4] }),
+    .meta({ description: 'hop limit of the flood', examples: [4] }),
   strategy: z
     .enum(['auto', 'flood', 'index'])
     .optional()
@@ -73,7 +73,7 @@ export const searchQuerySchema = z.object({
     .min(1)
     .max(MAX_SEARCH_LIMIT)
     .optional()
-    .meta({ description: 'distinct cids after which the search ends', examples: [50] }),
+    .meta({ description: 'stop after this many distinct cids', examples: [50] }),
   timeoutMs: z.coerce
     .number()
     .int()
@@ -115,7 +115,7 @@ export const getBodySchema = z.object({
     .boolean()
     .optional()
     .meta({
-      description: 'confirms an update that removes most of a folder or overflows the trash',
+      description: 'confirms an update that removes most of a folder or exceeds the trash limit',
       examples: [false]
     }),
   /** Without a slash they mean names at any depth; a folder means all in it. */
@@ -124,7 +124,7 @@ export const getBodySchema = z.object({
     .min(1)
     .max(MAX_PATTERNS)
     .optional()
-    .meta({ description: 'patterns of the files to fetch from a folder', examples: [['*.jpg']] }),
+    .meta({ description: 'patterns of the files to download from a folder', examples: [['*.jpg']] }),
   timeoutMs: z
     .number()
     .int()
@@ -156,7 +156,7 @@ export const contentQuerySchema = z.object({
     .stringbool()
     .optional()
     .meta({ description: 'neither keeps nor shares the file', examples: ['true'] }),
-  ticket: z.string().optional().meta({ description: 'of this content, instead of the token' })
+  ticket: z.string().optional().meta({ description: 'a ticket for this content, used instead of the token' })
 })
 export type ReadRequest = Pick<GetRequest, 'target'> & Omit<z.infer<typeof contentQuerySchema>, 'ticket'>
 /** A row of the last search is soon another one: no ticket is for that. */
@@ -172,16 +172,19 @@ export const shareBodySchema = z.object({
   to: z
     .union([z.enum(['all', 'lan']), z.array(peerName).min(1).max(MAX_AUDIENCE)])
     .optional()
-    .meta({ description: 'who may see and fetch it', examples: ['all'] }),
+    .meta({ description: 'who can find and download it', examples: ['all'] }),
   secrets: z
     .boolean()
     .optional()
-    .meta({ description: 'also what looks like a secret, such as a private key', examples: [false] }),
+    .meta({
+      description: 'also include files that look like secrets, such as a private key',
+      examples: [false]
+    }),
   withPrivate: z
     .boolean()
     .optional()
     .meta({
-      description: 'also the files in it that were received privately; inside a share, releases them',
+      description: 'also include files that were received privately; inside a share, releases them',
       examples: [false]
     }),
   includeReceived: z
@@ -200,7 +203,7 @@ export const homeConfirmation = {
   yes: z
     .union([z.boolean(), z.stringbool()])
     .optional()
-    .meta({ description: 'confirms a path that holds the whole home folder', examples: [false] })
+    .meta({ description: 'confirms a path that contains the entire home folder', examples: [false] })
 }
 
 export const sendBodySchema = z.object({
@@ -212,11 +215,11 @@ export const sendBodySchema = z.object({
   keep: z
     .boolean()
     .optional()
-    .meta({ description: 'for several people, until the request is ended', examples: [true] }),
+    .meta({ description: 'allow several receivers, until the request is closed', examples: [true] }),
   web: z
     .boolean()
     .optional()
-    .meta({ description: 'also to a browser in the LAN, without encryption', examples: [true] }),
+    .meta({ description: 'also serve browsers on the LAN, without encryption', examples: [true] }),
   secrets: shareBodySchema.shape.secrets
 })
 export type SendRequest = z.infer<typeof sendBodySchema>
@@ -245,7 +248,7 @@ export const replicasQuerySchema = z.object({
     .min(1)
     .max(MAX_PARAM_LENGTH)
     .optional()
-    .meta({ description: 'only what is kept of this cid', examples: [EXAMPLE_CID] })
+    .meta({ description: 'only the replicas of this cid', examples: [EXAMPLE_CID] })
 })
 
 export const dropParamsSchema = z.object({
@@ -268,7 +271,7 @@ export const handOverBodySchema = z.object({
     .int()
     .min(1)
     .optional()
-    .meta({ description: 'ends after this time; the rarest files go first', examples: [600_000] })
+    .meta({ description: 'time limit; the rarest files go first', examples: [600_000] })
 })
 export type HandOverRequest = z.infer<typeof handOverBodySchema>
 
@@ -295,7 +298,7 @@ export const wantBodySchema = z.object({
   get: z
     .boolean()
     .optional()
-    .meta({ description: 'fetch what matches', examples: [true] })
+    .meta({ description: 'download matching files', examples: [true] })
 })
 
 const valueName = z
@@ -316,7 +319,7 @@ export const removeValuesBodySchema = z.object({
   name: valueName,
   values: z
     .union([z.literal('all'), decimals])
-    .meta({ description: 'each of them once, or all', examples: [['12']] })
+    .meta({ description: 'the values to remove, one occurrence of each, or `all`', examples: [['12']] })
 })
 
 /** Many clients and proxies drop the body of a DELETE. */
@@ -325,7 +328,7 @@ export const removeValuesQuerySchema = z.object({
   values: z
     .union([z.string(), z.array(z.string())])
     .optional()
-    .meta({ description: 'as in the body; `values` once for each', examples: ['12'] })
+    .meta({ description: 'as in the body; repeat the parameter for each value', examples: ['12'] })
 })
 
 export const aggregateQuerySchema = z.object({

@@ -107,7 +107,7 @@ const searchDoneSchema = z
     elapsedMs: z.number(),
     wholeWordsOnly: z.literal(true).optional().meta({
       description:
-        'most of the network could be searched by whole words only: parts of words, such as holid*, were found among known files and near nodes'
+        'most of the network could be searched by whole words only: prefixes, such as holid*, were matched only against known files and nearby nodes'
     })
   })
   .meta({ id: 'SearchDone' })

@@ -14,7 +14,7 @@ export type SettingValue = z.infer<typeof valueSchema>
 export const settingParamsSchema = z.object({ name: text.meta({ examples: ['upload-rate'] }) })
 export const settingBodySchema = z.object({
   value: valueSchema.meta({
-    description: 'as its flag takes it; null restores the default',
+    description: 'in the format of its flag; null restores the default',
     examples: ['2MB']
   })
 })

@@ -355,7 +355,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
   #unfinished(id: string): DownloadItem {
     const item = this.#item(id)
     if (item.record.state !== 'done') return item
-    throw new NodeError({ code: 'conflict', message: `download ${id} is done` })
+    throw new NodeError({ code: 'conflict', message: `download ${id} has already finished` })
   }
 
   /** The download that a request starts, joins or finds finished. */

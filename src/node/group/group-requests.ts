@@ -234,7 +234,7 @@ export class GroupRequests implements GroupApi {
         throw new NodeError({
           code: 'conflict',
           field: 'force',
-          message: `removing ${label} would strand a last copy: no other node is known to have your ${this.#withRemedy(stranded)}; to proceed anyway, use --force`
+          message: `removing ${label} would make a last copy unreachable: no other node is known to have your ${this.#withRemedy(stranded)}; to proceed anyway, use --force`
         })
       const ids = new Set([...membership.removed, member.id])
       await membership.merge([await this.#ports.statements.removalList(secret, ids)])
@@ -396,7 +396,7 @@ export class GroupRequests implements GroupApi {
       throw new NodeError({
         code: 'conflict',
         field: 'force',
-        message: `changing the network would strand a last copy: ${reasons.join('; ')}; to proceed anyway, use --force`
+        message: `changing the network would make a last copy unreachable: ${reasons.join('; ')}; to proceed anyway, use --force`
       })
   }
 }

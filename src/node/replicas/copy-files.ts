@@ -99,7 +99,10 @@ export class HeldCopies implements CopyFiles {
     for await (const { size, bytesDone } of downloads.watch(id, signal)) {
       if ((size ?? bytesDone) > order.size) {
         await this.#endDownload(order)
-        throw new NodeError({ code: 'bad-content', message: `${order.name} is larger than its author said` })
+        throw new NodeError({
+          code: 'bad-content',
+          message: `${order.name} is larger than its author declared`
+        })
       }
       onBytes(bytesDone)
     }
@@ -133,7 +136,7 @@ export class HeldCopies implements CopyFiles {
     if (!(await this.#load(order, { signal })))
       throw new NodeError({
         code: 'disk',
-        message: `the copy of ${order.name} changed on disk while it was fetched`
+        message: `the copy of ${order.name} changed on disk while it was being downloaded`
       })
   }
 

@@ -55,10 +55,7 @@ export class RestrictedListings {
       }
     } catch (cause) {
       signal.throwIfAborted()
-      throw new NodeError(
-        { code: 'unreachable', message: `${peer} did not send its whole list of files` },
-        { cause }
-      )
+      throw new NodeError({ code: 'unreachable', message: `${peer} sent an incomplete file list` }, { cause })
     }
     await Promise.all(saving)
   }

@@ -108,7 +108,7 @@ export class ListedRows {
 }
 
 function refusal(number: number, rows: readonly SavedRow[] | undefined): string {
-  if (rows === undefined) return 'this terminal has no rows yet: search here first, or give a cid'
+  if (rows === undefined) return 'this terminal has no search results yet: search here first, or give a cid'
   if (rows.length === 0) return `there is no row ${number}: search first, or give a cid`
   if (rows.length === MAX_LISTED_ROWS) return `only the first ${rows.length} rows have a number: give the cid`
   return `there is no row ${number}: the last list has ${rows.length}`

@@ -171,7 +171,7 @@ export class SenderLink {
 
   async #connected(patienceMs: number, signal: AbortSignal): Promise<void> {
     const late = new AbortController()
-    const message = 'the sender does not respond; repeat the command when it is back online'
+    const message = 'the sender is not responding; retry when it is back online'
     using _ = setTimeout(() => late.abort(new NodeError({ code: 'no-source', message })), patienceMs)
     await this.#until(() => this.#stream !== undefined, AbortSignal.any([signal, late.signal]))
   }

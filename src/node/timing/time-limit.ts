@@ -11,7 +11,7 @@ export interface TimeLimit extends Disposable {
 /** A signal that aborts when one of `signals` does, or after `ms`. Dispose of it when the work has ended. */
 export function timeLimit(ms: number, ...signals: AbortSignal[]): TimeLimit {
   const limit = new AbortController()
-  const onTimeout = (): void => limit.abort(new DOMException(`it took longer than ${ms} ms`, 'TimeoutError'))
+  const onTimeout = (): void => limit.abort(new DOMException(`timed out after ${ms} ms`, 'TimeoutError'))
   const timer = setTimeout(onTimeout, ms)
   timer.unref()
   const onAbort = (): void => {

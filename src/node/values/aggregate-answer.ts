@@ -40,7 +40,7 @@ export function checkAggregate(request: AggregateRequest): CheckedAggregate {
   if (op === 'count' && (name === 'files' || name === 'bytes')) {
     throw badInput(
       'name',
-      `${name} is one number of each node: "sum ${name}" adds them up, "count nodes" counts the nodes`
+      `${name} is built in, with one value per node: use "sum ${name}" for the total, or "count nodes" to count nodes`
     )
   }
   if (!Number.isInteger(timeoutMs) || timeoutMs < 1 || timeoutMs > MAX_QUESTION_MS) {

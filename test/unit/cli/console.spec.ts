@@ -115,7 +115,7 @@ describe('p2pnode console', () => {
   })
 
   it('names links behind which nodes may be missing', async () => {
-    assert.match((await piped(['sum broken'])).err, /not complete: 1 link failed\n {2}gone: 12D3/)
+    assert.match((await piped(['sum broken'])).err, /incomplete: 1 link failed\n {2}gone: 12D3/)
     const { err } = await piped(['suma broken'], ['--lang', 'es'])
     assert.match(err, /incompleto: 1 enlace con fallos\n {2}se fue: 12D3\w+, a quien preguntó 12D3/)
   })
@@ -130,7 +130,7 @@ describe('p2pnode console', () => {
     const { out, err } = await piped(['value add 5 --as rain', 'p2pnode id', 'help sum', 'doctor --json'])
     assert.match(out, /^NAME {2}VALUE\nrain {6}5\nname +ana~\w{4}\nid +12D3\w+\n/)
     assert.match(out, /Usage: p2pnode sum .*[\s\S]*\{"checks":\[/)
-    assert.match(err, /quit ends\.\np2pnode> $/)
+    assert.match(err, /quit exits\.\np2pnode> $/)
   })
 
   it('does not take the answer to a question for a command: what needs one says how to do without', async () => {
@@ -282,7 +282,7 @@ describe('p2pnode console', () => {
     node.endless = true
     const stdout = Object.assign(new PassThrough(), { isTTY: true, columns: 80 })
     const talk = typed({ stdout, env: { TERM: 'xterm' } })
-    await talk.says(/quit ends/)
+    await talk.says(/quit exits/)
     talk.type('search a\r')
     await eventually(() => assert.equal(node.asked.length, 1))
     talk.type('\x03')

@@ -53,7 +53,7 @@ describe('floodSvg', () => {
       [1, 2, 1, 3, 1, 2]
     )
     assert.ok(svg.includes('>3 nodes, 4 copies of the query, 1 to nodes that had it already<'))
-    for (const words of ['the node that asked', 'answered with hits', 'copy of the query'])
+    for (const words of ['origin of the query', 'answered with hits', 'copy of the query'])
       assert.ok(svg.includes(`>${words}<`), words)
   })
 

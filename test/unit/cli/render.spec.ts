@@ -184,7 +184,7 @@ describe('rendering', () => {
     {
       name: 'how to see farther, where there was no trace',
       report: { ...bare, stage: 'flood', peersByHop: [8], peersUntold: 53 },
-      expect: ['flood       peers by hop: 1: 8, farther: 53 (each hop with --trace)']
+      expect: ['flood       peers by hop: 1: 8, farther: 53 (use --trace for each hop)']
     },
     {
       name: 'every hop, and for how many it is not told',
@@ -223,7 +223,10 @@ describe('rendering', () => {
     assert.match(progressText({ ...slow, size: null }), /^2.0 KiB, 16 KiB\/s/)
     assert.match(progressText({ ...slow, rate: 3, etaS: 1e6 }), /KiB, waiting for data, 0 sources$/)
     const sources = [{ peerId: 'ann', bytes: 0, rate: 0, state: 'left: timeout' }]
-    assert.match(progressText(aDownload({ sources })), /^finding, .*: the source does not answer; retrying$/)
+    assert.match(
+      progressText(aDownload({ sources })),
+      /^finding, .*: the source is not responding; retrying$/
+    )
     const relayed = sources.map(source => ({ ...source, state: 'left: relay-used-up' }))
     assert.match(progressText(aDownload({ sources: relayed })), /: the relay has used up its daily quota$/)
     assert.equal(progressText(aDownload({ size: null, state: 'downloading' })), 'downloading, 0 sources')

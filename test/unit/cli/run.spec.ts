@@ -256,7 +256,7 @@ describe('a command', () => {
       rows.map(row => row.slice(heading?.indexOf('PATH'))),
       ['docs/a.txt', 'docs/b\\u{202e}.txt', 'docs/']
     )
-    assert.deepEqual([code, err], [0, 'fetch one with: p2pnode get ROW\n'])
+    assert.deepEqual([code, err], [0, 'download one with: p2pnode get ROW\n'])
   })
 
   it('browse keeps each row in one line of a terminal, with its number and the end of its path', async () => {

@@ -101,7 +101,7 @@ describe('the command', () => {
   })
 
   it('search says that most of the network finds whole words only, when that can matter', async () => {
-    const note = /^most of this network finds whole words only: write them in full$/m
+    const note = /^most nodes in this network match whole words only: type the complete words$/m
     node.said = { wholeWordsOnly: true }
     assert.match((await command('search holid* -sea')).err, note)
     assert.doesNotMatch((await command('search holiday ext:*.jpg')).err, note)

@@ -19,7 +19,7 @@ describe('send', () => {
     assert.deepEqual(cli.node.asked, [
       ['send', { paths: [resolve('/here/photo.jpg'), resolve('/here/notes')], keep: false }]
     ])
-    assert.match(err, /^photo\.jpg: waiting for somebody with the code$/m)
+    assert.match(err, /^photo\.jpg: waiting for the receiver$/m)
     assert.match(err, /^photo\.jpg: 50%, 6 B of 12 B, 3 B\/s, to bob~/m)
     assert.match(err, /^wrong codes tried: 1; the code expires after 5 wrong attempts$/m)
     assert.match(err, /^photo\.jpg has arrived: bob~/m)

@@ -100,7 +100,7 @@ describe('p2pnode simulate', () => {
     assert.ok(direct > relayed && relayed > 0)
     assert.ok(Math.abs(direct + relayed - fetchable) + Math.abs(fetchable + none - 1) < 1e-9)
     const { out } = await command(`${line} --nat 80%`)
-    assert.match(out, /FETCHABLE .* DIRECT +RELAYED +NOT AT ALL\nauto +20 singleton/)
+    assert.match(out, /FETCHABLE .* DIRECT +RELAYED +UNREACHABLE\nauto +20 singleton/)
     assert.match(out, /\nreservations +12 /)
   })
 

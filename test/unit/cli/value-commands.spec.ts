@@ -102,7 +102,7 @@ describe('commands for values and questions', () => {
     const { code, out, err } = await command('sum broken')
     assert.equal(code, 9)
     assert.equal(out, '8.5\n')
-    assert.match(err, /not complete: 1 link failed\n {2}gone: 12D3\w+, asked by 12D3/)
+    assert.match(err, /incomplete: 1 link failed\n {2}gone: 12D3\w+, asked by 12D3/)
     const asJson = await command('sum broken --json')
     assert.deepEqual([asJson.code, asJson.objects()[0].missing], [9, [PEER]])
   })

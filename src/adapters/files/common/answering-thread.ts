@@ -44,7 +44,7 @@ export class AnsweringThread<Request, Answer> {
     this.#worker = worker
     worker.on('message', ([id, answer]: [number, Answer]) => this.#onAnswer(id, answer))
     worker.on('error', error => this.#end(worker, error instanceof Error ? error : new Error(String(error))))
-    worker.on('exit', () => this.#end(worker, new Error('its worker ended')))
+    worker.on('exit', () => this.#end(worker, new Error('its worker thread exited')))
     this.#rest(worker)
   }
 

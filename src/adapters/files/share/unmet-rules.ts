@@ -31,7 +31,7 @@ export class UnmetRules {
     for (const { path, lines } of files) {
       for (const { number, texts, guess } of lines) {
         const where = `${path}, line ${number}`
-        if (guess != null) this.#guesses.push(`${where}, is not in UTF-8 and counts as ${guess}`)
+        if (guess != null) this.#guesses.push(`${where}, is not valid UTF-8 and is read as ${guess}`)
         else this.#add(texts[0] ?? '', { folder, rules }, `${where}, hides nothing`)
       }
     }

@@ -85,7 +85,7 @@ export class Accounts {
     if (this.#accounts.length >= MAX_ACCOUNTS)
       throw new NodeError({
         code: 'conflict',
-        message: `there are ${MAX_ACCOUNTS} accounts: remove one first`
+        message: `the limit of ${MAX_ACCOUNTS} accounts is reached: remove one first`
       })
     const account = { name, role, createdAt: this.#now(), password: hash }
     await this.#save([...this.#accounts, account])

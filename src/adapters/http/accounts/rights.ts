@@ -40,7 +40,7 @@ export function isAtLeast(role: Role, least: Role): boolean {
 /** @throws HttpError `forbidden` */
 export function checkRole(role: Role, least: Role): void {
   if (!isAtLeast(role, least))
-    throw new HttpError('forbidden', `this needs the role ${least}; you are ${role}`)
+    throw new HttpError('forbidden', `this requires the role ${least}; your role is ${role}`)
 }
 
 /** Where a download goes is a path of this machine. @throws HttpError `forbidden` */
@@ -49,6 +49,6 @@ export function checkDownload(role: Role, request: { output?: unknown; onExists?
   if (request.output !== undefined || request.onExists === 'overwrite')
     throw new HttpError(
       'forbidden',
-      `only an admin chooses where a download goes, or overwrites files; you are ${role}`
+      `only an admin can choose the destination of a download or overwrite files; your role is ${role}`
     )
 }

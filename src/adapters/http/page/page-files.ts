@@ -43,7 +43,7 @@ export function addPage(app: Api, folder = join(dirname(packageJson()), 'dist', 
     app.get(path, { schema: { hide: true } as object }, async (request, reply) => {
       const { part } = request.params as { part?: string }
       if (part !== undefined && !PART.test(part))
-        throw new HttpError('not-found', 'the page has no such part')
+        throw new HttpError('not-found', 'no such file in the web interface')
       const body = await readFile(join(folder, file, part ?? '')).catch(cause => {
         throw new HttpError('not-found', 'the page is not built: run `npm run build:page`', { cause })
       })

@@ -79,7 +79,7 @@ async function* bodyOf(request: IncomingMessage, signal: AbortSignal): AsyncGene
   try {
     yield* transientChunks(request)
   } catch (error) {
-    const message = error instanceof HttpError ? error.message : 'the connection broke during the upload'
+    const message = error instanceof HttpError ? error.message : 'the connection was lost during the upload'
     throw badInput('body', message, error as Error)
   } finally {
     signal.removeEventListener('abort', cut)

@@ -12,8 +12,8 @@ export const LOCAL_NETWORK_HINT =
 const REASONS: readonly (readonly [RegExp, string])[] = [
   [/ECONNREFUSED/, 'nothing is listening there'],
   [/E(HOST|NET)UNREACH/, 'there is no route to it from this network'],
-  [/ENOTFOUND|EAI_AGAIN/, 'no machine with this name exists'],
-  [/ETIMEDOUT|timeout|aborted/i, 'nothing answers there'],
+  [/ENOTFOUND|EAI_AGAIN/, 'the host name cannot be resolved'],
+  [/ETIMEDOUT|timeout|aborted/i, 'the connection timed out'],
   [/blocked by gater\.denyOutbound/, 'it is blocked, or banned for protocol errors; see: p2pnode blocks'],
   [
     /closed connection/i,

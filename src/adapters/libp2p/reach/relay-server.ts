@@ -109,7 +109,7 @@ export class RelayServer {
       this.onGone(peer)
       // The protocol cannot withdraw a reservation, but a guest knows that it ends with the connection.
       for (const connection of connectionManager.getConnections(peer))
-        connection.abort(new Error('its reservation goes to a network that holds fewer'))
+        connection.abort(new Error('its reservation was reassigned to a network with fewer reservations'))
     }
     return evicted !== undefined
   }

@@ -40,7 +40,7 @@ export class DhtRecords implements ContentRouting {
     for await (const event of this.#dht.provide(CID.parse(cid), { signal })) {
       if (event.name === 'PEER_RESPONSE' && event.messageName === 'ADD_PROVIDER') stored++
     }
-    if (stored === 0) throw new Error(`nobody took the record of ${cid}`)
+    if (stored === 0) throw new Error(`no peer stored the provider record of ${cid}`)
   }
 
   async withdraw(cid: string): Promise<void> {

@@ -635,7 +635,7 @@ export class FolderJob {
   #ofMany(first: NodeError, count: number): NodeError {
     const all = this.#tree === undefined ? 0 : this.#tree.count + this.#tree.unread.length
     if (all < 2) return first
-    const message = `${count} of ${all} files could not be fetched: ${first.message}`
+    const message = `${count} of ${all} files could not be downloaded: ${first.message}`
     return new NodeError({ ...first.fault, message }, { cause: first })
   }
 }

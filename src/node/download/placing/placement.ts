@@ -213,7 +213,7 @@ export class Placement {
       if (file !== undefined && !(await this.#check(step, file))) changed.push(file.placed)
     })
     if (changed.length > 0 && this.copy.follow === undefined) {
-      const message = `${listed(changed.sort())} changed or disappeared on this disk during the download; get it again`
+      const message = `${listed(changed.sort())} changed or disappeared on this disk during the download; download it again`
       throw new NodeError({ code: 'incomplete', message })
     }
     for (const step of this.#gone) if (step.action === 'remove') await this.#remove(step)

@@ -209,7 +209,9 @@ describe('Remarks on ignore files', () => {
     await using folder = await temporaryFolder()
     await folder.write('Müller.txt')
     await folder.write('.p2pignore', inWindows('Müller.txt\r\n'))
-    assert.deepEqual(await remarks(folder), ['.p2pignore, line 1, is not in UTF-8 and counts as M?ller.txt'])
+    assert.deepEqual(await remarks(folder), [
+      '.p2pignore, line 1, is not valid UTF-8 and is read as M?ller.txt'
+    ])
   })
 })
 

@@ -162,7 +162,8 @@ describe('rights', () => {
       assert.equal((await ask(route)).statusCode, 401)
       for (const [i, role] of ROLES.entries()) {
         const { statusCode, body } = await ask(route, role)
-        const isRefused = statusCode === 403 && (route.startsWith('HEAD') || body.includes('needs the role'))
+        const isRefused =
+          statusCode === 403 && (route.startsWith('HEAD') || body.includes('requires the role'))
         assert.equal(isRefused, i < ROLES.indexOf(least), `${role}: ${statusCode} ${body}`)
       }
     })

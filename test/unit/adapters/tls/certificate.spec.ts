@@ -88,7 +88,7 @@ describe('certificate of a libp2p peer', () => {
     const key = await generateKeyPair('Ed25519')
     for (const extensions of [{ before: [other(true)] }, { after: [other(true)] }]) {
       const { cert } = await certificateWith(key, extensions)
-      await assert.rejects(peerOf(new X509Certificate(cert)), /a critical extension that is not known here/)
+      await assert.rejects(peerOf(new X509Certificate(cert)), /an unknown critical extension/)
     }
   })
 

@@ -84,7 +84,7 @@ describe('browse', () => {
     links.request = async function* (to, message, signal) {
       for await (const answer of honest(to, message, signal)) if (answer.type !== 'page') yield answer
     }
-    await assert.rejects(Array.fromAsync(browsing(links)), /only a part of its list/)
+    await assert.rejects(Array.fromAsync(browsing(links)), /an incomplete file list/)
     assert.equal(requests.filter(type => type === 'get-page-list').length, 20)
   })
 
@@ -100,7 +100,7 @@ describe('browse', () => {
       for await (const answer of honest(to, message, signal))
         yield answer.type === 'page' ? { ...answer, bytes: forged } : answer
     }
-    await assert.rejects(Array.fromAsync(browsing(links)), /only a part of its list/)
+    await assert.rejects(Array.fromAsync(browsing(links)), /an incomplete file list/)
   })
 
   it('sorts entries by path, those of a very long list in parts', async () => {

@@ -47,7 +47,7 @@ describe('ListedRows', () => {
 
   it('fetches for a terminal nothing that only another one has listed', async () => {
     await list('one', 'a')
-    const message = 'this terminal has no rows yet: search here first, or give a cid'
+    const message = 'this terminal has no search results yet: search here first, or give a cid'
     await assert.rejects(rows.get(1, 'two'), { message })
     rows = new ListedRows(store, assert.ifError)
     await assert.rejects(rows.get(1, 'two'), { message })

@@ -251,7 +251,7 @@ describe('questions of a node', () => {
     [{ op: 'median' as 'sum' }, 'op', /one of sum, count, mean, min, max; got "median"/],
     [{ name: '' }, 'name', /1 to 64 bytes/],
     [{ name: 'ñ'.repeat(33) }, 'name', /1 to 64 bytes/],
-    [{ op: 'count', name: 'bytes' }, 'name', /"sum bytes" adds them up/],
+    [{ op: 'count', name: 'bytes' }, 'name', /"sum bytes" for the total/],
     [{ timeoutMs: 0 }, 'timeoutMs', /from 1 to 120000/],
     [{ timeoutMs: 120_001 }, 'timeoutMs', /from 1 to 120000/]
   ]
