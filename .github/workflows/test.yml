@@ -1,0 +1,65 @@
+name: Test
+
+on:
+  push:
+  pull_request:
+  schedule:
+    - cron: '17 3 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    name: npm test (${{ matrix.os }})
+    if: github.event_name != 'schedule'
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: '^24.15'
+          cache: npm
+      - run: npm ci
+      - run: npm test
+
+  nightly:
+    name: ${{ matrix.command }}
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - command: .ci/run
+            minutes: 60
+          - command: .ci/run long
+            minutes: 150
+    runs-on: ubuntu-latest
+    timeout-minutes: ${{ matrix.minutes }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: '^24.15'
+      # Ubuntu's chromium package is a snap, which cannot read the tests' temporary files. With the runner's Chrome first
+      # on the PATH under that name, .ci/run installs no browser and the tests use Chrome.
+      - name: Provide Chrome as chromium
+        run: |
+          chrome=$(command -v google-chrome)
+          mkdir "$RUNNER_TEMP/browser"
+          ln -s "$chrome" "$RUNNER_TEMP/browser/chromium"
+          "$RUNNER_TEMP/browser/chromium" --version
+          echo "$RUNNER_TEMP/browser" >> "$GITHUB_PATH"
+      # Root is needed to install tools and to create network namespaces. sudo would reset the PATH.
+      - name: Run the tests as root
+        run: sudo env "PATH=$PATH" ${{ matrix.command }}
