@@ -2,6 +2,8 @@
  * Whether one public IP address of this node can be dialled. An inbound connection proves that it can. One failed dial-back
  * proves nothing: the tester may be at fault.
  */
+
+import { backoffMs } from '../base/backoff.ts'
 import type { PeerKey } from '../base/ports.ts'
 import { SAME_IP_MS } from './call-limits.ts'
 
@@ -70,6 +72,6 @@ export class Reachability {
   get #pauseMs(): number {
     if (this.verdict === 'reachable') return PROOF_MS
     if (this.verdict !== 'unreachable') return 0
-    return Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (this.#failures - FAILURES_NEEDED))
+    return backoffMs(this.#failures - FAILURES_NEEDED, FIRST_PAUSE_MS, LONGEST_PAUSE_MS)
   }
 }

@@ -2,6 +2,8 @@
  * Pulls what the catalog lacks: the page list of a provider, then the pages that differ, from a peer that told its
  * head; from another one when that fails. One pull for each provider, a few side by side.
  */
+
+import { backoffMs } from '../../base/backoff.ts'
 import { Counters } from '../../base/counters.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { CatalogLinks, HeadOpener, KnownCatalog, Wanted } from '../../catalog/index.ts'
@@ -195,7 +197,7 @@ export class CatalogPulls {
     this.counts.add(outcome)
     if (outcome === 'failed' || outcome === 'unfinished') {
       const tries = (this.#pauses.get(provider)?.tries ?? 0) + 1
-      const pause = Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (tries - 1))
+      const pause = backoffMs(tries - 1, FIRST_PAUSE_MS, LONGEST_PAUSE_MS)
       const outlastsNews = outcome === 'unfinished'
       this.#pauses.set(provider, { tries, until: clock.now() + pause, outlastsNews })
     } else if (outcome === 'partial') {

@@ -2,6 +2,7 @@
  * Keeps one folder up to date: each newer version becomes an update in the ordinary download queue.
  */
 
+import { backoffMs } from '../../base/backoff.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import { reasonOf, withReason } from '../../base/reasons.ts'
 import type { Download, Follow } from '../api/api.ts'
@@ -169,7 +170,7 @@ export class Follower {
         const isAway = error instanceof NodeError && 'isAway' in error.fault
         // A watch does not survive its disk, and files may change while that is elsewhere.
         if (isAway) await this.copy.close()
-        retryAt = performance.now() + Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 2 ** (isAway ? 0 : failures++))
+        retryAt = performance.now() + backoffMs(isAway ? 0 : failures++, FIRST_RETRY_MS, MAX_RETRY_MS)
       }
       this.#report()
       const untilCheck =

@@ -2,6 +2,7 @@
  * Learns the newest version of one followed folder: from its author, or from other followers while the author is offline.
  */
 import { setTimeout as wait } from 'node:timers/promises'
+import { backoffMs } from '../../base/backoff.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { HeadSeal } from '../../catalog/index.ts'
 import { decodeVersion, type VersionRequest } from '../../wire/follow-message.ts'
@@ -91,7 +92,7 @@ export class VersionWatch {
       onNews()
       await wait(MIN_PAUSE_MS * (isCurrent ? 1 : 5), undefined, { signal }).catch(onError)
       const longest = this.obstacle === 'unavailable' ? MAX_UNAVAILABLE_PAUSE_MS : MAX_PAUSE_MS
-      using pause = timeLimit(Math.min(longest, MIN_PAUSE_MS * 2 ** failures), signal)
+      using pause = timeLimit(backoffMs(failures, MIN_PAUSE_MS, longest), signal)
       if (!isCurrent) await peerChanges.after(seen, pause.signal)
     }
   }

@@ -3,6 +3,8 @@
  *
  * Pure. Somebody who was a neighbour, or whom the user named, is tried for ever; others until they failed often.
  */
+
+import { backoffMs } from '../../base/backoff.ts'
 import type { PeerKey, Random } from '../../base/ports.ts'
 
 /** How we know a candidate, best first. */
@@ -105,7 +107,7 @@ export class DialBook {
     candidate.failures++
     const isWanted = candidate.source === 'user' || candidate.source === 'neighbour'
     if (!isWanted && candidate.failures >= MAX_FAILURES) return this.#candidates.delete(key)
-    const pause = Math.min(FIRST_RETRY_MS * 2 ** (candidate.failures - 1), LONGEST_RETRY_MS[candidate.source])
+    const pause = backoffMs(candidate.failures - 1, FIRST_RETRY_MS, LONGEST_RETRY_MS[candidate.source])
     // A whole network that lost the same peer should not come back in the same instant.
     candidate.dialAt = now + pause * (0.75 + this.#random.next() / 2)
     return false

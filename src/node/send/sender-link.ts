@@ -3,6 +3,7 @@
  * sleeps or changes networks still gets its receipt.
  */
 import { setTimeout as wait } from 'node:timers/promises'
+import { backoffMs } from '../../base/backoff.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { Receipt, SendMessage } from '../../wire/send-message.ts'
 import { hasFault, NodeError } from '../api/errors.ts'
@@ -61,11 +62,11 @@ export class SenderLink {
   async run(proved: SendStream | undefined, signal: AbortSignal): Promise<void> {
     try {
       let answer = proved ?? (await this.#ports.connect(signal))
-      for (let pauseMs = MIN_PAUSE_MS; ; pauseMs = Math.min(MAX_PAUSE_MS, 2 * pauseMs)) {
+      for (let attempt = 0; ; attempt++) {
         if (typeof answer !== 'string') await this.#listen(answer, signal)
         else if (answer === 'unreachable' || answer === 'busy') this.#outages++
         else throw senderStopped()
-        await wait(pauseMs, undefined, { signal })
+        await wait(backoffMs(attempt, MIN_PAUSE_MS, MAX_PAUSE_MS), undefined, { signal })
         answer = await this.#ports.connect(signal)
       }
     } catch (error) {

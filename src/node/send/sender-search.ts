@@ -2,6 +2,7 @@
  * Finds the peer that sends with a code, and proves the code to it.
  */
 
+import { backoffMs } from '../../base/backoff.ts'
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import type { Reason } from '../../base/reasons.ts'
 import { Asking, addressCid, type SendCode } from '../../send/index.ts'
@@ -71,7 +72,7 @@ export class SenderSearch {
     try {
       // A node that has no neighbour by then can still ask the DHT.
       if (neighbours() === 0) await this.#nextJoin(joins.count, OTHERS_MS, over)
-      for (let pauseMs = MIN_PAUSE_MS; remainingMs() > 0; pauseMs = Math.min(MAX_PAUSE_MS, 2 * pauseMs)) {
+      for (let attempt = 0; remainingMs() > 0; attempt++) {
         const seen = joins.count
         for await (const peer of contacts() === 0 ? [] : this.#claimants(addressCid(code), over)) {
           if (tried.has(peer) || tried.size >= MAX_ANSWERERS) continue
@@ -80,6 +81,7 @@ export class SenderSearch {
           if (answer !== 'unknown' && answer !== 'unreachable') refusal = answer
           else if (tried.has(peer)) refusal = 'wrong'
         }
+        const pauseMs = backoffMs(attempt, MIN_PAUSE_MS, MAX_PAUSE_MS)
         // The sender may start only now, and a new neighbour may know it.
         await this.#nextJoin(seen, Math.max(0, Math.min(pauseMs, remainingMs())), over)
       }

@@ -2,6 +2,8 @@
  * What this node has written down in the DHT: "ask me for this cid". Only whole shares, which people pass on as links; any other
  * cid is found by a search.
  */
+
+import { backoffMs } from '../../base/backoff.ts'
 import { Counters } from '../../base/counters.ts'
 import type { Clock } from '../../base/ports.ts'
 import { parseCid } from '../../content/index.ts'
@@ -10,8 +12,8 @@ import type { ContentRouting } from './ports.ts'
 
 /** One record at a time, and pauses, ms: a record asks some twenty peers. */
 const PAUSE_MS = 1_000
-/** When nobody takes records, pauses grow up to this many. */
-const MAX_PAUSES = 300
+/** When nobody takes records, pauses grow up to this, ms. */
+const MAX_PAUSE_MS = 300 * PAUSE_MS
 const PROVIDE_TIMEOUT_MS = 30_000
 const MAX_RECORDS = 500
 /**
@@ -39,8 +41,8 @@ export class ProviderRecords {
   /** By cid: when its turn is, ms, and whether the DHT was told of it. Those of an earlier run are told again: addresses change. */
   readonly #records = new Map<string, { dueAt: number; isTold: boolean }>()
   #hasLeftovers = false
-  /** After failures, in pauses: how long to wait, and how much of it is left. */
-  #failurePauses = 0
+  #failures = 0
+  /** Ticks to skip after a failure. */
   #pausesLeft = 0
   #stopping = new AbortController()
   #running: Promise<void> | undefined
@@ -120,13 +122,13 @@ export class ProviderRecords {
     } catch (error) {
       if (this.#stopping.signal.aborted) return
       this.#records.set(cid, { dueAt: clock.now(), isTold: true })
-      this.#failurePauses = Math.min(MAX_PAUSES, 2 * this.#failurePauses + 1)
-      this.#pausesLeft = this.#failurePauses
+      // The next tick ends the first of these pauses.
+      this.#pausesLeft = backoffMs(++this.#failures, PAUSE_MS, MAX_PAUSE_MS) / PAUSE_MS - 1
       this.counts.add('failed')
       onError(error)
       return
     }
-    this.#failurePauses = 0
+    this.#failures = 0
     this.counts.add('provided')
   }
 

@@ -5,7 +5,6 @@
  *    └──holders of last time───────────────▶┘
  */
 import type { StoreVerdict } from '../../wire/index-message.ts'
-import { RELOCATE_MS } from './constants.ts'
 import type { KeyWords } from './keys.ts'
 
 export interface Publication<Peer, Key, Item> {
@@ -29,8 +28,8 @@ export interface Publication<Peer, Key, Item> {
   readonly takers: Map<Peer, number>
   /** Somebody may be nearer than those. */
   mustLocate: boolean
-  /** How long to wait for that the next time. */
-  relocateMs: number
+  /** How often in a row its holders were looked for early. */
+  relocations: number
   /** Requests to each holder that are not answered yet. */
   readonly waiting: Map<Peer, number>
   readonly verdicts: Record<StoreVerdict, number>
@@ -56,7 +55,7 @@ export function newPublication<Peer, Key, Item>(
     holders: [],
     takers: new Map(),
     mustLocate: false,
-    relocateMs: RELOCATE_MS,
+    relocations: 0,
     waiting: new Map(),
     verdicts: { stored: 0, enough: 0, full: 0, refused: 0 },
     isFull: false

@@ -5,6 +5,7 @@
  * last time: looking them up again costs more than telling them.
  */
 
+import { backoffMs } from '../../base/backoff.ts'
 import type { Random } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import { TokenBucket } from '../../base/token-bucket.ts'
@@ -244,11 +245,12 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
   /** Words of a young network move to those who join it: they are not left for half an hour where nobody looks. */
   #soonerIfLost(publication: Publication<Peer, Key, Item>, pauseMs: number): number {
     const isLost = publication.mustLocate || publication.holders.length < HOLDERS_PER_KEY
-    if (!isLost) publication.relocateMs = RELOCATE_MS
-    if (!isLost || publication.relocateMs >= pauseMs) return pauseMs
+    if (!isLost) publication.relocations = 0
+    const soonerMs = backoffMs(publication.relocations, RELOCATE_MS, pauseMs)
+    if (!isLost || soonerMs >= pauseMs) return pauseMs
     publication.mustLocate = true
-    publication.relocateMs *= 2
-    return publication.relocateMs / 2
+    publication.relocations++
+    return soonerMs
   }
 
   #rest(publication: Publication<Peer, Key, Item>, dueAt: number): void {

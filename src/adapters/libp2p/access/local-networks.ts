@@ -2,6 +2,7 @@
  * Identifies the networks that this machine is on, and the one that a connection comes from.
  */
 import type { Connection } from '@libp2p/interface'
+import { backoffMs } from '../../../base/backoff.ts'
 import type { Origin } from '../../../node/peers/access.ts'
 import type { LocalNetwork } from '../../../node/peers/lan-trust.ts'
 import { inSubnets, parseSubnet } from '../../../node/peers/subnet.ts'
@@ -50,7 +51,7 @@ export class LocalNetworks {
   #checkedAt = Date.now()
   /** When the last finished reading began. */
   #readAt = Number.NEGATIVE_INFINITY
-  #intervalMs = FIRST_INTERVAL_MS
+  #unchangedReadings = 0
   #hasChanged = false
 
   constructor(options: LocalNetworksOptions) {
@@ -68,8 +69,8 @@ export class LocalNetworks {
 
   /** Whether to read the tables now. Except on Linux, that starts two processes. */
   isDue(): boolean {
-    if (isReadingCheap() || this.#hasChanged || Math.abs(Date.now() - this.#readAt) >= this.#intervalMs)
-      return true
+    const intervalMs = backoffMs(this.#unchangedReadings, FIRST_INTERVAL_MS, LAST_INTERVAL_MS)
+    if (isReadingCheap() || this.#hasChanged || Math.abs(Date.now() - this.#readAt) >= intervalMs) return true
     return this.#options
       .connections()
       .some(connection => !this.covers(connection.timeline.open) && this.subnetsOf(connection).length > 0)
@@ -94,7 +95,7 @@ export class LocalNetworks {
     this.check()
     const startedAt = Date.now()
     const [own, attachments] = [lanInterfaces(), this.#attachments]
-    this.#intervalMs = this.#hasChanged ? FIRST_INTERVAL_MS : Math.min(2 * this.#intervalMs, LAST_INTERVAL_MS)
+    this.#unchangedReadings = this.#hasChanged ? 0 : this.#unchangedReadings + 1
     this.#hasChanged = false
     const { gateway, table } = await this.#readTables(own)
     for (const each of own) {

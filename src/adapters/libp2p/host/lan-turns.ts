@@ -1,6 +1,8 @@
 /**
  * When to ask and when to answer on one link, by RFC 6762. Pure.
  */
+
+import { backoffMs } from '../../../base/backoff.ts'
 import type { Random } from '../../../base/ports.ts'
 
 /** Pause after the first question, ms. Each is twice as long as the one before (section 5.2). */
@@ -31,7 +33,8 @@ export interface LanQuestion {
 export class LanTurns {
   readonly #random: Random
   #askAt = 0
-  #pauseMs = 0
+  /** Questions since the last restart. */
+  #asked = 0
   #answerAt = Number.POSITIVE_INFINITY
   #answeredAt = Number.NEGATIVE_INFINITY
   /** Questions that wait for the next answer, by their sender: nodes of one machine have the same. */
@@ -45,7 +48,7 @@ export class LanTurns {
   /** The network has changed: asks as if for the first time. */
   restart(now: number): void {
     this.#askAt = now + this.#within(DELAY_MS)
-    this.#pauseMs = FIRST_PAUSE_MS
+    this.#asked = 0
   }
 
   /** Nobody is left whom it found: asks anew, unless it has begun to within the last minute. Says whether it does. */
@@ -53,6 +56,10 @@ export class LanTurns {
     if (this.#pauseMs <= FREQUENT_PAUSE_MS) return false
     this.restart(now)
     return true
+  }
+
+  get #pauseMs(): number {
+    return backoffMs(this.#asked, FIRST_PAUSE_MS, LONGEST_PAUSE_MS)
   }
 
   /** When `take` has something to do, ms. */
@@ -65,7 +72,7 @@ export class LanTurns {
     const asks = now >= this.#askAt
     if (asks) {
       this.#askAt = now + this.#pauseMs
-      this.#pauseMs = Math.min(2 * this.#pauseMs, LONGEST_PAUSE_MS)
+      this.#asked++
     }
     const answers = now >= this.#answerAt
     if (answers) {

@@ -2,6 +2,7 @@
  * When a source that has gone is tried again: soon when it was of use, ever more rarely while it stays away.
  */
 
+import { backoffMs } from '../../../base/backoff.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 
@@ -47,7 +48,7 @@ export class SourceRetries {
     const useless = how === 'refused' && failures <= QUICK_REFUSALS ? REFUSED_PAUSE_MS : USELESS_PAUSE_MS
     const first = wasUseful ? (how === 'silent' ? SILENT_PAUSE_MS : FIRST_PAUSE_MS) : useless
     const awaitsPath = how === 'no-path' && failures <= QUICK_PATH_RETRIES
-    const pauseMs = awaitsPath ? NO_PATH_PAUSE_MS : Math.min(MAX_PAUSE_MS, first * 2 ** (failures - 1))
+    const pauseMs = awaitsPath ? NO_PATH_PAUSE_MS : backoffMs(failures - 1, first, MAX_PAUSE_MS)
     setMostRecent(
       this.#retries,
       peer,

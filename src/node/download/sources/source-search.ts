@@ -4,6 +4,7 @@
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import { abortable } from '../../../base/abort.ts'
+import { backoffMs } from '../../../base/backoff.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import type { JobPorts } from '../download-ports.ts'
@@ -35,7 +36,7 @@ export class SourceSearch {
   readonly #ports: SearchPorts
   #hungrySince: number | undefined
   #strangersAt = 0
-  #strangersPauseMs = MIN_PAUSE_MS
+  #strangerRounds = 0
   #wake: (() => void) | undefined
 
   constructor(cid: string, ports: SearchPorts) {
@@ -45,7 +46,7 @@ export class SourceSearch {
 
   /** Runs until `signal` aborts. Never rejects. */
   async run(signal: AbortSignal): Promise<void> {
-    let pauseMs = MIN_PAUSE_MS
+    let quietRounds = 0
     while (!signal.aborted) {
       let isNews = false
       try {
@@ -56,9 +57,10 @@ export class SourceSearch {
       } catch {
         // A search that fails found nothing; the next one may.
       }
-      if (isNews) pauseMs = MIN_PAUSE_MS
+      if (isNews) quietRounds = 0
+      const pauseMs = backoffMs(quietRounds, MIN_PAUSE_MS, MAX_PAUSE_MS)
       const woken = await this.#pause(Math.min(pauseMs, this.#untilStrangers()), signal)
-      pauseMs = woken ? MIN_PAUSE_MS : Math.min(MAX_PAUSE_MS, 2 * pauseMs)
+      quietRounds = woken ? 0 : quietRounds + 1
     }
   }
 
@@ -72,7 +74,7 @@ export class SourceSearch {
     const now = clock.now()
     if (isFed()) {
       this.#hungrySince = undefined
-      this.#strangersPauseMs = MIN_PAUSE_MS
+      this.#strangerRounds = 0
       return false
     }
     this.#hungrySince ??= now
@@ -90,8 +92,8 @@ export class SourceSearch {
       for await (const peer of finder.find(this.#cid, asking.signal)) isNews = join(peer) || isNews
     } finally {
       for (const each of [signal, secret]) each.removeEventListener('abort', end)
-      this.#strangersAt = clock.now() + this.#strangersPauseMs
-      this.#strangersPauseMs = Math.min(MAX_STRANGERS_PAUSE_MS, 2 * this.#strangersPauseMs)
+      this.#strangersAt =
+        clock.now() + backoffMs(this.#strangerRounds++, MIN_PAUSE_MS, MAX_STRANGERS_PAUSE_MS)
     }
     return isNews
   }
