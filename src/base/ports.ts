@@ -8,6 +8,16 @@ export type PeerKey = string
 /** Milliseconds since the epoch. Never assumed to be the same on two nodes. */
 export interface Clock {
   now(): number
+  /** Without them the system's timers are used. Timers that do not ask the clock always run in real time. */
+  readonly timers?: Timers | undefined
+}
+
+/** Timers never keep the process alive. `after` and `every` return a function that cancels. */
+export interface Timers {
+  /** Milliseconds since some fixed moment. Setting the time of day does not change it. */
+  uptime(): number
+  after(ms: number, task: () => void): () => void
+  every(ms: number, task: () => void): () => void
 }
 
 /** A source of chance; seeded in tests and in the simulator. */

@@ -6,7 +6,9 @@ import { HashPool, Scanner } from '../../src/adapters/files/index.ts'
 import { SqlitePublishedStore } from '../../src/adapters/sqlite/index.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
 import type { FileHasher } from '../../src/node/share/share-ports.ts'
+import { eventually } from '../../src/testnet/eventually.ts'
 import { writeTree } from '../support/file-tree.ts'
+import { ManualClock } from '../support/manual-clock.ts'
 import { cidOf, only, ShareFixture } from './share-fixture.ts'
 
 describe('Published paths that are absent', () => {
@@ -47,6 +49,17 @@ describe('Published paths that are absent', () => {
     net = await ShareFixture.start({ folder: net.folder, ports })
     await net.scan()
   }
+  /** @returns a function that lets time pass */
+  async function restartWithManualTimers(): Promise<(ms: number) => Promise<void>> {
+    const manual = new ManualClock()
+    const clock = { now: Date.now, timers: manual.timers }
+    await net.stop()
+    net = await ShareFixture.start({ folder: net.folder, ports: { ...ports, clock } })
+    return async ms => {
+      await manual.advance(ms)
+      net.aheadMs += ms
+    }
+  }
   function failFor(...names: string[]): void {
     beforeHash = path => {
       if (names.some(name => path.endsWith(name)))
@@ -69,9 +82,14 @@ describe('Published paths that are absent', () => {
   })
 
   it('publishes the rest while files are being written, and marks only the one that was published', async () => {
+    const pass = await restartWithManualTimers()
     await share({ log: 'a', kept: 'b' })
     await writeTree(root, { log: 'longer', fresh: 'c', note: 'd' })
-    beforeHash = path => /(log|fresh)$/.test(path) && appendFileSync(path, 'more')
+    beforeHash = async path => {
+      if (!/(log|fresh)$/.test(path)) return
+      appendFileSync(path, 'more')
+      if (net.announced.has('docs/note')) await pass(2_000)
+    }
     await net.scan()
     assert.deepEqual([marks(), net.paths], [['log'], ['docs/kept', 'docs/note']])
     assert.deepEqual(only(net).waiting, [
@@ -85,12 +103,16 @@ describe('Published paths that are absent', () => {
   })
 
   it('does not wait for a large file, but for every small one', async () => {
+    const pass = await restartWithManualTimers()
     await share({ film: 'a', small: 'b' })
     const small = Promise.withResolvers<void>()
     beforeHash = path => (path.endsWith('film') ? new Promise(() => {}) : small.promise)
     await truncate(join(root, 'film'), 2 ** 25)
     await writeTree(root, { small: 'changed', other: 'c' })
-    await net.until(() => only(net).waiting !== undefined)
+    await eventually(async () => {
+      await pass(2_000)
+      return only(net).waiting !== undefined
+    })
     assert.equal(version().root, undefined)
     small.resolve()
     await publishes('docs/other')

@@ -25,6 +25,8 @@ export interface OpenOptions {
   durable: boolean
   /** The file lies on a network disk. */
   onNetwork?: boolean
+  /** How long a write waits for another writer, ms. */
+  busyMs?: number | undefined
 }
 
 /**
@@ -39,9 +41,12 @@ const OLD_PAGES = `
 `
 
 /** Opens the file, or makes it. */
-export function openDatabase(path: string, { durable, onNetwork = false }: OpenOptions): DatabaseSync {
+export function openDatabase(
+  path: string,
+  { durable, onNetwork = false, busyMs = BUSY_MS }: OpenOptions
+): DatabaseSync {
   makeFile(path)
-  const database = connect(path, { timeout: BUSY_MS })
+  const database = connect(path, { timeout: busyMs })
   try {
     database.exec(`
       ${onNetwork ? OLD_PAGES : LOG}

@@ -52,6 +52,8 @@ export interface SqliteEntryStoreOptions {
   onNetwork?: boolean
   /** False: nobody tidies up, for tests that do it themselves. */
   tidy?: boolean
+  /** How long a write waits for another writer, ms. */
+  busyMs?: number
   /** Told where a damaged database was moved. The store is empty then. */
   onCorrupt?: (path: string, error: unknown) => void
   /** Told when the disk makes trouble. Everything is in memory then, and is written when that is over. */
@@ -84,7 +86,11 @@ export class SqliteEntryStore implements EntryStore {
   constructor(path: string, options: SqliteEntryStoreOptions = {}) {
     this.#path = path
     this.#options = options
-    this.#opening = { durable: options.durable ?? true, onNetwork: options.onNetwork ?? false }
+    this.#opening = {
+      durable: options.durable ?? true,
+      onNetwork: options.onNetwork ?? false,
+      busyMs: options.busyMs
+    }
     if (options.tidy !== false) {
       this.#schedule = new MaintenanceSchedule({
         path,

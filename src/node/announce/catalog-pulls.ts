@@ -12,6 +12,7 @@ import { MAX_SINGLE_PAGES } from '../../wire/limits.ts'
 import { pageHash, pagesRoot } from '../../wire/page.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { timersOf } from '../timing/timers.ts'
 
 /** Providers that are pulled at the same time. Each may hold about a MiB that has come. */
 const MAX_PULLS = 32
@@ -76,7 +77,7 @@ export class CatalogPulls {
 
   constructor(init: CatalogPullsInit) {
     this.#init = init
-    this.#pump = new DelayedTask(() => this.#start(), init.onError)
+    this.#pump = new DelayedTask(() => this.#start(), init.onError, timersOf(init.clock))
   }
 
   /** From now on what is wanted is pulled. `signal` ends all pulls. */

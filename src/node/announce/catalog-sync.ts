@@ -6,7 +6,7 @@
 
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import { Counters } from '../../base/counters.ts'
-import type { Clock, PeerKey } from '../../base/ports.ts'
+import type { Clock, PeerKey, Timers } from '../../base/ports.ts'
 import type { Problem } from '../../base/reasons.ts'
 import {
   type AnnounceTopic,
@@ -25,6 +25,7 @@ import { MAX_CLOCK_AHEAD_MS } from '../../wire/limits.ts'
 import type { Status } from '../api/api.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { timersOf } from '../timing/timers.ts'
 import { AnnouncementReceiver } from './announcement-receiver.ts'
 import { browse } from './browse.ts'
 import { CatalogAnswers } from './catalog-answers.ts'
@@ -90,6 +91,7 @@ export interface CatalogSyncInit {
 
 export class CatalogSync {
   readonly #init: CatalogSyncInit
+  readonly #timers: Timers
   readonly #opener: HeadOpener
   readonly #own: OwnCatalog
   readonly #known: KnownCatalog
@@ -113,7 +115,7 @@ export class CatalogSync {
   #toldVersion = 0
   #stopping: AbortController | undefined
   #running = AbortSignal.abort()
-  #expiry: NodeJS.Timeout | undefined
+  #stopExpiry: (() => void) | undefined
   #left = false
 
   constructor(init: CatalogSyncInit) {
@@ -121,6 +123,7 @@ export class CatalogSync {
     const now = clock.now()
     const onError = (error: unknown): void => init.onError?.(error)
     this.#init = init
+    this.#timers = timersOf(clock)
     this.#opener = new HeadOpener(seal)
     this.#own = new OwnCatalog({ self, nickname, store: own, seal, ttlS: HEAD_TTL_S, lastSeq })
     this.#known = new KnownCatalog({ self, store: others, now, onEntries: init.onEntries })
@@ -142,8 +145,8 @@ export class CatalogSync {
       isBlocked: init.isBlocked,
       onVerdict: (...about) => this.#onVerdict(...about)
     })
-    this.#publishing = new DelayedTask(() => this.#publish(), onError)
-    this.#settling = new DelayedTask(() => this.#settle(), onError)
+    this.#publishing = new DelayedTask(() => this.#publish(), onError, this.#timers)
+    this.#settling = new DelayedTask(() => this.#settle(), onError, this.#timers)
   }
 
   /** Resolves at once: publishing, pushing and pulling go on by themselves until `stop`, or until `signal` aborts. */
@@ -159,7 +162,7 @@ export class CatalogSync {
     this.#pushes.start(this.#running)
     this.#pulls.start(this.#running)
     this.#lookedOn = this.#init.clock.now()
-    this.#expiry = setInterval(() => this.#expire(), EXPIRE_MS).unref()
+    this.#stopExpiry = this.#timers.every(EXPIRE_MS, () => this.#expire())
     this.#publishing.within(this.#own.dirty ? 0 : START_GRACE_MS)
   }
 
@@ -167,7 +170,7 @@ export class CatalogSync {
   async stop(): Promise<void> {
     this.#init.links.serve(undefined)
     this.#init.topic.onAnnouncement(undefined)
-    clearInterval(this.#expiry)
+    this.#stopExpiry?.()
     this.#stopping?.abort()
     await Promise.all([
       this.#publishing.cancel(),
@@ -186,7 +189,7 @@ export class CatalogSync {
   change(added: Iterable<Entry>, removed: Iterable<EntryKey>): RefusedEntry[] {
     const refused = this.#own.change(added, removed)
     this.#counts.add('refused-entries', refused.length)
-    this.#changedAt = performance.now()
+    this.#changedAt = this.#timers.uptime()
     if (this.#own.dirty && !this.#running.aborted && !this.#left) {
       this.#settling.within(SETTLE_PAUSE * this.#settleMs)
       const earliest = this.#publishedAt + ANNOUNCE_DELAY_MS - this.#changedAt
@@ -338,7 +341,7 @@ export class CatalogSync {
 
   async #publish(): Promise<void> {
     if (this.#left || this.#running.aborted) return
-    const now = performance.now()
+    const now = this.#timers.uptime()
     if (this.#own.wide && now - this.#changedAt < QUIET_MS && now - this.#publishedAt < LONGEST_WAIT_MS) {
       this.#publishing.within(QUIET_MS)
       return
@@ -348,7 +351,7 @@ export class CatalogSync {
     if (!this.#own.needsHead) return
     try {
       await this.#settle()
-      this.#publishedAt = performance.now()
+      this.#publishedAt = this.#timers.uptime()
       this.#publishedOn = this.#init.clock.now()
       const published = await this.#own.publish(this.#init.clock.now())
       // What came meanwhile may still wait for a page.

@@ -11,6 +11,7 @@ import type { HeadNotice } from '../../wire/catalog-message.ts'
 import { MAX_HEADS_PER_FRAME } from '../../wire/limits.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { timersOf } from '../timing/timers.ts'
 
 /** How often heads of others are told: at once while that is rare, else what changed in 2 s goes together. */
 const PUSH_RATE = { burst: 20, perSecond: 1 / 2 }
@@ -57,7 +58,7 @@ export class HeadPushes {
   constructor(init: HeadPushesInit) {
     this.#init = init
     this.#rate = new TokenBucket(PUSH_RATE, init.clock.now())
-    this.#later = new DelayedTask(() => this.#pushAll(), init.onError)
+    this.#later = new DelayedTask(() => this.#pushAll(), init.onError, timersOf(init.clock))
   }
 
   start(signal: AbortSignal): void {

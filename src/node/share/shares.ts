@@ -14,6 +14,7 @@ import { NodeError } from '../api/errors.ts'
 import type { HoldTerms } from '../holdings/holdings.ts'
 import { temporaryNode } from '../temporary-node.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
+import { timersOf } from '../timing/timers.ts'
 import { EntryBatches } from './entries/entry-batches.ts'
 import { FOLDER_MIME } from './entries/share-entries.ts'
 import { type Download, FinishedDownloads, type PlacedFile } from './finished-downloads.ts'
@@ -118,7 +119,7 @@ export class Shares {
       updated: share => ports.emit({ type: 'share:updated', share }),
       onCacheError: error => ports.onCacheError?.(error),
       onError: error => ports.onError?.(error),
-      now: () => ports.clock.now()
+      clock: ports.clock
     })
   }
 
@@ -716,6 +717,7 @@ export class Shares {
       mimeOf,
       now: () => clock.now(),
       uptime,
+      timers: timersOf(clock),
       isUpdating: () => saved.kind === 'download' && this.#ports.isUpdating?.(saved.path) === true,
       onDeleted: () => this.#inBackground(this.#onDeleted(saved)),
       onWithheld: path => this.#ports.emit({ type: 'share:withheld', id: saved.id, path }),

@@ -1,31 +1,39 @@
 /**
  * A task that runs once for many reasons to run it: the first reason starts the clock, the others join in.
  */
+import type { Timers } from '../../base/ports.ts'
+import { systemTimers } from './timers.ts'
+
 export class DelayedTask {
   readonly #task: () => Promise<void> | void
   readonly #onError: (error: unknown) => void
-  #timer: NodeJS.Timeout | undefined
+  readonly #timers: Timers
+  #cancelTimer: (() => void) | undefined
   #dueAt = Infinity
   #running: Promise<void> | undefined
 
-  constructor(task: () => Promise<void> | void, onError: (error: unknown) => void) {
+  constructor(
+    task: () => Promise<void> | void,
+    onError: (error: unknown) => void,
+    timers: Timers = systemTimers
+  ) {
+    this.#timers = timers
     this.#task = task
     this.#onError = onError
   }
 
   /** Runs the task within `delayMs`, sooner if that was planned already. A run that has begun does not count. */
   within(delayMs: number): void {
-    const dueAt = performance.now() + delayMs
+    const dueAt = this.#timers.uptime() + delayMs
     if (dueAt >= this.#dueAt) return
-    clearTimeout(this.#timer)
+    this.#cancelTimer?.()
     this.#dueAt = dueAt
-    this.#timer = setTimeout(() => this.#run(), delayMs)
-    this.#timer.unref()
+    this.#cancelTimer = this.#timers.after(delayMs, () => this.#run())
   }
 
   /** Forgets what was planned, and waits for a run that has begun. */
   async cancel(): Promise<void> {
-    clearTimeout(this.#timer)
+    this.#cancelTimer?.()
     this.#dueAt = Infinity
     await this.#running
   }

@@ -8,6 +8,7 @@ import { Counters } from '../../base/counters.ts'
 import type { Clock } from '../../base/ports.ts'
 import { parseCid } from '../../content/index.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { timersOf } from '../timing/timers.ts'
 import type { ContentRouting } from './ports.ts'
 
 /** One record at a time, and pauses, ms: a record asks some twenty peers. */
@@ -29,15 +30,12 @@ export interface ProviderRecordsInit {
   /** Records are of use: the catalogues of a small network know who has what anyway. */
   isNeeded(): boolean
   clock: Clock
-  /** Between records. Default: 1 s. */
-  pauseMs?: number
   onError(error: unknown): void
 }
 
 export class ProviderRecords {
   readonly counts = new Counters<'provided' | 'withdrawn' | 'failed'>()
   readonly #init: ProviderRecordsInit
-  readonly #pauseMs: number
   /** By cid: when its turn is, ms, and whether the DHT was told of it. Those of an earlier run are told again: addresses change. */
   readonly #records = new Map<string, { dueAt: number; isTold: boolean }>()
   #hasLeftovers = false
@@ -46,19 +44,18 @@ export class ProviderRecords {
   #pausesLeft = 0
   #stopping = new AbortController()
   #running: Promise<void> | undefined
-  #timer: NodeJS.Timeout | undefined
+  #stopTicks: (() => void) | undefined
 
   constructor(init: ProviderRecordsInit) {
     this.#init = init
-    this.#pauseMs = init.pauseMs ?? PAUSE_MS
   }
 
   start(): void {
-    this.#timer = setInterval(() => this.#tick(), this.#pauseMs).unref()
+    this.#stopTicks = timersOf(this.#init.clock).every(PAUSE_MS, () => this.#tick())
   }
 
   async stop(): Promise<void> {
-    clearInterval(this.#timer)
+    this.#stopTicks?.()
     this.#stopping.abort()
     await this.#running
   }

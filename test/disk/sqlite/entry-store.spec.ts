@@ -44,7 +44,8 @@ describe('SqliteEntryStore', () => {
   })
 
   function open(options: SqliteEntryStoreOptions = {}): SqliteEntryStore {
-    const store = new SqliteEntryStore(path, { tidy: false, ...options })
+    // Without the maintenance thread, no other writer is worth waiting for.
+    const store = new SqliteEntryStore(path, { tidy: false, ...(!options.tidy && { busyMs: 0 }), ...options })
     stores.push(store)
     return store
   }

@@ -4,7 +4,8 @@
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { SeenTable } from '../../../base/seen-table.ts'
 import type { ProviderCheck } from '../../search/ports.ts'
-import { timeLimit } from '../../timing/time-limit.ts'
+import { timeLimitOn } from '../../timing/time-limit.ts'
+import { timersOf } from '../../timing/timers.ts'
 import type { BlockClient, HaveAnswer } from '../download-ports.ts'
 
 /** For one provider, which may have to be dialled, ms. */
@@ -39,8 +40,8 @@ export class ProviderProbe implements ProviderCheck {
   }
 
   async has(peer: PeerKey, cid: string, ended: AbortSignal): Promise<boolean | null> {
-    const { client, canReach, reach } = this.#options
-    using limit = timeLimit(TIMEOUT_MS, ended)
+    const { client, canReach, reach, clock } = this.#options
+    using limit = timeLimitOn(timersOf(clock), TIMEOUT_MS, ended)
     const { signal } = limit
     try {
       if (!canReach(peer)) await this.#locate(peer, signal)
@@ -65,7 +66,7 @@ export class ProviderProbe implements ProviderCheck {
     if (locate === undefined || this.#locating >= MAX_LOCATING || now - at < LOCATED_MS) return
     this.#located.set(peer, now, now)
     this.#locating++
-    using limit = timeLimit(LOCATE_MS, signal)
+    using limit = timeLimitOn(timersOf(clock), LOCATE_MS, signal)
     try {
       await locate(peer, limit.signal)
     } finally {

@@ -4,10 +4,12 @@
  */
 
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
+import type { Clock } from '../../../base/ports.ts'
 import type { RefusedEntry } from '../../../catalog/index.ts'
 import type { Entry, EntryKey } from '../../../wire/entry.ts'
 import type { Share } from '../../api/api.ts'
 import type { Holdings, HoldTerms } from '../../holdings/holdings.ts'
+import { timersOf } from '../../timing/timers.ts'
 import type { EntrySink, FileFacts, HashCache, HashedFile } from '../share-ports.ts'
 
 /** Between two batches, ms; after a silence news wait for company only this long. */
@@ -43,7 +45,7 @@ export interface EntryBatchesPorts {
   onCacheError?: (error: unknown) => void
   /** Told what should not have happened; the shares go on. */
   onError?: (error: unknown) => void
-  now(): number
+  clock: Clock
 }
 
 export class EntryBatches {
@@ -54,7 +56,7 @@ export class EntryBatches {
   #removed = new Map<string, EntryKey>()
   /** Entries whose file is hashed again, by path. */
   readonly #outdated = new Map<string, EntryKey>()
-  #withdrawal: NodeJS.Timeout | undefined
+  #cancelWithdrawal: (() => void) | undefined
   #views = new Map<string, () => Share>()
   readonly #held = new Map<Entry, Disposable>()
   readonly #onFlushed: Array<() => void> = []
@@ -99,7 +101,7 @@ export class EntryBatches {
     this.#added.delete(addedKey(shared))
     if (isPublic(shared)) this.#outdated.set(entry.path, { cid: entry.cid, path: entry.path })
     if (file != null) this.#removeFile(entry, file)
-    this.#withdrawal ??= setTimeout(() => this.#withdrawOutdated(), OUTDATED_MS).unref()
+    this.#cancelWithdrawal ??= timersOf(this.#ports.clock).after(OUTDATED_MS, () => this.#withdrawOutdated())
   }
 
   /** Not served from now on, withdrawn with the next batch. */
@@ -117,13 +119,13 @@ export class EntryBatches {
    * @param isOver - the cache is not to be used any more
    */
   async forgetLost(isOver: () => boolean): Promise<void> {
-    const { cache, holdings, now } = this.#ports
+    const { cache, holdings, clock } = this.#ports
     try {
       for (let some = cache.sharedAfter(''); some.length > 0; ) {
         this.flush()
         const lost = some.filter(({ absolute }) => !holdings.hasPath(absolute))
         const paths = lost.map(({ absolute }) => absolute)
-        if (paths.length > 0) cache.forget(paths, now())
+        if (paths.length > 0) cache.forget(paths, clock.now())
         await yieldToOthers()
         if (isOver()) return
         some = cache.sharedAfter(some.at(-1)?.absolute as string)
@@ -160,8 +162,8 @@ export class EntryBatches {
   }
 
   #withdrawOutdated(): void {
-    clearTimeout(this.#withdrawal)
-    this.#withdrawal = undefined
+    this.#cancelWithdrawal?.()
+    this.#cancelWithdrawal = undefined
     for (const path of [...this.#outdated.keys()]) this.#withdraw(path)
   }
 
@@ -228,7 +230,7 @@ export class EntryBatches {
     this.#forgotten = new Set()
     try {
       // Forgotten first: a file that was changed was forgotten and hashed again.
-      if (forgotten.size > 0) this.#ports.cache.forget([...forgotten], this.#ports.now())
+      if (forgotten.size > 0) this.#ports.cache.forget([...forgotten], this.#ports.clock.now())
       if (hashed.length > 0) this.#ports.cache.put(hashed)
     } catch (error) {
       this.#ports.onCacheError?.(error)

@@ -1,6 +1,8 @@
 /**
  * Hashes the files of one share, and knows how far that is. What is hashed becomes an entry.
  */
+
+import type { Timers } from '../../../base/ports.ts'
 import { buildManifest } from '../../../content/index.ts'
 import type { HashProgress } from '../../api/api.ts'
 import type { EntryBatches } from '../entries/entry-batches.ts'
@@ -20,6 +22,7 @@ export interface HashingPorts {
   batches: EntryBatches
   /** Ms since some moment, whoever sets the clock. */
   uptime(): number
+  timers: Pick<Timers, 'after'>
 }
 
 export class ShareHashing {
@@ -61,7 +64,7 @@ export class ShareHashing {
   }
 
   #enqueue(known: KnownFile, file: FileFacts, since = this.#ports.uptime()): void {
-    const { queue, uptime } = this.#ports
+    const { queue, uptime, timers } = this.#ports
     const { files, published, signal, onProgress, onChange } = this.#share
     const meter = this.#meter ?? new HashMeter(uptime)
     this.#meter = meter
@@ -71,7 +74,7 @@ export class ShareHashing {
     }
     // The first version of a share is complete, however long that takes.
     const mayPassOver = file.size >= LARGE_BYTES && published.hasPublished
-    const timer = mayPassOver ? setTimeout(() => passOver('hashing'), PATIENCE_MS).unref() : undefined
+    const cancelTimer = mayPassOver ? timers.after(PATIENCE_MS, () => passOver('hashing')) : undefined
     queue.add({
       file,
       signal,
@@ -86,7 +89,7 @@ export class ShareHashing {
         onProgress()
       },
       done: outcome => {
-        clearTimeout(timer)
+        cancelTimer?.()
         meter.end(hashed)
         if (files.isCurrent(known)) this.#onHashed(known, outcome, since)
       }

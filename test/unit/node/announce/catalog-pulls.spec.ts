@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { setTimeout } from 'node:timers/promises'
 import {
   type CatalogLinks,
   type CatalogServer,
@@ -15,11 +14,14 @@ import { CatalogPulls } from '../../../../src/node/announce/catalog-pulls.ts'
 import { eventually } from '../../../../src/testnet/eventually.ts'
 import type { CatalogMessage } from '../../../../src/wire/catalog-message.ts'
 import type { SignedHead } from '../../../../src/wire/head.ts'
+import { ManualClock } from '../../../support/manual-clock.ts'
 import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'
 import { entries, fakeSeal, ownCatalog, peer, publishAll } from '../../catalog/fixtures.ts'
 
 const NOW = 1_750_000_000_000
 const clock = { now: () => NOW }
+/** Longer than the delay before a pull, shorter than any pause after one. */
+const MOMENT_MS = 200
 const [SELF, ANA, BOB] = [peer('self'), peer('ana'), peer('bob')]
 
 type Answering = (request: CatalogMessage) => AsyncIterable<CatalogMessage>
@@ -30,8 +32,7 @@ async function puller(
   answering: (honest: Answering, own: OwnCatalog) => Record<string, Answering>,
   limits: KnownCatalogInit['limits'] = {}
 ) {
-  let now = NOW
-  const clock = { now: () => now }
+  const clock = new ManualClock(NOW)
   const own = ownCatalog('ana')
   own.change(entries(count), [])
   const { signed } = await publishAll(own, NOW)
@@ -67,9 +68,9 @@ async function puller(
     pulls,
     changed,
     errors,
-    later: (ms: number) => {
-      now += ms
-    },
+    clock,
+    /** Lets the delay before a pull pass. */
+    pull: () => clock.advance(MOMENT_MS),
     async [Symbol.asyncDispose]() {
       stopping.abort()
       await pulls.stop()
@@ -135,8 +136,9 @@ describe('CatalogPulls', () => {
   for (const { name, bad } of tellers) {
     it(`asks another teller when one ${name}`, async () => {
       await using node = await puller(600, honest => ({ [BOB]: bad(honest), [ANA]: honest }))
-      await eventually(() => assert.equal(node.store.count(ANA), 600))
-      await eventually(() => assert.deepEqual(node.changed, [ANA]))
+      await node.pull()
+      assert.equal(node.store.count(ANA), 600)
+      assert.deepEqual(node.changed, [ANA])
       assert.equal(node.known.isComplete(), true)
       assert.equal(node.pulls.counts.get('teller-failed'), 1)
       assert.deepEqual(node.errors, [])
@@ -145,25 +147,28 @@ describe('CatalogPulls', () => {
 
   it('pauses when all tellers failed, and goes on at once when somebody else tells', async () => {
     await using node = await puller(3, () => ({ [BOB]: () => broken() }))
-    await eventually(() => node.pulls.counts.get('failed') === 1)
+    await node.pull()
+    assert.equal(node.pulls.counts.get('failed'), 1)
     assert.equal(node.store.count(), 0)
     node.pulls.wake()
     node.pulls.wake(ANA)
-    await eventually(() => node.pulls.counts.get('failed') === 2)
+    await node.pull()
+    assert.equal(node.pulls.counts.get('failed'), 2)
   })
 
   it('does not try again at each head of a provider that has too much @slow', async () => {
     await using node = await puller(900, honest => ({ [ANA]: honest }), { maxEntries: 2_000 })
-    await eventually(() => node.pulls.counts.get('partial') === 1)
+    await node.pull()
+    assert.equal(node.pulls.counts.get('partial'), 1)
     node.own.change(entries(1, 'new'), [])
     const { signed } = await publishAll(node.own, NOW + 1)
     node.known.onHead(signed, 0, ANA, NOW)
     node.pulls.wake(ANA)
-    await setTimeout(200)
+    await node.pull()
     assert.equal(node.pulls.counts.get('partial'), 1)
-    node.later(60_000)
-    node.pulls.wake()
-    await eventually(() => node.pulls.counts.get('partial') === 2)
+    await node.clock.advance(60_000)
+    await node.pull()
+    assert.equal(node.pulls.counts.get('partial'), 2)
   })
 
   it('keeps the part of a provider that its teller keeps, tells of it, and takes the rest from who has it @slow', async () => {
@@ -175,7 +180,8 @@ describe('CatalogPulls', () => {
       assert.equal(bob.known.notices(SELF, 0, NOW).heads.length, 1)
       return { [BOB]: bob.answers, [ANA]: request => (isAnaHere ? honest : bob.answers)(request) }
     })
-    await eventually(() => node.pulls.counts.get('partial') === 1)
+    await node.pull()
+    assert.equal(node.pulls.counts.get('partial'), 1)
     assert.deepEqual([part > 0 && part <= 500, node.store.count(ANA)], [true, part])
     assert.equal(node.known.isComplete(), false)
     assert.equal(node.known.notices(peer('cleo'), 0, NOW).heads.length, 1)
@@ -183,10 +189,11 @@ describe('CatalogPulls', () => {
     assert.deepEqual([...node.known.wanted()], [])
 
     isAnaHere = true
-    node.later(60_000)
+    await node.clock.advance(60_000)
     node.known.onHead(node.own.current as SignedHead, 0, ANA, NOW)
     node.pulls.wake(ANA)
-    await eventually(() => node.known.isComplete())
+    await node.pull()
+    assert.ok(node.known.isComplete())
     assert.equal(node.store.count(ANA), 900)
   })
 
@@ -198,14 +205,15 @@ describe('CatalogPulls', () => {
       part = bob.known.stats().entries
       return { [ANA]: request => (isAnaUp ? honest(request) : broken()), [BOB]: bob.answers }
     })
-    await eventually(() => assert.deepEqual(node.changed, [ANA]))
+    await node.pull()
+    assert.deepEqual(node.changed, [ANA])
     assert.equal(node.store.count(ANA), part)
     assert.equal(node.known.notices(peer('cleo'), 0, NOW).heads.length, 1)
 
     isAnaUp = true
-    node.later(60_000)
-    node.pulls.wake()
-    await eventually(() => node.known.isComplete())
+    await node.clock.advance(60_000)
+    await node.pull()
+    assert.ok(node.known.isComplete())
     assert.equal(node.store.count(ANA), 600)
   })
 
@@ -213,7 +221,8 @@ describe('CatalogPulls', () => {
     await using node = await puller(3, honest => ({ [ANA]: honest }))
     node.own.change(entries(5), [])
     await publishAll(node.own, NOW + 1)
-    await eventually(() => assert.equal(node.store.count(ANA), 5))
+    await node.pull()
+    assert.equal(node.store.count(ANA), 5)
     assert.equal(node.known.head(ANA)?.head.seq, NOW + 1)
   })
 
@@ -264,6 +273,7 @@ describe('CatalogPulls', () => {
     const node = await puller(3, honest => ({ [ANA]: honest }))
     await node[Symbol.asyncDispose]()
     node.pulls.wake()
+    await node.pull()
     assert.equal(node.store.count(), 0)
   })
 })
@@ -286,6 +296,7 @@ describe('CatalogPulls of many providers', () => {
       return wanted.call(known, skip)
     }
     const asked: Array<{ to: string; provider: string }> = []
+    const clock = new ManualClock(NOW)
     const pulls = new CatalogPulls({
       known,
       opener: new HeadOpener(fakeSeal(SELF)),
@@ -299,14 +310,14 @@ describe('CatalogPulls of many providers', () => {
         },
         serve: () => {}
       },
-      clock: { now: () => NOW },
+      clock,
       onChange: () => {},
       onError: error => assert.fail(String(error))
     })
     const stopping = new AbortController()
     pulls.start(stopping.signal)
-    await eventually(() => assert.equal(asked.length, 12))
-    await setTimeout(200)
+    await clock.advance(MOMENT_MS)
+    assert.equal(asked.length, 12)
     stopping.abort()
     await pulls.stop()
     // One for batches, and one for the rest.

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict'
-import { mock } from 'node:test'
 import { setImmediate as turn } from 'node:timers/promises'
 import type { CatalogServer, Published } from '../../../../src/catalog/index.ts'
 import { CatalogSync, HEAD_TTL_S, REFRESH_MS } from '../../../../src/node/announce/catalog-sync.ts'
-import { eventually } from '../../../../src/testnet/eventually.ts'
 import { decodeAnnouncement } from '../../../../src/wire/announcement.ts'
 import { decodeHead } from '../../../../src/wire/head.ts'
+import { ManualClock } from '../../../support/manual-clock.ts'
 import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'
 import { entries, entry, fakeSeal, ownCatalog, peer, publishAll } from '../../catalog/fixtures.ts'
 
@@ -16,8 +15,7 @@ const DAY_MS = 86_400_000
 
 /** A node whose neighbours are a test; looks after its heads at each `tick`. */
 async function alone(options: { lastSeq?: number } = {}) {
-  mock.timers.enable({ apis: ['setInterval'] })
-  let now = NOW
+  const clock = new ManualClock(NOW)
   const published: Uint8Array[] = []
   let server: CatalogServer | undefined
   let onAnnouncement: ((bytes: Uint8Array, from: string) => Promise<unknown>) | undefined
@@ -47,11 +45,12 @@ async function alone(options: { lastSeq?: number } = {}) {
         onAnnouncement = handler
       }
     },
-    clock: { now: () => now },
+    clock,
     lastSeq: options.lastSeq ?? 0
   })
   await sync.start(new AbortController().signal)
   return {
+    clock,
     sync,
     onHeads: async (...heads: Parameters<CatalogServer['onHeads']>) => await server?.onHeads(...heads),
     store,
@@ -66,13 +65,13 @@ async function alone(options: { lastSeq?: number } = {}) {
     /** Its provider itself brings it by the topic. */
     hear: async ({ signed, announcement }: Published) =>
       await onAnnouncement?.(announcement, signed.head.provider),
-    tick(ms: number) {
-      now += ms
-      mock.timers.tick(30_000)
+    /** Half a minute passes, in which the time of day moves by `ms`. */
+    async tick(ms: number) {
+      clock.jump(ms - 30_000)
+      await clock.advance(30_000)
     },
     async [Symbol.asyncDispose]() {
       await sync.stop()
-      mock.timers.reset()
     }
   }
 }
@@ -86,12 +85,13 @@ async function headsOfAna(): Promise<Published[]> {
 }
 
 describe('CatalogSync', () => {
-  it('renews its head when the machine has slept for longer than it lasts @slow', async () => {
+  it('renews its head when the machine has slept for longer than it lasts', async () => {
     await using node = await alone()
     node.sync.change([entry('share/a')], [])
-    await eventually(async () => assert.equal((await node.seqs()).length, 1))
-    node.tick(REFRESH_MS)
-    await eventually(async () => assert.equal((await node.seqs()).length, 2))
+    await node.tick(30_000)
+    assert.equal((await node.seqs()).length, 1)
+    await node.tick(REFRESH_MS)
+    assert.equal((await node.seqs()).length, 2)
   })
 
   it('puts much that waits into pages in steps that leave others a turn, also when a head is due meanwhile @slow', async () => {
@@ -100,16 +100,17 @@ describe('CatalogSync', () => {
     const { batch } = node.store
     node.store.batch = run => {
       steps++
-      // So slow a disk that the head is due before all is in pages.
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60)
       return batch.call(node.store, run) as never
     }
     node.sync.change(entries(3_000), [])
+    // Few timers lie before that of the head, so it is due long before the last step.
+    const passing = node.clock.advance(5_000)
     let most = 0
     for (let before = 0; (await node.seqs()).length === 0; before = steps) {
       await turn()
       most = Math.max(most, steps - before)
     }
+    await passing
     assert.ok(steps > 20, `${steps}`)
     assert.equal(most, 1)
   })
@@ -118,12 +119,12 @@ describe('CatalogSync', () => {
     await using node = await alone()
     for (const head of await headsOfAna()) await node.hear(head)
     assert.equal(node.store.count(ANA), 3)
-    node.tick(DAY_MS)
+    await node.tick(DAY_MS)
     assert.equal(node.store.count(ANA), 3)
-    node.tick(-DAY_MS)
-    node.tick(30_000)
+    await node.tick(-DAY_MS)
+    await node.tick(30_000)
     assert.equal(node.store.count(ANA), 3)
-    for (let at = 0; at < HEAD_TTL_S * 1_000; at += REFRESH_MS / 2) node.tick(REFRESH_MS / 2)
+    for (let at = 0; at < HEAD_TTL_S * 1_000; at += REFRESH_MS / 2) await node.tick(REFRESH_MS / 2)
     assert.equal(node.store.count(ANA), 0)
   })
 
@@ -140,7 +141,7 @@ describe('CatalogSync', () => {
       }
       assert.equal(node.sync.warnings().length, 1)
       assert.match(node.sync.warnings()[0]?.message ?? '', warning)
-      node.tick(offMs)
+      await node.tick(offMs)
       assert.deepEqual(node.sync.warnings(), [])
     })
   }
@@ -156,14 +157,14 @@ describe('CatalogSync', () => {
     assert.deepEqual(node.sync.warnings(), [])
   })
 
-  it('numbers heads by the clock again when it was years ahead, once somebody shows that it is right now @slow', async () => {
+  it('numbers heads by the clock again when it was years ahead, once somebody shows that it is right now', async () => {
     const ahead = NOW + 1_000 * DAY_MS
     await using node = await alone({ lastSeq: ahead })
     node.sync.change([entry('share/a')], [])
-    await eventually(async () => assert.deepEqual(await node.seqs(), [ahead + 1]))
-    node.tick(30_000)
+    await node.tick(30_000)
+    assert.deepEqual(await node.seqs(), [ahead + 1])
     for (const head of await headsOfAna()) await node.hear(head)
-    node.tick(30_000)
-    await eventually(async () => assert.deepEqual((await node.seqs()).slice(1), [NOW + 60_000]))
+    await node.tick(30_000)
+    assert.deepEqual((await node.seqs()).slice(1), [NOW + 60_000])
   })
 })

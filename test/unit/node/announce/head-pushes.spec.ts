@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import type { KnownCatalog, OwnCatalog } from '../../../../src/catalog/index.ts'
 import { HeadPushes } from '../../../../src/node/announce/head-pushes.ts'
-import { eventually } from '../../../../src/testnet/eventually.ts'
 import type { CatalogMessage } from '../../../../src/wire/catalog-message.ts'
+import { ManualClock } from '../../../support/manual-clock.ts'
 
 const HEADS = 250
 
 /** A node with many heads of others, and one neighbour that can leave and come back. `mesh`: peers that the topic reaches. */
 function pusher(mesh: string[] = []) {
-  let now = 0
+  const clock = new ManualClock()
   let isThere = true
   let version = 1
   const pushed: number[] = []
@@ -32,11 +32,12 @@ function pusher(mesh: string[] = []) {
       serve: () => {}
     },
     topic: { mesh: () => mesh, publish: async () => mesh, onAnnouncement: () => {} },
-    clock: { now: () => now },
+    clock,
     onError: error => assert.fail(String(error))
   })
   const stopping = new AbortController()
   return {
+    clock,
     pushes,
     pushed,
     asked,
@@ -48,57 +49,58 @@ function pusher(mesh: string[] = []) {
       pushes.soon()
     },
     /** The neighbour says hello again. */
-    async comeBack(atMs: number) {
-      now = atMs
+    async comeBack() {
       isThere = false
       pushes.forget('ann')
       isThere = true
       pushed.length = 0
       pushes.now()
-      await eventually(() => pushed.length > 0)
+      await clock.advance(0)
     }
   }
 }
 
 describe('HeadPushes', () => {
   it('tells a neighbour all heads, a hundred at a time', async () => {
-    const { pushes, pushed, stopping } = pusher()
+    const { clock, pushes, pushed, stopping } = pusher()
     pushes.start(stopping.signal)
-    await eventually(() => pushed.length === 3)
+    await clock.advance(0)
     assert.deepEqual(pushed, [100, 100, HEADS + 1 - 200])
     stopping.abort()
     await pushes.stop()
   })
 
-  it('tells what changes now and then at once, and what changes all the time every two seconds @slow', async () => {
-    const { pushes, pushed, stopping, change } = pusher()
+  it('tells what changes now and then at once, and what changes all the time every two seconds', async () => {
+    const { clock, pushes, pushed, stopping, change } = pusher()
     pushes.start(stopping.signal)
-    await eventually(() => pushed.length === 3)
+    await clock.advance(0)
     pushed.length = 0
     for (let told = 1; told <= 20; told++) {
       change()
-      await eventually(() => pushed.length === told)
+      await clock.advance(50)
+      assert.equal(pushed.length, told)
     }
-    const start = performance.now()
     for (let i = 0; i < 5; i++) change()
-    await eventually(() => pushed.length > 20)
-    assert.ok(performance.now() - start > 1_900)
+    // The first of the twenty was told 950 ms ago.
+    await clock.advance(1_000)
+    assert.equal(pushed.length, 20)
+    await clock.advance(100)
     assert.deepEqual(pushed.slice(20), [1])
     stopping.abort()
     await pushes.stop()
   })
 
   it('leaves to the topic what the topic brings, but for a newcomer', async () => {
-    const { pushes, pushed, asked, own, stopping, change } = pusher(['ann'])
+    const { clock, pushes, pushed, asked, own, stopping, change } = pusher(['ann'])
     pushes.start(stopping.signal)
-    await eventually(() => pushed.length === 3)
+    await clock.advance(0)
     assert.equal(asked[0], false)
     assert.equal(asked.at(-1), true)
     pushed.length = 0
     own.current.head.seq = 8
     pushes.onPublished(8, ['ann'])
     change()
-    await eventually(() => pushed.length > 0)
+    await clock.advance(50)
     // The change of another node alone, without our own head.
     assert.deepEqual(pushed, [1])
     stopping.abort()
@@ -106,37 +108,38 @@ describe('HeadPushes', () => {
   })
 
   it('tells its first head itself, too, when the topic brings it, and leaves later ones to the topic', async () => {
-    const { pushes, pushed, own, stopping, change } = pusher(['ann'])
+    const { clock, pushes, pushed, own, stopping, change } = pusher(['ann'])
     const { current } = own
     Object.assign(own, { current: undefined })
     pushes.start(stopping.signal)
-    await eventually(() => pushed.length === 3)
+    await clock.advance(0)
     own.current = current
     for (const seq of [7, 8]) {
       current.head.seq = seq
       pushes.onPublished(seq, ['ann'])
       pushes.now()
-      await eventually(() => pushed.length === 4)
+      await clock.advance(0)
+      assert.equal(pushed.length, 4)
     }
     change()
-    await eventually(() => pushed.length === 5)
+    await clock.advance(50)
     assert.deepEqual(pushed, [100, 100, HEADS - 200, 1, 1])
     stopping.abort()
     await pushes.stop()
   })
 
   it('tells one that comes back again and again its own head only, and the rest when time has passed', async () => {
-    const { pushes, pushed, stopping, comeBack } = pusher()
+    const { clock, pushes, pushed, stopping, comeBack } = pusher()
     pushes.start(stopping.signal)
-    await eventually(() => pushed.length === 3)
+    await clock.advance(0)
     for (let i = 0; i < 3; i++) {
-      await comeBack(0)
-      await eventually(() => pushed.length === 3)
+      await comeBack()
+      assert.equal(pushed.length, 3)
     }
-    await comeBack(0)
+    await comeBack()
     assert.deepEqual(pushed, [1])
-    await comeBack(15_000)
-    await eventually(() => pushed.length === 3)
+    await clock.advance(15_000)
+    assert.deepEqual(pushed, [1, 100, 100, HEADS - 200])
     stopping.abort()
     await pushes.stop()
   })

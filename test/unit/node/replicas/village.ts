@@ -10,6 +10,7 @@ import type {
 } from '../../../../src/node/replicas/ports.ts'
 import { Replicas, type ReplicasPorts } from '../../../../src/node/replicas/replicas.ts'
 import { type KeptFile, keyOf } from '../../../../src/replicas/index.ts'
+import { eventually } from '../../../../src/testnet/eventually.ts'
 import { cidFromBytes, peerFromBytes } from '../../../../src/wire/ids.ts'
 import type { ReplicaMessage } from '../../../../src/wire/replica-message.ts'
 
@@ -168,10 +169,7 @@ export class Village implements AsyncDisposable {
       fetch: async ({ cid, size }, { onBytes, signal }) => {
         const isThere = (): boolean =>
           !own().stuck && [...this.#villagers.values()].some(({ isOnline, has }) => isOnline && has.has(cid))
-        while (!isThere()) {
-          signal.throwIfAborted()
-          await new Promise(resolve => setTimeout(resolve, 5))
-        }
+        await eventually(isThere, { within: 3_600_000, signal })
         onBytes(size)
         own().has.add(cid)
       },

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { getEventListeners } from 'node:events'
-import { setTimeout as wait } from 'node:timers/promises'
+import { setImmediate as turn, setTimeout as wait } from 'node:timers/promises'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { timeLimit } from '../../../../src/node/timing/time-limit.ts'
@@ -46,7 +46,7 @@ describe('a time limit', () => {
     }
     const ended = Array.from({ length: 20 }, work)
     // A weak reference holds on to its target until the turn in which it was made has ended.
-    await wait(1)
+    await turn()
     collect()
     assert.equal(ended.filter(signal => signal.deref() !== undefined).length, 0)
   })

@@ -1,19 +1,25 @@
 import assert from 'node:assert/strict'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { cidText, parseCid, sha256 } from '../../../../src/content/index.ts'
 import { ProviderFinder } from '../../../../src/node/download/sources/provider-finder.ts'
 import type { ContentRouting } from '../../../../src/node/word-index/ports.ts'
 import { ProviderRecords } from '../../../../src/node/word-index/provider-records.ts'
-import { eventually } from '../../../../src/testnet/eventually.ts'
+import { ManualClock } from '../../../support/manual-clock.ts'
 
 const cidOf = (name: string, codec: 'raw' | 'dag-pb' = 'raw'): string =>
   cidText(codec, sha256(Buffer.from(name)))
 
-/** A node with three shares, for which every ms is a second. The DHT repeats what was provided or tried, and what `left` says. */
+/** A node with three shares. The DHT repeats what was provided or tried, and what `left` says. */
 function writer(
-  options: { isReady?: boolean; isNeeded?: boolean; failures?: number; left?: readonly string[] } = {}
+  options: {
+    isReady?: boolean
+    isNeeded?: boolean
+    failures?: number
+    left?: readonly string[]
+    onWithdraw?: () => void
+  } = {}
 ) {
   let shares = ['folder', 'one', 'two']
+  const clock = new ManualClock()
   let tries = 0
   const written: string[] = []
   const own = new Set(options.left?.map(name => cidOf(name)))
@@ -27,65 +33,74 @@ function writer(
         if (++tries <= (options.failures ?? 0)) throw new Error('nobody took it')
         written.push(shares[cids().indexOf(cid)] ?? '')
       },
-      withdraw: async cid => void own.delete(cidText('raw', parseCid(cid).digest)),
+      withdraw: async cid => {
+        own.delete(cidText('raw', parseCid(cid).digest))
+        options.onWithdraw?.()
+      },
       async *own() {
         yield* [...own]
       },
       find: () => assert.fail('nothing is looked for here')
     },
     shared: cids,
-    pauseMs: 10,
     isNeeded: () => options.isNeeded ?? true,
-    clock: { now: () => 1_000 * performance.now() },
+    clock,
     onError: error => errors.push(error)
   })
   const lose = (name: string): void => {
     shares = shares.filter(other => other !== name)
   }
-  return { records, written, own, errors, lose }
+  return { clock, records, written, own, errors, lose }
 }
 
 describe('ProviderRecords', () => {
   it('writes each once, tries again what failed, and takes back what is gone', async () => {
-    const { records, written, own, errors, lose } = writer({ failures: 1 })
+    const { clock, records, written, own, errors, lose } = writer({ failures: 1 })
     records.start()
-    await eventually(() => written.length === 3)
+    await clock.advance(60_000)
     assert.deepEqual(written.toSorted(), ['folder', 'one', 'two'])
     assert.equal(errors.length, 1)
     lose('one')
-    await eventually(() => own.size === 2)
+    await clock.advance(1_000)
     assert.equal(own.has(cidOf('one')), false)
     assert.deepEqual([records.counts.get('withdrawn'), records.counts.get('provided')], [1, 3])
     await records.stop()
   })
 
   it('takes back what failed and is gone', async () => {
-    const { records, own, lose } = writer({ failures: Number.POSITIVE_INFINITY })
+    const { clock, records, own, lose } = writer({ failures: Number.POSITIVE_INFINITY })
     records.start()
-    await eventually(() => own.has(cidOf('one')))
+    await clock.advance(60_000)
+    assert.ok(own.has(cidOf('one')))
     lose('one')
-    await eventually(() => !own.has(cidOf('one')))
+    await clock.advance(1_000)
+    assert.ok(!own.has(cidOf('one')))
     await records.stop()
   })
 
-  it('waits longer and longer where nobody takes records @slow', async () => {
-    const { records, errors } = writer({ failures: Number.POSITIVE_INFINITY })
-    const startedAt = performance.now()
+  it('waits longer and longer where nobody takes records', async () => {
+    const { clock, records, errors } = writer({ failures: Number.POSITIVE_INFINITY })
     records.start()
-    await eventually(() => errors.length === 4)
+    const failedAt: number[] = []
+    for (let second = 1; second <= 40; second++) {
+      await clock.advance(1_000)
+      if (errors.length > failedAt.length) failedAt.push(second)
+    }
     await records.stop()
-    // A pause, and then 1, 3 and 7 more, each of about 10 ms.
-    assert.ok(performance.now() - startedAt > 120)
+    assert.deepEqual(failedAt, [11, 13, 17, 25])
   })
 
   for (const facts of [{ isReady: false }, { isNeeded: false }]) {
     it(`writes nothing with ${JSON.stringify(facts)}, and gives up what an earlier run has left`, async () => {
-      const { records, own, written } = writer({ ...facts, left: ['folder', 'one', 'gone', 'gone, too'] })
+      const { clock, records, own, written } = writer({
+        ...facts,
+        left: ['folder', 'one', 'gone', 'gone, too']
+      })
       records.start()
-      await sleep(50)
+      await clock.advance(60_000)
       assert.equal(own.size, 4, 'nobody knows yet what is gone')
       records.reconciled()
-      await eventually(() => own.size === 2)
+      await clock.advance(1_000)
       assert.deepEqual([...own], [cidOf('folder'), cidOf('one')])
       assert.equal(records.counts.get('withdrawn'), 2)
       assert.deepEqual(written, [])
@@ -93,13 +108,16 @@ describe('ProviderRecords', () => {
     })
   }
 
-  it('stops in the midst of giving up @slow', async () => {
-    const { records, own } = writer({ left: Array.from({ length: 10_000 }, (_, i) => `gone ${i}`) })
+  it('stops in the midst of giving up', async () => {
+    const { clock, records, own } = writer({
+      left: ['gone', 'gone, too'],
+      onWithdraw: () => void records.stop()
+    })
     records.reconciled()
     records.start()
-    await eventually(() => own.size < 10_000)
+    await clock.advance(1_000)
     await records.stop()
-    assert.ok(own.size > 0)
+    assert.equal(own.size, 1)
   })
 })
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import type { BlockSession, HaveAnswer } from '../../../../../src/node/download/download-ports.ts'
 import { ProviderProbe } from '../../../../../src/node/download/sources/provider-probe.ts'
+import { ManualClock } from '../../../../support/manual-clock.ts'
 
 const NEVER = new AbortController().signal
 
@@ -61,7 +62,7 @@ describe('ProviderProbe', () => {
   describe('where no address is known', () => {
     /** Peers that are known, those that others know, and who was looked for. */
     function lost(elsewhere: readonly string[] | 'nobody answers') {
-      const state = { now: 1_000, known: new Set<string>(), sought: [] as string[], aborted: 0 }
+      const state = { clock: new ManualClock(), known: new Set<string>(), sought: [] as string[], aborted: 0 }
       const session = {
         have: async () => ({ kind: 'have', bits: Uint8Array.of(1), total: 1 }),
         close: async () => {}
@@ -80,7 +81,7 @@ describe('ProviderProbe', () => {
             signal.throwIfAborted()
           } else if (elsewhere.includes(peer)) state.known.add(peer)
         },
-        clock: { now: () => state.now }
+        clock: state.clock
       })
       return { check, state }
     }
@@ -97,7 +98,7 @@ describe('ProviderProbe', () => {
       assert.equal(await check.has('ann', 'cid', NEVER), null)
       assert.equal(await check.has('ann', 'cid', NEVER), null)
       assert.deepEqual(state.sought, ['ann'])
-      state.now += 60_000
+      await state.clock.advance(60_000)
       assert.equal(await check.has('ann', 'cid', NEVER), null)
       assert.deepEqual(state.sought, ['ann', 'ann'])
     })
@@ -113,11 +114,11 @@ describe('ProviderProbe', () => {
       assert.equal(state.aborted, 2)
     })
 
-    it('they are looked for a second at most @slow', async () => {
+    it('they are looked for a second at most', async () => {
       const { check, state } = lost('nobody answers')
-      const start = performance.now()
-      assert.equal(await check.has('ann', 'cid', NEVER), null)
-      assert.ok(performance.now() - start < 1_400)
+      const answer = check.has('ann', 'cid', NEVER)
+      await state.clock.advance(1_000)
+      assert.equal(await answer, null)
       assert.equal(state.aborted, 1)
     })
   })

@@ -5,10 +5,12 @@ import { Holdings } from '../../../../../src/node/holdings/holdings.ts'
 import { EntryBatches, type SharedEntry } from '../../../../../src/node/share/entries/entry-batches.ts'
 import { eventually } from '../../../../../src/testnet/eventually.ts'
 import type { Entry } from '../../../../../src/wire/entry.ts'
+import { ManualClock } from '../../../../support/manual-clock.ts'
 import { cidOf, entry } from '../../../catalog/fixtures.ts'
 
 /** Batches, and what they announced: a list of paths for each. */
 function batches() {
+  const clock = new ManualClock()
   const told: string[][] = []
   const made = new EntryBatches({
     cache: {
@@ -27,9 +29,9 @@ function batches() {
     },
     isOffered: () => false,
     updated: () => {},
-    now: () => 0
+    clock
   })
-  return { batches: made, told }
+  return { batches: made, told, clock }
 }
 
 const shared = (about: Entry): SharedEntry => ({
@@ -93,12 +95,13 @@ describe('EntryBatches', () => {
     assert.deepEqual(told, [['share/note'], ['share/other'], ['-share/note', 'share/note']])
   })
 
-  it('withdraws what has changed after a while, when nothing takes its place @slow', async () => {
-    const { batches: made, told } = batches()
+  it('withdraws what has changed after a while, when nothing takes its place', async () => {
+    const { batches: made, told, clock } = batches()
     const [before] = some(1) as [SharedEntry]
     made.add(before)
     made.flush()
     made.outdate(before)
+    await clock.advance(2_000)
     await eventually(() => told.length === 2)
     assert.deepEqual(told[1], [`-${before.entry.path}`])
   })
