@@ -10,6 +10,7 @@ import { EXIT } from '../../src/client/exit-codes.ts'
 import { Lan } from '../../src/testnet/index.ts'
 import { ProgramRun } from '../../src/testnet/program-run.ts'
 import { ifLan, skipWithoutLan } from '../network/lan-nodes.ts'
+import { TWO_BLOCKS } from '../network/transfer-outcomes.ts'
 import { perTest } from '../support/per-test.ts'
 
 const SOON_MS = 60_000
@@ -58,15 +59,18 @@ describe(`send and get on two machines of a LAN${ifLan}`, function () {
 
   it('keep what has come when `get` is interrupted, and go on with the same code', async () => {
     const path = join(folder, 'film')
-    const content = Buffer.alloc(40 * 1024 * 1024, 'f')
+    const content = Buffer.alloc(8 * 1024 * 1024, 'f')
     await writeFile(path, content)
-    const slow = { P2PNODE_UPLOAD_RATE: '8MiB' }
-    const prefix = ['ip', 'netns', 'exec', lan.hosts[0]?.namespace as string]
-    const env = { P2PNODE_DATA: join(folder, 'data0'), ...slow }
-    const sending = test.use(new ProgramRun(['send', path, '--json'], { prefix, env }))
+    const sending = run(0, 'send', path, '--json')
     const code = await codeOf(sending)
-    const first = run(1, 'get', code, '--json')
-    await first.line(({ bytesDone }) => Number(bytesDone) > 4 * 1024 * 1024, SOON_MS)
+    const prefix = ['ip', 'netns', 'exec', lan.hosts[1]?.namespace as string]
+    const env = {
+      P2PNODE_DATA: join(folder, 'data1'),
+      P2PNODE_DOWNLOADS: join(folder, 'got'),
+      P2PNODE_DOWNLOAD_RATE: TWO_BLOCKS
+    }
+    const first = test.use(new ProgramRun(['get', code, '--json'], { prefix, env }))
+    await first.line(({ bytesDone }) => Number(bytesDone) > 0, SOON_MS)
     assert.equal((await first.end('SIGINT')).code, EXIT.interrupted)
     assert.equal(existsSync(join(folder, 'got/film')), false)
     await sending.line(
@@ -74,8 +78,11 @@ describe(`send and get on two machines of a LAN${ifLan}`, function () {
       SOON_MS
     )
     const second = run(1, 'get', code, '--json')
-    const { bytesDone } = await second.line(({ state }) => state === 'downloading', SOON_MS)
-    assert.ok(Number(bytesDone) >= 4 * 1024 * 1024, `${bytesDone}`)
+    const { bytesDone } = await second.line(
+      ({ state }) => state === 'downloading' || state === 'done',
+      SOON_MS
+    )
+    assert.ok(Number(bytesDone) >= 1024 * 1024, `${bytesDone}`)
     assert.deepEqual([(await second.ended).code, (await sending.ended).code], [EXIT.done, EXIT.done])
     assert.deepEqual(await readFile(join(folder, 'got/film')), content)
   })

@@ -5,6 +5,7 @@ import { Protocols } from '../../src/adapters/libp2p/protocols.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { HostileHost } from '../support/hostile-host.ts'
 import { type BackupNode, BackupNodes, FAST, HOLDER, WITHIN } from './backup-nodes.ts'
+import { failsWith } from './transfer-outcomes.ts'
 
 const SLOW = { rates: { upload: 20_000 } }
 
@@ -107,7 +108,7 @@ describe('blocking and withdrawing', () => {
     await assert.rejects(ana.get({ target: (await ben.link(bad)).link }), /bad.txt is blocked/)
     await assert.rejects(ana.get({ target: album.link }), /1 of 2 files.*bad.txt is blocked/)
     assert.equal((await ben.put({ path: bad, replicas: 1 })).state, 'short')
-    await assert.rejects(ben.get({ target: own.link, timeoutMs: 500 }), /not shared with you/)
+    await failsWith(() => ben.get({ target: own.link, timeoutMs: 100 }), /not shared with you/)
     await eventually(async () => (await found(ben, 'mistake')).length === 0, WITHIN)
     assert.equal((await ana.cli('unblock', own.link)).code, 0)
     assert.deepEqual(await found(ben, 'mistake'), ['mistake.txt'])

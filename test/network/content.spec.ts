@@ -7,7 +7,8 @@ import { NodeError } from '../../src/node/api/errors.ts'
 import { openContent } from '../../src/node/download/content-reader.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { content, type Getter, served, startGetter, startSeed } from './transfer-hosts.ts'
+import { ManualClock } from '../support/manual-clock.ts'
+import { BlockGate, content, type Getter, served, startGetter, startSeed } from './transfer-hosts.ts'
 
 const MIB = 1024 * 1024
 
@@ -15,7 +16,7 @@ const MIB = 1024 * 1024
 async function open(
   getter: Getter,
   target: string,
-  { timeoutMs = 10_000, own }: { timeoutMs?: number; own?: ServedFile } = {}
+  { timeoutMs = 30_000, own }: { timeoutMs?: number; own?: ServedFile } = {}
 ): Promise<Content & { leave(): void }> {
   const leaving = new AbortController()
   const ports = {
@@ -56,7 +57,7 @@ function only({ downloads }: Getter) {
 describe('reading content', () => {
   it('gives the bytes of any range while the file is still on its way', async () => {
     const file = content(20 * MIB + 5)
-    await using seed = await startSeed([served(file)], { bytesPerSecond: 8 * MIB })
+    await using seed = await startSeed([served(file, { has: block => block !== 10 })])
     await using getter = await startGetter([seed])
     const reading = await open(getter, file.manifest.root)
     assert.deepEqual([reading.size, reading.mime], [20 * MIB + 5, 'video/mp4'])
@@ -68,6 +69,8 @@ describe('reading content', () => {
     ] as const)
       assert.ok((await bytesOf(reading, start, end)).equals(file.bytes.subarray(start, end)), `${start}`)
     assert.ok(only(getter).bytesDone < file.bytes.length, 'it has not come whole yet')
+    await using complete = await startSeed([served(file)])
+    getter.sources.push(complete)
     assert.ok((await bytesOf(reading, 0, reading.size)).equals(file.bytes))
     reading.close()
   })
@@ -86,21 +89,26 @@ describe('reading content', () => {
 
   it('fetches first what lies before a reader that jumps', async () => {
     const file = content(64 * MIB)
-    await using seed = await startSeed([served(file)], { bytesPerSecond: 8 * MIB })
+    const gate = new BlockGate(2)
+    await using seed = await startSeed([gate.guard(served(file))])
     await using getter = await startGetter([seed])
     const reading = await open(getter, file.manifest.root)
     await bytesOf(reading, 0, MIB)
-    const before = only(getter).bytesDone
     const at = 50 * MIB
-    assert.ok((await bytesOf(reading, at, at + 2 * MIB)).equals(file.bytes.subarray(at, at + 2 * MIB)))
-    const fetched = only(getter).bytesDone - before
-    assert.ok(fetched <= 10 * MIB, `${fetched} bytes were fetched before two blocks came`)
+    const jumped = bytesOf(reading, at, at + 2 * MIB)
+    gate.open()
+    assert.ok((await jumped).equals(file.bytes.subarray(at, at + 2 * MIB)))
+    assert.ok(
+      [50, 51].every(block => gate.passed.slice(0, 12).includes(block)),
+      `${gate.passed}`
+    )
     reading.close()
   })
 
   it('stops fetching when the reader has gone, and goes on for the next one', async () => {
     const file = content(24 * MIB)
-    await using seed = await startSeed([served(file)], { bytesPerSecond: 12 * MIB })
+    const gate = new BlockGate(4)
+    await using seed = await startSeed([gate.guard(served(file))])
     await using getter = await startGetter([seed], { idleReaderMs: 100 })
     const reading = await open(getter, file.manifest.root)
     await bytesOf(reading, 0, 2 * MIB)
@@ -108,6 +116,7 @@ describe('reading content', () => {
     await eventually(() => assert.equal(only(getter).state, 'paused'))
     const { bytesDone } = only(getter)
     assert.ok(bytesDone < 24 * MIB, `${bytesDone}`)
+    gate.open()
     const again = await open(getter, file.manifest.root)
     assert.ok((await bytesOf(again, 0, 24 * MIB)).equals(file.bytes))
     again.close()
@@ -132,7 +141,7 @@ describe('reading content', () => {
 
   it('does not end a download that was asked for when its reader leaves', async () => {
     const file = content(12 * MIB)
-    await using seed = await startSeed([served(file)], { bytesPerSecond: 16 * MIB })
+    await using seed = await startSeed([served(file, { has: block => block !== 11 })])
     await using getter = await startGetter([seed], { idleReaderMs: 1 })
     const target = file.manifest.root
     const got = Array.fromAsync(
@@ -142,6 +151,8 @@ describe('reading content', () => {
     const reading = await open(getter, target)
     assert.ok((await bytesOf(reading, 5 * MIB, 6 * MIB)).equals(file.bytes.subarray(5 * MIB, 6 * MIB)))
     reading.leave()
+    await using complete = await startSeed([served(file)])
+    getter.sources.push(complete)
     assert.equal((await got).at(-1)?.type, 'done')
   })
 
@@ -165,11 +176,20 @@ describe('reading content', () => {
   it('gives what is there of a file of which nobody has the rest, and says so when that is reached', async () => {
     const file = content(6 * MIB)
     await using seed = await startSeed([served(file, { has: block => block !== 3 })])
-    await using getter = await startGetter([seed])
+    const clock = new ManualClock()
+    await using getter = await startGetter([seed], { clock })
     const reading = await open(getter, file.manifest.root, { timeoutMs: 3_000 })
     assert.ok((await bytesOf(reading, 0, 3 * MIB)).equals(file.bytes.subarray(0, 3 * MIB)))
     assert.ok((await bytesOf(reading, 4 * MIB, 6 * MIB)).equals(file.bytes.subarray(4 * MIB)))
-    assert.equal(await fault(bytesOf(reading, 3 * MIB, 4 * MIB)), 'no-source')
+    let code: string | undefined
+    void fault(bytesOf(reading, 3 * MIB, 4 * MIB)).then(found => {
+      code = found
+    })
+    await eventually(async () => {
+      await clock.advance(3_001)
+      return code !== undefined
+    })
+    assert.equal(code, 'no-source')
     reading.close()
   })
 

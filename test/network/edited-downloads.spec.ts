@@ -3,6 +3,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
 import { cidOf } from '../disk/share-fixture.ts'
+import { failsWith } from './transfer-outcomes.ts'
 
 describe('What somebody writes into a form that he fetched', () => {
   it('is read by nobody else, and he is told that the form is offered no more', async () => {
@@ -22,6 +23,6 @@ describe('What somebody writes into a form that he fetched', () => {
     })
     await eventually(async () => assert.deepEqual(await offered(), []))
     const target = `p2p:${cidOf('Name: Bob')}?p=${bob.address}`
-    await assert.rejects(ann.get({ target, timeoutMs: 500 }), /not shared with you/)
+    await failsWith(() => ann.get({ target, timeoutMs: 100 }), /not shared with you/)
   }).timeout(60_000)
 })

@@ -6,6 +6,8 @@ import type { Download } from '../../src/node/api/api.ts'
 import type { TestNode } from '../../src/testnet/index.ts'
 import { eventually, line, Testnet } from '../../src/testnet/index.ts'
 import { requires } from '../support/platform.ts'
+import { BackupNodes } from './backup-nodes.ts'
+import { TWO_BLOCKS } from './transfer-outcomes.ts'
 
 async function write(folder: string, files: Record<string, string | Uint8Array>): Promise<void> {
   for (const [path, content] of Object.entries(files)) {
@@ -25,7 +27,7 @@ async function readTree(folder: string): Promise<Record<string, string>> {
   return tree
 }
 
-async function shareReady(node: TestNode, folder: string): Promise<string> {
+async function shareReady(node: Pick<TestNode, 'share' | 'shares'>, folder: string): Promise<string> {
   await node.share(folder)
   const cid = await eventually(
     async () => {
@@ -170,19 +172,19 @@ describe('Folders between nodes', () => {
   })
 
   it('pauses, goes on with what is there, and leaves no part files when it is cancelled', async () => {
-    // Slow enough to be stopped in the middle.
-    const node = { rates: { upload: 16 * 1024 * 1024 } }
-    await using net = await Testnet.start({ nodes: 2, topology: line, node })
-    const [ann, bob] = [net.node(0), net.node(1)]
-    const files: Record<string, Uint8Array> = {}
-    for (let i = 0; i < 6; i++) files[`large ${i}`] = Buffer.alloc(8 * 1024 * 1024 + i, i)
-    await write(join(ann.folder, 't'), files)
-    const cid = await shareReady(ann, join(ann.folder, 't'))
-    const target = `p2p:${cid}?name=t&p=${ann.address}`
+    await using net = await BackupNodes.create()
+    const [ann, bob] = [await net.start('ann'), await net.start('bob')]
+    const names = ['a', 'b', 'c']
+    const linkTo = async (folder: string): Promise<string> => {
+      for (const name of names) await net.write(`${folder}/${name}`, Buffer.alloc(2_500_000, folder + name))
+      return `p2p:${await shareReady(ann, net.path(folder))}?name=${folder}&p=${ann.address}`
+    }
+    const target = await linkTo('first')
+    await bob.api.settings.set('download-rate', TWO_BLOCKS)
     const stop = new AbortController()
     const half = Promise.withResolvers<Download>()
     const onProgress = (download: Download): void => {
-      if (download.bytesDone > 7 * 1024 * 1024) half.resolve(download)
+      if (download.bytesDone > 0) half.resolve(download)
     }
     const watching = bob.get({ target }, { signal: stop.signal, onProgress }).catch(() => undefined)
     const { id } = await half.promise
@@ -192,17 +194,18 @@ describe('Folders between nodes', () => {
       paused.bytesDone > 0 && paused.bytesDone < (paused.size ?? 0),
       `${paused.bytesDone} of ${paused.size}`
     )
+    await bob.api.settings.set('download-rate', '1GiB')
     await bob.resume(id)
     const done = await bob.get({ target })
     assert.deepEqual([done.id, done.state], [id, 'done'])
-    assert.deepEqual((await readdir(done.path)).sort(), Object.keys(files).sort())
+    assert.deepEqual((await readdir(done.path)).sort(), names)
     stop.abort()
     await watching
     const again = Promise.withResolvers<Download>()
-    const output = `${join(bob.folder, 'second')}/`
+    await bob.api.settings.set('download-rate', TWO_BLOCKS)
     const second = bob.get(
-      { target, output },
-      { onProgress: d => d.bytesDone > 1024 * 1024 && again.resolve(d) }
+      { target: await linkTo('second') },
+      { onProgress: d => d.bytesDone > 0 && again.resolve(d) }
     )
     const { id: other, path } = await again.promise
     const failed = assert.rejects(second, /cancelled/)

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
 import { perTest } from '../support/per-test.ts'
 import { ifLan, LanNodes, skipWithoutLan } from './lan-nodes.ts'
+import { failsWith } from './transfer-outcomes.ts'
 
 describe(`a file that is shared with the LAN${ifLan}`, function () {
   this.timeout(120_000)
@@ -31,7 +32,7 @@ describe(`a file that is shared with the LAN${ifLan}`, function () {
     const target = `p2p:${cid}?name=plan.txt&p=${owner.address}`
     await asker.connect(owner.address)
     assert.equal((await owner.peers())[0]?.path, 'direct')
-    await assert.rejects(asker.get({ target, timeoutMs: 1_000 }), /not shared with you/)
+    await failsWith(() => asker.get({ target, timeoutMs: 100 }), /not shared with you/)
     // The asker comes home.
     await net.lan.ip(1, 'route', 'delete', '10.77.0.0/24', 'dev', 'eth0')
     await net.lan.ip(1, 'address', 'add', '10.77.0.2/24', 'dev', 'eth0')

@@ -8,7 +8,16 @@ import type { ServedFile } from '../../src/swarm/index.ts'
 import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
 import { ShareFixture } from '../disk/share-fixture.ts'
 import { zeroManifest } from '../unit/content/files.ts'
-import { type Content, content, type Getter, served, startGetter, startSeed } from './transfer-hosts.ts'
+import {
+  BlockGate,
+  type Content,
+  content,
+  type Getter,
+  served,
+  startGetter,
+  startSeed
+} from './transfer-hosts.ts'
+import { failsWith } from './transfer-outcomes.ts'
 
 const MIB = 1024 * 1024
 
@@ -72,7 +81,7 @@ describe('What came from a share for some', () => {
           []
         )
         const target = `p2p:${cid}?name=${what}&p=${bob.address}`
-        await assert.rejects(carl.get({ target, timeoutMs: 500 }), /not shared with you/)
+        await failsWith(() => carl.get({ target, timeoutMs: 100 }), /not shared with you/)
         assert.equal((await bob.downloads()).find(download => download.cid === cid)?.restricted, true)
       }
     }).timeout(60_000)
@@ -116,15 +125,16 @@ describe('A download of which a source says that it is for some', () => {
 
   it('serves nothing while it runs, and is not shared again, though another source gives it to all', async () => {
     const file = content(12 * MIB)
-    const limit = { bytesPerSecond: 8 * MIB }
-    await using open = await startSeed([served(file)], limit)
-    await using closed = await startSeed([served(file, { restricted: true })], limit)
+    const gates = [new BlockGate(1), new BlockGate(1)] as const
+    await using open = await startSeed([gates[0].guard(served(file))])
+    await using closed = await startSeed([gates[1].guard(served(file, { restricted: true }))])
     await using getter = await startGetter([open, closed])
     let looks = 0
-    const { state, sources } = await get(getter, file.manifest.root, async ({ restricted }) => {
+    const { state, sources } = await get(getter, file.manifest.root, async ({ restricted, sources }) => {
       if (!restricted) return
       looks++
       assert.equal(await getter.downloads.find(file.manifest.root, 'anybody'), undefined)
+      if (sources.filter(({ bytes }) => bytes > 0).length === 2) for (const gate of gates) gate.open()
     })
     assert.deepEqual([state, sources.filter(({ bytes }) => bytes > 0).length], ['done', 2])
     assert.ok(looks > 1)
@@ -136,9 +146,7 @@ describe('A download of which a source says that it is for some', () => {
     const data = await mkdtemp(join(tmpdir(), 'p2pnode-restricted-'))
     try {
       {
-        await using closed = await startSeed([served(file, { restricted: true })], {
-          bytesPerSecond: 4 * MIB
-        })
+        await using closed = await startSeed([new BlockGate(2).guard(served(file, { restricted: true }))])
         await using first = await startGetter([closed], { data })
         await get(first, file.manifest.root, ({ bytesDone }) => (bytesDone > MIB ? 'enough' : undefined))
       }

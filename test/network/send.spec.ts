@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import type { Random } from '../../src/base/ports.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { getSent, SendNodes, send } from './send-nodes.ts'
+import { failsWith, TWO_BLOCKS } from './transfer-outcomes.ts'
 
 const never = new AbortController().signal
 
@@ -73,8 +74,9 @@ describe('what is sent with a code', function () {
   it('comes from others after all when it is asked for by its cid', async () => {
     await using nodes = await SendNodes.create()
     const content = randomBytes(6 * 1024 * 1024)
-    const ann = await nodes.start('ann', [], { rates: { upload: 1024 * 1024 } })
+    const ann = await nodes.start('ann')
     const bob = await nodes.start('bob', [ann])
+    await bob.node.settings.set('download-rate', TWO_BLOCKS)
     const sent = await send(ann, [await nodes.write('film', content)])
     const enough = new AbortController()
     const begin = async (): Promise<string> => {
@@ -86,6 +88,7 @@ describe('what is sent with a code', function () {
     sent.stop()
     const eve = await nodes.start('eve', [bob])
     await eve.node.share(await nodes.write('open/film', content))
+    await bob.node.settings.set('download-rate', '1GiB')
     const done = await getSent(bob, `p2p:${cid}?name=film`, 30_000)
     assert.ok(done.sources.some(({ peerId, bytes }) => peerId === eve.peerId && bytes > 0))
   })
@@ -105,7 +108,7 @@ describe('what is sent with a code', function () {
       for await (const event of eve.node.search({ text }, { signal: never }))
         assert.equal(event.type, 'done', JSON.stringify(event))
     const target = `p2p:${cid}?p=${ann.node.status().addresses[0]}&p=${bob.node.status().addresses[0]}`
-    await assert.rejects(getSent(eve, target, 1_000), /not shared with you/)
+    await failsWith(() => getSent(eve, target, 100), /not shared with you/)
     sent.stop()
     await assert.rejects(sent.ended, /enough/)
   })
@@ -165,8 +168,9 @@ describe('a code', function () {
 
   it('is used by who gets it, while others ask', async () => {
     await using nodes = await SendNodes.create()
-    const ann = await nodes.start('ann', [], { rates: { upload: 1024 * 1024 } })
+    const ann = await nodes.start('ann')
     const [bob, carl] = [await nodes.start('bob', [ann]), await nodes.start('carl', [ann])]
+    await bob.node.settings.set('download-rate', TWO_BLOCKS)
     const sent = await send(ann, [await nodes.write('film', Buffer.alloc(5 * 1024 * 1024))])
     const getting = getSent(bob, sent.code)
     const isSending = () => {
@@ -175,6 +179,7 @@ describe('a code', function () {
     }
     await eventually(async () => isSending(), { what: 'the first bytes' })
     await assert.rejects(getSent(carl, sent.code), /someone else has used this code: ask for a new one/)
+    await bob.node.settings.set('download-rate', '1GiB')
     assert.equal((await getting).type, 'done')
   })
 

@@ -9,6 +9,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { perTest } from '../support/per-test.ts'
 import { SlowLine } from '../support/slow-line.ts'
 import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+import { failsWith } from './transfer-outcomes.ts'
 
 const MIB = 1024 * 1024
 const FILE = '/p2pnode/file/1.0.0'
@@ -54,13 +55,14 @@ describe('transfers between real nodes', () => {
     /** Ben has a part of the album, and its source has gone. */
     async function strand(reshare: boolean) {
       await writeAlbum(30, 200_000)
-      const seed = await net.start('seed', { rates: { upload: MIB } })
+      const seed = await net.start('seed')
       const { cid, link } = await publish(seed, 'album')
-      const ben = await net.start('ben', { reshare })
-      const stranded = assert.rejects(ben.get({ target: link, timeoutMs: 1_000 }), /could not be downloaded/)
+      const ben = await net.start('ben', { reshare, rates: { download: 1 } })
+      const first = assert.rejects(ben.get({ target: link, timeoutMs: 1_000 }))
       await eventually(async () => (await bytesDone(ben)) > 0, WITHIN)
       await seed.kill()
-      await stranded
+      await first
+      await failsWith(() => ben.get({ target: link, timeoutMs: 1 }), /could not be downloaded/)
       const cem = await net.start('cem')
       const target = formatLink({ cid, name: 'album', addresses: [ben.address] })
       await assert.rejects(cem.get({ target, timeoutMs: 1_500 }))
@@ -82,13 +84,14 @@ describe('transfers between real nodes', () => {
   })
 
   describe('over a slow line', () => {
-    async function connectSlowly(bytesPerSecond: number, content: Uint8Array) {
+    async function connectSlowly(bytesPerSecond: number, content: Uint8Array, holdAfter?: number) {
       const ana = await net.start('ana')
       await net.write('film.bin', content)
       const { cid } = await publish(ana, 'film.bin')
       const line = test.use(await SlowLine.open(ana.address, bytesPerSecond))
       const ben = await net.start('ben', {}, [{ ...ana, address: `${line.address}/p2p/${ana.peerId}` }])
       await eventually(async () => (await ben.search('film')).hits.length > 0, WITHIN)
+      if (holdAfter !== undefined) line.hold(holdAfter)
       const getting = ben
         .get({ target: cid })
         .then(async ({ path }) => assert.ok((await readFile(path)).equals(content)))
@@ -111,9 +114,14 @@ describe('transfers between real nodes', () => {
     })
 
     it('replace a stalled connection, resume in the middle of a block, and keep receiving announcements', async () => {
-      const { ana, ben, line, getting, received } = await connectSlowly(500_000, randomBytes(2 * MIB))
+      const { ana, ben, line, getting, received } = await connectSlowly(
+        500_000,
+        randomBytes(2 * MIB),
+        800_000
+      )
       await eventually(async () => (await received()) > 600_000, WITHIN)
       line.freeze()
+      line.release()
       await getting
       assert.ok((await received()) < 2.1 * MIB, `${await received()} bytes`)
       await net.write('later.txt')

@@ -3,7 +3,8 @@ import { readFile } from 'node:fs/promises'
 import { readPasted } from '../../src/content/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { content, type Getter, served, startGetter, startSeed } from './transfer-hosts.ts'
+import { BlockGate, content, type Getter, served, startGetter, startSeed } from './transfer-hosts.ts'
+import { received } from './transfer-outcomes.ts'
 
 const MIB = 1024 * 1024
 
@@ -19,10 +20,10 @@ describe('a download whose source is away', () => {
   it('comes by itself when the source is back, also when `get` has given up', async () => {
     await using getter = await startGetter([])
     {
-      await using seed = await startSeed([served(file)], { bytesPerSecond: 4 * MIB })
+      await using seed = await startSeed([new BlockGate(1).guard(served(file))])
       getter.sources.push(seed)
       const given = assert.rejects(get(getter, file.manifest.root), /no source of/)
-      await eventually(() => (getter.downloads.list()[0]?.bytesDone ?? 0) > 0, { what: 'the first block' })
+      await received(getter)
       getter.sources.length = 0
       await seed.host.stop()
       await given
@@ -52,7 +53,7 @@ describe('a download whose source is away', () => {
     const waiting = lost.map(cid => get(getter, cid, 60_000).catch(() => undefined))
     const states = () => getter.downloads.list().map(({ state }) => state)
     await eventually(() => states().length === 5 && states().includes('queued'))
-    const got = get(getter, file.manifest.root, 10_000)
+    const got = get(getter, file.manifest.root, 60_000)
     later = 15_000
     await got
     assert.equal(states().at(-1), 'done')

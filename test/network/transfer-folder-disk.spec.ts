@@ -8,7 +8,7 @@ import type { Placed, SmallFile } from '../../src/node/download/download-ports.t
 import { eventually } from '../../src/testnet/index.ts'
 import { MAX_BLOCKS_PER_REQUEST } from '../../src/wire/limits.ts'
 import { assertSame, begun, fetched, folderOf, numbered, servedFolder } from './transfer-folders.ts'
-import { served, startGetter, startSeed } from './transfer-hosts.ts'
+import { BlockGate, served, startGetter, startSeed } from './transfer-hosts.ts'
 
 describe('a folder that is fetched, on the disk', () => {
   it('writes nothing any more when the disk takes nothing', async () => {
@@ -71,10 +71,11 @@ describe('a folder that is fetched, on the disk', () => {
   it('leaves no part of a file behind when it is cancelled after a pause', async () => {
     const files = numbered(3, 4_000_000)
     const folder = folderOf(files)
-    await using seed = await startSeed(
-      [servedFolder(folder), ...Object.values(files).map(file => served(file))],
-      { bytesPerSecond: 3_000_000 }
-    )
+    const gate = new BlockGate(1)
+    await using seed = await startSeed([
+      servedFolder(folder),
+      ...Object.values(files).map(file => gate.guard(served(file)))
+    ])
     await using getter = await startGetter([seed])
     const getting = fetched(getter, folder.cid).catch(() => undefined)
     await begun(getter)
@@ -93,10 +94,11 @@ describe('a folder that is fetched, on the disk', () => {
   it('leaves no part of a file behind that a killed run had already put in its place', async () => {
     const files = numbered(2, 3_000_000)
     const folder = folderOf(files)
-    await using seed = await startSeed(
-      [servedFolder(folder), ...Object.values(files).map(file => served(file))],
-      { bytesPerSecond: 1_500_000 }
-    )
+    const gate = new BlockGate(1)
+    await using seed = await startSeed([
+      servedFolder(folder),
+      ...Object.values(files).map(file => gate.guard(served(file)))
+    ])
     await using getter = await startGetter([seed])
     const getting = fetched(getter, folder.cid)
     await begun(getter)
@@ -105,6 +107,7 @@ describe('a folder that is fetched, on the disk', () => {
     const place = join(getter.folder, 'files', folder.cid)
     await writeFile(join(place, '1.bin'), files['1.bin']?.bytes as Uint8Array)
     await writeFile(partPath(join(place, '1.bin'), id), 'what is left')
+    gate.open()
     await getter.downloads.resume(id)
     await getting
     assert.deepEqual((await readdir(place)).sort(), ['1.bin', '2.bin'])

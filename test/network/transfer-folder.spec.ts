@@ -8,7 +8,8 @@ import type { DownloadRecord } from '../../src/node/download/download-record.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { assertSame, begun, fetched, folderOf, MIB, numbered, servedFolder } from './transfer-folders.ts'
-import { type Content, content, served, startGetter, startSeed } from './transfer-hosts.ts'
+import { BlockGate, type Content, content, served, startGetter, startSeed } from './transfer-hosts.ts'
+import { failsWith } from './transfer-outcomes.ts'
 
 describe('a folder that is fetched', () => {
   it('has its names synced once, when all files are there', async () => {
@@ -119,13 +120,18 @@ describe('a folder that is fetched', () => {
   it('comes from everyone who has it', async () => {
     const files = numbered(40, 100_000)
     const folder = folderOf(files)
-    const all = [servedFolder(folder), ...Object.values(files).map(file => served(file))]
-    await using one = await startSeed(all, { bytesPerSecond: 2_000_000 })
-    await using other = await startSeed(all, { bytesPerSecond: 2_000_000 })
+    const gates = [new BlockGate(25), new BlockGate(25)] as const
+    const behind = (gate: BlockGate) =>
+      startSeed([servedFolder(folder), ...Object.values(files).map(file => gate.guard(served(file)))])
+    await using one = await behind(gates[0])
+    await using other = await behind(gates[1])
     await using getter = await startGetter([one, other])
-    const { sources } = await fetched(getter, folder.cid)
-    const gave = new Map(sources.map(({ peerId, bytes }) => [peerId, bytes]))
-    for (const { peer } of [one, other]) assert.ok((gave.get(peer) ?? 0) > 1_000_000, `${[...gave]}`)
+    const getting = fetched(getter, folder.cid)
+    await eventually(
+      () => getter.downloads.list()[0]?.sources.filter(({ bytes }) => bytes >= 1_000_000).length === 2
+    )
+    for (const gate of gates) gate.open()
+    await assertSame((await getting).path, files)
   })
 
   it('comes from another one when the first cannot be reached', async () => {
@@ -147,7 +153,7 @@ describe('a folder that is fetched', () => {
     await gone.host.stop()
     await using getter = await startGetter([gone])
     const { cid } = folderOf(numbered(3, 1_000))
-    await assert.rejects(fetched(getter, cid, { timeoutMs: 1_000 }), {
+    await assert.rejects(fetched(getter, cid, { timeoutMs: 1 }), {
       name: 'NodeError',
       message: /no source/
     })
@@ -157,14 +163,19 @@ describe('a folder that is fetched', () => {
     const files = numbered(3, 1_000)
     const folder = folderOf(files)
     const large = content(3_000_000)
-    await using seed = await startSeed(
-      [servedFolder(folder), served(large), ...Object.values(files).map(file => served(file))],
-      { bytesPerSecond: 3_000_000 }
-    )
+    const gate = new BlockGate(1)
+    await using seed = await startSeed([
+      servedFolder(folder),
+      gate.guard(served(large)),
+      ...Object.values(files).map(file => served(file))
+    ])
     await using getter = await startGetter([seed])
     const downloading = fetched(getter, large.manifest.root)
     await begun(getter)
-    await fetched(getter, folder.cid)
+    const getting = fetched(getter, folder.cid)
+    await eventually(() => getter.downloads.list()[1]?.sources.length === 1)
+    gate.open()
+    await getting
     const { sources } = await downloading
     assert.deepEqual(
       sources.map(({ peerId, bytes, state }) => [peerId, bytes, /banned/.test(state)]),
@@ -179,7 +190,7 @@ describe('a folder that is fetched', () => {
     const there = Object.entries(files).filter(([name]) => !lost.includes(name))
     await using seed = await startSeed([servedFolder(folder), ...there.map(([, file]) => served(file))])
     await using getter = await startGetter([seed])
-    await assert.rejects(fetched(getter, folder.cid, { timeoutMs: 1_500 }), {
+    await failsWith(() => fetched(getter, folder.cid, { timeoutMs: 1_500 }), {
       name: 'NodeError',
       message: /^3 of 200 files could not be downloaded: no source/
     })
@@ -219,10 +230,11 @@ describe('a folder that is fetched', () => {
   it('is known for a folder after a crash', async () => {
     const files = numbered(2, 3_000_000)
     const folder = folderOf(files)
-    await using seed = await startSeed(
-      [servedFolder(folder), ...Object.values(files).map(file => served(file))],
-      { bytesPerSecond: 3_000_000 }
-    )
+    const gate = new BlockGate(1)
+    await using seed = await startSeed([
+      servedFolder(folder),
+      ...Object.values(files).map(file => gate.guard(served(file)))
+    ])
     await using getter = await startGetter([seed])
     const getting = fetched(getter, folder.cid)
     await begun(getter)
@@ -232,6 +244,7 @@ describe('a folder that is fetched', () => {
       [record.isFolder, record.path, record.size],
       [true, join(getter.folder, 'files', folder.cid), 6_000_000]
     )
+    gate.open()
     await getting
   })
 
@@ -246,7 +259,7 @@ describe('a folder that is fetched', () => {
     await using getter = await startGetter([seed])
     const { path } = await fetched(getter, folder.cid)
     getter.sources.length = 0
-    const again = await fetched(getter, folder.cid, { timeoutMs: 300 })
+    const again = await fetched(getter, folder.cid)
     assert.deepEqual([again.state, again.path, again.size], ['done', path, 4_500_010])
     assert.equal(getter.downloads.list().length, 1)
 
@@ -266,19 +279,23 @@ describe('a folder that is fetched', () => {
     const folder = folderOf(files)
     const last = files['12.bin'] as Content
     const sent = new Map<string, number>()
+    const [untilRead, afterLast] = [new BlockGate(1), new BlockGate(0)]
     const counted = Object.entries(files).map(([name, file]) => ({
       ...served(file),
       read: async (block: number) => {
+        const source = sent.get('12.bin') === 2 ? afterLast.guard(served(file)) : served(file)
         sent.set(name, (sent.get(name) ?? 0) + 1)
-        return await served(file).read(block)
+        return await source.read(block)
       }
     }))
-    await using seed = await startSeed([servedFolder(folder), ...counted], { bytesPerSecond: 4_000_000 })
+    await using seed = await startSeed([servedFolder(folder), ...counted.map(file => untilRead.guard(file))])
     await using getter = await startGetter([seed])
     const signal = AbortSignal.timeout(30_000)
     const getting = fetched(getter, folder.cid)
     await begun(getter)
-    const reading = await getter.downloads.read(readPasted(last.manifest.root), { signal })
+    const opening = getter.downloads.read(readPasted(last.manifest.root), { signal })
+    untilRead.open()
+    const reading = await opening
     assert.equal(reading.name, '12.bin')
     assert.equal(reading.manifest.size, 2_000_000)
     assert.ok(Buffer.from(await reading.read(0, signal)).equals(last.bytes.subarray(0, MIB)))
@@ -291,6 +308,7 @@ describe('a folder that is fetched', () => {
     // In the moment in which it gets its name it is nowhere.
     await eventually(isServed, { what: 'it is served' })
     assert.equal(getter.downloads.list()[0]?.state, 'downloading')
+    afterLast.open()
     await getting
     // A reader goes on with what has got its place.
     assert.ok(Buffer.from(await reading.read(0, signal)).equals(last.bytes.subarray(0, MIB)))

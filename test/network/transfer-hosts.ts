@@ -78,6 +78,33 @@ export function served(
   }
 }
 
+/** Keeps a download unfinished while a test acts: lets some reads of blocks through, and holds the rest until `open`. */
+export class BlockGate {
+  /** Blocks in the order in which they were let through. */
+  readonly passed: number[] = []
+  readonly #opened = Promise.withResolvers<void>()
+  #allowance: number
+
+  constructor(allowance: number) {
+    this.#allowance = allowance
+  }
+
+  guard(file: ServedFile): ServedFile {
+    return {
+      ...file,
+      read: async (block, into) => {
+        if (this.#allowance-- <= 0) await this.#opened.promise
+        this.passed.push(block)
+        return await file.read(block, into)
+      }
+    }
+  }
+
+  open(): void {
+    this.#opened.resolve()
+  }
+}
+
 export interface Seed extends AsyncDisposable {
   host: Libp2p
   server: FileServer

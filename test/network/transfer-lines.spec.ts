@@ -9,7 +9,17 @@ import type { Download, GetEvent } from '../../src/node/api/api.ts'
 import { DownloadLimit } from '../../src/node/download/sources/download-limit.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { decodeFileMessage } from '../../src/wire/file-message.ts'
-import { content, type Getter, served, startGetter, startHostile, startSeed } from './transfer-hosts.ts'
+import { ManualClock } from '../support/manual-clock.ts'
+import {
+  BlockGate,
+  content,
+  type Getter,
+  served,
+  startGetter,
+  startHostile,
+  startSeed
+} from './transfer-hosts.ts'
+import { received } from './transfer-outcomes.ts'
 
 const MIB = 1024 * 1024
 const clock = { now: () => Date.now() }
@@ -79,9 +89,10 @@ describe('the rate of a transfer', () => {
 describe('the queue for uploads', () => {
   it('is told on both sides, with places', async () => {
     const files = [content(3 * MIB, 1), content(MIB, 2), content(MIB, 3)]
+    const gate = new BlockGate(1)
     await using seed = await startSeed(
-      files.map(file => served(file)),
-      { slots: 1, bytesPerSecond: MIB }
+      files.map(file => gate.guard(served(file))),
+      { slots: 1 }
     )
     await using first = await startGetter([seed])
     await using second = await startGetter([seed])
@@ -95,6 +106,7 @@ describe('the queue for uploads', () => {
       const there = second.downloads.list()[0]?.sources[0]
       assert.deepEqual([there?.state, there?.position], ['busy', 1])
     })
+    gate.open()
     await Promise.all([done, late])
     assert.deepEqual(new Set(seed.uploads.list().map(({ position }) => position)), new Set([null]))
     assert.equal(second.downloads.list()[0]?.sources[0]?.position, undefined)
@@ -104,16 +116,18 @@ describe('the queue for uploads', () => {
 describe('the sources of a download', () => {
   it('come back soon when their connection broke, also the only one', async () => {
     const file = content(8 * MIB)
-    await using seed = await startSeed([served(file)], { bytesPerSecond: 8 * MIB })
-    await using ann = await startGetter([seed])
-    let cutAt: number | undefined
-    await get(ann, file.manifest.root, ({ bytesDone }) => {
-      if (cutAt !== undefined || bytesDone < 2 * MIB) return
-      cutAt = performance.now()
-      for (const connection of seed.host.getConnections()) connection.abort(new Error('cut'))
-    })
-    const restMs = performance.now() - cutAt!
-    assert.ok(restMs < 4_000, `${restMs} ms for 6 MiB at 8 MiB/s after the cut`)
+    const gate = new BlockGate(2)
+    await using seed = await startSeed([gate.guard(served(file))])
+    const clock = new ManualClock()
+    await using ann = await startGetter([seed], { clock })
+    const getting = get(ann, file.manifest.root)
+    await received(ann, 2 * MIB)
+    for (const connection of seed.host.getConnections()) connection.abort(new Error('cut'))
+    await eventually(() => ann.downloads.list()[0]?.sources[0]?.state !== 'active')
+    gate.open()
+    // No more time passes than this, so a longer pause would never end.
+    await clock.advance(500)
+    await getting
   })
 
   it('name others that have the file, and these join', async () => {
@@ -123,7 +137,7 @@ describe('the sources of a download', () => {
     const knownSources = async (): Promise<Array<{ peer: string; addresses: string[] }>> => [
       { peer: other.peer, addresses }
     ]
-    await using seed = await startSeed([served(file)], { bytesPerSecond: 4 * MIB, knownSources })
+    await using seed = await startSeed([new BlockGate(1).guard(served(file))], { knownSources })
     const getter: { host?: Getter['host'] } = {}
     await using ann = await startGetter([seed], {
       introduce: async (peer, given, from) => {
@@ -161,7 +175,7 @@ describe('what is there already', () => {
     try {
       const target = file.manifest.root
       {
-        await using seed = await startSeed([served(file)], { bytesPerSecond: 8 * MIB })
+        await using seed = await startSeed([new BlockGate(5).guard(served(file))])
         await using first = await startGetter([seed], { data })
         for await (const { bytesDone } of first.downloads.get(
           { target: readPasted(target), sequential: true },

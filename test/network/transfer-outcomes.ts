@@ -6,9 +6,12 @@ import assert from 'node:assert/strict'
 import { readPasted } from '../../src/content/index.ts'
 import type { Download, GetEvent, GetRequest } from '../../src/node/api/api.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
+import { eventually } from '../../src/testnet/index.ts'
 import type { Getter } from './transfer-hosts.ts'
 
 export const MIB = 1024 * 1024
+/** A download rate at which at most two blocks arrive, and the next only after the test's timeout. */
+export const TWO_BLOCKS = '8KiB'
 
 /** Runs a `get` to its end and returns the last event. */
 export async function get(
@@ -36,4 +39,17 @@ export async function fault(promise: Promise<unknown>): Promise<string | undefin
     return error.fault.code
   }
   return undefined
+}
+
+/** Resolves when the first download has verified at least `bytes`. */
+export async function received({ downloads }: Getter, bytes = 1): Promise<void> {
+  await eventually(() => (downloads.list()[0]?.bytesDone ?? 0) >= bytes, { what: `${bytes} bytes` })
+}
+
+/**
+ * For a `get` with a short timeout, whose error names what the sources have said so far. The download goes on after the timeout,
+ * so this asks again until they have said it.
+ */
+export async function failsWith(attempt: () => Promise<unknown>, error: RegExp | object): Promise<void> {
+  await eventually(() => assert.rejects(attempt(), error))
 }

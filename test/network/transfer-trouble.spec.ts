@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { ContentError, readPasted } from '../../src/content/index.ts'
 import type { GetRequest } from '../../src/node/api/api.ts'
 import { content, type Getter, served, startGetter, startSeed } from './transfer-hosts.ts'
+import { failsWith } from './transfer-outcomes.ts'
 
 const MIB = 1024 * 1024
 
@@ -32,7 +33,7 @@ describe('a download that comes to nothing', () => {
     files[0] = changed
     await using seed = await startSeed(files)
     await using getter = await startGetter([seed])
-    await assert.rejects(get(getter, { target, timeoutMs: 1_000 }), {
+    await failsWith(() => get(getter, { target, timeoutMs: 100 }), {
       message: 'log.txt has changed or is not shared with you; search for it again'
     })
   })

@@ -6,8 +6,8 @@ import { readPasted } from '../../src/content/index.ts'
 import type { Download, GetRequest, OnExists } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
-import { content, served, startGetter, startSeed } from './transfer-hosts.ts'
-import { fault, get, MIB } from './transfer-outcomes.ts'
+import { BlockGate, content, served, startGetter, startSeed } from './transfer-hosts.ts'
+import { fault, get, MIB, received } from './transfer-outcomes.ts'
 
 describe('transfer', () => {
   for (const size of [0, 1, 4_096, MIB - 1, MIB, MIB + 1, 5 * MIB + 5]) {
@@ -28,16 +28,15 @@ describe('transfer', () => {
 
   it('takes blocks from two sources, and goes on when one stops midway', async () => {
     const file = content(16 * MIB)
-    const first = await startSeed([served(file)], { bytesPerSecond: 8 * MIB })
-    await using second = await startSeed([served(file)], { bytesPerSecond: 16 * MIB })
+    const gate = new BlockGate(1)
+    const first = await startSeed([new BlockGate(1).guard(served(file))])
+    await using second = await startSeed([gate.guard(served(file))])
     await using getter = await startGetter([first, second])
-    let stopped = false
-    const done = await get(getter, { target: file.manifest.root }, async ({ sources }) => {
-      if (stopped || !sources.every(({ bytes }) => bytes > 0) || sources.length < 2) return
-      stopped = true
-      await first.host.stop()
-    })
-    assert.ok(stopped)
+    const getting = get(getter, { target: file.manifest.root })
+    await eventually(() => getter.downloads.list()[0]?.sources.filter(({ bytes }) => bytes > 0).length === 2)
+    await first.host.stop()
+    gate.open()
+    const done = await getting
     assert.ok((await readFile(done.path)).equals(file.bytes))
   })
 
@@ -45,10 +44,14 @@ describe('transfer', () => {
     const file = content(12 * MIB)
     const wrong = served(file, { read: async () => new Uint8Array(BLOCK_BYTES) })
     await using liar = await startSeed([wrong])
-    await using honest = await startSeed([served(file)], { bytesPerSecond: 8 * MIB })
+    const gate = new BlockGate(1)
+    await using honest = await startSeed([gate.guard(served(file))])
     const log: string[] = []
     await using getter = await startGetter([liar, honest], {
-      onSource: (_cid, peer, state) => log.push(`${peer === liar.peer ? 'liar' : 'honest'} ${state}`)
+      onSource: (_cid, peer, state) => {
+        log.push(`${peer === liar.peer ? 'liar' : 'honest'} ${state}`)
+        if (state.startsWith('banned')) gate.open()
+      }
     })
     let state: string | undefined
     const { path } = await get(getter, { target: file.manifest.root }, ({ sources }) => {
@@ -63,8 +66,8 @@ describe('transfer', () => {
     const file = content(3 * MIB)
     await using liar = await startSeed([served(file, { read: async () => new Uint8Array(BLOCK_BYTES) })])
     await using lied = await startGetter([liar])
-    const request = { target: file.manifest.root, timeoutMs: 500 }
-    assert.equal(await fault(get(lied, request)), 'bad-content')
+    const request = { target: file.manifest.root, timeoutMs: 1 }
+    await eventually(async () => assert.equal(await fault(get(lied, request)), 'bad-content'))
     await using alone = await startGetter([])
     assert.equal(await fault(get(alone, request)), 'no-source')
     assert.equal(alone.downloads.list()[0]?.state, 'finding')
@@ -83,20 +86,19 @@ describe('transfer', () => {
 
   it('serves what it has while it downloads', async () => {
     const file = content(16 * MIB)
-    await using seed = await startSeed([served(file)], { bytesPerSecond: 4 * MIB })
+    const gate = new BlockGate(8)
+    await using seed = await startSeed([gate.guard(served(file))])
     await using getter = await startGetter([seed])
-    let had = 0
-    await get(getter, { target: file.manifest.root }, async ({ bytesDone, state }) => {
-      // Later the file may be complete, and closed, while it is read here.
-      if (state !== 'downloading' || bytesDone === 0 || bytesDone > 8 * MIB) return
-      const mine = await getter.downloads.find(file.manifest.root, 'anybody')
-      const block = Array.from({ length: 16 }, (_, i) => i).find(i => mine?.has(i))
-      if (mine === undefined || block === undefined) return
-      had++
+    const getting = get(getter, { target: file.manifest.root })
+    await received(getter, 8 * MIB)
+    const mine = await getter.downloads.find(file.manifest.root, 'anybody')
+    assert.ok(mine !== undefined)
+    for (const block of gate.passed) {
       const expected = file.bytes.subarray(block * MIB, (block + 1) * MIB)
-      assert.ok(Buffer.from(await mine.read(block)).equals(expected))
-    })
-    assert.ok(had > 0)
+      assert.ok(mine.has(block) && Buffer.from(await mine.read(block)).equals(expected))
+    }
+    gate.open()
+    await getting
   })
 
   it('resumes after a stop with what is on disk, and trusts none of it unverified', async () => {
@@ -104,7 +106,7 @@ describe('transfer', () => {
     const data = await mkdtemp(join(tmpdir(), 'p2pnode-resume-'))
     const target = file.manifest.root
     try {
-      await using slow = await startSeed([served(file)], { bytesPerSecond: 8 * MIB })
+      await using slow = await startSeed([new BlockGate(6).guard(served(file))])
       const first = await startGetter([slow], { data })
       for await (const { bytesDone } of first.downloads.get(
         { target: readPasted(target) },
@@ -154,11 +156,11 @@ describe('transfer', () => {
 
   it('pauses, resumes and cancels', async () => {
     const file = content(16 * MIB)
-    await using seed = await startSeed([served(file)], { bytesPerSecond: 4 * MIB })
+    await using seed = await startSeed([new BlockGate(1).guard(served(file))])
     await using getter = await startGetter([seed])
     const done = get(getter, { target: file.manifest.root })
     const code = fault(done)
-    await eventually(() => (getter.downloads.list()[0]?.bytesDone ?? 0) > 0)
+    await received(getter)
     const { id, state } = await getter.downloads.pause(getter.downloads.list()[0]!.id)
     assert.equal(state, 'paused')
     assert.notEqual((await getter.downloads.resume(id)).state, 'paused')
@@ -176,19 +178,17 @@ describe('transfer', () => {
   for (const { onExists, names, isMine, told } of taken) {
     it(`does what ${onExists} says when its name is taken while it runs`, async () => {
       const file = content(5 * MIB)
-      await using seed = await startSeed([served(file)], { bytesPerSecond: 4 * MIB })
+      const gate = new BlockGate(1)
+      await using seed = await startSeed([gate.guard(served(file))])
       await using getter = await startGetter([seed])
       const output = join(getter.folder, 'a.bin')
       const request: GetRequest = { target: file.manifest.root, output, onExists }
-      let isTaken = false
-      const done = get(getter, request, async ({ bytesDone, type }) => {
-        if (isTaken || bytesDone === 0 || type === 'done') return
-        isTaken = true
-        await writeFile(output, 'mine')
-      })
+      const done = get(getter, request)
+      await received(getter)
+      await writeFile(output, 'mine')
+      gate.open()
       if (told === undefined) assert.equal(await fault(done), 'conflict')
       else assert.equal((await done).path, join(getter.folder, told))
-      assert.ok(isTaken)
       const there = (await readdir(getter.folder)).filter(name => name.includes('.bin')).sort()
       // Of what failed the bytes stay, to be given another name.
       assert.deepEqual(
@@ -229,16 +229,18 @@ describe('transfer', () => {
 
   it('tells waiting peers that it is busy and serves them when a slot is free', async () => {
     const file = content(12 * MIB)
-    await using seed = await startSeed([served(file)], { slots: 1, bytesPerSecond: 8 * MIB })
+    const gate = new BlockGate(1)
+    await using seed = await startSeed([gate.guard(served(file))], { slots: 1 })
     await using one = await startGetter([seed])
     await using two = await startGetter([seed])
     // A slot at rest goes to whoever waits, so either of the two may be the one that is told to wait.
     const states = new Set<string>()
     const note = ({ sources }: Download): void => {
       for (const { state } of sources) states.add(state)
+      if (states.has('busy')) gate.open()
     }
     const first = get(one, { target: file.manifest.root }, note)
-    await eventually(() => (one.downloads.list()[0]?.bytesDone ?? 0) > 0)
+    await received(one)
     const second = get(two, { target: file.manifest.root }, note)
     await Promise.all([first, second])
     assert.ok(states.has('busy'), [...states].join())

@@ -10,6 +10,7 @@ import { run } from '../../src/cli/main.ts'
 import { formatEncryptedLink } from '../../src/encryption/index.ts'
 import { readTyped } from '../../src/page/ui/typed.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { parseTarget } from '../../src/typed/parse-target.ts'
 import { aWorld } from '../support/cli-world.ts'
 import { type Daemon, startDaemon } from '../support/running-daemon.ts'
 import { type Meaning, typedInputs } from '../support/typed-inputs.ts'
@@ -71,9 +72,13 @@ describe('typed and pasted targets', () => {
     return JSON.parse((world.printed.out || world.printed.err).trim().split('\n').at(-1) as string)
   }
 
+  /** Nobody sends with these codes, so only they wait for the timeout. */
+  const timeoutOf = (text: string): number => (parseTarget(text).kind === 'code' ? 1_000 : 30_000)
+
   const fetchers: Record<string, (text: string, output: string) => Promise<Record<string, unknown>>> = {
-    argument: (text, output) => command(['get', '-o', output, '--timeout', '1s', '--', text]),
-    prompt: (text, output) => command(['get', '-', '-o', output, '--timeout', '1s'], text),
+    argument: (text, output) =>
+      command(['get', '-o', output, '--timeout', `${timeoutOf(text)}ms`, '--', text]),
+    prompt: (text, output) => command(['get', '-', '-o', output, '--timeout', `${timeoutOf(text)}ms`], text),
     API: (target, output) => fetched(target, output),
     page: (text, output) => {
       const typed = readTyped(text, ben.node.peers())
@@ -83,7 +88,8 @@ describe('typed and pasted targets', () => {
   }
 
   async function fetched(target: string, output: string): Promise<Record<string, unknown>> {
-    const events = ben.client.events('POST /downloads', { body: { target, output, timeoutMs: 1_000 } })
+    const timeoutMs = timeoutOf(target)
+    const events = ben.client.events('POST /downloads', { body: { target, output, timeoutMs } })
     return await Array.fromAsync(events).then(
       all => ({ ...all.at(-1) }),
       error => error
