@@ -102,6 +102,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     announce: options.announce ?? [],
     strictListen: options.listen !== undefined,
     listenedOn: context.listenedOn,
+    memoryTransport: options.memoryTransport,
     onDeaf: (address, { message }) =>
       view.warn(`other nodes cannot reach this one on ${address}: ${message}`),
     dht,

@@ -3,6 +3,7 @@
  */
 
 import { hostname } from 'node:os'
+import type { memory } from '@libp2p/memory'
 import type pino from 'pino'
 import type { Clock, Random } from '../base/ports.ts'
 import type { NodeApi, TransferRates } from '../node/api/api.ts'
@@ -43,6 +44,8 @@ export interface ProgramOptions {
   temporary?: boolean
   /** The flag, variable or config line of each setting that has one. Without it, every option that is given counts as fixed. */
   fixedBy?: Partial<Record<SettingKey, string>> | undefined
+  /** Replaces the transport of `/memory/` addresses. Test networks emulate their links with it. */
+  memoryTransport?: ReturnType<typeof memory>
   clock?: Clock
   random?: Random
   log?: Log

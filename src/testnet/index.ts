@@ -9,6 +9,8 @@ export {
   whyNoMapping,
   whyNoRouters
 } from './internet.ts'
+export type { LinkOptions } from './links/links.ts'
+export type { TracedMessage } from './links/trace.ts'
 export { Lan, type LanHost, type LanOptions, whyNoNamespaces } from './namespaces.ts'
 export { type CliOutcome, type ProcessNode, runCli, startProcessNode } from './process-node.ts'
 export { BIN, type Ending, type Printed, ProgramRun, type RunOptions } from './program-run.ts'

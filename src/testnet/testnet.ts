@@ -7,9 +7,11 @@ import { dirname, join, resolve } from 'node:path'
 import { debuglog, inspect } from 'node:util'
 import { seededRandom } from '../base/random.ts'
 import { eventually, type WaitOptions } from './eventually.ts'
+import { type LinkOptions, Links } from './links/links.ts'
+import type { TracedMessage } from './links/trace.ts'
 import { type StartOptions, startMemoryNode } from './memory-node.ts'
 import { Partition } from './partition.ts'
-import { type ProcessOptions, startProcessNode } from './process-node.ts'
+import { startProcessNode } from './process-node.ts'
 import type { TestNode } from './test-node.ts'
 import { complete, type Edge, type Topology } from './topology.ts'
 
@@ -22,6 +24,8 @@ export interface TestnetOptions {
   /** Of the topology; printed when the start fails. */
   seed?: number
   isolation?: Isolation
+  /** Conditions of every link between nodes in memory. Default: no delay, and no limit on the rate. */
+  link?: LinkOptions
   /** For every node. Default: no LAN discovery, no DHT, and dialling only along the topology. */
   node?: StartOptions['node']
   /** Folder for the nodes, which is kept afterwards. By default a temporary one, which is deleted. */
@@ -44,24 +48,21 @@ const debug = debuglog('p2pnode')
 const LINK_TIMEOUT_MS = 30_000
 const LINK_MS = 300
 
-const STARTERS: Record<Isolation, (options: ProcessOptions) => Promise<TestNode>> = {
-  memory: startMemoryNode,
-  process: startProcessNode
-}
-
 export class Testnet implements AsyncDisposable {
   readonly nodes: TestNode[] = []
   readonly folder: string
   readonly #options: TestnetOptions
   readonly #edges: Edge[]
   readonly #partition = new Partition()
+  readonly #links: Links
   /** Nodes that the test has stopped or killed. */
   readonly #stopped = new Set<number>()
 
-  private constructor(options: TestnetOptions, folder: string) {
+  private constructor(options: TestnetOptions, folder: string, links: Links) {
     const { nodes, topology = complete, seed = 1 } = options
     this.#options = options
     this.folder = folder
+    this.#links = links
     this.#edges = [...topology(nodes, seededRandom(seed))]
   }
 
@@ -79,8 +80,10 @@ export class Testnet implements AsyncDisposable {
     options: TestnetOptions,
     prepare: (net: Testnet) => Promise<void> = async () => {}
   ): Promise<Testnet> {
+    if (options.link !== undefined && usesSockets(options)) throw needsMemory('link')
+    const links = new Links(options.link)
     const folder = options.folder ?? (await mkdtemp(join(tmpdir(), 'p2pnode-net-')))
-    const net = new Testnet(options, resolve(folder))
+    const net = new Testnet(options, resolve(folder), links)
     try {
       for (let index = 0; index < options.nodes; index++) {
         options.signal?.throwIfAborted()
@@ -170,13 +173,36 @@ export class Testnet implements AsyncDisposable {
     })
   }
 
-  /** Ends the partition, and waits until the links are established again. */
+  /** Sets the delay and rate between two nodes, in both directions, at once. What is omitted has the value of the `link` option. */
+  setLink(a: number, b: number, conditions: LinkOptions): void {
+    this.#checkLink('setLink', a, b)
+    this.#links.set(a, b, conditions)
+  }
+
+  /** Stops all traffic between two nodes, until `heal`. Neither node is told. */
+  cut(a: number, b: number): void {
+    this.#checkLink('cut', a, b)
+    this.#links.cut(a, b)
+  }
+
+  /**
+   * The messages that have crossed the links, in the order of their arrival.
+   *
+   * @param options.since - a value of `performance.now()`; by default, the start of the network
+   */
+  trace({ since = 0 }: { since?: number } = {}): TracedMessage[] {
+    if (usesSockets(this.#options)) throw needsMemory('trace')
+    return this.#links.trace.since(since)
+  }
+
+  /** Ends the partition and all cuts, and waits until the links are established again. */
   async heal(options: WaitOptions = {}): Promise<void> {
+    this.#links.restoreAll()
     await this.partition()
     await this.linked(options)
   }
 
-  /** Waits until both ends of every link are neighbours. Skips the links of stopped nodes, and those that a partition cuts. */
+  /** Waits until both ends of every link are neighbours. Skips the links of stopped nodes, and those that are cut or partitioned. */
   async linked(options: WaitOptions = {}): Promise<void> {
     const { within = LINK_TIMEOUT_MS + LINK_MS * this.edges.length, signal } = options
     const isLinked = async (from: number, to: number): Promise<void> => {
@@ -186,7 +212,8 @@ export class Testnet implements AsyncDisposable {
       throw new Error(`the neighbours of node ${from} are: ${names || 'none'}`)
     }
     for (const [a, b] of this.edges) {
-      if (this.#stopped.has(a) || this.#stopped.has(b) || this.#partition.separates(a, b)) continue
+      if (this.#stopped.has(a) || this.#stopped.has(b)) continue
+      if (this.#partition.separates(a, b) || this.#links.isCut(a, b)) continue
       const what = `a link between nodes ${a} and ${b}`
       await eventually(() => Promise.all([isLinked(b, a), isLinked(a, b)]), { within, signal, what })
     }
@@ -216,12 +243,19 @@ export class Testnet implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     for (const result of await Promise.allSettled(this.nodes.map(node => node[Symbol.asyncDispose]())))
       if (result.status === 'rejected') debug('a node did not stop cleanly: %O', result.reason)
+    this.#links[Symbol.dispose]()
     if (this.#options.folder === undefined)
       await rm(this.folder, { recursive: true, force: true, maxRetries: 5 })
   }
 
   get #running(): TestNode[] {
     return this.nodes.filter(({ index }) => !this.#stopped.has(index))
+  }
+
+  #checkLink(method: string, a: number, b: number): void {
+    if (![a, b].every(index => isInMemory(this.node(index).address))) throw needsMemory(method)
+    if (this.node(a) === this.node(b))
+      throw new RangeError(`${method} needs two different nodes; got ${a} twice`)
   }
 
   async #applyPartition(nodes: readonly TestNode[]): Promise<void> {
@@ -244,7 +278,14 @@ export class Testnet implements AsyncDisposable {
     const dialled = this.edges.filter(([, dialler]) => dialler === index)
     const bootstrap = dialled.flatMap(([listener]) => this.nodes[listener]?.address ?? [])
     const node = { lan: false, dht: false, dial: false, bootstrap, ...this.#options.node, ...more }
-    const started = await STARTERS[this.#options.isolation ?? 'memory']({ index, folder, node, signal })
+    const started =
+      this.#options.isolation === 'process'
+        ? await startProcessNode({ index, folder, node, signal })
+        : await startMemoryNode({
+            index,
+            folder,
+            node: { memoryTransport: this.#links.transport(index), ...node }
+          })
     this.#stopped.delete(index)
     // A node that crashes is not marked as stopped, so waits fail on it.
     const marking = (end: () => Promise<void>) => async (): Promise<void> => {
@@ -254,6 +295,18 @@ export class Testnet implements AsyncDisposable {
     const marked: TestNode = { ...started, stop: marking(started.stop), kill: marking(started.kill) }
     return marked
   }
+}
+
+function isInMemory(address: string): boolean {
+  return address.startsWith('/memory/')
+}
+
+function usesSockets({ isolation, node }: TestnetOptions): boolean {
+  return isolation === 'process' || ![node?.listen ?? []].flat().every(isInMemory)
+}
+
+function needsMemory(feature: string): Error {
+  return new Error(`${feature} needs nodes in memory: omit the options isolation and node.listen`)
 }
 
 function nameOf({ index }: TestNode): string {

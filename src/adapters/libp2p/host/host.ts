@@ -96,6 +96,7 @@ export interface HostOptions {
   datastore: Datastore
   /** Multiaddrs; `/memory/NAME` for nodes within one process. */
   listen: string[]
+  memoryTransport?: ReturnType<typeof memory> | undefined
   /** Told to others besides: where a router or a container hands on a port. */
   announce?: string[]
   /** Fail when one of `listen` cannot be had, instead of taking another port or going on with the others. */
@@ -153,7 +154,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
       ]
     },
     transports: [
-      ...(inMemory ? [memory()] : []),
+      ...(inMemory ? [options.memoryTransport ?? memory()] : []),
       ...(onlyInMemory
         ? []
         : [lanTcp({ anyPort: !options.strictListen, earlier: options.listenedOn, onDeaf: options.onDeaf })]),
@@ -166,9 +167,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
       admitted(noise()),
       otherNetwork(admission !== undefined)
     ],
-    streamMuxers: [
-      inMemory ? yamux({ streamOptions }) : withLines(yamux({ streamOptions, enableKeepAlive: false }))
-    ],
+    streamMuxers: [withLines(yamux({ streamOptions, enableKeepAlive: false }))],
     transportManager: {
       faultTolerance: options.strictListen ? FaultTolerance.FATAL_ALL : FaultTolerance.NO_FATAL
     },

@@ -35,7 +35,7 @@ export function withLines(yamux: () => StreamMuxerFactory): () => StreamMuxerFac
   }
 }
 
-/** Undefined within one process, where nothing is paced. */
+/** Undefined on a host whose muxer is not `withLines`. */
 export function lineOf(of: Connection | Stream): Line | undefined {
   return lines.get((of as { muxer?: object }).muxer ?? of)
 }

@@ -1,0 +1,143 @@
+/**
+ * The links between the memory nodes of a test network: their delay and rate, cuts, and what crosses them.
+ */
+import { inspect } from 'node:util'
+import type { MultiaddrConnection, Upgrader } from '@libp2p/interface'
+import { memory } from '@libp2p/memory'
+import { peerAtEnd } from '../../adapters/libp2p/host/dial-policy.ts'
+import { overriding } from '../../base/overriding.ts'
+import { LinkedConnection } from './linked-connection.ts'
+import { MessageReader } from './message-reader.ts'
+import { type LinkConditions, type Packet, Pipe } from './pipe.ts'
+import { Trace } from './trace.ts'
+
+export type LinkOptions = { [Key in keyof LinkConditions]?: LinkConditions[Key] | undefined }
+
+const IDEAL: LinkConditions = { delayMs: 0, rate: Number.POSITIVE_INFINITY }
+const MAX_DELAY_MS = 3_600_000
+const MAX_TRACED_MESSAGES = 100_000
+
+export class Links implements Disposable {
+  readonly trace = new Trace(MAX_TRACED_MESSAGES)
+  readonly #default: LinkConditions
+  readonly #indexes = new Map<string, number>()
+  /** By `FROM>TO`. */
+  readonly #directions = new Map<string, Direction>()
+
+  /** @throws RangeError for invalid conditions */
+  constructor(options: LinkOptions = {}) {
+    this.#default = conditionsOf(options, IDEAL)
+  }
+
+  /** The transport of a node. Connections with peers outside the network pass through unchanged. */
+  transport(index: number): ReturnType<typeof memory> {
+    const linked = (upgrader: Upgrader): Upgrader =>
+      overriding(upgrader, {
+        upgradeOutbound: (inner, options) =>
+          upgrader.upgradeOutbound(this.#wrap(inner, index), options as never),
+        upgradeInbound: (inner, options) =>
+          upgrader.upgradeInbound(this.#wrap(inner, index), options as never)
+      })
+    return components => {
+      this.#indexes.set(components.peerId.toString(), index)
+      const transport = memory()(components)
+      return overriding(transport, {
+        dial: (address, options) =>
+          transport.dial(address, { ...options, upgrader: linked(options.upgrader) }),
+        createListener: options =>
+          transport.createListener({ ...options, upgrader: linked(options.upgrader) })
+      })
+    }
+  }
+
+  /** What `options` omit has the network's default. @throws RangeError for invalid conditions */
+  set(a: number, b: number, options: LinkOptions): void {
+    const conditions = conditionsOf(options, this.#default)
+    for (const direction of this.#both(a, b)) direction.change((pipe, now) => pipe.set(conditions, now))
+  }
+
+  cut(a: number, b: number): void {
+    for (const direction of this.#both(a, b)) direction.change(pipe => pipe.cut())
+  }
+
+  isCut(a: number, b: number): boolean {
+    return this.#directions.get(`${a}>${b}`)?.pipe.isCut ?? false
+  }
+
+  restoreAll(): void {
+    for (const direction of this.#directions.values()) direction.change((pipe, now) => pipe.restore(now))
+  }
+
+  /** Stops the timers of data that is still in flight. */
+  [Symbol.dispose](): void {
+    for (const direction of this.#directions.values()) direction.change(pipe => pipe.cut())
+  }
+
+  #both(a: number, b: number): Direction[] {
+    return [this.#direction(a, b), this.#direction(b, a)]
+  }
+
+  #direction(from: number, to: number): Direction {
+    const key = `${from}>${to}`
+    const direction = this.#directions.get(key) ?? new Direction(this.#default)
+    this.#directions.set(key, direction)
+    return direction
+  }
+
+  #wrap(inner: MultiaddrConnection, to: number): MultiaddrConnection {
+    const from = this.#indexes.get(peerAtEnd(inner.remoteAddr) ?? '')
+    if (from === undefined) return inner
+    const direction = this.#direction(from, to)
+    const reader = new MessageReader(message =>
+      this.trace.add({ from, to, ...message, at: performance.now() })
+    )
+    return new LinkedConnection(inner, packet => direction.carry(packet), reader)
+  }
+}
+
+/** Runs a pipe in real time. All connections between two nodes share it. */
+class Direction {
+  readonly pipe: Pipe<LinkedConnection>
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(conditions: LinkConditions) {
+    this.pipe = new Pipe(conditions)
+  }
+
+  carry(packet: Packet<LinkedConnection>): void {
+    this.pipe.write(packet, performance.now())
+    if (this.#timer === undefined) this.#deliver()
+  }
+
+  change(apply: (pipe: Pipe<LinkedConnection>, now: number) => void): void {
+    apply(this.pipe, performance.now())
+    this.#schedule()
+  }
+
+  #deliver(): void {
+    for (const { target, bytes } of this.pipe.read(performance.now())) target.deliver(bytes)
+    this.#schedule()
+  }
+
+  #schedule(): void {
+    clearTimeout(this.#timer)
+    const { nextAt } = this.pipe
+    this.#timer =
+      nextAt === undefined
+        ? undefined
+        : setTimeout(() => this.#deliver(), Math.max(0, Math.ceil(nextAt - performance.now())))
+  }
+}
+
+function conditionsOf(options: LinkOptions, defaults: LinkConditions): LinkConditions {
+  const { delayMs = defaults.delayMs, rate = defaults.rate, ...others } = options
+  if (typeof options !== 'object' || Object.keys(others).length > 0)
+    throw new RangeError(`the options of a link are delayMs and rate; got ${inspect(options)}`)
+  if (typeof delayMs !== 'number' || !(delayMs >= 0 && delayMs <= MAX_DELAY_MS))
+    throw new RangeError(`delayMs must be a number from 0 to ${MAX_DELAY_MS}; got ${inspect(delayMs)}`)
+  if (typeof rate !== 'number' || !(rate >= 1))
+    throw new RangeError(
+      `rate must be a number of bytes per second, at least 1, such as 125_000 for 1 Mbit/s; got ${inspect(rate)}`
+    )
+  return { delayMs, rate }
+}

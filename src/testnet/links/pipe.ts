@@ -1,0 +1,89 @@
+/**
+ * One direction of an emulated link: a queue in front of a line with a rate and a delay. Pure.
+ */
+
+export interface LinkConditions {
+  /** One-way delay, ms. */
+  delayMs: number
+  /** Bytes per second, in each direction. */
+  rate: number
+}
+
+/** Data is sent in packets of this duration, so that a large write arrives gradually. */
+const PACKET_MS = 5
+const MIN_PACKET_BYTES = 64
+
+export interface Packet<Target> {
+  target: Target
+  /** Empty for an event without data, such as the end of a connection. */
+  bytes: Uint8Array
+}
+
+interface Timed<Target> extends Packet<Target> {
+  at: number
+}
+
+export class Pipe<Target> {
+  #conditions: LinkConditions
+  #isCut = false
+  /** `at`: when it was written. */
+  readonly #queued: Timed<Target>[] = []
+  /** `at`: when it arrives. */
+  readonly #inFlight: Timed<Target>[] = []
+  /** When the line has finished sending its last packet. */
+  #freeAt = Number.NEGATIVE_INFINITY
+
+  constructor(conditions: LinkConditions) {
+    this.#conditions = conditions
+  }
+
+  get isCut(): boolean {
+    return this.#isCut
+  }
+
+  /** When `read` next has work to do; undefined if nothing can arrive. */
+  get nextAt(): number | undefined {
+    if (this.#isCut) return undefined
+    return this.#inFlight[0]?.at ?? this.#queued[0]?.at
+  }
+
+  write(packet: Packet<Target>, now: number): void {
+    this.#queued.push({ ...packet, at: now })
+  }
+
+  /** Removes and returns what has arrived by `now`, in order. */
+  read(now: number): Packet<Target>[] {
+    if (this.#isCut) return []
+    this.#transmit(now)
+    const pending = this.#inFlight.findIndex(({ at }) => at > now)
+    return this.#inFlight.splice(0, pending === -1 ? this.#inFlight.length : pending)
+  }
+
+  /** Applies to all data that has not yet entered the line. */
+  set(conditions: LinkConditions, now: number): void {
+    if (!this.#isCut) this.#transmit(now)
+    this.#conditions = conditions
+  }
+
+  /** Data is held, not lost: TCP would retransmit it after the outage. */
+  cut(): void {
+    this.#isCut = true
+  }
+
+  restore(now: number): void {
+    if (this.#isCut) this.#freeAt = Math.max(this.#freeAt, now)
+    this.#isCut = false
+  }
+
+  #transmit(now: number): void {
+    const { delayMs, rate } = this.#conditions
+    const packetBytes = Math.max(MIN_PACKET_BYTES, Math.floor((rate * PACKET_MS) / 1_000))
+    for (let head = this.#queued[0]; head !== undefined && this.#freeAt <= now; head = this.#queued[0]) {
+      const bytes = head.bytes.subarray(0, packetBytes)
+      head.bytes = head.bytes.subarray(bytes.length)
+      if (head.bytes.length === 0) this.#queued.shift()
+      this.#freeAt = Math.max(this.#freeAt, head.at) + (bytes.length / rate) * 1_000
+      this.#inFlight.push({ target: head.target, bytes, at: this.#freeAt + delayMs })
+    }
+  }
+}

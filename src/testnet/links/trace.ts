@@ -1,0 +1,41 @@
+/**
+ * The most recent messages of a test network.
+ */
+import type { Message } from './message-reader.ts'
+
+export interface TracedMessage extends Message {
+  /** Indexes of the sender and the receiver. */
+  from: number
+  to: number
+  /** When its last byte arrived, on the clock of `performance.now()`. */
+  at: number
+}
+
+export class Trace {
+  readonly #limit: number
+  /** A ring buffer. */
+  readonly #messages: TracedMessage[] = []
+  #count = 0
+  #droppedAt = Number.NEGATIVE_INFINITY
+
+  constructor(limit: number) {
+    this.#limit = limit
+  }
+
+  add(message: TracedMessage): void {
+    const slot = this.#count++ % this.#limit
+    this.#droppedAt = this.#messages[slot]?.at ?? this.#droppedAt
+    this.#messages[slot] = message
+  }
+
+  /** @throws RangeError rather than return an incomplete trace */
+  since(time: number): TracedMessage[] {
+    if (time <= this.#droppedAt)
+      throw new RangeError(
+        `the trace keeps only the last ${this.#limit} messages; pass a later time, as in trace({ since: performance.now() - 1000 })`
+      )
+    const oldest = this.#count % this.#limit
+    const ordered = [...this.#messages.slice(oldest), ...this.#messages.slice(0, oldest)]
+    return ordered.filter(({ at }) => at >= time).map(message => ({ ...message }))
+  }
+}

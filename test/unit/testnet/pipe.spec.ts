@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict'
+import fc from 'fast-check'
+import { Pipe } from '../../../src/testnet/links/pipe.ts'
+import { Trace } from '../../../src/testnet/links/trace.ts'
+
+const write = (pipe, length, now) => pipe.write({ target: 'a', bytes: new Uint8Array(length) }, now)
+const read = (pipe, now) => pipe.read(now).reduce((sum, { bytes }) => sum + bytes.length, 0)
+
+describe('an emulated line', () => {
+  it('delays every write by the same time, however many are in flight', () => {
+    const pipe = new Pipe({ delayMs: 50, rate: Number.POSITIVE_INFINITY })
+    for (const now of [0, 1, 2]) write(pipe, 1_000_000, now)
+    assert.deepEqual([read(pipe, 49), pipe.nextAt, read(pipe, 51), read(pipe, 52)], [0, 50, 2e6, 1e6])
+    assert.equal(pipe.nextAt, undefined)
+  })
+
+  it('delivers a large write gradually, and saves no credit while it is idle', () => {
+    const pipe = new Pipe({ delayMs: 0, rate: 100_000 })
+    write(pipe, 100_000, 60_000)
+    assert.deepEqual([read(pipe, 60_000), read(pipe, 60_250), read(pipe, 61_000)], [0, 25_000, 75_000])
+  })
+
+  it('applies a new rate to queued data', () => {
+    const pipe = new Pipe({ delayMs: 0, rate: 100_000 })
+    write(pipe, 1_000_000, 0)
+    pipe.set({ delayMs: 0, rate: Number.POSITIVE_INFINITY }, 100)
+    assert.deepEqual([read(pipe, 100), read(pipe, 105)], [10_000, 990_000])
+  })
+
+  it('holds data during a cut, and sends it at its rate afterwards', () => {
+    const pipe = new Pipe({ delayMs: 0, rate: 100_000 })
+    pipe.cut()
+    write(pipe, 100_000, 0)
+    assert.deepEqual([read(pipe, 5_000), pipe.nextAt], [0, undefined])
+    pipe.restore(5_000)
+    assert.deepEqual([read(pipe, 5_500), read(pipe, 6_000)], [50_000, 50_000])
+  })
+
+  it('loses and reorders nothing, whatever happens to the line', () => {
+    const conditions = fc.record({ delayMs: fc.nat(200), rate: fc.integer({ min: 100, max: 1e6 }) })
+    const step = fc.oneof(fc.uint8Array({ maxLength: 300 }), conditions, fc.constantFrom('cut', 'restore'))
+    fc.assert(
+      fc.property(conditions, fc.array(fc.tuple(fc.nat(50), step)), (first, steps) => {
+        const pipe = new Pipe(first)
+        const [sent, received] = [[], []]
+        let now = 0
+        for (const [ms, action] of steps) {
+          now += ms
+          if (action instanceof Uint8Array) {
+            sent.push(action)
+            pipe.write({ target: 'a', bytes: action }, now)
+          } else if (typeof action === 'string') pipe[action](now)
+          else pipe.set(action, now)
+          received.push(...pipe.read(now))
+        }
+        pipe.restore(now)
+        while (pipe.nextAt !== undefined) {
+          now = Math.max(now, pipe.nextAt)
+          received.push(...pipe.read(now))
+        }
+        assert.deepEqual(Buffer.concat(received.map(({ bytes }) => bytes)), Buffer.concat(sent))
+      })
+    )
+  })
+})
+
+describe('a trace', () => {
+  it('keeps the latest messages in order, and refuses a period of which some were dropped', () => {
+    const trace = new Trace(3)
+    const times = since => trace.since(since).map(({ at }) => at)
+    for (const at of [1, 2]) trace.add({ at })
+    assert.deepEqual(times(0), [1, 2])
+    for (const at of [3, 4, 5]) trace.add({ at })
+    assert.deepEqual(times(3), [3, 4, 5])
+    assert.throws(() => times(2), /keeps only the last 3 messages/)
+  })
+})
