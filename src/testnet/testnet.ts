@@ -47,6 +47,7 @@ const debug = debuglog('p2pnode')
 /** For a link of the topology to stand: a time, and what each link costs a busy machine. */
 const LINK_TIMEOUT_MS = 30_000
 const LINK_MS = 300
+const CONCURRENT_STARTS = 8
 
 export class Testnet implements AsyncDisposable {
   readonly nodes: TestNode[] = []
@@ -85,10 +86,7 @@ export class Testnet implements AsyncDisposable {
     const folder = options.folder ?? (await mkdtemp(join(tmpdir(), 'p2pnode-net-')))
     const net = new Testnet(options, resolve(folder), links)
     try {
-      for (let index = 0; index < options.nodes; index++) {
-        options.signal?.throwIfAborted()
-        net.nodes.push(await net.#launch(index, {}, options.signal))
-      }
+      while (net.nodes.length < options.nodes) await net.#launchSome()
       await net.linked({ signal: options.signal })
       await prepare(net)
       return net
@@ -270,6 +268,20 @@ export class Testnet implements AsyncDisposable {
   ): Promise<void> {
     for (const node of nodes)
       await eventually(() => check(node), { ...options, what: `${nameOf(node)} ${expected}` })
+  }
+
+  /** Starts the next nodes together, so that their disk writes overlap. A node needs the addresses of those that it dials. */
+  async #launchSome(): Promise<void> {
+    const { nodes, signal } = this.#options
+    signal?.throwIfAborted()
+    const first = this.nodes.length
+    let end = Math.min(first + CONCURRENT_STARTS, nodes)
+    for (const [listener, dialler] of this.edges)
+      if (listener >= first && dialler > listener) end = Math.min(end, dialler)
+    const starts = Array.from({ length: end - first }, (_, i) => this.#launch(first + i, {}, signal))
+    for (const result of await Promise.allSettled(starts))
+      if (result.status === 'fulfilled') this.nodes.push(result.value)
+    await Promise.all(starts)
   }
 
   async #launch(index: number, more: StartOptions['node'] = {}, signal?: AbortSignal): Promise<TestNode> {

@@ -2,6 +2,7 @@
  * Remembers what files were hashed to, so that a restart or a rename hashes nothing again. A SQLite database of its
  * own: it can be thrown away, and is when it is damaged.
  */
+import { existsSync } from 'node:fs'
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import { parseCid } from '../../content/index.ts'
 import type { BlockPlace } from '../../node/holdings/ports.ts'
@@ -115,6 +116,8 @@ export class SqliteHashCache implements HashCache {
   }
 
   sharedAfter(absolute: string): Array<{ absolute: string; root: string }> {
+    // Every start asks, and a node that has never shared needs no database.
+    if (this.#prepared === undefined && !existsSync(this.#path)) return []
     const rows = this.#try(sql => sql.shared.all(absolute))
     return rows.map(({ path, root }) => ({ absolute: path as string, root: root as string }))
   }

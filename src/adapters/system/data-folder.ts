@@ -135,6 +135,8 @@ async function openStore(path: string): Promise<Store> {
   using opening = new DisposableStack()
   opening.use(guardStore(path))
   const datastore = new (await loadLevel())(path)
+  // The peer store reads small records all the time, and a trip through the thread pool costs more than the read.
+  datastore.db.get = (async (key: string) => datastore.db.getSync(key)) as typeof datastore.db.get
   // Not `datastore.open()`: its error does not say why.
   await datastore.db.open({ createIfMissing: true, compression: false })
   try {

@@ -35,6 +35,7 @@ import { skipIdleWrites } from './fewer-writes.ts'
 import { composeGaters } from './gaters.ts'
 import { heedfulDht } from './heedful-dht.ts'
 import { lanTcp } from './lan-tcp.ts'
+import { hostLogger } from './quiet-logger.ts'
 import { tolerantUnhandle } from './tolerant-unhandle.ts'
 
 export const DHT_PROTOCOL = '/p2pnode/kad/1.0.0'
@@ -142,6 +143,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
     start: false,
     privateKey: options.privateKey,
     datastore: options.datastore,
+    logger: hostLogger(process.env.DEBUG),
     metrics: () => options.traffic,
     nodeInfo: { userAgent: options.userAgent },
     addresses: {
