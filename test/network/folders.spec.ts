@@ -29,15 +29,13 @@ async function readTree(folder: string): Promise<Record<string, string>> {
 
 async function shareReady(node: Pick<TestNode, 'share' | 'shares'>, folder: string): Promise<string> {
   await node.share(folder)
-  const cid = await eventually(
+  return await eventually(
     async () => {
       const share = (await node.shares()).find(({ path }) => path === folder)
       return share?.state === 'ready' && share.cid !== null ? share.cid : false
     },
     { within: 60_000, what: `${folder} hashed` }
   )
-  assert.ok(cid !== false)
-  return cid
 }
 
 describe('Folders between nodes', () => {

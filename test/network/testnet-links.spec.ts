@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
-import { eventually, line, Testnet } from '../../src/testnet/index.ts'
+import { eventually, line, Testnet, type TracedMessage } from '../../src/testnet/index.ts'
 import { perTest } from '../support/per-test.ts'
 
 const MIB = 1024 * 1024
-const sum = messages => messages.reduce((total, { bytes }) => total + bytes, 0)
+const sum = (messages: TracedMessage[]) => messages.reduce((total, { bytes }) => total + bytes, 0)
 
 describe('the links of a Testnet', () => {
   const test = perTest()
@@ -17,7 +17,7 @@ describe('the links of a Testnet', () => {
     await net.known(cid, { nodes: [2] })
     const since = performance.now()
     await net.node(0).search({ text: 'far', strategy: 'flood', ttl: 2 })
-    const arrival = async (type, from, to) =>
+    const arrival = async (type: string, from: number, to: number) =>
       (
         await eventually(
           () => net.trace({ since }).find(m => m.type === type && m.from === from && m.to === to) ?? false
@@ -29,7 +29,7 @@ describe('the links of a Testnet', () => {
       await arrival('query', 1, 2),
       await arrival('hits', 2, 1)
     ]
-    for (const [hop, delayMs] of [10, 150, 150].entries()) assert.ok(times[hop + 1] - times[hop] >= delayMs)
+    for (const [hop, delayMs] of [10, 150, 150].entries()) assert.ok(times[hop + 1]! - times[hop]! >= delayMs)
   })
 
   it('apply a new rate to a running download, and trace every byte of it', async () => {
@@ -51,7 +51,7 @@ describe('the links of a Testnet', () => {
     )
     assert.ok(!trace.some(({ type }) => type === 'malformed'))
     const files = trace.filter(({ protocol, to }) => protocol === '/p2pnode/file/1.0.0' && to === 1)
-    assert.equal(sum(files), (await net.node(0).stats()).traffic['sent /p2pnode/file/1.0.0'])
+    assert.equal(sum(files), (await net.node(0).stats()).traffic?.['sent /p2pnode/file/1.0.0'])
   })
 
   it('hold everything during a cut, and continue on the same connection after a short one', async () => {
@@ -72,7 +72,8 @@ describe('the links of a Testnet', () => {
 
   it('do not carry the news of a crash across a cut', async () => {
     const net = test.use(await Testnet.start({ nodes: 3 }))
-    const names = async index => (await net.node(index).peers()).map(({ nickname }) => nickname).sort()
+    const names = async (index: number) =>
+      (await net.node(index).peers()).map(({ nickname }) => nickname).sort()
     net.cut(0, 1)
     await net.node(0).kill()
     await eventually(async () => assert.deepEqual(await names(2), ['node1']))
@@ -89,7 +90,8 @@ describe('the links of a Testnet', () => {
     const { link } = await net.node(0).group.invite('ben')
     const since = performance.now()
     await net.node(1).group.join(link)
-    const arrival = type => eventually(() => net.trace({ since }).find(m => m.type === type) ?? false)
+    const arrival = (type: string) =>
+      eventually(() => net.trace({ since }).find(m => m.type === type) ?? false)
     const welcome = await arrival('welcome')
     assert.ok(welcome.at - (await arrival('hello')).at >= 20)
     assert.ok(!net.trace().some(({ type }) => type === 'malformed'))
@@ -103,7 +105,7 @@ describe('the links of a Testnet', () => {
       [{ link: { delay: 50 } }, /options of a link are delayMs and rate/],
       [{ link: {}, isolation: 'process' }, /link needs nodes in memory/],
       [{ link: {}, node: { listen: '127.0.0.1:0' } }, /link needs nodes in memory/]
-    ])
+    ] as [object, RegExp][])
       await assert.rejects(Testnet.start({ nodes: 1, ...options }), message)
     const net = test.use(await Testnet.start({ nodes: 1 }))
     assert.throws(() => net.cut(0, 0), /two different nodes/)

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { queryObjects } from 'node:v8'
 import fc from 'fast-check'
 import { keyedChanges, type PageRef, PageTree } from '../../../src/catalog/page-tree.ts'
+import { eventually } from '../../../src/testnet/eventually.ts'
 import type { Entry } from '../../../src/wire/entry.ts'
 import { MAX_PAGE_ENTRIES } from '../../../src/wire/limits.ts'
 import { decodePage, encodePage, pageHash, pageKey, pagesRoot } from '../../../src/wire/page.ts'
@@ -37,7 +38,7 @@ function overPages(pages: Map<string, readonly Entry[]>, hashes: string[]): Page
 }
 
 describe('PageTree', () => {
-  it('keeps no entries in memory when it can load them', () => {
+  it('keeps no entries in memory when it can load them', async () => {
     class Counted {}
     const filled = (tree: PageTree): PageTree => {
       const added = entries(1_000).map(each => Object.assign(new Counted(), each))
@@ -45,7 +46,8 @@ describe('PageTree', () => {
       return tree
     }
     const tree = filled(new PageTree(() => []))
-    assert.equal(queryObjects(Counted, { format: 'count' }), 0)
+    // A function that V8 is optimising in the background can keep an entry alive until that is done.
+    await eventually(() => assert.equal(queryObjects(Counted, { format: 'count' }), 0))
     assert.equal(tree.files, 1_000)
   })
 

@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { Pipe } from '../../../src/testnet/links/pipe.ts'
+import { type Packet, Pipe } from '../../../src/testnet/links/pipe.ts'
 import { Trace } from '../../../src/testnet/links/trace.ts'
 
-const write = (pipe, length, now) => pipe.write({ target: 'a', bytes: new Uint8Array(length) }, now)
-const read = (pipe, now) => pipe.read(now).reduce((sum, { bytes }) => sum + bytes.length, 0)
+const write = (pipe: Pipe<unknown>, length: number, now: number) =>
+  pipe.write({ target: 'a', bytes: new Uint8Array(length) }, now)
+const read = (pipe: Pipe<unknown>, now: number) =>
+  pipe.read(now).reduce((sum, { bytes }) => sum + bytes.length, 0)
 
 describe('an emulated line', () => {
   it('delays every write by the same time, however many are in flight', () => {
@@ -42,7 +44,8 @@ describe('an emulated line', () => {
     fc.assert(
       fc.property(conditions, fc.array(fc.tuple(fc.nat(50), step)), (first, steps) => {
         const pipe = new Pipe(first)
-        const [sent, received] = [[], []]
+        const sent: Uint8Array[] = []
+        const received: Packet<unknown>[] = []
         let now = 0
         for (const [ms, action] of steps) {
           now += ms
@@ -67,10 +70,10 @@ describe('an emulated line', () => {
 describe('a trace', () => {
   it('keeps the latest messages in order, and refuses a period of which some were dropped', () => {
     const trace = new Trace(3)
-    const times = since => trace.since(since).map(({ at }) => at)
-    for (const at of [1, 2]) trace.add({ at })
+    const times = (since: number) => trace.since(since).map(({ at }) => at)
+    for (const at of [1, 2]) trace.add({ at, from: 0, to: 1, protocol: '/a/1', type: 'ping', bytes: 1 })
     assert.deepEqual(times(0), [1, 2])
-    for (const at of [3, 4, 5]) trace.add({ at })
+    for (const at of [3, 4, 5]) trace.add({ at, from: 0, to: 1, protocol: '/a/1', type: 'ping', bytes: 1 })
     assert.deepEqual(times(3), [3, 4, 5])
     assert.throws(() => times(2), /keeps only the last 3 messages/)
   })
