@@ -33,7 +33,7 @@ const POLL_MS = { least: 20, most: 200, partOfWaited: 0.05 }
 export async function eventually<T>(
   check: () => T | Promise<T>,
   options: EventuallyOptions = {}
-): Promise<Exclude<T, false>> {
+): Promise<T> {
   const { within = DEFAULT_WITHIN_MS, signal } = options
   const start = performance.now()
   for (;;) {
@@ -41,7 +41,7 @@ export async function eventually<T>(
     let failure: unknown
     try {
       const answer = await settled(check, Math.max(within, MIN_CHECK_MS), signal)
-      if (answer !== false) return answer as Exclude<T, false>
+      if (answer !== false) return answer
       failure = new Error('the check returned false')
     } catch (err) {
       signal?.throwIfAborted()

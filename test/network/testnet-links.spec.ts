@@ -20,7 +20,8 @@ describe('the links of a Testnet', () => {
     const arrival = async (type: string, from: number, to: number) =>
       (
         await eventually(
-          () => net.trace({ since }).find(m => m.type === type && m.from === from && m.to === to) ?? false
+          () =>
+            net.trace({ since }).find(m => m.type === type && m.from === from && m.to === to) ?? assert.fail()
         )
       ).at
     const times = [
@@ -91,7 +92,7 @@ describe('the links of a Testnet', () => {
     const since = performance.now()
     await net.node(1).group.join(link)
     const arrival = (type: string) =>
-      eventually(() => net.trace({ since }).find(m => m.type === type) ?? false)
+      eventually(() => net.trace({ since }).find(m => m.type === type) ?? assert.fail())
     const welcome = await arrival('welcome')
     assert.ok(welcome.at - (await arrival('hello')).at >= 20)
     assert.ok(!net.trace().some(({ type }) => type === 'malformed'))

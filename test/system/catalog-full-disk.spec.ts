@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { SqliteEntryStore } from '../../src/adapters/sqlite/index.ts'
 import { parseQuery } from '../../src/catalog/index.ts'
+import { SmallDisk, whyNoDisks } from '../network/torture-disk.ts'
 import { entries, peer } from '../unit/catalog/fixtures.ts'
-import { SmallDisk, whyNoDisks } from './torture-disk.ts'
 
 const ANA = peer('ana')
 const NOW = 1_750_000_000_000

@@ -10,7 +10,7 @@ import { GroupFolder } from '../../src/daemon/group-folder.ts'
 import { createNode } from '../../src/index.ts'
 import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
 import { formatInvitation, parseInvitation } from '../../src/wire/group-message.ts'
-import { SendNodes } from './send-nodes.ts'
+import { SendNodes } from '../network/send-nodes.ts'
 
 const TCP = { listen: ['/ip4/127.0.0.1/tcp/0'] }
 

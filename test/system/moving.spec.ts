@@ -12,8 +12,8 @@ import { MovedPeers } from '../../src/adapters/libp2p/host/moved-peers.ts'
 import { OwnAddresses } from '../../src/adapters/libp2p/host/own-addresses.ts'
 import { directTls } from '../../src/adapters/tls/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { findOneAnother, ifLan, LanNodes, skipWithoutLan } from '../network/lan-nodes.ts'
 import { perTest } from '../support/per-test.ts'
-import { findOneAnother, ifLan, LanNodes, skipWithoutLan } from './lan-nodes.ts'
 
 describe('a node whose machine moves from Wi-Fi to a cable', () => {
   const test = perTest()

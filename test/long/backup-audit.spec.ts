@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { readFile, rm } from 'node:fs/promises'
 import { eventually } from '../../src/testnet/index.ts'
+import { BackupNodes, FAST, HOLDER, nextAudit, WITHIN } from '../network/backup-nodes.ts'
 import { requires } from '../support/platform.ts'
-import { BackupNodes, FAST, HOLDER, nextAudit, WITHIN } from './backup-nodes.ts'
 
 describe('audits of copies', () => {
   let net: BackupNodes

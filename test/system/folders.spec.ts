@@ -5,9 +5,9 @@ import { buildDirectory, type DirectoryEntry, sha256, wasSharded } from '../../s
 import type { Download } from '../../src/node/api/api.ts'
 import type { TestNode } from '../../src/testnet/index.ts'
 import { eventually, line, Testnet } from '../../src/testnet/index.ts'
+import { BackupNodes } from '../network/backup-nodes.ts'
+import { TWO_BLOCKS } from '../network/transfer-outcomes.ts'
 import { requires } from '../support/platform.ts'
-import { BackupNodes } from './backup-nodes.ts'
-import { TWO_BLOCKS } from './transfer-outcomes.ts'
 
 async function write(folder: string, files: Record<string, string | Uint8Array>): Promise<void> {
   for (const [path, content] of Object.entries(files)) {
@@ -29,13 +29,15 @@ async function readTree(folder: string): Promise<Record<string, string>> {
 
 async function shareReady(node: Pick<TestNode, 'share' | 'shares'>, folder: string): Promise<string> {
   await node.share(folder)
-  return await eventually(
+  const cid = await eventually(
     async () => {
       const share = (await node.shares()).find(({ path }) => path === folder)
       return share?.state === 'ready' && share.cid !== null ? share.cid : false
     },
     { within: 60_000, what: `${folder} hashed` }
   )
+  assert.ok(cid !== false)
+  return cid
 }
 
 describe('Folders between nodes', () => {

@@ -6,9 +6,9 @@ import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { chmod, mkdir, readFile, rename, rm, stat, symlink } from 'node:fs/promises'
 import { eventually } from '../../src/testnet/index.ts'
+import { type BackupNode, BackupNodes, WITHIN } from '../network/backup-nodes.ts'
 import { perTest } from '../support/per-test.ts'
 import { requires } from '../support/platform.ts'
-import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
 
 const MIB = 1024 * 1024
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { eventually, ProgramRun } from '../../src/testnet/index.ts'
+import { loopback, Nodes, startsAndDeaths } from '../network/processes.ts'
 import { perTest } from '../support/per-test.ts'
-import { loopback, Nodes, startsAndDeaths } from './processes.ts'
 
 describe('nodes that are processes', () => {
   const test = perTest()

@@ -7,8 +7,8 @@ import { NodeError } from '../../src/node/api/errors.ts'
 import type { Placed, SmallFile } from '../../src/node/download/download-ports.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { MAX_BLOCKS_PER_REQUEST } from '../../src/wire/limits.ts'
-import { assertSame, begun, fetched, folderOf, numbered, servedFolder } from './transfer-folders.ts'
-import { BlockGate, served, startGetter, startSeed } from './transfer-hosts.ts'
+import { assertSame, begun, fetched, folderOf, numbered, servedFolder } from '../network/transfer-folders.ts'
+import { BlockGate, served, startGetter, startSeed } from '../network/transfer-hosts.ts'
 
 describe('a folder that is fetched, on the disk', () => {
   it('writes nothing any more when the disk takes nothing', async () => {

@@ -24,12 +24,12 @@ import type { ServedFile } from '../../src/swarm/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import type { ReplicaMessage } from '../../src/wire/replica-message.ts'
 import { encodeOrder, encodeRevocation } from '../../src/wire/replica-order.ts'
+import { type BackupNode, BackupNodes, FAST, HOLDER, nextAudit, WITHIN } from '../network/backup-nodes.ts'
+import { HomeNodes, ifRouters, skipWithoutRouters } from '../network/home-nodes.ts'
+import { content, served } from '../network/transfer-hosts.ts'
 import { openProtocols } from '../support/open-protocols.ts'
 import { perTest } from '../support/per-test.ts'
 import { requires } from '../support/platform.ts'
-import { type BackupNode, BackupNodes, FAST, HOLDER, nextAudit, WITHIN } from './backup-nodes.ts'
-import { HomeNodes, ifRouters, skipWithoutRouters } from './home-nodes.ts'
-import { content, served } from './transfer-hosts.ts'
 
 const { signal } = new AbortController()
 

@@ -7,8 +7,8 @@ import { NodeError } from '../../src/node/api/errors.ts'
 import { openContent } from '../../src/node/download/content-reader.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { BlockGate, content, type Getter, served, startGetter, startSeed } from '../network/transfer-hosts.ts'
 import { ManualClock } from '../support/manual-clock.ts'
-import { BlockGate, content, type Getter, served, startGetter, startSeed } from './transfer-hosts.ts'
 
 const MIB = 1024 * 1024
 

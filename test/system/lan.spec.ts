@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { perTest } from '../support/per-test.ts'
 import {
   crowdCost,
   findOneAnother,
@@ -9,7 +8,8 @@ import {
   LanNodes,
   meet,
   skipWithoutLan
-} from './lan-nodes.ts'
+} from '../network/lan-nodes.ts'
+import { perTest } from '../support/per-test.ts'
 
 /**
  * From the second node's start to its first neighbour. Promised is 1 s on a machine that does nothing else; so much only

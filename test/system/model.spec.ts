@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
+import { runSequence } from '../network/model/sequences.ts'
 import { requires } from '../support/platform.ts'
-import { runSequence } from './model/sequences.ts'
 
 describe('a random sequence of user actions and faults', function () {
   this.timeout(300_000)

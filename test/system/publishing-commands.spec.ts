@@ -11,9 +11,9 @@ import { EXIT } from '../../src/client/exit-codes.ts'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { Share } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { getSent, SendNodes, send } from '../network/send-nodes.ts'
 import { aWorld } from '../support/cli-world.ts'
 import { requires } from '../support/platform.ts'
-import { getSent, SendNodes, send } from './send-nodes.ts'
 
 const LOOPBACK = '/ip4/127.0.0.1/tcp/0'
 const SOON = { within: 30_000, what: 'the expected state' }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
 import { eventually } from '../../src/testnet/index.ts'
-import { ifLan, LanNodes, skipWithoutLan } from './lan-nodes.ts'
+import { ifLan, LanNodes, skipWithoutLan } from '../network/lan-nodes.ts'
 
 const hasNft = spawnSync('nft', ['--version']).status === 0
 const BLOCK = 'table inet block { chain out { type filter hook output priority 0; udp dport 5353 drop; }; }'

@@ -6,10 +6,10 @@ import { randomBytes } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { formatLink } from '../../src/content/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { type BackupNode, BackupNodes, WITHIN } from '../network/backup-nodes.ts'
+import { failsWith } from '../network/transfer-outcomes.ts'
 import { perTest } from '../support/per-test.ts'
 import { SlowLine } from '../support/slow-line.ts'
-import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
-import { failsWith } from './transfer-outcomes.ts'
 
 const MIB = 1024 * 1024
 const FILE = '/p2pnode/file/1.0.0'

@@ -6,10 +6,10 @@ import { FaultTolerance } from '@libp2p/interface'
 import { createLibp2p } from 'libp2p'
 import { lanTcp } from '../../src/adapters/libp2p/host/lan-tcp.ts'
 import { Lan } from '../../src/testnet/index.ts'
+import { ifLan, skipWithoutLan } from '../network/lan-nodes.ts'
 import { perTest } from '../support/per-test.ts'
-import { ifLan, skipWithoutLan } from './lan-nodes.ts'
 
-const SCRIPT = fileURLToPath(new URL('nodes-at-once.ts', import.meta.url))
+const SCRIPT = fileURLToPath(new URL('../network/nodes-at-once.ts', import.meta.url))
 
 describe(`eight nodes that start at once on one machine${ifLan}`, function () {
   this.timeout(120_000)

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
+import { HOLDER, WITHIN } from '../network/backup-nodes.ts'
+import { findOneAnother, ifLan, LanNodes, skipWithoutLan } from '../network/lan-nodes.ts'
 import { perTest } from '../support/per-test.ts'
-import { HOLDER, WITHIN } from './backup-nodes.ts'
-import { findOneAnother, ifLan, LanNodes, skipWithoutLan } from './lan-nodes.ts'
 
 describe(`trusted networks${ifLan}`, function () {
   this.timeout(120_000)

@@ -12,8 +12,8 @@ import { CALLS, GUEST_CALLS } from '../../src/daemon/calls.ts'
 import type { NodeError } from '../../src/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { formatInvitation, parseInvitation } from '../../src/wire/group-message.ts'
+import { SmallDisk, whyNoDisks } from '../network/torture-disk.ts'
 import { type Daemon, startDaemon } from '../support/running-daemon.ts'
-import { SmallDisk, whyNoDisks } from './torture-disk.ts'
 
 const SWITCHING = { code: 'conflict', field: 'network', reason: 'switching-networks' }
 const signal = new AbortController().signal

@@ -1,5 +1,5 @@
+import { getterDies } from '../network/transfer-crash.ts'
 import { perTest } from '../support/per-test.ts'
-import { getterDies } from './transfer-crash.ts'
 
 /** So that it takes seconds; test/long has 1 GiB, three kills, and sources that die and lie. */
 const SIZE = 48 * 1024 * 1024

@@ -10,10 +10,10 @@ import { join, relative, sep } from 'node:path'
 import { ctrFrom, formatEncryptedLink } from '../../src/encryption/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
+import { SmallDisk, whyNoDisks } from '../network/torture-disk.ts'
 import { readTree, writeTree } from '../support/file-tree.ts'
 import { perTest } from '../support/per-test.ts'
 import { requires } from '../support/platform.ts'
-import { SmallDisk, whyNoDisks } from './torture-disk.ts'
 
 const MIB = 1024 * 1024
 const ODD = { 'Why?.mp3': 'why', '10:30/notes.txt': 'notes', 'A.txt': 'upper', 'a.txt': 'lower' }

@@ -11,9 +11,9 @@ import { eventually } from '../../src/testnet/index.ts'
 import { decodeCatalogMessage } from '../../src/wire/catalog-message.ts'
 import * as pb from '../../src/wire/generated/catalog.js'
 import { decodeHead } from '../../src/wire/head.ts'
+import { BAD_PAGES, BAD_REQUESTS, multihash, PAGE, REFUSED } from '../network/hostile-catalogue-cases.ts'
+import { CATALOG, type Counts, Siege } from '../network/siege.ts'
 import { type Bytes, HostileProvider, pageOf, rawEntry, utf8 } from '../support/hostile-catalogue.ts'
-import { BAD_PAGES, BAD_REQUESTS, multihash, PAGE, REFUSED } from './hostile-catalogue-cases.ts'
-import { CATALOG, type Counts, Siege } from './siege.ts'
 
 describe('the catalogue and hostile providers', () => {
   let siege: Siege

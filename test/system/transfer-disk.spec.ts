@@ -8,7 +8,7 @@ import type { Download } from '../../src/node/api/api.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
 import type { PartFile, PartFiles } from '../../src/node/download/download-ports.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { content, type Getter, served, startGetter, startSeed } from './transfer-hosts.ts'
+import { content, type Getter, served, startGetter, startSeed } from '../network/transfer-hosts.ts'
 
 const MIB = 1024 * 1024
 const FULL = new NodeError({ code: 'disk', message: 'the disk is full' })

@@ -13,10 +13,19 @@ import {
   queryId,
   type SearchMessage
 } from '../../src/wire/search-message.ts'
+import {
+  HELLO,
+  hit,
+  hitsFrame,
+  MALFORMED,
+  NO_HELLO,
+  nonce,
+  query,
+  text
+} from '../network/hostile-search-cases.ts'
+import { CATALOG, FILE, SEARCH, Siege } from '../network/siege.ts'
 import { HostileProvider, pageOf, rawEntry } from '../support/hostile-catalogue.ts'
 import { garbage, type HostileHost, type RawStream } from '../support/hostile-host.ts'
-import { HELLO, hit, hitsFrame, MALFORMED, NO_HELLO, nonce, query, text } from './hostile-search-cases.ts'
-import { CATALOG, FILE, SEARCH, Siege } from './siege.ts'
 
 /** What a search tells that it dropped while it asked the neighbours. */
 const droppedBy = ({ done }: SearchOutcome) =>

@@ -13,8 +13,6 @@ import type { NodeError } from '../../src/node/api/errors.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { decodeFileMessage, type FileAnswer, type FileMessage } from '../../src/wire/file-message.ts'
 import { cidToBytes } from '../../src/wire/ids.ts'
-import { HostileProvider, pageOf, rawEntry } from '../support/hostile-catalogue.ts'
-import type { HostileHost, RawStream } from '../support/hostile-host.ts'
 import {
   answerHonestly,
   BAD_NAMES,
@@ -30,8 +28,10 @@ import {
   on,
   request,
   UNKNOWN
-} from './hostile-file-cases.ts'
-import { FILE, Siege } from './siege.ts'
+} from '../network/hostile-file-cases.ts'
+import { FILE, Siege } from '../network/siege.ts'
+import { HostileProvider, pageOf, rawEntry } from '../support/hostile-catalogue.ts'
+import type { HostileHost, RawStream } from '../support/hostile-host.ts'
 
 describe('a node that serves files to hostile clients', () => {
   let siege: Siege

@@ -20,10 +20,10 @@ import { ShardTree } from '../../src/content/shard-tree.ts'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { Audience, Follow } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { getSent, SendNodes, send } from '../network/send-nodes.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { requires } from '../support/platform.ts'
 import { itUnprivileged } from '../support/unprivileged.ts'
-import { getSent, SendNodes, send } from './send-nodes.ts'
 
 const SOON = { within: 30_000 }
 const { signal } = new AbortController()

@@ -4,8 +4,14 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
+import {
+  findsAndFetches,
+  HomeNodes,
+  ifRouters,
+  isReachable,
+  skipWithoutRouters
+} from '../network/home-nodes.ts'
 import { sha256Of, writeNoise } from '../support/noise-file.ts'
-import { findsAndFetches, HomeNodes, ifRouters, isReachable, skipWithoutRouters } from './home-nodes.ts'
 
 /** What the relay passes on, in all: less than a file. */
 const RELAY_BYTES = 2_000_000

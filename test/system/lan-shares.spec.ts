@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
+import { ifLan, LanNodes, skipWithoutLan } from '../network/lan-nodes.ts'
+import { failsWith } from '../network/transfer-outcomes.ts'
 import { perTest } from '../support/per-test.ts'
-import { ifLan, LanNodes, skipWithoutLan } from './lan-nodes.ts'
-import { failsWith } from './transfer-outcomes.ts'
 
 describe(`a file that is shared with the LAN${ifLan}`, function () {
   this.timeout(120_000)

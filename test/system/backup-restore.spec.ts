@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { rm, stat } from 'node:fs/promises'
 import { formatLink } from '../../src/content/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { BackupNodes, FAST, HOLDER, nextAudit, WITHIN } from '../network/backup-nodes.ts'
 import { IS_WINDOWS } from '../support/platform.ts'
-import { BackupNodes, FAST, HOLDER, nextAudit, WITHIN } from './backup-nodes.ts'
 
 describe('restoring and dropping copies', () => {
   let net: BackupNodes

@@ -3,9 +3,9 @@ import { writeFileSync } from 'node:fs'
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
+import { survivesChurn } from '../network/replica-churn.ts'
 import { sha256Of, writeNoise } from '../support/noise-file.ts'
 import { perTest } from '../support/per-test.ts'
-import { survivesChurn } from './replica-churn.ts'
 
 const TIMES = { pollMs: 200, repairAfterMs: 1_500, checkMs: 500, reserveMs: 10_000 }
 const PLEDGE = { size: 100_000_000, forAll: false, peers: [] }
