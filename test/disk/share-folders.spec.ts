@@ -206,13 +206,14 @@ describe('Shares as folders', () => {
 
 describe('Hashing of shares', () => {
   it('tells how far it is, how quick, and when it will be done', async () => {
+    let uptime = 0
     const hasher = new HeldHasher(() => net.pool)
-    await using net = await ShareFixture.start({ ports: { hasher } })
+    await using net = await ShareFixture.start({ ports: { hasher, uptime: () => uptime } })
     const old = new Date('2020-01-01')
     for (const name of ['s/a', 's/b']) await utimes(await net.folder.write(name, '1234'), old, old)
     await net.shares.share(net.folder.join('s'))
     await net.until(() => hasher.asked.length === 2)
-    net.aheadMs += 1_000
+    uptime += 1_000
     // What the clock says does not matter.
     net.clockAheadMs -= 60 * 60_000
     const { progress, cid, state } = only(net)

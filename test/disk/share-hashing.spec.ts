@@ -106,9 +106,12 @@ describe('Shares, while files are hashed', () => {
     await net.shares.share(net.folder.join('s'))
     await begun.promise
     await net.folder.write('s/a', 'newer')
-    const scanning = net.scan()
-    setTimeout(() => gate.resolve(), 300)
-    await scanning
+    // While hashing is paused, a scan ends as soon as it has seen the change.
+    net.shares.pauseHashing()
+    await net.scan()
+    net.shares.resumeHashing()
+    gate.resolve()
+    await net.until(() => net.announced.has('s/a'))
     assert.equal(net.announced.get('s/a')?.cid, cidOf('newer'))
     await pool.stop()
   })

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { setTimeout as sleep, setImmediate as turn } from 'node:timers/promises'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { HAVE_PROTOCOL } from '../../src/adapters/libp2p/transfer/have-streams.ts'
@@ -122,7 +122,7 @@ describe('a node that serves files to hostile clients', () => {
         stream.send(blocks(round, root, 0))
         stream.send(request({ type: 'cancel', id: round }))
       }
-      await sleep(1)
+      await turn()
     }
     for (const stream of streams) stream.send(blocks(1_000, root, 0, 1))
     await siege.unharmed()
@@ -174,8 +174,7 @@ describe('a node that serves files to hostile clients', () => {
     const opened = await Promise.allSettled(others)
     await siege.unharmed()
     const streams = opened.flatMap(result => (result.status === 'fulfilled' ? [result.value] : []))
-    const ends = await Promise.all(streams.map(({ ended }) => Promise.race([ended, sleep(100, 'open')])))
-    assert.ok(ends.filter(end => end === 'open').length <= 3)
+    await eventually(() => streams.filter(({ stream }) => stream.status === 'open').length <= 3)
     first.send(blocks(1, root, 1))
     assert.equal((await answer(first)).type, 'block')
   })
@@ -259,7 +258,10 @@ describe('a node that fetches files from hostile servers', () => {
           if (stream.stream.writeStatus !== 'writable') return
           sent++
           stream.send(request({ type: 'node', id, length: node.length }))
-          if (!stream.send(node)) await sleep(5)
+          if (!stream.send(node))
+            await eventually(
+              () => !stream.stream.writableNeedsDrain || stream.stream.writeStatus !== 'writable'
+            )
         }
       })
     )

@@ -4,7 +4,6 @@
 import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { eventually, type SearchOutcome } from '../../src/testnet/index.ts'
 import {
@@ -242,8 +241,10 @@ describe('a search link with a hostile peer', () => {
     const connection = host.host.getConnections()[0]
     const streams = []
     for (let i = 0; i < 8; i++) streams.push(await host.open(SEARCH, connection))
-    const ends = await Promise.race([Promise.all(streams.slice(4).map(({ ended }) => ended)), sleep(5_000)])
+    const ends = await Promise.all(streams.slice(4).map(({ ended }) => ended))
     assert.deepEqual(ends, ['reset', 'reset', 'reset', 'reset'])
+    // The timeout for a hello would have ended the older ones first.
+    assert.ok(streams.slice(0, 4).every(({ stream }) => stream.status === 'open'))
   })
 
   it('ends when the neighbour asks and asks and never reads', async () => {
@@ -284,7 +285,7 @@ describe('a node and peers that it has no use for', () => {
     await eventually(() => !host.isConnected(), { what: 'the end of the connection' })
     await assert.rejects(async () => {
       await host.connect(siege.node.address)
-      await Promise.race([(await host.open(CATALOG)).ended, sleep(2_000)])
+      await (await host.open(CATALOG)).ended
       assert.equal(host.isConnected(), true)
     })
     laterMs += 10 * 60_000

@@ -7,6 +7,7 @@ import { IDLE_MS, MAX_QUEUED_MESSAGES } from '../../src/adapters/libp2p/values/a
 import { AGGREGATE_PROTOCOL, AggregateLinks } from '../../src/adapters/libp2p/values/aggregate-links.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { type AggregateMessage, questionId } from '../../src/wire/aggregate-message.ts'
+import { ManualClock } from '../support/manual-clock.ts'
 import { openProtocols } from '../support/open-protocols.ts'
 import { connect, link, type SearchNode, startSearchNode } from './search-hosts.ts'
 
@@ -23,7 +24,7 @@ const DECLINED: AggregateMessage = { type: 'declined', id: QUESTION.id, reason: 
 
 /** Two neighbours whose clock stands still. */
 class Pair implements AsyncDisposable {
-  now = 0
+  readonly clock = new ManualClock()
   readonly #nodes: SearchNode[]
   readonly links: AggregateLinks[]
   /** What each has heard. */
@@ -38,8 +39,7 @@ class Pair implements AsyncDisposable {
           host,
           protocols: openProtocols(host),
           neighbours: links,
-          now: () => this.now,
-          tickMs: 20
+          timers: this.clock.timers
         })
     )
   }
@@ -122,10 +122,9 @@ describe('streams for questions', () => {
       pair.send(from, DECLINED)
       pair.send(from, QUESTION)
       await pair.hears(1 - from, 2 * Math.ceil(count / 2))
-      pair.now += IDLE_MS - 1
-      await new Promise(resolve => setTimeout(resolve, 60))
+      await pair.clock.advance(IDLE_MS - 1)
       assert.equal(pair.streams(), 1, 'not yet')
-      pair.now += 1
+      await pair.clock.advance(1)
       await eventually(() => pair.streams() === 0, { what: 'the end of the stream' })
     }
     assert.deepEqual([pair.opened(0), pair.opened(1), pair.broken], [2, 1, 0])
@@ -134,7 +133,7 @@ describe('streams for questions', () => {
   it('take from a question the time that it has waited for its stream', async () => {
     await using pair = await Pair.start()
     pair.send(0, QUESTION)
-    pair.now += 2_500
+    await pair.clock.advance(2_500)
     await pair.hears(1, 1)
     assert.deepEqual(pair.heard[1], [{ ...QUESTION, timeLeftMs: 6_500 }])
   })

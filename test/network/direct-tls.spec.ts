@@ -196,12 +196,13 @@ describe('TLS on the handle of the socket', () => {
   it('ends what is idle for too long, and not what is in use', async () => {
     await using ann = await start('direct', { inactivityMs: 400 })
     await using bob = await start('direct', { inactivityMs: 60_000 })
-    const connection = await dial(ann, bob)
-    for (const end = performance.now() + 1_000; performance.now() < end; ) {
-      await echo(connection, garbage(9))
-      await new Promise(resolve => setTimeout(resolve, 50))
-    }
-    assert.equal(connection.status, 'open')
+    // A stall of this process is real idleness, and then the attempt says nothing.
+    const connection = await eventually(async () => {
+      const used = await dial(ann, bob)
+      for (const end = performance.now() + 1_000; performance.now() < end; ) await echo(used, garbage(9))
+      assert.equal(used.status, 'open')
+      return used
+    })
     await eventually(() => assert.equal(bob.host.getConnections().length, 0))
     assert.notEqual(connection.status, 'open')
   })

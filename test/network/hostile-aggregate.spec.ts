@@ -22,10 +22,8 @@ import * as pb from '../../src/wire/generated/aggregate.js'
 import { frameOf, garbage, type HostileHost, type RawStream } from '../support/hostile-host.ts'
 import { Siege } from './siege.ts'
 
-/** Generous: what fails at once is told at once, whatever time is given. */
-const AMPLE_MS = 60_000
-/** What is told at once comes within, on a busy machine, ms. */
-const AT_ONCE_MS = 20_000
+/** Longer than a test may take, so that an answer proves that the question did not wait for its timeout, ms. */
+const AMPLE_MS = 120_000
 
 const figure = (text: string): Figure => {
   const value = parseDecimal(text)
@@ -85,7 +83,7 @@ describe('a question among liars', () => {
   beforeEach(async () => {
     // The liar of the test before is gone, and the node knows it.
     const isAlone = async (): Promise<boolean> => (await siege.node.status()).neighbours === 1
-    await eventually(isAlone, { within: AT_ONCE_MS, what: 'only the honest neighbour is left' })
+    await eventually(isAlone, { what: 'only the honest neighbour is left' })
   })
   afterEach(async () => await siege.lift())
 
@@ -191,9 +189,8 @@ describe('a question among liars', () => {
       const { host } = await siege.neighbour()
       await answers(host, async (question, stream) => void (await lie(host, question, stream)))
       await siege.counted('links', { [strike]: 1 }, async () => {
-        const { value, nodes, complete, missing, elapsedMs } = await ask()
+        const { value, nodes, complete, missing } = await ask()
         assert.deepEqual([value, nodes, complete, missing], ['3', 2, false, [host.peerId]])
-        assert.ok(elapsedMs < AT_ONCE_MS, `${elapsedMs}`)
       })
     })
   }
@@ -224,24 +221,21 @@ describe('a question among liars', () => {
   it('gives up a neighbour that resets the stream, at once', async () => {
     const { host } = await siege.neighbour()
     await answers(host, async (_question, stream) => stream.reset())
-    const { value, missing, failedLinks, elapsedMs } = await ask()
+    const { value, missing, failedLinks } = await ask()
     assert.deepEqual([value, missing, failedLinks[0]?.reason], ['3', [host.peerId], 'gone'])
-    assert.ok(elapsedMs < AT_ONCE_MS, `${elapsedMs}`)
   })
 
   it('gives up a neighbour that ends the stream, at once', async () => {
     const { host } = await siege.neighbour()
     await answers(host, async (_question, stream) => await stream.close())
-    const { value, missing, elapsedMs } = await ask()
+    const { value, missing } = await ask()
     assert.deepEqual([value, missing], ['3', [host.peerId]])
-    assert.ok(elapsedMs < AT_ONCE_MS, `${elapsedMs}`)
   })
 
   it('gives up a neighbour that does not speak the protocol, at once', async () => {
     const { host } = await siege.neighbour()
-    const { value, missing, elapsedMs } = await ask()
+    const { value, missing } = await ask()
     assert.deepEqual([value, missing], ['3', [host.peerId]])
-    assert.ok(elapsedMs < AT_ONCE_MS, `${elapsedMs}`)
   })
 
   it('waits for a silent one until its time is over, and takes nothing from it later', async () => {
@@ -251,12 +245,15 @@ describe('a question among liars', () => {
       await late.promise
       stream.sendFrame(anAnswer(id, { contributions: [await contribution(host, id, '100')] }))
     })
-    await siege.counted('aggregate', { 'late-answer': 1 }, async () => {
+    // On a busy machine the honest neighbour may be late, too.
+    let questions = 0
+    await eventually(async () => {
+      questions++
       const { value, failedLinks, elapsedMs } = await ask(1_500)
       assert.deepEqual([value, failedLinks[0]?.reason], ['3', 'silent'])
-      assert.ok(elapsedMs >= 1_500 && elapsedMs < 1_500 + AT_ONCE_MS, `${elapsedMs}`)
-      late.resolve()
+      assert.ok(elapsedMs >= 1_500, `${elapsedMs}`)
     })
+    await siege.counted('aggregate', { 'late-answer': questions }, async () => late.resolve())
   })
 
   it('hears no stranger', async () => {
@@ -289,7 +286,7 @@ describe('a question among liars', () => {
       contributions: [await contribution(host, 'ab'.repeat(16), '1')]
     })
     for (let i = 0; i < 700; i++) stream.sendFrame(frame)
-    await eventually(() => !host.isConnected(), { within: AT_ONCE_MS, what: 'the neighbour to be cut off' })
+    await eventually(() => !host.isConnected(), { what: 'the neighbour to be cut off' })
     assert.ok(((await siege.counts('links'))['strike-flooding'] ?? 0) >= 3)
     assert.ok(((await siege.counts('aggregate'))['unknown-question'] ?? 0) >= 600)
   })

@@ -105,8 +105,7 @@ const folder = await mkdtemp(join(tmpdir(), 'p2pnode-crowd-'))
   const { questions, answers } = packets
   const atEnd = { questions: each(questions), answers: each(answers), writes: each(writes) }
   await closing.disposeAsync()
-  // What was sent last has been heard when the socket has had its turn.
-  await sleep(100)
+  await eventually(() => packets.goodbyes >= nodes, { what: 'a goodbye of every node' })
   console.log(JSON.stringify({ ...atEnd, goodbyes: each(packets.goodbyes) } satisfies CrowdCost))
 }
 await rm(folder, { recursive: true, force: true })

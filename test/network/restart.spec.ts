@@ -7,7 +7,6 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { mock } from 'node:test'
-import { setTimeout } from 'node:timers/promises'
 import { createNode, type RunningNode } from '../../src/daemon.ts'
 import { eventually } from '../../src/testnet/eventually.ts'
 import { freePort } from '../support/free-port.ts'
@@ -141,10 +140,10 @@ describe('a node that starts again', function () {
       isRestarting = false
     })
     const calls: Promise<unknown>[] = []
-    while (isRestarting && calls.length < 100) {
+    await eventually(() => {
       calls.push(node.addValues('n', [`${calls.length}`]))
-      await setTimeout(5)
-    }
+      return !isRestarting || calls.length === 100
+    })
     await Promise.all([restarted, ...calls])
     await access.block('10.1.0.0/16')
     assert.equal(node.values().length, calls.length)

@@ -229,7 +229,7 @@ async function hostile() {
       return frames
     },
     async next(frames: FrameStream): Promise<SearchMessage> {
-      return decodeSearchMessage((await frames.read({ timeoutMs: 5_000 })) as Uint8Array)
+      return decodeSearchMessage((await frames.read({ timeoutMs: 30_000 })) as Uint8Array)
     },
     async [Symbol.asyncDispose]() {
       await host.stop()

@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import type { Download } from '../../src/node/api/api.ts'
 import { eventually, type TestNode, Testnet, type TestnetOptions } from '../../src/testnet/index.ts'
 import { decodeSearchMessage, encodeSearchMessage } from '../../src/wire/search-message.ts'
 import { garbage, HostileHost, type HostileOptions, type RawStream } from '../support/hostile-host.ts'
@@ -12,9 +13,6 @@ export const SEARCH = '/p2pnode/search/1.0.0'
 export const CATALOG = '/p2pnode/catalog/1.0.0'
 export const FILE = '/p2pnode/file/1.0.0'
 export const TOPIC = '/p2pnode/announce/1'
-
-/** What an honest neighbour gets at once while nobody disturbs it, ms. Slow machines share two cores among many. */
-const HONEST_MS = 10_000
 
 const BESIEGED = 'besieged.bin'
 const HONEST = 'honest.bin'
@@ -106,7 +104,6 @@ export class Siege implements AsyncDisposable {
       return Object.fromEntries(Object.keys(expected).map(key => [key, (now[key] ?? 0) - (before[key] ?? 0)]))
     }
     await eventually(async () => assert.deepEqual(await grown(), expected), {
-      within: HONEST_MS,
       what: `${part} ${JSON.stringify(expected)}`
     })
   }
@@ -138,7 +135,7 @@ export class Siege implements AsyncDisposable {
     return await eventually(
       async () => {
         const text = name.replace('.bin', '')
-        const { hits } = await asker.search({ text, strategy: 'flood', ttl: 1, timeoutMs: HONEST_MS })
+        const { hits } = await asker.search({ text, strategy: 'flood', ttl: 1 })
         const hit = hits.find(found => found.name === name)
         assert.ok(hit !== undefined, `${name} was not found`)
         assert.deepEqual(
@@ -147,18 +144,20 @@ export class Siege implements AsyncDisposable {
         )
         return hit.cid
       },
-      { within: HONEST_MS, what: `${name} at the neighbour` }
+      { what: `${name} at the neighbour` }
     )
   }
 
   async #fetches(asker: TestNode, name: string): Promise<void> {
     const target = await this.#finds(asker, name)
-    const start = performance.now()
     const output = join(asker.folder, 'fetched', `${this.#fetched++} ${name}`)
-    const { path } = await asker.get({ target, output })
+    const states = new Set<string>()
+    const onProgress = ({ sources }: Download): void => {
+      for (const { state } of sources) states.add(state)
+    }
+    const { path } = await asker.get({ target, output }, { onProgress })
     assert.ok((await readFile(path)).equals(CONTENT[name] as Uint8Array), `${name} came out wrong`)
-    const ms = Math.round(performance.now() - start)
-    assert.ok(ms < HONEST_MS, `the honest neighbour had to wait ${ms} ms for ${name}`)
+    assert.ok(!states.has('busy'), `the honest neighbour had to queue for ${name}`)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

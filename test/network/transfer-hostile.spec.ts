@@ -226,8 +226,11 @@ describe('a hostile client', () => {
       const done = get(getter, { target: root })
       const place = () => getter.downloads.list()[0]?.sources[0]?.position
       await eventually(() => place() === 1)
-      const goOn = setInterval(() => (now += 1_000), 10)
-      await done.finally(() => clearInterval(goOn))
+      await eventually(() => {
+        now += 1_000
+        return place() !== 1
+      })
+      await done
       assert.equal(stream.status, 'open')
     } finally {
       await host.stop()

@@ -1,8 +1,3 @@
-/**
- * A peer that keeps to no rule: a bare libp2p host that sends whatever bytes it is told to. It knows nothing of our
- * code; tests that want nearly right messages bring their own encoders.
- */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { type GossipSub, gossipsub, StrictNoSign } from '@chainsafe/libp2p-gossipsub'
 import { generateKeyPair } from '@libp2p/crypto/keys'
 import { identify } from '@libp2p/identify'
@@ -15,6 +10,7 @@ import { tls } from '@libp2p/tls'
 import { yamux } from '@libp2p/yamux'
 import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
+import { eventually } from '../../src/testnet/eventually.ts'
 
 /** What a test that waits for the other side gives it. Far above what it takes, for busy machines. */
 const PATIENCE_MS = 30_000
@@ -113,9 +109,7 @@ export class HostileHost implements AsyncDisposable {
     const { streamsOutbound } = pubsub as unknown as { streamsOutbound: ReadonlyMap<string, unknown> }
     const isHeard = (): boolean =>
       pubsub.getSubscribers(topic).some(peer => streamsOutbound.has(peer.toString()))
-    await inTime(async signal => {
-      while (!isHeard()) await sleep(10, undefined, { signal })
-    })
+    await eventually(isHeard, { what: `a subscriber of ${topic}` })
     await pubsub.publish(topic, data)
   }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { setTimeout } from 'node:timers/promises'
+import { setImmediate as turn } from 'node:timers/promises'
 import { privateKeyFromProtobuf } from '@libp2p/crypto/keys'
 import { LevelDatastore } from 'datastore-level'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
@@ -85,7 +85,7 @@ describe('groups', () => {
         await Promise.all(
           [node.share(path), node.search('family')].map(call => assert.rejects(call, refusal))
         )
-        await setTimeout(5)
+        await turn()
       } while ((await isIn()) === wasIn)
       await changed
       assert.deepEqual(await node.shares(), [])

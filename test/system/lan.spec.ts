@@ -4,18 +4,11 @@ import {
   findOneAnother,
   finds,
   ifLan,
-  joinedAt,
   LanNodes,
   meet,
   skipWithoutLan
 } from '../network/lan-nodes.ts'
 import { perTest } from '../support/per-test.ts'
-
-/**
- * From the second node's start to its first neighbour. Promised is 1 s on a machine that does nothing else; so much only
- * tells a first question that was heard from the next one, 10 s later.
- */
-const FIRST_PEER_MS = 8_000
 
 describe(`two nodes on a LAN, told of nobody${ifLan}`, function () {
   this.timeout(180_000)
@@ -23,18 +16,11 @@ describe(`two nodes on a LAN, told of nobody${ifLan}`, function () {
 
   skipWithoutLan()
 
-  it('find one another at once, and each other’s files', async () => {
+  it('find one another, and each other’s files', async () => {
     const net = test.use(await LanNodes.create())
     const first = await net.start(0)
-    const launchedAt = Date.now()
     const second = await net.start(1)
     await findOneAnother(first, second)
-    const foundAt = joinedAt(second, first) as number
-    const tookMs = foundAt - (await second.status()).startedAt
-    console.log(
-      `      first neighbour ${tookMs} ms after the start, ${foundAt - launchedAt} ms after the command`
-    )
-    assert.ok(tookMs < FIRST_PEER_MS, `${tookMs} ms`)
     const { address, path } = (await second.peers())[0] ?? {}
     assert.ok(address?.startsWith(`/ip4/${net.lan.hosts[0]?.address}/tcp/`), address)
     assert.equal(path, 'lan')

@@ -5,7 +5,8 @@
 
 import type { Libp2p } from '@libp2p/interface'
 import { Counters } from '../../../base/counters.ts'
-import type { PeerKey } from '../../../base/ports.ts'
+import type { PeerKey, Timers } from '../../../base/ports.ts'
+import { systemTimers } from '../../../node/timing/timers.ts'
 import type { AggregateLinks as AggregateLinksPort } from '../../../node/values/ports.ts'
 import type { AggregateMessage } from '../../../wire/aggregate-message.ts'
 import { MAX_CONTROL_FRAME_BYTES } from '../../../wire/limits.ts'
@@ -33,14 +34,13 @@ export interface AggregateLinksInit {
   protocols: Protocols
   host: Libp2p
   neighbours: SearchLinks
-  /** ms, monotonic. */
-  now?: () => number
-  tickMs?: number
+  timers?: Timers
   log?: (message: string) => void
 }
 
 export class AggregateLinks implements AggregateLinksPort {
   readonly #init: AggregateLinksInit
+  readonly #timers: Timers
   readonly #links = new Map<PeerKey, AggregateLink>()
   readonly #onMessage = new Set<(peer: PeerKey, message: AggregateMessage) => void>()
   readonly #onBroken = new Set<(peer: PeerKey) => void>()
@@ -48,10 +48,11 @@ export class AggregateLinks implements AggregateLinksPort {
     'streams-opened' | 'broken' | 'malformed' | 'not-neighbour' | 'handler-failed'
   >()
   #stopping = new AbortController()
-  #timer: NodeJS.Timeout | undefined
+  #stopTicks: (() => void) | undefined
 
   constructor(init: AggregateLinksInit) {
     this.#init = init
+    this.#timers = init.timers ?? systemTimers
   }
 
   async start(): Promise<void> {
@@ -62,11 +63,11 @@ export class AggregateLinks implements AggregateLinksPort {
       this.#links.delete(peer)
     })
     await protocols.handle(AGGREGATE, (frames, { peer }) => this.#onStream(frames, peer))
-    this.#timer = setInterval(() => this.#tick(), this.#init.tickMs ?? TICK_MS).unref()
+    this.#stopTicks = this.#timers.every(TICK_MS, () => this.#tick())
   }
 
   async stop(): Promise<void> {
-    clearInterval(this.#timer)
+    this.#stopTicks?.()
     this.#stopping.abort(new Error('the node is stopping'))
     await this.#init.protocols.unhandle(AGGREGATE)
     for (const link of this.#links.values()) link.end()
@@ -95,7 +96,7 @@ export class AggregateLinks implements AggregateLinksPort {
     const link = new AggregateLink({
       peer,
       open: () => this.#open(peer),
-      now: this.#init.now ?? (() => performance.now()),
+      now: () => this.#timers.uptime(),
       onMessage: message => this.#onLinkMessage(peer, message),
       onBroken: (reason, error) => this.#onLinkBroken(peer, reason, error)
     })

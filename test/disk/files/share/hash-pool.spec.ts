@@ -2,12 +2,13 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { appendFile, unlink } from 'node:fs/promises'
 import { mock } from 'node:test'
-import { setTimeout as sleep } from 'node:timers/promises'
+import timers from 'node:timers/promises'
 import { HashPool } from '../../../../src/adapters/files/index.ts'
 import { ContentError, sha256 } from '../../../../src/content/index.ts'
 import { NodeError } from '../../../../src/node/api/errors.ts'
 import { BLOCK_BYTES } from '../../../../src/wire/limits.ts'
 import { requires } from '../../../support/platform.ts'
+import { replaceBuiltin, stopPretending } from '../../../support/pretend.ts'
 import { factsNow, temporaryFolder } from '../temporary.ts'
 
 const signal = new AbortController().signal
@@ -112,7 +113,7 @@ describe('HashPool', () => {
       mock.method(performance, 'now', () => now)
       pool.giveWay()
     })
-    afterEach(() => mock.restoreAll())
+    afterEach(stopPretending)
 
     /** Hashes a file in 10 ms of that time, and begins with it again. */
     async function hashTwice(path: string): Promise<{ second: Promise<unknown> }> {
@@ -127,11 +128,17 @@ describe('HashPool', () => {
 
     it('pauses after a large file, but not for ever', async () => {
       await using folder = await temporaryFolder()
+      const [paused, over] = [Promise.withResolvers<number>(), Promise.withResolvers<void>()]
+      replaceBuiltin(timers, 'setTimeout', async (ms: number) => {
+        paused.resolve(ms)
+        await over.promise
+      })
       const { second } = await hashTwice(await folder.write('a', Buffer.alloc(8 * BLOCK_BYTES)))
-      await sleep(300)
+      assert.equal(await paused.promise, 90)
       assert.equal(pool.bytesHashed, 8 * BLOCK_BYTES)
       now += 90
       pool.giveWay()
+      over.resolve()
       await second
     })
 

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { mock } from 'node:test'
 import { frame, isMalformed, StreamError } from '../../../../src/adapters/libp2p/streams.ts'
 import { eventually } from '../../../../src/testnet/index.ts'
 import { closePairs, MAX_FRAME_BYTES, pair } from './stream-pair.ts'
@@ -83,7 +84,13 @@ describe('FrameStream', () => {
     assert.equal((await fault(near.read({ timeoutMs: 30 }))).code, 'timeout')
   })
 
-  it('ends a write that waits for room when it is aborted, here or by the signal @slow', async () => {
+  it('ends a write that waits for room when it is aborted, here or by the signal', async () => {
+    // A waiting write also looks by itself every few seconds. Without that timer, only the event can end it.
+    const { setTimeout } = globalThis
+    using _ = { [Symbol.dispose]: () => mock.restoreAll() }
+    mock.method(globalThis, 'setTimeout', (task: () => void, ms: number) =>
+      setTimeout(ms < 1_000 ? task : () => {}, ms)
+    )
     for (const how of ['abort', 'signal', 'reset'] as const) {
       const [far, near] = await pair()
       far.pause()
@@ -92,15 +99,12 @@ describe('FrameStream', () => {
       const writing = near.writeRaw([bytes(1 << 20)], { signal: ended.signal })
       writing.catch(() => undefined)
       await eventually(() => near.stream.writeBufferLength > 0)
-      const before = performance.now()
       if (how === 'abort') near.abort('enough')
       if (how === 'signal') ended.abort(reason)
       if (how === 'reset') far.abort(reason)
       if (how === 'signal') await assert.rejects(writing, reason)
       else assert.equal((await fault(writing)).code, 'reset')
       if (how !== 'signal') assert.equal(near.isOpen, false)
-      // It looks by itself every 5 s; it is to hear of it at once.
-      assert.ok(performance.now() - before < 2_000)
     }
   })
 
