@@ -7,9 +7,8 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { cidText, sha256 } from '../../src/content/index.ts'
 import { HEAD_TTL_S } from '../../src/node/announce/catalog-sync.ts'
-import { systemTimers } from '../../src/node/timing/timers.ts'
 import { eventually, random, type TestNode, Testnet, type Topology } from '../../src/testnet/index.ts'
-import { ManualClock } from '../support/manual-clock.ts'
+import { SkippingClock } from '../support/manual-clock.ts'
 
 /** What the forwarder may pass on: 1 KiB/s after a burst of 256 KiB, to each of up to 12 mesh neighbours. */
 const BUDGET = { perSecond: 1_024, burst: 262_144 }
@@ -54,18 +53,11 @@ describe('50 nodes', () => {
   })
 
   it('forget a node that was killed when its head expires, and nobody else', async () => {
-    let ahead = 0
-    const intervals = new ManualClock()
-    const clock = {
-      now: () => Date.now() + ahead,
-      timers: { ...systemTimers, every: intervals.timers.every }
-    }
+    const clock = new SkippingClock()
     // In steps that pass for time, not for a clock that was set: nodes look at it every 30 s.
     const pass = async (seconds: number): Promise<void> => {
-      for (let left = seconds; left > 0; left -= 1_500) {
-        ahead += Math.min(left, 1_500) * 1_000
-        await intervals.advance(30_000)
-      }
+      for (let left = seconds; left > 0; left -= 1_500)
+        await clock.skip(30_000, (Math.min(left, 1_500) - 30) * 1_000)
     }
     await using net = await Testnet.start({ nodes: 50, topology: random(3), seed: 15, node: { clock } })
     for (const node of net.nodes) await folderOf(node, 1, 'poppy')

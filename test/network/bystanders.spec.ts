@@ -71,7 +71,7 @@ describe('a bystander', () => {
   it('is asked for what is for all when its source is away', async () => {
     const link = await linkTo('news', { '': Buffer.from('read all about it') }, 'all')
     await ann.stop()
-    await assert.rejects(bob.get({ target: link, timeoutMs: 15_000 }), /no source/)
-    assert.ok((await heard(carl)) > 0)
+    await assert.rejects(bob.get({ target: link, timeoutMs: 1 }), /no source/)
+    await eventually(async () => (await heard(carl)) > 0)
   }).timeout(60_000)
 })

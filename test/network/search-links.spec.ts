@@ -157,9 +157,8 @@ describe('links to neighbours', () => {
     await using ana = await startSearchNode('ana', { pingMs: 50, silenceMs: 200, tickMs: 20 })
     await using mute = await hostile()
     const frames = await mute.greet(ana.host)
-    await eventually(() => ana.links.neighbours().length === 1)
-    await eventually(() => ana.links.neighbours().length === 0)
-    assert.equal(ana.links.drops.get('link-silent'), 1)
+    await eventually(() => ana.links.drops.get('link-silent') === 1)
+    assert.deepEqual(ana.links.neighbours(), [])
     frames.abort('done')
   })
 

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Random } from '../../src/base/ports.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { SkippingClock } from '../support/manual-clock.ts'
 import { getSent, SendNodes, send } from './send-nodes.ts'
 import { failsWith, TWO_BLOCKS } from './transfer-outcomes.ts'
 
@@ -186,11 +187,15 @@ describe('a code', function () {
   it('is found in the DHT by who has no neighbours', async () => {
     const far = { dht: true, dial: true, smallNetwork: 0 }
     await using nodes = await SendNodes.create()
-    const ann = await nodes.start('ann', [], far)
+    const clock = new SkippingClock()
+    const ann = await nodes.start('ann', [], { ...far, clock })
     const eve = await nodes.start('eve', [ann], far)
     const sent = await send(ann, [await nodes.write('letter.txt', 'dear bob')])
-    const isProvided = () => (ann.node.stats()['provider-records']?.provided ?? 0) > 0
-    await eventually(async () => isProvided(), { within: 40_000, what: 'a record of the address' })
+    const isProvided = async (): Promise<boolean> => {
+      await clock.skip(1_000)
+      return (ann.node.stats()['provider-records']?.provided ?? 0) > 0
+    }
+    await eventually(isProvided, { what: 'a record of the address' })
     const bob = await nodes.start('bob', [], {
       ...far,
       maxNeighbours: 0,

@@ -3,6 +3,7 @@
  */
 import { setImmediate as turn } from 'node:timers/promises'
 import type { Clock, Timers } from '../../src/base/ports.ts'
+import { systemTimers } from '../../src/node/timing/timers.ts'
 
 interface Timer {
   dueAt: number
@@ -53,5 +54,21 @@ export class ManualClock implements Clock {
   #set(timer: Timer): () => void {
     this.#pending.add(timer)
     return () => void this.#pending.delete(timer)
+  }
+}
+
+/** For whole nodes: runs in real time, but `skip` jumps ahead, and only `skip` fires the clock's intervals. */
+export class SkippingClock implements Clock {
+  readonly #skipped = new ManualClock(0)
+  readonly timers: Timers = { ...systemTimers, every: this.#skipped.timers.every }
+
+  now(): number {
+    return Date.now() + this.#skipped.now()
+  }
+
+  /** @param asleepMs - more time, which passes first and fires nothing */
+  async skip(ms: number, asleepMs = 0): Promise<void> {
+    this.#skipped.jump(asleepMs)
+    await this.#skipped.advance(ms)
   }
 }

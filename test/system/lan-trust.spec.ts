@@ -25,10 +25,15 @@ describe(`trusted networks${ifLan}`, function () {
     const { link } = await eventually(() => owner.link(path), WITHIN)
     const isKept = async (author: ProcessNode) =>
       (await author.put({ path: await newFile(author), replicas: 1 })).state === 'safe'
-    const reads = await guest.get({ target: link, timeoutMs: 2_000 }).then(
-      () => true,
-      () => false
-    )
+    // A timeout alone is no refusal.
+    const { reads } = await eventually(async () => {
+      const error = await guest.get({ target: link, timeoutMs: 500 }).then(
+        () => undefined,
+        (error: Error) => error
+      )
+      if (error !== undefined) assert.match(error.message, /not shared with you/)
+      return { reads: error === undefined }
+    })
     return [reads, await isKept(guest), await isKept(owner)]
   }
 

@@ -42,7 +42,7 @@ const ask = (way: string): string => `
 
 const CALL = `const [host, port] = process.argv.slice(1)
   const s = require('node:net').connect({ port: Number(port), host })
-  s.setTimeout(1500, () => s.destroy(new Error('silence')))
+  s.setTimeout(1500, () => s.destroy(new Error('silence'))).once('connect', () => s.setTimeout(0))
   s.on('data', d => process.stdout.write(d)).on('error', e => process.stdout.write(e.code ?? e.message))`
 
 async function call({ namespace }: LanHost, ...place: string[]): Promise<string> {

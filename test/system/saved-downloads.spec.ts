@@ -106,14 +106,18 @@ describe('a download', () => {
   })
 
   it('retries a source at once when it is requested again', async () => {
-    const net = await start()
+    let stoppedAt: number | undefined
+    const clock = { now: () => stoppedAt ?? Date.now() }
+    const net = test.use(await Testnet.start({ nodes: 2, node: { clock } }))
     const { cid: target } = await shared(net.node(0), 'pub', { a: 'a' })
     await net.caughtUp(2)
     const getter = net.node(1)
     await getter.disconnect(net.node(0).peerId)
     await assert.rejects(getter.get({ target, timeoutMs: 200 }))
+    // From now on no pause between retries ends by itself.
+    stoppedAt = Date.now()
     await getter.connect(net.node(0).address)
-    assert.deepEqual(await readTree((await getter.get({ target, timeoutMs: 5_000 })).path), { a: 'a' })
+    assert.deepEqual(await readTree((await getter.get({ target })).path), { a: 'a' })
   })
 
   it('stays private inside a public share, also after an edit and a restart', async () => {

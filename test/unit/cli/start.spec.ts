@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { mock } from 'node:test'
 import { runNode } from '../../../src/cli/commands/start.ts'
 import { contextOf } from '../../../src/cli/context.ts'
 import { daemonOptions } from '../../../src/cli/input/start-options.ts'
@@ -47,7 +48,8 @@ describe('start', () => {
       .split('\n')
       .map(line => JSON.parse(line))
 
-  it('prints the public address once the router has mapped the port @slow', async () => {
+  it('prints the public address once the router has mapped the port', async () => {
+    mock.timers.enable({ apis: ['setInterval'] })
     const status = node.status()
     const addresses = [...ready.addresses, `/ip4/11.2.0.1/tcp/4801/p2p/${PEER}`]
     Object.assign(node, {
@@ -55,12 +57,13 @@ describe('start', () => {
     })
     const running = start(false)
     try {
-      await eventually(async () =>
-        /from other networks: .* --bootstrap 11\.2\.0\.1:4801\n/.test(world.printed.out)
-      )
+      await eventually(() => {
+        mock.timers.tick(2_000)
+        return /from other networks: .* --bootstrap 11\.2\.0\.1:4801\n/.test(world.printed.out)
+      })
     } finally {
       interrupt.abort()
-      await running
+      await running.finally(() => mock.timers.reset())
     }
   })
 
