@@ -149,10 +149,13 @@ describe('Shares', () => {
     await using net = await ShareFixture.start()
     const names = Array.from({ length: 2_000 }, (_, i) => `s/d${i % 20}/f${i}`)
     await Promise.all(names.map(name => net.folder.write(name)))
+    const start = performance.now()
     await net.shares.share(net.folder.join('s'))
     await net.scan()
     assert.equal(net.announced.size, 2_000)
-    assert.ok(net.batches < 50, `${net.batches} batches`)
+    // Twenty full batches, a few at the ends of scans, and one every 100 ms for as long as it takes.
+    const most = 30 + (performance.now() - start) / 100
+    assert.ok(net.batches < most, `${net.batches} batches`)
     assert.equal(net.announced.get(names[1_234]!)?.cid, cidOf(names[1_234]!))
   })
 
