@@ -73,7 +73,7 @@ interface PupilStatus {
   warnings: string[]
 }
 
-describe(`a class behind routers${ifRouters}`, () => {
+describe(`a class behind routers @alone${ifRouters}`, () => {
   skipWithoutRouters()
 
   for (const layout of ['one address', 'an address each'])

@@ -141,7 +141,7 @@ describe('60 nodes', () => {
   })
 })
 
-describe('200 nodes', () => {
+describe('200 nodes @alone', () => {
   it('forward no more than the budget while 5 files change every second, and are complete afterwards', async () => {
     await using net = await Testnet.start({ nodes: 200, topology: random(3), seed: 14 })
     const start = performance.now()
