@@ -101,7 +101,7 @@ describe(`groups and follows on the page${chromium === undefined ? ' [skipped: n
 
       await press(ben, w.invite)
       await enter(ben.getByLabel(w.joinHelp), link.slice(0, 80))
-      await ben.getByText(w.errors['bad-input']).waitFor()
+      await ben.getByText(w.causeOf('invalid-invitation') ?? w.errors['bad-input']).waitFor()
       await enter(ben.getByLabel(w.group.link), `p2pnode group join ${link}`)
       await ben.getByText(w.group.strandedHeld('Notes')).waitFor()
       await press(ben, w.group.joinNow)

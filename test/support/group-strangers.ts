@@ -6,7 +6,7 @@ import assert from 'node:assert/strict'
 import { circuitRelayServer, circuitRelayTransport } from '@libp2p/circuit-relay-v2'
 import { generateKeyPair } from '@libp2p/crypto/keys'
 import { identify } from '@libp2p/identify'
-import type { Connection, ConnectionEncrypter, Libp2p, PrivateKey, Upgrader } from '@libp2p/interface'
+import type { Connection, ConnectionEncrypter, Libp2p, PrivateKey } from '@libp2p/interface'
 import { noise } from '@libp2p/noise'
 import { tcp } from '@libp2p/tcp'
 import { tls } from '@libp2p/tls'
@@ -17,6 +17,7 @@ import { ADMISSION_PREFIX, Admission } from '../../src/adapters/libp2p/group/adm
 import type { ReachComponents } from '../../src/adapters/libp2p/host/host.ts'
 import { Protocols } from '../../src/adapters/libp2p/protocols.ts'
 import { DirectPaths } from '../../src/adapters/libp2p/reach/direct/direct-paths.ts'
+import { NearEnd } from '../../src/adapters/libp2p/reach/direct/near-end.ts'
 import { StunServer } from '../../src/adapters/libp2p/reach/direct/stun.ts'
 import { eventually, Testnet } from '../../src/testnet/index.ts'
 import { type Encrypter, GROUP_PROTOCOLS, membershipOf } from './group-tickets.ts'
@@ -116,13 +117,14 @@ async function overWebRtc(isRemoved: boolean): Promise<object> {
     return answer
   }
   let isReached = false
-  const { upgrader, logger } = host.services.own.parts
-  const upgradeOutbound: Upgrader['upgradeOutbound'] = (channel, options) => {
-    // The data channel is open, so ICE, DTLS and SCTP are complete.
-    isReached = String(channel.remoteAddr).endsWith(`/webrtc/p2p/${member.peerId}`)
-    return upgrader.upgradeOutbound(channel, options as never)
+  // An open data channel proves that ICE, DTLS and SCTP are complete. The member may close it before the guest sees it open.
+  const { opened } = NearEnd.prototype
+  NearEnd.prototype.opened = async function (signal) {
+    const channel = await opened.call(this, signal)
+    isReached = true
+    return channel
   }
-  const components = { upgrader: { upgradeOutbound } as Upgrader, logger }
+  const components = host.services.own.parts
   const paths = new DirectPaths({ host, components, clock, dial: true, protocols })
   const streams = await streamsOn(paths.open(await host.dial(circuit, { signal }), signal))
   return { isReached, streams }
