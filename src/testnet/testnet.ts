@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { debuglog, inspect } from 'node:util'
 import { seededRandom } from '../base/random.ts'
+import { checkOptions } from './check-options.ts'
 import { eventually, type WaitOptions } from './eventually.ts'
 import { type LinkOptions, Links } from './links/links.ts'
 import type { TracedMessage } from './links/trace.ts'
@@ -58,6 +59,8 @@ export class Testnet implements AsyncDisposable {
   readonly #links: Links
   /** Nodes that the test has stopped or killed. */
   readonly #stopped = new Set<number>()
+  #partitioning: Promise<void> = Promise.resolve()
+  #isDisposed = false
 
   private constructor(options: TestnetOptions, folder: string, links: Links) {
     const { nodes, topology = complete, seed = 1 } = options
@@ -159,9 +162,13 @@ export class Testnet implements AsyncDisposable {
    * more group. Replaces an earlier partition. Resolves when no connection between groups is left.
    */
   async partition(...groups: readonly (readonly number[])[]): Promise<void> {
+    this.#checkRunning()
     for (const index of groups.flat()) this.node(index)
     this.#partition.set(groups)
-    await this.#applyPartition(this.#running)
+    // One at a time: an earlier call that was not awaited may still be adding blocks.
+    const apply = (): Promise<void> => this.#applyPartition(this.#running)
+    this.#partitioning = this.#partitioning.then(apply, apply)
+    await this.#partitioning
     await this.#onEach(this.#running, 'to have no connection to another group', {}, async node => {
       const peers = new Set((await node.peers()).map(({ peerId }) => peerId))
       const across = this.nodes.filter(
@@ -177,10 +184,16 @@ export class Testnet implements AsyncDisposable {
     this.#links.set(a, b, conditions)
   }
 
-  /** Stops all traffic between two nodes, until `heal`. Neither node is told. */
+  /** Stops all traffic between two nodes, until `restore` or `heal`. Neither node is told. */
   cut(a: number, b: number): void {
     this.#checkLink('cut', a, b)
     this.#links.cut(a, b)
+  }
+
+  /** Ends the cut between two nodes. Does not wait for them to reconnect. */
+  restore(a: number, b: number): void {
+    this.#checkLink('restore', a, b)
+    this.#links.restore(a, b)
   }
 
   /**
@@ -188,13 +201,20 @@ export class Testnet implements AsyncDisposable {
    *
    * @param options.since - a value of `performance.now()`; by default, the start of the network
    */
-  trace({ since = 0 }: { since?: number } = {}): TracedMessage[] {
+  trace(options: { since?: number } = {}): TracedMessage[] {
+    checkOptions('trace', options, ['since'])
+    const { since = 0 } = options
+    if (typeof since !== 'number' || !(since <= performance.now()))
+      throw new RangeError(`since must be an earlier value of performance.now(); got ${inspect(since)}`)
     if (usesSockets(this.#options)) throw needsMemory('trace')
     return this.#links.trace.since(since)
   }
 
   /** Ends the partition and all cuts, and waits until the links are established again. */
   async heal(options: WaitOptions = {}): Promise<void> {
+    this.#checkRunning()
+    if (typeof options === 'number')
+      throw new RangeError('heal ends all cuts; to end one, call restore(a, b)')
     this.#links.restoreAll()
     await this.partition()
     await this.linked(options)
@@ -239,6 +259,7 @@ export class Testnet implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#isDisposed = true
     for (const result of await Promise.allSettled(this.nodes.map(node => node[Symbol.asyncDispose]())))
       if (result.status === 'rejected') debug('a node did not stop cleanly: %O', result.reason)
     this.#links[Symbol.dispose]()
@@ -250,10 +271,15 @@ export class Testnet implements AsyncDisposable {
     return this.nodes.filter(({ index }) => !this.#stopped.has(index))
   }
 
+  #checkRunning(): void {
+    if (this.#isDisposed) throw new Error('the network has been stopped')
+  }
+
   #checkLink(method: string, a: number, b: number): void {
+    this.#checkRunning()
+    if (!Number.isInteger(a) || !Number.isInteger(b) || a === b)
+      throw new RangeError(`${method} needs the indexes of two different nodes, such as 0 and 1`)
     if (![a, b].every(index => isInMemory(this.node(index).address))) throw needsMemory(method)
-    if (this.node(a) === this.node(b))
-      throw new RangeError(`${method} needs two different nodes; got ${a} twice`)
   }
 
   async #applyPartition(nodes: readonly TestNode[]): Promise<void> {

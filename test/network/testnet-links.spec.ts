@@ -65,8 +65,11 @@ describe('the links of a Testnet', () => {
     const direct = () => net.trace({ since }).filter(({ from, to }) => from + to === 1)
     assert.deepEqual(direct(), [])
 
-    await net.heal()
+    net.cut(0, 2)
+    net.restore(1, 0)
+    const restoredAt = performance.now()
     await net.node(1).get({ target: cid })
+    assert.ok(net.trace({ since: restoredAt }).every(({ from, to }) => from === 1 || to === 1))
     assert.ok(direct().length > 0)
     assert.ok(!direct().some(({ type }) => type === 'hello'))
   })
@@ -103,7 +106,8 @@ describe('the links of a Testnet', () => {
       [{ link: { rate: '1Mbit' } }, /rate must be a number of bytes per second.*'1Mbit'/],
       [{ link: { rate: 0 } }, /rate must be/],
       [{ link: { delayMs: -1 } }, /delayMs must be/],
-      [{ link: { delay: 50 } }, /options of a link are delayMs and rate/],
+      [{ link: { delay: 50 } }, /options of a link are { delayMs, rate }/],
+      [{ link: null }, /options of a link are/],
       [{ link: {}, isolation: 'process' }, /link needs nodes in memory/],
       [{ link: {}, node: { listen: '127.0.0.1:0' } }, /link needs nodes in memory/]
     ] as [object, RegExp][])
@@ -113,5 +117,17 @@ describe('the links of a Testnet', () => {
     assert.throws(() => net.setLink(0, 1, {}), /no node 1/)
     await net.add([], { listen: '127.0.0.1:0' })
     assert.throws(() => net.cut(0, 1), /cut needs nodes in memory/)
+    assert.throws(() => net.trace({ since: Date.now() }), /earlier value of performance.now/)
+    assert.throws(() => net.trace({ type: 'query' } as object), /options of trace are { since }/)
+    await assert.rejects(net.heal(0 as never), /call restore/)
+    await net[Symbol.asyncDispose]()
+    await assert.rejects(net.heal(), /has been stopped/)
+  })
+
+  it('are healed after a partition that was not awaited', async () => {
+    const net = test.use(await Testnet.start({ nodes: 3 }))
+    await Promise.all([net.partition([0], [1, 2]), net.heal()])
+    await net.node(0).connect(net.node(1).address)
+    await net.node(0).connect(net.node(2).address)
   })
 })

@@ -6,6 +6,7 @@ import type { MultiaddrConnection, Upgrader } from '@libp2p/interface'
 import { memory } from '@libp2p/memory'
 import { peerAtEnd } from '../../adapters/libp2p/host/dial-policy.ts'
 import { overriding } from '../../base/overriding.ts'
+import { checkOptions } from '../check-options.ts'
 import { LinkedConnection } from './linked-connection.ts'
 import { MessageReader } from './message-reader.ts'
 import { type LinkConditions, type Packet, Pipe } from './pipe.ts'
@@ -62,6 +63,10 @@ export class Links implements Disposable {
 
   isCut(a: number, b: number): boolean {
     return this.#directions.get(`${a}>${b}`)?.pipe.isCut ?? false
+  }
+
+  restore(a: number, b: number): void {
+    for (const direction of this.#both(a, b)) direction.change((pipe, now) => pipe.restore(now))
   }
 
   restoreAll(): void {
@@ -130,9 +135,8 @@ class Direction {
 }
 
 function conditionsOf(options: LinkOptions, defaults: LinkConditions): LinkConditions {
-  const { delayMs = defaults.delayMs, rate = defaults.rate, ...others } = options
-  if (typeof options !== 'object' || Object.keys(others).length > 0)
-    throw new RangeError(`the options of a link are delayMs and rate; got ${inspect(options)}`)
+  checkOptions('a link', options, ['delayMs', 'rate'])
+  const { delayMs = defaults.delayMs, rate = defaults.rate } = options
   if (typeof delayMs !== 'number' || !(delayMs >= 0 && delayMs <= MAX_DELAY_MS))
     throw new RangeError(`delayMs must be a number from 0 to ${MAX_DELAY_MS}; got ${inspect(delayMs)}`)
   if (typeof rate !== 'number' || !(rate >= 1))

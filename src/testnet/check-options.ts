@@ -1,0 +1,12 @@
+import { inspect } from 'node:util'
+
+/** A misspelt option would silently change what a test measures. @throws RangeError */
+export function checkOptions(subject: string, options: unknown, names: readonly string[]): void {
+  if (
+    typeof options === 'object' &&
+    options !== null &&
+    Object.keys(options).every(key => names.includes(key))
+  )
+    return
+  throw new RangeError(`the options of ${subject} are { ${names.join(', ')} }; got ${inspect(options)}`)
+}
