@@ -161,7 +161,7 @@ describe('the page by keyboard', () => {
     await press(page, 'Stop the node')
     assert.equal((await getter.run.ended).code, 0)
     await page.getByText('The node has stopped.').waitFor()
-  }).timeout(300_000)
+  })
 })
 
 async function noteOf({ folder }: ProcessNode): Promise<string> {

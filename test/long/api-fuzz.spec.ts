@@ -26,8 +26,7 @@ const EXPECTED = new Set([502, 503, 504])
 
 type Responses = Record<number, z.ZodType | { content: Record<string, { schema: z.ZodType }> }>
 
-describe('the HTTP API, asked at random', function () {
-  this.timeout(180_000)
+describe('the HTTP API, asked at random', () => {
   let folder: string
   let running: RunningNode
   let api: Api

@@ -36,5 +36,5 @@ describe(`the course workflows${whyNot === undefined ? '' : ` (skipped: ${whyNot
       await Promise.all([1, 2, 3].map(n => runCli(prefix, ['stop', '--data', join(cwd, `peer${n}/data`)])))
       await rm(cwd, { recursive: true, force: true, maxRetries: 5 })
     }
-  }).timeout(180_000)
+  })
 })

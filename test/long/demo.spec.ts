@@ -29,7 +29,7 @@ describe('p2pnode demo', () => {
       assert.equal(steps.filter(seen => seen === step).length, 1, step)
     }
     assert.deepEqual(await readdir(folder), [])
-  }).timeout(240_000)
+  })
 
   it('has two sources for the last node to dial, whatever its size, so that one may die', () => {
     for (let nodes = 2; nodes <= 64; nodes++) {
@@ -53,7 +53,7 @@ describe('p2pnode demo', () => {
     await run.line(({ step }) => step === 'link', 120_000)
     assert.deepEqual(await run.end('SIGINT'), { code: 130, signal: null })
     assert.deepEqual(await readdir(folder), [])
-  }).timeout(240_000)
+  })
 
   it('starts no more nodes when it is interrupted while it starts some', async function () {
     requires(this, 'POSIX signals')
@@ -65,5 +65,5 @@ describe('p2pnode demo', () => {
       ['start', 'interrupted']
     )
     assert.deepEqual(await readdir(folder), [])
-  }).timeout(240_000)
+  })
 })

@@ -13,9 +13,7 @@ const SETTLE_MS = 30_000
 
 type Options = { bootstrap?: string[]; shares?: string[]; rates?: Partial<TransferRates> }
 
-describe('a folder whose getter is killed', function () {
-  this.timeout(120_000)
-
+describe('a folder whose getter is killed', () => {
   it('goes on by itself after kill -9, and leaves nothing but its files', async () => {
     await using stack = new AsyncDisposableStack()
     const folder = await mkdtemp(join(tmpdir(), 'p2pnode-folder-crash-'))

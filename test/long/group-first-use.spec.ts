@@ -7,9 +7,7 @@ import { picture, writeFiles } from '../support/page-samples.ts'
 
 const chromium = await findChromium()
 
-describe(`the pages of a new group${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
-  this.timeout(120_000)
-
+describe(`the pages of a new group${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
   it('create it, invite, join, follow a folder, show a new photo, and end conflicts', async function () {
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()

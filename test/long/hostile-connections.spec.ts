@@ -103,8 +103,7 @@ describe('a node and hostile connections', () => {
     await eventually(() => host.host.getConnections().length === 4)
   })
 
-  it('lets newcomers in, and keeps its neighbours, when a crowd opens 320 connections', async function () {
-    this.timeout(60_000)
+  it('lets newcomers in, and keeps its neighbours, when a crowd opens 320 connections', async () => {
     const crowd: Libp2p[] = []
     try {
       for (let i = 0; i < 80; i++) {

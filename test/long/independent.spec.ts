@@ -164,7 +164,7 @@ describe('a client that was written from the specification alone', () => {
         blocks.map(block => block.length),
         [MIB, MIB, 5]
       )
-    }).timeout(60_000)
+    })
 
     it(`serves a file whose list of blocks takes more than one node, over ${name}`, async () => {
       await using net = await oneNode()
@@ -184,7 +184,7 @@ describe('a client that was written from the specification alone', () => {
         sources.map(({ peerId, state }) => [peerId, state]),
         [[peer.host.peerId.toString(), 'active']]
       )
-    }).timeout(60_000)
+    })
 
     it(`serves files to a node, over ${name}`, async () => {
       await using net = await oneNode()

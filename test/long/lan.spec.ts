@@ -15,8 +15,7 @@ import { perTest } from '../support/per-test.ts'
 
 const OUTAGE_MS = 10_000
 
-describe(`two nodes on a LAN whose cable is pulled${ifLan}`, function () {
-  this.timeout(180_000)
+describe(`two nodes on a LAN whose cable is pulled${ifLan}`, () => {
   const test = perTest()
 
   skipWithoutLan()
@@ -38,8 +37,7 @@ describe(`two nodes on a LAN whose cable is pulled${ifLan}`, function () {
   })
 })
 
-describe(`two nodes on a LAN, told of nobody${ifLan}`, function () {
-  this.timeout(180_000)
+describe(`two nodes on a LAN, told of nobody${ifLan}`, () => {
   const test = perTest()
 
   skipWithoutLan()

@@ -20,9 +20,7 @@ const NGINX = ['nginx', '/usr/sbin/nginx'].find(path => spawnSync(path, ['-v']).
 const SOON_MS = 60_000
 const UPLOAD_BYTES = 512 * 1024 ** 2
 
-describe(`a node below a path of nginx${NGINX ? '' : ' [skipped: needs nginx]'}`, function () {
-  this.timeout(300_000)
-
+describe(`a node below a path of nginx${NGINX ? '' : ' [skipped: needs nginx]'}`, () => {
   it('redirects, logs in, and streams events and a large upload', async function () {
     if (NGINX === undefined) return this.skip()
     await using running = new AsyncDisposableStack()

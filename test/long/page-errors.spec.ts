@@ -11,8 +11,7 @@ import { writeFiles } from '../support/page-samples.ts'
 
 const chromium = await findChromium()
 
-describe(`errors in the Spanish page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
-  this.timeout(120_000)
+describe(`errors in the Spanish page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
   const resources = new AsyncDisposableStack()
   const faults: string[] = []
   let browser: Browser

@@ -39,8 +39,7 @@ async function delayNext(
   return { answered: answered.promise, deliver }
 }
 
-describe(`late responses in the page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
-  this.timeout(120_000)
+describe(`late responses in the page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
   const resources = new AsyncDisposableStack()
   const faults: string[] = []
   let browser: Browser

@@ -13,8 +13,7 @@ const PHOTOS = 2_000
 const MAX_ROWS = 200
 const chromium = await findChromium()
 
-describe(`the page and a large peer${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
-  this.timeout(900_000)
+describe(`the page and a large peer${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
   const resources = new AsyncDisposableStack()
   const faults: string[] = []
   let browser: Browser

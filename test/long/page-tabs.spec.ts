@@ -16,8 +16,7 @@ const TABS = 10
 const within = { within: 30_000 }
 const chromium = await findChromium()
 
-describe(`the page as a web page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
-  this.timeout(180_000)
+describe(`the page as a web page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
   const resources = new AsyncDisposableStack()
   const faults: string[] = []
   let browser: Browser

@@ -50,7 +50,7 @@ describe('provider records in the DHT', () => {
     const done = await late.get({ target: cid, timeoutMs: 30_000 })
     assert.equal(await readFile(done.path, 'utf8'), 'nobody was told')
     assert.equal((await late.status()).catalogue.entries, 0)
-  }).timeout(60_000)
+  })
 
   it('are given up for what was deleted while the node was off, also when it finds nobody', async () => {
     await using net = await Testnet.start({ nodes: 2, topology: line, node })
@@ -72,7 +72,7 @@ describe('provider records in the DHT', () => {
     await eventually(async () => (await withdrawn()) === 1, { within: 30_000, what: 'one withdrawn' })
     await again.stop()
     assert.deepEqual(await ownRecords(again), [kept])
-  }).timeout(90_000)
+  })
 
   it('are not written while everybody knows everything', async () => {
     const shy = { ...node, smallNetwork: 200 }

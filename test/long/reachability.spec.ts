@@ -39,9 +39,8 @@ async function fetches(asker: ProcessNode, name: string, bytes: Buffer): Promise
   assert.ok((await readFile(path)).equals(bytes))
 }
 
-describe(`homes behind routers${ifRouters}`, function () {
+describe(`homes behind routers${ifRouters}`, () => {
   // Four programs start and find one another, while others run beside.
-  this.timeout(180_000)
   skipWithoutRouters()
 
   it('find and fetch files of one another over a node with a public address', async () => {

@@ -24,7 +24,6 @@ const LARGE_BYTES = 2 * 1024 ** 3
 
 describe('the command receive', function () {
   requires(this, 'Linux')
-  this.timeout(600_000)
   const test = perTest()
   let root: string
   let folder: string

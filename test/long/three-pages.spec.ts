@@ -14,8 +14,7 @@ const WITHIN_MS = 30_000
 const NODE = { rates: { download: 1024 * 1024 }, pledge: { size: 1e6, forAll: false, peers: [] } }
 const chromium = await findChromium()
 
-describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
-  this.timeout(120_000)
+describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
   const resources = new AsyncDisposableStack()
   const faults: string[] = []
   const loaded: string[] = []

@@ -26,8 +26,8 @@ describe('nodes that are processes', () => {
     const isSeen = async (): Promise<boolean> =>
       (await first.peers()).some(peer => peer.nickname === 'second')
     await eventually(isSeen, { what: 'the first has the second' })
-  }).timeout(60_000)
+  })
 
   it('find and fetch from one another, 3 of them started in any order, and still when the first is killed', () =>
-    startsAndDeaths(test, { count: 3, seed: 3, victims: [0] })).timeout(180_000)
+    startsAndDeaths(test, { count: 3, seed: 3, victims: [0] }))
 })

@@ -10,8 +10,7 @@ const SEEDS = [
   [4, 11, 13, 18]
 ]
 
-describe('a tortured transfer', function () {
-  this.timeout(60_000)
+describe('a tortured transfer', () => {
   let whyNot: string | undefined
   const diskFaults = new Set<string>()
 

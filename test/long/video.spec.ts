@@ -95,5 +95,5 @@ describe('a video in Chromium', () => {
     await page.goto(`${api.url}${path}`)
     const canPlay = (): Promise<boolean> => page.evaluate("document.querySelector('video').readyState > 0")
     await eventually(canPlay, { what: 'it plays in a page of its own' })
-  }).timeout(60_000)
+  })
 })

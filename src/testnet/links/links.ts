@@ -4,7 +4,6 @@
 import { inspect } from 'node:util'
 import type { MultiaddrConnection, Upgrader } from '@libp2p/interface'
 import { memory } from '@libp2p/memory'
-import { peerAtEnd } from '../../adapters/libp2p/host/dial-policy.ts'
 import { overriding } from '../../base/overriding.ts'
 import { checkOptions } from '../check-options.ts'
 import { LinkedConnection } from './linked-connection.ts'
@@ -90,7 +89,8 @@ export class Links implements Disposable {
   }
 
   #wrap(inner: MultiaddrConnection, to: number): MultiaddrConnection {
-    const from = this.#indexes.get(peerAtEnd(inner.remoteAddr) ?? '')
+    const peer = inner.remoteAddr.getComponents().find(({ name }) => name === 'p2p')
+    const from = this.#indexes.get(peer?.value ?? '')
     if (from === undefined) return inner
     const direction = this.#direction(from, to)
     const reader = new MessageReader(message =>
