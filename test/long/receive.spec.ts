@@ -194,11 +194,8 @@ describe('the command receive', function () {
       await page.goto(url)
       const hostile = `<img src=x>${'long'.repeat(15)}.jpg`
       const sizes = { 'IMG_2041.jpg': MB, 'film.mp4': 30 * MB, [hostile]: 3 }
-      const files = Object.entries(sizes).map(([name, size]) => ({
-        name,
-        mimeType: 'image/jpeg',
-        buffer: Buffer.alloc(size)
-      }))
+      const files = Object.keys(sizes).map(name => join(root, name))
+      for (const [name, size] of Object.entries(sizes)) await writeFile(join(root, name), Buffer.alloc(size))
       const [chooser] = await Promise.all([
         page.waitForEvent('filechooser'),
         page.keyboard.press('Tab').then(() => page.locator('#choose').press('Enter'))

@@ -10,14 +10,16 @@ const run = promisify(execFile)
 const why = await whyNoRouters()
 const whyNotSlow = await whyNoDelay()
 const TESTNET = new URL('../../src/testnet/index.ts', import.meta.url).href
+/** How long to wait where no answer is expected. */
+const SILENCE_MS = 1_500
 const FIRST_HOME = '11.2.0.1'
 
 /** Whoever connects is told from which address and port he comes. */
 const LISTEN = `require('node:net').createServer(s => s.end(s.remoteAddress + ' ' + s.remotePort))
   .listen(4801, '0.0.0.0', () => console.log('listening'))`
-const CALL = `const [host, from] = process.argv.slice(1)
+const CALL = `const [host, from, waitMs] = process.argv.slice(1)
   const s = require('node:net').connect({ port: 4801, host, localPort: Number(from) })
-  s.setTimeout(1500, () => s.destroy(new Error('silence')))
+  s.setTimeout(Number(waitMs), () => s.destroy(new Error('silence')))
   s.on('data', d => process.stdout.write(d)).on('error', e => process.stdout.write(e.code ?? e.message))`
 
 async function listen({ namespace }: LanHost): Promise<AsyncDisposable> {
@@ -33,8 +35,18 @@ async function listen({ namespace }: LanHost): Promise<AsyncDisposable> {
 }
 
 /** What `from` hears at port 4801 of `host` when it calls from that port of its own. */
-async function call(from: LanHost, host: string, port = 0): Promise<string> {
-  const command = ['netns', 'exec', from.namespace, process.execPath, '-e', CALL, host, `${port}`]
+async function call(from: LanHost, host: string, port = 0, waitMs = 60_000): Promise<string> {
+  const command = [
+    'netns',
+    'exec',
+    from.namespace,
+    process.execPath,
+    '-e',
+    CALL,
+    host,
+    `${port}`,
+    `${waitMs}`
+  ]
   return (await run('ip', command)).stdout
 }
 
@@ -51,14 +63,14 @@ describe(`routers of a test network${why === undefined ? '' : ` (skipped: ${why}
     await using _home = await listen(plain)
     assert.equal(await call(plain, server.address, 5_000), '11.2.0.1 5000')
     assert.match(await call(random, server.address, 5_000), /^11\.2\.1\.1 (?!5000$)\d+$/)
-    assert.equal(await call(server, FIRST_HOME), 'silence')
+    assert.equal(await call(server, FIRST_HOME, 0, SILENCE_MS), 'silence')
 
     await internet.line(0, 'down')
-    assert.notEqual(await call(plain, server.address, 5_001), '11.2.0.1 5001')
+    assert.notEqual(await call(plain, server.address, 5_001, SILENCE_MS), '11.2.0.1 5001')
     await internet.line(0, 'up')
     assert.equal(await call(plain, server.address, 5_002), '11.2.0.1 5002')
     await internet.lose(0, 99)
-    assert.equal(await call(plain, server.address, 5_003), 'silence')
+    assert.equal(await call(plain, server.address, 5_003, SILENCE_MS), 'silence')
     await internet.lose(0, 0)
     assert.equal(await call(plain, server.address, 5_004), '11.2.0.1 5004')
   })
@@ -76,7 +88,9 @@ describe(`routers of a test network${why === undefined ? '' : ` (skipped: ${why}
     const [home, server] = [internet.homes[0], internet.servers[0]] as [LanHost, LanHost]
     await using _there = await listen(server)
     await internet.delay(0, 1_600)
-    assert.equal(await call(home, server.address), 'silence')
+    const start = performance.now()
+    assert.match(await call(home, server.address), /^11\.2\.0\.1 /)
+    assert.ok(performance.now() - start >= 2 * 1_600, 'a handshake and an answer take two round trips')
     await internet.delay(1, 20)
     assert.match(await call(internet.homes[1] as LanHost, server.address), /^11\.2\.1\.1 /)
   })
