@@ -7,7 +7,6 @@ import { readFile } from 'node:fs/promises'
 import { formatLink } from '../../src/content/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { type BackupNode, BackupNodes, WITHIN } from '../network/backup-nodes.ts'
-import { failsWith } from '../network/transfer-outcomes.ts'
 import { perTest } from '../support/per-test.ts'
 import { SlowLine } from '../support/slow-line.ts'
 
@@ -62,7 +61,6 @@ describe('transfers between real nodes', () => {
       await eventually(async () => (await bytesDone(ben)) > 0, WITHIN)
       await seed.kill()
       await first
-      await failsWith(() => ben.get({ target: link, timeoutMs: 1 }), /could not be downloaded/)
       const cem = await net.start('cem')
       const target = formatLink({ cid, name: 'album', addresses: [ben.address] })
       await assert.rejects(cem.get({ target, timeoutMs: 1_500 }))

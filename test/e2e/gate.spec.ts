@@ -29,7 +29,11 @@ describe('the gate', function () {
     }
     await command(
       'npm',
-      '[ "$1" = ci ] || { echo "3 passed, 0 failed, 1 skipped"; echo "2 passed, 0 failed, 0 skipped"; }'
+      `case "$*" in
+        test) echo "2 passed, 0 failed, 1 skipped"; echo "2 passed, 0 failed, 0 skipped" ;;
+        "run test:system") echo "1 passed, 0 failed, 0 skipped" ;;
+        "run test:long") echo "7 passed, 0 failed, 0 skipped" ;;
+      esac`
     )
   })
 
@@ -39,8 +43,8 @@ describe('the gate', function () {
     writeFile(join(tools, name), `#!${join(tools, 'bash')}\n${script}\n`, { mode: 0o755 })
 
   /** Its lines; throws when it fails. */
-  const gate = async (): Promise<string[]> => {
-    const { stdout } = await promisify(execFile)(join(folder, '.ci/run'), { env: { PATH: tools } })
+  const gate = async (...args: string[]): Promise<string[]> => {
+    const { stdout } = await promisify(execFile)(join(folder, '.ci/run'), args, { env: { PATH: tools } })
     return stdout.trimEnd().split('\n')
   }
 
@@ -51,6 +55,14 @@ describe('the gate', function () {
     assert.ok(lines.includes('installing iproute2'), lines.join('\n'))
     assert.ok(lines.includes('no chromium: E: no room'), lines.join('\n'))
     assert.equal(lines.at(-1), '5 passed, 0 failed, 1 skipped')
+  })
+
+  it('runs only the long suite on request, and installs nginx for it', async () => {
+    await command('id', 'echo 0')
+    await command('apt-get', 'exit 0')
+    const lines = await gate('long')
+    assert.ok(lines.includes('installing nginx-light'))
+    assert.equal(lines.at(-1), '7 passed, 0 failed, 0 skipped')
   })
 
   it('installs nothing for others', async () => {
