@@ -413,7 +413,11 @@ export class SourcePool {
   /** A class that fetches a one-block file would otherwise open a relayed connection between every two of its nodes. */
   #isSurplus(peer: PeerKey): boolean {
     const { blocks, connectedAt, swarm, self } = this.#ports
-    const hasEnough = this.count > (blocks?.() ?? MAX_SESSIONS) && swarm?.()?.isCovered !== false
+    // A source that has left before without delivering anything may do so again, and must not keep others out.
+    const promising = [...this.#sources.values()].filter(
+      ({ peer, heard, bytes }) => heard && (bytes > 0 || !this.#gone.has(peer))
+    )
+    const hasEnough = promising.length > (blocks?.() ?? MAX_SESSIONS) && swarm?.()?.isCovered !== false
     const needsDial = peer !== self && connectedAt?.(peer) === undefined
     return hasEnough && needsDial && this.#now() - this.#progressAt < ENOUGH_MS
   }

@@ -66,6 +66,19 @@ describe('SourcePool', () => {
     await pool.close()
   })
 
+  it('dials others although sources that never deliver keep coming back', async () => {
+    let now = 0
+    const pool = await poolWithAnn({ blocks: () => 1, clock: { now: () => now } })
+    assert.ok(pool.join('ben'))
+    for (const peer of ['ann', 'ben']) pool.end(peer, 'left: not-found', true)
+    now = 60_000
+    assert.ok(pool.join('ann') && pool.join('ben'))
+    await setImmediate()
+    for (const peer of ['ann', 'ben']) pool.onHeard(pool.get(peer)!)
+    assert.ok(pool.join('carla'))
+    await pool.close()
+  })
+
   it('still says who gave what when it is closed', async () => {
     const pool = await poolWithAnn()
     const ann = pool.get('ann')
