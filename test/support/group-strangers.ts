@@ -110,10 +110,14 @@ async function overWebRtc(isRemoved: boolean): Promise<object> {
   // An unanswered notice of removal keeps a connection open for as long as the member allows.
   await host.handle('/p2pnode/group/1.0.0', () => {}, { runOnLimitedConnection: true })
   const protocols = new Protocols({ host, admits: () => true })
+  let removal: Promise<unknown> | undefined
   const request = protocols.request.bind(protocols)
   protocols.request = async (...asked) => {
     const answer = await request(...asked)
-    if (isRemoved) await member.group.remove('guest')
+    if (!isRemoved) return answer
+    // `remove` goes on to wait for the stock relay's confirmation, which would use up the time for the handshake.
+    removal = member.group.remove('guest')
+    await eventually(async () => (await member.group.members()).some(({ isRemoved }) => isRemoved))
     return answer
   }
   let isReached = false
@@ -127,6 +131,7 @@ async function overWebRtc(isRemoved: boolean): Promise<object> {
   const components = host.services.own.parts
   const paths = new DirectPaths({ host, components, clock, dial: true, protocols })
   const streams = await streamsOn(paths.open(await host.dial(circuit, { signal }), signal))
+  await removal
   return { isReached, streams }
 }
 
