@@ -41,7 +41,7 @@ jobs:
           - command: .ci/run
             minutes: 60
           - command: .ci/run long
-            minutes: 150
+            minutes: 300
     runs-on: ubuntu-latest
     timeout-minutes: ${{ matrix.minutes }}
     steps:
