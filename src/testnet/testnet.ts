@@ -184,7 +184,7 @@ export class Testnet implements AsyncDisposable {
     this.#links.set(a, b, conditions)
   }
 
-  /** Stops all traffic between two nodes, until `restore` or `heal`. Neither node is told. */
+  /** Stops all traffic between two nodes, until `restore` or `heal`. Neither node is notified. */
   cut(a: number, b: number): void {
     this.#checkLink('cut', a, b)
     this.#links.cut(a, b)

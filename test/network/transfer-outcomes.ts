@@ -47,8 +47,8 @@ export async function received({ downloads }: Getter, bytes = 1): Promise<void> 
 }
 
 /**
- * For a `get` with a short timeout, whose error names what the sources have said so far. The download goes on after the timeout,
- * so this asks again until they have said it.
+ * Retries a `get` with a short timeout until it fails with `error`. The error depends on the responses received so far, and
+ * the download continues after each timeout.
  */
 export async function failsWith(attempt: () => Promise<unknown>, error: RegExp | object): Promise<void> {
   await eventually(() => assert.rejects(attempt(), error))

@@ -115,7 +115,7 @@ async function overWebRtc(isRemoved: boolean): Promise<object> {
   protocols.request = async (...asked) => {
     const answer = await request(...asked)
     if (!isRemoved) return answer
-    // `remove` goes on to wait for the stock relay's confirmation, which would use up the time for the handshake.
+    // Not awaited: `remove` waits for a confirmation that the stock relay never sends, and the handshake would time out.
     removal = member.group.remove('guest')
     await eventually(async () => (await member.group.members()).some(({ isRemoved }) => isRemoved))
     return answer

@@ -1,5 +1,5 @@
 /**
- * The browser's side of test/e2e/video.spec.ts, in a page of the node's own origin.
+ * The browser's side of test/long/video.spec.ts, in a page of the node's own origin.
  */
 
 /** Pictures of noise, which nothing makes smaller, as data URLs of lossy WebP. */
