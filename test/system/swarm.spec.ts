@@ -57,7 +57,7 @@ describe('transfers between real nodes', () => {
       const seed = await net.start('seed')
       const { cid, link } = await publish(seed, 'album')
       const ben = await net.start('ben', { reshare, rates: { download: 1 } })
-      const first = assert.rejects(ben.get({ target: link, timeoutMs: 1_000 }))
+      const first = assert.rejects(ben.get({ target: link, timeoutMs: 1_000 }), { code: 'no-source' })
       await eventually(async () => (await bytesDone(ben)) > 0, WITHIN)
       await seed.kill()
       await first
