@@ -3,9 +3,15 @@
  */
 import { BlockList, isIPv4 } from 'node:net'
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
-import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
+import { type Multiaddr, multiaddr, registry } from '@multiformats/multiaddr'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { Reach } from '../../../node/peers/nearness.ts'
+
+// Suffixes of our own, from the private range of the multicodec table. They mark the remote end of an open connection, and
+// are sent only to that peer, as the address at which it is observed.
+registry.addProtocol({ code: 0x304801, name: 'punched' })
+registry.addProtocol({ code: 0x304802, name: 'hyperdht' })
+const PATH_SUFFIXES = ['webrtc', 'punched', 'hyperdht']
 
 // Linux connects 0.0.0.0 and :: to this machine, too.
 const LOOPBACK = blockList(['127.0.0.0/8', '::1/128', '0.0.0.0/8', '::/128'])
@@ -83,7 +89,12 @@ export function isCircuit(address: Multiaddr): boolean {
 
 /** Whether it is one end of a path between two routers, which nobody can dial. */
 export function isPath(address: Multiaddr): boolean {
-  return address.getComponents().some(({ name }) => name === 'webrtc')
+  return address.getComponents().some(({ name }) => PATH_SUFFIXES.includes(name))
+}
+
+/** Whether the connection was made through HyperDHT. Such a peer is never local, whatever its IP address. */
+export function isFromRendezvous(address: Multiaddr): boolean {
+  return address.getComponents().some(({ name }) => name === 'hyperdht')
 }
 
 /** Whether anybody can dial it without a relay. */

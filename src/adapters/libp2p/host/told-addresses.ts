@@ -10,7 +10,7 @@ import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { PeerKey } from '../../../base/ports.ts'
 import { NEARNESS, type Reach } from '../../../node/peers/nearness.ts'
 import { MAX_ADDRESS_BYTES } from '../../../wire/limits.ts'
-import { dialledIp, hasZone, isCircuit, parseAddress, reachOf } from './addresses.ts'
+import { dialledIp, hasZone, isCircuit, isPath, parseAddress, reachOf } from './addresses.ts'
 import { peerAtEnd } from './dial-policy.ts'
 
 /** Addresses of one peer that are looked at: as many as an answer on the LAN may have. */
@@ -86,7 +86,7 @@ export function parsed(text: string, peer: PeerKey): Multiaddr[] {
   try {
     const address = parseAddress(text)
     const named = peerAtEnd(address)
-    return named === undefined || named === peer ? [withoutPeer(address)] : []
+    return (named ?? peer) === peer && !isPath(address) ? [withoutPeer(address)] : []
   } catch {
     // Somebody else's address: whatever is wrong with it, there is nobody to tell.
     return []
