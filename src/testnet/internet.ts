@@ -12,11 +12,12 @@ import { Lan, type LanHost, limitLink, whyNoNamespaces } from './namespaces.ts'
 /**
  * What a home's router does besides keeping out whoever was not called from inside:
  * - `plain`: a connection keeps its port where it can;
+ * - `answering`: the same, but it refuses unsolicited packets instead of dropping them;
  * - `random-ports`: each gets another one;
  * - `forwarding`: it forwards TCP and UDP port 4801 to the first machine;
  * - `mapping`: it opens the ports that its machines ask for by UPnP, NAT-PMP or PCP (`miniupnpd`).
  */
-export type RouterKind = 'plain' | 'random-ports' | 'forwarding' | 'mapping'
+export type RouterKind = 'plain' | 'answering' | 'random-ports' | 'forwarding' | 'mapping'
 
 export interface InternetOptions {
   /** Each with a router of that kind and one machine, 192.168.1.2, behind it. */
@@ -110,6 +111,26 @@ export class Internet implements AsyncDisposable {
     await wan('delete', `11.2.${home}.${number}/32`)
   }
 
+  /** Changes how a router treats new connections. Open ones keep their ports. */
+  async changeRouter(home: number, kind: Exclude<RouterKind, 'mapping'>): Promise<void> {
+    await nft(this.#hubOf(home), `delete table inet filter\n${rules(kind)}`)
+  }
+
+  /** From now on a router drops TCP packets to and from other homes: all, or those of one port of its own machine. */
+  async dropTcpWithHomes(home: number, port?: number): Promise<void> {
+    const ports = port ?? '1-65535'
+    await nft(
+      this.#hubOf(home),
+      `table inet homes {
+         chain forward {
+           type filter hook forward priority -1
+           ip daddr 11.2.0.0/16 tcp sport ${ports} drop
+           ip saddr 11.2.0.0/16 tcp dport ${ports} drop
+         }
+       }`
+    )
+  }
+
   /** From now on the line of a home loses so many packets, 0 to 99 of a hundred, each way. */
   async lose(home: number, percent: number): Promise<void> {
     await nft(
@@ -174,7 +195,7 @@ function rules(kind: RouterKind): string {
     }
     chain input {
       type filter hook input priority 0
-      iifname "wan" ct state != { established, related } drop
+      ${kind === 'answering' ? '' : 'iifname "wan" ct state != { established, related } drop'}
     }
     chain forward {
       type filter hook forward priority 0; policy drop

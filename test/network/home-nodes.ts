@@ -31,9 +31,10 @@ export function skipWithoutRouters(): void {
   })
 }
 
-type Place = ({ home: number } | { server: number }) & { clockAheadMs?: number }
+type Place = ({ home: number } | { server: number }) & { clockAheadMs?: number; hasWebRtc?: boolean }
 
 const SHIFTED_CLOCK = new URL('../support/shifted-clock.js', import.meta.url).href
+const WITHOUT_WEBRTC = new URL('../support/without-webrtc.js', import.meta.url).href
 
 let films = 0
 
@@ -91,6 +92,7 @@ export class HomeNodes implements AsyncDisposable {
     const prefix = ['ip', 'netns', 'exec', (host as LanHost).namespace]
     if (place.clockAheadMs !== undefined)
       prefix.push('env', `CLOCK_SHIFT_MS=${place.clockAheadMs}`, `NODE_OPTIONS=--import=${SHIFTED_CLOCK}`)
+    else if (place.hasWebRtc === false) prefix.push('env', `NODE_OPTIONS=--import=${WITHOUT_WEBRTC}`)
     const node = await startProcessNode({
       index,
       folder,
