@@ -24,7 +24,8 @@ export class CallLimits {
   /** Takes note of the call when it may be made. `unwilling`: not for these places, whenever it is asked. */
   take(places: readonly Place[], now: number): 'call' | 'over-rate' | 'unwilling' {
     const ip = places[0]?.ip
-    if (ip === undefined || !places.every(place => place.ip === ip && isFree(place.port))) return 'unwilling'
+    if (ip === undefined || !places.every(place => place.ip === ip && isFreePort(place.port)))
+      return 'unwilling'
     this.#calls = this.#calls.filter(({ at }) => now - at < CALLS_MS)
     const isKnown = this.#calls.some(call => call.ip === ip && now - call.at < SAME_IP_MS)
     if (isKnown || this.#calls.length >= MAX_CALLS) return 'over-rate'
@@ -33,6 +34,6 @@ export class CallLimits {
   }
 }
 
-function isFree(port: number): boolean {
+export function isFreePort(port: number): boolean {
   return port === HTTPS_PORT || port >= FIRST_FREE_PORT
 }

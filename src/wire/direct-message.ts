@@ -1,5 +1,5 @@
 /**
- * Messages of `/p2pnode/direct/1.0.0`: two peers that nobody can call agree on a path between them.
+ * Messages of `/p2pnode/punch/1.0.0` and `/p2pnode/direct/1.0.0`: two peers that nobody can call agree on a path between them.
  */
 import { WireError } from './errors.ts'
 import {
@@ -38,6 +38,24 @@ export type DirectMessage =
   | { type: 'offer' | 'answer'; end: PathEnd }
   | { type: 'declined'; reason: DirectRefusal }
 
+/** One end of a TCP path. */
+export interface PunchEnd {
+  /** The address at which the relay observed the port that this end dials from. */
+  address: string
+  /** Its router gives each connection another port, so it does not dial. */
+  hasRandomPorts: boolean
+}
+
+export type PunchMessage =
+  | { type: 'offer' | 'answer'; end: PunchEnd }
+  | { type: 'declined'; reason: DirectRefusal }
+
+const PUNCH_RULES: FrameRules<pb.PunchMessage> = {
+  field: 'frame',
+  maxBytes: MAX_DIRECT_FRAME_BYTES,
+  lists: {}
+}
+
 const RULES: FrameRules<pb.DirectMessage> = {
   field: 'frame',
   maxBytes: MAX_DIRECT_FRAME_BYTES,
@@ -59,6 +77,31 @@ export function decodeDirectMessage(bytes: Uint8Array): DirectMessage {
   if (declined != null)
     return { type: 'declined', reason: wordFromNumber(REASONS, declined.reason, 'reason') }
   throw new WireError({ code: 'unknown-message', field: 'frame' })
+}
+
+export function encodePunchMessage(message: PunchMessage): Uint8Array {
+  const wire =
+    message.type === 'declined'
+      ? { declined: { reason: wordToNumber(REASONS, message.reason, 'reason') } }
+      : { [message.type]: punchEndToWire(message.end) }
+  return writeFrame(pb.PunchMessage, wire, PUNCH_RULES)
+}
+
+export function decodePunchMessage(bytes: Uint8Array): PunchMessage {
+  const { offer, answer, declined } = parseFrame(pb.PunchMessage, bytes, PUNCH_RULES)
+  if (offer != null) return { type: 'offer', end: punchEndFromWire(offer) }
+  if (answer != null) return { type: 'answer', end: punchEndFromWire(answer) }
+  if (declined != null)
+    return { type: 'declined', reason: wordFromNumber(REASONS, declined.reason, 'reason') }
+  throw new WireError({ code: 'unknown-message', field: 'frame' })
+}
+
+function punchEndToWire({ address, hasRandomPorts }: PunchEnd): pb.PunchEnd {
+  return { address: addressesToBytes([address], 1)[0] as pb.PunchEnd['address'], randomPorts: hasRandomPorts }
+}
+
+function punchEndFromWire({ address, randomPorts }: pb.PunchEnd): PunchEnd {
+  return { address: addressesFromBytes([address])[0] as string, hasRandomPorts: randomPorts }
 }
 
 function endToWire({ ufrag, password, fingerprint, addresses }: PathEnd): pb.End {

@@ -34,7 +34,7 @@ describe(`three homes without a server${ifRouters}`, () => {
       await Promise.all([isReachable(ben), isReachable(cy)])
       await findsAndFetches(ben, cy, 3_000_000)
       const isDirect = async (): Promise<void> =>
-        assert.match((await ben.peers()).find(({ peerId }) => peerId === cy.peerId)?.address ?? '', /webrtc/)
+        assert.match((await ben.peers()).find(({ peerId }) => peerId === cy.peerId)?.address ?? '', /punched/)
       await eventually(isDirect, WITHIN)
     })
   }

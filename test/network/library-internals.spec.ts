@@ -114,7 +114,7 @@ describe('private members of the libp2p packages', () => {
     assert.equal(socket.listenerCount('data'), 1)
   })
 
-  it('lan-tcp: the server of a listener, and dial options that reach net.connect', async () => {
+  it('lan-tcp, tcp-socket: the server of a listener, and dial options that reach net.connect', async () => {
     assert.ok(member(transportsOf(bob).getListeners()[0], 'server') instanceof Server)
     const [, port] = /\/tcp\/(\d+)/.exec(`${bob.getMultiaddrs()[0]}`) ?? []
     const options = {

@@ -15,8 +15,9 @@ export const GROUP_PROTOCOLS = [
   '/p2pnode/search/1.0.0',
   '/p2pnode/file/1.0.0',
   '/p2pnode/group/1.0.0',
-  // Every relayed connection and every WebRTC offer arrives through one of these.
+  // Every relayed connection and every offer of a direct path arrives through one of these.
   '/libp2p/circuit/relay/0.2.0/stop',
+  '/p2pnode/punch/1.0.0',
   '/p2pnode/direct/1.0.0'
 ]
 export const statements = new Statements(GROUP_SEALS)

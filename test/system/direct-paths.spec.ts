@@ -30,13 +30,28 @@ describe(`two homes behind routers${ifRouters}`, function () {
     ])
     await Promise.all([ana, ben].map(isReachable))
     await findsAndFetches(ben, ana, FILE_BYTES)
-    assert.equal((await ben.peers()).find(({ peerId }) => peerId === ana.peerId)?.path, 'direct')
+    const punched = (await ben.peers()).find(({ peerId }) => peerId === ana.peerId)
+    assert.equal(punched?.path, 'direct')
+    assert.match(punched.address, /^\/ip4\/11\.2\.0\.1\/tcp\/\d+\/punched\/p2p\//)
     await net.internet.renumber(0)
     await findsAndFetches(ana, ben, FILE_BYTES)
-    assert.equal((await ana.peers()).find(({ peerId }) => peerId === ben.peerId)?.path, 'direct')
+    assert.match((await ana.peers()).find(({ peerId }) => peerId === ben.peerId)?.address ?? '', /punched/)
     await server.kill()
     await findsAndFetches(ben, ana, FILE_BYTES)
     assert.deepEqual(await ana.run.end('SIGTERM'), { code: 0, signal: null })
+  })
+
+  it('move files over WebRTC where TCP does not pass', async () => {
+    await using net = await HomeNodes.create({ homes: ['plain', 'plain'], servers: 1 })
+    await net.internet.dropTcpWithHomes(0)
+    const server = await net.start({ server: 0 }, 'server', undefined, { relay: RELAY_BYTES })
+    const [ana, ben] = await Promise.all([
+      net.start({ home: 0 }, 'ana', server),
+      net.start({ home: 1 }, 'ben', server)
+    ])
+    await Promise.all([ana, ben].map(isReachable))
+    await findsAndFetches(ben, ana, FILE_BYTES)
+    assert.match((await ben.peers()).find(({ peerId }) => peerId === ana.peerId)?.address ?? '', /webrtc/)
   })
 
   it('fetch by a link that has only a LAN address, although both homes use the same private range', async () => {

@@ -13,6 +13,12 @@ export type RouterObstacle =
   | { kind: 'double-nat'; ip: string | undefined }
   | { kind: 'tcp-only' }
 
+/** A peer is relayed because a router gives each connection another port. */
+export interface RandomPorts {
+  router: 'own' | 'peer'
+  peer: PeerKey
+}
+
 export interface HostFacts {
   isLoopbackOnly?: boolean
   /** The machine is on a network, and has no IPv4 address there. */
@@ -30,8 +36,9 @@ export interface ReachFacts extends HostFacts {
   test?: { by: PeerKey; at: number; succeeded: boolean } | undefined
   /** Over which others reach it. */
   relays: readonly PeerKey[]
-  /** It can meet others between their routers and ours, when a relay introduces them. */
+  /** WebRTC is available, for the paths that TCP hole punching cannot open. */
   findsPaths: boolean
+  randomPorts?: RandomPorts | undefined
   /** It is connected with anybody on the Internet. */
   isOnline: boolean
   /** A peer on the Internet has dialled it, and is still connected. */
@@ -42,17 +49,17 @@ export interface ReachFacts extends HostFacts {
 }
 
 const INSTALL =
-  'install the package node-datachannel with its binary for this system, which connects most home networks directly'
+  'install the package node-datachannel with its binary for this system, which direct connections to peers with version 0.2.0 need'
 const RELAY_ON = 'start without --relay off'
 const MAP_UDP =
-  'allow UDP port mappings in your router: it mapped only TCP, so peers that meet through this node stay relayed'
+  'allow UDP port mappings in your router: it mapped only TCP, so some peers that meet through this node stay relayed'
 export const LISTEN =
   'connect to a network, and start without --listen or with --listen /ip4/0.0.0.0/tcp/4801: this node listens only on loopback'
 /** 100.64.0.0/10 (RFC 6598). */
 const CARRIER_GRADE = /^100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])\./
 
 export function reachView(facts: ReachFacts, nameOf: (peer: PeerKey) => string, now: number): ReachView {
-  const { hasAddress, test, relays, findsPaths, isLoopbackOnly } = facts
+  const { hasAddress, test, relays, randomPorts, isLoopbackOnly } = facts
   const tried = test && { peerId: test.by, at: test.at, succeeded: test.succeeded }
   const by = hasAddress && test?.succeeded !== false ? 'address' : relays.length > 0 ? 'relay' : 'lan'
   const [who, when] = test === undefined ? ['', ''] : [nameOf(test.by), ago(now - test.at)]
@@ -66,7 +73,7 @@ export function reachView(facts: ReachFacts, nameOf: (peer: PeerKey) => string, 
       (test === undefined
         ? 'possibly from anywhere (not tested yet)'
         : `from anywhere (confirmed by ${who} ${when})`) + relayOff,
-    relay: `from anywhere, ${findsPaths ? 'directly or ' : ''}through the ${relays.length === 1 ? 'relay' : 'relays'} ${relays.map(nameOf).join(' and ')}, within a daily quota${failed}`,
+    relay: `from anywhere, directly or through the ${relays.length === 1 ? 'relay' : 'relays'} ${relays.map(nameOf).join(' and ')}, within a daily quota${failed}${randomPortsNote(randomPorts, nameOf)}`,
     lan: `from this ${isLoopbackOnly ? 'machine' : 'LAN'} only${failed}`
   }
   const missing = unreachedBootstrap(facts)
@@ -142,7 +149,13 @@ function adviceFor(facts: ReachFacts, by: ReachView['by']): string | null {
     if (unreached !== undefined) return unreached
     if (bootstrap.length === 0) return router === undefined ? JOIN : `${JOIN}; or ${routerAdvice(facts)}`
   }
-  return findsPaths ? routerAdvice(facts) : `${INSTALL}; or ${routerAdvice(facts)}`
+  return findsPaths ? routerAdvice(facts) : `${routerAdvice(facts)}; also ${INSTALL}`
+}
+
+function randomPortsNote(found: RandomPorts | undefined, nameOf: (peer: PeerKey) => string): string {
+  if (found === undefined) return ''
+  const router = found.router === 'own' ? 'your router' : 'its router'
+  return `; the connection to ${nameOf(found.peer)} is relayed because ${router} picks a random port for each connection (symmetric NAT)`
 }
 
 function routerAdvice({ router, port = 4801 }: ReachFacts): string {

@@ -91,3 +91,52 @@ export declare namespace Declined {
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Declined>): Declined;
     function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Declined>): Generator<DeclinedReasonFieldEvent>;
 }
+export interface PunchMessage {
+    offer?: PunchEnd;
+    answer?: PunchEnd;
+    declined?: Declined;
+}
+export declare namespace PunchMessage {
+    const codec: () => Codec<PunchMessage>;
+    interface PunchMessageOfferAddressFieldEvent {
+        field: '$.offer.address';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface PunchMessageOfferRandomPortsFieldEvent {
+        field: '$.offer.randomPorts';
+        value: boolean;
+    }
+    interface PunchMessageAnswerAddressFieldEvent {
+        field: '$.answer.address';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface PunchMessageAnswerRandomPortsFieldEvent {
+        field: '$.answer.randomPorts';
+        value: boolean;
+    }
+    interface PunchMessageDeclinedReasonFieldEvent {
+        field: '$.declined.reason';
+        value: number;
+    }
+    function encode(obj: Partial<PunchMessage>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<PunchMessage>): PunchMessage;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<PunchMessage>): Generator<PunchMessageOfferAddressFieldEvent | PunchMessageOfferRandomPortsFieldEvent | PunchMessageAnswerAddressFieldEvent | PunchMessageAnswerRandomPortsFieldEvent | PunchMessageDeclinedReasonFieldEvent>;
+}
+export interface PunchEnd {
+    address: Uint8Array<ArrayBuffer>;
+    randomPorts: boolean;
+}
+export declare namespace PunchEnd {
+    const codec: () => Codec<PunchEnd>;
+    interface PunchEndAddressFieldEvent {
+        field: '$.address';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface PunchEndRandomPortsFieldEvent {
+        field: '$.randomPorts';
+        value: boolean;
+    }
+    function encode(obj: Partial<PunchEnd>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<PunchEnd>): PunchEnd;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<PunchEnd>): Generator<PunchEndAddressFieldEvent | PunchEndRandomPortsFieldEvent>;
+}

@@ -327,3 +327,215 @@ export var Declined;
     }
     Declined.stream = stream;
 })(Declined || (Declined = {}));
+export var PunchMessage;
+(function (PunchMessage) {
+    let _codec;
+    PunchMessage.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                obj = { ...obj };
+                if (obj.declined != null) {
+                    obj.answer = undefined;
+                    obj.offer = undefined;
+                }
+                if (obj.answer != null) {
+                    obj.declined = undefined;
+                    obj.offer = undefined;
+                }
+                if (obj.offer != null) {
+                    obj.declined = undefined;
+                    obj.answer = undefined;
+                }
+                if (obj.offer != null) {
+                    w.uint32(10);
+                    PunchEnd.codec().encode(obj.offer, w);
+                }
+                if (obj.answer != null) {
+                    w.uint32(18);
+                    PunchEnd.codec().encode(obj.answer, w);
+                }
+                if (obj.declined != null) {
+                    w.uint32(26);
+                    Declined.codec().encode(obj.declined, w);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {};
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.offer = PunchEnd.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.offer
+                            });
+                            break;
+                        }
+                        case 2: {
+                            obj.answer = PunchEnd.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.answer
+                            });
+                            break;
+                        }
+                        case 3: {
+                            obj.declined = Declined.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.declined
+                            });
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                if (obj.declined != null) {
+                    delete obj.answer;
+                    delete obj.offer;
+                }
+                if (obj.answer != null) {
+                    delete obj.declined;
+                    delete obj.offer;
+                }
+                if (obj.offer != null) {
+                    delete obj.declined;
+                    delete obj.answer;
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield* PunchEnd.codec().stream(reader, reader.uint32(), `${prefix}.offer`, {
+                                limits: opts.limits?.offer
+                            });
+                            break;
+                        }
+                        case 2: {
+                            yield* PunchEnd.codec().stream(reader, reader.uint32(), `${prefix}.answer`, {
+                                limits: opts.limits?.answer
+                            });
+                            break;
+                        }
+                        case 3: {
+                            yield* Declined.codec().stream(reader, reader.uint32(), `${prefix}.declined`, {
+                                limits: opts.limits?.declined
+                            });
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, PunchMessage.codec());
+    }
+    PunchMessage.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, PunchMessage.codec(), opts);
+    }
+    PunchMessage.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, PunchMessage.codec(), opts);
+    }
+    PunchMessage.stream = stream;
+})(PunchMessage || (PunchMessage = {}));
+export var PunchEnd;
+(function (PunchEnd) {
+    let _codec;
+    PunchEnd.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.address != null && obj.address.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.address);
+                }
+                if ((obj.randomPorts != null && obj.randomPorts !== false)) {
+                    w.uint32(16);
+                    w.bool(obj.randomPorts);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    address: uint8ArrayAlloc(0),
+                    randomPorts: false
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.address = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.randomPorts = reader.bool();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.address`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.randomPorts`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, PunchEnd.codec());
+    }
+    PunchEnd.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, PunchEnd.codec(), opts);
+    }
+    PunchEnd.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, PunchEnd.codec(), opts);
+    }
+    PunchEnd.stream = stream;
+})(PunchEnd || (PunchEnd = {}));

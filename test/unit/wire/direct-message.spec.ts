@@ -2,7 +2,10 @@ import assert from 'node:assert/strict'
 import {
   type DirectMessage,
   decodeDirectMessage,
-  encodeDirectMessage
+  decodePunchMessage,
+  encodeDirectMessage,
+  encodePunchMessage,
+  type PunchMessage
 } from '../../../src/wire/direct-message.ts'
 import type { WireFault } from '../../../src/wire/errors.ts'
 import * as pb from '../../../src/wire/generated/direct.js'
@@ -61,4 +64,23 @@ describe('messages about direct paths', () => {
   for (const [name, code, field, decode] of REFUSED) {
     it(`are refused with ${name}`, () => assert.throws(decode, fault(code, field)))
   }
+})
+
+describe('messages about TCP hole punching', () => {
+  const golden: Array<[PunchMessage, string]> = [
+    [{ type: 'offer', end: { address: '/a', hasRandomPorts: false } }, '0a040a022f61'],
+    [{ type: 'answer', end: { address: '/a', hasRandomPorts: true } }, '12060a022f611001'],
+    [{ type: 'declined', reason: 'over-rate' }, '1a020802']
+  ]
+  for (const [message, hex] of golden) {
+    it(`have a stable form: ${message.type}`, () => {
+      assert.equal(Buffer.from(encodePunchMessage(message)).toString('hex'), hex)
+      assert.deepEqual(decodePunchMessage(Buffer.from(hex, 'hex')), message)
+    })
+  }
+  it('are refused when too long, empty or without an address', () => {
+    assert.throws(() => decodePunchMessage(new Uint8Array(2_049)), fault('too-long', 'frame'))
+    assert.throws(() => decodePunchMessage(new Uint8Array()), fault('unknown-message', 'frame'))
+    assert.throws(() => decodePunchMessage(Uint8Array.of(10, 0)), fault('malformed', 'addresses'))
+  })
 })

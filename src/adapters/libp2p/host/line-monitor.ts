@@ -6,12 +6,22 @@ import type { Connection, Libp2p } from '@libp2p/interface'
 import { Liveness } from '../../../node/line/liveness.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { type Line, lineOf } from '../line/line.ts'
-import { isCircuit } from './addresses.ts'
+import { isCircuit, isPath } from './addresses.ts'
 import { socketOf } from './own-addresses.ts'
 
 const CHECK_MS = 1_000
 /** One attempt at a replacement. Short, because the kernel also doubles the interval of its connection requests. */
 const REDIAL_MS = 4_000
+
+/** Opens another connection to the peer of a stalled one. */
+type Redial = (signal: AbortSignal) => Promise<unknown>
+
+const redials = new WeakMap<Connection, Redial>()
+
+/** For a connection whose address cannot be dialled: sets how its peer is reached after a stall. */
+export function setRedial(connection: Connection, redial: Redial): void {
+  redials.set(connection, redial)
+}
 
 export interface LineMonitorOptions {
   host: Pick<Libp2p, 'getConnections' | 'dial'>
@@ -54,22 +64,29 @@ export class LineMonitor {
     else if (verdict === 'stalled') void this.#replace(connection, line)
   }
 
-  /** Only the side that dialed can redial: it knows an address that works. Never rejects. */
+  /** Never rejects. */
   async #replace(stalled: Connection, line: Line): Promise<void> {
     if (this.#hasLivePartner(stalled, line)) return this.#close(stalled, 'replaced after a stall')
-    if (stalled.direction !== 'outbound' || socketOf(stalled) === undefined) return
-    if (this.#redialing.has(stalled)) return
+    const redial = redials.get(stalled) ?? this.#redialOf(stalled)
+    if (redial === undefined || this.#redialing.has(stalled)) return
     this.#redialing.add(stalled)
     const { bytesRead } = line
     try {
       using limit = timeLimit(REDIAL_MS + 4 * (line.rttMs ?? 0), this.#stopped.signal)
-      await this.#options.host.dial(stalled.remoteAddr, { force: true, signal: limit.signal })
+      await redial(limit.signal)
       if (line.bytesRead === bytesRead) this.#close(stalled, 'replaced after a stall')
     } catch (error) {
       this.#options.onDebug(error, `redialing ${stalled.remotePeer}`)
     } finally {
       this.#redialing.delete(stalled)
     }
+  }
+
+  /** Only the side that dialed can redial: it knows an address that works. */
+  #redialOf(stalled: Connection): Redial | undefined {
+    const { direction, remoteAddr } = stalled
+    if (direction !== 'outbound' || socketOf(stalled) === undefined || isPath(remoteAddr)) return undefined
+    return signal => this.#options.host.dial(remoteAddr, { force: true, signal })
   }
 
   /** A direct connection to the same peer was opened after the unanswered ping, so the line itself works. */

@@ -4,8 +4,10 @@
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { PeerKey } from '../../../base/ports.ts'
+import type { Place } from '../../../reach/call-limits.ts'
 import { isCircuit, isPublicPlace } from '../host/addresses.ts'
 import { networkOfAddress } from '../host/networks.ts'
+import { tcpPlace } from './direct/tcp-socket.ts'
 
 /** What a relay serves. */
 export const HOP_PROTOCOL = '/libp2p/circuit/relay/0.2.0/hop'
@@ -20,6 +22,25 @@ export function directTo(host: Pick<Libp2p, 'getConnections'>, peer: PeerKey): C
   return host
     .getConnections(peerIdFromString(peer))
     .find(({ status, remoteAddr }) => status === 'open' && !isCircuit(remoteAddr))
+}
+
+export interface RelayPlace extends Place {
+  peer: PeerKey
+}
+
+/** The public IPv4 address of the relay under a relayed connection: the one that we dialled, or else one that it advertises. */
+export async function relayPlaceOf(
+  host: Pick<Libp2p, 'getConnections' | 'peerStore'>,
+  { remoteAddr }: Connection
+): Promise<RelayPlace | undefined> {
+  const peer = remoteAddr.getComponents().find(({ name }) => name === 'p2p')?.value
+  if (peer === undefined) return undefined
+  const connection = directTo(host, peer)
+  const dialled = connection?.direction === 'outbound' ? tcpPlace(connection.remoteAddr) : undefined
+  if (dialled !== undefined) return { ...dialled, peer }
+  const { addresses } = await host.peerStore.get(peerIdFromString(peer))
+  const [known] = addresses.flatMap(({ multiaddr }) => tcpPlace(multiaddr) ?? [])
+  return known && { ...known, peer }
 }
 
 /** Where somebody is, as far as it cannot be had for nothing: an IPv4 address, or an IPv6 /48. */

@@ -1,23 +1,29 @@
 /**
  * Connects with a peer by the best way there is: directly; else it is asked, over a relay, to call us, or to meet us between the
- * routers; else over the relay.
+ * routers, with TCP and then with WebRTC; else over the relay.
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Connection, Libp2p, PeerId, Stream } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import { abortable } from '../../../base/abort.ts'
-import type { PeerKey } from '../../../base/ports.ts'
+import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { TaskLanes } from '../../../node/timing/task-lanes.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
+import { timersOf } from '../../../node/timing/timers.ts'
+import { PathRetries } from '../../../reach/path-retries.ts'
 import { directConnection } from '../connected.ts'
 import { isCircuit, isDialable, isPath } from '../host/addresses.ts'
 import type { DialPolicy } from '../host/dial-policy.ts'
+import { setRedial } from '../host/line-monitor.ts'
 import { endIfSilent } from '../host/moved-peers.ts'
+import { socketOf } from '../host/own-addresses.ts'
+import { SEND_PROTOCOL } from '../send/send-streams.ts'
 import type { Calls } from './calls.ts'
-import { isOnline } from './circuits.ts'
+import { directTo, isOnline } from './circuits.ts'
 import { isIdlePath } from './direct/channel-connection.ts'
 import type { DirectPaths } from './direct/direct-paths.ts'
+import type { TcpPunches } from './direct/tcp-punches.ts'
 import { NoWayError } from './no-way.ts'
 
 /** What a relay leaves to those without quota is less than a block. */
@@ -25,6 +31,10 @@ const LEAST_BYTES = 1024 * 1024
 const CONNECT_MS = 15_000
 /** Routers that allow a direct path do so within a second. After this time the relay is used, while the attempt goes on. */
 const DIRECT_MS = 1_500
+/** For all ways to a direct connection, each of which has a shorter limit of its own. */
+const UPGRADE_MS = 45_000
+/** Time for a file stream on a replaced circuit to get its first answer: a download is slow to retry a source that gave none. */
+const HANDOVER_MS = 1_500
 /** Pause after a relay has refused. */
 const RETRY_MS = 1_000
 /** A peer that has just lost its relay is back there within this time. */
@@ -36,7 +46,9 @@ export interface PeerDialerOptions {
   host: Pick<Libp2p, 'dial' | 'getConnections' | 'peerStore'>
   policy: Pick<DialPolicy, 'allowRelay'>
   calls: Pick<Calls, 'ask'>
+  punches: Pick<TcpPunches, 'open'>
   paths: Pick<DirectPaths, 'open'>
+  clock: Clock
   /** Addresses of relays that we are connected with, up to `/p2p-circuit`. */
   relays(): readonly Multiaddr[]
   /** Our addresses that may be reachable, grouped by IP. */
@@ -49,10 +61,10 @@ export interface PeerDialerOptions {
 export class PeerDialer {
   readonly #options: PeerDialerOptions
   /** Attempts at a direct connection that are under way. */
-  readonly #upgrades = new Map<PeerKey, Promise<Connection | undefined>>()
+  readonly #upgrades = new Map<PeerKey, { relayed: Connection; direct: Promise<Connection | undefined> }>()
   readonly #relayedDials = new TaskLanes<'all'>(MAX_RELAYED_DIALS)
-  /** For each relayed connection: resolves with the one to use. */
-  readonly #chosen = new WeakMap<Connection, Promise<Connection>>()
+  /** For each relayed connection that we use: the wait for the first attempt, and when the next one is due. */
+  readonly #attempts = new WeakMap<Connection, { first: Promise<unknown>; retries: PathRetries }>()
 
   constructor(options: PeerDialerOptions) {
     this.#options = options
@@ -65,16 +77,16 @@ export class PeerDialer {
     let connection: Connection | undefined = await this.#connect(peer, signal)
     const left = connection.limits?.bytes
     if (protocols === this.#options.bulk && left !== undefined && left < LEAST_BYTES)
-      connection = await abortable(Promise.resolve(this.#upgrades.get(peer)), signal)
+      connection = await abortable(Promise.resolve(this.#upgrades.get(peer)?.direct), signal)
     if (connection === undefined) throw new NoWayError('relay-used-up')
     try {
       return await connection.newStream(protocols, { ...options, runOnLimitedConnection: true })
     } catch (error) {
-      if (
-        connection.status === 'open' ||
-        !(isPath(connection.remoteAddr) || isCircuit(connection.remoteAddr))
-      )
-        throw error
+      const isLost = connection.status !== 'open'
+      const isReplaced = isCircuit(connection.remoteAddr)
+        ? isLost || directTo(this.#options.host, peer) !== undefined
+        : isLost && isPath(connection.remoteAddr)
+      if (!isReplaced) throw error
       // A dead path was found out meanwhile, or a circuit has given way to a direct connection.
       const next = await this.#connect(peer, signal)
       return await next.newStream(protocols, { ...options, runOnLimitedConnection: true })
@@ -101,37 +113,108 @@ export class PeerDialer {
     )
   }
 
+  /** Tries again for direct paths to the peers from which we download through a relay. Call it every few seconds. */
+  retryRelayed(): void {
+    const { host, bulk } = this.#options
+    for (const connection of host.getConnections())
+      if (
+        this.#isRetryDue(connection) &&
+        connection.streams.some(({ protocol, direction }) => protocol === bulk && direction === 'outbound')
+      )
+        void this.#upgradeOnce(connection)
+  }
+
+  /** A stalled punched connection gives way to a relayed one, whose first use starts a new attempt. */
+  onConnection(connection: Connection): void {
+    if (isPunched(connection))
+      setRedial(connection, signal => this.#dialCircuit(connection.remotePeer, signal))
+  }
+
   async #connect(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
     const { host } = this.#options
     const open = directConnection(host, peer)
-    // Nothing ends a path over UDP when the other side is killed.
-    if (open !== undefined && isIdlePath(open)) await abortable(endIfSilent(open), signal)
+    // Nothing ends a path when the peer's address changes, or a path over UDP when the peer is killed.
+    if (open !== undefined && this.#isIdle(open)) await abortable(endIfSilent(open), signal)
     const found = directConnection(host, peer) ?? (await this.#dialPatiently(peer, signal))
     if (!isCircuit(found.remoteAddr)) return found
-    const chosen = this.#chosen.get(found) ?? this.#choose(peer, found)
-    this.#chosen.set(found, chosen)
-    return await abortable(chosen, signal)
+    const attempt = this.#attempts.get(found) ?? {
+      first: Promise.race([this.#upgradeOnce(found), wait(DIRECT_MS, undefined, { ref: false })]),
+      retries: new PathRetries()
+    }
+    this.#attempts.set(found, attempt)
+    if (this.#isRetryDue(found)) void this.#upgradeOnce(found)
+    await abortable(attempt.first, signal)
+    return directTo(host, peer) ?? found
   }
 
-  async #choose(peer: PeerKey, relayed: Connection): Promise<Connection> {
-    const upgrade =
-      this.#upgrades.get(peer) ?? this.#upgrade(peer, relayed).finally(() => this.#upgrades.delete(peer))
-    this.#upgrades.set(peer, upgrade)
-    return (await Promise.race([upgrade, wait(DIRECT_MS, undefined, { ref: false })])) ?? relayed
+  /** Whether it is a path that carries no file, so that an answer on it would come at once. */
+  #isIdle(connection: Connection): boolean {
+    if (!isPunched(connection)) return isIdlePath(connection)
+    return !connection.streams.some(({ protocol }) => protocol === this.#options.bulk)
+  }
+
+  #isRetryDue(relayed: Connection): boolean {
+    return this.#attempts.get(relayed)?.retries.isDue(timersOf(this.#options.clock).uptime()) === true
+  }
+
+  /** Joins an attempt that is under way, or follows it if its circuit has closed, as when a quota runs out. Never rejects. */
+  #upgradeOnce(relayed: Connection): Promise<Connection | undefined> {
+    const { host, clock } = this.#options
+    const peer = relayed.remotePeer.toString()
+    const running = this.#upgrades.get(peer)
+    if (running?.relayed.status === 'open') return running.direct
+    const direct = Promise.resolve(running?.direct)
+      .then(() => this.#upgrade(peer, relayed))
+      .finally(() => {
+        if (this.#upgrades.get(peer)?.direct !== direct) return
+        this.#upgrades.delete(peer)
+        for (const each of host.getConnections(relayed.remotePeer))
+          this.#attempts.get(each)?.retries.onAttempt(timersOf(clock).uptime())
+      })
+    this.#upgrades.set(peer, { relayed, direct })
+    return direct
   }
 
   async #upgrade(peer: PeerKey, relayed: Connection): Promise<Connection | undefined> {
-    using limit = timeLimit(CONNECT_MS)
-    const direct =
-      (await this.#called(peer, relayed, limit.signal)) ??
-      // Random ports, or a firewall, are in the way of some.
-      (await this.#options.paths
-        .open(relayed, limit.signal)
-        .catch(error => void this.#options.onDebug(error, `direct path to ${peer}`)))
-    // What runs over it begins anew on the better one.
+    const { host, punches, paths, onDebug } = this.#options
+    using limit = timeLimit(UPGRADE_MS)
+    const ways = [
+      () => this.#called(peer, relayed, limit.signal),
+      () => punches.open(relayed, limit.signal),
+      () => paths.open(relayed, limit.signal)
+    ]
+    // The peer may be making the same attempts, and closes the circuit if it succeeds first.
+    for (const way of ways)
+      if (relayed.status === 'open' && directTo(host, peer) === undefined)
+        await way().catch(error => onDebug(error, `direct path to ${peer}`))
+    const direct = directTo(host, peer)
     if (direct !== undefined)
-      void relayed.close().catch(error => this.#options.onDebug(error, 'closing a circuit'))
+      for (const each of host.getConnections(relayed.remotePeer))
+        if (isCircuit(each.remoteAddr)) void this.#retire(each)
     return direct
+  }
+
+  /** Streams start again on the direct connection. That of a `send` cannot, so the circuit stays for it, without the files. */
+  async #retire(relayed: Connection): Promise<void> {
+    const { bulk, onDebug } = this.#options
+    const carries = (id: string): boolean => relayed.streams.some(({ protocol }) => protocol === id)
+    if (carries(bulk)) await wait(HANDOVER_MS, undefined, { ref: false })
+    if (!carries(SEND_PROTOCOL))
+      return await relayed.close().catch(error => onDebug(error, 'closing a circuit'))
+    for (const stream of relayed.streams.filter(({ protocol }) => protocol === bulk))
+      stream.abort(new Error('moved to a direct connection'))
+  }
+
+  /** A new relayed connection, although a direct one exists. */
+  async #dialCircuit(id: PeerId, signal: AbortSignal): Promise<Connection> {
+    const { host, policy, relays } = this.#options
+    using _permit = policy.allowRelay(id.toString())
+    const { addresses } = await host.peerStore.get(id, { signal })
+    const places = [...relays(), ...addresses.map(({ multiaddr }) => multiaddr).filter(isCircuit)]
+    return await host.dial(
+      places.map(place => place.encapsulate(`/p2p/${id}`)),
+      { force: true, signal }
+    )
   }
 
   /** The connection with which it has called us back. */
@@ -213,6 +296,10 @@ export class PeerDialer {
       return undefined
     }
   }
+}
+
+function isPunched(connection: Connection): boolean {
+  return isPath(connection.remoteAddr) && socketOf(connection) !== undefined
 }
 
 /** A relay knows the peer and could not connect us now. The library gives the relay's status only in its message. */

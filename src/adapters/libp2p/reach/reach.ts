@@ -2,7 +2,7 @@
  * How peers reach this node: at a public address, or through relays. A node with a public address is a relay for others.
  */
 
-import type { IdentifyResult, PeerId } from '@libp2p/interface'
+import type { Connection, IdentifyResult, PeerId } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { quotaWarnings, type ReachFacts } from '../../../node/reach/reach-view.ts'
@@ -18,6 +18,7 @@ import { Calls } from './calls.ts'
 import { isOnline } from './circuits.ts'
 import { canFindPaths, DirectPaths } from './direct/direct-paths.ts'
 import { StunServer } from './direct/stun.ts'
+import { TcpPunches } from './direct/tcp-punches.ts'
 import { PeerDialer } from './peer-dialer.ts'
 import { PortMapping } from './port-mapping.ts'
 import { RelayReservations } from './relay-reservations.ts'
@@ -54,6 +55,7 @@ export class Reach {
   #host: Host | undefined
   #components: ReachComponents | undefined
   #calls: Calls | undefined
+  #punches: TcpPunches | undefined
   #paths: DirectPaths | undefined
   #dialer: PeerDialer | undefined
   #timer: NodeJS.Timeout | undefined
@@ -96,13 +98,26 @@ export class Reach {
     this.#calls = new Calls({ host, clock, dial, protocols })
     const components = this.#components as ReachComponents
     this.#paths = new DirectPaths({ host, components, clock, dial, protocols })
+    const punches = new TcpPunches({ host, components, policy, clock, dial, protocols })
+    this.#punches = punches
     const [calls, paths, relays] = [this.#calls, this.#paths, () => this.#reservations.relays()]
     this.#tests = new AddressTests({ host, calls, clock, onDebug })
     const callable = (): Multiaddr[][] =>
       this.#own().flatMap(({ addresses, reachability }) =>
         reachability.verdict === 'unreachable' ? [] : [addresses]
       )
-    this.#dialer = new PeerDialer({ host, policy, callable, calls, paths, relays, bulk, onDebug })
+    this.#dialer = new PeerDialer({
+      host,
+      policy,
+      callable,
+      calls,
+      punches,
+      paths,
+      relays,
+      clock,
+      bulk,
+      onDebug
+    })
     return this.#dialer
   }
 
@@ -110,8 +125,10 @@ export class Reach {
   async start(): Promise<void> {
     const host = this.#host as Host
     await this.#calls?.start()
+    await this.#punches?.start()
     await this.#paths?.start()
     this.#reservations.start(host)
+    host.addEventListener('connection:open', this.#onOpen)
     host.addEventListener('peer:disconnect', this.#onDisconnect)
     host.addEventListener('peer:identify', this.#onIdentify)
     this.#timer = setInterval(this.#onNews, LOOK_MS)
@@ -120,6 +137,7 @@ export class Reach {
 
   async stop(): Promise<void> {
     clearInterval(this.#timer)
+    this.#host?.removeEventListener('connection:open', this.#onOpen)
     this.#host?.removeEventListener('peer:disconnect', this.#onDisconnect)
     this.#host?.removeEventListener('peer:identify', this.#onIdentify)
     this.#stopping.abort()
@@ -129,6 +147,7 @@ export class Reach {
     this.#stun.stop()
     await this.#server.turn('off')
     await this.#paths?.stop()
+    await this.#punches?.stop()
     await this.#calls?.stop()
   }
 
@@ -145,6 +164,7 @@ export class Reach {
       test: this.#test(),
       relays: this.#reservations.places(),
       findsPaths: FINDS_PATHS,
+      randomPorts: this.#punches?.obstacle(),
       router: this.#mapping.obstacle(),
       isOnline: isOnline(host)
     }
@@ -192,12 +212,17 @@ export class Reach {
       })
   }
 
+  readonly #onOpen = ({ detail }: CustomEvent<Connection>): void => {
+    this.#dialer?.onConnection(detail)
+  }
+
   readonly #onDisconnect = ({ detail }: CustomEvent<PeerId>): void => {
     this.#server.onGone(detail)
   }
 
   async #look(): Promise<void> {
     if (this.#host?.status !== 'started') return
+    this.#dialer?.retryRelayed()
     if (this.#options.mapPorts) this.#mapping.follow(this.#host, this.#options.clock.now())
     // Not awaited: a test takes seconds, and guests must be served meanwhile.
     this.#testing ??= this.#tests

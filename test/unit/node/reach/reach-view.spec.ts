@@ -40,8 +40,14 @@ const CASES: Array<[facts: Partial<ReachFacts>, by: string, detail: string, advi
   [
     { relays: ['cy'], findsPaths: false },
     'relay',
-    'from anywhere, through the relay CY, within a daily quota',
-    /^install the package node-datachannel.*UPnP/
+    'from anywhere, directly or through the relay CY, within a daily quota',
+    /^turn on UPnP.*also install the package node-datachannel.*0\.2\.0/
+  ],
+  [
+    { relays: ['cy'], randomPorts: { router: 'own', peer: 'di' } },
+    'relay',
+    'from anywhere, directly or through the relay CY, within a daily quota; the connection to DI is relayed because your router picks a random port for each connection (symmetric NAT)',
+    /^turn on UPnP/
   ],
   [
     { hasAddress: true, relays: ['cy'], test: { ...test, at: NOW, succeeded: false } },

@@ -1,15 +1,13 @@
 /**
  * `/p2pnode/direct/1.0.0`: two peers that nobody can call, and that are connected over a relay, agree on a path between them.
  *
- * It is one of WebRTC, since TCP and QUIC cannot be dialled from the port on which Node listens. The relayed connection has
- * proved who the other one is, and carries the fingerprint of the certificate that the new one must show.
+ * This is the WebRTC path, for when TCP hole punching fails or the peer does not support it. The relayed connection has
+ * authenticated the peer, and carries the fingerprint of the certificate that the new connection must present.
  */
 
 import { createRequire } from 'node:module'
 import type { ComponentLogger, Connection, Libp2p, Upgrader } from '@libp2p/interface'
-import { peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
-import type { IceServer } from 'node-datachannel'
 import type { Clock } from '../../../../base/ports.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
 import { CallLimits, type Place } from '../../../../reach/call-limits.ts'
@@ -21,9 +19,10 @@ import {
   type PathEnd
 } from '../../../../wire/direct-message.ts'
 import { MAX_DIRECT_FRAME_BYTES } from '../../../../wire/limits.ts'
-import { isCircuit, isPublicPlace } from '../../host/addresses.ts'
+import { isCircuit } from '../../host/addresses.ts'
 import type { Protocols, RequestProtocol } from '../../protocols.ts'
 import type { FrameStream } from '../../streams.ts'
+import { relayPlaceOf } from '../circuits.ts'
 import { ChannelConnection } from './channel-connection.ts'
 import { NearEnd } from './near-end.ts'
 import { placesOf } from './session-description.ts'
@@ -43,7 +42,7 @@ const DIRECT: RequestProtocol<DirectMessage> = {
 }
 
 export interface DirectPathsOptions {
-  host: Pick<Libp2p, 'peerStore'>
+  host: Pick<Libp2p, 'getConnections' | 'peerStore'>
   components: { upgrader: Upgrader; logger: ComponentLogger }
   clock: Clock
   /** False: this node calls nobody who was not named by its user. */
@@ -160,7 +159,12 @@ export class DirectPaths {
   }
 
   async #near(relayed: Connection): Promise<NearEnd> {
-    const near = new NearEnd(await import('node-datachannel'), await this.#stunOf(relayed))
+    // A relay answers STUN on the UDP port with the number of its TCP port.
+    const relay = await relayPlaceOf(this.#options.host, relayed)
+    const near = new NearEnd(
+      await import('node-datachannel'),
+      relay && { hostname: relay.ip, port: relay.port }
+    )
     this.#ends.add(near)
     near.onEnd = () => void this.#ends.delete(near)
     return near
@@ -186,19 +190,6 @@ export class DirectPaths {
       connection.onTransportClosed()
     }
     return connection
-  }
-
-  /** A relay answers at the UDP port with the number of its TCP port; on IPv4, since there is nothing to ask on IPv6. */
-  async #stunOf({ remoteAddr }: Connection): Promise<IceServer | undefined> {
-    const [ip, tcp, relay] = remoteAddr.getComponents()
-    const place = (ip?: string, port?: string): IceServer => ({ hostname: ip ?? '', port: Number(port) })
-    if (ip?.name === 'ip4' && tcp?.name === 'tcp') return place(ip.value, tcp.value)
-    if (relay?.name !== 'p2p') return undefined
-    const known = await this.#options.host.peerStore.get(peerIdFromString(relay.value as string))
-    const open = known.addresses.filter(({ multiaddr }) => isPublicPlace(multiaddr))
-    const parts = open.map(({ multiaddr }) => multiaddr.getComponents())
-    const found = parts.find(([ip, tcp]) => ip?.name === 'ip4' && tcp?.name === 'tcp')
-    return found && place(found[0]?.value, found[1]?.value)
   }
 }
 

@@ -1,0 +1,68 @@
+/**
+ * Learns the public address of a fresh local TCP port, by connecting from it to a relay and running identify.
+ *
+ * The connection belongs to a temporary host that has our key and encrypters but serves no protocol. Our own host therefore never
+ * puts a stream on it, and the relay, whose identify request fails, changes nothing that it knows about us.
+ */
+import { identify } from '@libp2p/identify'
+import type { ComponentLogger, PrivateKey, Upgrader } from '@libp2p/interface'
+import { createLibp2p } from 'libp2p'
+import type { Place } from '../../../../reach/call-limits.ts'
+import type { RelayPlace } from '../circuits.ts'
+import { connectFrom, reset, tcpPlace } from './tcp-socket.ts'
+
+export interface PunchComponents {
+  privateKey: PrivateKey
+  upgrader: Upgrader
+  logger: ComponentLogger
+}
+
+export interface ObservedPort {
+  localPort: number
+  place: Place
+  /** Two successive connections from the local port had different public addresses, so `place` is of no use. */
+  hasRandomPorts: boolean
+}
+
+/** The local port is free again when this resolves. */
+export async function observePort(
+  { privateKey, upgrader, logger }: PunchComponents,
+  relay: RelayPlace,
+  signal: AbortSignal
+): Promise<ObservedPort> {
+  signal.throwIfAborted()
+  const host = await createLibp2p({
+    privateKey,
+    logger,
+    connectionEncrypters: [...upgrader.getConnectionEncrypters().values()].map(each => () => each),
+    streamMuxers: [...upgrader.getStreamMuxers().values()].map(each => () => each),
+    connectionMonitor: { enabled: false },
+    services: {
+      identify: identify({ runOnConnectionOpen: false }),
+      own: (components: { upgrader: Upgrader }) => ({ upgrader: components.upgrader })
+    }
+  })
+  const observe = async (port: number): Promise<Omit<ObservedPort, 'hasRandomPorts'>> => {
+    const raw = await connectFrom(port, relay, logger, signal)
+    try {
+      const localPort = raw.socket.localPort as number
+      raw.remoteAddr = raw.remoteAddr.encapsulate(`/p2p/${relay.peer}`)
+      const connection = await host.services.own.upgrader.upgradeOutbound(raw, { signal })
+      const { observedAddr } = await host.services.identify.identify(connection, { signal })
+      const place = observedAddr && tcpPlace(observedAddr)
+      if (place === undefined) throw new Error('the relay sees no public IPv4 address of this node')
+      return { localPort, place }
+    } finally {
+      await reset(raw)
+    }
+  }
+  try {
+    await host.unhandle(host.getProtocols())
+    const first = await observe(0)
+    // A router that changes the port may still change it in the same way each time.
+    const { place } = first.place.port === first.localPort ? first : await observe(first.localPort)
+    return { ...first, hasRandomPorts: place.port !== first.place.port || place.ip !== first.place.ip }
+  } finally {
+    await host.stop()
+  }
+}

@@ -1,0 +1,189 @@
+/**
+ * `/p2pnode/punch/1.0.0`: two peers that are connected through a relay exchange the public addresses of two fresh TCP ports, and
+ * dial each other from those ports. The socket is then secured like any other, with the initiator as the dialer.
+ */
+import type { Connection, Libp2p } from '@libp2p/interface'
+import { abortable } from '../../../../base/abort.ts'
+import type { Clock, PeerKey } from '../../../../base/ports.ts'
+import type { RandomPorts } from '../../../../node/reach/reach-view.ts'
+import { TaskLanes } from '../../../../node/timing/task-lanes.ts'
+import { timeLimit } from '../../../../node/timing/time-limit.ts'
+import { CallLimits, isFreePort, type Place } from '../../../../reach/call-limits.ts'
+import {
+  type DirectRefusal,
+  decodePunchMessage,
+  encodePunchMessage,
+  type PunchEnd,
+  type PunchMessage
+} from '../../../../wire/direct-message.ts'
+import { MAX_DIRECT_FRAME_BYTES } from '../../../../wire/limits.ts'
+import { isCircuit } from '../../host/addresses.ts'
+import type { DialPolicy } from '../../host/dial-policy.ts'
+import { parsed } from '../../host/told-addresses.ts'
+import type { Inbound, Protocols, RequestProtocol } from '../../protocols.ts'
+import { FrameStream } from '../../streams.ts'
+import { directTo, relayPlaceOf } from '../circuits.ts'
+import { type ObservedPort, observePort, type PunchComponents } from './observed-port.ts'
+import { openSimultaneously, tcpAddress, tcpPlace } from './tcp-socket.ts'
+
+/** For one side to learn its address, and for the security handshake: each takes about five round trips. */
+const STEP_MS = 8_000
+/** A relay accepts four connections of one peer, and two may be in use. */
+const MAX_OBSERVATIONS = 2
+
+export const PUNCH: RequestProtocol<PunchMessage> = {
+  id: '/p2pnode/punch/1.0.0',
+  maxStreams: 2,
+  maxFrameBytes: MAX_DIRECT_FRAME_BYTES,
+  timeoutMs: STEP_MS,
+  encode: encodePunchMessage,
+  decode: decodePunchMessage
+}
+
+export interface TcpPunchesOptions {
+  host: Pick<Libp2p, 'getConnections' | 'peerStore'>
+  components: PunchComponents
+  policy: Pick<DialPolicy, 'isBlocked'>
+  clock: Clock
+  /** False: this node dials only addresses that its user names. */
+  dial: boolean
+  protocols: Protocols
+}
+
+export class TcpPunches {
+  readonly #options: TcpPunchesOptions
+  /** Not shared with WebRTC, which must still be allowed after a failure here. */
+  readonly #limits = new CallLimits()
+  readonly #observations = new TaskLanes<'all'>(MAX_OBSERVATIONS)
+  /** For a relayed connection: whose router had random ports at the last attempt. */
+  readonly #obstacles = new WeakMap<Connection, RandomPorts['router']>()
+  readonly #stopped = new AbortController()
+
+  constructor(options: TcpPunchesOptions) {
+    this.#options = options
+  }
+
+  async start(): Promise<void> {
+    await this.#options.protocols.handle(PUNCH, (frames, inbound) => this.#serve(frames, inbound))
+  }
+
+  async stop(): Promise<void> {
+    this.#stopped.abort()
+    await this.#options.protocols.unhandle(PUNCH)
+  }
+
+  /** A peer that is still relayed because of random ports. Our own router comes first, since the user can change it. */
+  obstacle(): RandomPorts | undefined {
+    const { host } = this.#options
+    const found = host.getConnections().flatMap(relayed => {
+      const router = this.#obstacles.get(relayed)
+      if (router === undefined) return []
+      const peer = relayed.remotePeer.toString()
+      return directTo(host, peer) === undefined ? { router, peer } : []
+    })
+    return found.find(({ router }) => router === 'own') ?? found[0]
+  }
+
+  /** @throws when no path was found; after one round trip if the peer does not support the protocol */
+  async open(relayed: Connection, signal: AbortSignal): Promise<Connection> {
+    if (!this.#options.dial) throw new Error('no TCP path: this node dials only named addresses')
+    using limit = timeLimit(4 * STEP_MS, signal, this.#stopped.signal)
+    const { own, answer } = await this.#ask(relayed, limit.signal)
+    if (own.hasRandomPorts) throw new Error('no TCP path: our router picks random ports')
+    if (answer.type !== 'answer')
+      throw new Error(`no TCP path: ${answer.type === 'declined' ? answer.reason : answer.type}`)
+    if (answer.end.hasRandomPorts) {
+      this.#obstacles.set(relayed, 'peer')
+      throw new Error('no TCP path: the router of the peer picks random ports')
+    }
+    const place = this.#placeOf(answer.end, relayed.remotePeer.toString())
+    if (place === undefined) throw new Error('no TCP path: the peer named an address that is not allowed')
+    return (await this.#connect(relayed, own, place, 'outbound', limit.signal)) as Connection
+  }
+
+  async #ask(relayed: Connection, signal: AbortSignal): Promise<{ own: ObservedPort; answer: PunchMessage }> {
+    // The stream comes first, so that a peer without the protocol costs no connection to the relay.
+    const stream = await relayed.newStream(PUNCH.id, { signal, runOnLimitedConnection: true })
+    const own = await this.#observe(relayed, signal).catch(error => {
+      new FrameStream(stream, PUNCH).abort('no offer')
+      throw error
+    })
+    using limit = timeLimit(STEP_MS, signal)
+    const opened = { remotePeer: relayed.remotePeer, newStream: async () => stream }
+    const offer: PunchMessage = { type: 'offer', end: endOf(own) }
+    return { own, answer: await this.#options.protocols.request(opened, PUNCH, offer, limit.signal) }
+  }
+
+  async #serve(frames: FrameStream, { connection: relayed, signal }: Inbound): Promise<void> {
+    const limit = { signal, timeoutMs: STEP_MS }
+    const reply = async (message: PunchMessage): Promise<void> => {
+      await frames.write(encodePunchMessage(message), limit)
+      await frames.close(limit)
+    }
+    const bytes = await frames.read(limit)
+    if (bytes === undefined) return frames.abort('no offer')
+    const place = this.#allowed(relayed, decodePunchMessage(bytes))
+    if (typeof place === 'string') return await reply({ type: 'declined', reason: place })
+    const own = await this.#observe(relayed, signal)
+    await reply({ type: 'answer', end: endOf(own) })
+    if (!own.hasRandomPorts) await this.#connect(relayed, own, place, 'inbound', signal)
+  }
+
+  /** Where the initiator may have us connect, by the rules for dial-backs. */
+  #allowed(relayed: Connection, message: PunchMessage): Place | DirectRefusal {
+    if (!this.#options.dial || !isCircuit(relayed.remoteAddr) || message.type !== 'offer') return 'unwilling'
+    if (message.end.hasRandomPorts) {
+      if (!this.#obstacles.has(relayed)) this.#obstacles.set(relayed, 'peer')
+      return 'unable'
+    }
+    const place = this.#placeOf(message.end, relayed.remotePeer.toString())
+    if (place === undefined) return 'unwilling'
+    const verdict = this.#limits.take([place], this.#options.clock.now())
+    return verdict === 'call' ? place : verdict
+  }
+
+  #placeOf(end: PunchEnd, peer: PeerKey): Place | undefined {
+    const [address] = parsed(end.address, peer)
+    const place = address && !this.#options.policy.isBlocked(address) ? tcpPlace(address) : undefined
+    return place !== undefined && isFreePort(place.port) ? place : undefined
+  }
+
+  async #observe(relayed: Connection, signal: AbortSignal): Promise<ObservedPort> {
+    const { host, components } = this.#options
+    const relay = await relayPlaceOf(host, relayed)
+    if (relay === undefined) throw new Error('no TCP path: the relay has no public IPv4 address')
+    using limit = timeLimit(STEP_MS, signal)
+    const observing = this.#observations.run('all', () => observePort(components, relay, limit.signal))
+    const own = await abortable(observing, limit.signal)
+    if (own.hasRandomPorts) this.#obstacles.set(relayed, 'own')
+    else this.#obstacles.delete(relayed)
+    return own
+  }
+
+  /** @returns the connection, if it is outbound */
+  async #connect(
+    { remotePeer }: Connection,
+    { localPort }: ObservedPort,
+    place: Place,
+    direction: 'inbound' | 'outbound',
+    signal: AbortSignal
+  ): Promise<Connection | undefined> {
+    const { upgrader, logger } = this.#options.components
+    const raw = await openSimultaneously(localPort, place, logger, signal)
+    // The upgrader requires the PeerId in the address, in both directions, and the muxer takes its role from the direction.
+    Object.assign(raw, { direction, remoteAddr: tcpAddress(place).encapsulate(`/punched/p2p/${remotePeer}`) })
+    using limit = timeLimit(STEP_MS, signal)
+    try {
+      if (direction === 'outbound') return await upgrader.upgradeOutbound(raw, { signal: limit.signal })
+      await upgrader.upgradeInbound(raw, { signal: limit.signal })
+      return undefined
+    } catch (error) {
+      raw.abort(error as Error)
+      throw error
+    }
+  }
+}
+
+function endOf({ place, hasRandomPorts }: ObservedPort): PunchEnd {
+  return { address: tcpAddress(place).toString(), hasRandomPorts }
+}

@@ -1,0 +1,75 @@
+/**
+ * TCP connections from a chosen local port, in the form that the upgrader takes. IPv4 only.
+ */
+import type { Socket } from 'node:net'
+import { setImmediate, setTimeout as wait } from 'node:timers/promises'
+import type { ComponentLogger, MultiaddrConnection } from '@libp2p/interface'
+import { tcp } from '@libp2p/tcp'
+import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
+import { timeLimit } from '../../../../node/timing/time-limit.ts'
+import type { Place } from '../../../../reach/call-limits.ts'
+import { reachOfIp } from '../../host/addresses.ts'
+
+/** Long enough for two retransmissions of a SYN. */
+const CONNECT_MS = 5_000
+/** Pause after a refusal. It is random because routers that refuse admit only SYNs that cross on the way. */
+const MIN_PAUSE_MS = 20
+const MAX_PAUSE_MS = 100
+
+export type SocketConnection = MultiaddrConnection & { socket: Socket }
+
+export function tcpAddress({ ip, port }: Place): Multiaddr {
+  return multiaddr(`/ip4/${ip}/tcp/${port}`)
+}
+
+/** The public IPv4 address and TCP port of a direct address; undefined for any other. */
+export function tcpPlace(address: Multiaddr): Place | undefined {
+  const [ip, port, ...rest] = address.getComponents()
+  if (ip?.name !== 'ip4' || port?.name !== 'tcp' || rest.some(({ name }) => name !== 'p2p')) return undefined
+  const place = { ip: ip.value as string, port: Number(port.value) }
+  return reachOfIp(place.ip) === 'public' ? place : undefined
+}
+
+/** @param localPort - 0 takes a port that no other socket uses */
+export async function connectFrom(
+  localPort: number,
+  to: Place,
+  logger: ComponentLogger,
+  signal: AbortSignal
+): Promise<SocketConnection> {
+  // The socket is destroyed whenever the signal of its dial aborts, so that signal must end with the dial.
+  using limit = timeLimit(CONNECT_MS, signal)
+  const upgrader = { upgradeOutbound: async (connection: MultiaddrConnection) => connection }
+  // The transport passes options that it does not know to `net.connect`.
+  const options = { upgrader, signal: limit.signal, localAddress: '0.0.0.0', localPort }
+  return (await tcp()({ logger }).dial(tcpAddress(to), options as never)) as unknown as SocketConnection
+}
+
+/** Connects to a peer that is connecting to `localPort` at the same time (TCP simultaneous open, RFC 9293, 3.5). */
+export async function openSimultaneously(
+  localPort: number,
+  to: Place,
+  logger: ComponentLogger,
+  signal: AbortSignal
+): Promise<SocketConnection> {
+  using limit = timeLimit(CONNECT_MS, signal)
+  for (;;) {
+    try {
+      return await connectFrom(localPort, to, logger, limit.signal)
+    } catch (cause) {
+      if (limit.signal.aborted) throw new Error(`no TCP path to ${to.ip}:${to.port}`, { cause })
+    }
+    await wait(MIN_PAUSE_MS + Math.random() * (MAX_PAUSE_MS - MIN_PAUSE_MS))
+  }
+}
+
+/** Frees the local port at once. After an orderly close, Windows refuses to bind it again. */
+export async function reset({ socket }: SocketConnection): Promise<void> {
+  // OpenSSL may still be reading from the socket in this turn.
+  await setImmediate()
+  if (socket.closed) return
+  const closed = new Promise(resolve => socket.once('close', resolve))
+  if (socket.writableEnded) socket.destroy()
+  else if (!socket.destroyed) socket.resetAndDestroy()
+  await closed
+}

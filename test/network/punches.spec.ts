@@ -1,0 +1,69 @@
+/**
+ * Offers that are declined. The hosts have no relay with a public address, so nothing is dialled. Paths that open are tested in
+ * system/direct-paths.spec.ts and long/punching.spec.ts.
+ */
+import assert from 'node:assert/strict'
+import { noise } from '@libp2p/noise'
+import { tcp } from '@libp2p/tcp'
+import { yamux } from '@libp2p/yamux'
+import { createLibp2p } from 'libp2p'
+import type { PunchComponents } from '../../src/adapters/libp2p/reach/direct/observed-port.ts'
+import { PUNCH, TcpPunches } from '../../src/adapters/libp2p/reach/direct/tcp-punches.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { openProtocols } from '../support/open-protocols.ts'
+
+const PUBLIC = '/ip4/11.2.0.1/tcp/40000'
+const BLOCKED = '/ip4/11.2.9.1/tcp/40000'
+const REFUSED = [
+  '/ip4/192.168.1.1/tcp/40000',
+  '/ip4/127.0.0.1/tcp/40000',
+  '/ip4/11.2.0.1/tcp/25',
+  '/ip4/11.2.0.1/udp/40000',
+  '/dns4/peer.invalid/tcp/40000',
+  `${PUBLIC}/p2p-circuit`,
+  '/nonsense',
+  BLOCKED
+]
+
+it('applies the dial-back rules to offers of a TCP path', async () => {
+  await using resources = new AsyncDisposableStack()
+  const startHost = async () => {
+    const host = await createLibp2p({
+      addresses: { listen: ['/ip4/127.0.0.1/tcp/0'] },
+      transports: [tcp()],
+      connectionEncrypters: [noise()],
+      streamMuxers: [yamux()],
+      services: { own: (parts: PunchComponents) => ({ parts }) }
+    })
+    resources.defer(async () => await host.stop())
+    return host
+  }
+  const [ann, bob] = [await startHost(), await startHost()]
+  const punches = new TcpPunches({
+    host: bob,
+    components: bob.services.own.parts,
+    policy: { isBlocked: address => String(address) === BLOCKED },
+    clock: { now: () => 0 },
+    dial: true,
+    protocols: openProtocols(bob)
+  })
+  await punches.start()
+  const connection = await ann.dial(bob.getMultiaddrs())
+  const { signal } = new AbortController()
+  const offer = async (address: string, hasRandomPorts = false): Promise<string> => {
+    const message = { type: 'offer', end: { address, hasRandomPorts } } as const
+    const answer = await openProtocols(ann).request(connection, PUNCH, message, signal)
+    return answer.type === 'declined' ? answer.reason : answer.type
+  }
+  assert.equal(await offer(PUBLIC), 'unwilling', 'on a direct connection')
+
+  const inbound = await eventually(() => bob.getConnections()[0] ?? assert.fail())
+  inbound.remoteAddr = inbound.remoteAddr.encapsulate('/p2p-circuit')
+  for (const address of REFUSED) assert.equal(await offer(address), 'unwilling', address)
+  assert.equal(punches.obstacle(), undefined)
+  assert.equal(await offer(PUBLIC, true), 'unable')
+  assert.deepEqual(punches.obstacle(), { router: 'peer', peer: String(ann.peerId) })
+  // Allowed, and then reset for lack of a relay.
+  await assert.rejects(offer(PUBLIC))
+  assert.equal(await offer(PUBLIC), 'over-rate')
+})

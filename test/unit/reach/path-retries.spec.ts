@@ -1,0 +1,13 @@
+import assert from 'node:assert/strict'
+import { PathRetries } from '../../../src/reach/path-retries.ts'
+
+it('a relayed pair tries again after 30 s, then after twice as long, up to 10 minutes', () => {
+  const retries = new PathRetries()
+  let now = 1_000
+  assert.equal(retries.isDue(now), false)
+  for (const seconds of [30, 60, 120, 240, 480, 600, 600]) {
+    retries.onAttempt(now)
+    now += seconds * 1_000
+    assert.deepEqual([retries.isDue(now - 1), retries.isDue(now)], [false, true], `${seconds} s`)
+  }
+})
