@@ -11,6 +11,7 @@ import { machine } from './machine.ts'
 
 const PAIRS: Array<[RouterKind, RouterKind]> = [
   ['plain', 'plain'],
+  ['answering', 'answering'],
   ['mapping', 'random-ports'],
   ['forwarding', 'random-ports'],
   ['plain', 'random-ports'],
@@ -58,7 +59,14 @@ async function measure(homes: [RouterKind, RouterKind], mb: number, delayMs: num
       error => `"${(error as Error).message}"`
     )
   )
-  const way = path === 'relayed' ? 'relay' : address.includes('/webrtc') ? 'WebRTC' : 'TCP'
+  const way =
+    path === 'relayed'
+      ? 'relay'
+      : address.includes('/webrtc')
+        ? 'WebRTC'
+        : address.includes('/punched')
+          ? 'punched TCP'
+          : 'TCP'
   return [homes.join(' and '), way, small, sent, large]
 }
 

@@ -7,16 +7,32 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { promisify } from 'node:util'
-import { eventually, type LanHost, type RouterKind } from '../../src/testnet/index.ts'
+import { eventually, type LanHost, type ProcessNode, type RouterKind } from '../../src/testnet/index.ts'
 import { HomeNodes, isReachable } from '../../test/network/home-nodes.ts'
 import { sha256Of, writeNoise } from '../../test/support/noise-file.ts'
 import { counter, linkOf, PAYLOAD, printTable, runOn, scratch, spawnOn, timed } from './lab.ts'
 
-const ROUTERS: Record<string, [RouterKind, RouterKind]> = {
-  curl: ['forwarding', 'plain'],
-  tcp: ['forwarding', 'plain'],
-  webrtc: ['plain', 'plain'],
-  relay: ['random-ports', 'random-ports']
+interface Path {
+  routers: [RouterKind, RouterKind]
+  /** Starts the sender in home 0 and the receiver in home 1, able to find each other. */
+  start(net: HomeNodes): Promise<[ProcessNode, ProcessNode]>
+  /** The sender's address at the receiver, after the download. */
+  address: RegExp
+}
+
+const PATHS: Record<string, Path> = {
+  tcp: {
+    routers: ['forwarding', 'plain'],
+    start: net => withRelay(net, ['/ip4/11.2.0.1/tcp/4801']),
+    address: /\/tcp\/\d+\/p2p\/\w+$/
+  },
+  punched: { routers: ['plain', 'plain'], start: withRelay, address: /\/punched\// },
+  webrtc: {
+    routers: ['plain', 'plain'],
+    start: net => net.internet.dropTcpWithHomes(0).then(() => withRelay(net)),
+    address: /\/webrtc\//
+  },
+  relay: { routers: ['random-ports', 'random-ports'], start: withRelay, address: /\/p2p-circuit\// }
 }
 /** SCTP stays far below a fast line with a long round trip. The file is sized for this rate there, bytes/s. */
 const FAR_WEBRTC_RATE = 0.1e6
@@ -93,9 +109,19 @@ async function inProcess(of: Case): Promise<Outcome> {
   return JSON.parse(stdout)
 }
 
+async function withRelay(net: HomeNodes, announce: string[] = []): Promise<[ProcessNode, ProcessNode]> {
+  const server = await net.start({ server: 0 }, 'server', undefined, { relay: 100 * 2 ** 30 })
+  const ana = await net.start({ home: 0 }, 'ana', server, { announce })
+  const ben = await net.start({ home: 1 }, 'ben', server)
+  await Promise.all([ana, ben].map(isReachable))
+  return [ana, ben]
+}
+
 async function measure({ path, kbit, rttMs, seconds, hasOutage }: Case): Promise<Outcome> {
+  const way = PATHS[path === 'curl' ? 'tcp' : path]
+  if (way === undefined) throw new Error(`no path ${path}; choose from curl,${Object.keys(PATHS)}`)
   await using folder = await scratch()
-  await using net = await HomeNodes.create({ homes: ROUTERS[path] ?? [], servers: 1 })
+  await using net = await HomeNodes.create({ homes: way.routers, servers: 1 })
   const { internet } = net
   const [sender, receiver] = internet.homes as [LanHost, LanHost]
   await internet.delay(1, rttMs)
@@ -136,12 +162,7 @@ async function measure({ path, kbit, rttMs, seconds, hasOutage }: Case): Promise
       runOn(receiver, 'curl', '-sS', '--noproxy', '*', '-o', copy, 'http://11.2.0.1:4801/')
     )
   }
-  const server = await net.start({ server: 0 }, 'server', undefined, { relay: 100 * 2 ** 30 })
-  const ana = await net.start({ home: 0 }, 'ana', server, {
-    announce: path === 'tcp' ? ['/ip4/11.2.0.1/tcp/4801'] : []
-  })
-  const ben = await net.start({ home: 1 }, 'ben', server)
-  await Promise.all([ana, ben].map(isReachable))
+  const [ana, ben] = await way.start(net)
   await writeFile(join(folder.path, 'zanzibar.txt'), 'to be found')
   await ana.share(join(folder.path, 'zanzibar.txt'))
   await ana.share(film)
@@ -159,8 +180,7 @@ async function measure({ path, kbit, rttMs, seconds, hasOutage }: Case): Promise
   return await run(async () => {
     await ben.get({ target, output: copy })
     const peer = (await ben.peers()).find(({ peerId }) => peerId === ana.peerId)
-    const used = peer?.path === 'relayed' ? 'relay' : peer?.address.includes('/webrtc') ? 'webrtc' : 'tcp'
-    if (used !== path) throw new Error(`used ${used}`)
+    if (!way.address.test(peer?.address ?? '')) throw new Error(`used ${peer?.address}`)
   }, search)
 }
 
