@@ -26,7 +26,7 @@ const { metafile } = await build({
   target: 'node24',
   conditions: ['p2pnode-source'],
   // They have binaries, which they look for beside themselves.
-  external: ['classic-level', 'hyperdht', 'node-datachannel'],
+  external: ['classic-level', 'node-datachannel'],
   // For what was written for `require`.
   banner: {
     js: "import { createRequire as requireIn } from 'node:module'; const require = requireIn(import.meta.url);"

@@ -28,9 +28,11 @@ import type { Feature } from './daemon/feature.ts'
 import { createFollows } from './daemon/follow.ts'
 import { Gate } from './daemon/gate.ts'
 import { createGroup, openIdentity } from './daemon/group.ts'
+import { joinAtStart } from './daemon/joining.ts'
 import { type NodeOptions, parseOptions } from './daemon/library-options.ts'
 import { checkAddresses } from './daemon/listening.ts'
 import { createListings } from './daemon/listings.ts'
+import { createMembers } from './daemon/members.ts'
 import { createNetwork } from './daemon/network.ts'
 import type { NodeContext } from './daemon/node-context.ts'
 import { NodeRuns } from './daemon/node-runs.ts'
@@ -150,6 +152,7 @@ async function startNode(given: ParsedOptions): Promise<StartedNode> {
   await using starting = new AsyncDisposableStack()
   const folder = await openDataFolder(given.data)
   starting.defer(async () => await folder.close())
+  await joinAtStart(folder, given, given.log ?? pino({ level: 'silent' }))
   const settings = await SavedSettings.open(given)
   const events = new EventLog(given.clock ?? systemClock)
   const stopSoon = (): void => void stop().catch(err => given.log?.error({ err }, 'stopping'))
@@ -270,10 +273,13 @@ async function makeParts(
   const restricted = createRestricted(context, network, catalog)
   const search = createSearch(context, network, catalog, restricted)
   const transfer = createTransfer(context, network, catalog, search)
-  const listings = createListings(context, catalog, search, transfer)
+  const listings = createListings(context, network, catalog, search, transfer)
   const follows = createFollows(context, network, search, transfer)
   const replicas = createReplicas(context, network, catalog, search, transfer)
-  const send = createSend(context, network, search, transfer)
+  const send = createSend(context, network, search, transfer, {
+    options: () => saved.options(),
+    startNode: async other => (await startNode(other)).running
+  })
   const receive = createReceive(context, network, transfer)
   const values = createValues(context, network, transfer)
   const wants = createWants(context, catalog, restricted, (cid, account) =>
@@ -291,7 +297,10 @@ async function makeParts(
     api.shares.pauseHashing()
     return Promise.all([network.withdraw(), api.catalog.leave(), api.index.leave()])
   }
-  const group = createGroup(context, network, transfer, {
+  const members = identity.group && createMembers(context, network, identity.group)
+  const group = createGroup(context, network, transfer, members, {
+    options: () => saved.options(),
+    filesOf: peer => catalog.sync.filesOf(peer),
     node,
     restart,
     withdraw,
@@ -299,6 +308,7 @@ async function makeParts(
   })
   const features = [
     network,
+    ...(members ? [members] : []),
     group,
     restricted,
     search,

@@ -32,6 +32,10 @@ export const REASONS = [
   'relay-quota-used',
   'sources-unreachable',
   'blocked-content',
+  'rendezvous-not-installed',
+  'rendezvous-unreachable',
+  'udp-blocked',
+  'random-ports',
   // Settings and forms
   'invalid-rate',
   'invalid-size',
@@ -73,6 +77,7 @@ export const REASONS = [
   'public-network-trusted',
   'lan-blocked',
   'duplicate-identity',
+  'internet-consent',
   'copies-lost'
 ] as const
 

@@ -11,7 +11,7 @@ import { realOrGiven } from '../adapters/system/home-folder.ts'
 import { scratchFolder } from '../adapters/system/scratch-folder.ts'
 import { type ApiClient, openClient } from '../client/client.ts'
 import { CliError, errorReport } from '../client/errors.ts'
-import type { DaemonOptions } from '../daemon.ts'
+import { besideListen, type DaemonOptions, TEMPORARY } from '../daemon/options.ts'
 import { isInside } from '../node/share/share-refusals.ts'
 import { inData } from '../node/stored-state.ts'
 import { interruptible, stopInTime, survivingBugs } from './commands/start.ts'
@@ -23,16 +23,12 @@ import { t } from './language/language.ts'
 /** How long another process may hold the data folder without answering, while its node starts or stops, ms. */
 const HANDOVER_MS = 10_000
 const RETRY_MS = 100
-/** Overrides every setting that would publish something. */
-const TEMPORARY: Partial<DaemonOptions> = {
-  temporary: true,
-  shares: [],
-  pledge: undefined,
-  reshare: false,
-  aggregate: false
-}
 
-export type OwnNodeFlags = Pick<StartFlags, 'bootstrap' | 'lan' | 'listen' | 'relay'> & { outside?: boolean }
+export type OwnNodeFlags = Pick<StartFlags, 'bootstrap' | 'lan' | 'listen' | 'relay' | 'rendezvous'> & {
+  outside?: boolean | undefined
+  /** The code is one for the Internet, which works in a group too. */
+  isInternet?: boolean
+}
 
 /** A data folder, and how to run a node on it. */
 interface Place {
@@ -57,6 +53,11 @@ export function addOwnNodeOptions(command: Command): Command {
     .option(
       '--outside',
       'in a group: use a code with a non-member, through a temporary node in the open network'
+    )
+    .option(
+      '--rendezvous <host:port>',
+      'for an Internet code: a private DHT to use instead of the public one (repeatable)',
+      collect
     )
     .option('--no-lan', 'without a running node: do not discover nodes on the LAN')
     .option(
@@ -85,7 +86,7 @@ export async function withNode<T>(
       if (node.owner !== 'this-command') await applyFlags(context, flags, node.client)
       return await work(node)
     } catch (error) {
-      if (flags.outside !== true && errorReport(error).code === 'no-source')
+      if (flags.outside !== true && flags.isInternet !== true && errorReport(error).code === 'no-source')
         await noteOnlyMembers(context, node.client)
       if (node.owner !== 'other-command' || !isStopped(error)) throw error
       await wait(RETRY_MS, undefined, { signal: context.signal })
@@ -109,9 +110,17 @@ export async function nodeForSend(context: Context, flags: OwnNodeFlags): Promis
   return node
 }
 
+/** The DHT that this command names. It also applies when a running node does the work. */
+export function rendezvousOf({ dataFolder, world }: Context, flags: OwnNodeFlags): { rendezvous?: string[] } {
+  const { rendezvous } = daemonOptions(flags, dataFolder, world)
+  return rendezvous.length === 0 ? {} : { rendezvous }
+}
+
 export async function noteOnlyMembers(context: Context, client: ApiClient): Promise<void> {
   if (await isInGroup(context, client))
-    context.out.note(t`this node is in a group and reaches only members; for anyone else, add --outside`)
+    context.out.note(
+      t`this node is in a group and reaches only members; for anyone else, add --outside, or use a code from send --internet`
+    )
 }
 
 async function isInGroup({ dataFolder }: Context, client: ApiClient): Promise<boolean> {
@@ -165,10 +174,8 @@ async function refuseShared(main: ApiClient, output: string): Promise<void> {
 
 /** @param taken - addresses of the node that is running already */
 function besideOptions(listen: string[] | undefined, taken: readonly string[]): Partial<DaemonOptions> {
-  const freePort = (port: string): string =>
-    taken.some(address => address.includes(`${port}/`)) ? '/tcp/0' : port
   return {
-    listen: listen?.map(address => address.replace(/\/tcp\/\d+/, freePort)),
+    listen: besideListen(listen, taken),
     announce: [],
     api: { host: '127.0.0.1', port: 0, explicit: true }
   }
@@ -184,7 +191,7 @@ export async function fullNode(context: Context, flags: StartFlags): Promise<Com
 async function nodeOfDataFolder(
   context: Context,
   flags: StartFlags,
-  overrides = TEMPORARY
+  overrides: Partial<DaemonOptions> = TEMPORARY
 ): Promise<CommandNode> {
   const { dataFolder, world, signal } = context
   const options = { protectedHome: world.home, ...daemonOptions(flags, dataFolder, world), ...overrides }

@@ -13,11 +13,14 @@ const LARGE_BYTES = 16 * 1024 * 1024
 
 /** For who is about to give a link away: it leads nowhere for those elsewhere. */
 export async function noteOnlyLan(node: ApiClient, out: Output, addresses: readonly string[]): Promise<void> {
-  const { reach, peers } = await look(node)
-  if (reach.unreachedBootstrap === undefined && peers.every(({ path }) => path === 'lan')) return
+  const { reach, group } = await node.ask('GET /status')
+  if (addresses.length === 0 || reach.by === 'rendezvous') return
+  const isStuck = reach.unreachedBootstrap !== undefined || Boolean(group)
   if (reach.by === 'lan' && reach.advice !== null)
-    out.note(`only nodes on this LAN can download it from this node; for others, ${safe(reach.advice)}`)
-  else if (addresses.length > 0 && joinAddresses(addresses).elsewhere === undefined)
+    out.note(
+      `only nodes on this LAN can download it from this node; for others, ${isStuck ? safe(reach.advice) : `use: p2pnode send --internet PATH; or ${safe(reach.advice)}`}`
+    )
+  else if (joinAddresses(addresses).elsewhere === undefined)
     out.note(
       'this link contains only LAN addresses; a node elsewhere must already be connected to your peers to use it'
     )

@@ -96,6 +96,7 @@ export const CALLS: Rules<Omit<NodeApi, 'asGuest' | 'leave'>> = {
   group: {
     current: 'read',
     create: 'wait',
+    setInternet: 'wait',
     invite: 'wait',
     preview: 'wait',
     join: 'wait',

@@ -30,6 +30,7 @@ import type { PeerKey } from '../base/ports.ts'
 import { badInput, listed, NodeError } from '../node/api/errors.ts'
 import type { GroupBackup, RestoredGroup, RestoreOptions } from '../node/api/group-shapes.ts'
 import type { GroupState } from '../node/group/group-ports.ts'
+import { supersedes } from '../node/group/internet-option.ts'
 import { Membership } from '../node/group/membership.ts'
 import { Statements } from '../node/group/statements.ts'
 import { futureRealPath } from '../node/share/share-lookup.ts'
@@ -167,6 +168,8 @@ export class GroupBackups {
           each => !each.endsWith(self)
         ),
         devices: [...state.devices, ...local.devices],
+        internet:
+          state.internet && supersedes(state.internet, local.internet) ? state.internet : local.internet,
         founder: founder && {
           ...founder,
           invitations: [...new Map(invitations.map(each => [each.id, each])).values()]

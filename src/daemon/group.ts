@@ -13,27 +13,33 @@ import {
   hasZone,
   ipOf,
   isCircuit,
+  isPath,
   isPublicPlace,
   parseAddress,
   reachOf
 } from '../adapters/libp2p/host/addresses.ts'
 import { loadIdentity } from '../adapters/libp2p/host/identity.ts'
+import { DhtNode } from '../adapters/libp2p/rendezvous/dht-node.ts'
 import { type DataFolder, openDataFolder } from '../adapters/system/data-folder.ts'
+import type { PeerKey } from '../base/ports.ts'
 import type { Problem } from '../base/reasons.ts'
 import type { NodeApi } from '../node/api/api.ts'
-import { NodeError } from '../node/api/errors.ts'
+import { NodeError, nodeStops } from '../node/api/errors.ts'
 import type { GroupBackup, RestoredGroup, RestoreOptions } from '../node/api/group-shapes.ts'
 import { GroupRequests } from '../node/group/group-requests.ts'
+import { groupTopic } from '../node/group/internet-option.ts'
 import { Membership } from '../node/group/membership.ts'
+import { Roster } from '../node/group/roster.ts'
 import { Statements } from '../node/group/statements.ts'
 import type { NodeParts } from '../node/node-parts.ts'
 import { inData } from '../node/stored-state.ts'
 import type { Feature } from './feature.ts'
 import { forgetOwnCatalog, GroupBackups } from './group-backup.ts'
 import { GroupFolder } from './group-folder.ts'
+import { dhtNodes, type Members } from './members.ts'
 import { type Network, peerOf } from './network.ts'
 import type { NodeContext } from './node-context.ts'
-import type { Log } from './options.ts'
+import type { Log, ParsedOptions } from './options.ts'
 import type { Transfer } from './transfer.ts'
 
 /** How long `join` waits for a neighbour: after a member has answered, and for LAN discovery alone, ms. */
@@ -131,7 +137,15 @@ export function createGroup(
   context: NodeContext,
   network: Network,
   { api: { holdings, targets } }: Transfer,
-  lasting: Pick<NodeParts, 'restart'> & { node(): NodeApi; withdraw(): Promise<unknown>; announce(): void }
+  members: Members | undefined,
+  lasting: Pick<NodeParts, 'restart'> & {
+    node(): NodeApi
+    /** With the settings that were saved since the start. */
+    options(): ParsedOptions
+    filesOf(peer: PeerKey): number | undefined
+    withdraw(): Promise<unknown>
+    announce(): void
+  }
 ): Feature<'group'> & { isChanging(): boolean } {
   const { self, nickname, group: membership, privateKey, options, events, log } = context
   const { node } = lasting
@@ -167,6 +181,7 @@ export function createGroup(
     if (change === 'removals') for (const message of removal()) log.warn(message)
     events.emit({ type: 'group:changed', group: membership.view() })
   })
+  const stopped = new AbortController()
   const requests = new GroupRequests({
     self,
     isTemporary: options.temporary === true,
@@ -175,22 +190,33 @@ export function createGroup(
     node,
     hasContent: cid => holdings.isShared(cid),
     nicknameOf: peer => (peer === self ? nickname : targets.nickname(peer)),
+    filesOf: lasting.filesOf,
+    roster: () => members?.currentRoster() ?? new Roster(self),
     addresses: () => invitationAddresses(network),
-    isAddress: text => {
-      try {
-        checkMemberAddress(text)
-        return true
-      } catch (error) {
-        onError(error)
-        return false
-      }
+    isAddress: isMemberAddress,
+    isPublic: addresses =>
+      addresses.some(text => {
+        const address = parseAddress(text)
+        const isOwn = peerOf(text) === self && !isCircuit(address)
+        return (
+          reachOf(address) === 'public' && (!isOwn || network.api.reach.facts().test?.succeeded !== false)
+        )
+      }),
+    rendezvous: () => lasting.options().rendezvous ?? [],
+    checkDht: async nodes => {
+      await using dht = new DhtNode({ nodes: dhtNodes(nodes, lasting.options()), onDebug: onError })
+      await dht.check(stopped.signal)
     },
+    settleInternet: async () => await members?.settle(),
+    clock: context.clock,
     earlier: group => folder.earlier(group, log),
-    probe: (trial, addresses) => {
+    probe: (trial, addresses, usesDht) => {
       const direct = addresses
         .map(parseAddress)
         .filter(each => !isCircuit(each) && !network.policy.isBlocked(each))
-      return probeGroup(privateKey, trial, direct, onError)
+      const place = usesDht ? trial.internet : undefined
+      const dht = place && { nodes: dhtNodes(place.nodes, lasting.options()), topic: groupTopic(place) }
+      return probeGroup({ privateKey, membership: trial, addresses: direct, dht, onFailure: onError })
     },
     checkSpace: () => folder.checkSpace(log),
     switchTo: async (decide, onSaved) => {
@@ -234,7 +260,7 @@ export function createGroup(
         ]
   return {
     api: { group: requests },
-    services: { protocols: [twins] },
+    services: { protocols: [twins], peers: [{ stop: () => stopped.abort(nodeStops()) }] },
     warnings: () => [...switching(), ...removal(), ...(twins.hasTwin ? [twin] : [])],
     isChanging: () => requests.isChanging
   }
@@ -251,6 +277,16 @@ function twinWarning(key: string, membership: Membership | undefined): Problem {
   }
 }
 
+export function isMemberAddress(text: string): boolean {
+  try {
+    checkMemberAddress(text)
+    return true
+  } catch {
+    // An invitation's other addresses still work.
+    return false
+  }
+}
+
 /** @throws unless it is a multiaddr that ends in a valid PeerId */
 function checkMemberAddress(text: string): void {
   peerIdFromString(peerOf(text) ?? '')
@@ -262,7 +298,7 @@ async function invitationAddresses({ host, view, contacts }: Network): Promise<s
   for (const { peer, address, direction } of contacts.list()) {
     const remote = parseAddress(address)
     if (members.length >= MAX_OTHER_MEMBERS || !isPublicPlace(remote)) continue
-    if (direction === 'outbound') members.push(address)
+    if (direction === 'outbound' && !isPath(remote)) members.push(address)
     else if (await host.peerStore.has(peerIdFromString(peer))) {
       const { addresses } = await host.peerStore.get(peerIdFromString(peer))
       const listening = addresses.find(

@@ -3,22 +3,25 @@
  */
 import type { PeerKey } from '../base/ports.ts'
 import type { AskOptions, NodeEvent } from '../node/api/api.ts'
-import { NodeError, nodeStops } from '../node/api/errors.ts'
+import { NodeError, nodeStops, RANDOM_PORTS } from '../node/api/errors.ts'
 import { DownloadedFiles } from '../node/listings/downloaded-files.ts'
 import { Listings } from '../node/listings/listings.ts'
+import type { SourceError } from '../swarm/index.ts'
 import type { ListedEntry } from '../wire/entry.ts'
 import type { CatalogParts } from './catalog.ts'
 import type { Feature } from './feature.ts'
+import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
 import type { Search } from './search.ts'
 import type { Transfer } from './transfer.ts'
 
 export function createListings(
   { self, events, clock }: NodeContext,
+  { contacts }: Network,
   catalog: CatalogParts,
   { client }: Search,
   { api, placed, partFiles }: Transfer
-): Feature<'listings' | 'downloaded'> {
+): Feature<'listings' | 'downloaded' | 'entriesOfPeer'> {
   const { shares, targets } = api
   const stopping = new AbortController()
   const downloaded = new DownloadedFiles({
@@ -30,7 +33,10 @@ export function createListings(
   })
   async function* ofPeer(peer: PeerKey, options: AskOptions): AsyncGenerator<ListedEntry> {
     const session = await client.open(peer, options).catch(cause => {
-      const message = `${targets.nickname(peer) ?? peer} cannot be reached`
+      options.signal.throwIfAborted()
+      const why =
+        (cause as SourceError).fault?.code === 'random-ports' ? `: ${RANDOM_PORTS}` : '; it may be offline'
+      const message = `${targets.nickname(peer) ?? peer} cannot be reached${why}`
       throw new NodeError({ code: 'unreachable', reason: 'peer-unreachable', message }, { cause })
     })
     try {
@@ -51,7 +57,12 @@ export function createListings(
   }
   targets.resolveFolder = (peer, path) => listings.resolve(peer, path)
   return {
-    api: { listings, downloaded },
+    api: {
+      listings,
+      downloaded,
+      entriesOfPeer: (peer, options) =>
+        contacts.connectedAt(peer) === undefined ? ofPeer(peer, options) : catalog.sync.browse(peer, options)
+    },
     services: {
       work: [
         listings,

@@ -23,6 +23,7 @@ import { Protocols } from '../adapters/libp2p/protocols.ts'
 import { HOP_PROTOCOL, networkOf } from '../adapters/libp2p/reach/circuits.ts'
 import type { PeerDialer } from '../adapters/libp2p/reach/peer-dialer.ts'
 import { Reach } from '../adapters/libp2p/reach/reach.ts'
+import type { GroupRendezvous } from '../adapters/libp2p/rendezvous/group-rendezvous.ts'
 import { SEARCH_PROTOCOL, SearchLinks } from '../adapters/libp2p/search/search-links.ts'
 import { SEND_PROTOCOL } from '../adapters/libp2p/send/send-streams.ts'
 import { FILE_PROTOCOL } from '../adapters/libp2p/transfer/file-server.ts'
@@ -33,6 +34,7 @@ import type { PeerKey } from '../base/ports.ts'
 import type { Access } from '../node/peers/access.ts'
 import { MAX_NEIGHBOURS } from '../node/peers/link-rules.ts'
 import { Supervisor } from '../node/peers/supervisor.ts'
+import type { InternetFacts } from '../node/reach/reach-view.ts'
 import { DEFAULT_RELAY_BYTES, MAX_PUBLIC_NEIGHBOURS } from '../reach/limits.ts'
 import type { StrikeReason } from '../search/index.ts'
 import { createAccess } from './access.ts'
@@ -40,7 +42,21 @@ import type { Feature } from './feature.ts'
 import { defaultListen, startHost } from './listening.ts'
 import type { HostContext } from './node-context.ts'
 
+/** Later features set these. */
+export interface NetworkHooks {
+  /** While a group's Internet option is in use. */
+  rendezvous(): GroupRendezvous | undefined
+  internet(): InternetFacts | undefined
+  /** The other devices of the group. */
+  members(): Array<{ peer: PeerKey; isOnline: boolean }>
+  /** From a member's record. */
+  nicknameOf(peer: PeerKey): string | undefined
+  /** The sender of an Internet code is reached only through a host of its own. */
+  hostFor(peer: PeerKey): Pick<Host, 'dialProtocol'> | undefined
+}
+
 export interface Network extends Feature<'host' | 'reach' | 'dht' | 'links' | 'supervisor' | 'peerOf'> {
+  hooks: NetworkHooks
   host: Host
   /** Connects by the best way there is. */
   dialer: PeerDialer
@@ -68,6 +84,14 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   const { dht = true, dial = true, maxNeighbours } = options
   const discovers = dial && options.lan !== false
   const traffic = new Traffic()
+  const nothing = (): undefined => undefined
+  const hooks: NetworkHooks = {
+    rendezvous: nothing,
+    internet: nothing,
+    members: () => [],
+    nicknameOf: nothing,
+    hostFor: nothing
+  }
   // A clock that is given stands for all time there is.
   const now = (): number => options.clock?.now() ?? performance.now()
   const accessParts = createAccess(context, {
@@ -86,6 +110,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     mapPorts: options.lan !== false && dial,
     relayBytes: options.relay ?? DEFAULT_RELAY_BYTES,
     isGroup: group !== undefined,
+    meet: peer => hooks.rendezvous()?.dial(peer),
     isOurs: peer => access.mayRelay(peer),
     isNeighbour: peer => links.isNeighbour(peer),
     onDebug: (err, what) => log.debug({ err }, what),
@@ -158,6 +183,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     host,
     onNew: () => {
       supervisor.retry()
+      hooks.rendezvous()?.retry()
       void view.readRoute()
     },
     onError: err => log.warn({ err }, 'own addresses')
@@ -195,6 +221,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     addresses: () => listenAddresses(host),
     onPeer: (peer, addresses) => {
       supervisor.found(peer, addresses.map(String), 'lan').catch(err => log.debug({ err }, 'discovery'))
+      void hooks.rendezvous()?.onLanPeer(peer, addresses)
     },
     onWarning: message => view.warn(message),
     onDebug: (err, what) => log.debug({ err }, what)
@@ -209,6 +236,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   })
   access.blocks.onChange(() => supervisor.retry())
   return {
+    hooks,
     host,
     dialer,
     policy,
@@ -233,7 +261,13 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     },
     api: {
       host: view,
-      reach: { facts: () => ({ ...reach.facts(), ...view.facts() }) },
+      reach: {
+        facts: () => ({
+          ...reach.facts(),
+          ...view.facts(supervisor.bootstrapFailures),
+          internet: hooks.internet()
+        })
+      },
       dht: new DhtView(host),
       links,
       supervisor,

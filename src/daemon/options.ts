@@ -6,6 +6,7 @@ import { hostname } from 'node:os'
 import type { memory } from '@libp2p/memory'
 import type pino from 'pino'
 import type { Clock, Random } from '../base/ports.ts'
+import { MAX_RENDEZVOUS_NODES } from '../base/rendezvous-nodes.ts'
 import type { NodeApi, TransferRates } from '../node/api/api.ts'
 import type { NodeError } from '../node/api/errors.ts'
 import { badInput } from '../node/api/errors.ts'
@@ -54,6 +55,8 @@ export interface ProgramOptions {
 /** Parsed options, as the features of a node read them. */
 export interface ParsedOptions extends ProgramOptions, Partial<PlainSettings>, Partial<GroupedOptions> {
   downloads: string
+  /** A throwaway node that exists for one Internet code. */
+  isInternetSender?: boolean
 }
 
 /** A node that runs, until `stop` or its own `leave`. */
@@ -99,6 +102,24 @@ export interface RunningDaemon {
   stop(): Promise<void>
 }
 
+/** For a temporary node: overrides every setting that would publish something. */
+export const TEMPORARY = {
+  temporary: true,
+  shares: [],
+  pledge: undefined,
+  reshare: false,
+  aggregate: false
+} satisfies Partial<DaemonOptions>
+
+/** Where a second node listens. @param taken - addresses of the node that is running already */
+export function besideListen(listen: string[] | undefined, taken: readonly string[]): string[] | undefined {
+  const freePort = (port: string): string =>
+    taken.some(address => address.includes(`${port}/`)) ? '/tcp/0' : port
+  return listen?.map(address =>
+    address.replace(/\/tcp\/\d+/, freePort).replace(/^\/memory\/[^/]+/, '$&-beside')
+  )
+}
+
 const DEFAULT_API = { host: '127.0.0.1', port: 4800 }
 
 /** @throws NodeError `bad-input` for a setting that needs another one */
@@ -108,6 +129,10 @@ export function optionsOf(settings: Settings): Omit<DaemonOptions, 'data' | 'dow
   if (pledge === undefined && pledgeFor.length > 0) throw missing('pledge-for', 'pledge')
   if (cert !== undefined && key === undefined) throw missing('api-cert', 'api-key')
   if (key !== undefined && cert === undefined) throw missing('api-key', 'api-cert')
+  if (plain.join !== undefined && plain.joinFile !== undefined)
+    throw badInput('join', 'give either --join or --join-file')
+  if (plain.rendezvous.length > MAX_RENDEZVOUS_NODES)
+    throw badInput('rendezvous', `--rendezvous takes at most ${MAX_RENDEZVOUS_NODES} nodes`)
   const peers = pledgeFor.filter(who => who !== 'all' && who !== 'lan')
   return {
     ...plain,

@@ -9,6 +9,7 @@ import * as z from 'zod'
 import { JsonFile } from '../adapters/files/common/state-files.ts'
 import { makeFolder } from '../adapters/files/common/sync-folder.ts'
 import { whyNotWritable } from '../adapters/system/machine-check.ts'
+import { MAX_RENDEZVOUS_NODES } from '../base/rendezvous-nodes.ts'
 import { badInput, badValue, NodeError } from '../node/api/errors.ts'
 import type { SettingValue, SettingView } from '../node/api/setting-shapes.ts'
 import { isInside } from '../node/share/share-refusals.ts'
@@ -127,7 +128,10 @@ export class SavedSettings {
     const [first = ''] = texts
     if (row.savedAs === 'list') {
       const items = texts.flatMap(text => text.split(/[\s,]+/)).filter(text => !NOTHING.test(text))
-      if (row.key === 'bootstrap') checkAddresses(row.key, parsed(row, items) as string[])
+      const values = parsed(row, items) as string[]
+      if (row.key === 'bootstrap') checkAddresses(row.key, values)
+      else if (values.length > MAX_RENDEZVOUS_NODES)
+        throw badInput(row.name, `${row.name} takes at most ${MAX_RENDEZVOUS_NODES} nodes`)
       return items.length > 0 ? [...new Set(items)] : undefined
     }
     if (texts.length > 1) throw badInput(row.name, `${row.name} takes one value; put it in quotes`)

@@ -48,7 +48,9 @@ export function createSearch(
   const { host, dialer, policy, links, guard, strike } = network
   const { dial = true } = options
   const hooks: SearchHooks = { shared: [] }
-  const client = new FileClient({ host: dialer, dial, onStrike: strike })
+  const dialProtocol: typeof dialer.dialProtocol = (peer, ...rest) =>
+    (network.hooks.hostFor(String(peer)) ?? dialer).dialProtocol(peer, ...rest)
+  const client = new FileClient({ host: { dialProtocol }, dial, onStrike: strike })
   const probeClient = new FileClient({ host: { dialProtocol: dialer.dialBriefly }, dial, onStrike: strike })
   const indexExchange = new IndexExchange({
     host,

@@ -8,22 +8,28 @@ import { webDoor } from '../adapters/http/index.ts'
 import { interfaces, ipOf, isLan, parseAddress } from '../adapters/libp2p/host/addresses.ts'
 import { SendStreams } from '../adapters/libp2p/send/send-streams.ts'
 import { scratchFolder } from '../adapters/system/scratch-folder.ts'
-import { unreachedBootstrap } from '../node/reach/reach-view.ts'
+import { isLocalOnly, unreachedBootstrap } from '../node/reach/reach-view.ts'
 import { Receiving } from '../node/send/receiving.ts'
 import { Sends } from '../node/send/sends.ts'
 import { ChangeSignal } from '../node/timing/change-signal.ts'
 import type { Feature } from './feature.ts'
+import { InternetCodes } from './internet-codes.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
+import { type NodeStarter, OutsideSends } from './outside-sends.ts'
 import type { Search } from './search.ts'
 import type { Transfer } from './transfer.ts'
 
 export function createSend(
   context: NodeContext,
-  { view, dialer, contacts, links, protocols }: Network,
+  network: Network,
   { finder, hooks }: Search,
-  { hashCache, hashPool, api: { downloads, holdings } }: Transfer
+  { hashCache, hashPool, api: { downloads, holdings } }: Transfer,
+  lasting: NodeStarter
 ): Feature<'sends' | 'receiving'> {
+  const { view, dialer, contacts, links, protocols } = network
+  const internet = new InternetCodes(context, network, () => lasting.options().rendezvous ?? [])
+  const outside = new OutsideSends(context, network, lasting)
   const { self, dataFolder, nickname, clock, random, log, options, inData } = context
   const onError = (err: unknown): void => log.debug({ err }, 'send')
   const joins = new ChangeSignal()
@@ -36,6 +42,8 @@ export function createSend(
     nicknameOf,
     links: streams,
     web: webDoor(() => lanAddress(view.addresses())),
+    openBoard: (nodes, signal) => internet.openBoard(nodes, signal),
+    isLocalOnly: () => isLocalOnly(network.api.reach.facts()),
     scanner: new Scanner(),
     hasher: hashPool,
     cache: hashCache,
@@ -49,6 +57,7 @@ export function createSend(
     self,
     links: streams,
     sends,
+    meet: (topic, nodes) => internet.meet(topic, nodes),
     downloads,
     find: (cid, signal) => finder.find(cid, signal),
     neighbours: () => links.neighbours().length,
@@ -65,7 +74,12 @@ export function createSend(
   })
   hooks.shared.push(() => sends.addresses)
   hooks.sent = text => sends.answer(text)
-  return { api: { sends, receiving }, services: { protocols: [streams], work: [sends, receiving] } }
+  const send: Sends['send'] = (request, { signal }) =>
+    outside.isNeededFor(request) ? outside.send(request, signal) : sends.send(request, { signal })
+  return {
+    api: { sends: { send }, receiving },
+    services: { protocols: [internet, streams], work: [sends, outside, receiving] }
+  }
 }
 
 /** The first of the node's addresses that is on a LAN. */

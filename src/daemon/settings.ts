@@ -2,6 +2,8 @@
  * Every setting of a node. Flags, variables, config files, `config show`, the options of the library and the command line of
  * a service all derive from this table.
  */
+
+import { isRendezvousNode } from '../base/rendezvous-nodes.ts'
 import { badValue } from '../node/api/errors.ts'
 import type { SettingView } from '../node/api/setting-shapes.ts'
 import {
@@ -39,6 +41,8 @@ export interface SettingRow<Item = unknown> {
   isList?: true
   /** The text is made an absolute path before it is parsed. */
   isPath?: true
+  /** It is never shown, nor put on the command line of another process. */
+  isSecret?: true
   /** A change in the config file applies without a restart. */
   isLive?: true
   /** `config set` and the page can save it, as this kind of field. */
@@ -72,6 +76,22 @@ export const SETTINGS = {
     isLive: true,
     savedAs: 'list'
   },
+  rendezvous: {
+    ...LIST,
+    argument: '<host:port>',
+    help: 'a bootstrap node of a private HyperDHT, for Internet codes and groups',
+    defaultText: 'the public DHT',
+    parse: parseRendezvous,
+    savedAs: 'list'
+  },
+  join: {
+    argument: '<link>',
+    help: 'an invitation: start as a member of its group',
+    parse: (_, link): string => link,
+    isSecret: true,
+    default: undefined
+  },
+  joinFile: { ...PATH, argument: '<file>', help: 'as --join, with the invitation in a file' },
   share: {
     ...PATH,
     ...LIST,
@@ -233,6 +253,18 @@ export function hostPort({ host, port }: { host: string; port: number }): string
 function parseListen(field: string, text: string): string {
   const address = checkMultiaddr(field, text, `/ip4/0.0.0.0/tcp/${DEFAULT_PORT}`)
   return address.replace(/^\/dns\/localhost\//i, '/ip4/127.0.0.1/')
+}
+
+function parseRendezvous(field: string, text: string): string {
+  const node = text.trim().toLowerCase()
+  if (isRendezvousNode(node)) return node
+  throw badValue(
+    field,
+    text,
+    'HOST:PORT, with a host name or an IPv4 address',
+    'dht.example.org:49737',
+    'invalid-address'
+  )
 }
 
 function parsePledgeAudience(field: string, who: string): string {

@@ -237,6 +237,7 @@ export function createTransfer(
       contacts,
       links,
       catalog: catalog.sync,
+      members: { list: () => network.hooks.members(), nickname: peer => network.hooks.nicknameOf(peer) },
       shares,
       finder,
       downloads,

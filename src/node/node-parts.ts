@@ -23,7 +23,7 @@ import type { ProviderFinder } from './download/sources/provider-finder.ts'
 import type { GuestItems } from './guests/guest-items.ts'
 import type { Holdings } from './holdings/holdings.ts'
 import type { DownloadedFiles } from './listings/downloaded-files.ts'
-import type { Listings } from './listings/listings.ts'
+import type { ListingPorts, Listings } from './listings/listings.ts'
 import type { HostView, MachineCheck, NeighbourLinks } from './node-ports.ts'
 import type { Supervisor } from './peers/supervisor.ts'
 import type { Previews } from './previews.ts'
@@ -77,13 +77,15 @@ export interface NodeParts extends Pick<TargetPorts, 'self' | 'peerOf'> {
   downloads: Downloads
   follows: FollowsApi
   listings: Listings
+  /** Dials the peer if necessary. */
+  entriesOfPeer: ListingPorts['ofPeer']
   downloaded: DownloadedFiles
   previews: Previews
   drops: DropsApi
   files: Pick<PartFiles, 'safeName' | 'stat' | 'readBlock'>
   guestItems: GuestItems
   sends: Pick<Sends, 'send'>
-  receiving: Pick<Receiving, 'get' | 'open'>
+  receiving: Pick<Receiving, 'get' | 'open' | 'reconnect'>
   receives: Pick<Receives, 'receive'>
   replicas: ReplicasApi
   mimeOf(name: string): string

@@ -256,7 +256,7 @@ export class P2pNode implements NodeApi {
   async *browse(target: string, options: AskOptions, rows = this.#parts.rows): AsyncGenerator<ListedEntry> {
     const { terminal, ...asked } = options
     const { peer, path } = await this.#targets.place(target, { ...options, rows })
-    const entries = byPath(below(path, this.#parts.catalog.browse(peer, asked)))
+    const entries = byPath(below(path, this.#parts.entriesOfPeer(peer, asked)))
     yield* terminal === undefined ? entries : rows.number(entries, peer, terminal)
   }
 
@@ -310,8 +310,9 @@ export class P2pNode implements NodeApi {
     return this.#parts.downloads.pause(id)
   }
 
-  resume(id: string): Promise<Download> {
-    return this.#parts.downloads.resume(id)
+  async resume(id: string): Promise<Download> {
+    await this.#parts.receiving.reconnect(id)
+    return await this.#parts.downloads.resume(id)
   }
 
   async cancel(id: string): Promise<Download> {

@@ -1,20 +1,27 @@
 /**
  * Keeps codes, invitations and the keys of `p2pe:` links, out of text that others can read.
  */
-import { codesIn } from '../typed/code-text.ts'
+import { codeParts, codesIn, nearestWord } from '../typed/code-text.ts'
 import { withoutInvitations } from '../typed/invitation-text.ts'
 import { parseText, type Target } from '../typed/parse-target.ts'
 import { badInput } from './api/errors.ts'
 
 /** These also match inside URLs, and never match a quote or backslash, so JSON stays valid. */
 const KEY = /(key(?:=|%3D))[\w-]{20,}/gi
-const CODE_SHAPE = /(?<!\\u?\d{0,3})\d{4}(?:(?:[-_.,+ \u2010-\u2015]|%20)+(?:yo-yo|[a-z]+)){3}/gi
+const WORD = '(?:[-_.,+ \\u2010-\\u2015]|%20)+(?:yo-yo|[a-z]+)'
+const CODE_SHAPE = new RegExp(`(?<!\\\\u?\\d{0,3})(\\d{4}(?:${WORD}){3})(${WORD})?`, 'gi')
 const HIDDEN = '[hidden]'
 
 export function withoutSecrets(text: string): string {
   return withoutInvitations(text)
     .replace(KEY, `$1${HIDDEN}`)
-    .replace(CODE_SHAPE, found => (codesIn(found).length > 0 ? HIDDEN : found))
+    .replace(CODE_SHAPE, (found, code: string, next = '') => {
+      if (codesIn(code).length === 0) return found
+      // It may be the last word of an Internet code, however that was typed.
+      const isCodeWord =
+        /^[-_\u2010-\u2015]/.test(next) || nearestWord(codeParts(next).join('')) !== undefined
+      return isCodeWord ? HIDDEN : HIDDEN + next
+    })
 }
 
 const REFUSALS: Partial<Record<Target['kind'], string>> = {

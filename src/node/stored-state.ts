@@ -32,6 +32,7 @@ export const STATE = {
   'open.html': { scope: 'own', durable: false },
 
   'group.json': { scope: 'served', durable: true },
+  'members.json': { scope: 'learned', durable: false },
   'group-datastore': { scope: 'edited', durable: false },
   'group-leaving.json': { scope: 'own', durable: true },
   'left-groups': { scope: 'own', durable: true },

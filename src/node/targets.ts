@@ -46,7 +46,9 @@ export interface TargetPorts {
   host: Pick<HostView, 'addresses' | 'contacts'>
   contacts: Pick<Contacts, 'remember'>
   links: Nicknames
-  catalog: Nicknames
+  catalog: Nicknames & { providers?(): PeerKey[] }
+  /** The other devices of the group. */
+  members?: Nicknames & { list(): Array<{ peer: PeerKey; isOnline: boolean }> }
   shares: Pick<Shares, 'list' | 'locate' | 'locateFolder' | 'onLinked' | 'has'>
   finder: Pick<ProviderFinder, 'name' | 'known' | 'restricted'>
   downloads: { list(): Download[] }
@@ -128,7 +130,8 @@ export class Targets {
   }
 
   nickname(peer: PeerKey): string | undefined {
-    return this.#ports.links.nickname(peer) ?? this.#ports.catalog.nickname(peer)
+    const { links, members, catalog } = this.#ports
+    return links.nickname(peer) ?? members?.nickname(peer) ?? catalog.nickname(peer)
   }
 
   /** A row, a cid, a link, `PEER/PATH` or a name, with all that is known of it. @throws NodeError */
@@ -168,7 +171,7 @@ export class Targets {
     }
   }
 
-  /** A connected peer, and the path in its list that a target names; the path is empty for the peer itself. */
+  /** A peer, and the path in its list that a target names; the path is empty for the peer itself. */
   async place(text: string, options: ResolveOptions): Promise<{ peer: PeerKey; path: string }> {
     if (this.#peersNamed(text).length > 0) return { peer: this.peer(text), path: '' }
     const typed = checkedTarget(text)
@@ -187,7 +190,7 @@ export class Targets {
       .byCid(cid)
       .find(({ provider }) => (from === undefined ? provider !== this.#ports.self : provider === from))
     if (offer !== undefined) return { peer: this.peer(offer.provider), path: offer.entry.path }
-    const message = 'no connected peer lists this content; use: p2pnode browse PEER'
+    const message = 'no known peer lists this content; use: p2pnode browse PEER'
     throw new NodeError({ code: 'not-found', message })
   }
 
@@ -231,9 +234,11 @@ export class Targets {
     try {
       return await this.#atPeer(isSelf ? this.#ports.self : this.peer(peer), path, options)
     } catch (error) {
-      if (!hasFault(error, 'not-found') || options.isFolderOfPeer) throw error
+      const isMissing = hasFault(error, 'not-found')
+      if (!(isMissing || hasFault(error, 'unreachable')) || options.isFolderOfPeer) throw error
       return await this.#searched(text, options).catch(second => {
-        throw reasonOf(second) === 'unknown-name' ? badInput('target', error.message, error) : second
+        if (reasonOf(second) !== 'unknown-name') throw second
+        throw isMissing ? badInput('target', error.message, error) : error
       })
     }
   }
@@ -341,11 +346,20 @@ export class Targets {
     throw new NodeError({ code: 'conflict', reason: 'ambiguous-name', message })
   }
 
+  /** Peers that are known to be online come first: a stale catalog entry must not make their names ambiguous. */
   #peersNamed(text: string): PeerKey[] {
-    const contacts = this.#ports.host
-      .contacts()
-      .map(({ peer }) => ({ peerId: peer, nickname: this.nickname(peer) }))
-    return peersNamed(text, contacts).map(({ peerId }) => peerId)
+    const { host, catalog } = this.#ports
+    const members = this.#ports.members?.list() ?? []
+    const among = (peers: readonly PeerKey[]): PeerKey[] =>
+      peersNamed(
+        text,
+        peers.map(peerId => ({ peerId, nickname: this.nickname(peerId) }))
+      ).map(({ peerId }) => peerId)
+    const online = among(
+      [...host.contacts(), ...members.filter(({ isOnline }) => isOnline)].map(({ peer }) => peer)
+    )
+    if (online.length > 0 || this.#isSelf(text)) return online
+    return among([...members.map(({ peer }) => peer), ...(catalog.providers?.() ?? [])])
   }
 
   #isSelf(text: string): boolean {
@@ -356,7 +370,7 @@ export class Targets {
   #noSuchPeer(text: string): NodeError {
     const message = this.#isSelf(text)
       ? `${text} is this node, not a peer; list what it shares with: p2pnode shares`
-      : `no connected peer is called ${text}; \`p2pnode peers\` lists them`
+      : `no known peer is called ${text}; \`p2pnode peers\` lists them`
     return new NodeError({ code: 'not-found', message })
   }
 }

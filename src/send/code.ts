@@ -1,5 +1,5 @@
 /**
- * The code that hands something to somebody: `4821-apricot-fox-violin`.
+ * The code that hands something to somebody: `4821-apricot-fox-violin`. An Internet code has a second address word.
  */
 
 import type { Random } from '../base/ports.ts'
@@ -31,12 +31,13 @@ export class CodeError extends Error {
   }
 }
 
-export function newCode(random: Random): SendCode {
+export function newCode(random: Random, reach: 'lan' | 'internet' = 'lan'): SendCode {
   // 48 bits each: what is left of them over the last multiple favours no word that anybody could notice.
   const draw = (choices: number): number => Buffer.from(random.bytes(6)).readUIntBE(0, 6) % choices
   const word = (): string => WORDS[draw(WORDS.length)] as string
   const number = `${draw(10 ** NUMBER_DIGITS)}`.padStart(NUMBER_DIGITS, '0')
-  return { address: `${number}-${word()}`, secret: `${word()}-${word()}` }
+  const address = reach === 'lan' ? `${number}-${word()}` : `${number}-${word()}-${word()}`
+  return { address, secret: `${word()}-${word()}` }
 }
 
 export function formatCode({ address, secret }: SendCode): string {
@@ -46,13 +47,21 @@ export function formatCode({ address, secret }: SendCode): string {
 /** Capitals, other signs for dashes, digits of other keyboards and one typo in a word are forgiven. @throws CodeError */
 export function readCode(text: string): SendCode {
   const [number = '', ...typed] = codeParts(text)
-  if (number.length !== NUMBER_DIGITS || typed.length !== 1 + SECRET_WORDS || !/^\d/.test(number))
+  if (number.length !== NUMBER_DIGITS || ![1, 2].includes(typed.length - SECRET_WORDS) || !/^\d/.test(number))
     throw new CodeError(
-      `a code has ${NUMBER_DIGITS} digits and ${1 + SECRET_WORDS} words, such as ${EXAMPLE_CODE}`,
+      `a code has ${NUMBER_DIGITS} digits and ${1 + SECRET_WORDS} words, such as ${EXAMPLE_CODE}, or ${2 + SECRET_WORDS} words for the Internet`,
       'incomplete-code'
     )
-  const [first, ...secret] = typed.map(wordMeant)
-  return { address: `${number}-${first}`, secret: secret.join('-') }
+  const words = typed.map(wordMeant)
+  const secret = words.splice(-SECRET_WORDS)
+  return { address: [number, ...words].join('-'), secret: secret.join('-') }
+}
+
+/** Where an Internet code is announced in the DHT; undefined for a LAN code. It does not reveal `addressCid`. */
+export function topicOf({ address }: Pick<SendCode, 'address'>): Uint8Array | undefined {
+  return address.split('-').length === 3
+    ? sha256(Buffer.from(`p2pnode/rendezvous/1 send ${address}`))
+    : undefined
 }
 
 /** The address as the network knows it: the cid of a text that nobody has. */

@@ -9,7 +9,8 @@ export {
   formatCode,
   newCode,
   readCode,
-  type SendCode
+  type SendCode,
+  topicOf
 } from './code.ts'
 export { CpaceError } from './cpace.ts'
 export { Asking, CodeGuard, MAX_WRONG_TAGS } from './exchange.ts'

@@ -10,7 +10,10 @@ export type SourceFault =
   /** This node is not connected with it, and does not dial it. */
   | { code: 'not-dialled'; reason: string }
   /** Nobody can call it, and no relay leads to it, or none that has quota left. */
-  | { code: 'dial-timeout' | 'behind-router' | 'not-at-relay' | 'relay-used-up'; reason: string }
+  | {
+      code: 'dial-timeout' | 'behind-router' | 'not-at-relay' | 'relay-used-up' | 'random-ports'
+      reason: string
+    }
 
 /** A source that cannot be used any more; every open request to it fails with the same. Match on `fault.code`. */
 export class SourceError extends Error {

@@ -12,6 +12,7 @@ export {
 export type { LinkOptions } from './links/links.ts'
 export type { TracedMessage } from './links/trace.ts'
 export { Lan, type LanHost, type LanOptions, whyNoNamespaces } from './namespaces.ts'
+export { type PrivateDht, startPrivateDht, whyNoDht } from './private-dht.ts'
 export { type CliOutcome, type ProcessNode, runCli, startProcessNode } from './process-node.ts'
 export { BIN, type Ending, type Printed, ProgramRun, type RunOptions } from './program-run.ts'
 export type { SearchOutcome, TestApi, TestNode } from './test-node.ts'

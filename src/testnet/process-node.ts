@@ -12,7 +12,7 @@ import { abortable } from '../base/abort.ts'
 import { type ApiClient, openClient } from '../client/client.ts'
 import { parseOptions } from '../daemon/library-options.ts'
 import { SETTING_ROWS } from '../daemon/settings.ts'
-import { startArguments } from '../daemon/start-arguments.ts'
+import { startArguments, startVariables } from '../daemon/start-arguments.ts'
 import type { StartOptions } from './memory-node.ts'
 import { type Printed, ProgramRun } from './program-run.ts'
 import { collectGet, collectSearch, lastOf, type TestApi, type TestNode } from './test-node.ts'
@@ -58,7 +58,12 @@ export async function startProcessNode(options: ProcessOptions): Promise<Process
   const data = join(folder, 'data')
   await using starting = new AsyncDisposableStack()
   const args = ['start', '--json', ...argumentsOf(options)]
-  const run = starting.use(new ProgramRun(args, { prefix, env: WITHOUT_SETTINGS }))
+  const run = starting.use(
+    new ProgramRun(args, {
+      prefix,
+      env: { ...WITHOUT_SETTINGS, ...startVariables({ join: options.node.join }) }
+    })
+  )
   const ready = await abortable(
     run.line<Ready>(({ type }) => type === 'ready', START_TIMEOUT_MS),
     options.signal
@@ -130,6 +135,7 @@ export async function remoteApi(
   return {
     group: {
       create: (name, options) => client.ask('POST /group', { body: { name, ...options } }),
+      setInternet: on => client.ask('PUT /group/internet', { body: { on } }),
       invite: label => client.ask('POST /group/invitations', { body: { label } }),
       preview: link => client.ask('POST /group/preview', { body: { link } }),
       join: (link, options) => client.ask('POST /group/join', { body: { link, ...options } }),

@@ -20,7 +20,18 @@ const MIN_GLUED_PAIR = 12
 /** Typos are looked for in this many candidates of one text, because each takes a millisecond. */
 const MAX_CORRECTED = 32
 const GAP = '[^a-z\\d]{1,8}'
+/** A line may be wrapped after a hyphen. */
+const WRAP = '(?:\\s[\\s>]{0,8})?'
 const WHOLE = new RegExp(`(?<!\\d)(\\d{4})(?:${GAP})?([a-z]+)${GAP}([a-z]+)${GAP}([a-z]+)`, 'g')
+/**
+ * A fourth word belongs to a code only if all four are joined by the same dash, or if the text contains nothing else. A word
+ * that merely follows a LAN code must never turn it into one for the Internet.
+ */
+const DASHED_FOUR = new RegExp(
+  `(?<!\\d)(\\d{4})(?:${GAP})?([a-z]+)(?<dash>\\p{Pd})${WRAP}([a-z]+)\\k<dash>${WRAP}([a-z]+)\\k<dash>${WRAP}([a-z]+)`,
+  'gu'
+)
+const ONLY_FOUR = /^\s*(\d{4})[^a-z\d]{0,3}([a-z]+)([^a-z\d]{1,3})([a-z]+)\3([a-z]+)\3([a-z]+)\s*$/g
 /** Words that are joined by hyphens, as only a printed code has them. A line may be wrapped after a hyphen. */
 const JOINED = /\/?[a-z\d]+(?:\p{Pd}(?:\s[\s>]{0,8})?[a-z\d]+)*(?:\.[a-z\d])?/gu
 
@@ -34,19 +45,34 @@ export function codeParts(text: string): string[] {
  * If there is no whole code, the result is what is left of a damaged one.
  */
 export function codesIn(text: string): string[] {
-  const letters = plain(text)
-  const whole = [...letters.matchAll(WHOLE)]
+  const internet: string[] = []
+  let candidates = 0
+  const take = (all: string, number: string, first: string, _gap: string, ...others: string[]): string => {
+    const typed = [first, ...others.slice(0, 3)]
+    const words =
+      candidates++ < MAX_CORRECTED ? typed.map(nearestWord) : typed.filter(word => KNOWN.has(word))
+    if (words.length < typed.length || words.includes(undefined)) return all
+    internet.push([number, ...words].join('-'))
+    return ' '
+  }
+  const letters = separated(folded(text).replace(DASHED_FOUR, take).replace(ONLY_FOUR, take))
+  const lan = [...letters.matchAll(WHOLE)]
     .filter(([, , ...words], i) => i < MAX_CORRECTED || words.every(word => KNOWN.has(word)))
     .map(([, number, ...words]) => [number, ...words.map(nearestWord)])
     .filter(parts => !parts.includes(undefined))
     .map(parts => parts.join('-'))
-  if (whole.length > 0) return [...new Set(whole)]
+  if (internet.length + lan.length > 0) return [...new Set([...internet, ...lan])]
   const runs = (letters.match(JOINED) ?? []).filter(run => !/[./]/.test(run)).map(codeParts)
   const all = codeParts(text)
   const damaged =
     runs.find(isDamaged) ??
     (!/\/|\.\w/.test(text) && (isMistyped(all) || isExcerpt(all, text.trim())) ? all : undefined)
   return damaged === undefined ? [] : [damaged.join('-')]
+}
+
+/** Whether a code, as `codesIn` returns it, has the additional word of an Internet code. */
+export function isInternetCode(code: string): boolean {
+  return codeParts(code).length === 5
 }
 
 /** Whether a text that should name something to download is more likely a badly mistyped code than a name. */
@@ -96,12 +122,21 @@ function hasNumber([first = '']: readonly string[]): boolean {
 }
 
 function plain(text: string): string {
+  return separated(folded(text))
+}
+
+function folded(text: string): string {
   const letters = text
     .normalize('NFKD')
     .replace(/\p{M}|\p{Cf}/gu, '')
     .toLowerCase()
-  return asciiDigits(letters.replace(/%(?:25)?2[0d]/g, '-'))
-    .replace(/yo[^a-z\d]yo/g, 'yoyo')
+  return asciiDigits(letters.replace(/%(?:25)?2d/g, '-')).replace(/yo[^a-z\d]yo/g, 'yoyo')
+}
+
+function separated(letters: string): string {
+  return letters
+    .replace(/%(?:25)?20/g, '-')
+    .replace(/yo-yo/g, 'yoyo')
     .replace(/(\d{4}[^a-z\d]?)?([a-z]{6,})/g, (all, number = '', run) => {
       const words = unglued(run, number !== '')
       return words === undefined ? all : number + words.join('-')

@@ -8,7 +8,7 @@ import { linksIn } from './link-text.ts'
 /** More than a mail with the longest link. The rest of a longer text is not searched. */
 const MAX_CHARS = 64 * 1024
 const PEER_ID = /^12D3KooW\w{44}$/
-const BOOTSTRAP = /\s--bootstrap[\s=]+["']?([^\s"']+)/g
+const FLAG = /\s--(bootstrap|rendezvous)[\s=]+["']?([^\s"']+)/g
 /** What is left of a link that lost its beginning, and any other URL. */
 const LINK_PART =
   /(?:^|[\s+&?])(?:(?:key|check)(?:=|%3D)[\w-]{20}|p=\/?(?:ip[46]|dns)|restricted=1)|[+&](?:size|name)=|\w:\/\//i
@@ -58,7 +58,17 @@ export function parseTarget(typed: string): Target {
 
 /** The addresses of a pasted command, such as the one that `send` prints. */
 export function bootstrapIn(typed: string): string[] {
-  return [...new Set([...typed.matchAll(BOOTSTRAP)].map(([, address = '']) => address))]
+  return flagValues(typed, 'bootstrap')
+}
+
+export function rendezvousIn(typed: string): string[] {
+  return flagValues(typed, 'rendezvous')
+}
+
+function flagValues(typed: string, flag: string): string[] {
+  return [
+    ...new Set([...typed.matchAll(FLAG)].flatMap(([, name, value = '']) => (name === flag ? value : [])))
+  ]
 }
 
 function secretIn(text: string): Target | undefined {

@@ -3,12 +3,14 @@
  */
 
 import { createHash } from 'node:crypto'
+import { isRendezvousNode, MAX_RENDEZVOUS_NODES } from '../base/rendezvous-nodes.ts'
 import { invitationIn } from '../typed/invitation-text.ts'
 import { WireError } from './errors.ts'
 import {
   addressesFromBytes,
   addressesToBytes,
   bytesToHex,
+  checkCount,
   exactly,
   hexToBytes,
   some,
@@ -30,6 +32,7 @@ export const MAX_REMOVAL_LISTS = 4
 /** The first frame comes from a peer that has proved nothing yet. */
 export const MAX_TICKET_FRAME_BYTES = 1024
 export const MAX_GROUP_FRAME_BYTES = MAX_REMOVAL_LISTS * MAX_REMOVAL_LIST_BYTES + MAX_TICKET_FRAME_BYTES
+const MAX_NODE_BYTES = 259
 const MAX_STATEMENT_BYTES = 400
 const MAX_LINK_BYTES = 4096
 const SECRET_BYTES = 32
@@ -49,6 +52,14 @@ export interface GroupMessage {
   isRefused?: boolean
 }
 
+/** Where the members of a group meet. */
+export interface RendezvousPlace {
+  /** The DHT topic derives from it. */
+  secret: Uint8Array
+  /** Bootstrap nodes; empty for the public DHT. */
+  nodes: string[]
+}
+
 export interface InvitationLink {
   /** A signed envelope, which also carries the group's public key. */
   invitation: Uint8Array
@@ -56,6 +67,8 @@ export interface InvitationLink {
   secret: Uint8Array
   name: string
   addresses: string[]
+  /** Present if the group's Internet option was on. */
+  rendezvous?: RendezvousPlace | undefined
 }
 
 const MESSAGE: FrameRules<pb.GroupMessage> = {
@@ -66,7 +79,7 @@ const MESSAGE: FrameRules<pb.GroupMessage> = {
 const LINK: FrameRules<pb.InvitationLink> = {
   field: 'link',
   maxBytes: MAX_LINK_BYTES,
-  lists: { addresses: MAX_INVITATION_ADDRESSES }
+  lists: { addresses: MAX_INVITATION_ADDRESSES, rendezvousNodes: MAX_RENDEZVOUS_NODES }
 }
 
 export function encodeGroupMessage({
@@ -94,19 +107,44 @@ export function decodeGroupMessage(bytes: Uint8Array): GroupMessage {
   }
 }
 
-function checkedTicket({ invitation, membership }: Ticket): Pick<pb.GroupMessage, keyof Ticket> {
+export function checkedTicket({ invitation, membership }: Ticket): Pick<pb.GroupMessage, keyof Ticket> {
   return {
     invitation: some(invitation, 'invitation', MAX_STATEMENT_BYTES),
     membership: some(membership, 'membership', MAX_STATEMENT_BYTES)
   }
 }
 
-export function formatInvitation({ invitation, secret, name, addresses }: InvitationLink): string {
+export function rendezvousToWire({
+  secret,
+  nodes
+}: RendezvousPlace): Pick<pb.InternetOption, 'secret' | 'nodes'> {
+  checkCount(nodes, 'nodes', MAX_RENDEZVOUS_NODES)
+  return {
+    secret: exactly(secret, 'secret', SECRET_BYTES),
+    nodes: nodes.map(node => textToBytes(node, 'nodes', MAX_NODE_BYTES))
+  }
+}
+
+export function rendezvousFromWire(secret: Uint8Array, list: readonly Uint8Array[]): RendezvousPlace {
+  const nodes = list.map(node => textFromBytes(node, 'nodes', MAX_NODE_BYTES))
+  if (!nodes.every(isRendezvousNode)) throw new WireError({ code: 'malformed', field: 'nodes' })
+  return { secret: exactly(secret, 'secret', SECRET_BYTES), nodes }
+}
+
+export function formatInvitation({
+  invitation,
+  secret,
+  name,
+  addresses,
+  rendezvous
+}: InvitationLink): string {
+  const place = rendezvous && rendezvousToWire(rendezvous)
   const fields = {
     invitation: some(invitation, 'invitation', MAX_STATEMENT_BYTES),
     secret: exactly(secret, 'secret', SECRET_BYTES),
     name: textToBytes(name, 'name', MAX_GROUP_NAME_BYTES),
-    addresses: addressesToBytes(addresses, MAX_INVITATION_ADDRESSES)
+    addresses: addressesToBytes(addresses, MAX_INVITATION_ADDRESSES),
+    ...(place && { rendezvousSecret: place.secret, rendezvousNodes: place.nodes })
   }
   const body = writeFrame(pb.InvitationLink, fields, LINK)
   return INVITATION_SCHEME + Buffer.concat([body, checksumOf(body)]).toString('base64url')
@@ -128,12 +166,14 @@ function invitationBody(text: string): Buffer {
 
 /** @throws WireError */
 export function parseInvitation(text: string): InvitationLink {
-  const { invitation, secret, name, addresses } = parseFrame(pb.InvitationLink, invitationBody(text), LINK)
+  const link = parseFrame(pb.InvitationLink, invitationBody(text), LINK)
+  const { invitation, secret, name, addresses, rendezvousSecret, rendezvousNodes } = link
   return {
     invitation: some(invitation, 'invitation', MAX_STATEMENT_BYTES),
     secret: exactly(secret, 'secret', SECRET_BYTES),
     name: textFromBytes(name, 'name', MAX_GROUP_NAME_BYTES),
-    addresses: addressesFromBytes(addresses)
+    addresses: addressesFromBytes(addresses),
+    ...(rendezvousSecret.length > 0 && { rendezvous: rendezvousFromWire(rendezvousSecret, rendezvousNodes) })
   }
 }
 

@@ -6,6 +6,7 @@ const member = { id: 'invitation', label: 'ana', isRemoved: false, devices: [] }
 export const fakeGroup: GroupApi = {
   current: () => null,
   create: async () => group,
+  setInternet: async () => group,
   invite: async label => ({ label, link: 'p2pnode-group:secret' }),
   preview: async () => ({ id: group.id, name: group.name, shares: [], values: [], stranded: [] }),
   join: async () => ({ ...group, isReached: true }),

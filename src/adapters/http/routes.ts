@@ -135,7 +135,7 @@ export function nodeHandlers(node: NodeApi, answers: Answers, { contentPath, nod
       if (parseTarget(request.params.cid).kind !== 'code')
         throw badInput('cid', 'a receipt requires the code of a send')
       const content = await nodeFor(request).openContent(
-        { target: request.params.cid, timeoutMs: request.query.timeoutMs },
+        { target: request.params.cid, ...request.query },
         { signal: answers.signal(reply) }
       )
       try {

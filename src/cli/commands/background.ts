@@ -9,7 +9,7 @@ import { readApiFile } from '../../adapters/http/api-file.ts'
 import { HEAP_FLAG, spawn } from '../../adapters/os/programs.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
-import { startArguments } from '../../daemon/start-arguments.ts'
+import { startArguments, startVariables } from '../../daemon/start-arguments.ts'
 import type { DaemonOptions } from '../../daemon.ts'
 import { inData } from '../../node/stored-state.ts'
 import type { Context } from '../context.ts'
@@ -33,6 +33,7 @@ export async function startInBackground(context: Context, options: DaemonOptions
   const node = spawn(process.execPath, [HEAP_FLAG, PROGRAM, ...args], {
     cwd: dataFolder,
     detached: true,
+    env: { ...process.env, ...startVariables(options) },
     // What ends the program itself, such as a lack of memory, is in the log, too.
     stdio: ['ignore', 'ignore', log.fd],
     windowsHide: true,

@@ -10,7 +10,7 @@ import type { Parsed } from '../../node/api/operations.ts'
 import type { Context } from '../context.ts'
 import { parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
-import { type OwnNodeFlags, withNode } from '../own-node.ts'
+import { type OwnNodeFlags, rendezvousOf, withNode } from '../own-node.ts'
 import type { Screen } from '../world.ts'
 
 /** Silence of a sender after which the user is told, ms. */
@@ -33,11 +33,12 @@ export async function cat(
   world.outlivesOutput = true
   const noteSilence = (): NodeJS.Timeout =>
     setTimeout(() => out.note(t`waiting for the sender`), SENDER_SILENCE_MS)
+  const dht = flags.isInternet ? rendezvousOf(context, flags) : {}
   let at = 0
   await withNode(context, flags, async ({ client: node }) => {
     let silence = noteSilence()
     try {
-      for await (const bytes of bytesOf(node, target, { timeoutMs, confirm: false }, at)) {
+      for await (const bytes of bytesOf(node, target, { timeoutMs, confirm: false, ...dht }, at)) {
         clearTimeout(silence)
         await printed(world.stdout, bytes).catch((cause: Error) => {
           throw new CliError('disk', `cannot write to standard output: ${cause.message}`, { cause })
@@ -45,7 +46,7 @@ export async function cat(
         at += bytes.length
         silence = noteSilence()
       }
-      await node.ask('POST /content/:cid/receipt', { params: { cid: target } })
+      await node.ask('POST /content/:cid/receipt', { params: { cid: target }, query: dht })
     } finally {
       clearTimeout(silence)
     }

@@ -109,7 +109,8 @@ async function show(
   return EXIT.done
 }
 
-function shown({ key }: NamedSetting, options: DaemonOptions): unknown {
+function shown({ key, isSecret }: NamedSetting, options: DaemonOptions): unknown {
+  if (isSecret) return settingsOf(options)[key] && '[hidden]'
   const effect = EFFECTS[key]
   return effect === undefined ? settingsOf(options)[key] : effect(options)
 }

@@ -1,11 +1,13 @@
 /**
- * Private groups: group, and group create, invite, join, members, remove, backup, restore, leave.
+ * Private groups: group, and group create, internet, invite, join, members, remove, backup, restore, leave.
  */
 import type { Command } from 'commander'
+import { dhtName } from '../../base/rendezvous-nodes.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import type { Log } from '../../daemon/options.ts'
-import type { GroupMember, Share } from '../../node/api/api.ts'
+import type { Group, GroupMember, Share } from '../../node/api/api.ts'
+import { parseYesNo } from '../../node/api/typed-values.ts'
 import { shortId } from '../../node/group/named-member.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { Context, Runner } from '../context.ts'
@@ -15,6 +17,7 @@ import { withInvocation } from '../invocation.ts'
 import { t } from '../language/language.ts'
 import { runningNode } from '../own-node.ts'
 import { networkName } from '../render/network-name.ts'
+import { presenceText } from '../render/presence.ts'
 import { qrCode } from '../render/qr-code.ts'
 import { safe } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
@@ -40,8 +43,15 @@ export function addGroupCommands(program: Command, run: Runner): void {
   group
     .command('create <name>')
     .description('create a group, and move this node into it')
+    .option('--internet', 'let members find each other from anywhere, through a public DHT')
     .option('--force', FORCE)
     .action(run(create))
+  group
+    .command('internet <on|off>')
+    .description(
+      'let members find each other from anywhere; the founder switches the group, and a member this node'
+    )
+    .action(run(internet))
   group
     .command('invite <label>')
     .description("print a secret link for one person's devices")
@@ -51,7 +61,10 @@ export function addGroupCommands(program: Command, run: Runner): void {
     .description('move this node into a group; - reads the link from standard input')
     .option('--force', FORCE)
     .action(run(join))
-  group.command('members').description('list invitations and their devices').action(run(members))
+  group
+    .command('members')
+    .description('list invitations, their devices, and which are online')
+    .action(run(members))
   group
     .command('remove <label>')
     .description('revoke an invitation, and disconnect its devices; takes any name that group members prints')
@@ -85,16 +98,22 @@ async function show({ client, out }: Context): Promise<number> {
   const isSwitching = warningDetails.some(({ reason }) => reason === 'switching-networks')
   const note = isSwitching ? t` (a change of network is in progress)` : ''
   out.result({ group, ...(isSwitching && { isSwitching }) }, () => `${networkName(group)}${note}\n`)
+  if (group?.internet !== undefined) out.note(internetText(group))
   return EXIT.done
 }
 
-async function create(context: Context, name: string, { force }: SwitchFlags): Promise<number> {
+async function create(
+  context: Context,
+  name: string,
+  { force, internet }: SwitchFlags & { internet?: boolean }
+): Promise<number> {
   const node = await context.client()
-  const group = await switching(context, node.ask('POST /group', { body: { name, force } }))
+  const group = await switching(context, node.ask('POST /group', { body: { name, force, internet } }))
   context.out.result(
     group,
     () => `${t`created the group ${safe(group.name)}; this node has left the open network`}\n`
   )
+  if (group.internet !== undefined) context.out.note(internetText(group))
   noteShares(context, (await node.ask('GET /shares')).shares)
   await notePaused(context)
   context.out.note(t`invite someone with: p2pnode group invite LABEL`)
@@ -102,6 +121,30 @@ async function create(context: Context, name: string, { force }: SwitchFlags): P
     t`if this data folder is lost, nobody can be invited or removed; back it up with: p2pnode group backup FILE`
   )
   return EXIT.done
+}
+
+async function internet({ client, out }: Context, typed: string): Promise<number> {
+  const on = parseYesNo('internet', typed || '?') === true
+  const group = await (await client()).ask('PUT /group/internet', { body: { on } })
+  out.result(group, () => `${internetText(group)}\n`)
+  if (group.isFounder && on)
+    out.note(
+      t`new invitations work from anywhere; existing members are asked when they next connect, and one who cannot connect needs a new invitation`
+    )
+  else if (group.isFounder)
+    out.note(
+      t`members that are offline keep using the DHT until they meet another member, or run: p2pnode group internet off`
+    )
+  return EXIT.done
+}
+
+function internetText({ internet }: Group): string {
+  if (internet === undefined)
+    return t`the Internet option is off: members meet on a LAN, or through a member with a public address`
+  const dht = safe(dhtName(internet.rendezvous))
+  return internet.state === 'on'
+    ? t`members find each other from anywhere through ${dht}, which sees IP addresses but no names or files`
+    : t`the group uses ${dht}, but this node does not; to allow it: p2pnode group internet on`
 }
 
 async function invite({ client, out, world }: Context, label: string): Promise<number> {
@@ -116,6 +159,12 @@ async function invite({ client, out, world }: Context, label: string): Promise<n
     t`this link is a secret: anyone who has it can join as ${safe(invitation.label)}. It works for all of that person's devices`
   )
   out.note(t`they run: p2pnode group join LINK`)
+  if (invitation.rendezvous !== undefined)
+    out.note(t`it works from anywhere, through ${safe(dhtName(invitation.rendezvous))}`)
+  if (invitation.isLocalOnly)
+    out.warn(
+      t`this link works only on this network; for someone elsewhere, run p2pnode group internet on, and invite them again`
+    )
   return EXIT.done
 }
 
@@ -123,7 +172,11 @@ async function join(context: Context, words: string[], { force }: SwitchFlags): 
   const { out } = context
   const node = await context.client()
   const link = words.join(' ') === '-' ? await readLink(context) : words.join(' ')
-  const { shares, values } = await node.ask('POST /group/preview', { body: { link } })
+  const { shares, values, rendezvous } = await node.ask('POST /group/preview', { body: { link } })
+  if (rendezvous !== undefined)
+    out.note(
+      t`members find each other from anywhere through ${safe(dhtName(rendezvous))}, which sees IP addresses but no names or files`
+    )
   noteShares(context, shares)
   if (values.length > 0) out.note(t`members can aggregate your values: ${safe(values.join(', '))}`)
   const group = await switching(context, node.ask('POST /group/join', { body: { link, force } }))
@@ -134,6 +187,10 @@ async function join(context: Context, words: string[], { force }: SwitchFlags): 
     )
   if (!group.isReached)
     out.warn(t`no member could be reached, so the invitation is not confirmed yet; the node keeps trying`)
+  if (!group.isReached && rendezvous === undefined)
+    out.note(
+      t`if the members are on another network, ask the founder to run p2pnode group internet on, and for a new invitation`
+    )
   await notePaused(context)
   return EXIT.done
 }
@@ -178,7 +235,7 @@ async function notePaused({ client, out }: Context): Promise<void> {
 async function members({ client, out, world }: Context): Promise<number> {
   const list = await (await client()).ask('GET /group/members')
   const devicesOf = ({ devices }: GroupMember): string =>
-    devices.map(device => peerName(device) + (device.isConnected ? '' : t` (not connected)`)).join(', ') ||
+    devices.map(device => `${peerName(device)} (${presenceText(device, Date.now())})`).join(', ') ||
     t`none seen`
   out.result(list, () =>
     table(

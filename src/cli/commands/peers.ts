@@ -4,9 +4,10 @@
 
 import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
+import type { ApiClient } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
-import type { Peer } from '../../node/api/api.ts'
+import type { GroupMember, Peer } from '../../node/api/api.ts'
 import { checkMultiaddr } from '../../node/api/typed-values.ts'
 import { subfolderRows } from '../../node/search/folder-rows.ts'
 import { MAX_LISTED_ROWS } from '../../node/search/listed-rows.ts'
@@ -14,6 +15,7 @@ import { peerName } from '../../typed/peer-name.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Context, Runner } from '../context.ts'
 import { t } from '../language/language.ts'
+import { presenceText } from '../render/presence.ts'
 import { safe, shortenMiddle } from '../render/safe-text.ts'
 import { pad, table } from '../render/table.ts'
 import { formatDuration } from '../render/units.ts'
@@ -26,7 +28,10 @@ const LEAST_PATH_COLUMNS = 16
 type EntryCells = readonly [row: string, size: string, modified: string, cid: string, path: string]
 
 export function addPeerCommands(program: Command, run: Runner): void {
-  program.command('peers').description('list peers with open connections').action(run(peers))
+  program
+    .command('peers')
+    .description('list peers with open connections, and the other members of a group')
+    .action(run(peers))
   program
     .command('connect <address>')
     .description('connect to a node: HOST:PORT, or an address that its `id` prints')
@@ -42,25 +47,57 @@ export function addPeerCommands(program: Command, run: Runner): void {
 }
 
 async function peers({ client, out, world }: Context) {
-  const list = await (await client()).ask('GET /peers')
+  const node = await client()
+  const list = await node.ask('GET /peers')
+  const members = await otherMembers(node, list.peers)
   const now = Date.now()
-  out.result(list, () =>
-    table(
-      list.peers,
-      [
-        { title: 'PEER', of: peer => peerName(peer) },
-        { title: 'PEER ID', of: peer => peer.peerId, spare: true },
-        { title: 'ROLE', of: peer => (peer.neighbour ? t`neighbour` : t`contact`) },
-        { title: 'PATH', of: peer => t(peer.path) },
-        { title: 'RTT', of: ({ rttMs }) => (rttMs === null ? '' : formatDuration(rttMs)), right: true },
-        { title: 'AGE', of: ({ since }) => formatDuration(Math.max(0, now - since)), right: true },
-        { title: 'ADDRESS', of: addressText, cut: 'middle' }
-      ],
-      world.stdout
-    )
+  const others = table(
+    members ?? [],
+    [
+      { title: 'MEMBER', of: member => peerName(member) },
+      { title: 'PEER ID', of: member => member.peerId, spare: true },
+      { title: 'STATE', of: member => presenceText(member, now) }
+    ],
+    world.stdout
   )
-  if (list.peers.length === 0) out.note(t`no peers yet; connect to one with: p2pnode connect HOST:PORT`)
+  out.result(
+    { ...list, ...(members && { members }) },
+    () =>
+      table(
+        list.peers,
+        [
+          { title: 'PEER', of: peer => peerName(peer) },
+          { title: 'PEER ID', of: peer => peer.peerId, spare: true },
+          { title: 'ROLE', of: peer => (peer.neighbour ? t`neighbour` : t`contact`) },
+          { title: 'PATH', of: peer => t(peer.path) },
+          { title: 'RTT', of: ({ rttMs }) => (rttMs === null ? '' : formatDuration(rttMs)), right: true },
+          { title: 'AGE', of: ({ since }) => formatDuration(Math.max(0, now - since)), right: true },
+          { title: 'ADDRESS', of: addressText, cut: 'middle' }
+        ],
+        world.stdout
+      ) + (members?.length ? `${list.peers.length > 0 ? '\n' : ''}${others}` : '')
+  )
+  if (list.peers.length === 0)
+    out.note(
+      members
+        ? t`no member is connected; see: p2pnode doctor`
+        : t`no peers yet; connect to one with: p2pnode connect HOST:PORT`
+    )
   return EXIT.done
+}
+
+/** The devices of the group without a connection; undefined in the open network. */
+async function otherMembers(
+  node: ApiClient,
+  connected: readonly Peer[]
+): Promise<GroupMember['devices'] | undefined> {
+  const { group, peerId: self } = await node.ask('GET /status')
+  if (!group) return undefined
+  const listed = new Set([self, ...connected.map(({ peerId }) => peerId)])
+  const { members } = await node.ask('GET /group/members')
+  return members.flatMap(({ isRemoved, devices }) =>
+    isRemoved ? [] : devices.filter(({ peerId }) => !listed.has(peerId))
+  )
 }
 
 /** Without the PeerId, which has a column: the line is long enough. */

@@ -11,6 +11,7 @@ import type { Command } from 'commander'
 import { renameFile } from '../../adapters/os/rename.ts'
 import { removeAbandonedScratch, scratchFolder } from '../../adapters/system/scratch-folder.ts'
 import { formatBytes } from '../../base/format-bytes.ts'
+import { dhtName } from '../../base/rendezvous-nodes.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import type { SendEvent, SendProgress } from '../../node/api/api.ts'
@@ -21,7 +22,13 @@ import { typedPath } from '../input/paths.ts'
 import { expandWildcards } from '../input/wildcards.ts'
 import { quoted } from '../invocation.ts'
 import { t } from '../language/language.ts'
-import { addOwnNodeOptions, nodeForSend, noteOnlyMembers, type OwnNodeFlags } from '../own-node.ts'
+import {
+  addOwnNodeOptions,
+  nodeForSend,
+  noteOnlyMembers,
+  type OwnNodeFlags,
+  rendezvousOf
+} from '../own-node.ts'
 import { bootstrapWarning } from '../reach-notes.ts'
 import { hashProgressText, openProgressOf, type Progress, SILENT } from '../render/progress.ts'
 import { qrCode } from '../render/qr-code.ts'
@@ -38,6 +45,7 @@ const BOOTSTRAP_MS = 4_000
 interface SendFlags extends OwnNodeFlags {
   keep?: boolean
   web?: boolean
+  internet?: boolean
   yes?: boolean
   withSecrets?: boolean
 }
@@ -46,6 +54,7 @@ export function addSendCommand(program: Command, run: Runner): void {
   const command = program
     .command('send [path...]')
     .description('send files, folders or piped text with a short code')
+    .option('--internet', 'for a receiver on any network; the two sides meet through a public DHT')
     .option('--keep', 'allow several receivers, until Ctrl-C')
     .option('--web', 'for a phone on this network without p2pnode; not encrypted')
     .option('--with-secrets', 'also send private keys, .env, .ssh and the like from inside folders')
@@ -68,38 +77,50 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
       ? (await expandWildcards(typed, world)).map(path => typedPath('path', path, world))
       : [piped.path]
   if (flags.yes !== true) await confirmHome(context, 'send', paths)
-  await using node = await nodeForSend(context, flags)
+  const { keep = false, web = false, withSecrets = false, internet = false } = flags
+  if (!internet && flags.rendezvous !== undefined)
+    throw new CliError('usage', '--rendezvous needs --internet, too', { field: 'rendezvous' })
+  const across = internet && { internet, ...rendezvousOf(context, flags) }
+  await using node = await nodeForSend(context, internet ? { ...flags, outside: false } : flags)
   const progress: Progress<Shown> =
     out.json || out.quiet ? SILENT : await openProgressOf<Shown>(world.stderr, ({ text }) => text)
   const news = new News(note => {
     progress.stop()
     out.note(note)
   })
-  const { keep = false, web = false, withSecrets = false } = flags
-  using slowScan = setTimeout(() => out.note(t`listing the files`), SLOW_SCAN_MS)
+  using slowScan = setTimeout(
+    () => out.note(internet ? t`contacting the DHT, and listing the files` : t`listing the files`),
+    SLOW_SCAN_MS
+  )
   const checkBootstrap = async (): Promise<void> => {
     const warning = await bootstrapWarning(node.client)
     if (warning === undefined) return
     progress.stop()
     out.warn(warning)
   }
-  using _bootstrap = web
-    ? undefined
-    : setTimeout(() => {
-        checkBootstrap().catch(error => out.verbose && out.note(`bootstrap check: ${error}`))
-      }, BOOTSTRAP_MS)
+  using _bootstrap =
+    web || internet
+      ? undefined
+      : setTimeout(() => {
+          checkBootstrap().catch(error => out.verbose && out.note(`bootstrap check: ${error}`))
+        }, BOOTSTRAP_MS)
   let hasSentAll = false
   try {
     for await (const event of node.client.events('POST /sends', {
-      body: { paths, keep, ...(web && { web }), ...(withSecrets && { secrets: true }) }
+      body: { paths, keep, ...(web && { web }), ...(withSecrets && { secrets: true }), ...across }
     })) {
       out.event(event)
       if (event.type === 'code') {
         clearTimeout(slowScan)
         showExceptions(context, event)
         if (!out.json && !web) world.stdout.write(`${event.command}\n`)
-        if (!web) noteBootstrap(context, event.command, flags)
-        if (!web) await noteOnlyMembers(context, node.client)
+        if (event.rendezvous !== undefined) noteDht(context, event.command, event.rendezvous)
+        else if (!web) {
+          noteBootstrap(context, event.command, flags)
+          if (event.isLocalOnly)
+            out.note(t`this code works only on this network; for a receiver elsewhere, add --internet`)
+          await noteOnlyMembers(context, node.client)
+        }
         continue
       }
       if (event.type === 'web') {
@@ -128,6 +149,16 @@ function noteBootstrap({ out, world }: Context, command: string, { bootstrap }: 
   if (flags.length > 0)
     out.note(
       t`a receiver on another network needs your bootstrap address too: ${command + safe(flags.join(''))}`
+    )
+}
+
+function noteDht({ out }: Context, command: string, nodes: readonly string[]): void {
+  out.note(
+    t`this code works from anywhere: you meet through ${safe(dhtName(nodes))}, which sees IP addresses but no files`
+  )
+  if (nodes.length > 0)
+    out.note(
+      t`the receiver needs the same DHT: ${command + safe(nodes.map(node => ` --rendezvous ${node}`).join(''))}`
     )
 }
 

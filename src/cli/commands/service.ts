@@ -42,6 +42,12 @@ export function addServiceCommands(program: Command, run: Runner): void {
 async function install(context: Context, flags: StartFlags) {
   const { dataFolder, out, signal, world } = context
   const options = daemonOptions(flags, dataFolder, world)
+  if (options.join !== undefined)
+    throw new CliError(
+      'usage',
+      'a service does not store an invitation; save it in a file, and use --join-file',
+      { field: 'join' }
+    )
   const startedAt = Date.now()
   const { ActiveState } = await stateOf(context)
   if (ActiveState !== 'active' && (await runningNode(context)) !== undefined) {

@@ -17,7 +17,13 @@ import { rowsOf } from '../input/row-ranges.ts'
 import { collect, parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
 import type { Output } from '../output.ts'
-import { addOwnNodeOptions, type CommandNode, type OwnNodeFlags, withNode } from '../own-node.ts'
+import {
+  addOwnNodeOptions,
+  type CommandNode,
+  type OwnNodeFlags,
+  rendezvousOf,
+  withNode
+} from '../own-node.ts'
 import { noteRelayed } from '../reach-notes.ts'
 import { openProgress, progressText, queuePlace, SILENT } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
@@ -107,13 +113,16 @@ async function targetOf(
   flags: GetFlags
 ): Promise<{ target: string; isSent: boolean }> {
   const { typedTarget } = await import('../input/pasted.ts')
-  const { target, bootstrap } = await typedTarget(words, world, t`code: `)
+  const { target, bootstrap, rendezvous, isInternetCode } = await typedTarget(words, world, t`code: `)
   if (target.kind === 'nothing')
     throw new CliError('usage', 'a code is needed, such as 4821-apricot-fox-violin, or a link', {
       field: 'code'
     })
   if (bootstrap.length > 0)
     flags.bootstrap = [...(Array.isArray(flags.bootstrap) ? flags.bootstrap : []), ...bootstrap]
+  if (rendezvous.length > 0) flags.rendezvous ??= rendezvous
+  // It needs no second node: the connection to its sender has an identity of its own.
+  if (isInternetCode) Object.assign(flags, { isInternet: true, outside: false })
   return { target: target.text, isSent: target.kind === 'code' }
 }
 
@@ -130,11 +139,19 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
     context.out.streaming = false
     return await cat(context, { target, isSent }, flags)
   }
-  const body = getRequest(target, flags, context.world)
+  const body = {
+    ...getRequest(target, flags, context.world),
+    ...(flags.isInternet && rendezvousOf(context, flags))
+  }
   // Both are handed to one person, who may not be running a node.
   if (isSent || RESTRICTED_LINK.test(target))
-    return await withNode(context, flags, node => download(context, node, body, isSent), body)
-  return await download(context, { client: await context.client(), owner: 'user' }, body, isSent)
+    return await withNode(
+      context,
+      flags,
+      node => download(context, node, body, isSent && (flags.isInternet ? 'internet' : 'lan')),
+      body
+    )
+  return await download(context, { client: await context.client(), owner: 'user' }, body, false)
 }
 
 /** Queues all rows, then follows one after the other. One that fails does not stop the rest. */
@@ -175,15 +192,15 @@ async function download(
   { out, signal, world }: Context,
   { client: node, owner }: Pick<CommandNode, 'client' | 'owner'>,
   body: GetRequest,
-  isSent: boolean
+  code: 'lan' | 'internet' | false
 ): Promise<number> {
-  using silence = isSent
+  using silence = code
     ? setTimeout(
         () => out.note(t`no answer yet: the sender may be offline, or still reading its files`),
         SENDER_SILENCE_MS
       )
     : undefined
-  if (isSent) out.note(t`looking for the sender`)
+  if (code) out.note(code === 'lan' ? t`looking for the sender` : t`looking for the sender through the DHT`)
   const progress = out.json || out.quiet ? SILENT : await openProgress(world.stderr)
   let running: Extract<GetEvent, { type: 'progress' }> | undefined
   let told: string | null = null

@@ -1,10 +1,11 @@
 /**
  * Numbers in a text file, separated by lines, spaces, tabs, semicolons, commas or dashes.
  */
+
+import { readText } from '../../adapters/files/common/text-file.ts'
 import { parseDecimal } from '../../base/decimal.ts'
 import { CliError } from '../../client/errors.ts'
 import { MAX_VALUES_BYTES } from '../../node/api/limits.ts'
-import { readText } from './text-file.ts'
 
 type Form = [pattern: RegExp, reason: string]
 

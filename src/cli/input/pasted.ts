@@ -3,7 +3,8 @@
  */
 import { abortable } from '../../base/abort.ts'
 import { CliError } from '../../client/errors.ts'
-import { bootstrapIn, parseTarget, type Target } from '../../typed/parse-target.ts'
+import { isInternetCode } from '../../typed/code-text.ts'
+import { bootstrapIn, parseTarget, rendezvousIn, type Target } from '../../typed/parse-target.ts'
 import type { World } from '../world.ts'
 
 const MAX_INPUT_CHARS = 64 * 1024
@@ -14,6 +15,8 @@ export interface TypedTarget {
   target: Target
   /** Of a pasted command. */
   bootstrap: string[]
+  rendezvous: string[]
+  isInternetCode: boolean
 }
 
 /**
@@ -40,7 +43,8 @@ export async function typedTarget(
   }
   const isSeveral = 'isOneOfSeveral' in target && target.isOneOfSeveral
   if (isSeveral) throw new CliError('usage', 'this text contains several links or codes; give one at a time')
-  return { target, bootstrap: bootstrapIn(text) }
+  const isInternet = target.kind === 'code' && isInternetCode(target.text)
+  return { target, bootstrap: bootstrapIn(text), rendezvous: rendezvousIn(text), isInternetCode: isInternet }
 }
 
 /** All lines of a paste, or of a pipe. A pipe that stays open counts as finished when it pauses after a line. */

@@ -100,6 +100,7 @@ export function nodeStops(): NodeError {
  * - `behind-router`: nobody can call any of them, and no relay leads there
  * - `not-at-relay`: this node has a relay, but none of them has a reservation there
  * - `relay-used-up`: the relay between them and us passes on no more today
+ * - `random-ports`: they were found through the DHT, but the routers of both sides use random ports
  */
 export type SourceTrouble =
   | 'lied'
@@ -108,6 +109,7 @@ export type SourceTrouble =
   | 'behind-router'
   | 'not-at-relay'
   | 'relay-used-up'
+  | 'random-ports'
   | 'unreachable'
 
 const SOURCE_REASONS = {
@@ -116,8 +118,12 @@ const SOURCE_REASONS = {
   'behind-router': 'behind-routers',
   'not-at-relay': 'not-at-relay',
   'relay-used-up': 'relay-quota-used',
+  'random-ports': 'random-ports',
   unreachable: 'sources-unreachable'
 } as const
+
+export const RANDOM_PORTS =
+  'both sides are behind routers that use random ports, which rules out a direct connection; move one side to another network, or connect both to a node with a public address'
 
 /** @param who - one who has it */
 export function noSource(name: string, trouble: SourceTrouble, who = 'somebody'): NodeError {
@@ -130,9 +136,10 @@ export function noSource(name: string, trouble: SourceTrouble, who = 'somebody')
   const messages = {
     refused: `${name} has changed or is not shared with you; search for it again`,
     'not-dialled': `this node does not dial the peers that have ${name} (for example, because of --no-dial); connect to one with: p2pnode connect ADDRESS`,
-    'behind-router': `${who} has ${name}, but both nodes are behind routers that block inbound connections; both must be connected to the same public node, and that node must not use --relay off (see: p2pnode doctor)`,
+    'behind-router': `${who} has ${name}, but both nodes are behind routers that block inbound connections; both must be connected to the same public node, which must not use --relay off, or be in a group with the Internet option (see: p2pnode doctor)`,
     'not-at-relay': `${who} has ${name}, but cannot be reached through your relay; that node may be offline or use another relay, or the relay may be full`,
     'relay-used-up': `${who} has ${name}, but the relay between you has used up its daily quota; try again later (the quota refills over 24 hours), or ask the owner of the relay to stop it and start it with a larger --relay SIZE; a direct connection has no quota (p2pnode doctor shows how to get one)`,
+    'random-ports': `${who} has ${name}, but ${RANDOM_PORTS}`,
     unreachable: `no source of ${name} could be reached`
   }
   return new NodeError({ code: 'no-source', reason: SOURCE_REASONS[trouble], message: messages[trouble] })

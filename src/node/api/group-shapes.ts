@@ -22,7 +22,16 @@ const force = z
   .optional()
   .meta({ description: 'proceed even if a last copy would become unreachable' })
 
-export const groupCreateSchema = z.strictObject({ name, force })
+export const groupCreateSchema = z.strictObject({
+  name,
+  force,
+  internet: z.boolean().optional().meta({ description: 'let members find each other through a DHT' })
+})
+export const groupInternetBodySchema = z.strictObject({
+  on: z
+    .boolean()
+    .meta({ description: "the founder switches the group's option; another member answers for this node" })
+})
 export const groupLabelSchema = z.strictObject({ label: name })
 export const groupMemberParamsSchema = z.strictObject({
   label: z
@@ -63,8 +72,18 @@ export const groupRestoreBodySchema = z.strictObject({
 })
 export type RestoreOptions = Omit<z.infer<typeof groupRestoreBodySchema>, 'path'>
 
+/** Bootstrap nodes of a DHT, as HOST:PORT; empty for the public DHT. */
+const rendezvous = z.array(z.string())
+
 export const groupSchema = z
-  .object({ id: z.string(), name: z.string(), isFounder: z.boolean(), isRemoved: z.boolean() })
+  .object({
+    id: z.string(),
+    name: z.string(),
+    isFounder: z.boolean(),
+    isRemoved: z.boolean(),
+    /** Present while the group's Internet option is on. This node uses the DHT only in the state `on`. */
+    internet: z.object({ state: z.enum(['on', 'asking', 'declined']), rendezvous }).optional()
+  })
   .meta({ id: 'Group' })
 export type Group = z.infer<typeof groupSchema>
 
@@ -76,7 +95,14 @@ export const joinedGroupSchema = groupSchema.extend({
 })
 export type JoinedGroup = z.infer<typeof joinedGroupSchema>
 
-export const invitationSchema = z.object({ label: z.string(), link: z.string() })
+export const invitationSchema = z.object({
+  label: z.string(),
+  link: z.string(),
+  /** Present if the link works only on this node's network. */
+  isLocalOnly: z.literal(true).optional(),
+  /** Present if joining with it uses a DHT. */
+  rendezvous: rendezvous.optional()
+})
 export type Invitation = z.infer<typeof invitationSchema>
 
 const strandedSchema = z.object({
@@ -117,7 +143,9 @@ export const groupPreviewSchema = z.object({
   shares: z.array(exposedShareSchema),
   /** Names of the values that members can aggregate. */
   values: z.array(z.string()),
-  stranded: z.array(strandedSchema)
+  stranded: z.array(strandedSchema),
+  /** Present if joining makes this node use a DHT. */
+  rendezvous: rendezvous.optional()
 })
 export type GroupPreview = z.infer<typeof groupPreviewSchema>
 
@@ -134,9 +162,19 @@ export const groupMemberSchema = z
     confirmations: z.object({ confirmed: z.number(), members: z.number() }).optional(),
     /** Only in the response to a removal: this node's puts that no other holder has. Without `hasOriginal`, they are out of reach. */
     lastCopies: z.array(z.object({ cid: z.string(), name: z.string(), hasOriginal: z.boolean() })).optional(),
-    /** Those that this node has been connected to, and itself. */
+    /** Including this node, and devices that only other members have met. */
     devices: z.array(
-      z.object({ peerId: z.string(), nickname: z.string().nullable(), isConnected: z.boolean() })
+      z.object({
+        peerId: z.string(),
+        nickname: z.string().nullable(),
+        isConnected: z.boolean(),
+        /** Connected to this node, or to a member that this node can reach. */
+        isOnline: z.boolean(),
+        /** Of a device that is offline: ms since the epoch. Absent if it is unknown. */
+        lastSeenAt: z.number().optional(),
+        /** That it shares with all members, once it has said so. */
+        files: z.number().optional()
+      })
     )
   })
   .meta({ id: 'GroupMember' })
@@ -151,7 +189,9 @@ export interface SwitchOptions {
 export interface GroupApi {
   /** Null in the open network. */
   current(): Group | null
-  create(name: string, options?: SwitchOptions): Promise<Group>
+  create(name: string, options?: SwitchOptions & { internet?: boolean | undefined }): Promise<Group>
+  /** The founder switches the group's Internet option. Any other member decides whether this node takes part. */
+  setInternet(isOn: boolean): Promise<Group>
   /** Founder only. The link is a secret, and works for any number of devices. */
   invite(label: string): Promise<Invitation>
   /** What joining would expose and strand. Changes nothing and dials nobody. */

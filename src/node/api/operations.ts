@@ -236,7 +236,7 @@ export const OPERATIONS = {
   'POST /content/:cid/receipt': {
     summary: 'reports to the sender of a code that the file was read and saved',
     params: requests.contentParamsSchema,
-    query: requests.contentQuerySchema.pick({ timeoutMs: true }),
+    query: requests.contentQuerySchema.pick({ timeoutMs: true, rendezvous: true }),
     output: z.object({ confirmed: z.literal(true) })
   },
   'GET /content/:cid/ticket': {
@@ -373,6 +373,11 @@ export const OPERATIONS = {
     status: 201,
     output: group.groupSchema
   },
+  'PUT /group/internet': {
+    summary: 'lets members find each other through a DHT, or ends that',
+    body: group.groupInternetBodySchema,
+    output: group.groupSchema
+  },
   'POST /group/invitations': {
     summary: 'creates a secret invitation link',
     body: group.groupLabelSchema,
@@ -390,7 +395,7 @@ export const OPERATIONS = {
     output: group.joinedGroupSchema
   },
   'GET /group/members': {
-    summary: 'invitations, and the devices seen for each',
+    summary: 'invitations, and the devices of each with their online state',
     role: 'viewer',
     output: z.object({ members: z.array(group.groupMemberSchema) })
   },

@@ -5,6 +5,7 @@
 
 import { isAbsolute } from 'node:path'
 import * as z from 'zod'
+import { isRendezvousNode, MAX_RENDEZVOUS_NODES } from '../../base/rendezvous-nodes.ts'
 import {
   MAX_COPIES,
   MAX_PATH_BYTES,
@@ -85,6 +86,16 @@ export const searchQuerySchema = z.object({
 export type SearchRequest = z.infer<typeof searchQuerySchema>
 export type SearchStrategy = NonNullable<SearchRequest['strategy']>
 
+const rendezvous = z
+  .array(z.string().refine(isRendezvousNode, 'must be HOST:PORT, with a host name or an IPv4 address'))
+  .min(1)
+  .max(MAX_RENDEZVOUS_NODES)
+  .optional()
+  .meta({
+    description: 'for an Internet code: bootstrap nodes of the DHT, in place of the setting rendezvous',
+    examples: [['dht.example.org:49737']]
+  })
+
 export const getBodySchema = z.object({
   target: z
     .string()
@@ -131,7 +142,8 @@ export const getBodySchema = z.object({
     .min(1)
     .max(MAX_GET_MS)
     .optional()
-    .meta({ description: 'how long to look for a source', examples: [30_000] })
+    .meta({ description: 'how long to look for a source', examples: [30_000] }),
+  rendezvous
 })
 export type GetRequest = z.infer<typeof getBodySchema>
 export type OnExists = NonNullable<GetRequest['onExists']>
@@ -156,6 +168,12 @@ export const contentQuerySchema = z.object({
     .stringbool()
     .optional()
     .meta({ description: 'neither keeps nor shares the file', examples: ['true'] }),
+  rendezvous: z
+    .string()
+    .transform(text => text.split(','))
+    .pipe(rendezvous.unwrap())
+    .optional()
+    .meta({ description: 'as for a download, separated by commas', examples: ['dht.example.org:49737'] }),
   ticket: z.string().optional().meta({ description: 'a ticket for this content, used instead of the token' })
 })
 export type ReadRequest = Pick<GetRequest, 'target'> & Omit<z.infer<typeof contentQuerySchema>, 'ticket'>
@@ -220,7 +238,16 @@ export const sendBodySchema = z.object({
     .boolean()
     .optional()
     .meta({ description: 'also serve browsers on the LAN, without encryption', examples: [true] }),
-  secrets: shareBodySchema.shape.secrets
+  secrets: shareBodySchema.shape.secrets,
+  internet: z
+    .boolean()
+    .optional()
+    .meta({ description: 'a code that works from any network, through a DHT', examples: [false] }),
+  outside: z
+    .boolean()
+    .optional()
+    .meta({ description: 'in a group: a code for a non-member on this network', examples: [false] }),
+  rendezvous
 })
 export type SendRequest = z.infer<typeof sendBodySchema>
 

@@ -14,7 +14,8 @@ const time = z.number()
 
 /** How others reach this node. */
 const reachSchema = z.object({
-  by: z.enum(['address', 'relay', 'lan']),
+  /** `rendezvous`: members find it through a DHT, which needs the group's Internet option. */
+  by: z.enum(['address', 'relay', 'rendezvous', 'lan']),
   /** In words. */
   detail: z.string(),
   /** Who called its public address last. */
@@ -342,6 +343,10 @@ export const sendEventSchema = z.discriminatedUnion('type', [
     type: z.literal('code'),
     code: z.string(),
     command: z.string(),
+    /** Present if only a receiver on this node's network can find the sender. */
+    isLocalOnly: z.literal(true).optional(),
+    /** Of an Internet code: the DHT's bootstrap nodes, which the receiver needs too. Empty for the public DHT. */
+    rendezvous: z.array(z.string()).optional(),
     /** Everything that is left out, and why; absent when nothing is. */
     errors: z.array(shareErrorSchema).optional(),
     /** Arguments that are sent under a numbered name, because another one has theirs. */

@@ -89,6 +89,8 @@ export interface DownloadRecord extends FileTask {
   unmatched?: string[] | undefined
   /** The code of its send, kept until it is done: the sender expects a receipt after a restart, too. */
   code?: string | undefined
+  /** Of an Internet code: the DHT that was named for it. */
+  rendezvous?: string[] | undefined
   /** The source's name for it, when `target` has a portable form of that name. */
   sourceName?: string
   renamed?: RenamedFile[]
@@ -131,6 +133,7 @@ export function newRecord(
     finish: key !== undefined ? 'decrypt' : target.restricted ? 'keep-private' : 'hold',
     key,
     code: request.code,
+    ...(request.code !== undefined && request.rendezvous && { rendezvous: request.rendezvous }),
     path: null,
     // Otherwise the run would start by requesting all nodes of the root, to learn whether it is a file.
     ...(request.copy !== undefined && { isFolder: true }),

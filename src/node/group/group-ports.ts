@@ -3,6 +3,7 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { Ticket } from '../../wire/group-message.ts'
+import type { InternetState } from './internet-option.ts'
 
 /** A group and an invitation are each identified by the PeerId of their key. */
 export interface GroupState {
@@ -16,9 +17,11 @@ export interface GroupState {
   /** Oldest first. */
   devices: Array<{ peer: PeerKey; invitation: PeerKey }>
   founder?: { secret: Uint8Array; invitations: Array<{ id: PeerKey; label: string }> } | undefined
+  /** Absent if the group has never used a DHT. */
+  internet?: InternetState | undefined
 }
 
-export type StatementKind = 'invitation' | 'membership' | 'removals'
+export type StatementKind = 'invitation' | 'membership' | 'removals' | 'internet' | 'device'
 
 /** A secret is the 32-byte seed of an Ed25519 key. */
 export interface GroupSeals {

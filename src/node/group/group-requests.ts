@@ -2,8 +2,8 @@
  * The group commands.
  */
 import type * as z from 'zod'
-import type { PeerKey } from '../../base/ports.ts'
-import { problemOf } from '../../base/reasons.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
+import { problemOf, withReason } from '../../base/reasons.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { formatInvitation, MAX_INVITATION_ADDRESSES, MAX_INVITATIONS } from '../../wire/group-message.ts'
 import type { NodeApi, Replica } from '../api/api.ts'
@@ -28,8 +28,10 @@ import { temporaryNode } from '../temporary-node.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { GroupState } from './group-ports.ts'
+import { type InternetState, internetUse, invitedTo, rendezvousSecret } from './internet-option.ts'
 import { Membership } from './membership.ts'
 import { namedMember } from './named-member.ts'
+import type { Roster } from './roster.ts'
 import type { Statements } from './statements.ts'
 
 const FOUNDER_LABEL = 'founder'
@@ -46,13 +48,25 @@ export interface GroupRequestPorts {
   node(): NodeApi
   hasContent(cid: string): boolean
   nicknameOf(peer: PeerKey): string | undefined
+  filesOf(peer: PeerKey): number | undefined
+  /** Up to date. */
+  roster(): Pick<Roster, 'isOnline' | 'lastSeenAt'>
   /** Where a newcomer can reach a member, best first. */
   addresses(): Promise<string[]>
+  /** Whether one of these addresses works from another network. */
+  isPublic(addresses: readonly string[]): boolean
+  /** The setting: bootstrap nodes of the DHT. */
+  rendezvous(): readonly string[]
+  /** @throws NodeError `unreachable` that says why this DHT cannot be used */
+  checkDht(nodes: readonly string[]): Promise<void>
+  /** Resolves when a change of the Internet option has been passed on to the neighbours, and applied. */
+  settleInternet(): Promise<void>
+  clock: Clock
   isAddress(text: string): boolean
   /** What the data folder has kept from an earlier membership. */
   earlier(group: PeerKey): Promise<GroupState | undefined>
   /** Shows a ticket at these addresses, from a host that serves nothing. True if a member admitted it. */
-  probe(membership: Membership, addresses: string[]): Promise<boolean>
+  probe(membership: Membership, addresses: string[], usesDht: boolean): Promise<boolean>
   /** @throws NodeError `disk` when the node could not start again after a switch */
   checkSpace(): Promise<void>
   /**
@@ -95,7 +109,7 @@ export class GroupRequests implements GroupApi {
     return this.#ports.membership?.view() ?? null
   }
 
-  create(typed: string, options: SwitchOptions = {}): Promise<Group> {
+  create(typed: string, options: Parameters<GroupApi['create']>[1] = {}): Promise<Group> {
     return this.#change(async () => {
       const { statements, self } = this.#ports
       refuseInvitation('name', typed)
@@ -107,10 +121,46 @@ export class GroupRequests implements GroupApi {
       const own = await statements.invite(secret)
       const founder = { secret, invitations: [{ id: own.id, label: FOUNDER_LABEL }] }
       const ticket = await statements.ticket(id, own, self)
-      const state = { id, name, ticket, addresses: [], removals: [], devices: [], founder }
+      const internet = options.internet === true ? await this.#signInternet(secret, true) : undefined
+      if (internet !== undefined) await this.#ports.checkDht(internet.nodes)
+      const state = { id, name, ticket, addresses: [], removals: [], devices: [], founder, internet }
       await this.#switchTo(name, `creating the group ${name}`, async () => state)
-      return { id, name, isFounder: true, isRemoved: false }
+      const view = internet && { internet: { state: 'on' as const, rendezvous: internet.nodes } }
+      return { id, name, isFounder: true, isRemoved: false, ...view }
     })
+  }
+
+  setInternet(isOn: boolean): Promise<Group> {
+    return this.#inTurn(async () => {
+      if (typeof isOn !== 'boolean') throw badInput('on', 'on must be true or false')
+      const membership = this.#membership()
+      const { founder, name, internet: now } = membership.state
+      if (!isOn && now?.isOn !== true) return membership.view()
+      if (founder === undefined && now?.isOn !== true)
+        throw new NodeError({
+          code: 'forbidden',
+          message: `only the founder of ${name} can turn its Internet option on; if they have, ask them for a new invitation`
+        })
+      const next =
+        founder === undefined && now !== undefined
+          ? { ...now, answer: { isYes: isOn, nodes: now.nodes } }
+          : await this.#signInternet(this.#founder('invite').secret, isOn, now)
+      if (isOn) await this.#ports.checkDht(next.nodes)
+      await membership.setInternet(next)
+      await this.#ports.settleInternet()
+      return membership.view()
+    })
+  }
+
+  /** Without the setting `rendezvous`, a group keeps the DHT that it is using. */
+  async #signInternet(secret: Uint8Array, isOn: boolean, now?: InternetState): Promise<InternetState> {
+    const { statements, clock } = this.#ports
+    const rendezvous = this.#ports.rendezvous()
+    const nodes = !isOn ? [] : rendezvous.length > 0 || now?.isOn !== true ? [...rendezvous] : now.nodes
+    const seq = Math.max((now?.seq ?? 0) + 1, Math.floor(clock.now()))
+    const option = { seq, isOn, secret: rendezvousSecret(secret), nodes }
+    const statement = await statements.internetStatement(secret, option)
+    return { ...option, statement, answer: { isYes: isOn, nodes } }
   }
 
   invite(typed: string): Promise<Invitation> {
@@ -125,15 +175,17 @@ export class GroupRequests implements GroupApi {
         throw conflict(`a group can issue at most ${MAX_INVITATIONS} invitations`)
       const { id, ...credentials } = await this.#ports.statements.invite(secret)
       const addresses = (await this.#ports.addresses()).slice(0, MAX_INVITATION_ADDRESSES)
-      const link = formatInvitation({ ...credentials, name: membership.view().name, addresses })
+      const rendezvous = internetUse(membership.internet) === 'on' ? membership.internet : undefined
+      const link = formatInvitation({ ...credentials, name: membership.view().name, addresses, rendezvous })
       // An invitation that is not on disk could never be revoked.
       await membership.addInvitation(id, label)
-      return { label, link }
+      if (rendezvous !== undefined) return { label, link, rendezvous: rendezvous.nodes }
+      return { label, link, ...(!this.#ports.isPublic(addresses) && { isLocalOnly: true as const }) }
     })
   }
 
   async preview(text: string): Promise<GroupPreview> {
-    const { group, name } = await this.#ports.statements.readLink(text)
+    const { group, name, rendezvous } = await this.#ports.statements.readLink(text)
     this.#refuseOtherGroup(group)
     const node = this.#ports.node()
     return {
@@ -144,7 +196,8 @@ export class GroupRequests implements GroupApi {
       stranded:
         this.#ports.membership === undefined
           ? (await this.#stranded()).map(({ cid, name, isOwn }) => ({ cid, name, isOwn }))
-          : []
+          : [],
+      ...(rendezvous && { rendezvous: rendezvous.nodes })
     }
   }
 
@@ -157,17 +210,26 @@ export class GroupRequests implements GroupApi {
       const earlier = membership?.state ?? (await this.#ports.earlier(id))
       const addresses = link.addresses.filter(each => this.#ports.isAddress(each) && !each.endsWith(self))
       const ticket = await statements.ticket(id, link, self)
-      const state = { removals: [], devices: [], ...earlier, id, name, ticket, addresses }
+      const internet = invitedTo(link.rendezvous, earlier?.internet, membership !== undefined)
+      const state = { removals: [], devices: [], ...earlier, id, name, ticket, addresses, internet }
       const trial = await Membership.open(state, { self, statements, save: async () => {}, onError })
       const refuseRevoked = (): void => {
         if (trial.view().isRemoved) throw revoked(name, 'nothing was changed')
       }
       refuseRevoked()
+      const dhtFailure =
+        link.rendezvous && (await this.#ports.checkDht(link.rendezvous.nodes).catch(problemOf))
       let isAdmitted = false
       // A member may take seconds to answer, and the old network is not served meanwhile.
       await this.#switchTo(name, `joining the group ${name}`, async () => {
-        isAdmitted = await this.#ports.probe(trial, addresses)
+        isAdmitted = await this.#ports.probe(trial, addresses, link.rendezvous !== undefined && !dhtFailure)
         refuseRevoked()
+        if (dhtFailure && !isAdmitted && options.force !== true)
+          throw new NodeError({
+            code: 'unreachable',
+            ...withReason(dhtFailure.reason),
+            message: `no member could be reached, because ${dhtFailure.message}; to join anyway and keep trying, use --force`
+          })
         return trial.state
       })
       const isConnected = await this.#ports.firstContact(isAdmitted)
@@ -186,8 +248,9 @@ export class GroupRequests implements GroupApi {
   }
 
   async members(): Promise<GroupMember[]> {
-    const { self, nicknameOf } = this.#ports
+    const { self, nicknameOf, filesOf } = this.#ports
     const membership = this.#membership()
+    const roster = this.#ports.roster()
     const { founder, devices } = membership.state
     const labels = new Map(founder?.invitations.map(({ id, label }) => [id, label]))
     const seen = Map.groupBy(devices, ({ invitation }) => invitation)
@@ -195,11 +258,17 @@ export class GroupRequests implements GroupApi {
       id,
       label: labels.get(id) ?? null,
       isRemoved: membership.removed.has(id),
-      devices: (seen.get(id) ?? []).map(({ peer }) => ({
-        peerId: peer,
-        nickname: nicknameOf(peer) ?? null,
-        isConnected: peer === self || (membership.isMember(peer) && membership.isConnected(peer))
-      }))
+      devices: (seen.get(id) ?? []).map(({ peer }) => {
+        const [lastSeenAt, files] = [roster.lastSeenAt(peer), filesOf(peer)]
+        return {
+          peerId: peer,
+          nickname: nicknameOf(peer) ?? null,
+          isConnected: peer === self || (membership.isMember(peer) && membership.isConnected(peer)),
+          isOnline: roster.isOnline(peer),
+          ...(lastSeenAt !== undefined && { lastSeenAt }),
+          ...(files !== undefined && { files })
+        }
+      })
     }))
     const others = members.filter(
       ({ id, isRemoved, devices }) => !isRemoved && (id !== membership.invitation || devices.length > 1)

@@ -8,6 +8,7 @@ import { nodeStops } from '../api/errors.ts'
 import type { Group } from '../api/group-shapes.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import type { GroupState } from './group-ports.ts'
+import { type InternetState, internetUse, supersedes } from './internet-option.ts'
 import type { Statements } from './statements.ts'
 
 /** Per invitation, because its holder can make any number of tickets. */
@@ -21,6 +22,8 @@ export interface MembershipPorts {
   onError(error: unknown): void
 }
 
+export type MembershipChange = 'devices' | 'removals' | 'internet'
+
 export type Verdict = 'member' | 'removed' | 'stranger'
 
 export class Membership {
@@ -30,7 +33,7 @@ export class Membership {
   readonly invitation: PeerKey
   readonly #devices: Map<PeerKey, PeerKey>
   readonly #removed = new Set<PeerKey>()
-  readonly #listeners: Array<(change: 'devices' | 'removals') => void> = []
+  readonly #listeners: Array<(change: MembershipChange) => void> = []
   /** The number of removals behind each digest that this node has had. They only grow, in the order of `#removed`. */
   readonly #sizes = new Map<string, number>()
   /** How many of the removals each device has confirmed in this run. */
@@ -75,6 +78,14 @@ export class Membership {
     return { ...this.#state, removals: this.removals, devices }
   }
 
+  get devices(): Iterable<PeerKey> {
+    return this.#devices.keys()
+  }
+
+  get internet(): InternetState | undefined {
+    return this.#state.internet
+  }
+
   get ticket(): Ticket {
     return this.#state.ticket
   }
@@ -94,7 +105,10 @@ export class Membership {
 
   view(): Group {
     const { id, name, founder } = this.#state
-    return { id, name, isFounder: founder !== undefined, isRemoved: this.#removed.has(this.invitation) }
+    const isRemoved = this.#removed.has(this.invitation)
+    const use = isRemoved ? undefined : internetUse(this.internet)
+    const internet = use && { state: use, rendezvous: this.internet?.nodes ?? [] }
+    return { id, name, isFounder: founder !== undefined, isRemoved, ...(internet && { internet }) }
   }
 
   /** The peer has shown a ticket, and neither its invitation nor this node's is revoked. */
@@ -149,6 +163,27 @@ export class Membership {
     }
   }
 
+  /** Keeps the user's answer. An older statement changes nothing, and one that the group has not signed is ignored. */
+  async mergeInternet(statement: Uint8Array): Promise<void> {
+    const option = await this.#ports.statements.internetOption(statement, this.#state.id)
+    if (option === undefined)
+      return this.#ports.onError(new Error('a peer sent an Internet option that the group has not signed'))
+    if (!supersedes(option, this.internet)) return
+    this.#state.internet = { ...option, statement, answer: this.internet?.answer }
+    this.#changed('internet')
+  }
+
+  /** Takes effect once it is stored. @throws NodeError `disk` */
+  async setInternet(internet: InternetState): Promise<void> {
+    const before = this.internet
+    this.#state.internet = internet
+    await this.save().catch(error => {
+      this.#state.internet = before
+      throw error
+    })
+    for (const listener of this.#listeners) listener('internet')
+  }
+
   /** @throws NodeError `disk` */
   async addInvitation(id: PeerKey, label: string): Promise<void> {
     const invitations = this.#state.founder?.invitations ?? []
@@ -174,7 +209,7 @@ export class Membership {
     await this.#saved
   }
 
-  onChange(listener: (change: 'devices' | 'removals') => void): void {
+  onChange(listener: (change: MembershipChange) => void): void {
     this.#listeners.push(listener)
   }
 
@@ -195,7 +230,7 @@ export class Membership {
     return true
   }
 
-  #changed(change: 'devices' | 'removals'): void {
+  #changed(change: MembershipChange): void {
     // `save` logs its failure.
     this.save().catch(() => undefined)
     for (const listener of this.#listeners) listener(change)

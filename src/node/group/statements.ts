@@ -1,5 +1,5 @@
 /**
- * The signed statements of a group: invitations, tickets and removal lists.
+ * The signed statements of a group: invitations, tickets, removal lists and the Internet option.
  */
 
 import type { PeerKey } from '../../base/ports.ts'
@@ -11,6 +11,11 @@ import {
   type Ticket
 } from '../../wire/group-message.ts'
 import { peerFromBytes, peerToBytes } from '../../wire/ids.ts'
+import {
+  decodeInternetOption,
+  encodeInternetOption,
+  type InternetOption
+} from '../../wire/members-message.ts'
 import { badInput, NodeError } from '../api/errors.ts'
 import type { GroupSeals, GroupState } from './group-ports.ts'
 
@@ -97,6 +102,16 @@ export class Statements {
 
   removalList(groupSecret: Uint8Array, ids: Iterable<PeerKey>): Promise<Uint8Array> {
     return this.seals.seal('removals', groupSecret, joined([...ids].sort()))
+  }
+
+  internetStatement(groupSecret: Uint8Array, option: InternetOption): Promise<Uint8Array> {
+    return this.seals.seal('internet', groupSecret, encodeInternetOption(option))
+  }
+
+  /** Undefined unless the group has signed the statement. @throws WireError */
+  async internetOption(statement: Uint8Array, group: PeerKey): Promise<InternetOption | undefined> {
+    const opened = await this.seals.open('internet', statement)
+    return opened?.signer === group ? decodeInternetOption(opened.payload) : undefined
   }
 
   /** Undefined unless the group has signed the list. */

@@ -122,6 +122,7 @@ export class GuestNode implements GuestApi {
 
   async *get(request: GetRequest, options: AskOptions): AsyncGenerator<GetEvent> {
     if (request.update) throw badInput('update', 'only an administrator can update a download')
+    refuseRendezvous(request)
     const { target, name } = await this.#resolve(request.target, options)
     const output = await this.#outputFor(name)
     const earlier = new Set(this.#node.downloads().map(({ id }) => id))
@@ -135,6 +136,7 @@ export class GuestNode implements GuestApi {
   }
 
   async openContent(request: ReadRequest, options: AskOptions): Promise<Content> {
+    refuseRendezvous(request)
     if (this.#checkDownloaded(request.target))
       return await this.#node.openContent(request, { ...options, publicOnly: true })
     const { target } = await this.#resolve(request.target, options)
@@ -248,6 +250,10 @@ export class GuestNode implements GuestApi {
     if (this.#policy.mayChange(id)) return id
     throw new NodeError({ code: 'forbidden', message: `download ${id} was not started by your account` })
   }
+}
+
+function refuseRendezvous({ rendezvous }: { rendezvous?: string[] | undefined }): void {
+  if (rendezvous !== undefined) throw badInput('rendezvous', 'only an administrator can choose the DHT')
 }
 
 function isSecret(target: string): boolean {

@@ -64,6 +64,8 @@ export class Supervisor {
   readonly #shunned: Set<PeerKey>
   /** Connected peers that have no free neighbour slot. */
   readonly #full = new Set<PeerKey>()
+  /** Why the last dial of each bootstrap address failed. */
+  readonly bootstrapFailures = new Map<string, string>()
   #signal: AbortSignal | undefined
   #wasRefused = false
   #startedAt = 0
@@ -231,9 +233,14 @@ export class Supervisor {
 
   /** A mistyped address would else look like an empty network. Told once, as it is dialled for ever. */
   #warnOfFirstFailure({ address, failures }: Candidate, reason: string): void {
-    if (this.#signal?.aborted !== false || failures > 0 || address === undefined) return
-    if (this.#options.bootstrap.includes(address))
-      this.#options.warn(`cannot connect to ${address} yet, retrying: ${reason}`)
+    if (
+      this.#signal?.aborted !== false ||
+      address === undefined ||
+      !this.#options.bootstrap.includes(address)
+    )
+      return
+    this.bootstrapFailures.set(address, reason)
+    if (failures === 0) this.#options.warn(`cannot connect to ${address} yet, retrying: ${reason}`)
   }
 
   #openLinks(contacts: ReadonlyMap<PeerKey, Contact>): void {

@@ -7,6 +7,15 @@ import { bootstrapAdvice, firewallAdvice, LISTEN, mayBeFirewalled, type ReachFac
 
 const ONLINE = 'not needed now, because this node is connected to other peers. Before the next start, '
 
+const NO_MEMBER = 'no other member of the group is running on this LAN, and members elsewhere cannot be found'
+const ALONE = {
+  open: 'start another node on this LAN, or start this one with --bootstrap and the address of a running node',
+  off: NO_MEMBER,
+  unanswered: NO_MEMBER,
+  failing: NO_MEMBER,
+  on: 'no other member of the group has been found, on this LAN or through the DHT; check that one is running'
+}
+
 export function networkChecks(
   { addresses, neighbours, reach, warningDetails }: Status,
   facts: ReachFacts
@@ -17,8 +26,7 @@ export function networkChecks(
     : ''
   const none =
     (facts.bootstrap ?? []).length === 0
-      ? 'start another node on this LAN, or start this one with --bootstrap and the address of a running node' +
-        firewall
+      ? ALONE[facts.internet?.state ?? 'open'] + firewall
       : (unreached ?? 'the bootstrap node is connected, but has not accepted this node as a neighbour')
   const listening = addresses.join(', ') || 'on no address: check --listen, and whether the port is in use'
   // Loopback is a valid choice for a node that has neighbours there.
@@ -47,7 +55,7 @@ export function networkChecks(
       : []),
     {
       name: 'reachable',
-      ok: reach.test?.succeeded !== false || reach.by === 'relay',
+      ok: reach.test?.succeeded !== false || reach.by === 'relay' || reach.by === 'rendezvous',
       detail: advice === null ? reach.detail : `${reach.detail}. To improve this, ${advice}`
     },
     ...warningDetails.map(({ message, reason }) => ({

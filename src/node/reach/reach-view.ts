@@ -1,8 +1,10 @@
 /**
  * How others reach this node, in words: who has tried, and the one thing that would make it better. Pure.
  */
+
 import { formatBytes } from '../../base/format-bytes.ts'
 import type { PeerKey } from '../../base/ports.ts'
+import { dhtName } from '../../base/rendezvous-nodes.ts'
 import type { QuotaUse } from '../../reach/relay-quota.ts'
 import type { ReachView } from '../api/api.ts'
 
@@ -23,12 +25,20 @@ export interface HostFacts {
   isLoopbackOnly?: boolean
   /** The machine is on a network, and has no IPv4 address there. */
   isIPv6Only?: boolean
-  bootstrap?: readonly { address: string; isConnected: boolean }[]
+  /** `refusal`: the node there has answered, but is in another network. */
+  bootstrap?: readonly { address: string; isConnected: boolean; refusal?: string }[]
   /** The name of a proxy variable that is set. Its value may contain a password. */
   proxyVariable?: string | undefined
 }
 
+/** Of a member. `unanswered`: the group's option is on, but this node's user has not agreed to it. */
+export type InternetFacts =
+  | { state: 'off' | 'unanswered' | 'failing' }
+  | { state: 'on'; nodes: readonly string[] }
+
 export interface ReachFacts extends HostFacts {
+  /** Undefined in the open network. */
+  internet?: InternetFacts | undefined
   router?: RouterObstacle | undefined
   /** It tells an address on the Internet. */
   hasAddress: boolean
@@ -61,7 +71,9 @@ const CARRIER_GRADE = /^100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])\./
 export function reachView(facts: ReachFacts, nameOf: (peer: PeerKey) => string, now: number): ReachView {
   const { hasAddress, test, relays, randomPorts, isLoopbackOnly } = facts
   const tried = test && { peerId: test.by, at: test.at, succeeded: test.succeeded }
-  const by = hasAddress && test?.succeeded !== false ? 'address' : relays.length > 0 ? 'relay' : 'lan'
+  const dht = facts.internet?.state === 'on' ? dhtName(facts.internet.nodes) : undefined
+  const indirectly = relays.length > 0 ? 'relay' : dht === undefined ? 'lan' : 'rendezvous'
+  const by = hasAddress && test?.succeeded !== false ? 'address' : indirectly
   const [who, when] = test === undefined ? ['', ''] : [nameOf(test.by), ago(now - test.at)]
   const failed =
     hasAddress && test?.succeeded === false ? `; ${who} could not connect to its public address ${when}` : ''
@@ -74,6 +86,7 @@ export function reachView(facts: ReachFacts, nameOf: (peer: PeerKey) => string, 
         ? 'possibly from anywhere (not tested yet)'
         : `from anywhere (confirmed by ${who} ${when})`) + relayOff,
     relay: `from anywhere, directly or through the ${relays.length === 1 ? 'relay' : 'relays'} ${relays.map(nameOf).join(' and ')}, within a daily quota${failed}${randomPortsNote(randomPorts, nameOf)}`,
+    rendezvous: `from anywhere, by members, through ${dht}`,
     lan: `from this ${isLoopbackOnly ? 'machine' : 'LAN'} only${failed}`
   }
   const missing = unreachedBootstrap(facts)
@@ -108,6 +121,11 @@ export function unreachedBootstrap({ bootstrap = [] }: HostFacts): string[] {
   return bootstrap.filter(({ isConnected }) => !isConnected).map(({ address }) => address)
 }
 
+/** Whether only a receiver on this node's own network can look up its codes. */
+export function isLocalOnly({ isOnline, bootstrap = [], internet }: ReachFacts): boolean {
+  return !isOnline && bootstrap.length === 0 && internet?.state !== 'on'
+}
+
 /** It has a public address, and nothing shows that peers can dial it. */
 export function mayBeFirewalled({ hasAddress, test, hasInbound }: ReachFacts): boolean {
   return hasAddress && test?.succeeded !== true && hasInbound !== true
@@ -126,6 +144,9 @@ export function bootstrapAdvice(facts: ReachFacts): string | undefined {
   const { bootstrap = [], proxyVariable, isOnline, isIPv6Only } = facts
   const missing = unreachedBootstrap(facts)
   if (missing.length === 0) return undefined
+  const refused = bootstrap.find(({ isConnected, refusal }) => !isConnected && refusal !== undefined)
+  if (refused !== undefined)
+    return `join the same network as the bootstrap node ${refused.address}, or make it join yours with an invitation (p2pnode group invite, p2pnode group join): ${refused.refusal}`
   const problem = `cannot reach the bootstrap ${missing.length === 1 ? 'address' : 'addresses'} ${missing.join(', ')}`
   if (isIPv6Only && missing.every(address => /^\/ip4\/(?!127\.)/.test(address)))
     return `start with an IPv6 bootstrap address: this machine has no IPv4 address, so it ${problem}`
@@ -137,6 +158,7 @@ export function bootstrapAdvice(facts: ReachFacts): string | undefined {
 function adviceFor(facts: ReachFacts, by: ReachView['by']): string | null {
   const { hasAddress, router, findsPaths, isOnline, isLoopbackOnly, bootstrap = [] } = facts
   const unreached = isOnline ? undefined : bootstrapAdvice(facts)
+  if (by === 'rendezvous') return bootstrapAdvice(facts) ?? null
   if (by === 'address') {
     if (unreached !== undefined) return unreached
     if (withholdsRelay(facts)) return RELAY_ON
@@ -147,7 +169,8 @@ function adviceFor(facts: ReachFacts, by: ReachView['by']): string | null {
   if (isLoopbackOnly) return LISTEN
   if (by === 'lan' && !isOnline) {
     if (unreached !== undefined) return unreached
-    if (bootstrap.length === 0) return router === undefined ? JOIN : `${JOIN}; or ${routerAdvice(facts)}`
+    const join = facts.internet === undefined ? JOIN : GROUP_ADVICE[facts.internet.state]
+    if (bootstrap.length === 0) return router === undefined ? join : `${join}; or ${routerAdvice(facts)}`
   }
   return findsPaths ? routerAdvice(facts) : `${routerAdvice(facts)}; also ${INSTALL}`
 }
@@ -171,6 +194,12 @@ function routerAdvice({ router, port = 4801 }: ReachFacts): string {
 }
 
 const JOIN = 'start with --bootstrap and the address of a publicly reachable node'
+const GROUP_ADVICE: Record<InternetFacts['state'], string> = {
+  off: 'the founder can let members find each other from anywhere, with: p2pnode group internet on',
+  unanswered: 'let this node use the DHT of its group, with: p2pnode group internet on',
+  failing: 'make the DHT reachable, as the warning describes',
+  on: JOIN
+}
 
 function ago(ms: number): string {
   const minutes = Math.floor(ms / 60_000)

@@ -7,14 +7,13 @@ import type { Content, GetEvent, GetRequest } from '../api/api.ts'
 import { badInput, hasFault } from '../api/errors.ts'
 import type { ReadRequest } from '../api/requests.ts'
 import { contentOf } from '../download/content-reader.ts'
-import type { DownloadRequest } from '../download/download-record.ts'
+import type { DownloadRecord, DownloadRequest } from '../download/download-record.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { isInside } from '../share/share-refusals.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { Receipts, receiptOf } from './receipts.ts'
 import type { SenderLink } from './sender-link.ts'
-import { type Lease, SenderLinks } from './sender-links.ts'
-import type { SenderSearchPorts } from './sender-search.ts'
+import { type Lease, SenderLinks, type SenderLinksPorts } from './sender-links.ts'
 import { CODE_MS } from './sends.ts'
 import { withWaitingReason } from './waiting-reason.ts'
 
@@ -23,7 +22,7 @@ const PATIENCE_MS = 5 * 60_000
 /** After a failure, the sender has this long to name a changed file as its cause, ms. */
 const EXPLANATION_MS = 2_000
 
-export interface ReceivingPorts extends SenderSearchPorts {
+export interface ReceivingPorts extends SenderLinksPorts {
   downloads: Pick<Downloads, 'get' | 'add' | 'watch' | 'read' | 'cancel' | 'unfinished' | 'list'>
   /** Private folder that buffers files for readers. */
   spool: string
@@ -56,14 +55,23 @@ export class Receiving {
 
   /** Resumes the receipts of downloads from an earlier run. */
   async start(): Promise<void> {
-    const { downloads, clock, spool } = this.#ports
-    await this.#discard(spool)
-    for (const { id, code, sourcePolicy, createdAt } of downloads.unfinished()) {
-      if (code === undefined || sourcePolicy === undefined || !('only' in sourcePolicy)) continue
-      if (clock.now() > createdAt + CODE_MS) continue
-      using lease = this.#links.restore(code, sourcePolicy.only)
-      this.#receipts.follow(id, lease)
-    }
+    await this.#discard(this.#ports.spool)
+    for (const record of this.#ports.downloads.unfinished())
+      await this.#restore(record, true).catch(this.#ports.onError)
+  }
+
+  /** Call it before a download is resumed: it may have lost the link to its sender. @throws NodeError `unreachable` */
+  async reconnect(id: string): Promise<void> {
+    const record = this.#ports.downloads.unfinished().find(each => each.id === id)
+    if (record !== undefined) await this.#restore(record, false)
+  }
+
+  async #restore(record: DownloadRecord, isReserved: boolean): Promise<void> {
+    const { id, code, sourcePolicy, createdAt } = record
+    if (code === undefined || sourcePolicy === undefined || !('only' in sourcePolicy)) return
+    if (this.#ports.clock.now() > createdAt + CODE_MS) return
+    using lease = await this.#links.restore(code, sourcePolicy.only, record, isReserved)
+    this.#receipts.follow(id, lease)
   }
 
   async stop(): Promise<void> {
@@ -74,7 +82,7 @@ export class Receiving {
 
   /** @throws NodeError as a download; `no-source` when nobody sends with this code; `incomplete` when a file changes */
   async *get(request: GetRequest, { signal }: { signal: AbortSignal }): AsyncGenerator<GetEvent> {
-    using lease = await this.#links.open(request.target, request.timeoutMs, signal)
+    using lease = await this.#links.open(request.target, request, signal)
     const left = new AbortController()
     try {
       yield* withWaitingReason(
@@ -93,7 +101,7 @@ export class Receiving {
   /** Opens a sent file without keeping it. Reading all of it confirms it, unless `request.confirm` is false. @throws as `get` */
   async open(request: ReadRequest, signal: AbortSignal): Promise<SentContent> {
     const { timeoutMs = PATIENCE_MS } = request
-    using opening = await this.#links.open(request.target, request.timeoutMs, signal)
+    using opening = await this.#links.open(request.target, request, signal)
     const { link } = opening
     const item = await link.offer(timeoutMs, signal)
     const { cid, name, size } = item

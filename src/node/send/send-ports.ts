@@ -2,6 +2,7 @@
  * What sending with a code needs from outside.
  */
 import type { PeerKey } from '../../base/ports.ts'
+import type { Problem } from '../../base/reasons.ts'
 import type { SendMessage } from '../../wire/send-message.ts'
 import type { Content } from '../api/api.ts'
 import type {
@@ -12,6 +13,7 @@ import type {
   ScanOptions,
   ShareScanner
 } from '../share/share-ports.ts'
+import type { ChangeSignal } from '../timing/change-signal.ts'
 
 export interface SendScanner extends Pick<ShareScanner, 'inspect' | 'facts'> {
   /** The files and folders at and below a real path, and what is left out. */
@@ -31,6 +33,30 @@ export interface SendLinks {
   open(peer: PeerKey, signal: AbortSignal): Promise<SendStream>
   /** Streams that others open. What `handler` rejects with ends the stream. */
   serve(handler: (peer: PeerKey, stream: SendStream) => Promise<void>): void
+}
+
+/** Where the sender of an Internet code is found. */
+export interface CodeBoard {
+  /** Bootstrap nodes; empty for the public DHT. */
+  nodes: string[]
+  /** Keeps the topic announced until the node stops. */
+  announce(topic: Uint8Array): void
+}
+
+/** The receiver's way to the sender of one Internet code, under an identity that it uses for nothing else. */
+export interface CodeMeeting extends AsyncDisposable {
+  self: PeerKey
+  links: Pick<SendLinks, 'open'>
+  /** Notified when a dial has ended. */
+  changes: ChangeSignal
+  /** @throws NodeError `unreachable` when the DHT does not answer */
+  check(signal: AbortSignal): Promise<void>
+  /** Peers that are announced under the code's address, once they are connected. */
+  find(signal: AbortSignal): AsyncIterable<PeerKey>
+  /** Why no sender is connected. */
+  obstacle(): Problem | undefined
+  /** From now on, downloads reach this peer only through the meeting. */
+  route(peer: PeerKey): void
 }
 
 /** Bytes that are verified as they are read. */

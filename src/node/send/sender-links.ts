@@ -2,10 +2,10 @@
  * One link per code, shared by everything that uses it: callers, and downloads that continue without one.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import { CodeError, formatCode, readCode, type SendCode } from '../../send/index.ts'
+import { CodeError, formatCode, readCode, type SendCode, topicOf } from '../../send/index.ts'
 import { badInput, nodeStops } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import type { SendStream } from './send-ports.ts'
+import type { CodeMeeting, SendStream } from './send-ports.ts'
 import { SenderLink } from './sender-link.ts'
 import { SenderSearch, type SenderSearchPorts } from './sender-search.ts'
 import { CODE_MS } from './sends.ts'
@@ -14,6 +14,17 @@ import { CODE_MS } from './sends.ts'
 const DEFAULT_TIMEOUT_MS = 30_000
 /** An unused link stays open for this long, ms: a reader makes several requests in a row. */
 const LINGER_MS = 1_000
+
+export interface SenderLinksPorts extends SenderSearchPorts {
+  /** For an Internet code. @throws NodeError `unreachable` when the DHT cannot be used */
+  meet(topic: Uint8Array, rendezvous: readonly string[] | undefined): Promise<CodeMeeting>
+}
+
+export interface LinkOptions {
+  timeoutMs?: number | undefined
+  /** Bootstrap nodes of the DHT, in place of the setting. */
+  rendezvous?: string[] | undefined
+}
 
 /** Keeps a link open until it is disposed. */
 export interface Lease extends Disposable {
@@ -35,15 +46,13 @@ interface Entry {
 }
 
 export class SenderLinks {
-  readonly #search: SenderSearch
-  readonly #onError: (error: unknown) => void
+  readonly #ports: SenderLinksPorts
   readonly #entries = new Map<string, Entry>()
   readonly #running = new Set<Promise<void>>()
   readonly #stopping = new AbortController()
 
-  constructor(ports: SenderSearchPorts) {
-    this.#search = new SenderSearch(ports)
-    this.#onError = ports.onError
+  constructor(ports: SenderLinksPorts) {
+    this.#ports = ports
   }
 
   async stop(): Promise<void> {
@@ -52,17 +61,19 @@ export class SenderLinks {
   }
 
   /** @throws NodeError `bad-input` for a misspelled code; `no-source` when nobody sends with it */
-  async open(text: string, timeoutMs: number | undefined, signal: AbortSignal): Promise<Lease> {
+  async open(text: string, { timeoutMs, rendezvous }: LinkOptions, signal: AbortSignal): Promise<Lease> {
     const code = codeOf(text)
     const withinMs = timeoutMs ?? DEFAULT_TIMEOUT_MS
     const known = this.#entries.get(formatCode(code))
     if (known === undefined) {
-      const { peer, stream } = await this.#search.find(
-        code,
-        withinMs,
-        AbortSignal.any([signal, this.#stopping.signal])
-      )
-      return this.#lease(this.#add(code, peer, stream))
+      const searching = AbortSignal.any([signal, this.#stopping.signal])
+      await using opening = new AsyncDisposableStack()
+      const meeting = opening.use(await this.#meet(code, rendezvous))
+      await meeting?.check(searching)
+      const { peer, stream } = await this.#searchIn(meeting).find(code, withinMs, searching)
+      opening.move()
+      meeting?.route(peer)
+      return this.#lease(this.#add(code, peer, stream, meeting))
     }
     using lease = this.#lease(known)
     known.reserved?.[Symbol.dispose]()
@@ -70,23 +81,60 @@ export class SenderLinks {
     return lease.renew()
   }
 
-  /** Reconnects to the sender of a download from an earlier run. */
-  restore(code: string, peer: PeerKey): Lease {
-    const entry = this.#entries.get(code) ?? this.#add(codeOf(code), peer, undefined)
-    entry.reserved ??= this.#lease(entry)
+  /** Reconnects to the sender of a download that has no caller. @param isReserved - see `Entry.reserved` */
+  async restore(
+    text: string,
+    peer: PeerKey,
+    { rendezvous }: LinkOptions,
+    isReserved: boolean
+  ): Promise<Lease> {
+    let entry = this.#entries.get(text)
+    if (entry === undefined) {
+      const code = codeOf(text)
+      const meeting = await this.#meet(code, rendezvous)
+      meeting?.route(peer)
+      entry = this.#add(code, peer, undefined, meeting)
+    }
+    if (isReserved) entry.reserved ??= this.#lease(entry)
     return this.#lease(entry)
   }
 
-  #add(code: SendCode, peer: PeerKey, stream: SendStream | undefined): Entry {
-    const link = new SenderLink(peer, {
-      connect: signal => this.#search.ask(peer, code, signal),
-      onError: this.#onError
+  async #meet(code: SendCode, rendezvous: readonly string[] | undefined): Promise<CodeMeeting | undefined> {
+    const topic = topicOf(code)
+    return topic && (await this.#ports.meet(topic, rendezvous))
+  }
+
+  /** An Internet code is never looked up among this node's peers. */
+  #searchIn(meeting: CodeMeeting | undefined): SenderSearch {
+    if (meeting === undefined) return new SenderSearch(this.#ports)
+    return new SenderSearch({
+      ...this.#ports,
+      self: meeting.self,
+      links: meeting.links,
+      find: (_address, signal) => meeting.find(signal),
+      joins: meeting.changes,
+      obstacle: () => meeting.obstacle(),
+      neighbours: () => 1,
+      contacts: () => 1,
+      unreachedBootstrap: () => []
     })
+  }
+
+  #add(
+    code: SendCode,
+    peer: PeerKey,
+    stream: SendStream | undefined,
+    meeting: CodeMeeting | undefined
+  ): Entry {
+    const { onError } = this.#ports
+    const search = this.#searchIn(meeting)
+    const link = new SenderLink(peer, { connect: signal => search.ask(peer, code, signal), onError })
     const entry: Entry = { code: formatCode(code), link, closing: new AbortController(), leases: new Set() }
     this.#entries.set(entry.code, entry)
     const life = timeLimit(CODE_MS, entry.closing.signal, this.#stopping.signal)
-    const running = link.run(stream, life.signal).finally(() => {
+    const running = link.run(stream, life.signal).finally(async () => {
       life[Symbol.dispose]()
+      await meeting?.[Symbol.asyncDispose]().then(undefined, onError)
       this.#running.delete(running)
     })
     this.#running.add(running)

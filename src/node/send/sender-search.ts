@@ -4,7 +4,7 @@
 
 import { backoffMs } from '../../base/backoff.ts'
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
-import type { Reason } from '../../base/reasons.ts'
+import { type Problem, type Reason, withReason } from '../../base/reasons.ts'
 import { Asking, addressCid, type SendCode } from '../../send/index.ts'
 import type { SendRefusal } from '../../wire/send-message.ts'
 import { NodeError } from '../api/errors.ts'
@@ -27,7 +27,7 @@ const MAX_PAUSE_MS = 8_000
 
 export interface SenderSearchPorts {
   self: PeerKey
-  links: SendLinks
+  links: Pick<SendLinks, 'open'>
   sends: Pick<Sends, 'openOwn'>
   /** Peers that may have a cid. */
   find(cid: string, signal: AbortSignal): AsyncIterable<PeerKey>
@@ -38,6 +38,8 @@ export interface SenderSearchPorts {
   contacts(): number
   /** Bootstrap addresses without a connection. */
   unreachedBootstrap(): string[]
+  /** Of an Internet code: why no sender is connected. */
+  obstacle?(): Problem | undefined
   clock: Clock
   random: Random
   onError(error: unknown): void
@@ -81,6 +83,7 @@ export class SenderSearch {
           if (answer !== 'unknown' && answer !== 'unreachable') refusal = answer
           else if (tried.has(peer)) refusal = 'wrong'
         }
+        if (this.#ports.obstacle?.()?.reason === 'random-ports') break
         const pauseMs = backoffMs(attempt, MIN_PAUSE_MS, MAX_PAUSE_MS)
         // The sender may start only now, and a new neighbour may know it.
         await this.#nextJoin(seen, Math.max(0, Math.min(pauseMs, remainingMs())), over)
@@ -89,10 +92,9 @@ export class SenderSearch {
       signal.throwIfAborted()
       if (!over.aborted) throw error
     }
-    throw new NodeError({
-      code: 'no-source',
-      ...whyNot(refusal, contacts(), this.#ports.unreachedBootstrap())
-    })
+    const obstacle = refusal === undefined ? this.#ports.obstacle?.() : undefined
+    const { reason, message } = obstacle ?? whyNot(refusal, contacts(), this.#ports.unreachedBootstrap())
+    throw new NodeError({ code: 'no-source', ...withReason(reason), message })
   }
 
   /** @param tried - receives the peer once it has been able to test a guess */
@@ -172,7 +174,7 @@ function whyNot(
         ? {
             reason: 'sender-not-found',
             message:
-              'no other node was found: is the sender on the same network? If not, both sides need the same --bootstrap address, and its node must be running'
+              'no other node was found: is the sender on the same network? If not, ask for a code from `p2pnode send --internet`, or give both sides the same --bootstrap address'
           }
         : {
             reason: 'unknown-code',

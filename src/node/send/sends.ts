@@ -4,7 +4,15 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { abortable } from '../../base/abort.ts'
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
-import { addressCid, CodeGuard, CpaceError, formatCode, newCode, type SendCode } from '../../send/index.ts'
+import {
+  addressCid,
+  CodeGuard,
+  CpaceError,
+  formatCode,
+  newCode,
+  type SendCode,
+  topicOf
+} from '../../send/index.ts'
 import { WireError } from '../../wire/errors.ts'
 import type { WireHit } from '../../wire/search-message.ts'
 import { type Receipt, type SendMessage, stoppedBy } from '../../wire/send-message.ts'
@@ -13,7 +21,7 @@ import { NodeError, nodeStops } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { FilesChanged } from './errors.ts'
 import { type SelectionPorts, select } from './selection.ts'
-import type { SendLinks, SendStream, WebDoor, WebOffer } from './send-ports.ts'
+import type { CodeBoard, SendLinks, SendStream, WebDoor, WebOffer } from './send-ports.ts'
 import { Sending } from './sending.ts'
 import { SentFiles, type SentFilesPorts } from './sent-files.ts'
 import { streamPair } from './stream-pair.ts'
@@ -34,6 +42,10 @@ export interface SendsPorts extends SelectionPorts, SentFilesPorts {
   nicknameOf(peer: PeerKey): string | undefined
   links: SendLinks
   web: WebDoor
+  /** @throws NodeError `unreachable` that says why the DHT cannot be used */
+  openBoard(nodes: readonly string[] | undefined, signal: AbortSignal): Promise<CodeBoard>
+  /** Whether only receivers on this node's network can look up a code. */
+  isLocalOnly(): boolean
   clock: Clock
   random: Random
 }
@@ -79,13 +91,17 @@ export class Sends {
       cause.throwIfAborted()
       cause.addEventListener('abort', () => ended.abort(cause.reason), { signal: ended.signal })
     }
+    const board = request.internet ? await this.#ports.openBoard(request.rendezvous, ended.signal) : undefined
     const sending = await this.#begin(request, ended)
+    const topic = topicOf(sending.code)
+    if (topic !== undefined) board?.announce(topic)
     const { leftOut: errors, renamed } = sending.files.selection
     const code = formatCode(sending.code)
     yield {
       type: 'code',
       code,
       command: `p2pnode get ${code}`,
+      ...(board ? { rendezvous: board.nodes } : this.#ports.isLocalOnly() && { isLocalOnly: true as const }),
       ...(errors.length > 0 && { errors }),
       ...(renamed.length > 0 && { renamed })
     }
@@ -106,7 +122,7 @@ export class Sends {
     ended.signal.throwIfAborted()
     if (this.#open.size >= MAX_SENDS)
       throw new NodeError({ code: 'busy', message: `${MAX_SENDS} codes are already open` })
-    const code = this.#newCode()
+    const code = this.#newCode(request.internet ? 'internet' : 'lan')
     const endsAt = clock.now() + CODE_MS
     const guard = new CodeGuard({ secret: code.secret, self, keep, endsAt, random }, clock.now())
     const sending = new Sending({ code, guard, files, keep, endsAt, ended: ended.signal, clock, nicknameOf })
@@ -165,9 +181,9 @@ export class Sends {
     return theirs
   }
 
-  #newCode(): SendCode {
+  #newCode(reach: 'lan' | 'internet'): SendCode {
     for (;;) {
-      const code = newCode(this.#ports.random)
+      const code = newCode(this.#ports.random, reach)
       if (!this.#open.has(addressCid(code))) return code
     }
   }

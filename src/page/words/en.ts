@@ -53,6 +53,7 @@ export const en = {
     lan: 'Others can reach it only from this network. To reach other networks, connect to a node with a public address.',
     relay:
       'Others can reach it from the Internet through a relay. Enable UPnP on your router to connect directly.',
+    rendezvous: 'Members can reach it from anywhere.',
     address: 'Others can reach it from the Internet.'
   },
   tested: (name: string, time: string, succeeded: boolean) =>

@@ -30,6 +30,11 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'dialling-disabled': 'Este nodo está configurado para no conectarse a quienes lo tienen',
   'behind-routers':
     'Los routers de ambos nodos bloquean las conexiones entrantes: hace falta un nodo público común',
+  'rendezvous-not-installed': 'Falta el paquete opcional hyperdht, necesario para conectar por Internet',
+  'rendezvous-unreachable': 'No se puede conectar con la DHT: comprueba la conexión a Internet',
+  'udp-blocked': 'Esta red parece bloquear UDP, necesario para conectar por Internet',
+  'random-ports': 'Los routers de ambos lados usan puertos aleatorios e impiden una conexión directa',
+  'internet-consent': 'El grupo permite conectar por Internet, y este nodo espera tu respuesta',
   'not-at-relay': 'No se puede conectar con la fuente a través de tu relé',
   'relay-quota-used': 'El relé agotó su cuota diaria: prueba más tarde',
   'sources-unreachable': 'No se pudo conectar con nadie que lo tenga',

@@ -52,6 +52,7 @@ export const es: Words = {
     lan: 'Solo es accesible desde esta red. Para llegar a otras redes, conéctate a un nodo con dirección pública.',
     relay:
       'Es accesible desde Internet a través de un relé. Activa UPnP en tu router para conectar directamente.',
+    rendezvous: 'Los miembros pueden conectarse desde cualquier lugar.',
     address: 'Es accesible desde Internet.'
   },
   tested: (name, time, succeeded) =>

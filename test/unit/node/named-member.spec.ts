@@ -3,7 +3,7 @@ import type { GroupMember } from '../../../src/node/api/api.ts'
 import { namedMember } from '../../../src/node/group/named-member.ts'
 
 function member(id: string, label: string | null, peerId: string, nickname: string | null): GroupMember {
-  return { id, label, isRemoved: false, devices: [{ peerId, nickname, isConnected: true }] }
+  return { id, label, isRemoved: false, devices: [{ peerId, nickname, isConnected: true, isOnline: true }] }
 }
 
 describe('the member that a name means', () => {

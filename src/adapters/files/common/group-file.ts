@@ -24,6 +24,16 @@ export const SAVED_GROUP = z.looseObject({
   founder: z
     .object({ secret: bytes, invitations: z.array(z.object({ id: z.string(), label: z.string() })) })
     .optional(),
+  internet: z
+    .object({
+      seq: z.number(),
+      isOn: z.boolean(),
+      secret: bytes,
+      nodes: z.array(z.string()),
+      statement: bytes.optional(),
+      answer: z.object({ isYes: z.boolean(), nodes: z.array(z.string()) }).optional()
+    })
+    .optional(),
   isEntering: z.boolean().optional()
 })
 

@@ -24,6 +24,7 @@ const SCHEMA = z.looseObject({
   filtered: z.boolean().optional(),
   unmatched: z.array(z.string()).optional(),
   code: z.string().optional(),
+  rendezvous: z.array(z.string()).optional(),
   restricted: z.boolean().optional(),
   from: z.string().optional(),
   isReplica: z.boolean().optional(),

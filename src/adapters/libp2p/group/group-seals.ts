@@ -10,7 +10,7 @@ import { EnvelopeSeal, openEnvelope, type Purpose } from '../announce/envelope.t
 
 const SEED_BYTES = 32
 
-function purposeOf(kind: StatementKind): Purpose {
+export function purposeOf(kind: StatementKind): Purpose {
   const payloadType = new TextEncoder().encode(`/p2pnode/${kind}/1`)
   return { domain: `p2pnode-group-${kind}`, payloadType, maxBytes: MAX_REMOVAL_LIST_BYTES }
 }

@@ -2,49 +2,85 @@
  * Tries a ticket before the data folder moves into its group, from a host that has no protocols and does not listen.
  */
 import type { PrivateKey } from '@libp2p/interface'
-import type { TransportManager } from '@libp2p/interface-internal'
 import { memory } from '@libp2p/memory'
 import { noise } from '@libp2p/noise'
 import { tcp } from '@libp2p/tcp'
-import { yamux } from '@libp2p/yamux'
 import type { Multiaddr } from '@multiformats/multiaddr'
-import { createLibp2p } from 'libp2p'
+import { abortable } from '../../../base/abort.ts'
 import type { Membership } from '../../../node/group/membership.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
+import { type BareHost, createBareHost } from '../host/host.ts'
+import { Rendezvous } from '../rendezvous/rendezvous.ts'
 import { Admission } from './admission.ts'
 
 const PROBE_MS = 5_000
+const DHT_PROBE_MS = 15_000
+const MAX_DHT_DIALS = 8
+
+export interface ProbeOptions {
+  privateKey: PrivateKey
+  membership: Membership
+  addresses: readonly Multiaddr[]
+  /** Also looks for members there. */
+  dht?: { nodes: readonly string[]; topic: Uint8Array } | undefined
+  onFailure(error: unknown): void
+}
 
 /** True if a member admitted the ticket. Removals that members report are merged into `membership`. */
-export async function probeGroup(
-  privateKey: PrivateKey,
-  membership: Membership,
-  addresses: readonly Multiaddr[],
-  onFailure: (error: unknown) => void
-): Promise<boolean> {
-  const host = await createLibp2p({
+export async function probeGroup(options: ProbeOptions): Promise<boolean> {
+  const { privateKey, membership, addresses, onFailure } = options
+  const host = await createBareHost({
     privateKey,
     transports: [memory(), tcp()],
-    connectionEncrypters: [new Admission(membership).wrap(noise())],
-    streamMuxers: [yamux()],
-    connectionMonitor: { enabled: false },
-    services: {
-      transports: ({ transportManager }: { transportManager: TransportManager }) => ({ transportManager })
-    }
+    encrypter: new Admission(membership).wrap(noise())
   })
   const settled = new AbortController()
   membership.onChange(() => membership.view().isRemoved && settled.abort())
   using limit = timeLimit(PROBE_MS, settled.signal)
+  const throughDht = probeDht(host, options, settled.signal)
   try {
     // Not `host.dial`, which tries the addresses of one peer in turn.
-    const { transportManager } = host.services.transports
-    await Promise.any(addresses.map(address => transportManager.dial(address, { signal: limit.signal })))
+    const { transportManager } = host.services.upgrading
+    const direct = addresses.map(address => transportManager.dial(address, { signal: limit.signal }))
+    await Promise.any([...direct, throughDht])
     return true
   } catch (error) {
     onFailure(error)
     return false
   } finally {
     settled.abort()
+    await throughDht.catch(onFailure)
     await host.stop()
   }
+}
+
+/** Rejects unless a member admits the ticket. */
+async function probeDht(
+  host: BareHost,
+  { dht, onFailure }: ProbeOptions,
+  signal: AbortSignal
+): Promise<void> {
+  if (dht === undefined) throw new Error('the invitation names no DHT')
+  const admitted = new AbortController()
+  using limit = timeLimit(DHT_PROBE_MS, signal, admitted.signal)
+  await using rendezvous = new Rendezvous({
+    nodes: dht.nodes,
+    upgrading: host.services.upgrading,
+    onDebug: onFailure
+  })
+  const dials: Promise<void>[] = []
+  const dial = async (key: string): Promise<void> => {
+    const connection = await rendezvous.dial(key, { maxPauseMs: 0 })
+    // The member has admitted this node only when it has received the last message.
+    await connection.close({ signal: limit.signal })
+    admitted.abort()
+  }
+  try {
+    for await (const key of rendezvous.dht.lookup(dht.topic, limit.signal))
+      if (dials.length < MAX_DHT_DIALS) dials.push(dial(key).catch(onFailure))
+    await abortable(Promise.all(dials), limit.signal)
+  } catch (error) {
+    if (!admitted.signal.aborted) throw error
+  }
+  if (!admitted.signal.aborted) throw new Error('no member was reached through the DHT')
 }

@@ -195,7 +195,7 @@ export function isInNetworkOf(ip: string, own: readonly Interface[]): boolean {
 export function isNear(address: Multiaddr): boolean {
   if (reachOf(address) === 'memory') return true
   const ip = ipOf(address)
-  return ip !== undefined && isOnOurLan(ip)
+  return ip !== undefined && !isFromRendezvous(address) && isOnOurLan(ip)
 }
 
 /** Public addresses dial from anywhere; private and loopback ones only where an interface of ours is in their range. */

@@ -8,6 +8,7 @@ import type { Problem, Reason } from '../../../base/reasons.ts'
 import type { ContactView, HostView } from '../../../node/node-ports.ts'
 import type { HostFacts } from '../../../node/reach/reach-view.ts'
 import { type DhtRole, DhtRoleRule, ROLE_INTERVAL_MS } from '../../../node/word-index/dht-role.ts'
+import { isOtherNetwork } from '../group/admission.ts'
 import { interfaces, ipOf, isLinkLocal, isPublicPlace, reachOf } from './addresses.ts'
 import type { HostContacts } from './contacts.ts'
 import { defaultGateway, defaultRouteFirst } from './default-route.ts'
@@ -79,7 +80,8 @@ export class Libp2pHostView implements HostView {
     return defaultRouteFirst(this.#host.getMultiaddrs(), this.#gateway, interfaces()).map(String)
   }
 
-  facts(): HostFacts {
+  /** @param failures - why bootstrap addresses could not be dialled */
+  facts(failures: ReadonlyMap<string, string> = new Map()): HostFacts {
     const own = listenAddresses(this.#host)
     const outward = interfaces().filter(({ internal, address }) => !internal && !isLinkLocal(address))
     return {
@@ -87,7 +89,14 @@ export class Libp2pHostView implements HostView {
       isLoopbackOnly: own.length > 0 && own.every(address => reachOf(address) === 'loopback'),
       bootstrap: this.#bootstrap
         .filter(address => !address.endsWith(this.#host.peerId.toString()))
-        .map(address => ({ address, isConnected: this.#isConnected(address) })),
+        .map(address => {
+          const failure = failures.get(address) ?? ''
+          return {
+            address,
+            isConnected: this.#isConnected(address),
+            ...(isOtherNetwork(failure) && { refusal: failure })
+          }
+        }),
       proxyVariable: PROXY_VARIABLES.find(name => process.env[name])
     }
   }

@@ -14,7 +14,7 @@ import type {
   Upgrader
 } from '@libp2p/interface'
 import { FaultTolerance } from '@libp2p/interface'
-import type { AddressManager } from '@libp2p/interface-internal'
+import type { AddressManager, TransportManager } from '@libp2p/interface-internal'
 import { passthroughMapper, type SingleKadDHT } from '@libp2p/kad-dht'
 import { memory } from '@libp2p/memory'
 import { noise } from '@libp2p/noise'
@@ -24,7 +24,7 @@ import { tls } from '@libp2p/tls'
 import { yamux } from '@libp2p/yamux'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { Datastore } from 'interface-datastore'
-import { createLibp2p } from 'libp2p'
+import { createLibp2p, type Libp2pOptions } from 'libp2p'
 import { MAX_ANNOUNCEMENT_BYTES } from '../../../wire/limits.ts'
 import { ANNOUNCE_GOSSIP } from '../announce/announce-topic.ts'
 import { type Admission, type EncrypterFactory, otherNetwork } from '../group/admission.ts'
@@ -66,7 +66,15 @@ const MAX_GOSSIP_RPC_BYTES = 16 * MAX_ANNOUNCEMENT_BYTES
 /** The library repeats provider records a day before they are over. Each asks some twenty peers, so one at a time. */
 const REPROVIDE = { concurrency: 1 }
 
+/** What it takes to turn a stream that the library has not dialled into a connection of the host. */
+export interface Upgrading {
+  upgrader: Upgrader
+  logger: ComponentLogger
+  transportManager: TransportManager
+}
+
 export interface HostServices extends Record<string, unknown> {
+  upgrading: Upgrading
   /** The library's own; it hides public addresses until somebody vouches for them. */
   addressManager: AddressManager
   identify: Identify
@@ -132,10 +140,6 @@ export async function createHost(options: HostOptions): Promise<Host> {
   const isLocal = (address: string): boolean => address.startsWith('/memory/')
   const inMemory = options.listen.some(isLocal)
   const onlyInMemory = inMemory && options.listen.every(isLocal)
-  const streamOptions = {
-    maxStreamWindowSize: STREAM_WINDOW_BYTES,
-    maxReadBufferLength: STREAM_READ_BUFFER_BYTES
-  }
   const { admission } = options
   const admitted = <Components>(encrypter: EncrypterFactory<Components>): EncrypterFactory<Components> =>
     admission?.wrap(encrypter) ?? encrypter
@@ -169,7 +173,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
       admitted(noise()),
       otherNetwork(admission !== undefined)
     ],
-    streamMuxers: [withLines(yamux({ streamOptions, enableKeepAlive: false }))],
+    streamMuxers: [muxer()],
     transportManager: {
       faultTolerance: options.strictListen ? FaultTolerance.FATAL_ALL : FaultTolerance.NO_FATAL
     },
@@ -187,6 +191,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
     peerStore: { maxAddressAge: PEER_AGE_MS, maxPeerAge: PEER_AGE_MS },
     connectionGater: composeGaters(options.gater ?? {}, options.policy.gater(), options.reach?.gater() ?? {}),
     services: {
+      upgrading,
       addressManager: (components: { addressManager: AddressManager }) => components.addressManager,
       ...(options.reach === undefined ? {} : { relay: options.reach.service }),
       tolerantUnhandle,
@@ -214,6 +219,43 @@ export async function createHost(options: HostOptions): Promise<Host> {
   })
   skipIdleWrites(host.peerStore, host.peerId)
   return host as unknown as Host
+}
+
+export type BareHost = Libp2p<{ upgrading: Upgrading }>
+
+export interface BareHostOptions {
+  privateKey: PrivateKey
+  encrypter: NonNullable<Libp2pOptions['connectionEncrypters']>[number]
+  transports?: Libp2pOptions['transports']
+}
+
+/** A started host that does not listen, and serves no protocol. */
+export async function createBareHost({
+  privateKey,
+  encrypter,
+  transports = []
+}: BareHostOptions): Promise<BareHost> {
+  return await createLibp2p({
+    privateKey,
+    logger: hostLogger(process.env.DEBUG),
+    transports,
+    connectionEncrypters: [encrypter],
+    streamMuxers: [muxer()],
+    connectionMonitor: { enabled: false },
+    services: { upgrading }
+  })
+}
+
+function upgrading({ upgrader, logger, transportManager }: Upgrading): Upgrading {
+  return { upgrader, logger, transportManager }
+}
+
+function muxer(): ReturnType<typeof withLines> {
+  const streamOptions = {
+    maxStreamWindowSize: STREAM_WINDOW_BYTES,
+    maxReadBufferLength: STREAM_READ_BUFFER_BYTES
+  }
+  return withLines(yamux({ streamOptions, enableKeepAlive: false }))
 }
 
 /** Where a host listens, by every address of this machine; link-local IPv6 addresses with their zone. Without PeerId. */

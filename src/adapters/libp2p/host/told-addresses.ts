@@ -10,7 +10,15 @@ import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { PeerKey } from '../../../base/ports.ts'
 import { NEARNESS, type Reach } from '../../../node/peers/nearness.ts'
 import { MAX_ADDRESS_BYTES } from '../../../wire/limits.ts'
-import { dialledIp, hasZone, isCircuit, isPath, parseAddress, reachOf } from './addresses.ts'
+import {
+  dialledIp,
+  hasZone,
+  isCircuit,
+  isFromRendezvous,
+  isPath,
+  parseAddress,
+  reachOf
+} from './addresses.ts'
 import { peerAtEnd } from './dial-policy.ts'
 
 /** Addresses of one peer that are looked at: as many as an answer on the LAN may have. */
@@ -62,7 +70,8 @@ export async function keepTold(
 /** Private addresses are for who is on a LAN of ours, those of this machine for who is on it. */
 export function reachesFor(host: Connected, peer: PeerKey): readonly Reach[] {
   const connection = host.getConnections(peerIdFromString(peer)).find(({ status }) => status === 'open')
-  const isAnywhere = connection === undefined || isCircuit(connection.remoteAddr)
+  const isAnywhere =
+    connection === undefined || isCircuit(connection.remoteAddr) || isFromRendezvous(connection.remoteAddr)
   return NEARNESS[isAnywhere ? 'public' : reachOf(connection.remoteAddr)]
 }
 

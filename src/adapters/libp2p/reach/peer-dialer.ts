@@ -8,6 +8,7 @@ import { peerIdFromString } from '@libp2p/peer-id'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import { abortable } from '../../../base/abort.ts'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
+import { reasonOf } from '../../../base/reasons.ts'
 import { TaskLanes } from '../../../node/timing/task-lanes.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { timersOf } from '../../../node/timing/timers.ts'
@@ -55,6 +56,8 @@ export interface PeerDialerOptions {
   callable(): Multiaddr[][]
   /** The protocol that needs more than a relay gives to those without quota. */
   bulk: string
+  /** Dials through a DHT. Undefined for a peer that cannot be found there. */
+  meet?: ((peer: PeerKey) => Promise<Connection> | undefined) | undefined
   onDebug(error: unknown, what: string): void
 }
 
@@ -252,6 +255,18 @@ export class PeerDialer {
   }
 
   async #dial(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
+    const meeting = this.#options.meet?.(peer)
+    if (meeting === undefined) return await this.#dialAddresses(peer, signal)
+    try {
+      return await abortable(Promise.any([this.#dialAddresses(peer, signal), meeting]), signal)
+    } catch (error) {
+      signal.throwIfAborted()
+      const [, cause] = (error as AggregateError).errors
+      throw reasonOf(cause) === 'random-ports' ? new NoWayError('random-ports', { cause }) : cause
+    }
+  }
+
+  async #dialAddresses(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
     const { host, policy, relays } = this.#options
     using _permit = policy.allowRelay(peer)
     const id = peerIdFromString(peer)

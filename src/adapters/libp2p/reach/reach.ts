@@ -19,7 +19,7 @@ import { isOnline } from './circuits.ts'
 import { canFindPaths, DirectPaths } from './direct/direct-paths.ts'
 import { StunServer } from './direct/stun.ts'
 import { TcpPunches } from './direct/tcp-punches.ts'
-import { PeerDialer } from './peer-dialer.ts'
+import { PeerDialer, type PeerDialerOptions } from './peer-dialer.ts'
 import { PortMapping } from './port-mapping.ts'
 import { RelayReservations } from './relay-reservations.ts'
 import { RelayServer } from './relay-server.ts'
@@ -38,6 +38,7 @@ export interface ReachOptions {
   relayBytes: number
   /** Every peer is a member, and is limited only by the total. */
   isGroup?: boolean
+  meet?: PeerDialerOptions['meet']
   isOurs(peer: PeerKey): boolean
   isNeighbour(peer: PeerKey): boolean
   /** An expected failure, such as a path that the routers do not allow. */
@@ -93,7 +94,7 @@ export class Reach {
 
   /** What dials for those who move files. */
   attach(host: Host, policy: DialPolicy, protocols: Protocols): PeerDialer {
-    const { clock, dial, bulk, onDebug } = this.#options
+    const { clock, dial, bulk, meet, onDebug } = this.#options
     this.#host = host
     this.#calls = new Calls({ host, clock, dial, protocols })
     const components = this.#components as ReachComponents
@@ -116,6 +117,7 @@ export class Reach {
       relays,
       clock,
       bulk,
+      meet,
       onDebug
     })
     return this.#dialer

@@ -49,13 +49,8 @@ export class SendStreams implements SendLinks {
     await this.#options.protocols.unhandle(SEND)
   }
 
-  async open(peer: PeerKey, signal: AbortSignal): Promise<SendStream> {
-    using limit = timeLimit(OPEN_TIMEOUT_MS, signal)
-    const stream = await this.#options.dialer.dialProtocol(peerIdFromString(peer), SEND_PROTOCOL, {
-      signal: limit.signal,
-      runOnLimitedConnection: true
-    })
-    return new MessageStream(new FrameStream(stream, SEND))
+  open(peer: PeerKey, signal: AbortSignal): Promise<SendStream> {
+    return openSendStream(this.#options.dialer, peer, signal)
   }
 
   async #serve(messages: MessageStream, peer: PeerKey): Promise<void> {
@@ -67,6 +62,19 @@ export class SendStreams implements SendLinks {
       await messages.close()
     }
   }
+}
+
+export async function openSendStream(
+  dialer: SendStreamsOptions['dialer'],
+  peer: PeerKey,
+  signal: AbortSignal
+): Promise<SendStream> {
+  using limit = timeLimit(OPEN_TIMEOUT_MS, signal)
+  const stream = await dialer.dialProtocol(peerIdFromString(peer), SEND_PROTOCOL, {
+    signal: limit.signal,
+    runOnLimitedConnection: true
+  })
+  return new MessageStream(new FrameStream(stream, SEND))
 }
 
 class MessageStream implements SendStream {

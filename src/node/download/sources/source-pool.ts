@@ -81,6 +81,8 @@ export class SourcePool {
   /** Those who left or were banned, with why, as the list of sources says it. */
   readonly #gone = new Map<PeerKey, { bytes: number; state: string }>()
   readonly #guests = new Map<PeerKey, true>()
+  /** Peers that have offered the content, and then left. */
+  readonly #quitters = new Map<PeerKey, true>()
   readonly #retries = new SourceRetries()
   readonly #search: SourceSearch
   readonly #running = new Set<Promise<void>>()
@@ -187,7 +189,7 @@ export class SourcePool {
       .filter(({ peer }) => !this.#guests.has(peer))
       .map(({ peer, state }) => this.#gone.get(peer)?.state ?? state)
     if (states.some(isRefusal)) return 'refused'
-    const ways = ['not-dialled', 'relay-used-up', ...AWAITED_WAYS] as const
+    const ways = ['not-dialled', 'relay-used-up', 'random-ports', ...AWAITED_WAYS] as const
     const isEach = (way: string): boolean => states.every(state => state === `left: ${way}`)
     return (states.length > 0 && ways.find(isEach)) || 'unreachable'
   }
@@ -199,7 +201,7 @@ export class SourcePool {
 
   /** Sources are known, and waiting brings no way to any of them. */
   get isCutOff(): boolean {
-    return this.count === 0 && ['not-dialled', 'relay-used-up'].includes(this.trouble)
+    return this.count === 0 && ['not-dialled', 'relay-used-up', 'random-ports'].includes(this.trouble)
   }
 
   /** One who is said to have it. */
@@ -357,6 +359,7 @@ export class SourcePool {
       setMostRecent(this.#gone, peer, { bytes, state }, MAX_REMEMBERED)
     this.#tell(peer, state)
     if (source === undefined) return
+    if (source.heard) setMostRecent(this.#quitters, peer, true, MAX_REMEMBERED)
     // A dial that timed out has had its pause, and may be about to succeed.
     const hasNoPath = [...AWAITED_WAYS, 'dial-timeout'].some(way => state === `left: ${way}`)
     const how = hasNoPath
@@ -415,7 +418,7 @@ export class SourcePool {
     const { blocks, connectedAt, swarm, self } = this.#ports
     // A source that has left before without delivering anything may do so again, and must not keep others out.
     const promising = [...this.#sources.values()].filter(
-      ({ peer, heard, bytes }) => heard && (bytes > 0 || !this.#gone.has(peer))
+      ({ peer, heard, bytes }) => heard && (bytes > 0 || !this.#quitters.has(peer))
     )
     const hasEnough = promising.length > (blocks?.() ?? MAX_SESSIONS) && swarm?.()?.isCovered !== false
     const needsDial = peer !== self && connectedAt?.(peer) === undefined

@@ -32,7 +32,7 @@ describe('who asks with a code', () => {
     let now = 0
     const search = new SenderSearch({
       self: 'bob',
-      links: { open: async peer => toLiar(peer, () => tested.push(peer)), serve: () => undefined },
+      links: { open: async peer => toLiar(peer, () => tested.push(peer)) },
       sends: { openOwn: () => undefined },
       joins: new ChangeSignal(),
       onError: assert.ifError,

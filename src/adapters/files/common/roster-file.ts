@@ -1,0 +1,38 @@
+/**
+ * `members.json`: the records of a group's devices. Other members send them again if it is lost.
+ */
+import * as z from 'zod'
+import type { RosterEntry } from '../../../node/group/roster.ts'
+import { bytes } from './group-file.ts'
+import { JsonFile, type StateFileOptions } from './state-files.ts'
+
+const RECORD = z.object({
+  seq: z.number(),
+  nickname: z.string(),
+  addresses: z.array(z.string()),
+  dhtKey: z.string().optional(),
+  envelope: bytes
+})
+const ENTRIES = z.array(
+  z.object({ peer: z.string(), record: RECORD.optional(), seenAt: z.number().optional() })
+)
+
+export class RosterFile {
+  readonly #reader: JsonFile<RosterEntry[]>
+  readonly #writer: JsonFile<unknown>
+
+  constructor(path: string, options: StateFileOptions) {
+    this.#reader = new JsonFile<RosterEntry[]>(path, { schema: ENTRIES, empty: [] }, options)
+    this.#writer = new JsonFile(path, { schema: z.unknown(), empty: undefined })
+  }
+
+  /** @throws NodeError `disk` */
+  load(): Promise<RosterEntry[]> {
+    return this.#reader.load()
+  }
+
+  /** @throws NodeError `disk` */
+  save(entries: RosterEntry[]): Promise<void> {
+    return this.#writer.save(ENTRIES.encode(entries))
+  }
+}

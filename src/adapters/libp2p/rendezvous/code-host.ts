@@ -1,0 +1,139 @@
+/**
+ * The host through which a receiver reaches the sender of an Internet code. It has an identity of its own, does not listen
+ * and serves no protocol, so the sender learns nothing about the receiver's node.
+ */
+import type { Connection, Libp2p, Stream } from '@libp2p/interface'
+import { abortable } from '../../../base/abort.ts'
+import type { PeerKey } from '../../../base/ports.ts'
+import { type Problem, problemOf, reasonOf } from '../../../base/reasons.ts'
+import { dhtName } from '../../../base/rendezvous-nodes.ts'
+import { ChangeSignal } from '../../../node/timing/change-signal.ts'
+import { directConnection } from '../connected.ts'
+import { type BareHost, type BareHostOptions, createBareHost } from '../host/host.ts'
+import { LineMonitor } from '../host/line-monitor.ts'
+import type { DhtKey, DhtNodeOptions } from './dht-node.ts'
+import { Rendezvous } from './rendezvous.ts'
+
+/** Keys under one topic that are dialled. Only the sender should be there. */
+const MAX_KEYS = 16
+/** Longest pause between two dials of a sender that does not answer, ms. */
+const MAX_PAUSE_MS = 15_000
+
+export interface CodeHostOptions extends BareHostOptions, Pick<DhtNodeOptions, 'nodes' | 'onDebug'> {
+  topic: Uint8Array
+}
+
+export class CodeHost implements AsyncDisposable {
+  /** Notified when a dial has ended. */
+  readonly changes = new ChangeSignal()
+  readonly #host: BareHost
+  readonly #rendezvous: Rendezvous
+  readonly #topic: Uint8Array
+  readonly #nodes: readonly string[]
+  readonly #monitor: LineMonitor
+  /** With the peer that each has turned out to be. */
+  readonly #keys = new Map<DhtKey, PeerKey | undefined>()
+
+  private constructor(host: BareHost, { nodes, topic, onDebug }: CodeHostOptions) {
+    this.#host = host
+    this.#topic = topic
+    this.#nodes = nodes
+    this.#rendezvous = new Rendezvous({ nodes, onDebug, upgrading: host.services.upgrading })
+    this.#monitor = new LineMonitor({ host, onDebug })
+    this.#monitor.start()
+  }
+
+  /** @throws as `Rendezvous` */
+  static async create(options: CodeHostOptions): Promise<CodeHost> {
+    const host = await createBareHost(options)
+    try {
+      return new CodeHost(host, options)
+    } catch (error) {
+      await host.stop()
+      throw error
+    }
+  }
+
+  get self(): PeerKey {
+    return this.#host.peerId.toString()
+  }
+
+  /** @throws as `DhtNode.check` */
+  check(signal: AbortSignal): Promise<void> {
+    return this.#rendezvous.dht.check(signal)
+  }
+
+  /** Dials the keys under the topic, and yields each peer that is connected. Dials continue after `signal` aborts. */
+  async *find(signal: AbortSignal): AsyncGenerator<PeerKey> {
+    const connected = (): PeerKey[] => this.#host.getPeers().map(String)
+    const known = connected()
+    yield* known
+    for await (const key of this.#rendezvous.dht.lookup(this.#topic, signal)) {
+      if (!this.#keys.has(key) && this.#keys.size >= MAX_KEYS) continue
+      if (!this.#rendezvous.busyKeys.has(key)) this.#dial(key).catch(() => undefined)
+      yield* connected().filter(peer => !known.includes(peer) && known.push(peer))
+    }
+  }
+
+  /** Why no sender is connected. */
+  obstacle(): Problem | undefined {
+    if (this.#host.getPeers().length > 0) return undefined
+    if (this.#keys.size === 0)
+      return {
+        reason: 'unknown-code',
+        message: `nobody is sending with this code in ${dhtName(this.#nodes)}: check its number and first two words, that \`p2pnode send\` is still running, and that both sides use the same --rendezvous, if any`
+      }
+    const failures = [...this.#keys.keys()].map(key => this.#rendezvous.failureOf(key))
+    const random = failures.find(error => reasonOf(error) === 'random-ports')
+    if (random !== undefined) return problemOf(random)
+    return {
+      reason: 'peer-unreachable',
+      message:
+        'the DHT knows this code, but its sender cannot be reached: `p2pnode send` may have stopped, or a firewall may block UDP between you'
+    }
+  }
+
+  /** Reconnects if necessary. */
+  readonly dialProtocol: Libp2p['dialProtocol'] = async (id, protocols, options = {}): Promise<Stream> => {
+    const peer = String(id)
+    const signal = options.signal ?? this.#rendezvous.closed
+    const connection = directConnection(this.#host, peer) ?? (await this.#reconnect(peer, signal))
+    return await connection.newStream(protocols, options)
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#monitor.stop()
+    await this.#host.stop()
+    await this.#rendezvous[Symbol.asyncDispose]()
+  }
+
+  async #reconnect(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
+    const [known] = [...this.#keys].find(([, each]) => each === peer) ?? []
+    if (known !== undefined) return await abortable(this.#dial(known), signal)
+    // After a restart, only the sender's PeerId is known.
+    for (;;) {
+      const seen = this.changes.count
+      await Array.fromAsync(this.find(signal))
+      await this.changes.after(seen, signal)
+      signal.throwIfAborted()
+      const connection = directConnection(this.#host, peer)
+      if (connection !== undefined) return connection
+    }
+  }
+
+  /** `Rendezvous` logs the failure. */
+  async #dial(key: DhtKey): Promise<Connection> {
+    const before = this.#rendezvous.failureOf(key)
+    this.#keys.set(key, this.#keys.get(key))
+    try {
+      const connection = await this.#rendezvous.dial(key, { maxPauseMs: MAX_PAUSE_MS })
+      this.#keys.set(key, connection.remotePeer.toString())
+      this.changes.notify()
+      return connection
+    } catch (error) {
+      // The same error means that the dial was skipped for its backoff.
+      if (error !== before) this.changes.notify()
+      throw error
+    }
+  }
+}

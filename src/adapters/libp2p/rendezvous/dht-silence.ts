@@ -1,0 +1,68 @@
+/**
+ * Finds out why the DHT does not answer. It contacts only a bootstrap node that has just been tried.
+ */
+import { createSocket } from 'node:dgram'
+import { once } from 'node:events'
+import { connect } from 'node:net'
+import { NodeError } from '../../../node/api/errors.ts'
+import { timeLimit } from '../../../node/timing/time-limit.ts'
+import type { Endpoint } from './hyperdht.ts'
+
+const PROBE_MS = 1_000
+
+/** @param dht - its name in messages */
+export async function explainSilence(nodes: readonly Endpoint[], dht: string): Promise<NodeError> {
+  // The library writes its own nodes as IP@NAME.
+  const [first = { host: '', port: 0 }] = nodes.map(node => ({
+    ...node,
+    host: node.host.split('@')[0] ?? ''
+  }))
+  using limit = timeLimit(PROBE_MS)
+  const [udp, tcp] = await Promise.all([probeUdp(first, limit.signal), probeTcp(first, limit.signal)])
+  const isBlocked = udp === 'EPERM' || (udp === 'ABORT_ERR' && (tcp === undefined || tcp === 'ECONNREFUSED'))
+  if (isBlocked) {
+    const message = `${dht} does not answer over UDP, so a firewall probably blocks UDP; allow outgoing UDP, or use another network`
+    return new NodeError({ code: 'unreachable', reason: 'udp-blocked', message })
+  }
+  const causes: Record<string, string> = {
+    ECONNREFUSED: 'no DHT node is running there',
+    ENOTFOUND: 'its host name cannot be resolved',
+    EAI_AGAIN: 'its host name cannot be resolved',
+    ENETUNREACH: 'this machine has no route to it; check the Internet connection',
+    EHOSTUNREACH: 'this machine has no route to it; check the Internet connection'
+  }
+  const cause =
+    causes[udp ?? ''] ?? 'check the Internet connection, and that this network allows outgoing UDP'
+  const message = `${dht} cannot be reached: ${cause}`
+  return new NodeError({ code: 'unreachable', reason: 'rendezvous-unreachable', message })
+}
+
+/** The code of the error that one datagram causes; ABORT_ERR if there is none. */
+async function probeUdp({ host, port }: Endpoint, signal: AbortSignal): Promise<string | undefined> {
+  const socket = createSocket('udp4')
+  try {
+    socket.connect(port, host)
+    await once(socket, 'connect', { signal })
+    socket.send(Uint8Array.of(0), error => error && socket.emit('error', error))
+    await once(socket, 'message', { signal })
+    return undefined
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code
+  } finally {
+    // A name lookup may still fail after the deadline.
+    socket.on('error', () => undefined).close()
+  }
+}
+
+/** The code of the error of a connection attempt. A refusal shows that the host is up. */
+async function probeTcp({ host, port }: Endpoint, signal: AbortSignal): Promise<string | undefined> {
+  const socket = connect({ host, port, family: 4 })
+  try {
+    await once(socket, 'connect', { signal })
+    return undefined
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code
+  } finally {
+    socket.destroy()
+  }
+}

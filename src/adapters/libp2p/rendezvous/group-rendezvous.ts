@@ -1,0 +1,149 @@
+/**
+ * Keeps a member connected to the members in other networks, while its group's Internet option is on.
+ */
+import type { Connection, Libp2p } from '@libp2p/interface'
+import { peerIdFromString } from '@libp2p/peer-id'
+import type { Multiaddr } from '@multiformats/multiaddr'
+import { backoffMs } from '../../../base/backoff.ts'
+import type { PeerKey } from '../../../base/ports.ts'
+import { type Problem, problemOf, reasonOf } from '../../../base/reasons.ts'
+import type { Roster } from '../../../node/group/roster.ts'
+import { MIN_NEIGHBOURS } from '../../../node/peers/supervisor.ts'
+import { ChangeSignal } from '../../../node/timing/change-signal.ts'
+import { timeLimit } from '../../../node/timing/time-limit.ts'
+import { isCircuit, isFromRendezvous, isNear, isPath } from '../host/addresses.ts'
+import type { DhtKey } from './dht-node.ts'
+import { Rendezvous, type RendezvousOptions } from './rendezvous.ts'
+
+/** Pauses between two announcements, ms. They grow while nothing happens; the longest also bounds the time to notice a new address. */
+const FIRST_ROUND_MS = 1_000
+const LONGEST_ROUND_MS = 60_000
+/** Longest pauses between two dials of a member that is believed to be offline, and of one that is needed and online, ms. */
+const OFFLINE_PAUSE_MS = 5 * 60_000
+const ONLINE_PAUSE_MS = 5_000
+const MAX_DIALS = 16
+const LAN_DIAL_MS = 5_000
+
+export interface GroupRendezvousOptions extends RendezvousOptions {
+  host: Libp2p
+  topic: Uint8Array
+  roster: Pick<Roster, 'peerWithKey' | 'keyOf' | 'isOnline'>
+  /** False for a peer that is removed, blocked or disconnected by the user. */
+  mayDial(peer: PeerKey): boolean
+}
+
+export class GroupRendezvous implements AsyncDisposable {
+  /** Why the last announcement failed. */
+  problem: Problem | undefined
+  readonly #options: GroupRendezvousOptions
+  readonly #rendezvous: Rendezvous
+  readonly #losses = new ChangeSignal()
+  readonly #triedOnLan = new WeakSet<Connection>()
+  readonly #running: Promise<void>
+
+  /** Starts at once. @throws as `Rendezvous` */
+  constructor(options: GroupRendezvousOptions) {
+    this.#options = options
+    this.#rendezvous = new Rendezvous(options)
+    this.#rendezvous.dht.onMoved = () => this.retry()
+    const { closed: signal } = this.#rendezvous
+    options.host.addEventListener('connection:open', ({ detail }) => this.#preferTcp(detail), { signal })
+    options.host.addEventListener('peer:disconnect', () => this.#losses.notify(), { signal })
+    this.#running = this.#run(signal)
+  }
+
+  get key(): DhtKey {
+    return this.#rendezvous.dht.key
+  }
+
+  /** Undefined for a peer that has no known key. */
+  dial(peer: PeerKey): Promise<Connection> | undefined {
+    const { roster, mayDial } = this.#options
+    const key = roster.keyOf(peer)
+    if (key === undefined || !mayDial(peer)) return undefined
+    const isPromising = roster.isOnline(peer) && !this.#hasRandomPorts(key)
+    return this.#rendezvous.dial(key, { peer, maxPauseMs: isPromising ? ONLINE_PAUSE_MS : OFFLINE_PAUSE_MS })
+  }
+
+  /** Members without a connection, whose last dial failed because both routers use random ports; undefined for an unknown one. */
+  cutOff(): Array<PeerKey | undefined> {
+    const { host, roster } = this.#options
+    return this.#rendezvous.failedKeys
+      .filter(key => this.#hasRandomPorts(key))
+      .map(key => roster.peerWithKey(key))
+      .filter(peer => peer === undefined || host.getConnections(peerIdFromString(peer)).length === 0)
+  }
+
+  /** This node has a new address, so earlier failures say nothing. */
+  retry(): void {
+    this.#rendezvous.forgetFailures()
+    this.#losses.notify()
+  }
+
+  /** A member was heard on the LAN. Only a TCP connection makes it a local peer. Never rejects. */
+  async onLanPeer(peer: PeerKey, addresses: Multiaddr[]): Promise<void> {
+    const { host, onDebug } = this.#options
+    const [first, ...others] = host.getConnections(peerIdFromString(peer))
+    if (first === undefined || this.#triedOnLan.has(first)) return
+    if (![first, ...others].every(({ remoteAddr }) => isFromRendezvous(remoteAddr))) return
+    this.#triedOnLan.add(first)
+    using limit = timeLimit(LAN_DIAL_MS, this.#rendezvous.closed)
+    await host
+      .dial(addresses, { force: true, signal: limit.signal })
+      .catch(error => onDebug(error, `dialing ${peer} on the LAN`))
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#rendezvous[Symbol.asyncDispose]()
+    await this.#running
+  }
+
+  async #run(signal: AbortSignal): Promise<void> {
+    const { topic, onDebug } = this.#options
+    for (let round = 0; !signal.aborted; round++) {
+      const seen = this.#losses.count
+      try {
+        await this.#rendezvous.announce(topic, key => this.#onKey(key))
+        this.problem = undefined
+      } catch (error) {
+        onDebug(error, 'announcing in the DHT')
+        this.problem = problemOf(error)
+      }
+      using shortest = timeLimit(FIRST_ROUND_MS, signal)
+      await this.#losses.after(Number.POSITIVE_INFINITY, shortest.signal)
+      using pause = timeLimit(backoffMs(round, FIRST_ROUND_MS, LONGEST_ROUND_MS) - FIRST_ROUND_MS, signal)
+      await this.#losses.after(seen, pause.signal)
+      if (this.#losses.count > seen) round = 0
+    }
+  }
+
+  #onKey(key: DhtKey): void {
+    const { host, roster, mayDial } = this.#options
+    const busy = this.#rendezvous.busyKeys
+    const peer = roster.peerWithKey(key)
+    if (busy.has(key) || busy.size >= MAX_DIALS) return
+    const direct = host.getConnections().filter(({ remoteAddr }) => !isCircuit(remoteAddr))
+    if (
+      peer !== undefined &&
+      (!mayDial(peer) || direct.some(({ remotePeer }) => String(remotePeer) === peer))
+    )
+      return
+    // Neighbours on the LAN do not count: two large LANs must still meet.
+    if (direct.filter(({ remoteAddr }) => !isNear(remoteAddr)).length >= MIN_NEIGHBOURS) return
+    // `dial` logs its failure.
+    this.#rendezvous.dial(key, { maxPauseMs: OFFLINE_PAUSE_MS }).catch(() => undefined)
+  }
+
+  #hasRandomPorts(key: DhtKey): boolean {
+    return reasonOf(this.#rendezvous.failureOf(key)) === 'random-ports'
+  }
+
+  /** Closes a connection through the DHT once the same peer has an ordinary one. */
+  #preferTcp({ remotePeer }: Connection): void {
+    const { host, onDebug } = this.#options
+    const open = host.getConnections(remotePeer).filter(({ status }) => status === 'open')
+    if (open.every(({ remoteAddr }) => isPath(remoteAddr) || isCircuit(remoteAddr))) return
+    for (const connection of open.filter(({ remoteAddr }) => isFromRendezvous(remoteAddr)))
+      connection.close().catch(error => onDebug(error, 'closing a connection through the DHT'))
+  }
+}

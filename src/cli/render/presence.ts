@@ -1,0 +1,14 @@
+import type { GroupMember } from '../../node/api/api.ts'
+import { t } from '../language/language.ts'
+import { formatDuration } from './units.ts'
+
+/** Whether a member's device is online, or when it last was. */
+export function presenceText(
+  { isConnected, isOnline, lastSeenAt }: GroupMember['devices'][number],
+  now: number
+): string {
+  if (isConnected || isOnline) return t`online`
+  return lastSeenAt === undefined
+    ? t`offline`
+    : t`last seen ${formatDuration(Math.max(0, now - lastSeenAt))} ago`
+}

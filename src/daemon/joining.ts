@@ -1,0 +1,67 @@
+/**
+ * The settings `join` and `join-file`: a data folder enters a group before its node starts, so it is never in the open network.
+ */
+import { peerIdFromPrivateKey } from '@libp2p/peer-id'
+import { diskError } from '../adapters/files/common/disk-error.ts'
+import { readText } from '../adapters/files/common/text-file.ts'
+import { JsonReplicaStore } from '../adapters/files/index.ts'
+import { GROUP_SEALS } from '../adapters/libp2p/group/group-seals.ts'
+import type { DataFolder } from '../adapters/system/data-folder.ts'
+import { NodeError } from '../node/api/errors.ts'
+import { invitedTo } from '../node/group/internet-option.ts'
+import { Statements } from '../node/group/statements.ts'
+import { inData } from '../node/stored-state.ts'
+import { isMemberAddress, openIdentity } from './group.ts'
+import { GroupFolder } from './group-folder.ts'
+import type { Log, ParsedOptions } from './options.ts'
+
+/** More than a mail with the longest link. */
+const MAX_FILE_BYTES = 64 * 1024
+
+const statements = new Statements(GROUP_SEALS)
+
+/** Does nothing for a member, unless its invitation is revoked. @throws NodeError */
+export async function joinAtStart(data: DataFolder, options: ParsedOptions, log: Log): Promise<void> {
+  const text = options.join ?? (options.joinFile && (await readLinkFile(options.joinFile)))
+  if (text === undefined || options.mainData !== undefined) return
+  const { group: id, name, ...link } = await statements.readLink(text)
+  const { privateKey, group } = await openIdentity(data, options.shares ?? [], log)
+  if (group !== undefined && group.state.id !== id)
+    throw new NodeError({
+      code: 'conflict',
+      message: `the invitation in --join is for the group ${name}, and this node is in another group, ${group.state.name}; start without it, or use another data folder (--data)`
+    })
+  if (group?.view().isRemoved === false) return
+  if (group === undefined) await refuseStranding(data.path, log)
+  const folder = new GroupFolder(data.path)
+  const self = peerIdFromPrivateKey(privateKey).toString()
+  const earlier = group?.state ?? (await folder.earlier(id, log))
+  await folder.switchTo({
+    removals: [],
+    devices: [],
+    ...earlier,
+    id,
+    name,
+    ticket: await statements.ticket(id, link, self),
+    addresses: link.addresses.filter(each => isMemberAddress(each) && !each.endsWith(self)),
+    internet: invitedTo(link.rendezvous, earlier?.internet, group !== undefined)
+  })
+}
+
+/** Only a running node can tell whether a copy is the last one. */
+async function refuseStranding(data: string, log: Log): Promise<void> {
+  const onCorrupt = (path: string, err: unknown): void =>
+    log.error({ err }, `a damaged file was set aside as ${path}`)
+  if ((await new JsonReplicaStore(inData(data, 'replicas.json'), { onCorrupt }).load()).length === 0) return
+  throw new NodeError({
+    code: 'conflict',
+    message:
+      'this node has replicas in the open network; start it without --join, and run: p2pnode group join LINK'
+  })
+}
+
+async function readLinkFile(path: string): Promise<string> {
+  return await readText(path, MAX_FILE_BYTES).catch(error => {
+    throw diskError(error, 'read', path)
+  })
+}

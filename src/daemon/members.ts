@@ -1,0 +1,208 @@
+/**
+ * Wires how the members of a group find each other: the roster, and the DHT while the Internet option is on.
+ */
+import { RosterFile } from '../adapters/files/common/roster-file.ts'
+import { EnvelopeSeal } from '../adapters/libp2p/announce/envelope.ts'
+import { directConnection } from '../adapters/libp2p/connected.ts'
+import { GROUP_SEALS, purposeOf } from '../adapters/libp2p/group/group-seals.ts'
+import { isPublicPlace } from '../adapters/libp2p/host/addresses.ts'
+import type { RequestProtocol } from '../adapters/libp2p/protocols.ts'
+import { GroupRendezvous } from '../adapters/libp2p/rendezvous/group-rendezvous.ts'
+import { abortable } from '../base/abort.ts'
+import { type Problem, problemOf } from '../base/reasons.ts'
+import { dhtName } from '../base/rendezvous-nodes.ts'
+import type { NodeEvent } from '../node/api/api.ts'
+import { listed, RANDOM_PORTS } from '../node/api/errors.ts'
+import { derived, groupTopic } from '../node/group/internet-option.ts'
+import type { Membership } from '../node/group/membership.ts'
+import { Roster } from '../node/group/roster.ts'
+import { RosterSync } from '../node/group/roster-sync.ts'
+import { TaskLanes } from '../node/timing/task-lanes.ts'
+import { timeLimit } from '../node/timing/time-limit.ts'
+import {
+  decodeMembersMessage,
+  encodeMembersMessage,
+  MAX_DEVICE_ADDRESSES,
+  MAX_MEMBERS_FRAME_BYTES,
+  type MembersMessage
+} from '../wire/members-message.ts'
+import type { Feature } from './feature.ts'
+import type { Network } from './network.ts'
+import type { NodeContext } from './node-context.ts'
+import type { ParsedOptions } from './options.ts'
+
+const MEMBERS: RequestProtocol<MembersMessage> = {
+  id: '/p2pnode/members/1.0.0',
+  maxStreams: 4,
+  maxFrameBytes: MAX_MEMBERS_FRAME_BYTES,
+  timeoutMs: 20_000,
+  encode: encodeMembersMessage,
+  decode: decodeMembersMessage
+}
+/** Time to tell the neighbours that the option is off, before their connections through the DHT end, ms. */
+const FLUSH_MS = 3_000
+
+export interface Members extends Feature {
+  currentRoster(): Roster
+  /** Resolves when the node uses the DHT as the group's state says. */
+  settle(): Promise<void>
+}
+
+/** The group's own bootstrap nodes, and those of the setting, in case the group's have moved. */
+export function dhtNodes(ofGroup: readonly string[], { rendezvous = [] }: ParsedOptions): string[] {
+  return [...new Set([...ofGroup, ...rendezvous])]
+}
+
+export function createMembers(context: NodeContext, network: Network, membership: Membership): Members {
+  const { self, nickname, privateKey, options, events, clock, log } = context
+  const { host, protocols, links, access, hooks } = network
+  const onDebug = (err: unknown, what: string): void => log.debug({ err }, what)
+  const roster = new Roster(self)
+  const seal = new EnvelopeSeal(privateKey, purposeOf('device'))
+  const turns = new TaskLanes<'all'>(1)
+  let inUse: { nodes: string[]; rendezvous?: GroupRendezvous; failure?: Problem } | undefined
+  let isRunning = false
+
+  const sync = new RosterSync({
+    self,
+    membership,
+    roster,
+    seals: GROUP_SEALS,
+    seal: payload => seal.seal(payload),
+    own: () => ({
+      nickname,
+      addresses: host.getMultiaddrs().filter(isPublicPlace).slice(0, MAX_DEVICE_ADDRESSES).map(String),
+      dhtKey: inUse?.rendezvous?.key
+    }),
+    connected: () => host.getPeers().map(String),
+    neighbours: () => links.neighbours().map(({ peer }) => peer),
+    push: async (peer, message, signal) => {
+      const connection = directConnection(host, peer)
+      if (connection === undefined) throw new Error(`not connected to ${peer}`)
+      return await protocols.request(connection, MEMBERS, message, signal).catch((error: Error) => {
+        if (error.name !== 'UnsupportedProtocolError') throw error
+        return undefined
+      })
+    },
+    store: new RosterFile(context.inData('members.json'), context),
+    clock,
+    onAddresses: (peer, addresses, from) =>
+      void network.supervisor.found(peer, addresses, from).catch(err => onDebug(err, 'address of a member')),
+    onChange: () => events.emit({ type: 'group:changed', group: membership.view() }),
+    onError: err => onDebug(err, 'roster')
+  })
+
+  const open = (nodes: string[]): typeof inUse => {
+    try {
+      const rendezvous = new GroupRendezvous({
+        host,
+        upgrading: host.services.upgrading,
+        nodes,
+        seed: derived(privateKey.raw, `device ${membership.view().id}`),
+        topic: groupTopic(membership.internet as NonNullable<Membership['internet']>),
+        roster,
+        mayDial: peer =>
+          options.dial !== false &&
+          access.mayConnect(peer) &&
+          !access.shunned.has(peer) &&
+          !membership.isRemoved(peer),
+        onDebug
+      })
+      return { nodes, rendezvous }
+    } catch (error) {
+      onDebug(error, 'DHT')
+      return { nodes, failure: problemOf(error) }
+    }
+  }
+  const settle = (): Promise<void> =>
+    turns.run('all', async () => {
+      const { internet } = membership.view()
+      const nodes = isRunning && internet?.state === 'on' ? dhtNodes(internet.rendezvous, options) : undefined
+      if (nodes?.join() === inUse?.nodes.join()) return
+      using limit = timeLimit(FLUSH_MS)
+      if (isRunning && inUse) await abortable(sync.flush(), limit.signal).catch(err => onDebug(err, 'roster'))
+      const before = inUse
+      inUse = undefined
+      await before?.rendezvous?.[Symbol.asyncDispose]()
+      inUse = nodes && open(nodes)
+      sync.wake()
+    })
+  const run = (wanted: boolean): Promise<void> => {
+    isRunning = wanted
+    return settle()
+  }
+
+  membership.onChange(change => {
+    sync.wake()
+    if (change !== 'devices') settle().catch(err => onDebug(err, 'DHT'))
+  })
+  const onEvent = (event: NodeEvent): void => {
+    if (event.type === 'neighbour:joined') sync.onNeighbour(event.peerId)
+    else if (event.type === 'peer:disconnected') sync.onDisconnected(event.peerId)
+    else if (event.type === 'peer:connected' || event.type === 'neighbour:left') sync.wake()
+  }
+  hooks.rendezvous = () => inUse?.rendezvous
+  hooks.members = () =>
+    [...membership.devices].flatMap(peer =>
+      peer === self || !membership.isMember(peer) || access.isBlocked(peer)
+        ? []
+        : { peer, isOnline: roster.isOnline(peer) }
+    )
+  hooks.nicknameOf = peer => roster.recordOf(peer)?.nickname
+  hooks.internet = () => {
+    if (inUse === undefined) return { state: membership.view().internet ? 'unanswered' : 'off' }
+    return (inUse.failure ?? inUse.rendezvous?.problem)
+      ? { state: 'failing' }
+      : { state: 'on', nodes: inUse.nodes }
+  }
+
+  const warnings = (): Problem[] => {
+    const { name, internet } = membership.view()
+    if (internet?.state === 'asking')
+      return [
+        {
+          reason: 'internet-consent',
+          message: `the founder of ${name} lets members find each other from anywhere through ${dhtName(internet.rendezvous)}, whose nodes would learn your IP address; allow that with: p2pnode group internet on; or decline with: p2pnode group internet off`
+        }
+      ]
+    const problem = inUse?.failure ?? inUse?.rendezvous?.problem
+    if (problem !== undefined)
+      return [{ ...problem, message: `members in other networks cannot be found: ${problem.message}` }]
+    const names = (inUse?.rendezvous?.cutOff() ?? []).map(
+      peer => roster.recordOf(peer ?? '')?.nickname ?? 'a member'
+    )
+    if (names.length === 0) return []
+    return [
+      { reason: 'random-ports', message: `${listed([...new Set(names)])} cannot be reached: ${RANDOM_PORTS}` }
+    ]
+  }
+
+  return {
+    currentRoster: () => {
+      sync.refresh()
+      return roster
+    },
+    settle,
+    api: {},
+    services: {
+      protocols: [
+        // Stops after the host, whose connections are then closed in order.
+        { stop: () => run(false) },
+        {
+          start: async signal => {
+            events.listen(onEvent, signal)
+            host.addEventListener('self:peer:update', () => sync.wake(), { signal })
+            await sync.start(signal)
+            await protocols.serve(MEMBERS, (message, { peer }) => sync.answer(peer, message))
+          },
+          stop: async () => {
+            await protocols.unhandle(MEMBERS)
+            await sync.stop()
+          }
+        }
+      ],
+      peers: [{ start: () => run(true) }]
+    },
+    warnings
+  }
+}

@@ -1,0 +1,205 @@
+/**
+ * Exchanges the roster and the group's Internet option with the neighbours, and keeps this device's own record current.
+ */
+import type { Clock, PeerKey } from '../../base/ports.ts'
+import {
+  type DeviceRecord,
+  decodeDeviceRecord,
+  encodeDeviceRecord,
+  type MembersMessage
+} from '../../wire/members-message.ts'
+import { DelayedTask } from '../timing/delayed-task.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+import type { GroupSeals } from './group-ports.ts'
+import type { Membership } from './membership.ts'
+import type { Roster, RosterEntry } from './roster.ts'
+
+/** Changes within this time go out together, ms. */
+const BATCH_MS = 100
+const RETRY_MS = 5_000
+const PUSH_MS = 20_000
+const SAVE_MS = 2_000
+
+export interface RosterSyncPorts {
+  self: PeerKey
+  membership: Membership
+  roster: Roster
+  seals: Pick<GroupSeals, 'open'>
+  /** Signs a `device` statement with this node's key. */
+  seal(payload: Uint8Array): Promise<Uint8Array>
+  own(): Omit<DeviceRecord, 'seq' | 'ticket'>
+  connected(): PeerKey[]
+  neighbours(): PeerKey[]
+  /** Undefined if the peer lacks the protocol. */
+  push(peer: PeerKey, message: MembersMessage, signal: AbortSignal): Promise<MembersMessage | undefined>
+  store: { load(): Promise<RosterEntry[]>; save(entries: RosterEntry[]): Promise<void> }
+  clock: Clock
+  onAddresses(peer: PeerKey, addresses: string[], from: PeerKey): void
+  /** A name, a key or an online state has changed. */
+  onChange(): void
+  onError(error: unknown): void
+}
+
+export class RosterSync {
+  readonly #ports: RosterSyncPorts
+  readonly #syncing: DelayedTask
+  readonly #saving: DelayedTask
+  readonly #pushes = new Map<PeerKey, Promise<void>>()
+  /** The `internet` statement that each neighbour has been sent. */
+  readonly #sentOption = new Map<PeerKey, Uint8Array>()
+  /** Connected peers of a release without the protocol. */
+  readonly #unsupported = new Set<PeerKey>()
+  #running = AbortSignal.abort()
+  /** The content of the record that was signed in this run. */
+  #signed: string | undefined
+  #hasOvertaken = false
+  #hasNews = false
+
+  constructor(ports: RosterSyncPorts) {
+    this.#ports = ports
+    this.#syncing = new DelayedTask(() => this.#sync(), ports.onError)
+    this.#saving = new DelayedTask(() => ports.store.save(ports.roster.entries()), ports.onError)
+  }
+
+  async start(signal: AbortSignal): Promise<void> {
+    this.#ports.roster.restore(await this.#ports.store.load())
+    this.#running = signal
+    this.wake()
+  }
+
+  async stop(): Promise<void> {
+    const { roster, store, onError } = this.#ports
+    await Promise.all([this.#syncing.cancel(), this.#saving.cancel(), ...this.#pushes.values()])
+    this.refresh()
+    await store.save(roster.entries()).catch(onError)
+  }
+
+  /** Something may have changed. */
+  wake(): void {
+    if (!this.#running.aborted) this.#syncing.within(BATCH_MS)
+  }
+
+  onNeighbour(peer: PeerKey): void {
+    this.#ports.roster.retell(peer)
+    this.#sentOption.delete(peer)
+    this.#unsupported.delete(peer)
+    this.wake()
+  }
+
+  onDisconnected(peer: PeerKey): void {
+    this.#ports.roster.onDisconnected(peer)
+    this.#sentOption.delete(peer)
+    this.#unsupported.delete(peer)
+    this.wake()
+  }
+
+  /** Brings the online states up to date, without waiting for the next batch. */
+  refresh(): void {
+    const { roster, membership, connected, neighbours, clock } = this.#ports
+    const facts = {
+      devices: new Set(membership.devices),
+      isMember: (peer: PeerKey) => membership.isMember(peer),
+      connected: connected(),
+      neighbours: neighbours()
+    }
+    if (roster.update(facts, clock.now())) this.#hasNews = true
+  }
+
+  /** Resolves when the neighbours have been told everything, or could not be. */
+  async flush(): Promise<void> {
+    await this.#sync()
+    await Promise.all(this.#pushes.values())
+  }
+
+  /** @throws WireError for a record that is signed but malformed */
+  async answer(from: PeerKey, { states, records, internet }: MembersMessage): Promise<MembersMessage> {
+    const { roster, membership, clock } = this.#ports
+    const received: Array<PeerKey | undefined> = []
+    for (const envelope of records) received.push(await this.#onRecord(from, envelope))
+    // A record that was just refused would otherwise be requested forever.
+    const wanted = roster.onStates(from, states, clock.now()).filter(peer => !received.includes(peer))
+    if (internet !== undefined) await membership.mergeInternet(internet)
+    this.wake()
+    return { states: [], records: [], wanted }
+  }
+
+  /** @returns its signer */
+  async #onRecord(from: PeerKey, envelope: Uint8Array): Promise<PeerKey | undefined> {
+    const { self, roster, seals, onAddresses, onError } = this.#ports
+    const opened = await seals.open('device', envelope)
+    if (opened === undefined)
+      return void onError(new Error(`${from} sent a device record without a valid signature`))
+    const peer = opened.signer
+    const { ticket, ...record } = decodeDeviceRecord(opened.payload)
+    const isNewer = record.seq > (roster.recordOf(peer)?.seq ?? 0)
+    if (isNewer && (await this.#accepts(peer, ticket)) && roster.put(peer, { ...record, envelope })) {
+      this.#hasNews = true
+      if (peer !== self && record.addresses.length > 0) onAddresses(peer, record.addresses, from)
+    }
+    return peer
+  }
+
+  async #accepts(peer: PeerKey, ticket: DeviceRecord['ticket']): Promise<boolean> {
+    const { self, membership } = this.#ports
+    // The ticket that a connected device has shown may be newer than the one in its record.
+    if (peer !== self)
+      return membership.isConnected(peer) || (await membership.admit(peer, ticket)) === 'member'
+    // An earlier run had a clock that was ahead, so this one signs above it. Only once, because a twin would answer in kind.
+    if (this.#hasOvertaken) return false
+    this.#hasOvertaken = true
+    this.#signed = undefined
+    return true
+  }
+
+  async #sync(): Promise<void> {
+    const { neighbours, onChange } = this.#ports
+    if (this.#running.aborted) return
+    await this.#signOwnRecord()
+    this.refresh()
+    if (this.#hasNews) {
+      this.#hasNews = false
+      this.#saving.within(SAVE_MS)
+      onChange()
+    }
+    for (const peer of neighbours()) {
+      if (this.#pushes.has(peer) || this.#unsupported.has(peer)) continue
+      this.#pushes.set(
+        peer,
+        this.#push(peer).finally(() => this.#pushes.delete(peer))
+      )
+    }
+  }
+
+  async #signOwnRecord(): Promise<void> {
+    const { self, roster, membership, own, seal, clock } = this.#ports
+    const content = own()
+    if (JSON.stringify(content) === this.#signed) return
+    this.#signed = JSON.stringify(content)
+    const seq = Math.max((roster.recordOf(self)?.seq ?? 0) + 1, Math.floor(clock.now()))
+    const envelope = await seal(encodeDeviceRecord({ ...content, seq, ticket: membership.ticket }))
+    roster.put(self, { ...content, seq, envelope })
+  }
+
+  /** Sends until the neighbour is up to date. Never rejects. */
+  async #push(peer: PeerKey): Promise<void> {
+    const { roster, membership, push, clock, onError } = this.#ports
+    try {
+      for (;;) {
+        const news = roster.newsFor(peer, clock.now())
+        const statement = membership.internet?.statement
+        const internet = statement === this.#sentOption.get(peer) ? undefined : statement
+        if (news.states.length + news.records.length === 0 && internet === undefined) return
+        if (internet !== undefined) this.#sentOption.set(peer, internet)
+        using limit = timeLimit(PUSH_MS, this.#running)
+        const response = await push(peer, { ...news, internet, wanted: [] }, limit.signal)
+        if (response === undefined) return void this.#unsupported.add(peer)
+        roster.onWanted(peer, response.wanted)
+      }
+    } catch (error) {
+      onError(error)
+      roster.retell(peer)
+      this.#sentOption.delete(peer)
+      if (!this.#running.aborted) this.#syncing.within(RETRY_MS)
+    }
+  }
+}

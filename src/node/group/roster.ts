@@ -1,0 +1,195 @@
+/**
+ * The devices of a group: their signed records, and which of them are online. Pure.
+ *
+ * Presence is a distance vector. Each node tells its neighbours how far away each device is, so a device counts as online for
+ * as long as a chain of connections leads to it. No clocks are compared, and an idle group sends nothing.
+ */
+import type { PeerKey } from '../../base/ports.ts'
+import {
+  type DeviceRecord,
+  type DeviceState,
+  MAX_DEVICE_RECORDS,
+  MAX_DEVICE_STATES
+} from '../../wire/members-message.ts'
+
+/** Longest route that counts. It also ends the counting up after a device has left a mesh. */
+export const MAX_HOPS = 8
+/** Four devices for each of the invitations that a group can issue. */
+export const MAX_ROSTER = 4_000
+/** A reported time of last presence replaces the known one only if it is later by this much, ms: each hop adds its latency. */
+const SEEN_SLACK_MS = 10_000
+const MAX_SEEN_S = 0xffff_ffff
+
+export interface SignedRecord extends Omit<DeviceRecord, 'ticket'> {
+  envelope: Uint8Array
+}
+
+export interface RosterEntry {
+  peer: PeerKey
+  /** Absent for a device of a release without records. */
+  record?: SignedRecord | undefined
+  /** When it was last online, ms since the epoch. */
+  seenAt?: number | undefined
+}
+
+interface Route {
+  hops: number
+  /** Undefined for this node and its connections. */
+  via?: PeerKey
+}
+
+interface Neighbour {
+  /** What it has reported. */
+  hops: Map<PeerKey, number>
+  /** What it has been told. */
+  told: Map<PeerKey, string>
+  /** Records that it has asked for. */
+  wanted: Set<PeerKey>
+}
+
+export class Roster {
+  readonly #self: PeerKey
+  readonly #entries: Map<PeerKey, RosterEntry> = new Map()
+  readonly #neighbours = new Map<PeerKey, Neighbour>()
+  #routes = new Map<PeerKey, Route>()
+
+  constructor(self: PeerKey) {
+    this.#self = self
+  }
+
+  entries(): RosterEntry[] {
+    return [...this.#entries.values()]
+  }
+
+  restore(entries: readonly RosterEntry[]): void {
+    for (const entry of entries.slice(0, MAX_ROSTER)) this.#entries.set(entry.peer, entry)
+  }
+
+  recordOf(peer: PeerKey): SignedRecord | undefined {
+    return this.#entries.get(peer)?.record
+  }
+
+  keyOf(peer: PeerKey): string | undefined {
+    return this.recordOf(peer)?.dhtKey
+  }
+
+  peerWithKey(key: string): PeerKey | undefined {
+    return this.#entries.values().find(({ record }) => record?.dhtKey === key)?.peer
+  }
+
+  isOnline(peer: PeerKey): boolean {
+    return this.#routes.has(peer)
+  }
+
+  /** Undefined while it is online, or if it has never been seen. */
+  lastSeenAt(peer: PeerKey): number | undefined {
+    return this.isOnline(peer) ? undefined : this.#entries.get(peer)?.seenAt
+  }
+
+  /** The caller has verified the record. @returns whether it is newer than the known one */
+  put(peer: PeerKey, record: SignedRecord): boolean {
+    const entry = this.#entryOf(peer)
+    if (entry === undefined || record.seq <= (entry.record?.seq ?? 0)) return false
+    entry.record = record
+    return true
+  }
+
+  /** @returns the devices whose records this node lacks, or has in an older version */
+  onStates(from: PeerKey, states: readonly DeviceState[], now: number): PeerKey[] {
+    const reported = this.#neighbour(from).hops
+    for (const { peer, hops, seenS } of states) {
+      if (hops === 0 || hops > MAX_HOPS) reported.delete(peer)
+      else if (reported.size < MAX_ROSTER || reported.has(peer)) reported.set(peer, hops)
+      const entry = this.#entries.get(peer)
+      const seenAt = now - seenS * 1_000
+      if (entry !== undefined && seenS > 0 && seenAt > (entry.seenAt ?? 0) + SEEN_SLACK_MS)
+        entry.seenAt = seenAt
+    }
+    return states.filter(({ peer, seq }) => seq > (this.recordOf(peer)?.seq ?? 0)).map(({ peer }) => peer)
+  }
+
+  onWanted(by: PeerKey, peers: readonly PeerKey[]): void {
+    for (const peer of peers) if (this.recordOf(peer) !== undefined) this.#neighbour(by).wanted.add(peer)
+  }
+
+  /** The neighbour may have missed something, so it is told everything again. */
+  retell(neighbour: PeerKey): void {
+    this.#neighbours.get(neighbour)?.told.clear()
+  }
+
+  onDisconnected(peer: PeerKey): void {
+    this.#neighbours.delete(peer)
+  }
+
+  /**
+   * Computes the routes again.
+   *
+   * @param facts.devices - all that have a valid ticket; others are forgotten
+   * @param facts.isMember - false for a removed device
+   * @returns whether a device has come online or gone offline
+   */
+  update(
+    facts: {
+      devices: ReadonlySet<PeerKey>
+      isMember(peer: PeerKey): boolean
+      connected: readonly PeerKey[]
+      neighbours: readonly PeerKey[]
+    },
+    now: number
+  ): boolean {
+    const routes = new Map<PeerKey, Route>([[this.#self, { hops: 0 }]])
+    for (const peer of facts.connected.filter(facts.isMember)) routes.set(peer, { hops: 1 })
+    for (const via of facts.neighbours)
+      for (const [peer, hops] of this.#neighbours.get(via)?.hops ?? [])
+        if (facts.isMember(peer) && hops < (routes.get(peer)?.hops ?? Infinity))
+          routes.set(peer, { hops, via })
+    const before = this.#routes
+    this.#routes = routes
+    for (const peer of [...before.keys(), ...routes.keys()]) {
+      const entry = this.#entryOf(peer)
+      if (entry !== undefined) entry.seenAt = now
+    }
+    for (const peer of this.#entries.keys()) if (!facts.devices.has(peer)) this.#entries.delete(peer)
+    return before.size !== routes.size || before.keys().some(peer => !routes.has(peer))
+  }
+
+  /** The next message for a neighbour, which counts as delivered. Both lists are empty when it is up to date. */
+  newsFor(neighbour: PeerKey, now: number): { states: DeviceState[]; records: Uint8Array[] } {
+    const { told, wanted } = this.#neighbour(neighbour)
+    const records: Uint8Array[] = []
+    for (const peer of [...wanted].slice(0, MAX_DEVICE_RECORDS)) {
+      const record = this.recordOf(peer)
+      if (record !== undefined) records.push(record.envelope)
+      wanted.delete(peer)
+      // It could not keep the time of last presence before it had the record.
+      told.delete(peer)
+    }
+    const states: DeviceState[] = []
+    for (const { peer, record, seenAt } of this.#entries.values()) {
+      if (states.length === MAX_DEVICE_STATES) break
+      const route = this.#routes.get(peer)
+      // A route through the neighbour itself is of no use to it.
+      const hops =
+        route === undefined || route.via === neighbour || route.hops >= MAX_HOPS ? 0 : route.hops + 1
+      const seq = record?.seq ?? 0
+      const summary = `${seq} ${hops}`
+      if (told.get(peer) === summary || wanted.has(peer)) continue
+      told.set(peer, summary)
+      const seenS = route !== undefined || seenAt === undefined ? 0 : Math.ceil((now - seenAt) / 1_000)
+      states.push({ peer, seq, hops, seenS: Math.min(MAX_SEEN_S, Math.max(0, seenS)) })
+    }
+    if (told.size > MAX_ROSTER) told.clear()
+    return { states, records }
+  }
+
+  #entryOf(peer: PeerKey): RosterEntry | undefined {
+    if (!this.#entries.has(peer) && this.#entries.size < MAX_ROSTER) this.#entries.set(peer, { peer })
+    return this.#entries.get(peer)
+  }
+
+  #neighbour(peer: PeerKey): Neighbour {
+    const neighbour = this.#neighbours.get(peer) ?? { hops: new Map(), told: new Map(), wanted: new Set() }
+    this.#neighbours.set(peer, neighbour)
+    return neighbour
+  }
+}

@@ -1,0 +1,57 @@
+/**
+ * A private HyperDHT network, so that tests of Internet codes and groups never contact the public one.
+ */
+import { once } from 'node:events'
+import { loadHyperDht } from '../adapters/libp2p/rendezvous/hyperdht.ts'
+import { spawn } from '../adapters/os/programs.ts'
+import type { LanHost } from './namespaces.ts'
+
+/** A router's kind is detected by comparing what several nodes see. */
+const NODES = 6
+
+/** Runs until its standard input ends. */
+const SCRIPT = `
+const [from, host, count] = process.argv.slice(1)
+const DHT = require('node:module').createRequire(from)('hyperdht')
+process.stdin.resume().on('end', () => process.exit())
+const options = { ephemeral: false, firewalled: false, host }
+const probe = require('node:dgram').createSocket('udp4').bind(0, host, () => {
+  const { port } = probe.address()
+  probe.close(async () => {
+    await DHT.bootstrapper(port, host, options).fullyBootstrapped()
+    for (let i = 1; i < count; i++) await new DHT({ ...options, bootstrap: [host + ':' + port] }).fullyBootstrapped()
+    console.log(host + ':' + port)
+  })
+})`
+
+export interface PrivateDht extends AsyncDisposable {
+  /** HOST:PORT, for the setting `rendezvous`. */
+  readonly address: string
+}
+
+/** Why no DHT can run here; undefined when one can. */
+export function whyNoDht(): string | undefined {
+  try {
+    return void loadHyperDht()
+  } catch (error) {
+    return (error as Error).message
+  }
+}
+
+/** @param server - a machine of an `Internet`; by default, the DHT runs on loopback */
+export async function startPrivateDht(server?: LanHost): Promise<PrivateDht> {
+  const prefix = server === undefined ? [] : ['ip', 'netns', 'exec', server.namespace]
+  const script = ['-e', SCRIPT, import.meta.url, server?.address ?? '127.0.0.1', String(NODES)]
+  const [command = '', ...args] = [...prefix, process.execPath, ...script]
+  const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'] })
+  const exited = once(child, 'exit')
+  const [line] = await Promise.race([once(child.stdout, 'data'), exited.then(() => [])])
+  if (line === undefined) throw new Error('the private DHT did not start')
+  return {
+    address: String(line).trim(),
+    [Symbol.asyncDispose]: async () => {
+      child.kill('SIGKILL')
+      await exited
+    }
+  }
+}

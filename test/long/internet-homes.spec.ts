@@ -1,0 +1,139 @@
+import assert from 'node:assert/strict'
+import { mkdir, readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
+import { findsAndFetches, HomeNodes, isReachable } from '../network/home-nodes.ts'
+import { codeOf, internetHomes, whyNoHomes } from '../network/internet-homes.ts'
+import { sha256Of, writeNoise } from '../support/noise-file.ts'
+
+const PATIENCE = { within: 180_000 }
+
+async function invite(founder: ProcessNode, label: string): Promise<string> {
+  return (await founder.group.invite(label)).link
+}
+
+async function publishes(author: ProcessNode, text: string, ...copies: string[]): Promise<void> {
+  await writeFile(join(author.folder, 'plans/plan.txt'), text)
+  for (const copy of copies)
+    await eventually(async () => assert.equal(await readFile(join(copy, 'plan.txt'), 'utf8'), text), PATIENCE)
+}
+
+describe(`homes without a public node${whyNoHomes ? ` (skipped: ${whyNoHomes})` : ''}`, () => {
+  before(function () {
+    if (whyNoHomes) this.skip()
+  })
+
+  for (const [name, from, to, kbit] of [
+    ['to a home with random ports', 'plain', 'random-ports'],
+    ['from a home with random ports', 'random-ports', 'plain'],
+    ['over a line of 128 kbit/s', 'plain', 'plain', 128]
+  ] as const)
+    it(`send a folder by code ${name}`, async () => {
+      await using homes = await internetHomes(from, to)
+      if (kbit !== undefined) for (const home of [0, 1]) await homes.net.internet.limit(home, kbit)
+      const photos = join(homes.folder, 'photos')
+      await mkdir(photos)
+      const sum = await writeNoise(join(photos, 'lake.jpg'), 1_200_000, 1)
+      const sending = homes.run(0, 'send', '--internet', '--json', photos)
+      const getting = homes.run(1, 'get', await codeOf(sending), '--timeout', '2m')
+      assert.equal((await getting.ended).code, 0, getting.stderr)
+      assert.equal(await sha256Of(join(getting.lines[0]!, 'lake.jpg')), sum)
+      assert.equal((await sending.ended).code, 0)
+    })
+
+  it('continue a send after each side gets a new public address', async () => {
+    await using homes = await internetHomes('plain', 'plain')
+    await homes.net.internet.limit(0, 8_000)
+    const film = join(homes.folder, 'film.mov')
+    const sum = await writeNoise(film, 12_000_000, 1)
+    const sending = homes.run(0, 'send', '--internet', '--json', film)
+    const getting = homes.run(1, 'get', await codeOf(sending), '--json')
+    for (const home of [0, 1]) {
+      await getting.line(({ bytesDone }) => Number(bytesDone) > (home + 1) * 3_000_000, PATIENCE.within)
+      await homes.net.internet.renumber(home)
+    }
+    const done = await getting.line<{ path: string }>(({ type }) => type === 'done', PATIENCE.within)
+    assert.equal(await sha256Of(done.path), sum)
+    assert.equal((await sending.ended).code, 0)
+  })
+
+  it('are told when both routers use random ports', async () => {
+    await using homes = await internetHomes('random-ports', 'random-ports')
+    const file = join(homes.folder, 'a.txt')
+    await writeFile(file, 'a')
+    const getting = homes.run(1, 'get', await codeOf(homes.run(0, 'send', '--internet', '--json', file)))
+    assert.equal((await getting.ended).code, 4)
+    assert.match(getting.stderr, /both sides are behind routers that use random ports/)
+    const ana = await homes.start(0, 'ana')
+    await ana.group.create('family', { internet: true })
+    const ben = await homes.start(1, 'ben', { join: await invite(ana, 'ben') })
+    await eventually(
+      async () => assert.match(JSON.stringify(await ben.cli('doctor')), /routers that use random ports/),
+      PATIENCE
+    )
+  })
+
+  it('form a group of three, search and follow, and recover after a restart and after new public addresses', async () => {
+    await using homes = await internetHomes('plain', 'plain', 'random-ports')
+    let ana = await homes.start(0, 'ana')
+    const others = [await homes.start(1, 'ben'), await homes.start(2, 'carla')]
+    const toDht = homes.filter(0, 'ip daddr 11.1.0.1')
+    await ana.group.create('family')
+    await mkdir(join(ana.folder, 'plans'))
+    await publishes(ana, 'first')
+    await ana.share(join(ana.folder, 'plans'))
+    await ana.cli('doctor')
+    assert.equal(toDht(), 0, 'nothing goes to the DHT while the option is off')
+    await ana.group.setInternet(true)
+    assert.ok(toDht() > 0)
+
+    const copies: string[] = []
+    for (const node of others) {
+      await node.group.join(await invite(ana, `member ${node.index}`))
+      copies.push((await eventually(() => node.follow({ target: 'ana/plans' }), PATIENCE)).path)
+    }
+    await publishes(ana, 'second', ...copies)
+    await findsAndFetches(others[0]!, others[1]!, 2_000_000)
+
+    await ana.kill()
+    ana = await homes.start(0, 'ana')
+    await publishes(ana, 'after a restart', ...copies)
+    await homes.net.internet.renumber(0)
+    await publishes(ana, 'at a new address', ...copies)
+    for (const home of [0, 1, 2]) await homes.net.internet.renumber(home)
+    await publishes(ana, 'all at new addresses', ...copies)
+  })
+})
+
+describe(`members in two homes with a public founder${whyNoHomes ? ` (skipped: ${whyNoHomes})` : ''}`, () => {
+  before(function () {
+    if (whyNoHomes) this.skip()
+  })
+
+  it('see each other by name, and are dialled by browse, get and follow', async () => {
+    await using net = await HomeNodes.create({ homes: ['plain', 'plain'], servers: 1 })
+    const server = await net.start({ server: 0 }, 'server')
+    await server.group.create('team')
+    assert.equal((await server.group.invite('spare')).isLocalOnly, undefined)
+    const member = async (home: number, name: string) => {
+      const node = await net.start({ home }, name, undefined, { join: await invite(server, name) })
+      await isReachable(node)
+      return node
+    }
+    const ana = await member(0, 'ana')
+    await mkdir(join(ana.folder, 'plans'))
+    await publishes(ana, 'first')
+    await ana.share(join(ana.folder, 'plans'))
+    const ben = await member(1, 'ben')
+    await eventually(async () => {
+      const [{ members } = {}] = (await ben.cli('peers')).objects
+      assert.match(JSON.stringify(members), /"nickname":"ana","isConnected":false,"isOnline":true/)
+    })
+    assert.deepEqual(
+      (await ben.browse('ana')).map(({ path }) => path),
+      ['plans', 'plans/plan.txt']
+    )
+    assert.equal(await readFile((await ben.get({ target: 'ana/plans/plan.txt' })).path, 'utf8'), 'first')
+    await publishes(ana, 'second', (await ben.follow({ target: 'ana/plans' })).path)
+  })
+})
