@@ -7,8 +7,8 @@ WORKDIR /app
 COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts
 COPY . .
-# The optional packages are Nodes, of which the image has one, and what finds paths between homes: a server is none.
-RUN npm run build && npm prune --omit=dev --omit=optional --ignore-scripts
+# The image has its own Node. The other optional packages connect homes directly.
+RUN npm run build && npm prune --omit=dev --ignore-scripts && rm -rf node_modules/node-linux-* node_modules/.bin/node
 
 FROM node:24-bookworm-slim
 WORKDIR /app

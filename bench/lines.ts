@@ -3,7 +3,7 @@
  * nftables, curl, rsync and python3-libtorrent; without the kernel's netem also vde-switch and vde-wirefilter.
  *
  *   npm run bench -- lines [--scenario slow,outage,crowd,changes] [--kbit 128,1000,50000] [--rtt 40,300] [--seconds 90]
- *                          [--paths curl,tcp,punched,webrtc,relay] [--content file,photos,send] [--downloaders 10] [--runs 3]
+ *                          [--paths curl,tcp,punched,dht,webrtc,relay] [--content file,photos,send] [--downloaders 10] [--runs 3]
  */
 import { parseArgs } from 'node:util'
 import { whyNoDelay } from '../src/testnet/index.ts'
@@ -20,7 +20,7 @@ export async function main(args: string[]): Promise<void> {
       kbit: { type: 'string', default: '128,1000,50000' },
       rtt: { type: 'string', default: '40,300' },
       seconds: { type: 'string', default: '90' },
-      paths: { type: 'string', default: 'curl,tcp,punched,webrtc,relay' },
+      paths: { type: 'string', default: 'curl,tcp,punched,dht,webrtc,relay' },
       content: { type: 'string', default: 'file,photos,send' },
       downloaders: { type: 'string', default: '10' },
       runs: { type: 'string', default: '3' }

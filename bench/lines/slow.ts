@@ -7,7 +7,13 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { promisify } from 'node:util'
-import { eventually, type LanHost, type ProcessNode, type RouterKind } from '../../src/testnet/index.ts'
+import {
+  eventually,
+  type LanHost,
+  type ProcessNode,
+  type RouterKind,
+  startPrivateDht
+} from '../../src/testnet/index.ts'
 import { HomeNodes, isReachable } from '../../test/network/home-nodes.ts'
 import { sha256Of, writeNoise } from '../../test/support/noise-file.ts'
 import { counter, linkOf, PAYLOAD, printTable, runOn, scratch, spawnOn, timed } from './lab.ts'
@@ -15,7 +21,7 @@ import { counter, linkOf, PAYLOAD, printTable, runOn, scratch, spawnOn, timed } 
 interface Path {
   routers: [RouterKind, RouterKind]
   /** Starts the sender in home 0 and the receiver in home 1, able to find each other. */
-  start(net: HomeNodes): Promise<[ProcessNode, ProcessNode]>
+  start(net: HomeNodes, closing: AsyncDisposableStack): Promise<[ProcessNode, ProcessNode]>
   /** The sender's address at the receiver, after the download. */
   address: RegExp
 }
@@ -26,13 +32,18 @@ const PATHS: Record<string, Path> = {
     start: net => withRelay(net, ['/ip4/11.2.0.1/tcp/4801']),
     address: /\/tcp\/\d+\/p2p\/\w+$/
   },
-  punched: { routers: ['plain', 'plain'], start: withRelay, address: /\/punched\// },
+  punched: { routers: ['plain', 'plain'], start: net => withRelay(net), address: /\/punched\// },
+  dht: { routers: ['plain', 'plain'], start: throughDht, address: /\/hyperdht\// },
   webrtc: {
     routers: ['plain', 'plain'],
     start: net => net.internet.dropTcpWithHomes(0).then(() => withRelay(net)),
     address: /\/webrtc\//
   },
-  relay: { routers: ['random-ports', 'random-ports'], start: withRelay, address: /\/p2p-circuit\// }
+  relay: {
+    routers: ['random-ports', 'random-ports'],
+    start: net => withRelay(net),
+    address: /\/p2p-circuit\//
+  }
 }
 /** SCTP stays far below a fast line with a long round trip. The file is sized for this rate there, bytes/s. */
 const FAR_WEBRTC_RATE = 0.1e6
@@ -117,6 +128,24 @@ async function withRelay(net: HomeNodes, announce: string[] = []): Promise<[Proc
   return [ana, ben]
 }
 
+async function throughDht(
+  net: HomeNodes,
+  closing: AsyncDisposableStack
+): Promise<[ProcessNode, ProcessNode]> {
+  const rendezvous = [closing.use(await startPrivateDht(net.internet.servers[0])).address]
+  const ana = await net.start({ home: 0 }, 'ana', undefined, { rendezvous })
+  await ana.group.create('family', { internet: true })
+  const ben = await net.start({ home: 1 }, 'ben', undefined, {
+    rendezvous,
+    join: (await ana.group.invite('ben')).link
+  })
+  await eventually(async () => (await ben.status()).neighbours > 0, {
+    within: 60_000,
+    what: 'the members meet'
+  })
+  return [ana, ben]
+}
+
 async function measure({ path, kbit, rttMs, seconds, hasOutage }: Case): Promise<Outcome> {
   const way = PATHS[path === 'curl' ? 'tcp' : path]
   if (way === undefined) throw new Error(`no path ${path}; choose from curl,${Object.keys(PATHS)}`)
@@ -162,7 +191,8 @@ async function measure({ path, kbit, rttMs, seconds, hasOutage }: Case): Promise
       runOn(receiver, 'curl', '-sS', '--noproxy', '*', '-o', copy, 'http://11.2.0.1:4801/')
     )
   }
-  const [ana, ben] = await way.start(net)
+  await using closing = new AsyncDisposableStack()
+  const [ana, ben] = await way.start(net, closing)
   await writeFile(join(folder.path, 'zanzibar.txt'), 'to be found')
   await ana.share(join(folder.path, 'zanzibar.txt'))
   await ana.share(film)

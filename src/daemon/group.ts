@@ -7,7 +7,6 @@ import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id'
 import { createLibp2p } from 'libp2p'
 import { GROUP_SEALS } from '../adapters/libp2p/group/group-seals.ts'
-import { probeGroup } from '../adapters/libp2p/group/probe.ts'
 import { TwinWatch } from '../adapters/libp2p/group/twin-watch.ts'
 import {
   hasZone,
@@ -19,6 +18,7 @@ import {
   reachOf
 } from '../adapters/libp2p/host/addresses.ts'
 import { loadIdentity } from '../adapters/libp2p/host/identity.ts'
+import { probeGroup } from '../adapters/libp2p/join/probe.ts'
 import { DhtNode } from '../adapters/libp2p/rendezvous/dht-node.ts'
 import { type DataFolder, openDataFolder } from '../adapters/system/data-folder.ts'
 import type { PeerKey } from '../base/ports.ts'

@@ -2,7 +2,7 @@
  * A private HyperDHT network, so that tests of Internet codes and groups never contact the public one.
  */
 import { once } from 'node:events'
-import { loadHyperDht } from '../adapters/libp2p/rendezvous/hyperdht.ts'
+import { createRequire } from 'node:module'
 import { spawn } from '../adapters/os/programs.ts'
 import type { LanHost } from './namespaces.ts'
 
@@ -32,9 +32,9 @@ export interface PrivateDht extends AsyncDisposable {
 /** Why no DHT can run here; undefined when one can. */
 export function whyNoDht(): string | undefined {
   try {
-    return void loadHyperDht()
+    return void createRequire(import.meta.url)('hyperdht')
   } catch (error) {
-    return (error as Error).message
+    return `the optional package hyperdht cannot be loaded: ${(error as Error).message.split('\n')[0]}`
   }
 }
 

@@ -93,6 +93,6 @@ describe('the catalogue of a network', () => {
     await net.caughtUp(3)
     const entries = await net.node(1).browse('node0')
     assert.deepEqual(entries.map(({ path }) => path).sort(), ['shared', 'shared/a.txt', 'shared/b.txt'])
-    await assert.rejects(net.node(1).browse('nobody'), /no connected peer is called nobody/)
+    await assert.rejects(net.node(1).browse('nobody'), /no known peer is called nobody/)
   })
 })

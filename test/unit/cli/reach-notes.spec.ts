@@ -8,7 +8,8 @@ const LAN = `/ip4/192.168.1.20/tcp/4801/p2p/${PEER}`
 
 describe('link warns that it works only on the LAN', () => {
   const cases: Array<[what: string, reach: Partial<Status['reach']>, addresses: string[], note: RegExp]> = [
-    ['not without peers elsewhere or a bootstrap address', { advice: 'x' }, [LAN], /^$/],
+    ['and names the next step', { advice: 'x' }, [LAN], /only nodes on this LAN.*send --internet/],
+    ['not in a group that uses a DHT', { by: 'rendezvous' }, [LAN], /^$/],
     [
       'with an unreachable bootstrap address',
       { advice: 'x', unreachedBootstrap },

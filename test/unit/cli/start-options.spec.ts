@@ -18,6 +18,7 @@ describe('daemonOptions', () => {
       shares: [],
       announce: [],
       relay: 1_073_741_824,
+      rendezvous: [],
       data: '/data',
       downloads: resolve('/home/ana/Downloads/p2pnode'),
       reshare: true,

@@ -130,7 +130,8 @@ describe('P2pNode', () => {
           yield { type: 'done' }
         }
       },
-      catalog: { browse: () => Readable.from(offered) },
+      catalog: {},
+      entriesOfPeer: () => Readable.from(offered),
       downloads: {
         async *get({ target }: { target: { name: string } }) {
           fetched.push(target.name)

@@ -3,6 +3,7 @@
  */
 import * as z from 'zod'
 import type { DownloadRecord } from '../../../node/download/download-record.ts'
+import { isInternetCode } from '../../../typed/code-text.ts'
 
 const PATHS = z.array(z.string())
 const SOURCE = z.object({ peerId: z.string(), bytes: z.number(), rate: z.number(), state: z.string() })
@@ -24,6 +25,8 @@ const SCHEMA = z.looseObject({
   filtered: z.boolean().optional(),
   unmatched: z.array(z.string()).optional(),
   code: z.string().optional(),
+  /** Released versions cannot start with it in `code`. */
+  internetCode: z.string().optional(),
   rendezvous: z.array(z.string()).optional(),
   restricted: z.boolean().optional(),
   from: z.string().optional(),
@@ -60,14 +63,14 @@ const SCHEMA = z.looseObject({
 
 /** @throws if the text is not a record */
 export function decodeRecord(text: string): DownloadRecord {
-  const { forReaders, isReplica, isTemporary, restricted, decrypts, from, key, ...rest } = SCHEMA.parse(
-    JSON.parse(text)
-  )
+  const { forReaders, isReplica, isTemporary, restricted, decrypts, from, key, internetCode, ...rest } =
+    SCHEMA.parse(JSON.parse(text))
   if (decrypts && key === undefined && rest.state !== 'done') throw new Error('its decryption key is missing')
   return {
     ...rest,
     owner: isReplica ? 'replica' : forReaders ? 'reader' : 'user',
     finish: decrypts ? 'decrypt' : restricted || isTemporary ? 'keep-private' : 'hold',
+    ...(internetCode !== undefined && { code: internetCode }),
     ...(from !== undefined && { sourcePolicy: { only: from } }),
     ...(key !== undefined && { key: new Uint8Array(Buffer.from(key, 'base64')) })
   }
@@ -77,6 +80,7 @@ export function decodeRecord(text: string): DownloadRecord {
 export function encodeRecord({ owner, finish, sourcePolicy, key, ...rest }: DownloadRecord): string {
   return JSON.stringify({
     ...rest,
+    ...(isInternetCode(rest.code ?? '') && { code: undefined, internetCode: rest.code }),
     forReaders: owner === 'reader' || undefined,
     isReplica: owner === 'replica' || undefined,
     restricted: finish === 'keep-private' || undefined,

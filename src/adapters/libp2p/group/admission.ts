@@ -42,11 +42,6 @@ export function otherNetwork(isInGroup: boolean): () => ConnectionEncrypter {
   return () => ({ protocol: OTHER_NETWORK, secureInbound: refuse, secureOutbound: refuse })
 }
 
-/** Whether a dial has failed because the two nodes are not in the same network. libp2p keeps only the text of the error. */
-export function isOtherNetwork(failure: string): boolean {
-  return /it is in (the open network|a private group|another group)|removed from the group/.test(failure)
-}
-
 export class Admission {
   readonly #membership: Membership
   /** Told which removals a peer knows once it is admitted. */

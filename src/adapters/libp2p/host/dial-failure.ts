@@ -37,6 +37,11 @@ export function dialFailure(error: unknown, platform: NodeJS.Platform = process.
   return new Error([...new Set(reasons)].join('; '), { cause: error })
 }
 
+/** Whether the peer has answered, and admission has found that the two nodes are not in the same network. */
+export function isOtherNetwork(failure: string): boolean {
+  return /it is in (the open network|a private group|another group)|removed from the group/.test(failure)
+}
+
 /** Node writes `connect EHOSTUNREACH IP:PORT`, with the zone after a link-local IP. */
 function isUnreachableOnLan(text: string): boolean {
   const [, ip] = /EHOSTUNREACH ([\da-f.:]+)(?:%\S+)?:\d+/i.exec(text) ?? []

@@ -98,6 +98,7 @@ const LEAST: Record<string, (typeof ROLES)[number] | 'all'> = {
   'DELETE /api/v1/group/members/:label': 'admin',
   'POST /api/v1/group/backup': 'admin',
   'POST /api/v1/group/restore': 'admin',
+  'PUT /api/v1/group/internet': 'admin',
   'POST /api/v1/group/leave': 'admin',
   'POST /api/v1/lan/forget': 'admin',
   'GET /api/v1/peers': 'viewer',

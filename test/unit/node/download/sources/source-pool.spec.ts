@@ -70,12 +70,28 @@ describe('SourcePool', () => {
     let now = 0
     const pool = await poolWithAnn({ blocks: () => 1, clock: { now: () => now } })
     assert.ok(pool.join('ben'))
-    for (const peer of ['ann', 'ben']) pool.end(peer, 'left: not-found', true)
+    for (const peer of ['ann', 'ben']) {
+      pool.onHeard(pool.get(peer)!)
+      pool.end(peer, 'left: not-found', true)
+    }
     now = 60_000
     assert.ok(pool.join('ann') && pool.join('ben'))
     await setImmediate()
     for (const peer of ['ann', 'ben']) pool.onHeard(pool.get(peer)!)
     assert.ok(pool.join('carla'))
+    await pool.close()
+  })
+
+  it('counts a source whose earlier dial has failed, so that an overloaded class does not dial ever more', async () => {
+    let now = 0
+    const pool = await poolWithAnn({ blocks: () => 1, clock: { now: () => now } })
+    assert.ok(pool.join('ben'))
+    pool.end('ben', 'left: dial-timeout')
+    now = 60_000
+    assert.ok(pool.join('ben'))
+    await setImmediate()
+    for (const peer of ['ann', 'ben']) pool.onHeard(pool.get(peer)!)
+    assert.equal(pool.join('carla'), false)
     await pool.close()
   })
 

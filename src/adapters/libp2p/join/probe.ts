@@ -9,9 +9,9 @@ import type { Multiaddr } from '@multiformats/multiaddr'
 import { abortable } from '../../../base/abort.ts'
 import type { Membership } from '../../../node/group/membership.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
+import { Admission } from '../group/admission.ts'
 import { type BareHost, createBareHost } from '../host/host.ts'
 import { Rendezvous } from '../rendezvous/rendezvous.ts'
-import { Admission } from './admission.ts'
 
 const PROBE_MS = 5_000
 const DHT_PROBE_MS = 15_000

@@ -1,0 +1,133 @@
+import assert from 'node:assert/strict'
+import fc from 'fast-check'
+import { internetUse, invitedTo, supersedes } from '../../../src/node/group/internet-option.ts'
+import { MAX_HOPS, MAX_ROSTER, Roster } from '../../../src/node/group/roster.ts'
+
+const NAMES = ['a', 'b', 'c', 'd', 'e', 'f', 'g']
+
+/** Rosters whose links can be switched. The envelope of a record is its signer's name. */
+class Mesh {
+  readonly rosters = new Map(NAMES.map(name => [name, new Roster(name)]))
+  readonly #links = new Set<string>()
+  now = 1_000_000
+
+  constructor() {
+    for (const [name, roster] of this.rosters) roster.put(name, record(name))
+  }
+
+  neighbours(name: string): string[] {
+    return NAMES.filter(other => this.#links.has([name, other].sort().join()))
+  }
+
+  toggle(a: string, b: string): void {
+    const link = [a, b].sort().join()
+    if (!this.#links.delete(link)) return void this.#links.add(link)
+    this.rosters.get(a)!.onDisconnected(b)
+    this.rosters.get(b)!.onDisconnected(a)
+  }
+
+  /** Exchanges messages until nobody has any. */
+  settle(): void {
+    for (let round = 0, isQuiet = false; !isQuiet; round++) {
+      assert.ok(round < 4 * MAX_HOPS, 'the exchange ends')
+      isQuiet = true
+      for (const [name, roster] of this.rosters) {
+        const neighbours = this.neighbours(name)
+        roster.update(
+          { devices: new Set(NAMES), isMember: () => true, connected: neighbours, neighbours },
+          this.now
+        )
+        for (const other of neighbours) {
+          const { states, records } = roster.newsFor(other, this.now)
+          const receiver = this.rosters.get(other)!
+          for (const signer of records.map(String)) receiver.put(signer, record(signer))
+          roster.onWanted(other, receiver.onStates(name, states, this.now))
+          if (states.length + records.length > 0) isQuiet = false
+        }
+      }
+    }
+  }
+
+  component(name: string): string[] {
+    const found = new Set([name])
+    for (const each of found) for (const other of this.neighbours(each)) found.add(other)
+    return [...found].sort()
+  }
+}
+
+function record(name: string) {
+  return { seq: 1, nickname: name, addresses: [], envelope: Buffer.from(name) }
+}
+
+describe('the roster of a group', () => {
+  it('shows exactly the devices as online to which connections lead, and knows their names', () => {
+    const link = fc.shuffledSubarray(NAMES, { minLength: 2, maxLength: 2 })
+    fc.assert(
+      fc.property(fc.array(fc.array(link, { maxLength: 6 }), { maxLength: 8 }), steps => {
+        const mesh = new Mesh()
+        for (const changes of steps) {
+          for (const [a, b] of changes) mesh.toggle(a!, b!)
+          mesh.settle()
+          for (const [name, roster] of mesh.rosters) {
+            const online = NAMES.filter(other => roster.isOnline(other))
+            assert.deepEqual(online, mesh.component(name))
+            assert.deepEqual(
+              online.map(other => roster.recordOf(other)?.nickname),
+              online
+            )
+          }
+        }
+      }),
+      { numRuns: 60 }
+    )
+  })
+
+  it('tells a newcomer when an absent device was last online', () => {
+    const mesh = new Mesh()
+    mesh.toggle('a', 'b')
+    mesh.settle()
+    mesh.toggle('a', 'b')
+    mesh.settle()
+    const leftAt = mesh.now
+    mesh.now += 3_600_000
+    mesh.toggle('a', 'c')
+    mesh.settle()
+    assert.equal(mesh.rosters.get('c')!.lastSeenAt('b'), leftAt)
+  })
+
+  it('keeps the newest record of a device, and a bounded number of devices', () => {
+    const roster = new Roster('a')
+    assert.ok(roster.put('b', { ...record('new'), seq: 2 }))
+    assert.equal(roster.put('b', record('old')), false)
+    for (let i = 0; i < MAX_ROSTER; i++) roster.put(`device ${i}`, record('x'))
+    assert.deepEqual([roster.entries().length, roster.recordOf('b')?.nickname], [MAX_ROSTER, 'new'])
+  })
+})
+
+describe('the Internet option of a group', () => {
+  const place = { secret: new Uint8Array(32), nodes: ['dht.example.org:1'] }
+  const on = { ...place, seq: 5, isOn: true }
+
+  it('is used only with consent to the same DHT', () => {
+    const answer = { isYes: true, nodes: place.nodes }
+    assert.equal(internetUse(on), 'asking')
+    assert.equal(internetUse({ ...on, answer }), 'on')
+    assert.equal(internetUse({ ...on, answer: { ...answer, isYes: false } }), 'declined')
+    assert.equal(internetUse({ ...on, nodes: [], answer }), 'asking')
+    assert.equal(internetUse({ ...on, isOn: false, answer }), undefined)
+  })
+
+  it('follows the higher number, and off wins a tie', () => {
+    const off = { ...on, isOn: false }
+    assert.deepEqual([supersedes(off, on), supersedes(on, off), supersedes(on, on)], [true, false, false])
+    assert.deepEqual([supersedes({ ...on, seq: 6 }, off), supersedes({ ...off, seq: 4 }, on)], [true, false])
+  })
+
+  it('takes consent from an invitation that names a DHT, but not from an earlier membership', () => {
+    const joined = invitedTo(place, undefined, false)
+    assert.equal(internetUse(joined), 'on')
+    assert.ok(supersedes({ ...on, seq: 1, isOn: false }, joined))
+    assert.equal(internetUse(invitedTo(undefined, joined, true)), 'on')
+    assert.equal(internetUse(invitedTo(undefined, joined, false)), 'asking')
+  })
+})

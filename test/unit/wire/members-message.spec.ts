@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict'
+import fc from 'fast-check'
+import { WireError } from '../../../src/wire/errors.ts'
+import { formatInvitation, parseInvitation } from '../../../src/wire/group-message.ts'
+import {
+  decodeDeviceRecord,
+  decodeInternetOption,
+  decodeMembersMessage,
+  encodeDeviceRecord,
+  encodeInternetOption,
+  encodeMembersMessage,
+  MAX_DEVICE_RECORDS,
+  MAX_DEVICE_STATES
+} from '../../../src/wire/members-message.ts'
+import { PEER } from '../../support/api-samples.ts'
+
+const bytes = (length: number) => new Uint8Array(length).fill(7)
+const place = { secret: bytes(32), nodes: ['dht.example.org:49737', '11.1.0.1:1'] }
+
+describe('the messages about members', () => {
+  it('survive encoding at their largest size', () => {
+    const message = {
+      states: Array(MAX_DEVICE_STATES).fill({ peer: PEER, seq: 2 ** 52, hops: 8, seenS: 2 ** 31 }),
+      records: Array(MAX_DEVICE_RECORDS).fill(bytes(4096)),
+      internet: bytes(4096),
+      wanted: [PEER]
+    }
+    assert.deepEqual(decodeMembersMessage(encodeMembersMessage(message)), message)
+    const option = { ...place, seq: 3, isOn: true }
+    assert.deepEqual(decodeInternetOption(encodeInternetOption(option)), option)
+    const ticket = { invitation: bytes(200), membership: bytes(200) }
+    const record = {
+      seq: 1,
+      nickname: 'ñu',
+      ticket,
+      addresses: ['/ip4/11.1.0.1/tcp/1'],
+      dhtKey: 'ab'.repeat(32)
+    }
+    assert.deepEqual(decodeDeviceRecord(encodeDeviceRecord(record)), record)
+  })
+
+  it('fail only with a WireError, whatever the bytes', () => {
+    fc.assert(
+      fc.property(fc.uint8Array({ maxLength: 64 }), input => {
+        for (const decode of [decodeMembersMessage, decodeInternetOption, decodeDeviceRecord])
+          try {
+            decode(input)
+          } catch (error) {
+            assert.ok(error instanceof WireError)
+          }
+      })
+    )
+  })
+
+  it('carry a DHT in an invitation, but nothing else than HOST:PORT', () => {
+    const link = {
+      invitation: bytes(100),
+      secret: bytes(32),
+      name: 'family',
+      addresses: [],
+      rendezvous: place
+    }
+    assert.deepEqual(parseInvitation(formatInvitation(link)), link)
+    for (const node of ['1.2.3.4@host:1', 'host', 'host:0', 'host:65536', 'host:1\n', '[::1]:1'])
+      assert.throws(
+        () => parseInvitation(formatInvitation({ ...link, rendezvous: { ...place, nodes: [node] } })),
+        WireError
+      )
+  })
+})
