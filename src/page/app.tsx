@@ -9,6 +9,7 @@ import { found, link, moving, peers, status, wasStopped } from './api/live.ts'
 import { Closed } from './closed.tsx'
 import { Find } from './find/find.tsx'
 import { text as searched } from './find/search.ts'
+import { Consent } from './group/consent.tsx'
 import { Network } from './network/network.tsx'
 import { Settings } from './settings.tsx'
 import { DropProgress, DropZone } from './shares/drop-zone.tsx'
@@ -138,13 +139,21 @@ function NetworkLink({ group }: { group: Group | undefined }) {
 function Notices() {
   const w = words.value
   const [read, setRead] = useState<readonly string[]>([])
-  const warnings = status.value?.warningDetails.filter(({ message }) => !read.includes(message)) ?? []
+  const internet = status.value?.group?.isRemoved ? undefined : status.value?.group?.internet
+  // The question below replaces the node's warning, which names commands.
+  const warnings =
+    status.value?.warningDetails.filter(
+      ({ message, reason }) => reason !== 'internet-consent' && !read.includes(message)
+    ) ?? []
   return (
     <div class="notices" role="alert">
       {link.value === 'gone' && (
         <p>
           <b>{wasStopped.value ? w.stopped : w.gone}</b> {w.goneHelp}
         </p>
+      )}
+      {internet?.state === 'asking' && isAdmin.value && place.value !== 'group' && (
+        <Consent nodes={internet.rendezvous} />
       )}
       {warnings.map(warning => (
         <p key={warning.message}>

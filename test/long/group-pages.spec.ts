@@ -3,24 +3,21 @@
  * a picture of each view.
  */
 import assert from 'node:assert/strict'
-import { mkdir, readFile, rename, symlink } from 'node:fs/promises'
-import { createRequire } from 'node:module'
+import { mkdir, rename, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { AxeResults } from 'axe-core'
 import type { Page } from 'playwright-core'
 import { openClient } from '../../src/client/client.ts'
 import { en } from '../../src/page/words/en.ts'
 import { es } from '../../src/page/words/es.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { findChromium } from '../support/chromium.ts'
-import { button, enter, GroupPages, SOON } from '../support/group-pages.ts'
+import { button, enter, GroupPages, inspect, SOON } from '../support/group-pages.ts'
 import { writeFiles } from '../support/page-samples.ts'
 
 const GROUP = '<img src=x onerror=alert(1)> García family and friends'
 const LABEL = '<i>Ben/..'
 const FOLDER = 'Photos &amp; more'
 const chromium = await findChromium()
-const axe = await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
 
 describe(`groups and follows on the page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
   it('closes the question who may see a file when the node changes its network', async function () {
@@ -110,7 +107,7 @@ describe(`groups and follows on the page${chromium === undefined ? ' [skipped: n
       await ben.getByLabel(w.group.force).press('Space')
       await press(ben, w.group.joinNow)
       await ben.getByText(w.group.joined(GROUP)).waitFor()
-      await ana.getByText(w.group.connected, { exact: true }).waitFor()
+      await ana.getByText(w.group.online, { exact: true }).waitFor()
       await look(ana, 'members')
 
       await eventually(async () => (await member.search('lake')).hits.length > 0, SOON)
@@ -187,21 +184,3 @@ describe(`groups and follows on the page${chromium === undefined ? ' [skipped: n
       pages.assertClean()
     })
 })
-
-async function inspect(page: Page, view: string): Promise<void> {
-  if (await page.evaluate('!window.axe')) await page.evaluate(axe)
-  for (const [colorScheme, width] of [
-    ['dark', 390],
-    ['light', 1366]
-  ] as const) {
-    await page.emulateMedia({ colorScheme })
-    await page.setViewportSize({ width, height: 800 })
-    const { violations } = await page.evaluate<AxeResults>('axe.run()')
-    const folder = process.env.P2PNODE_SCREENSHOTS
-    if (folder) await page.screenshot({ path: join(folder, `${view}-${width}.png`), fullPage: true })
-    const found = violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`))
-    assert.deepEqual(found, [], `${view}, ${width} px`)
-    assert.ok(await page.evaluate(`document.documentElement.scrollWidth <= ${width}`), `${view} overflows`)
-    assert.equal(await page.locator('img[src=x], bdi > i').count(), 0, 'a name became markup')
-  }
-}

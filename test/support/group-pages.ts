@@ -2,10 +2,15 @@
  * Two real nodes that do not know each other, and their pages in Chromium.
  */
 import assert from 'node:assert/strict'
+import { readFile } from 'node:fs/promises'
+import { createRequire } from 'node:module'
 import { join } from 'node:path'
+import type { AxeResults } from 'axe-core'
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core'
 import { type ProcessNode, Testnet } from '../../src/testnet/index.ts'
 import { launchChromium } from './chromium.ts'
+
+const axe = await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
 
 export const SOON = { within: 30_000 }
 
@@ -22,11 +27,22 @@ export class GroupPages {
     this.#browser = browser
   }
 
-  static async start(chromium: string, resources: AsyncDisposableStack): Promise<GroupPages> {
+  /** @param nodes - the options of each node */
+  static async start(
+    chromium: string,
+    resources: AsyncDisposableStack,
+    nodes: readonly Parameters<Testnet['add']>[1][] = [
+      {},
+      { dial: true, pledge: { size: 1e6, forAll: true, peers: [] } }
+    ]
+  ): Promise<GroupPages> {
     const net = resources.use(await Testnet.start({ nodes: 0, isolation: 'process' }))
+    const addAll = async (): Promise<void> => {
+      for (const options of nodes) await net.add([], options)
+    }
     const [browser] = await Promise.all([
       launchChromium(chromium).then(launched => resources.use(launched)),
-      net.add([]).then(() => net.add([], { dial: true, pledge: { size: 1e6, forAll: true, peers: [] } }))
+      addAll()
     ])
     return new GroupPages(net, browser)
   }
@@ -62,4 +78,23 @@ export function button(scope: Page | Locator, name: string): Locator {
 export async function enter(field: Locator, text: string): Promise<void> {
   await field.fill(text)
   await field.press('Enter')
+}
+
+/** Checks a view with axe, narrow and wide. `P2PNODE_SCREENSHOTS` names a folder for pictures. Open the page with `bypassCSP`. */
+export async function inspect(page: Page, view: string): Promise<void> {
+  if (await page.evaluate('!window.axe')) await page.evaluate(axe)
+  for (const [colorScheme, width] of [
+    ['dark', 390],
+    ['light', 1366]
+  ] as const) {
+    await page.emulateMedia({ colorScheme })
+    await page.setViewportSize({ width, height: 800 })
+    const { violations } = await page.evaluate<AxeResults>('axe.run()')
+    const folder = process.env.P2PNODE_SCREENSHOTS
+    if (folder) await page.screenshot({ path: join(folder, `${view}-${width}.png`), fullPage: true })
+    const found = violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`))
+    assert.deepEqual(found, [], `${view}, ${width} px`)
+    assert.ok(await page.evaluate(`document.documentElement.scrollWidth <= ${width}`), `${view} overflows`)
+    assert.equal(await page.locator('img[src=x], bdi > i').count(), 0, 'a name became markup')
+  }
 }

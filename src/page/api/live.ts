@@ -2,7 +2,16 @@
  * The current state of the node, kept up to date by one event stream, which all visible tabs share. Only running uploads are polled.
  */
 import { batch, computed, effect, signal } from '@preact/signals'
-import type { Download, Follow, NodeEvent, Peer, Share, Status, Upload } from '../../node/api/api.ts'
+import type {
+  Download,
+  Follow,
+  GroupMember,
+  NodeEvent,
+  Peer,
+  Share,
+  Status,
+  Upload
+} from '../../node/api/api.ts'
 import { ApiError, ask, isAdmin, keyFor, session, stream } from './client.ts'
 import { newestSetter } from './newest.ts'
 import { tryLock, untilRetry } from './tabs.ts'
@@ -26,6 +35,9 @@ export const link = signal<'connecting' | 'there' | 'gone'>('connecting')
 export const wasStopped = signal(false)
 export const status = signal<Status | undefined>(undefined)
 export const peers = signal<readonly Peer[]>([])
+export type Device = GroupMember['devices'][number]
+/** The other devices of the group, whether connected or not. */
+export const devices = signal<readonly Device[]>([])
 export const shares = signal<readonly Share[]>([])
 export const downloads = signal<readonly Download[]>([])
 export const uploads = signal<readonly Upload[]>([])
@@ -64,12 +76,29 @@ let networkAt = 0
 /** By PeerId, least recently seen first. */
 const lastNames = new Map<string, string>()
 effect(() => {
-  for (const { peerId, nickname } of peers.value) {
+  for (const { peerId, nickname } of [...devices.value, ...peers.value]) {
     if (!nickname) continue
     lastNames.delete(peerId)
     lastNames.set(peerId, nickname)
   }
   for (const peerId of lastNames.keys()) if (lastNames.size > MAX_NAMES) lastNames.delete(peerId)
+})
+
+// The status is replaced whenever the group or the peers have changed.
+effect(() => {
+  const { group, peerId: self } = status.value ?? {}
+  const set = newestSetter()
+  if (group?.isRemoved !== false) return set(devices, [])
+  ask('GET /group/members').then(
+    ({ members }) =>
+      set(
+        devices,
+        members
+          .flatMap(member => (member.isRemoved ? [] : member.devices))
+          .filter(({ peerId }) => peerId !== self)
+      ),
+    error => console.debug('the members could not be read', error)
+  )
 })
 
 /** Follows the node while the page is visible, and reconnects when the node was gone. */
@@ -300,8 +329,9 @@ export function shownName({
 
 export function nameOf(peer: string): string {
   if (peer === status.value?.peerId) return status.value.nickname
+  const isIt = ({ peerId }: { peerId: string }): boolean => peerId === peer
   return shownName(
-    peers.value.find(({ peerId }) => peerId === peer) ?? { peerId: peer, nickname: lastNames.get(peer) }
+    peers.value.find(isIt) ?? devices.value.find(isIt) ?? { peerId: peer, nickname: lastNames.get(peer) }
   )
 }
 
@@ -309,12 +339,18 @@ export function isOnline(peer: string): boolean {
   return peer === status.value?.peerId || peers.value.some(({ peerId }) => peerId === peer)
 }
 
-/** @param only - paths in a folder */
+/** The founder switches the group's Internet option; another member answers for this node. */
+export async function setInternet(on: boolean): Promise<void> {
+  await ask('PUT /group/internet', { body: { on } })
+  await refreshNetwork()
+}
+
+/** @param options - `only`: paths in a folder; `rendezvous`: the DHT of an Internet code */
 export async function download(
   target: string,
-  { signal, only }: { signal?: AbortSignal; only?: string[] } = {}
+  { signal, ...options }: { signal?: AbortSignal; only?: string[]; rendezvous?: string[] | undefined } = {}
 ): Promise<Download> {
-  const body = { target, ...(only === undefined ? {} : { only }) }
+  const body = { target, ...options }
   return await applyResponse(ask('POST /downloads', { body, signal }), tell)
 }
 

@@ -3,7 +3,6 @@
  */
 
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import { parseText } from '../../typed/parse-target.ts'
 import { isViewer } from '../api/client.ts'
 import { peers } from '../api/live.ts'
 import { divertInvitation } from '../ui/invitation.ts'
@@ -51,7 +50,7 @@ function Field({ isLarge = false }: { isLarge?: boolean }) {
     go('find', { q: typed.action === 'search' ? typed.text : '' })
     if (typed.action === 'search') await search.search(typed.text)
     else if (typed.action !== 'fetch') search.clear()
-    else if (await search.fetchTarget(typed.target, typed.bootstrap)) go('transfers')
+    else if (await search.fetchTarget(typed)) go('transfers')
   }
   const text = search.text.value
   useLayoutEffect(() => {
@@ -80,7 +79,7 @@ function Field({ isLarge = false }: { isLarge?: boolean }) {
       </search>
       {isLarge && isFetching && (
         <p class="life" role="status">
-          <Wave /> {parseText(input.current?.value ?? '').kind === 'code' ? w.codeSearch : w.linkSearch}{' '}
+          <Wave /> {lookupText(input.current?.value ?? '')}{' '}
           <button type="button" class="link" onClick={search.clear}>
             {w.stop}
           </button>
@@ -93,6 +92,13 @@ function Field({ isLarge = false }: { isLarge?: boolean }) {
       )}
     </>
   )
+}
+
+function lookupText(text: string): string {
+  const w = words.value
+  const typed = readTyped(text)
+  if (typed.action !== 'fetch' || !typed.isCode) return w.linkSearch
+  return typed.rendezvous === undefined ? w.codeSearch : w.internet.codeSearch
 }
 
 /** How the search goes, in one sentence. */

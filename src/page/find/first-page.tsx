@@ -5,10 +5,12 @@
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { isAdmin, isViewer } from '../api/client.ts'
-import { peers, shownName, status } from '../api/live.ts'
+import { devices, peers, shownName, status } from '../api/live.ts'
 import { ReceiveOffer, SendActions, ShareActions } from '../shares/actions.tsx'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { Coast, Island } from '../ui/parts.tsx'
+import { pathTo } from '../ui/places.ts'
+import { presenceText } from '../ui/presence.ts'
 import { isLow, isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 import { Invite } from './invite.tsx'
@@ -16,6 +18,7 @@ import { WantList } from './want-list.tsx'
 
 /** People who are drawn, those with most files. */
 const ISLANDS = 3
+const SIZES = [150, 112, 80]
 const COASTS = {
   wide: { from: 350, to: 205, deep: 420 },
   low: { from: 195, to: 175, deep: 260 },
@@ -25,8 +28,13 @@ const COASTS = {
 export function FirstPage({ field }: { field: ComponentChildren }) {
   const w = words.value
   const [isInviting, setInviting] = useState(false)
-  const others = [...peers.value].sort((a, b) => (b.files ?? 0) - (a.files ?? 0))
+  const connected = new Set(peers.value.map(({ peerId }) => peerId))
+  const unconnected = devices.value.filter(({ peerId }) => !connected.has(peerId))
+  const others = [...peers.value, ...unconnected.filter(({ isOnline }) => isOnline)].sort(
+    (a, b) => (b.files ?? 0) - (a.files ?? 0)
+  )
   const drawn = others.slice(0, ISLANDS)
+  const offline = unconnected.filter(({ isOnline }) => !isOnline).slice(0, ISLANDS - drawn.length)
   const files = others.reduce((sum, peer) => sum + (peer.files ?? 0), 0)
   return (
     <div class="first">
@@ -41,6 +49,12 @@ export function FirstPage({ field }: { field: ComponentChildren }) {
                   ? w.nobodyYet
                   : w.shared(drawn.map(shownName), others.length - drawn.length, files)}
               </span>{' '}
+              {devices.value.length > 0 && (
+                <>
+                  <a href={pathTo('group')}>{w.group.allMembers}</a>
+                  {isAdmin.value && ' · '}
+                </>
+              )}
               {isAdmin.value && (
                 <button type="button" class="link" onClick={() => setInviting(true)}>
                   {w.invite}
@@ -54,12 +68,23 @@ export function FirstPage({ field }: { field: ComponentChildren }) {
           {drawn.map((peer, i) => (
             <li key={peer.peerId} class={`island-${i}`}>
               <BrowseLink at={peer.peerId}>
-                <Island seed={peer.peerId} size={[150, 112, 80][i] as number} sea />
+                <Island seed={peer.peerId} size={SIZES[i] as number} sea />
                 <b>
                   <bdi>{shownName(peer)}</bdi>
                 </b>
               </BrowseLink>
               {peer.files !== undefined && <span>{w.entries(peer.files)}</span>}
+            </li>
+          ))}
+          {offline.map((device, i) => (
+            <li key={device.peerId} class={`island-${drawn.length + i} offline`}>
+              <div>
+                <Island seed={device.peerId} size={SIZES[drawn.length + i] as number} sea />
+                <b>
+                  <bdi>{shownName(device)}</bdi>
+                </b>
+              </div>
+              <span>{presenceText(device, w)}</span>
             </li>
           ))}
         </ul>

@@ -10,6 +10,7 @@ import { download } from '../api/live.ts'
 import { FAR, isWatched, keepFlood } from '../network/map/floods.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
 import { report } from '../ui/toast.tsx'
+import type { Fetch } from '../ui/typed.ts'
 import { byFolder, NO_FILTER } from './hits.ts'
 
 /** What one search may find when somebody asks for more than the usual. */
@@ -122,7 +123,7 @@ export function sort(): void {
 }
 
 /** Fetches what a code or a link names. False when that could not begin. */
-export async function fetchTarget(target: string, bootstrap: readonly string[]): Promise<boolean> {
+export async function fetchTarget({ target, bootstrap, rendezvous }: Fetch): Promise<boolean> {
   clear()
   const { signal } = begin('fetching')
   // The sender may be reachable without them.
@@ -130,7 +131,7 @@ export async function fetchTarget(target: string, bootstrap: readonly string[]):
     bootstrap.map(address => ask('POST /peers', { body: { address }, signal }))
   )
   const unreached = dials.find(dial => dial.status === 'rejected')
-  const isOver = await download(target, { signal }).then(
+  const isOver = await download(target, { signal, ...(rendezvous?.length ? { rendezvous } : {}) }).then(
     ({ id }) => {
       if (target.startsWith('p2p:')) pastedLinks.set(id, target)
       return true

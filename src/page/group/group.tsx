@@ -8,6 +8,7 @@ import { shares, status } from '../api/live.ts'
 import { pastedInvitation } from '../ui/invitation.ts'
 import { say } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
+import { Internet } from './internet.tsx'
 import { InviteMember } from './invite-member.tsx'
 import { Join } from './join.tsx'
 import { Members } from './members.tsx'
@@ -35,13 +36,12 @@ export function GroupView() {
       </header>
       {isMember && <Members key={group.id} group={group} />}
       {isAdmin.value && (!isMember || pastedInvitation.value !== '') && <Join />}
-      {isAdmin.value && (
-        <div>
-          {group === undefined && <Create />}
-          {isMember && (group.isFounder ? <InviteMember /> : <p>{w.founderOnly}</p>)}
-          {group !== undefined && <Leave group={group} />}
-        </div>
-      )}
+      <div>
+        {isAdmin.value && group === undefined && <Create />}
+        {isAdmin.value && isMember && (group.isFounder ? <InviteMember /> : <p>{w.founderOnly}</p>)}
+        {isMember && <Internet group={group} />}
+        {isAdmin.value && group !== undefined && <Leave group={group} />}
+      </div>
     </div>
   )
 }
@@ -49,6 +49,7 @@ export function GroupView() {
 function Create() {
   const w = words.value.group
   const [name, setName] = useState<string>()
+  const [internet, setInternet] = useState(false)
   const submit = (event: SubmitEvent): void => {
     event.preventDefault()
     setName(String(new FormData(event.target as HTMLFormElement).get('name')).trim())
@@ -64,14 +65,22 @@ function Create() {
         </label>
         <button type="submit">{w.create}</button>
       </form>
+      <label class="choice">
+        <input type="checkbox" checked={internet} onChange={() => setInternet(!internet)} />
+        <span>
+          {words.value.internet.option}
+          <small>{words.value.internet.notice()}</small>
+        </span>
+      </label>
       {name !== undefined && (
         <Switch
           title={w.createNamed(name)}
           action={w.createNow}
           onClose={() => setName(undefined)}
-          run={async force => void (await ask('POST /group', { body: { name, force } }))}
+          run={async force => void (await ask('POST /group', { body: { name, force, internet } }))}
         >
           <p>{w.leavesOpen}</p>
+          {internet && <p>{words.value.internet.notice()}</p>}
           <Exposed shares={shares.value} />
           <p>{w.backUp}</p>
         </Switch>

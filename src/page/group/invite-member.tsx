@@ -1,11 +1,11 @@
 import { useState } from 'preact/hooks'
 import type { Invitation } from '../../node/api/group-shapes.ts'
 import { ask } from '../api/client.ts'
-import { groupChanges } from '../api/live.ts'
+import { groupChanges, setInternet } from '../api/live.ts'
 import { Trouble } from '../manage/loaded.tsx'
-import { useAttempt } from '../ui/attempt.ts'
+import { Explained, useAction, useAttempt } from '../ui/attempt.ts'
 import { CopyButton } from '../ui/copy.tsx'
-import { Dialog } from '../ui/parts.tsx'
+import { Dialog, Wave } from '../ui/parts.tsx'
 import { Qr } from '../ui/qr.tsx'
 import { words } from '../words/words.ts'
 
@@ -13,14 +13,28 @@ import { words } from '../words/words.ts'
 const MAX_QR_LENGTH = 2_953
 
 export function InviteMember() {
-  const { group: w, copyLink, close } = words.value
+  const { group: w, internet, copyLink, close } = words.value
   const [invitation, setInvitation] = useState<Invitation>()
   const [trouble, attempt] = useAttempt()
+  const show = (created: Invitation): void => {
+    setInvitation(created)
+    groupChanges.value++
+  }
   const invite = async (form: HTMLFormElement): Promise<void> => {
     const label = String(new FormData(form).get('label'))
-    setInvitation(await ask('POST /group/invitations', { body: { label } }))
+    show(await ask('POST /group/invitations', { body: { label } }))
     form.reset()
-    groupChanges.value++
+  }
+  /** A label has one valid invitation at a time, so the unused one is revoked first. */
+  const replace = async ({ label }: Invitation): Promise<void> => {
+    await setInternet(true)
+    const { members } = await ask('GET /group/members')
+    const old = members.find(member => member.label === label && !member.isRemoved)
+    if (old?.devices.length) throw new Explained(internet.alreadyJoined(label))
+    if (old !== undefined) await ask('DELETE /group/members/:label', { params: { label: old.id }, query: {} })
+    // The revoked link must not stay on display if this fails.
+    setInvitation(undefined)
+    attempt(ask('POST /group/invitations', { body: { label } }).then(show))
   }
   return (
     <section>
@@ -53,6 +67,8 @@ export function InviteMember() {
           <p>
             <b>{w.secret}</b> {w.secretHelp}
           </p>
+          {invitation.rendezvous !== undefined && <p>{internet.linkWorks}</p>}
+          {invitation.isLocalOnly && <b class="trouble">{internet.linkLocal}</b>}
           {invitation.link.length <= MAX_QR_LENGTH && <Qr text={invitation.link} label={w.qr} />}
           <input
             class="code"
@@ -67,8 +83,29 @@ export function InviteMember() {
               {close}
             </button>
           </div>
+          {/* Last, because a dialog focuses its first control, and a second Enter must not turn the option on. */}
+          {invitation.isLocalOnly && <LocalOnly onReplace={() => replace(invitation)} />}
         </Dialog>
       )}
     </section>
+  )
+}
+
+function LocalOnly({ onReplace }: { onReplace(): Promise<void> }) {
+  const w = words.value.internet
+  const { trouble, isBusy, run } = useAction()
+  return (
+    <>
+      <p>
+        {w.replaceHelp} {w.notice()}
+      </p>
+      <div class="acts">
+        <button type="button" aria-disabled={isBusy} onClick={() => run(onReplace)}>
+          {w.replace}
+        </button>
+        {isBusy && <Wave />}
+      </div>
+      <Trouble text={trouble} />
+    </>
   )
 }

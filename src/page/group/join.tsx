@@ -1,13 +1,13 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { GroupPreview } from '../../node/api/group-shapes.ts'
-import { ask } from '../api/client.ts'
+import { ApiError, ask } from '../api/client.ts'
 import { status } from '../api/live.ts'
 import { Trouble } from '../manage/loaded.tsx'
 import { Explained, useAttempt } from '../ui/attempt.ts'
 import { pastedInvitation } from '../ui/invitation.ts'
 import { report, say } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
-import { Exposed, Switch } from './switch.tsx'
+import { Exposed, FORCE_HINT, Switch } from './switch.tsx'
 
 /** Nothing changes, and nobody is dialled, until the preview is confirmed. */
 export function Join() {
@@ -15,7 +15,10 @@ export function Join() {
   const [typed, setTyped] = useState(pastedInvitation.value)
   const [preview, setPreview] = useState<GroupPreview & { link: string }>()
   const [trouble, attempt] = useAttempt()
+  /** The DHT did not answer, so the next confirmation joins without it. */
+  const [isUnreached, setUnreached] = useState(false)
   const check = async (): Promise<void> => {
+    setUnreached(false)
     setPreview({ ...(await ask('POST /group/preview', { body: { link: typed } })), link: typed })
   }
   useEffect(() => {
@@ -25,10 +28,20 @@ export function Join() {
     }
   }, [])
   const join = async (link: string, force: boolean): Promise<void> => {
-    const { name, isReached } = await ask('POST /group/join', { body: { link, force } })
+    const { name, isReached } = await ask('POST /group/join', {
+      body: { link, force: force || isUnreached }
+    }).catch(error => {
+      if (!(error instanceof ApiError && error.code === 'unreachable' && FORCE_HINT.test(error.message)))
+        throw error
+      setUnreached(true)
+      throw new ApiError(error.code, error.message.replace(FORCE_HINT, ''), undefined, error.reason)
+    })
     pastedInvitation.value = ''
     if (isReached) say(w.joined(name))
-    else report(new Explained(w.notReached(name)))
+    else
+      report(
+        new Explained(w.notReached(name) + (preview?.rendezvous ? '' : ` ${words.value.internet.askFounder}`))
+      )
   }
   return (
     <section>
@@ -59,12 +72,13 @@ export function Join() {
       {preview !== undefined && (
         <Switch
           title={w.joinNamed(preview.name)}
-          action={w.joinNow}
+          action={isUnreached ? w.joinAnyway : w.joinNow}
           stranded={preview.stranded}
           run={force => join(preview.link, force)}
           onClose={() => setPreview(undefined)}
         >
           {!status.value?.group && <p>{w.leavesOpen}</p>}
+          {preview.rendezvous !== undefined && <p>{words.value.internet.notice(preview.rendezvous)}</p>}
           <Exposed shares={preview.shares} values={preview.values} />
         </Switch>
       )}

@@ -7,6 +7,7 @@ import { BrowseLink } from '../ui/browse-link.tsx'
 import { Confirm } from '../ui/confirm.tsx'
 import { Pages, partOf } from '../ui/pages.tsx'
 import { Island } from '../ui/parts.tsx'
+import { presenceText } from '../ui/presence.ts'
 import { words } from '../words/words.ts'
 import { FORCE_HINT } from './switch.tsx'
 
@@ -16,7 +17,10 @@ export function Members({ group }: { group: Group }) {
   useEffect(() => attempt(reload()), [groupChanges.value, peers.value])
   const [removing, setRemoving] = useState<GroupMember>()
   const [page, setPage] = useState(0)
-  const members = value?.members.toSorted((a, b) => Number(a.isRemoved) - Number(b.isRemoved)) ?? []
+  const members =
+    value?.members
+      .filter(member => !isReplaced(member, value.members))
+      .toSorted((a, b) => Number(a.isRemoved) - Number(b.isRemoved)) ?? []
   const { from, visible } = partOf(members, page)
   const self = status.value?.peerId
   const isOwn = ({ devices }: GroupMember): boolean => devices.some(({ peerId }) => peerId === self)
@@ -58,13 +62,16 @@ export function Members({ group }: { group: Group }) {
             </div>
             {group.isFounder && <Confirmations of={member} />}
             {member.devices.length === 0 && <p>{w.noDevices}</p>}
-            {member.devices.map(({ peerId, nickname, isConnected }) => {
+            {member.devices.map(device => {
+              const { peerId, nickname, isConnected, isOnline, files } = device
+              const isThere = !member.isRemoved && (isConnected || isOnline)
               const name = <bdi>{nickname || nameOf(peerId)}</bdi>
               return (
                 <p key={peerId}>
                   <Island seed={peerId} size={28} />
-                  {isConnected ? <BrowseLink at={peerId}>{name}</BrowseLink> : name}
-                  <span>{peerId === self ? w.thisDevice : isConnected ? w.connected : w.notConnected}</span>
+                  {isThere ? <BrowseLink at={peerId}>{name}</BrowseLink> : name}
+                  <span>{peerId === self ? w.thisDevice : presenceText(device, words.value)}</span>
+                  {isThere && files !== undefined && <span>{words.value.entries(files)}</span>}
                 </p>
               )
             })}
@@ -80,6 +87,22 @@ export function Members({ group }: { group: Group }) {
         />
       )}
     </section>
+  )
+}
+
+/** An invitation that nobody used, whose removal needs no attention, and whose label has a newer one. */
+function isReplaced(
+  { isRemoved, label, devices, confirmations }: GroupMember,
+  all: readonly GroupMember[]
+): boolean {
+  // The node also counts unused invitations, such as the newer one, which cannot confirm anything.
+  const unused = all.filter(other => !other.isRemoved && other.devices.length === 0).length
+  const isConfirmed = (confirmations?.confirmed ?? 0) + unused >= (confirmations?.members ?? 0)
+  return (
+    isRemoved &&
+    devices.length === 0 &&
+    isConfirmed &&
+    all.some(other => other.label === label && !other.isRemoved)
   )
 }
 

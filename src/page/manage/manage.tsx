@@ -8,6 +8,7 @@ import { refresh, wasStopped } from '../api/live.ts'
 import { AllDownloads } from '../transfers/all-downloads.tsx'
 import { explainMessage, useAttempt } from '../ui/attempt.ts'
 import { Wave } from '../ui/parts.tsx'
+import { pathTo } from '../ui/places.ts'
 import { say } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { Blocks, Networks } from './access.tsx'
@@ -99,7 +100,11 @@ function Doctor() {
             </span>
             <p>
               <b class={ok ? '' : 'trouble'}>{w.manage.checkNames[name] ?? name}</b>{' '}
-              {explainMessage({ message: detail, reason }, w.manage.checkResults[name]?.[ok ? 0 : 1])}
+              {reason === 'internet-consent' ? (
+                <a href={pathTo('group')}>{w.internet.question}</a>
+              ) : (
+                explainMessage({ message: detail, reason }, w.manage.checkResults[name]?.[ok ? 0 : 1])
+              )}
             </p>
           </li>
         ))}

@@ -2,13 +2,15 @@
  * The ways to share and to send: from the node's disk, from the device that shows the page, or as text.
  */
 
-import { useRef, useState } from 'preact/hooks'
+import { useId, useRef, useState } from 'preact/hooks'
 import { isAdmin } from '../api/client.ts'
+import { status } from '../api/live.ts'
 import { lazy } from '../ui/lazy.tsx'
 import { Dialog } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { askAudience, type Dropped, sendDropped } from './dropped.ts'
 import { pickToSend, pickToShare } from './picking.ts'
+import { type Recipient, recipient, recipientChoices } from './sending.ts'
 
 const Receive = lazy(async () => (await import('./receive.tsx')).Receive)
 
@@ -30,15 +32,46 @@ export function SendActions() {
   const w = words.value
   const [isWriting, setWriting] = useState(false)
   return (
-    <div class="acts">
-      <button type="button" onClick={pickToSend}>
-        {w.chooseFile}
-      </button>
-      <FileButton label={w.sendFiles} onFiles={sendDropped} />
-      <button type="button" onClick={() => setWriting(true)}>
-        {w.sendText}
-      </button>
-      {isWriting && <TextDialog onClose={() => setWriting(false)} />}
+    <>
+      <RecipientChoice />
+      <div class="acts">
+        <button type="button" onClick={pickToSend}>
+          {w.chooseFile}
+        </button>
+        <FileButton label={w.sendFiles} onFiles={sendDropped} />
+        <button type="button" onClick={() => setWriting(true)}>
+          {w.sendText}
+        </button>
+        {isWriting && <TextDialog onClose={() => setWriting(false)} />}
+      </div>
+    </>
+  )
+}
+
+function RecipientChoice() {
+  const w = words.value.internet
+  const id = useId()
+  const choices = recipientChoices()
+  const chosen = choices.includes(recipient.value) ? recipient.value : 'network'
+  const labels = { ...w.recipients, ...(status.value?.group && { network: w.member }) }
+  return (
+    <div class="recipient">
+      <label for={id}>{w.recipient}</label>
+      <select
+        id={id}
+        value={chosen}
+        aria-describedby={`${id}-note`}
+        onChange={({ currentTarget }) => (recipient.value = currentTarget.value as Recipient)}
+      >
+        {choices.map(choice => (
+          <option key={choice} value={choice}>
+            {labels[choice]}
+          </option>
+        ))}
+      </select>
+      <small id={`${id}-note`} aria-live="polite">
+        {chosen === 'internet' && w.sendNotice()}
+      </small>
     </div>
   )
 }

@@ -9,7 +9,7 @@ import { upload } from '../api/upload.ts'
 import { type Explanation, explain, joined } from '../ui/attempt.ts'
 import { go } from '../ui/places.ts'
 import { words } from '../words/words.ts'
-import { send, sent } from './sending.ts'
+import { send, sent, takeRecipient } from './sending.ts'
 
 export type Copying =
   | { state: 'uploading'; name: string; part: number }
@@ -64,10 +64,11 @@ export function sendDropped(files: readonly Dropped[]): void {
   const { name, isOver, failure } = sent.value ?? { isOver: true }
   // A page runs one send at a time.
   if (!isOver && failure === undefined && !confirm(w.sure(`${w.stopSending} ${name}`))) return
+  const to = takeRecipient()
   enqueue(files, async ({ items, close }) => {
     copying.value = undefined
     go('myShares')
-    void send(items).finally(close)
+    void send(items, to).finally(close)
   })
 }
 

@@ -11,7 +11,7 @@ import { go } from '../ui/places.ts'
 import { words } from '../words/words.ts'
 import { AudienceDialog } from './audience.tsx'
 import { picking } from './picking.ts'
-import { send } from './sending.ts'
+import { send, takeRecipient } from './sending.ts'
 
 interface Listing {
   path: string
@@ -51,7 +51,7 @@ export function FolderPicker() {
     go('myShares')
   }
   const sendPath = (sent: string): void => {
-    void send([sent])
+    void send([sent], takeRecipient())
     finish()
   }
   if (chosen !== undefined) {

@@ -3,7 +3,7 @@
  */
 
 import { useEffect, useRef } from 'preact/hooks'
-import { shownName } from '../api/live.ts'
+import { shownName, status } from '../api/live.ts'
 import { explainMessage } from '../ui/attempt.ts'
 import { CopyButton } from '../ui/copy.tsx'
 import { Strip, Wave } from '../ui/parts.tsx'
@@ -12,7 +12,7 @@ import { inOrder } from '../ui/shapes.ts'
 import { words } from '../words/words.ts'
 import { ReceiveOffer, SendActions } from './actions.tsx'
 import { leftOutText } from './left-out.ts'
-import { type Sent, sent, stopSending } from './sending.ts'
+import { resend, type Sent, sent, stopSending } from './sending.ts'
 
 export function SendPanel() {
   const w = words.value
@@ -32,6 +32,8 @@ export function SendPanel() {
       </section>
     )
   const { name, code, command, url, leftOut, progress, isOver, failure } = value
+  // The code alone does not name a private DHT.
+  const needsCommand = Boolean(value.rendezvous?.length)
   const size = progress?.size ?? null
   return (
     <section class="send" data-sends>
@@ -61,14 +63,19 @@ export function SendPanel() {
             {code}
           </p>
           <p>
-            {w.typeIt} {w.orCommand} <code>{command}</code>
+            {needsCommand ? w.internet.pasteCommand : `${w.typeIt} ${w.orCommand}`} <code>{command}</code>
           </p>
           <p class="acts">
-            <CopyButton text={code} label={w.copyCode} class="main" />
+            <CopyButton
+              text={needsCommand ? (command ?? code) : code}
+              label={needsCommand ? w.internet.copyCommand : w.copyCode}
+              class="main"
+            />
             <button type="button" onClick={stopSending}>
               {w.stopSending}
             </button>
           </p>
+          <Reach sent={value} />
         </>
       )}
       <div role="status">
@@ -89,6 +96,38 @@ export function SendPanel() {
         </button>
       )}
     </section>
+  )
+}
+
+/** Who can use the code, and how to get one for somebody else. */
+function Reach({ sent: { to, isLocalOnly, rendezvous, progress } }: { sent: Sent }) {
+  const w = words.value.internet
+  if (rendezvous !== undefined)
+    return (
+      <p>
+        <b>{w.codeWorks}</b> {w.sendNotice(rendezvous)}
+      </p>
+    )
+  const isForMembers = to === 'network' && Boolean(status.value?.group)
+  // A new code would interrupt a download that has begun.
+  if (!(isForMembers || isLocalOnly) || progress?.receivers.length) return null
+  return (
+    <>
+      <p>
+        <b>{isForMembers ? (isLocalOnly ? w.codeLocalMembers : w.codeMembers) : w.codeLocal}</b>{' '}
+        {w.resendHelp}
+      </p>
+      <p class="acts">
+        <button type="button" onClick={() => resend('internet')}>
+          {w.resendInternet}
+        </button>
+        {isForMembers && (
+          <button type="button" onClick={() => resend('outside')}>
+            {w.resendOutside}
+          </button>
+        )}
+      </p>
+    </>
   )
 }
 

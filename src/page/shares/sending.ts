@@ -5,11 +5,19 @@
 import { signal } from '@preact/signals'
 import type { SendProgress, ShareError } from '../../node/api/api.ts'
 import { ApiError, stream } from '../api/client.ts'
+import { status } from '../api/live.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
 import { words } from '../words/words.ts'
 
+/** Who a code is for. `network`: this node's network, which in a group means the members. `outside`: a non-member on this LAN. */
+export type Recipient = 'network' | 'internet' | 'outside'
+
 export interface Sent {
   name: string
+  to: Recipient
+  isLocalOnly?: boolean
+  /** Of an Internet code: the DHT's bootstrap nodes. Empty for the public DHT. */
+  rendezvous?: string[] | undefined
   code?: string
   command?: string
   /** What a phone without p2pnode opens; none where it could not reach this node. */
@@ -22,20 +30,60 @@ export interface Sent {
 
 export const sent = signal<Sent | undefined>(undefined)
 
-let running: AbortController | undefined
+/** The choice for the next send. */
+export const recipient = signal<Recipient>('network')
 
-export async function send(paths: readonly string[]): Promise<void> {
+let running: AbortController | undefined
+/** Set when the running send was stopped in order to send its files again. */
+let nextRecipient: Recipient | undefined
+
+export function recipientChoices(): Recipient[] {
+  return status.value?.group ? ['network', 'outside', 'internet'] : ['network', 'internet']
+}
+
+/** A choice holds for one send, so that no later send uses a DHT unasked. */
+export function takeRecipient(): Recipient {
+  const chosen = recipient.value
+  recipient.value = 'network'
+  return recipientChoices().includes(chosen) ? chosen : 'network'
+}
+
+/** Resolves when the files are no longer needed, which includes every `resend` of them. */
+export async function send(paths: readonly string[], to: Recipient): Promise<void> {
   running?.abort()
-  running = new AbortController()
-  const { signal } = running
+  nextRecipient = undefined
+  const own = new AbortController()
+  running = own
+  await offer(paths, to, own.signal)
+  if (running === own && nextRecipient !== undefined) await send(paths, nextRecipient)
+}
+
+/** Replaces the code of the running send with one for another recipient. */
+export function resend(to: Recipient): void {
+  nextRecipient = to
+  running?.abort()
+}
+
+async function offer(paths: readonly string[], to: Recipient, signal: AbortSignal): Promise<void> {
   const add = (news: Partial<Sent>): void => {
     if (!signal.aborted && sent.value !== undefined) sent.value = { ...sent.value, ...news }
   }
-  sent.value = { name: words.value.items(paths.map(path => path.replace(/^.*[\\/](?=.)/, ''))) }
-  const body = { paths: [...paths], web: true }
+  sent.value = { to, name: words.value.items(paths.map(path => path.replace(/^.*[\\/](?=.)/, ''))) }
+  const body = {
+    paths: [...paths],
+    ...(to === 'internet' ? { internet: true } : { web: true }),
+    ...(to === 'outside' && { outside: true })
+  }
   try {
     for await (const { data } of stream('POST /sends', { body, signal })) {
-      if (data.type === 'code') add({ code: data.code, command: data.command, leftOut: data.errors })
+      if (data.type === 'code')
+        add({
+          code: data.code,
+          command: [data.command, ...(data.rendezvous ?? [])].join(' --rendezvous '),
+          leftOut: data.errors,
+          isLocalOnly: data.isLocalOnly === true,
+          rendezvous: data.rendezvous
+        })
       else if (data.type === 'web') add(/\/\/127\./.test(data.url) ? {} : { url: data.url })
       else add({ progress: data, isOver: data.type === 'done' })
     }
@@ -48,6 +96,7 @@ export async function send(paths: readonly string[]): Promise<void> {
 }
 
 export function stopSending(): void {
+  nextRecipient = undefined
   running?.abort()
   sent.value = undefined
 }

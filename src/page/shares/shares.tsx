@@ -5,7 +5,7 @@
 import { useState } from 'preact/hooks'
 import type { Share } from '../../node/api/api.ts'
 import { ask, isAdmin, isViewer } from '../api/client.ts'
-import { nameOf, shares } from '../api/live.ts'
+import { nameOf, shares, status } from '../api/live.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { copyText } from '../ui/copy.tsx'
@@ -149,7 +149,12 @@ function ShareRow({ share }: { share: Share }) {
   const hasReceived = share.errors.some(({ reason }) => reason === 'received-privately')
   const copyLink = async (): Promise<void> => {
     const link = ask('GET /link', { query: { target: path } }).then(({ plainLink }) => plainLink)
-    setSaid((await copyText(link)) ? w.linkCopied : '')
+    const { reach, group } = status.value ?? {}
+    const limit =
+      reach?.by === 'lan'
+        ? ` ${w.internet.linkLocal} ${group ? w.internet.seeGroup : w.internet.sendInstead}`
+        : ''
+    setSaid((await copyText(link)) ? w.linkCopied + limit : '')
   }
   return (
     <li class="row">

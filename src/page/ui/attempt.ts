@@ -56,3 +56,19 @@ export function useAttempt(): [trouble: Explanation, attempt: (work: Promise<unk
   }
   return [trouble, attempt]
 }
+
+/** As `useAttempt`, for slow work that a second click must not start again. */
+export function useAction(): {
+  trouble: Explanation
+  isBusy: boolean
+  run(work: () => Promise<unknown>): void
+} {
+  const [trouble, attempt] = useAttempt()
+  const [isBusy, setBusy] = useState(false)
+  const run = (work: () => Promise<unknown>): void => {
+    if (isBusy) return
+    setBusy(true)
+    attempt(work().finally(() => setBusy(false)))
+  }
+  return { trouble, isBusy, run }
+}

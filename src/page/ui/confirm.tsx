@@ -1,7 +1,6 @@
 import type { ComponentChildren } from 'preact'
-import { useState } from 'preact/hooks'
 import { words } from '../words/words.ts'
-import { useAttempt } from './attempt.ts'
+import { useAction } from './attempt.ts'
 import { Dialog, Wave } from './parts.tsx'
 
 export interface ConfirmProps {
@@ -16,17 +15,10 @@ export interface ConfirmProps {
 
 /** Asks before an action, and stays open until it has succeeded. */
 export function Confirm({ title, action, run, onClose, children }: ConfirmProps) {
-  const [trouble, attempt] = useAttempt()
-  const [isBusy, setBusy] = useState(false)
+  const { trouble, isBusy, run: start } = useAction()
   const submit = (event: SubmitEvent): void => {
     event.preventDefault()
-    if (isBusy) return
-    setBusy(true)
-    attempt(
-      run()
-        .then(onClose)
-        .finally(() => setBusy(false))
-    )
+    start(() => run().then(onClose))
   }
   return (
     // Closing would not stop the action, and would hide its failure.

@@ -1,14 +1,21 @@
 /**
  * What the page does with the text of its search field. Pure.
  */
-import { bootstrapIn, parseText } from '../../typed/parse-target.ts'
+import { isInternetCode } from '../../typed/code-text.ts'
+import { bootstrapIn, parseText, rendezvousIn } from '../../typed/parse-target.ts'
 import { type NamedPeer, peersNamed } from '../../typed/peer-name.ts'
 
-export type Typed =
-  | { action: 'nothing' | 'join' }
-  | { action: 'search'; text: string }
-  /** The node parses `target` again, and explains a damaged one. */
-  | { action: 'fetch'; target: string; isCode: boolean; bootstrap: string[] }
+export type Typed = { action: 'nothing' | 'join' } | { action: 'search'; text: string } | Fetch
+
+export interface Fetch {
+  action: 'fetch'
+  /** The node parses it again, and explains a damaged one. */
+  target: string
+  isCode: boolean
+  bootstrap: string[]
+  /** Only for an Internet code: the bootstrap nodes of a DHT that the text names, if any. */
+  rendezvous?: string[]
+}
 
 /** @param peers - connected ones, for `NICKNAME/PATH` */
 export function readTyped(typed: string, peers: readonly NamedPeer[] = []): Typed {
@@ -26,6 +33,7 @@ export function readTyped(typed: string, peers: readonly NamedPeer[] = []): Type
     action: 'fetch',
     target: isSeveral ? typed : text,
     isCode: kind === 'code',
-    bootstrap: bootstrapIn(typed)
+    bootstrap: bootstrapIn(typed),
+    ...(kind === 'code' && isInternetCode(text) && { rendezvous: rendezvousIn(typed) })
   }
 }

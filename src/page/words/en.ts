@@ -11,6 +11,8 @@ const folders = (n: number): string => (n === 1 ? '1 folder' : `${f.number(n)} f
 const filesAndFolders = (n: number, m: number): string =>
   m === 0 ? files(n) : n === 0 ? folders(m) : `${files(n)} and ${folders(m)}`
 const others = (n: number): string => (n === 1 ? '1 other' : `${f.number(n)} others`)
+const dht = (nodes: readonly string[]): string =>
+  nodes.length === 0 ? 'a public DHT' : `the DHT at ${f.list(nodes)}`
 
 export const en = {
   f,
@@ -50,7 +52,7 @@ export const en = {
 
   settings: 'This node',
   reach: {
-    lan: 'Others can reach it only from this network. To reach other networks, connect to a node with a public address.',
+    lan: 'Others can reach it only from this network. To reach other networks, send with a code for “Anywhere”, use a group with the Internet option, or connect to a node with a public address.',
     relay:
       'Others can reach it from the Internet through a relay. Enable UPnP on your router to connect directly.',
     rendezvous: 'Members can reach it from anywhere.',
@@ -146,6 +148,7 @@ export const en = {
     link: 'Invitation link',
     check: 'Continue',
     joinNamed: (name: string) => `Join “${name}”?`,
+    joinAnyway: 'Join anyway and keep trying',
     joinNow: 'Join the group',
     joined: (name: string) => `You joined “${name}”, and a member has admitted this node.`,
     notReached: (name: string) =>
@@ -163,8 +166,10 @@ export const en = {
     unlabelled: (id: string) => `Member ${id}`,
     noDevices: 'No device seen yet.',
     thisDevice: 'this device',
-    connected: 'connected',
-    notConnected: 'not connected',
+    allMembers: 'All members',
+    online: 'online',
+    offline: 'offline',
+    lastSeen: (time: string) => `offline, last seen ${time}`,
     removed: 'removed',
     removeNamed: (label: string) => `Remove ${label}?`,
     removeNow: 'Remove from the group',
@@ -188,6 +193,58 @@ export const en = {
     leaveFounder:
       'You are the founder: nobody can be invited or removed while you are away. The group key stays in the data folder, so joining with any valid invitation makes this node the founder again.',
     left: 'You left the group. Nothing is shared until you share it again.'
+  },
+
+  internet: {
+    title: 'Internet option',
+    option: 'Let members connect from anywhere',
+    notice: (nodes: readonly string[] = []) =>
+      `With the Internet option, members find each other through ${dht(nodes)}, a directory that sees IP addresses but no names or files.`,
+    on: 'On: members connect from anywhere.',
+    off: 'Off: members meet on a local network, or through a member with a public address.',
+    declined: 'On for the group, but declined for this node.',
+    founderOnly: 'Only the founder can turn it on.',
+    turnOn: 'Turn on',
+    turnOff: 'Turn off',
+    turnOffTitle: 'Turn the Internet option off?',
+    turnOffHelp:
+      'Members in other networks may lose their connection, and need a new invitation if you turn it on again. Members that are offline keep using the DHT until they meet another member.',
+    question: 'The founder has turned on the Internet option. Allow it for this node?',
+    adminAnswers:
+      'The founder has turned on the Internet option. An administrator of this node can allow it.',
+    allow: 'Allow',
+    decline: 'Decline',
+    withdraw: 'Stop using it on this node',
+    askFounder:
+      'If the members are on another network, ask the founder to turn on the Internet option and send a new invitation.',
+    linkWorks: 'This link works from anywhere.',
+    linkLocal: 'This link works only on this network.',
+    replaceHelp:
+      'For someone elsewhere, turn on the Internet option. This link is then revoked and replaced.',
+    replace: 'Turn on and replace the link',
+    alreadyJoined: (label: string) =>
+      `The Internet option is on. ${label} has already joined with this link, so it stays valid, and they will be asked to allow the option.`,
+    seeGroup: 'For members elsewhere, see the Internet option on the group’s page.',
+    sendInstead: 'For someone elsewhere, send it with a code for “Anywhere”.',
+    recipient: 'Code for',
+    recipients: {
+      network: 'Someone on this network',
+      outside: 'A non-member on this network',
+      internet: 'Anywhere'
+    },
+    member: 'A member of the group',
+    sendNotice: (nodes: readonly string[] = []) =>
+      `You meet through ${dht(nodes)}, a directory that sees IP addresses but no files.`,
+    codeWorks: 'This code works from anywhere.',
+    codeLocal: 'This code works only on this network.',
+    codeMembers: 'This code works only for members of the group.',
+    codeLocalMembers: 'This code works only for members of the group on this network.',
+    resendHelp: 'A code for anywhere uses a public DHT, a directory that sees IP addresses but no files.',
+    resendInternet: 'Get a code for anywhere',
+    resendOutside: 'Get a code for a non-member here',
+    pasteCommand: 'They need the same DHT, so they paste this whole line under Find, or in a terminal:',
+    copyCommand: 'Copy the line',
+    codeSearch: 'Looking for the sender through the DHT, which sees IP addresses but no files…'
   },
 
   follow: {
@@ -260,7 +317,7 @@ export const en = {
   invite: 'Connect by address',
   inviteHelp: 'They install p2pnode and start it with this command:',
   inviteUnreachable:
-    'This node has no public address, so people elsewhere cannot connect to it. Connect both nodes to one that has a public address, or run “p2pnode doctor” for other options.',
+    'This node has no public address, so people elsewhere cannot connect to it. Send with a code for “Anywhere”, use a group with the Internet option, or connect both nodes to one that has a public address.',
   inviteLan: 'This command works only on your local network:',
   joinHelp: 'Or type the address that their node prints after “join it”:',
   join: 'Connect',
@@ -431,7 +488,11 @@ export const en = {
         'Space for copies',
         'Disk space that peers may use for copies of their files. For example: 10GB'
       ],
-      bootstrap: ['Bootstrap addresses', 'Nodes to connect to at every start, one per line.']
+      bootstrap: ['Bootstrap addresses', 'Nodes to connect to at every start, one per line.'],
+      rendezvous: [
+        'Private DHT',
+        'Its bootstrap nodes as HOST:PORT, one per line. If empty, Internet codes and groups use the public DHT.'
+      ]
     } as Readonly<Record<string, readonly [label: string, hint: string]>>,
     on: 'On',
     off: 'Off',

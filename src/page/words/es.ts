@@ -11,6 +11,8 @@ const folders = (n: number): string => (n === 1 ? '1 carpeta' : `${f.number(n)} 
 const filesAndFolders = (n: number, m: number): string =>
   m === 0 ? files(n) : n === 0 ? folders(m) : `${files(n)} y ${folders(m)}`
 const entries = (n: number): string => (n === 1 ? '1 elemento' : `${f.number(n)} elementos`)
+const dht = (nodes: readonly string[]): string =>
+  nodes.length === 0 ? 'una DHT pública' : `la DHT de ${f.list(nodes)}`
 
 export const es: Words = {
   f,
@@ -49,7 +51,7 @@ export const es: Words = {
 
   settings: 'Este nodo',
   reach: {
-    lan: 'Solo es accesible desde esta red. Para llegar a otras redes, conéctate a un nodo con dirección pública.',
+    lan: 'Solo es accesible desde esta red. Para llegar a otras redes, envía con un código para «Cualquier lugar», usa un grupo con la opción de Internet o conéctate a un nodo con dirección pública.',
     relay:
       'Es accesible desde Internet a través de un relé. Activa UPnP en tu router para conectar directamente.',
     rendezvous: 'Los miembros pueden conectarse desde cualquier lugar.',
@@ -143,6 +145,7 @@ export const es: Words = {
     link: 'Enlace de invitación',
     check: 'Continuar',
     joinNamed: name => `¿Unirte a «${name}»?`,
+    joinAnyway: 'Unirme igualmente y seguir intentándolo',
     joinNow: 'Unirme al grupo',
     joined: name => `Te has unido a «${name}» y un miembro ha admitido este nodo.`,
     notReached: name =>
@@ -160,8 +163,10 @@ export const es: Words = {
     unlabelled: id => `Miembro ${id}`,
     noDevices: 'Aún no se ha visto ningún dispositivo.',
     thisDevice: 'este dispositivo',
-    connected: 'conectado',
-    notConnected: 'sin conexión',
+    allMembers: 'Todos los miembros',
+    online: 'en línea',
+    offline: 'sin conexión',
+    lastSeen: time => `sin conexión; última vez: ${time}`,
     removed: 'expulsado',
     removeNamed: label => `¿Expulsar a ${label}?`,
     removeNow: 'Expulsar del grupo',
@@ -186,6 +191,59 @@ export const es: Words = {
     leaveFounder:
       'Tú fundaste el grupo: mientras no estés, no se puede invitar ni expulsar a nadie. La clave del grupo sigue en la carpeta de datos, así que con cualquier invitación válida este nodo vuelve a ser el fundador.',
     left: 'Has salido del grupo. No se comparte nada hasta que lo vuelvas a compartir.'
+  },
+
+  internet: {
+    title: 'Opción de Internet',
+    option: 'Permitir que los miembros se conecten desde cualquier lugar',
+    notice: (nodes = []) =>
+      `Con la opción de Internet, los miembros se encuentran mediante ${dht(nodes)}, un directorio que ve direcciones IP, pero no nombres ni archivos.`,
+    on: 'Activada: los miembros se conectan desde cualquier lugar.',
+    off: 'Desactivada: los miembros se encuentran en una red local o mediante un miembro con dirección pública.',
+    declined: 'Activada en el grupo, pero rechazada en este nodo.',
+    founderOnly: 'Solo quien fundó el grupo puede activarla.',
+    turnOn: 'Activar',
+    turnOff: 'Desactivar',
+    turnOffTitle: '¿Desactivar la opción de Internet?',
+    turnOffHelp:
+      'Los miembros de otras redes pueden perder la conexión y necesitar una invitación nueva si vuelves a activarla. Los que ahora están desconectados seguirán usando la DHT hasta que encuentren a otro miembro.',
+    question: 'Quien fundó el grupo ha activado la opción de Internet. ¿La permites en este nodo?',
+    adminAnswers:
+      'Quien fundó el grupo ha activado la opción de Internet. Un administrador de este nodo puede permitirla.',
+    allow: 'Permitir',
+    decline: 'Rechazar',
+    withdraw: 'Dejar de usarla en este nodo',
+    askFounder:
+      'Si los miembros están en otra red, pide a quien fundó el grupo que active la opción de Internet y te envíe una invitación nueva.',
+    linkWorks: 'Este enlace funciona desde cualquier lugar.',
+    linkLocal: 'Este enlace solo funciona en esta red.',
+    replaceHelp:
+      'Para alguien que esté en otro lugar, activa la opción de Internet. Este enlace se revocará y se sustituirá por otro.',
+    replace: 'Activar y sustituir el enlace',
+    alreadyJoined: label =>
+      `La opción de Internet está activada. ${label} ya se unió con este enlace, que sigue siendo válido, y se le pedirá que la permita.`,
+    seeGroup: 'Para miembros de otros lugares, consulta la opción de Internet en la página del grupo.',
+    sendInstead: 'Para alguien que esté en otro lugar, envíalo con un código para «Cualquier lugar».',
+    recipient: 'Código para',
+    recipients: {
+      network: 'Alguien de esta red',
+      outside: 'Un no miembro en esta red',
+      internet: 'Cualquier lugar'
+    },
+    member: 'Un miembro del grupo',
+    sendNotice: (nodes = []) =>
+      `La conexión se establece mediante ${dht(nodes)}, un directorio que ve direcciones IP, pero no archivos.`,
+    codeWorks: 'Este código funciona desde cualquier lugar.',
+    codeLocal: 'Este código solo funciona en esta red.',
+    codeMembers: 'Este código solo sirve a los miembros del grupo.',
+    codeLocalMembers: 'Este código solo sirve a los miembros del grupo que estén en esta red.',
+    resendHelp:
+      'Un código para cualquier lugar usa una DHT pública, un directorio que ve direcciones IP, pero no archivos.',
+    resendInternet: 'Obtener un código para cualquier lugar',
+    resendOutside: 'Obtener uno para un no miembro aquí',
+    pasteCommand: 'Necesita la misma DHT, así que debe pegar toda esta línea en Buscar o en una terminal:',
+    copyCommand: 'Copiar la línea',
+    codeSearch: 'Buscando a la otra persona mediante la DHT, que ve direcciones IP, pero no archivos…'
   },
 
   follow: {
@@ -256,7 +314,7 @@ export const es: Words = {
   invite: 'Conectar por dirección',
   inviteHelp: 'La otra persona instala p2pnode y lo inicia con este comando:',
   inviteUnreachable:
-    'Este nodo no tiene dirección pública, así que nadie puede conectarse a él desde fuera. Conecta ambos nodos a uno con dirección pública, o ejecuta «p2pnode doctor» para ver otras opciones.',
+    'Este nodo no tiene dirección pública, así que nadie puede conectarse a él desde fuera. Envía con un código para «Cualquier lugar», usa un grupo con la opción de Internet o conecta ambos nodos a uno con dirección pública.',
   inviteLan: 'Este comando solo funciona en tu red local:',
   joinHelp: 'O escribe la dirección que su nodo muestra junto a «join it»:',
   join: 'Conectar',
@@ -434,7 +492,11 @@ export const es: Words = {
         'Espacio para copias',
         'Espacio en disco que otros pueden usar para copias de sus archivos. Por ejemplo: 10GB'
       ],
-      bootstrap: ['Direcciones de arranque', 'Nodos a los que conectarse en cada inicio, uno por línea.']
+      bootstrap: ['Direcciones de arranque', 'Nodos a los que conectarse en cada inicio, uno por línea.'],
+      rendezvous: [
+        'DHT privada',
+        'Sus nodos de arranque como HOST:PUERTO, uno por línea. Si está vacío, los códigos y grupos de Internet usan la DHT pública.'
+      ]
     },
     on: 'Sí',
     off: 'No',

@@ -138,6 +138,18 @@ describe('what people type or paste', () => {
     assert.deepEqual(readTyped(command), { action: 'fetch', target: CODE, isCode: true, bootstrap })
   })
 
+  it('gives the DHT of a pasted command only for an Internet code', () => {
+    const target = `${CODE}-apricot`
+    const fetch = { action: 'fetch', target, isCode: true, bootstrap: [] }
+    const flag = '--rendezvous dht.example:49737'
+    assert.deepEqual(readTyped(target), { ...fetch, rendezvous: [] })
+    assert.deepEqual(readTyped(`p2pnode get ${target} ${flag}`), {
+      ...fetch,
+      rendezvous: ['dht.example:49737']
+    })
+    assert.deepEqual(readTyped(`p2pnode get ${CODE} ${flag}`), { ...fetch, target: CODE })
+  })
+
   it('is classified without an error, whatever it is', () => {
     const pieces = fc.constantFrom(
       'p2p:',

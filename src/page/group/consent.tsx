@@ -1,0 +1,36 @@
+import { isAdmin } from '../api/client.ts'
+import { setInternet } from '../api/live.ts'
+import { useAction } from '../ui/attempt.ts'
+import { words } from '../words/words.ts'
+
+/** Asks a member whether this node may use the group's DHT. @param nodes - its bootstrap nodes */
+export function Consent({ nodes }: { nodes: readonly string[] }) {
+  const w = words.value.internet
+  const { trouble, isBusy, run } = useAction()
+  return (
+    <p class="consent">
+      <span>
+        <b>{isAdmin.value ? w.question : w.adminAnswers}</b> {w.notice(nodes)}
+      </span>
+      {isAdmin.value && (
+        <span class="acts">
+          {[true, false].map(isYes => (
+            <button
+              key={isYes}
+              type="button"
+              aria-disabled={isBusy}
+              onClick={() => run(() => setInternet(isYes))}
+            >
+              {isYes ? w.allow : w.decline}
+            </button>
+          ))}
+        </span>
+      )}
+      {trouble !== '' && (
+        <span class="trouble" role="alert">
+          {trouble}
+        </span>
+      )}
+    </p>
+  )
+}

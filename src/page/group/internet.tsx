@@ -1,0 +1,57 @@
+/**
+ * The group's Internet option: the founder switches it, and every other member answers for their own node.
+ */
+import { useState } from 'preact/hooks'
+import type { Group } from '../../node/api/group-shapes.ts'
+import { isAdmin } from '../api/client.ts'
+import { setInternet } from '../api/live.ts'
+import { Trouble } from '../manage/loaded.tsx'
+import { useAction } from '../ui/attempt.ts'
+import { Confirm } from '../ui/confirm.tsx'
+import { Wave } from '../ui/parts.tsx'
+import { words } from '../words/words.ts'
+import { Consent } from './consent.tsx'
+
+export function Internet({ group: { internet, isFounder } }: { group: Group }) {
+  const w = words.value.internet
+  const { trouble, isBusy, run } = useAction()
+  const [isEnding, setEnding] = useState(false)
+  const state = internet?.state ?? 'off'
+  const isOn = state === 'on'
+  const change = (): void => (isFounder && isOn ? setEnding(true) : run(() => setInternet(!isOn)))
+  const labels = isFounder ? [w.turnOn, w.turnOff] : [w.allow, w.withdraw]
+  return (
+    <section>
+      <h2>{w.title}</h2>
+      {internet?.state === 'asking' ? (
+        <Consent nodes={internet.rendezvous} />
+      ) : (
+        <>
+          <p role="status">
+            {state === 'off' ? w.off : isOn ? w.on : w.declined}{' '}
+            {internet !== undefined || isFounder ? w.notice(internet?.rendezvous) : w.founderOnly}
+          </p>
+          {isAdmin.value && (internet !== undefined || isFounder) && (
+            <div class="acts">
+              <button type="button" aria-disabled={isBusy} onClick={change}>
+                {labels[Number(isOn)]}
+              </button>
+              {isBusy && <Wave />}
+            </div>
+          )}
+          <Trouble text={trouble} />
+        </>
+      )}
+      {isEnding && (
+        <Confirm
+          title={w.turnOffTitle}
+          action={w.turnOff}
+          run={() => setInternet(false)}
+          onClose={() => setEnding(false)}
+        >
+          <p>{w.turnOffHelp}</p>
+        </Confirm>
+      )}
+    </section>
+  )
+}
