@@ -103,7 +103,12 @@ export class DhtNode implements AsyncDisposable {
 
   /** @throws NodeError `unreachable` when both routers use random ports; otherwise the library's error */
   async connect(key: DhtKey, signal: AbortSignal): Promise<DhtStream> {
-    const stream = this.#dht.connect(Buffer.from(key, 'hex'))
+    let isCompatible = false
+    const holepunch = (): boolean => {
+      isCompatible = true
+      return true
+    }
+    const stream = this.#dht.connect(Buffer.from(key, 'hex'), { holepunch })
     const { promise, resolve, reject } = Promise.withResolvers<void>()
     stream
       .on('open', resolve)
@@ -114,7 +119,9 @@ export class DhtNode implements AsyncDisposable {
       return stream
     } catch (cause) {
       stream.destroy()
-      if ((cause as { code?: unknown }).code !== 'HOLEPUNCH_DOUBLE_RANDOMIZED_NATS') throw cause
+      // The library has a code for two such routers, but reports the abort that follows it.
+      const isAborted = String((cause as { code?: unknown }).code).startsWith('HOLEPUNCH_')
+      if (!isAborted || isCompatible || !this.#dht.randomized) throw cause
       throw new NodeError({ code: 'unreachable', reason: 'random-ports', message: RANDOM_PORTS }, { cause })
     }
   }

@@ -45,6 +45,8 @@ export interface DhtServer {
 export interface HyperDht {
   readonly defaultKeyPair: KeyPair
   readonly bootstrapNodes: Endpoint[]
+  /** This node's router gives each destination another port. */
+  readonly randomized: boolean
   readonly stats: { requests: { responses: number } }
   fullyBootstrapped(): Promise<void>
   findNode(target: Uint8Array): DhtQuery
@@ -52,7 +54,8 @@ export interface HyperDht {
   announce(topic: Uint8Array, keyPair: KeyPair): DhtQuery
   unannounce(topic: Uint8Array, keyPair: KeyPair): Promise<void>
   createServer(onStream: (stream: DhtStream) => void): DhtServer
-  connect(publicKey: Buffer): DhtStream
+  /** @param options.holepunch - asked once the two routers have been found compatible */
+  connect(publicKey: Buffer, options: { holepunch(): boolean }): DhtStream
   destroy(options: { force: boolean }): Promise<void>
 }
 
