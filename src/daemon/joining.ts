@@ -1,6 +1,7 @@
 /**
  * The settings `join` and `join-file`: a data folder enters a group before its node starts, so it is never in the open network.
  */
+import { existsSync } from 'node:fs'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { diskError } from '../adapters/files/common/disk-error.ts'
 import { readText } from '../adapters/files/common/text-file.ts'
@@ -22,8 +23,13 @@ const statements = new Statements(GROUP_SEALS)
 
 /** Does nothing for a member, unless its invitation is revoked. @throws NodeError */
 export async function joinAtStart(data: DataFolder, options: ParsedOptions, log: Log): Promise<void> {
-  const text = options.join ?? (options.joinFile && (await readLinkFile(options.joinFile)))
-  if (text === undefined || options.mainData !== undefined) return
+  const { join, joinFile, mainData } = options
+  const folder = new GroupFolder(data.path)
+  // The invitation is a secret, so a member may well have deleted it.
+  const isUsedUp = joinFile !== undefined && !existsSync(joinFile) && (await folder.isInGroup())
+  if (mainData !== undefined || isUsedUp) return
+  const text = join ?? (joinFile && (await readLinkFile(joinFile)))
+  if (text === undefined) return
   const { group: id, name, ...link } = await statements.readLink(text)
   const { privateKey, group } = await openIdentity(data, options.shares ?? [], log)
   if (group !== undefined && group.state.id !== id)
@@ -33,7 +39,6 @@ export async function joinAtStart(data: DataFolder, options: ParsedOptions, log:
     })
   if (group?.view().isRemoved === false) return
   if (group === undefined) await refuseStranding(data.path, log)
-  const folder = new GroupFolder(data.path)
   const self = peerIdFromPrivateKey(privateKey).toString()
   const earlier = group?.state ?? (await folder.earlier(id, log))
   await folder.switchTo({

@@ -103,9 +103,8 @@ export function createMembers(context: NodeContext, network: Network, membership
         roster,
         mayDial: peer =>
           options.dial !== false &&
-          access.mayConnect(peer) &&
-          !access.shunned.has(peer) &&
-          !membership.isRemoved(peer),
+          (peer === undefined ||
+            (access.mayConnect(peer) && !access.shunned.has(peer) && !membership.isRemoved(peer))),
         onDebug
       })
       return { nodes, rendezvous }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { writeFile } from 'node:fs/promises'
+import { rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -69,6 +69,8 @@ describe('the members of a group', () => {
     await ben.stop()
     await save((await ana.node.group.invite('ben again')).link)
     await (await net.start('ben', [], { joinFile })).stop()
+    await (await net.start('ben', [], { joinFile })).stop()
+    await rm(joinFile)
     ben = await net.start('ben', [], { joinFile })
     await lists(ben, 'ana connected', 'ben connected')
     await ben.stop()

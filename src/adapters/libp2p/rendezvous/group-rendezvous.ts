@@ -28,8 +28,8 @@ export interface GroupRendezvousOptions extends RendezvousOptions {
   host: Libp2p
   topic: Uint8Array
   roster: Pick<Roster, 'peerWithKey' | 'keyOf' | 'isOnline'>
-  /** False for a peer that is removed, blocked or disconnected by the user. */
-  mayDial(peer: PeerKey): boolean
+  /** False for a peer that is removed, blocked or disconnected by the user. @param peer - undefined for an unknown key */
+  mayDial(peer: PeerKey | undefined): boolean
 }
 
 export class GroupRendezvous implements AsyncDisposable {
@@ -123,11 +123,7 @@ export class GroupRendezvous implements AsyncDisposable {
     const peer = roster.peerWithKey(key)
     if (busy.has(key) || busy.size >= MAX_DIALS) return
     const direct = host.getConnections().filter(({ remoteAddr }) => !isCircuit(remoteAddr))
-    if (
-      peer !== undefined &&
-      (!mayDial(peer) || direct.some(({ remotePeer }) => String(remotePeer) === peer))
-    )
-      return
+    if (!mayDial(peer) || direct.some(({ remotePeer }) => String(remotePeer) === peer)) return
     // Neighbours on the LAN do not count: two large LANs must still meet.
     if (direct.filter(({ remoteAddr }) => !isNear(remoteAddr)).length >= MIN_NEIGHBOURS) return
     // `dial` logs its failure.
