@@ -35,7 +35,7 @@ export async function joinAtStart(data: DataFolder, options: ParsedOptions, log:
   if (group !== undefined && group.state.id !== id)
     throw new NodeError({
       code: 'conflict',
-      message: `the invitation in --join is for the group ${name}, and this node is in another group, ${group.state.name}; start without it, or use another data folder (--data)`
+      message: `the invitation is for the group ${name}, but this node is in another group, ${group.state.name}; start without --join or --join-file, or use another data folder (--data)`
     })
   if (group?.view().isRemoved === false) return
   if (group === undefined) await refuseStranding(data.path, log)
@@ -61,7 +61,7 @@ async function refuseStranding(data: string, log: Log): Promise<void> {
   throw new NodeError({
     code: 'conflict',
     message:
-      'this node has replicas in the open network; start it without --join, and run: p2pnode group join LINK'
+      'this node has replicas in the open network; start it without --join or --join-file, and then run: p2pnode group join LINK'
   })
 }
 

@@ -161,7 +161,7 @@ export function createMembers(context: NodeContext, network: Network, membership
       return [
         {
           reason: 'internet-consent',
-          message: `the founder of ${name} lets members find each other from anywhere through ${dhtName(internet.rendezvous)}, whose nodes would learn your IP address; allow that with: p2pnode group internet on; or decline with: p2pnode group internet off`
+          message: `the founder of ${name} has turned on the Internet option: members find each other through ${dhtName(internet.rendezvous)}, whose nodes would learn your IP address; to allow this, run: p2pnode group internet on; to decline, run: p2pnode group internet off`
         }
       ]
     const problem = inUse?.failure ?? inUse?.rendezvous?.problem

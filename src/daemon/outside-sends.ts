@@ -54,7 +54,7 @@ export class OutsideSends {
     if (request.internet === true && request.web === true)
       throw badInput(
         'web',
-        'a browser can download only on the local network, so --web and --internet exclude each other'
+        '--web cannot be used with --internet, because a browser can download only on the local network'
       )
     const signal = AbortSignal.any([given, this.#stopping.signal])
     signal.throwIfAborted()

@@ -86,12 +86,12 @@ export const SETTINGS = {
   },
   join: {
     argument: '<link>',
-    help: 'an invitation: start as a member of its group',
+    help: 'an invitation link; the node starts as a member of its group',
     parse: (_, link): string => link,
     isSecret: true,
     default: undefined
   },
-  joinFile: { ...PATH, argument: '<file>', help: 'as --join, with the invitation in a file' },
+  joinFile: { ...PATH, argument: '<file>', help: 'like --join, but reads the invitation from a file' },
   share: {
     ...PATH,
     ...LIST,

@@ -49,7 +49,7 @@ export function addGroupCommands(program: Command, run: Runner): void {
   group
     .command('internet <on|off>')
     .description(
-      'let members find each other from anywhere; the founder switches the group, and a member this node'
+      'let members find each other from anywhere; the founder decides for the group, and each member for their own node'
     )
     .action(run(internet))
   group
@@ -129,11 +129,11 @@ async function internet({ client, out }: Context, typed: string): Promise<number
   out.result(group, () => `${internetText(group)}\n`)
   if (group.isFounder && on)
     out.note(
-      t`new invitations work from anywhere; existing members are asked when they next connect, and one who cannot connect needs a new invitation`
+      t`new invitations work from anywhere; existing members are asked to agree when they next connect, and any who cannot connect need a new invitation`
     )
   else if (group.isFounder)
     out.note(
-      t`members that are offline keep using the DHT until they meet another member, or run: p2pnode group internet off`
+      t`members that are offline keep using the DHT until they connect to another member, or until they run: p2pnode group internet off`
     )
   return EXIT.done
 }
@@ -160,7 +160,7 @@ async function invite({ client, out, world }: Context, label: string): Promise<n
   )
   out.note(t`they run: p2pnode group join LINK`)
   if (invitation.rendezvous !== undefined)
-    out.note(t`it works from anywhere, through ${safe(dhtName(invitation.rendezvous))}`)
+    out.note(t`the link works from anywhere, through ${safe(dhtName(invitation.rendezvous))}`)
   if (invitation.isLocalOnly)
     out.warn(
       t`this link works only on this network; for someone elsewhere, run p2pnode group internet on, and invite them again`
@@ -189,7 +189,7 @@ async function join(context: Context, words: string[], { force }: SwitchFlags): 
     out.warn(t`no member could be reached, so the invitation is not confirmed yet; the node keeps trying`)
   if (!group.isReached && rendezvous === undefined)
     out.note(
-      t`if the members are on another network, ask the founder to run p2pnode group internet on, and for a new invitation`
+      t`if the members are on another network, ask the founder to run p2pnode group internet on and send you a new invitation`
     )
   await notePaused(context)
   return EXIT.done

@@ -154,7 +154,7 @@ function noteBootstrap({ out, world }: Context, command: string, { bootstrap }: 
 
 function noteDht({ out }: Context, command: string, nodes: readonly string[]): void {
   out.note(
-    t`this code works from anywhere: you meet through ${safe(dhtName(nodes))}, which sees IP addresses but no files`
+    t`this code works from anywhere: the receiver finds you through ${safe(dhtName(nodes))}, which sees IP addresses but no files`
   )
   if (nodes.length > 0)
     out.note(

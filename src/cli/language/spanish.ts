@@ -346,24 +346,24 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'contacting the DHT, and listing the files': 'conectando con la DHT y listando los archivos',
   'this code works only on this network; for a receiver elsewhere, add --internet':
     'este código solo funciona en esta red; para un destinatario en otra red, añade --internet',
-  'this code works from anywhere: you meet through {}, which sees IP addresses but no files':
-    'este código funciona desde cualquier lugar: os encontráis a través de {}, que ve direcciones IP pero no archivos',
+  'this code works from anywhere: the receiver finds you through {}, which sees IP addresses but no files':
+    'este código funciona desde cualquier lugar: el destinatario te encuentra a través de {}, que ve direcciones IP pero no archivos',
   'the receiver needs the same DHT: {}': 'el destinatario necesita la misma DHT: {}',
   'looking for the sender through the DHT': 'buscando al remitente a través de la DHT',
-  'new invitations work from anywhere; existing members are asked when they next connect, and one who cannot connect needs a new invitation':
-    'las nuevas invitaciones funcionan desde cualquier lugar; se preguntará a los miembros actuales cuando se conecten, y quien no pueda conectarse necesita una nueva invitación',
-  'members that are offline keep using the DHT until they meet another member, or run: p2pnode group internet off':
-    'los miembros desconectados siguen usando la DHT hasta que encuentren a otro miembro o ejecuten: p2pnode group internet off',
+  'new invitations work from anywhere; existing members are asked to agree when they next connect, and any who cannot connect need a new invitation':
+    'las nuevas invitaciones funcionan desde cualquier lugar; se pedirá permiso a los miembros actuales cuando se conecten, y quien no pueda conectarse necesita una nueva invitación',
+  'members that are offline keep using the DHT until they connect to another member, or until they run: p2pnode group internet off':
+    'los miembros desconectados siguen usando la DHT hasta que se conecten a otro miembro o ejecuten: p2pnode group internet off',
   'the Internet option is off: members meet on a LAN, or through a member with a public address':
     'la opción de Internet está desactivada: los miembros se encuentran en una red local o a través de un miembro con dirección pública',
   'members find each other from anywhere through {}, which sees IP addresses but no names or files':
     'los miembros se encuentran desde cualquier lugar a través de {}, que ve direcciones IP pero no nombres ni archivos',
   'the group uses {}, but this node does not; to allow it: p2pnode group internet on':
     'el grupo usa {}, pero este nodo no; para permitirlo: p2pnode group internet on',
-  'it works from anywhere, through {}': 'funciona desde cualquier lugar, a través de {}',
+  'the link works from anywhere, through {}': 'el enlace funciona desde cualquier lugar, a través de {}',
   'this link works only on this network; for someone elsewhere, run p2pnode group internet on, and invite them again':
     'este enlace solo funciona en esta red; para alguien en otra red, ejecuta p2pnode group internet on y vuelve a invitarle',
-  'if the members are on another network, ask the founder to run p2pnode group internet on, and for a new invitation':
+  'if the members are on another network, ask the founder to run p2pnode group internet on and send you a new invitation':
     'si los miembros están en otra red, pide al fundador que ejecute p2pnode group internet on y te envíe una nueva invitación',
   'no member is connected; see: p2pnode doctor': 'no hay ningún miembro conectado; consulta: p2pnode doctor',
   online: 'en línea',

@@ -104,7 +104,7 @@ function settingsPage(): string {
       [
         ['`P2PNODE_DATA`', 'the data folder, as `--data` or the key `data`'],
         ['`P2PNODE_CONFIG`', 'the configuration file, as `--config`'],
-        ['`P2PNODE_NO_PUBLIC_DHT`', '`1` refuses to use the [public DHT](internet.md#a-private-dht)'],
+        ['`P2PNODE_NO_PUBLIC_DHT`', '`1` disables the [public DHT](internet.md#a-private-dht)'],
         [
           '`P2PNODE_JSON`, `P2PNODE_QUIET`, `P2PNODE_VERBOSE`',
           '`1` or `0`, as `--json`, `--quiet` and `--verbose`'

@@ -30,7 +30,7 @@ export const groupCreateSchema = z.strictObject({
 export const groupInternetBodySchema = z.strictObject({
   on: z
     .boolean()
-    .meta({ description: "the founder switches the group's option; another member answers for this node" })
+    .meta({ description: 'the founder decides for the group; any other member decides for this node' })
 })
 export const groupLabelSchema = z.strictObject({ label: name })
 export const groupMemberParamsSchema = z.strictObject({

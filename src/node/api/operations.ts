@@ -374,7 +374,7 @@ export const OPERATIONS = {
     output: group.groupSchema
   },
   'PUT /group/internet': {
-    summary: 'lets members find each other through a DHT, or ends that',
+    summary: 'turns the Internet option on or off, which lets members meet through a DHT',
     body: group.groupInternetBodySchema,
     output: group.groupSchema
   },

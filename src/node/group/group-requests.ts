@@ -139,7 +139,7 @@ export class GroupRequests implements GroupApi {
       if (founder === undefined && now?.isOn !== true)
         throw new NodeError({
           code: 'forbidden',
-          message: `only the founder of ${name} can turn its Internet option on; if they have, ask them for a new invitation`
+          message: `only the founder of ${name} can turn its Internet option on; if it is already on, ask the founder for a new invitation`
         })
       const next =
         founder === undefined && now !== undefined

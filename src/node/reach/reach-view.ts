@@ -59,7 +59,7 @@ export interface ReachFacts extends HostFacts {
 }
 
 const INSTALL =
-  'install the package node-datachannel with its binary for this system, which direct connections to peers with version 0.2.0 need'
+  'install the package node-datachannel with its binary for this system: it is needed for direct connections to peers with version 0.2.0'
 const RELAY_ON = 'start without --relay off'
 const MAP_UDP =
   'allow UDP port mappings in your router: it mapped only TCP, so some peers that meet through this node stay relayed'

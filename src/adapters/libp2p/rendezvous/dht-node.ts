@@ -46,7 +46,7 @@ export class DhtNode implements AsyncDisposable {
     const { nodes, seed } = options
     if (nodes.length === 0 && process.env.P2PNODE_NO_PUBLIC_DHT) {
       const message =
-        'P2PNODE_NO_PUBLIC_DHT disables the public DHT; name another with --rendezvous HOST:PORT'
+        'P2PNODE_NO_PUBLIC_DHT disables the public DHT; unset it, or choose a private DHT with --rendezvous HOST:PORT'
       throw new NodeError({ code: 'unreachable', reason: 'rendezvous-unreachable', message })
     }
     this.#options = options
