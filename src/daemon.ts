@@ -85,6 +85,8 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
   const { running, runs, gate, settings } = await startNode({ ...options, log })
   const { context } = runs.parts
   starting.use(running)
+  // That of a killed node would send commands here with the wrong token.
+  await removeApiFile(options.data)
   const token = newToken()
   const api = await startApi({
     node: running.node,

@@ -16,7 +16,7 @@ import type { Search } from './search.ts'
 import type { Transfer } from './transfer.ts'
 
 export function createListings(
-  { self, events, clock }: NodeContext,
+  { self, events, clock, group }: NodeContext,
   { contacts }: Network,
   catalog: CatalogParts,
   { client }: Search,
@@ -34,8 +34,13 @@ export function createListings(
   async function* ofPeer(peer: PeerKey, options: AskOptions): AsyncGenerator<ListedEntry> {
     const session = await client.open(peer, options).catch(cause => {
       options.signal.throwIfAborted()
-      const why =
-        (cause as SourceError).fault?.code === 'random-ports' ? `: ${RANDOM_PORTS}` : '; it may be offline'
+      const hasRandomPorts = (cause as SourceError).fault?.code === 'random-ports'
+      const isRemoved = group?.view().isRemoved === true
+      const why = isRemoved
+        ? ': this node was removed from the group'
+        : hasRandomPorts
+          ? `: ${RANDOM_PORTS}`
+          : '; it may be offline'
       const message = `${targets.nickname(peer) ?? peer} cannot be reached${why}`
       throw new NodeError({ code: 'unreachable', reason: 'peer-unreachable', message }, { cause })
     })

@@ -143,12 +143,13 @@ export function createMembers(context: NodeContext, network: Network, membership
   hooks.rendezvous = () => inUse?.rendezvous
   hooks.members = () =>
     [...membership.devices].flatMap(peer =>
-      peer === self || !membership.isMember(peer) || access.isBlocked(peer)
+      peer === self || membership.isRemoved(peer) || access.isBlocked(peer)
         ? []
         : { peer, isOnline: roster.isOnline(peer) }
     )
   hooks.nicknameOf = peer => roster.recordOf(peer)?.nickname
   hooks.internet = () => {
+    if (membership.view().isRemoved) return { state: 'removed' }
     if (inUse === undefined) return { state: membership.view().internet ? 'unanswered' : 'off' }
     return (inUse.failure ?? inUse.rendezvous?.problem)
       ? { state: 'failing' }
@@ -167,6 +168,12 @@ export function createMembers(context: NodeContext, network: Network, membership
     const problem = inUse?.failure ?? inUse?.rendezvous?.problem
     if (problem !== undefined)
       return [{ ...problem, message: `members in other networks cannot be found: ${problem.message}` }]
+    if (internet?.rendezvous.length === 0 && inUse?.nodes.length && links.neighbours().length === 0)
+      return [
+        {
+          message: `the group uses the public DHT, but the setting rendezvous makes this node use ${dhtName(inUse.nodes)}; if no member is found there, remove that setting and restart`
+        }
+      ]
     const names = (inUse?.rendezvous?.cutOff() ?? []).map(
       peer => roster.recordOf(peer ?? '')?.nickname ?? 'a member'
     )

@@ -135,7 +135,7 @@ export async function remoteApi(
   return {
     group: {
       create: (name, options) => client.ask('POST /group', { body: { name, ...options } }),
-      setInternet: on => client.ask('PUT /group/internet', { body: { on } }),
+      setInternet: (on, options) => client.ask('PUT /group/internet', { body: { on, ...options } }),
       invite: label => client.ask('POST /group/invitations', { body: { label } }),
       preview: link => client.ask('POST /group/preview', { body: { link } }),
       join: (link, options) => client.ask('POST /group/join', { body: { link, ...options } }),

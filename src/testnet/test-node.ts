@@ -134,7 +134,7 @@ export function localApi(node: NodeApi): TestApi {
     // A switch of networks replaces `node.group`.
     group: {
       create: (name, options) => node.group.create(name, options),
-      setInternet: isOn => node.group.setInternet(isOn),
+      setInternet: (isOn, options) => node.group.setInternet(isOn, options),
       invite: label => node.group.invite(label),
       preview: link => node.group.preview(link),
       join: (link, options) => node.group.join(link, options),

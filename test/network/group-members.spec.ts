@@ -22,6 +22,14 @@ function lists(node: RunningNode, ...expected: string[]): Promise<void> {
   return eventually(async () => assert.deepEqual(await devices(node), expected))
 }
 
+async function untilRemovedIsNamed({ node }: RunningNode): Promise<void> {
+  await eventually(async () => node.peers().length === 0)
+  await assert.rejects(
+    Array.fromAsync(node.browse('ana', { signal })),
+    /this node was removed from the group/
+  )
+}
+
 describe('the members of a group', () => {
   it('are listed by name with their presence, whether or not they are connected', async () => {
     await using net = await SendNodes.create()
@@ -66,6 +74,7 @@ describe('the members of a group', () => {
 
     await ana.node.group.remove('ben')
     await eventually(async () => ben.node.group.current()?.isRemoved === true)
+    await untilRemovedIsNamed(ben)
     await ben.stop()
     await save((await ana.node.group.invite('ben again')).link)
     await (await net.start('ben', [], { joinFile })).stop()

@@ -143,6 +143,20 @@ describe(`a group with the Internet option${ifDht}`, () => {
     await untilConnected(carla, ana)
   })
 
+  it('lets a member that was cut off by `off` look for the group again', async () => {
+    await using net = await SendNodes.create()
+    const ana = await dht.start(net, 'ana', { rendezvous: [] })
+    const choice = { rendezvous: [dht.address] }
+    await ana.node.group.create('family', { internet: true, ...choice })
+    const ben = await dht.start(net, 'ben', { join: await invite(ana, 'ben'), rendezvous: [] })
+    await eventually(async () => ana.node.status().neighbours === 1)
+    await ana.node.group.setInternet(false)
+    await eventually(async () => ben.node.status().neighbours === 0 && !ben.node.group.current()?.internet)
+    await ana.node.group.setInternet(true, choice)
+    await ben.node.group.setInternet(true)
+    await untilConnected(ben, ana)
+  })
+
   it('is neither created nor joined while its DHT cannot be reached', async () => {
     await using net = await SendNodes.create()
     const ana = await dht.start(net, 'ana', { rendezvous: [] })
@@ -166,6 +180,11 @@ describe(`a group with the Internet option${ifDht}`, () => {
     assert.deepEqual(
       ben.node.status().warningDetails.map(({ reason }) => reason),
       ['rendezvous-unreachable']
+    )
+    const carla = await dht.start(net, 'carla', { join: needsPublicDht })
+    assert.match(
+      carla.node.status().warnings.join(),
+      /the group uses the public DHT, but the setting rendezvous/
     )
   })
 })

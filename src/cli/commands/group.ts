@@ -13,9 +13,9 @@ import { peerName } from '../../typed/peer-name.ts'
 import type { Context, Runner } from '../context.ts'
 import { typedPath } from '../input/paths.ts'
 import { collect } from '../input/values.ts'
-import { withInvocation } from '../invocation.ts'
+import { quoted, withInvocation } from '../invocation.ts'
 import { t } from '../language/language.ts'
-import { runningNode } from '../own-node.ts'
+import { rendezvousOf, runningNode } from '../own-node.ts'
 import { networkName } from '../render/network-name.ts'
 import { presenceText } from '../render/presence.ts'
 import { qrCode } from '../render/qr-code.ts'
@@ -24,9 +24,18 @@ import { table } from '../render/table.ts'
 import { count } from '../render/units.ts'
 
 const FORCE = 'proceed even if the last copy of a replicated file would become unreachable'
+const RENDEZVOUS = [
+  '--rendezvous <host:port>',
+  'for the founder: a private DHT to use instead of the public one (repeatable)',
+  collect
+] as const
 
 interface SwitchFlags {
   force?: boolean
+}
+
+interface DhtFlags {
+  rendezvous?: string[]
 }
 
 interface RestoreFlags extends SwitchFlags {
@@ -45,12 +54,14 @@ export function addGroupCommands(program: Command, run: Runner): void {
     .description('create a group, and move this node into it')
     .option('--internet', 'let members find each other from anywhere, through a public DHT')
     .option('--force', FORCE)
+    .option(...RENDEZVOUS)
     .action(run(create))
   group
     .command('internet <on|off>')
     .description(
       'let members find each other from anywhere; the founder decides for the group, and each member for their own node'
     )
+    .option(...RENDEZVOUS)
     .action(run(internet))
   group
     .command('invite <label>')
@@ -105,10 +116,14 @@ async function show({ client, out }: Context): Promise<number> {
 async function create(
   context: Context,
   name: string,
-  { force, internet }: SwitchFlags & { internet?: boolean }
+  flags: SwitchFlags & DhtFlags & { internet?: boolean }
 ): Promise<number> {
+  const { force, internet } = flags
+  if (!internet && flags.rendezvous !== undefined)
+    throw new CliError('usage', '--rendezvous needs --internet, too', { field: 'rendezvous' })
+  const body = { name, force, ...(internet && { internet, ...rendezvousOf(context, flags) }) }
   const node = await context.client()
-  const group = await switching(context, node.ask('POST /group', { body: { name, force, internet } }))
+  const group = await switching(context, node.ask('POST /group', { body }))
   context.out.result(
     group,
     () => `${t`created the group ${safe(group.name)}; this node has left the open network`}\n`
@@ -123,18 +138,25 @@ async function create(
   return EXIT.done
 }
 
-async function internet({ client, out }: Context, typed: string): Promise<number> {
+async function internet(context: Context, typed: string, flags: DhtFlags): Promise<number> {
+  const { client, out } = context
   const on = parseYesNo('internet', typed || '?') === true
-  const group = await (await client()).ask('PUT /group/internet', { body: { on } })
+  const group = await (await client()).ask('PUT /group/internet', {
+    body: { on, ...rendezvousOf(context, flags) }
+  })
   out.result(group, () => `${internetText(group)}\n`)
   if (group.isFounder && on)
     out.note(
       t`new invitations work from anywhere; existing members are asked to agree when they next connect, and any who cannot connect need a new invitation`
     )
-  else if (group.isFounder)
+  else if (group.isFounder) {
+    out.warn(
+      t`members in other homes may now be cut off; if you turn the option on again, they must also run: p2pnode group internet on`
+    )
     out.note(
       t`members that are offline keep using the DHT until they connect to another member, or until they run: p2pnode group internet off`
     )
+  }
   return EXIT.done
 }
 
@@ -161,9 +183,10 @@ async function invite({ client, out, world }: Context, label: string): Promise<n
   out.note(t`they run: p2pnode group join LINK`)
   if (invitation.rendezvous !== undefined)
     out.note(t`the link works from anywhere, through ${safe(dhtName(invitation.rendezvous))}`)
+  const word = safe(quoted(invitation.label, world))
   if (invitation.isLocalOnly)
     out.warn(
-      t`this link works only on this network; for someone elsewhere, run p2pnode group internet on, and invite them again`
+      t`this link works only on this network; for someone elsewhere, replace it: p2pnode group internet on; p2pnode group remove ${word}; p2pnode group invite ${word}`
     )
   return EXIT.done
 }

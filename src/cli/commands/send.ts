@@ -114,7 +114,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
         clearTimeout(slowScan)
         showExceptions(context, event)
         if (!out.json && !web) world.stdout.write(`${event.command}\n`)
-        if (event.rendezvous !== undefined) noteDht(context, event.command, event.rendezvous)
+        if (event.rendezvous !== undefined) noteDht(context, event.rendezvous)
         else if (!web) {
           noteBootstrap(context, event.command, flags)
           if (event.isLocalOnly)
@@ -152,14 +152,10 @@ function noteBootstrap({ out, world }: Context, command: string, { bootstrap }: 
     )
 }
 
-function noteDht({ out }: Context, command: string, nodes: readonly string[]): void {
+function noteDht({ out }: Context, nodes: readonly string[]): void {
   out.note(
     t`this code works from anywhere: the receiver finds you through ${safe(dhtName(nodes))}, which sees IP addresses but no files`
   )
-  if (nodes.length > 0)
-    out.note(
-      t`the receiver needs the same DHT: ${command + safe(nodes.map(node => ` --rendezvous ${node}`).join(''))}`
-    )
 }
 
 /** Printed even with --quiet: the user may delete the originals afterwards. */

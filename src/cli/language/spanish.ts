@@ -348,7 +348,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'este código solo funciona en esta red; para un destinatario en otra red, añade --internet',
   'this code works from anywhere: the receiver finds you through {}, which sees IP addresses but no files':
     'este código funciona desde cualquier lugar: el destinatario te encuentra a través de {}, que ve direcciones IP pero no archivos',
-  'the receiver needs the same DHT: {}': 'el destinatario necesita la misma DHT: {}',
+  'members in other homes may now be cut off; if you turn the option on again, they must also run: p2pnode group internet on':
+    'los miembros de otras casas pueden quedar desconectados; si vuelves a activar la opción, también deben ejecutar: p2pnode group internet on',
   'looking for the sender through the DHT': 'buscando al remitente a través de la DHT',
   'new invitations work from anywhere; existing members are asked to agree when they next connect, and any who cannot connect need a new invitation':
     'las nuevas invitaciones funcionan desde cualquier lugar; se pedirá permiso a los miembros actuales cuando se conecten, y quien no pueda conectarse necesita una nueva invitación',
@@ -361,8 +362,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'the group uses {}, but this node does not; to allow it: p2pnode group internet on':
     'el grupo usa {}, pero este nodo no; para permitirlo: p2pnode group internet on',
   'the link works from anywhere, through {}': 'el enlace funciona desde cualquier lugar, a través de {}',
-  'this link works only on this network; for someone elsewhere, run p2pnode group internet on, and invite them again':
-    'este enlace solo funciona en esta red; para alguien en otra red, ejecuta p2pnode group internet on y vuelve a invitarle',
+  'this link works only on this network; for someone elsewhere, replace it: p2pnode group internet on; p2pnode group remove {}; p2pnode group invite {}':
+    'este enlace solo funciona en esta red; para alguien en otra red, sustitúyelo: p2pnode group internet on; p2pnode group remove {}; p2pnode group invite {}',
   'if the members are on another network, ask the founder to run p2pnode group internet on and send you a new invitation':
     'si los miembros están en otra red, pide al fundador que ejecute p2pnode group internet on y te envíe una nueva invitación',
   'no member is connected; see: p2pnode doctor': 'no hay ningún miembro conectado; consulta: p2pnode doctor',

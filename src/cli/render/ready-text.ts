@@ -62,9 +62,14 @@ export function readyText(
       [options.downloads, options.reshare ? 'reshared (--no-reshare turns it off)' : 'not reshared']
     ],
     ...(options.pledge === undefined ? [] : [roomRow(options.pledge, group)]),
-    ...(group ? [`by invitation: ${command('group invite LABEL')}`] : joinLines(addresses, world)).map(
-      (line, i): [string, string[]] => [i === 0 ? 'join it' : '', [line]]
-    ),
+    ...(group
+      ? [
+          group.isFounder
+            ? `by invitation: ${command('group invite LABEL')}`
+            : 'by invitation from the founder'
+        ]
+      : joinLines(addresses, world)
+    ).map((line, i): [string, string[]] => [i === 0 ? 'join it' : '', [line]]),
     ['stop it', [log === undefined && world.stdout.isTTY === true ? 'Ctrl-C' : command('stop')]]
   ]
   return pairs(

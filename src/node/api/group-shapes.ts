@@ -4,6 +4,7 @@
 
 import { isAbsolute } from 'node:path'
 import * as z from 'zod'
+import { isRendezvousNode, MAX_RENDEZVOUS_NODES } from '../../base/rendezvous-nodes.ts'
 import { MAX_PARAM_LENGTH } from './limits.ts'
 
 const MAX_NAME_LENGTH = 64
@@ -22,12 +23,28 @@ const force = z
   .optional()
   .meta({ description: 'proceed even if a last copy would become unreachable' })
 
+export const rendezvousChoice = z
+  .array(z.string().refine(isRendezvousNode, 'must be HOST:PORT, with a host name or an IPv4 address'))
+  .min(1)
+  .max(MAX_RENDEZVOUS_NODES)
+  .optional()
+  .meta({
+    description: 'bootstrap nodes of a private DHT, in place of the setting rendezvous',
+    examples: [['dht.example.org:49737']]
+  })
+export interface DhtChoice {
+  /** For the founder: bootstrap nodes of a private DHT, in place of the setting. */
+  rendezvous?: string[] | undefined
+}
+
 export const groupCreateSchema = z.strictObject({
   name,
   force,
+  rendezvous: rendezvousChoice,
   internet: z.boolean().optional().meta({ description: 'let members find each other through a DHT' })
 })
 export const groupInternetBodySchema = z.strictObject({
+  rendezvous: rendezvousChoice,
   on: z
     .boolean()
     .meta({ description: 'the founder decides for the group; any other member decides for this node' })
@@ -189,9 +206,12 @@ export interface SwitchOptions {
 export interface GroupApi {
   /** Null in the open network. */
   current(): Group | null
-  create(name: string, options?: SwitchOptions & { internet?: boolean | undefined }): Promise<Group>
+  create(
+    name: string,
+    options?: SwitchOptions & DhtChoice & { internet?: boolean | undefined }
+  ): Promise<Group>
   /** The founder switches the group's Internet option. Any other member decides whether this node takes part. */
-  setInternet(isOn: boolean): Promise<Group>
+  setInternet(isOn: boolean, options?: DhtChoice): Promise<Group>
   /** Founder only. The link is a secret, and works for any number of devices. */
   invite(label: string): Promise<Invitation>
   /** What joining would expose and strand. Changes nothing and dials nobody. */

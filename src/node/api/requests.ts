@@ -5,7 +5,6 @@
 
 import { isAbsolute } from 'node:path'
 import * as z from 'zod'
-import { isRendezvousNode, MAX_RENDEZVOUS_NODES } from '../../base/rendezvous-nodes.ts'
 import {
   MAX_COPIES,
   MAX_PATH_BYTES,
@@ -13,6 +12,7 @@ import {
   MAX_QUESTION_MS,
   MAX_TYPED_QUERY_BYTES
 } from '../../wire/limits.ts'
+import { rendezvousChoice as rendezvous } from './group-shapes.ts'
 import {
   MAX_AUDIENCE,
   MAX_BODY_BYTES,
@@ -85,16 +85,6 @@ export const searchQuerySchema = z.object({
 })
 export type SearchRequest = z.infer<typeof searchQuerySchema>
 export type SearchStrategy = NonNullable<SearchRequest['strategy']>
-
-const rendezvous = z
-  .array(z.string().refine(isRendezvousNode, 'must be HOST:PORT, with a host name or an IPv4 address'))
-  .min(1)
-  .max(MAX_RENDEZVOUS_NODES)
-  .optional()
-  .meta({
-    description: 'for an Internet code: bootstrap nodes of the DHT, in place of the setting rendezvous',
-    examples: [['dht.example.org:49737']]
-  })
 
 export const getBodySchema = z.object({
   target: z

@@ -345,7 +345,7 @@ export const sendEventSchema = z.discriminatedUnion('type', [
     command: z.string(),
     /** Present if only a receiver on this node's network can find the sender. */
     isLocalOnly: z.literal(true).optional(),
-    /** Of an Internet code: the DHT's bootstrap nodes, which the receiver needs too. Empty for the public DHT. */
+    /** Of an Internet code: the DHT's bootstrap nodes, which `command` names too. Empty for the public DHT. */
     rendezvous: z.array(z.string()).optional(),
     /** Everything that is left out, and why; absent when nothing is. */
     errors: z.array(shareErrorSchema).optional(),

@@ -9,6 +9,7 @@ import { formatInvitation, MAX_INVITATION_ADDRESSES, MAX_INVITATIONS } from '../
 import type { NodeApi, Replica } from '../api/api.ts'
 import { badInput, hasFault, listed, NodeError } from '../api/errors.ts'
 import {
+  type DhtChoice,
   type Group,
   type GroupApi,
   type GroupBackup,
@@ -121,7 +122,8 @@ export class GroupRequests implements GroupApi {
       const own = await statements.invite(secret)
       const founder = { secret, invitations: [{ id: own.id, label: FOUNDER_LABEL }] }
       const ticket = await statements.ticket(id, own, self)
-      const internet = options.internet === true ? await this.#signInternet(secret, true) : undefined
+      const internet =
+        options.internet === true ? await this.#signInternet(secret, true, options.rendezvous) : undefined
       if (internet !== undefined) await this.#ports.checkDht(internet.nodes)
       const state = { id, name, ticket, addresses: [], removals: [], devices: [], founder, internet }
       await this.#switchTo(name, `creating the group ${name}`, async () => state)
@@ -130,21 +132,16 @@ export class GroupRequests implements GroupApi {
     })
   }
 
-  setInternet(isOn: boolean): Promise<Group> {
+  setInternet(isOn: boolean, { rendezvous }: DhtChoice = {}): Promise<Group> {
     return this.#inTurn(async () => {
       if (typeof isOn !== 'boolean') throw badInput('on', 'on must be true or false')
       const membership = this.#membership()
-      const { founder, name, internet: now } = membership.state
+      const { founder, internet: now } = membership.state
       if (!isOn && now?.isOn !== true) return membership.view()
-      if (founder === undefined && now?.isOn !== true)
-        throw new NodeError({
-          code: 'forbidden',
-          message: `only the founder of ${name} can turn its Internet option on; if it is already on, ask the founder for a new invitation`
-        })
       const next =
-        founder === undefined && now !== undefined
-          ? { ...now, answer: { isYes: isOn, nodes: now.nodes } }
-          : await this.#signInternet(this.#founder('invite').secret, isOn, now)
+        founder === undefined
+          ? this.#answered(membership, isOn)
+          : await this.#signInternet(founder.secret, isOn, rendezvous, now)
       if (isOn) await this.#ports.checkDht(next.nodes)
       await membership.setInternet(next)
       await this.#ports.settleInternet()
@@ -152,11 +149,30 @@ export class GroupRequests implements GroupApi {
     })
   }
 
-  /** Without the setting `rendezvous`, a group keeps the DHT that it is using. */
-  async #signInternet(secret: Uint8Array, isOn: boolean, now?: InternetState): Promise<InternetState> {
+  #answered({ state: { name, internet: now } }: Membership, isYes: boolean): InternetState {
+    if (now?.isOn === true) return { ...now, answer: { isYes, nodes: now.nodes } }
+    // A member that was cut off with the option cannot hear that it is on again, so it may look for the group where it last was.
+    const isAlone = this.#ports.node().status().neighbours === 0
+    const place = isAlone && now?.answer && { secret: now.secret, nodes: now.answer.nodes }
+    const state = place ? invitedTo(place, now, true) : undefined
+    if (state !== undefined) return state
+    throw new NodeError({
+      code: 'forbidden',
+      message: `only the founder of ${name} can turn its Internet option on; if it is already on, ask the founder for a new invitation`
+    })
+  }
+
+  /** Unless a DHT is named, here or in the setting, a group keeps the one that it is using. */
+  async #signInternet(
+    secret: Uint8Array,
+    isOn: boolean,
+    named: DhtChoice['rendezvous'],
+    now?: InternetState
+  ): Promise<InternetState> {
     const { statements, clock } = this.#ports
-    const rendezvous = this.#ports.rendezvous()
-    const nodes = !isOn ? [] : rendezvous.length > 0 || now?.isOn !== true ? [...rendezvous] : now.nodes
+    const rendezvous = checked('rendezvous', groupCreateSchema.shape.rendezvous.default([]), named)
+    if (rendezvous.length === 0) rendezvous.push(...this.#ports.rendezvous())
+    const nodes = !isOn ? [] : rendezvous.length > 0 || now?.isOn !== true ? rendezvous : now.nodes
     const seq = Math.max((now?.seq ?? 0) + 1, Math.floor(clock.now()))
     const option = { seq, isOn, secret: rendezvousSecret(secret), nodes }
     const statement = await statements.internetStatement(secret, option)
@@ -475,7 +491,7 @@ function possibleHolders({ state, holders }: Replica): Replica['holders'] {
   return state === 'lost' ? holders.filter(holder => holder.state === 'away' && !holder.isDamaged) : holders
 }
 
-function checked(field: string, schema: z.ZodType<string>, typed: string): string {
+function checked<Value>(field: string, schema: z.ZodType<Value>, typed: unknown): Value {
   const { data, error } = schema.safeParse(typed)
   if (data === undefined) throw badInput(field, `${field}: ${error?.issues[0]?.message}`)
   return data

@@ -10,6 +10,7 @@ const ONLINE = 'not needed now, because this node is connected to other peers. B
 const NO_MEMBER = 'no other member of the group is running on this LAN, and members elsewhere cannot be found'
 const ALONE = {
   open: 'start another node on this LAN, or start this one with --bootstrap and the address of a running node',
+  removed: 'this node was removed from its group',
   off: NO_MEMBER,
   unanswered: NO_MEMBER,
   failing: NO_MEMBER,

@@ -33,7 +33,7 @@ export interface HostFacts {
 
 /** Of a member. `unanswered`: the group's option is on, but this node's user has not agreed to it. */
 export type InternetFacts =
-  | { state: 'off' | 'unanswered' | 'failing' }
+  | { state: 'off' | 'unanswered' | 'failing' | 'removed' }
   | { state: 'on'; nodes: readonly string[] }
 
 export interface ReachFacts extends HostFacts {
@@ -195,7 +195,8 @@ function routerAdvice({ router, port = 4801 }: ReachFacts): string {
 
 const JOIN = 'start with --bootstrap and the address of a publicly reachable node'
 const GROUP_ADVICE: Record<InternetFacts['state'], string> = {
-  off: 'the founder can let members find each other from anywhere, with: p2pnode group internet on',
+  off: 'the founder can let members find each other from anywhere, with: p2pnode group internet on; if it was turned off and on again, run the same command here',
+  removed: 'join the group again with a new invitation: this node was removed from it',
   unanswered: 'let this node use the DHT of its group, with: p2pnode group internet on',
   failing: 'make the DHT reachable, as the warning describes',
   on: JOIN

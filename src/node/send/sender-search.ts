@@ -174,12 +174,12 @@ function whyNot(
         ? {
             reason: 'sender-not-found',
             message:
-              'no other node was found: is the sender on the same network? If not, ask for a code from `p2pnode send --internet`, or give both sides the same --bootstrap address'
+              'no other node was found: is the sender on the same network? If not, ask for a code from `p2pnode send --internet`, which has four words, or give both sides the same --bootstrap address'
           }
         : {
             reason: 'unknown-code',
             message:
-              'nobody is sending with this code: check its number and first word, and that `p2pnode send` is still running'
+              'nobody is sending with this code: check its number and first word, that no word is missing, and that `p2pnode send` is still running'
           }
   }
 }

@@ -100,7 +100,7 @@ export class Sends {
     yield {
       type: 'code',
       code,
-      command: `p2pnode get ${code}`,
+      command: [`p2pnode get ${code}`, ...(board?.nodes ?? [])].join(' --rendezvous '),
       ...(board ? { rendezvous: board.nodes } : this.#ports.isLocalOnly() && { isLocalOnly: true as const }),
       ...(errors.length > 0 && { errors }),
       ...(renamed.length > 0 && { renamed })

@@ -79,7 +79,7 @@ async function offer(paths: readonly string[], to: Recipient, signal: AbortSigna
       if (data.type === 'code')
         add({
           code: data.code,
-          command: [data.command, ...(data.rendezvous ?? [])].join(' --rendezvous '),
+          command: data.command,
           leftOut: data.errors,
           isLocalOnly: data.isLocalOnly === true,
           rendezvous: data.rendezvous

@@ -7,7 +7,7 @@ import { handlers } from '../operations.ts'
 export function groupHandlers(node: { readonly group: GroupApi }) {
   return handlers({
     'POST /group': ({ body }) => node.group.create(body.name, body),
-    'PUT /group/internet': ({ body }) => node.group.setInternet(body.on),
+    'PUT /group/internet': ({ body }) => node.group.setInternet(body.on, body),
     'POST /group/invitations': ({ body }) => node.group.invite(body.label),
     'POST /group/preview': ({ body }) => node.group.preview(body.link),
     'POST /group/join': ({ body }) => node.group.join(body.link, body),
