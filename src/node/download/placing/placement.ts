@@ -317,9 +317,12 @@ export class Placement {
   async #clearTheWay(wanted: readonly Step[], donors: ReadonlyMap<string, Step[]>): Promise<boolean> {
     if (this.#gone.length === 0 && this.#folders.every(row => row.wanted)) return false
     const taken = new Set(wanted.map(({ row }) => pathKey(row.path)))
-    const folders = new Map(
-      this.#folders.flatMap(({ path, wanted }) => (wanted ? [[pathKey(path), path]] : []))
-    )
+    // After a failed run, only the rows of the failed files are left, without those of their folders.
+    const needed = [
+      ...wanted.flatMap(({ row }) => parentsOf(row.path)),
+      ...this.#folders.flatMap(({ path, wanted }) => (wanted ? path : []))
+    ]
+    const folders = new Map(needed.map(path => [pathKey(path), path]))
     const isInTheWay = (path: string): boolean =>
       folders.has(pathKey(path)) ||
       [path, ...parentsOf(path)].some(at => taken.has(pathKey(at)) || (folders.get(pathKey(at)) ?? at) !== at)
