@@ -143,7 +143,7 @@ export function createMembers(context: NodeContext, network: Network, membership
   hooks.rendezvous = () => inUse?.rendezvous
   hooks.members = () =>
     [...membership.devices].flatMap(peer =>
-      peer === self || membership.isRemoved(peer) || access.isBlocked(peer)
+      peer === self || !membership.isMember(peer) || access.isBlocked(peer)
         ? []
         : { peer, isOnline: roster.isOnline(peer) }
     )

@@ -238,6 +238,7 @@ export function createTransfer(
       links,
       catalog: catalog.sync,
       members: { list: () => network.hooks.members(), nickname: peer => network.hooks.nicknameOf(peer) },
+      isRemovedFromGroup: () => context.group?.view().isRemoved === true,
       shares,
       finder,
       downloads,

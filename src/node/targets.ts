@@ -49,6 +49,7 @@ export interface TargetPorts {
   catalog: Nicknames & { providers?(): PeerKey[] }
   /** The other devices of the group. */
   members?: Nicknames & { list(): Array<{ peer: PeerKey; isOnline: boolean }> }
+  isRemovedFromGroup?(): boolean
   shares: Pick<Shares, 'list' | 'locate' | 'locateFolder' | 'onLinked' | 'has'>
   finder: Pick<ProviderFinder, 'name' | 'known' | 'restricted'>
   downloads: { list(): Download[] }
@@ -370,7 +371,9 @@ export class Targets {
   #noSuchPeer(text: string): NodeError {
     const message = this.#isSelf(text)
       ? `${text} is this node, not a peer; list what it shares with: p2pnode shares`
-      : `no known peer is called ${text}; \`p2pnode peers\` lists them`
+      : this.#ports.isRemovedFromGroup?.()
+        ? `${text} cannot be reached: this node was removed from the group`
+        : `no known peer is called ${text}; \`p2pnode peers\` lists them`
     return new NodeError({ code: 'not-found', message })
   }
 }
