@@ -42,7 +42,7 @@ function buildForGlobalInstall() {
     npm('run', 'build')
   } catch (error) {
     console.error(`${error.message}\nThis npm cannot build a global package from git. Run instead:`)
-    console.error('  npm pack git+URL\n  npm install -g ./p2pnode-*.tgz')
+    console.error('  npm pack --allow-git=all git+URL\n  npm install -g ./p2pnode-*.tgz')
     process.exit(1)
   }
 }

@@ -50,6 +50,7 @@ import { createRestricted, serveRestricted } from './daemon/restricted.ts'
 import { SavedSettings } from './daemon/saved-settings.ts'
 import { createSearch } from './daemon/search.ts'
 import { createSend } from './daemon/send.ts'
+import { startArguments } from './daemon/start-arguments.ts'
 import { createTransfer, type Transfer } from './daemon/transfer.ts'
 import { createValues } from './daemon/values.ts'
 import { createWants } from './daemon/wants.ts'
@@ -95,6 +96,7 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
     accounts: await Accounts.open(new JsonAccountStore(context.inData('accounts.json'), context)),
     ...options.api,
     tls,
+    login: options.login,
     restarting: () => gate.restarting(),
     onError: err => log.error(err)
   })
@@ -104,7 +106,8 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
     token,
     pid: process.pid,
     certificate: tls?.own,
-    temporary: options.temporary
+    temporary: options.temporary,
+    args: startArguments(options)
   })
   starting.defer(async () => await removeApiFile(options.data))
 
@@ -152,7 +155,7 @@ async function startNode(given: ParsedOptions): Promise<StartedNode> {
   checkAddresses('listen', given.listen ?? [])
   checkAddresses('announce', given.announce ?? [])
   await using starting = new AsyncDisposableStack()
-  const folder = await openDataFolder(given.data)
+  const folder = await openDataFolder(given.data, err => given.log?.debug({ err }, 'format.json'))
   starting.defer(async () => await folder.close())
   await joinAtStart(folder, given, given.log ?? pino({ level: 'silent' }))
   const settings = await SavedSettings.open(given)

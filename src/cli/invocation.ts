@@ -1,7 +1,7 @@
 /**
  * How this program is called where it was started: what it prints for people to type must work as it stands.
  */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { delimiter, isAbsolute, join, relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { isInside } from '../node/share/share-refusals.ts'
@@ -15,25 +15,38 @@ const SUGGESTED_COMMAND = /(?<=[:,] |[`(]|^ +|\b(?:or|then|run) )p2pnode(?= [a-z
 
 type Place = Pick<World, 'env' | 'cwd' | 'platform' | 'home'>
 
+/** In a portable archive, the script that runs this program with the Node beside it. */
+export function archiveCommand(program = PROGRAM): string | undefined {
+  const [node, script] = process.platform === 'win32' ? ['node.exe', 'p2pnode.cmd'] : ['node', 'p2pnode']
+  const root = join(program, '..', '..')
+  return existsSync(join(root, node)) ? join(root, '..', script) : undefined
+}
+
 /** `p2pnode` where the shell finds it, `npx p2pnode` in a project that has it installed, else its path. */
 export function invocation(place: Place, program = PROGRAM): string {
   const { env, cwd, platform } = place
   // The Dockerfile sets the name of its image, and Docker the host name.
   if (env.P2PNODE_IMAGE) return `docker exec ${env.HOSTNAME} bin/p2pnode`
   const isWindows = platform === 'win32'
-  if (shellFolders(env).some(folder => existsSync(join(folder, isWindows ? 'p2pnode.cmd' : 'p2pnode'))))
-    return 'p2pnode'
+  const script = archiveCommand(program)
+  const inPath = shellFolders(env)
+    .map(folder => join(folder, isWindows ? 'p2pnode.cmd' : 'p2pnode'))
+    .find(existsSync)
+  // Beside an archive, the one in PATH may be an older installation.
+  if (inPath !== undefined && (script === undefined || realpathSync(inPath) === script)) return 'p2pnode'
   const project = /^(.*)[\\/]node_modules[\\/]/.exec(program)?.[1]
   if (project !== undefined) {
     const fetched = npxPackage(project)
     if (fetched !== undefined) return `npx ${quoted(fetched, place)}`
     if (isInside(project, cwd)) return 'npx p2pnode'
   }
-  const path = isInside(cwd, program) ? relative(cwd, program) : program
+  const file = script ?? program
+  const path = isInside(cwd, file) ? relative(cwd, file) : file
   const separator = isWindows ? '\\' : '/'
   const word = quoted((path.includes(sep) ? path : `.${sep}${path}`).replaceAll(sep, separator), place)
   // PowerShell treats a quoted first word as a string, not as a command.
-  return isWindows && /^["']/.test(word) ? `node ${word}` : word
+  if (!isWindows || !/^["']/.test(word)) return word
+  return script === undefined ? `node ${word}` : isPowerShell(env) ? `& ${word}` : word
 }
 
 /** On Windows, replaces `p2pnode` in the commands that a message suggests with the name that works in this shell. */
@@ -76,8 +89,12 @@ function npxPackage(project: string): string | undefined {
 export function quoted(path: string, { platform, env }: Place): string {
   if (/^[\w./~+@:\\-]+$/.test(path)) return path
   if (platform !== 'win32') return `'${path.replaceAll("'", "'\\''")}'`
-  // Double quotes work in both shells, except that PowerShell expands $ and ` in them. It adds this folder to its module path.
-  const isPowerShell = /\\Documents\\(Windows)?PowerShell\\Modules/i.test(env.PSModulePath ?? '')
-  if (isPowerShell && /[$`]/.test(path)) return `'${path.replaceAll("'", "''")}'`
+  // Double quotes work in both shells, except that PowerShell expands $ and ` in them.
+  if (isPowerShell(env) && /[$`]/.test(path)) return `'${path.replaceAll("'", "''")}'`
   return `"${path.replace(/\\+$/, '$&$&')}"`
+}
+
+/** PowerShell adds this folder to its module path. */
+function isPowerShell(env: World['env']): boolean {
+  return /\\Documents\\(Windows)?PowerShell\\Modules/i.test(env.PSModulePath ?? '')
 }

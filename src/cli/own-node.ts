@@ -19,6 +19,7 @@ import type { Context } from './context.ts'
 import { daemonOptions, type StartFlags } from './input/start-options.ts'
 import { collect } from './input/values.ts'
 import { t } from './language/language.ts'
+import { isStopped, runningNode } from './node-process.ts'
 
 /** How long another process may hold the data folder without answering, while its node starts or stops, ms. */
 const HANDOVER_MS = 10_000
@@ -273,21 +274,5 @@ async function addressesOf(node: ApiClient): Promise<{ own: string[]; dialed: st
   } catch (error) {
     if (!isStopped(error)) throw error
     return { own: [], dialed: [] }
-  }
-}
-
-function isStopped(error: unknown): boolean {
-  return error instanceof CliError && (error.code === 'not-running' || error.code === 'stopping')
-}
-
-export async function runningNode(context: Context): Promise<ApiClient | undefined> {
-  try {
-    const client = await context.client()
-    // One that was killed has left its address.
-    await client.ask('GET /status')
-    return client
-  } catch (error) {
-    if (isStopped(error)) return undefined
-    throw error
   }
 }

@@ -10,6 +10,7 @@ import { MAX_RENDEZVOUS_NODES } from '../base/rendezvous-nodes.ts'
 import type { NodeApi, TransferRates } from '../node/api/api.ts'
 import type { NodeError } from '../node/api/errors.ts'
 import { badInput } from '../node/api/errors.ts'
+import type { LoginApi } from '../node/api/setting-shapes.ts'
 import type { Pledge } from '../replicas/index.ts'
 import { MAX_NICKNAME_BYTES } from '../wire/limits.ts'
 import type { SettingKey, Settings } from './settings.ts'
@@ -85,6 +86,8 @@ export interface DaemonOptions extends ProgramOptions, PlainSettings, GroupedOpt
   logLevel: string
   /** Gets the log, a line of JSON at a time. Undefined: it goes to stderr. */
   logTo?: { write(line: string): void }
+  /** For the routes that switch the start at login. */
+  login?: LoginApi
 }
 
 export interface RunningDaemon {

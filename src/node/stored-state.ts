@@ -21,6 +21,7 @@ interface Entry {
 }
 
 export const STATE = {
+  'format.json': { scope: 'own', durable: true },
   key: { scope: 'own', durable: true },
   'accounts.json': { scope: 'own', durable: true },
   'account-items.json': { scope: 'own', durable: false },

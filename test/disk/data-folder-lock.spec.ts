@@ -59,7 +59,9 @@ describe('The lock on a data folder', () => {
   it('goes to one of two simultaneous attempts', async () => {
     await using folder = await temporaryFolder()
     await symlink(folder.path, folder.join('link'), 'junction')
-    const attempts = await Promise.allSettled([folder.path, folder.join('link')].map(openDataFolder))
+    const attempts = await Promise.allSettled(
+      [folder.path, folder.join('link')].map(path => openDataFolder(path))
+    )
     const opened = attempts.flatMap(attempt => (attempt.status === 'fulfilled' ? attempt.value : []))
     for (const each of opened) await each.close()
     assert.equal(opened.length, 1)

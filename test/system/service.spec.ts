@@ -36,55 +36,97 @@ p service remove
 p service status
 `
 
+/** The page's switch, on a node that was started by hand. */
+const SWITCH_SCRIPT = `
+p() { ${process.execPath} ${ROOT}/bin/p2pnode "$@" > "$HOME/out" 2>&1 || cat "$HOME/out"; }
+data=$HOME/.local/share/p2pnode
+api() {
+  curl -s "$(jq -r .url "$data/api.json")/api/v1/service" -H "authorization: Bearer $(jq -r .token "$data/api.json")" "$@"
+  echo
+}
+turn() { api -X PUT -H 'content-type: application/json' -d "{\\"on\\":$1}"; }
+entries() { find "$HOME/.config" "$HOME/.local/share/applications" -name 'p2pnode.*' -printf '%f\\n' | sort | xargs; }
+p start --background --no-lan --no-dht --api 127.0.0.1:0 --name ana
+api
+turn true
+entries
+turn false
+entries
+turn true
+p stop
+# The next login.
+systemctl --user start default.target
+systemctl --user is-active p2pnode.service
+until [ -z "$(p id)" ]; do sleep 0.2; done
+p id --json; jq -r .nickname "$HOME/out"
+api
+p service uninstall
+entries
+ls "$data/key" | wc -l
+`
+
 describe('p2pnode service', function () {
   this.timeout(180_000)
+  requires(this, 'Linux')
+  let home: string
+
+  beforeEach(async () => {
+    home = await mkdtemp(join(tmpdir(), 'p2pnode-service-'))
+  })
+
+  afterEach(() => rm(home, { recursive: true, force: true, maxRetries: 5 }))
+
+  async function withSystemd(test: Mocha.Context, script: string): Promise<string> {
+    await writeFile(join(home, 'script.sh'), script)
+    const args = [join(ROOT, 'test/support/user-systemd.sh'), join(home, 'script.sh'), home]
+    // Nothing of whoever runs the tests: neither their P2PNODE_ variables nor their session.
+    const { PATH, P2PNODE_BUILT } = process.env
+    const env = { PATH, ...(P2PNODE_BUILT && { P2PNODE_BUILT }) }
+    const { code, out } = await new Promise<{ code: number; out: string }>(done => {
+      execFile('sh', args, { env }, (error, out) => done({ code: Number(error?.code ?? 0), out }))
+    })
+    if (code !== 77) return out
+    ;(test.test as { title: string }).title += ' [skipped: needs systemd, root and namespaces]'
+    return test.skip()
+  }
+
+  it('is switched on the page, keeps the flags of the running node, and is removed without the data', async function () {
+    const [on, off] = [true, false].map(on => JSON.stringify({ available: true, on }))
+    assert.deepEqual((await withSystemd(this, SWITCH_SCRIPT)).split('\n'), [
+      ...[off, on, 'p2pnode.desktop p2pnode.service p2pnode.service', off, '', on],
+      ...['active', 'ana', on, '', '1', '']
+    ])
+  })
 
   it('installs a node that comes back after a crash, and not after stop or a wrong flag', async function () {
-    requires(this, 'Linux')
-    const home = await mkdtemp(join(tmpdir(), 'p2pnode-service-'))
-    try {
-      await writeFile(join(home, 'script.sh'), SCRIPT)
-      const args = [join(ROOT, 'test/support/user-systemd.sh'), join(home, 'script.sh'), home]
-      // Nothing of whoever runs the tests: neither their P2PNODE_ variables nor their session.
-      const { PATH, P2PNODE_BUILT } = process.env
-      const env = { PATH, ...(P2PNODE_BUILT && { P2PNODE_BUILT }) }
-      const { code, out } = await new Promise<{ code: number; out: string }>(done => {
-        execFile('sh', args, { env }, (error, out) => done({ code: Number(error?.code ?? 0), out }))
-      })
-      if (code === 77) {
-        ;(this.test as { title: string }).title += ' [skipped: needs systemd, root and namespaces]'
-        this.skip()
-      }
-      const log = await readFile(join(home, 'systemd.log'), 'utf8')
-      assert.doesNotMatch(log, /p2pnode\.service:\d+:/, 'what systemd says of a line of the unit')
-      const unit = join(home, '.config/systemd/user/p2pnode.service')
-      const service = (installed: boolean, running: boolean) => [
-        JSON.stringify({ installed, enabled: installed, running, unit }),
-        `exit ${running ? 0 : 7}`
-      ]
-      const lines = out.trimEnd().split('\n')
-      const [ready, id, failure] = [2, 6, 14].map(i => JSON.parse(lines[i] ?? '{}'))
-      assert.deepEqual(
-        lines,
-        [
-          service(false, false),
-          [lines[2], 'exit 0'],
-          service(true, true),
-          [lines[6], 'exit 0'],
-          service(true, true),
-          ['{"left":true}', 'exit 0'],
-          service(true, false),
-          [lines[14], 'exit 1'],
-          ['NRestarts=0', 'ActiveState=failed'],
-          ['{"removed":true}', 'exit 0'],
-          service(false, false)
-        ].flat()
-      )
-      assert.equal(id.nickname, 'a $HOME 100% \\ "é"')
-      assert.deepEqual([ready.peerId, ready.unit], [id.peerId, unit])
-      assert.match(failure.message, /^the node did not start; see why with: journalctl/)
-    } finally {
-      await rm(home, { recursive: true, force: true, maxRetries: 5 })
-    }
+    const out = await withSystemd(this, SCRIPT)
+    const log = await readFile(join(home, 'systemd.log'), 'utf8')
+    assert.doesNotMatch(log, /p2pnode\.service:\d+:/, 'what systemd says of a line of the unit')
+    const unit = join(home, '.config/systemd/user/p2pnode.service')
+    const service = (installed: boolean, running: boolean) => [
+      JSON.stringify({ installed, enabled: installed, running, unit }),
+      `exit ${running ? 0 : 7}`
+    ]
+    const lines = out.trimEnd().split('\n')
+    const [ready, id, failure] = [2, 6, 14].map(i => JSON.parse(lines[i] ?? '{}'))
+    assert.deepEqual(
+      lines,
+      [
+        service(false, false),
+        [lines[2], 'exit 0'],
+        service(true, true),
+        [lines[6], 'exit 0'],
+        service(true, true),
+        ['{"left":true}', 'exit 0'],
+        service(true, false),
+        [lines[14], 'exit 1'],
+        ['NRestarts=0', 'ActiveState=failed'],
+        ['{"removed":true}', 'exit 0'],
+        service(false, false)
+      ].flat()
+    )
+    assert.equal(id.nickname, 'a $HOME 100% \\ "é"')
+    assert.deepEqual([ready.peerId, ready.unit], [id.peerId, unit])
+    assert.match(failure.message, /^the node did not start; see why with: journalctl/)
   })
 })

@@ -16,6 +16,8 @@ export interface ApiAccess {
   certificate?: string | undefined
   /** The node ends with the `send` or `get` that started it. */
   temporary?: boolean | undefined
+  /** The flags of `start` that start this node again. Absent up to version 0.2.0. */
+  args?: string[] | undefined
 }
 
 const FILE = 'api.json'
@@ -29,14 +31,15 @@ export async function writeApiFile(dataFolder: string, access: ApiAccess): Promi
 export async function readApiFile(dataFolder: string): Promise<ApiAccess | undefined> {
   try {
     const access = JSON.parse(await readFile(inData(dataFolder, FILE), 'utf8')) as Partial<ApiAccess> | null
-    const { url, token, pid, certificate, temporary } = access ?? {}
+    const { url, token, pid, certificate, temporary, args } = access ?? {}
     if (typeof url !== 'string' || !URL.canParse(url) || typeof token !== 'string') return undefined
     return {
       url,
       token,
       pid: Number(pid),
       ...(typeof certificate === 'string' ? { certificate } : {}),
-      ...(temporary === true && { temporary })
+      ...(temporary === true && { temporary }),
+      ...(Array.isArray(args) && { args: args.map(String) })
     }
   } catch (error) {
     if (error instanceof SyntaxError || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined

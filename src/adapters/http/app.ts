@@ -12,7 +12,9 @@ import {
 } from 'fastify-type-provider-zod'
 import type { Role } from '../../node/api/account-shapes.ts'
 import type { GuestApi, NodeApi } from '../../node/api/api.ts'
+import { NodeError } from '../../node/api/errors.ts'
 import { MAX_BODY_BYTES, MAX_PARAM_LENGTH } from '../../node/api/limits.ts'
+import type { LoginApi } from '../../node/api/setting-shapes.ts'
 import { accessHandlers } from './access/access-routes.ts'
 import { type Account, Accounts } from './accounts/accounts.ts'
 import { checkDownload, checkRole, leastRole } from './accounts/rights.ts'
@@ -55,6 +57,8 @@ export interface ApiOptions {
   origin?: string | undefined
   /** With it the API speaks TLS only. */
   tls?: Certificate | undefined
+  /** Absent for a node that was not started by `p2pnode start`. */
+  login?: LoginApi | undefined
   heartbeatMs?: number
   /** Requests wait for the promise, if there is one. */
   restarting?(): Promise<void> | undefined
@@ -238,6 +242,14 @@ export function buildApi(options: ApiOptions): Api {
         ...userHandlers(accounts, { sharedBy: account => node.drops.sharedBy(account) }, name =>
           sessions.endAllOf(name)
         ),
+        'GET /service': async () => (await options.login?.state()) ?? { available: false, on: false },
+        'PUT /service': ({ body }) => {
+          if (options.login !== undefined) return options.login.set(body.on)
+          throw new NodeError({
+            code: 'conflict',
+            message: 'only a node that runs as p2pnode start can start at login'
+          })
+        },
         'GET /openapi.json': () => app.swagger()
       }),
     { prefix: API_PATH }

@@ -12,6 +12,7 @@ import { NodeError } from '../../node/api/errors.ts'
 import { inData } from '../../node/stored-state.ts'
 import { setAside } from '../os/atomic-write.ts'
 import { renameFile } from '../os/rename.ts'
+import { checkFormat, storeFormat } from './data-format.ts'
 import { guardStore, StoreInUse } from './store-guard.ts'
 
 /** Keys read at once when the store is looked through. */
@@ -45,9 +46,11 @@ export interface DataFolder {
 }
 
 /**
- * @throws NodeError `conflict` when another node uses the folder, naming its process; `disk` when it cannot be used
+ * @param onError - hears why the format number could not be stored: a node starts on a full disk, too
+ * @throws NodeError `conflict` for a newer format, or when another node uses the folder, naming its process; `disk` when it cannot be used
  */
-export async function openDataFolder(path: string): Promise<DataFolder> {
+export async function openDataFolder(path: string, onError?: (error: unknown) => void): Promise<DataFolder> {
+  const hasFormat = await checkFormat(path)
   try {
     await mkdir(path, { recursive: true, mode: 0o700 })
   } catch (cause) {
@@ -57,6 +60,7 @@ export async function openDataFolder(path: string): Promise<DataFolder> {
   const isInGroup = existsSync(inData(path, STORES.group)) || hasBarrier(path)
   let current: NetworkKind = isInGroup ? 'group' : 'open'
   let store = await openCurrent(path, current)
+  if (!hasFormat) await storeFormat(path).catch(error => onError?.(error))
   const folder: DataFolder = {
     path,
     ...store.contents,

@@ -3,8 +3,14 @@
  */
 import { readFileSync } from 'node:fs'
 import nodeModule from 'node:module'
+import { join } from 'node:path'
 
-export function packageVersion(): string {
-  const text = readFileSync(nodeModule.findPackageJSON(import.meta.url) as string, 'utf8')
-  return (JSON.parse(text) as { version: string }).version
+/** @param root - the folder of another installation */
+export function packageVersion(root?: string): string {
+  const path = root === undefined ? nodeModule.findPackageJSON(import.meta.url) : join(root, 'package.json')
+  return (JSON.parse(readFileSync(path as string, 'utf8')) as { version: string }).version
+}
+
+export function isOlder(version: string, than: string = packageVersion()): boolean {
+  return version.localeCompare(than, 'en', { numeric: true }) < 0
 }

@@ -1,7 +1,9 @@
 /**
  * config show, set and unset: the settings of a node, and where each one comes from.
  */
+
 import type { Command } from 'commander'
+import { checkFormat } from '../../adapters/system/data-format.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import { type DaemonOptions, nicknameOf, settingsOf } from '../../daemon/options.ts'
 import type { SavedSettings } from '../../daemon/saved-settings.ts'
@@ -17,7 +19,7 @@ import {
   settingOf
 } from '../input/start-options.ts'
 import { t } from '../language/language.ts'
-import { runningNode } from '../own-node.ts'
+import { runningNode } from '../node-process.ts'
 import { safe } from '../render/safe-text.ts'
 import { pairs, table } from '../render/table.ts'
 
@@ -75,6 +77,7 @@ async function setOffline(
 
 async function openSaved(options: DaemonOptions): Promise<SavedSettings> {
   const { SavedSettings } = await import('../../daemon/saved-settings.ts')
+  await checkFormat(options.data)
   return await SavedSettings.open(options)
 }
 

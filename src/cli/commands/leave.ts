@@ -8,12 +8,12 @@ import { EXIT } from '../../client/exit-codes.ts'
 import type { HandOverEvent, HandOverRequest } from '../../node/api/api.ts'
 import type { Context, Runner } from '../context.ts'
 import { parseDurationMs } from '../input/values.ts'
+import { untilGone } from '../node-process.ts'
 import { leftOutLines } from '../render/left-out.ts'
 import { openProgressOf, type Progress, SILENT } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
 import { explainSlowStart } from '../render/slow-start.ts'
 import { count, formatDuration } from '../render/units.ts'
-import { untilGone } from './node.ts'
 
 const MAX_WITHIN_MS = 7 * 24 * 3_600_000
 const MAX_NAMED = 10

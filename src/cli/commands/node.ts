@@ -2,26 +2,23 @@
  * The node itself: id, status, stats, doctor, events, stop.
  */
 
-import { setTimeout as delay } from 'node:timers/promises'
 import type { Command } from 'commander'
+import { isOlder } from '../../adapters/system/version.ts'
 import { formatBytes } from '../../base/format-bytes.ts'
-import type { ApiClient } from '../../client/client.ts'
-import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import type { Status } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { Context, Runner } from '../context.ts'
 import { withInvocation } from '../invocation.ts'
 import { t } from '../language/language.ts'
+import { stopNode } from '../node-process.ts'
 import { eventLine } from '../render/event-line.ts'
 import { networkName } from '../render/network-name.ts'
 import { safe } from '../render/safe-text.ts'
 import { pairs, table } from '../render/table.ts'
 import { count, formatDuration, ratesText } from '../render/units.ts'
-
-/** How long `stop` waits for the node to be gone, ms. A node exits within 5 s. */
-const STOP_WITHIN_MS = 15_000
-const LOOK_EVERY_MS = 100
+import { ifAvailable } from '../still-public.ts'
+import { upgradeNode, warnOfOlderNode } from '../upgrade.ts'
 
 export function addNodeCommands(program: Command, run: Runner): void {
   program.command('id').description('show the name, PeerId and addresses of this node').action(run(id))
@@ -38,6 +35,8 @@ export function addNodeCommands(program: Command, run: Runner): void {
   program
     .command('restart')
     .description('restart the running node with its saved settings')
+    .option('--upgrade', 'replace the running node with this version of the program, in the background')
+    .option('--yes', 'with --upgrade: proceed even if the flags of the running node are unknown')
     .action(run(restart))
   program.command('stop').description("withdraw this node's announcements and stop it").action(run(stop))
 }
@@ -51,9 +50,11 @@ async function id({ client, out }: Context) {
   return EXIT.done
 }
 
-async function status({ client, out, world }: Context) {
+async function status(context: Context) {
+  const { client, out, world } = context
   const it = await (await client()).ask('GET /status')
   out.result(it, () => withInvocation(statusText(it, Date.now()), world))
+  if (isOlder(it.version)) await warnOfOlderNode(context)
   return EXIT.done
 }
 
@@ -128,32 +129,20 @@ async function doctor({ client, out, world }: Context) {
   return checks.every(check => check.ok) ? EXIT.done : EXIT.unexpected
 }
 
-async function restart({ client, out }: Context) {
+async function restart(context: Context, flags: { upgrade?: boolean; yes?: boolean }) {
+  const { client, out } = context
   const node = await client()
-  const { sends } = await node.ask('GET /served')
-  out.result(await node.ask('POST /restart'), () => 'the node has restarted\n')
-  for (const { name } of sends) out.warn(`the send of ${safe(name)} has ended; send it again for a new code`)
+  const served = await ifAvailable(node.ask('GET /served'))
+  await (flags.upgrade ? upgradeNode(context, flags.yes === true) : node.ask('POST /restart'))
+  out.result({ restarted: true }, () => 'the node has restarted\n')
+  for (const { name } of served?.sends ?? [])
+    out.warn(`the send of ${safe(name)} has ended; send it again for a new code`)
+  await warnOfOlderNode(context)
   return EXIT.done
 }
 
 async function stop({ client, out, signal }: Context) {
-  const node = await client()
-  await node.ask('POST /leave')
-  await untilGone(node, signal)
+  await stopNode(await client(), signal)
   out.result({ left: true }, () => 'the node has left the network and stopped\n')
   return EXIT.done
-}
-
-export async function untilGone(node: ApiClient, signal: AbortSignal): Promise<void> {
-  for (const end = Date.now() + STOP_WITHIN_MS; Date.now() < end; ) {
-    try {
-      await node.ask('GET /status')
-    } catch (error) {
-      signal.throwIfAborted()
-      // Any other answer comes from a node that is half way out.
-      if (error instanceof CliError && error.code === 'not-running') return
-    }
-    await delay(LOOK_EVERY_MS, undefined, { signal })
-  }
-  throw new CliError('unexpected', `the node did not stop within ${formatDuration(STOP_WITHIN_MS)}`)
 }

@@ -2,45 +2,65 @@
  * open: the node's page in the browser of whoever may control the node.
  */
 
-import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Command } from 'commander'
-import { spawn } from '../../adapters/os/programs.ts'
+import { setTimeout as delay } from 'node:timers/promises'
+import { type Command, Option } from 'commander'
+import { errorReport } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
+import { startArguments, startVariables } from '../../daemon/start-arguments.ts'
 import { inData } from '../../node/stored-state.ts'
+import { showingFailure, showNotice } from '../browser/notice.ts'
+import { showInBrowser } from '../browser/opener.ts'
+import { ownerRedirect, SOCKET_TABLE } from '../browser/owner-redirect.ts'
 import type { Context, Runner } from '../context.ts'
-import { ownerRedirect, SOCKET_TABLE } from '../owner-redirect.ts'
+import { daemonOptions } from '../input/start-options.ts'
+import { commandFor } from '../invocation.ts'
+import { escapeMarkup } from '../markup.ts'
+import { runningNode, spawnNode } from '../node-process.ts'
 import { safe } from '../render/safe-text.ts'
+import { LoginService } from '../service/login-service.ts'
+import { olderNode, upgradeNode, warnOfOlderNode } from '../upgrade.ts'
 import type { World } from '../world.ts'
 
 const FILE = 'open.html'
 /** The lifetime of a login code, ms. */
 const BROWSER_WAIT_MS = 60_000
+/** How long another process may hold the data folder before its node responds, ms. */
+const OTHER_START_MS = 10_000
+const POLL_MS = 200
 
-/** What opens a file as its user would, with its arguments. */
-const OPENERS: Partial<Record<NodeJS.Platform, [command: string, ...args: string[]]>> = {
-  darwin: ['open'],
-  win32: ['rundll32', 'url.dll,FileProtocolHandler']
+interface OpenFlags {
+  print?: boolean
+  /** There is no terminal: questions and failures appear in the browser. */
+  desktop?: boolean
 }
 
 export function addOpenCommand(program: Command, run: Runner): void {
   program
     .command('open')
-    .description('show this node in your browser')
-    .option('--print', 'print the address without opening a browser')
-    .action(run(open))
+    .description('show this node in your browser, and start it in the background if it is not running')
+    .option('--print', 'print the address without opening a browser or starting a node')
+    .addOption(new Option('--desktop').hideHelp())
+    .action(
+      run((context, flags: OpenFlags) =>
+        flags.desktop ? showingFailure(context, () => open(context, flags)) : open(context, flags)
+      )
+    )
 }
 
-async function open({ client, out, dataFolder, world, signal }: Context, flags: { print?: boolean }) {
+async function open(context: Context, flags: OpenFlags): Promise<number> {
+  const { client, out, dataFolder, world, signal } = context
+  if (!flags.print && !out.json && (await runningNode(context)) === undefined) await startNode(context)
+  else await (flags.desktop ? offerUpgrade(context) : warnOfOlderNode(context))
   const node = await client()
   // A node that has run since before an update says the code alone.
   const given = await node.ask('POST /login/codes')
   const url = `${given.url ?? node.url}/#${given.code}`
   const opens = flags.print !== true
   using redirect = opens && usesSnaps(world) ? await ownerRedirect(url, process.getuid?.() ?? -1) : undefined
-  const isOpen = opens && (await showsFile(redirect?.url ?? (await pageTo(url, dataFolder)), world))
+  const isOpen = opens && (await showInBrowser(redirect?.url ?? (await pageTo(url, dataFolder)), world))
   out.result({ url, opened: isOpen }, () => `${safe(url)}\n`)
   out.note(
     isOpen
@@ -49,6 +69,42 @@ async function open({ client, out, dataFolder, world, signal }: Context, flags: 
   )
   if (isOpen) await redirect?.followed(AbortSignal.any([signal, AbortSignal.timeout(BROWSER_WAIT_MS)]))
   return EXIT.done
+}
+
+/** With the flags of the service, if this data folder has one. */
+async function startNode(context: Context): Promise<void> {
+  const { out, dataFolder, world, signal } = context
+  out.note('starting a node in the background')
+  const service = new LoginService(context)
+  const entry = await service.ownEntry()
+  const options = daemonOptions({}, dataFolder, world)
+  try {
+    await spawnNode(context, entry?.args ?? startArguments(options), startVariables(options))
+  } catch (error) {
+    // After two double clicks, or at login, another process is starting the node.
+    const isTaken = /another node.* uses the data folder/.test(errorReport(error).message)
+    for (let waitedMs = 0; (await runningNode(context)) === undefined; waitedMs += POLL_MS) {
+      if (!isTaken || waitedMs >= OTHER_START_MS) throw error
+      await delay(POLL_MS, undefined, { signal })
+    }
+  }
+  out.note(`it runs until you stop it on its page, or with: ${commandFor(world, dataFolder, 'stop')}`)
+}
+
+async function offerUpgrade(context: Context): Promise<void> {
+  const older = await olderNode(context)
+  if (older === undefined) return
+  const sentences = [
+    older.summary,
+    'after a restart, downloads resume, but sends need a new code',
+    older.caveat
+  ]
+  const choice = await showNotice(context, {
+    title: 'Restart p2pnode to finish the upgrade?',
+    text: sentences.flatMap(text => (text ? `${text[0]?.toUpperCase()}${text.slice(1)}.` : [])).join('\n\n'),
+    choices: ['Restart now', 'Not now']
+  })
+  if (choice === 0) await upgradeNode(context, true)
 }
 
 /** A browser that is a snap can read neither hidden folders nor /tmp. snapd keeps the data of each snap in `~/snap`. */
@@ -60,7 +116,7 @@ function usesSnaps({ platform, home, env }: World): boolean {
 /** Other users of this machine see the arguments of a command, so the code stands in a file that only its owner can read. */
 async function pageTo(url: string, dataFolder: string): Promise<string> {
   const path = inData(dataFolder, FILE)
-  const link = url.replaceAll('&', '&amp;').replaceAll('"', '&quot;')
+  const link = escapeMarkup(url)
   await rm(path, { force: true })
   await writeFile(
     path,
@@ -68,19 +124,4 @@ async function pageTo(url: string, dataFolder: string): Promise<string> {
     { mode: 0o600, flag: 'wx' }
   )
   return path
-}
-
-/** False where there is no screen, or nothing that opens a file on it. */
-async function showsFile(path: string, { env, platform }: World): Promise<boolean> {
-  const [command, ...args] = OPENERS[platform] ?? ['xdg-open']
-  if (command === 'xdg-open' && !env.DISPLAY && !env.WAYLAND_DISPLAY) return false
-  const opener = spawn(command, [...args, path], { env: { ...env }, stdio: 'ignore', detached: true })
-  try {
-    // The browser itself may go on for as long as it likes.
-    await once(opener, 'spawn')
-    opener.unref()
-    return true
-  } catch {
-    return false
-  }
 }

@@ -5,14 +5,19 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { type Command, Option } from 'commander'
 import { isLoopback } from '../../adapters/http/loopback.ts'
 import { aborted } from '../../base/abort.ts'
+import { errorReport } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
+import { startArguments } from '../../daemon/start-arguments.ts'
 import type { DaemonOptions, RunningDaemon } from '../../daemon.ts'
 import { boundedLog } from '../bounded-log.ts'
 import type { Context, Runner } from '../context.ts'
 import { addStartOptions, daemonOptions, type StartFlags } from '../input/start-options.ts'
 import { eventLine } from '../render/event-line.ts'
 import { laterJoinLine, readyText } from '../render/ready-text.ts'
+import { safe } from '../render/safe-text.ts'
 import { remarkOnSecrets } from '../secret-remark.ts'
+import { LoginService } from '../service/login-service.ts'
+import { warnOfOlderNode } from '../upgrade.ts'
 import { startInBackground } from './background.ts'
 
 /** How long goodbye may take before the process ends anyway, ms: 5 s less the end of the process itself. */
@@ -50,11 +55,30 @@ async function start(context: Context, flags: RunFlags) {
   const { world, dataFolder } = context
   const options = daemonOptions(flags, dataFolder, world)
   await remarkOnSecrets(context, options.shares)
-  if (flags.background === true) return await startInBackground(context, options)
-  if (flags.logFile !== undefined) world.stdout = world.stderr = boundedLog(flags.logFile)
-  // Loaded only here: the commands that ask a running node need none of it.
-  const { runDaemon } = await import('../../daemon.ts')
-  return await runNode(context, options, runDaemon, flags)
+  try {
+    if (flags.background === true) return await startInBackground(context, options)
+    if (flags.logFile !== undefined) world.stdout = world.stderr = boundedLog(flags.logFile)
+    // Loaded only here: the commands that ask a running node need none of it.
+    const { runDaemon } = await import('../../daemon.ts')
+    return await runNode(context, options, given => withLogin(context, given, runDaemon), flags)
+  } catch (error) {
+    if (errorReport(error).code === 'conflict' && flags.logFile === undefined) await warnOfOlderNode(context)
+    throw error
+  }
+}
+
+/** Lets the node's page switch the start at login, and repairs that entry after an upgrade. */
+async function withLogin(
+  context: Context,
+  options: DaemonOptions,
+  runDaemon: (options: DaemonOptions) => Promise<RunningDaemon>
+): Promise<RunningDaemon> {
+  const service = new LoginService(context)
+  const daemon = await runDaemon({ ...options, login: service.api(() => startArguments(options)) })
+  await service
+    .repair()
+    .catch((error: Error) => context.out.warn(`the login entry could not be updated: ${safe(error.message)}`))
+  return daemon
 }
 
 /** Runs a node until it is told to end, by a signal or by `leave`. */

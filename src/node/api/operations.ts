@@ -14,7 +14,7 @@ import { receiveBodySchema, receiveEventSchema } from './receive-shapes.ts'
 import * as replicas from './replica-shapes.ts'
 import * as requests from './requests.ts'
 import { entrySchema, namedFileSchema, searchEventSchema, searchResultSchema } from './search-shapes.ts'
-import { settingBodySchema, settingParamsSchema, settingSchema } from './setting-shapes.ts'
+import { loginStateSchema, settingBodySchema, settingParamsSchema, settingSchema } from './setting-shapes.ts'
 import * as shapes from './shapes.ts'
 
 export interface Operation {
@@ -82,6 +82,12 @@ export const OPERATIONS = {
   'POST /restart': {
     summary: 'restarts the node inside its process, with the saved settings',
     output: z.object({ restarted: z.literal(true) })
+  },
+  'GET /service': { summary: 'whether the node starts at login', output: loginStateSchema },
+  'PUT /service': {
+    summary: 'adds or removes the login and menu entries; the node keeps running',
+    body: z.strictObject({ on: z.boolean() }),
+    output: loginStateSchema
   },
   'GET /settings': {
     summary: 'settings that can be saved, and what overrides them',

@@ -40,3 +40,15 @@ export interface SettingsApi {
   /** Saves a value, and applies it if that needs no restart. @throws NodeError `bad-input`, or `conflict` when it is fixed */
   set(name: string, value: SettingValue): Promise<SettingView>
 }
+
+export const loginStateSchema = z.object({
+  available: z.boolean().meta({ description: 'false if this node or this system cannot start at login' }),
+  on: z.boolean()
+})
+export type LoginState = z.infer<typeof loginStateSchema>
+
+/** Whether the node starts when its user logs in. Switching it neither starts nor stops the node. */
+export interface LoginApi {
+  state(): Promise<LoginState>
+  set(isOn: boolean): Promise<LoginState>
+}

@@ -13,6 +13,7 @@ import { say } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { Blocks, Networks } from './access.tsx'
 import { Trouble, useLoaded } from './loaded.tsx'
+import { StartAtLogin } from './login.tsx'
 import { Setting } from './setting.tsx'
 
 export function Manage() {
@@ -131,6 +132,7 @@ function Control() {
   return (
     <section>
       <h2>{w.manage.control}</h2>
+      <StartAtLogin />
       <div class="acts">
         <AllDownloads />
         <button type="button" onClick={stop}>

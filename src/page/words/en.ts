@@ -532,6 +532,8 @@ export const en = {
     block: 'Block',
     unblock: 'Unblock',
     control: 'Pause or stop',
+    atLogin: 'Start p2pnode when I log in',
+    atLoginHelp: 'Also adds it to the applications menu.',
     stop: 'Stop the node',
     stopSure: 'Stop the node? This page cannot start it again.',
     stopping: 'The node is stopping.'

@@ -562,6 +562,8 @@ export const es: Words = {
     block: 'Bloquear',
     unblock: 'Desbloquear',
     control: 'Pausar o detener',
+    atLogin: 'Iniciar p2pnode al iniciar sesión',
+    atLoginHelp: 'También lo añade al menú de aplicaciones.',
     stop: 'Detener el nodo',
     stopSure: '¿Detener el nodo? Esta página no puede volver a iniciarlo.',
     stopping: 'El nodo se está deteniendo.'

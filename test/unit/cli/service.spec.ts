@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { PROGRAM } from '../../../src/cli/invocation.ts'
 import { run } from '../../../src/cli/main.ts'
-import { unitPath, unitText } from '../../../src/cli/systemd-unit.ts'
+import { unitEntry, unitPath, unitText } from '../../../src/cli/service/systemd.ts'
 import { aWorld } from '../../support/cli-world.ts'
 import { requires } from '../../support/platform.ts'
 
@@ -37,6 +37,13 @@ describe('service', function () {
       'Environment="PATH=/opt/node 24/bin:/a$b%%c"',
       `ExecStart=/usr/bin/env "${PROGRAM}" "start" "--name=$$HOME \\"%%h\\"\\\\\\x0a"`
     ])
+  })
+
+  it('reads back the program and flags that it wrote', () => {
+    const args = ['--data=/home/zoë/my data', '--name=$HOME "%h"\\x41\n', '']
+    const entryWith = (PATH: string) => unitEntry(unitText(aWorld({ env: { PATH } }), args))
+    assert.deepEqual(entryWith('/nowhere'), { program: PROGRAM, node: undefined, args })
+    assert.deepEqual(entryWith(folder), { program: undefined, node: undefined, args })
   })
 
   it('limits the young generation of the heap', () => {

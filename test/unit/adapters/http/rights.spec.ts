@@ -57,6 +57,8 @@ const LEAST: Record<string, (typeof ROLES)[number] | 'all'> = {
   'GET /api/v1/settings': 'admin',
   'PUT /api/v1/settings/:name': 'admin',
   'POST /api/v1/restart': 'admin',
+  'GET /api/v1/service': 'admin',
+  'PUT /api/v1/service': 'admin',
   'POST /api/v1/downloads/pause': 'admin',
   'POST /api/v1/downloads/resume': 'admin',
   'GET /api/v1/lookup': 'user',

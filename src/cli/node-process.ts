@@ -1,0 +1,110 @@
+/**
+ * A node in another process: starting one that outlives the terminal, finding it, and stopping it.
+ */
+import { readFileSync } from 'node:fs'
+import { mkdir, open } from 'node:fs/promises'
+import { setTimeout as delay } from 'node:timers/promises'
+import { readApiFile } from '../adapters/http/api-file.ts'
+import { HEAP_FLAG, spawn } from '../adapters/os/programs.ts'
+import type { ApiClient } from '../client/client.ts'
+import { CliError } from '../client/errors.ts'
+import { EXIT } from '../client/exit-codes.ts'
+import { inData } from '../node/stored-state.ts'
+import { PROGRAM } from './invocation.ts'
+import { formatDuration } from './render/units.ts'
+
+const POLL_MS = 100
+/** A node exits within 5 s. */
+const STOP_WITHIN_MS = 15_000
+
+export function logPath(dataFolder: string): string {
+  return inData(dataFolder, 'node.log')
+}
+
+/**
+ * Resolves when the node is ready.
+ *
+ * @param args - the flags of `start`
+ * @throws CliError with the reason from the node's log
+ */
+export async function spawnNode(
+  { dataFolder, signal }: { dataFolder: string; signal: AbortSignal },
+  args: readonly string[],
+  variables: Record<string, string> = {}
+): Promise<void> {
+  const path = logPath(dataFolder)
+  await using log = await openLog(dataFolder, path)
+  const { size } = await log.stat()
+  const node = spawn(process.execPath, [HEAP_FLAG, PROGRAM, 'start', `--log-file=${path}`, ...args], {
+    cwd: dataFolder,
+    detached: true,
+    env: { ...process.env, ...variables },
+    // What ends the program itself, such as a lack of memory, is in the log, too.
+    stdio: ['ignore', 'ignore', log.fd],
+    windowsHide: true,
+    signal
+  })
+  let failure: Error | undefined
+  node.once('error', error => {
+    failure = error
+  })
+  while ((await readApiFile(dataFolder).catch(() => undefined))?.pid !== node.pid) {
+    if (failure !== undefined) throw failure
+    if (node.exitCode !== null || node.signalCode !== null) throw complaint(path, size, node.exitCode)
+    await delay(POLL_MS)
+  }
+  node.unref()
+}
+
+export async function runningNode(context: { client(): Promise<ApiClient> }): Promise<ApiClient | undefined> {
+  try {
+    const client = await context.client()
+    // One that was killed has left its address.
+    await client.ask('GET /status')
+    return client
+  } catch (error) {
+    if (isStopped(error)) return undefined
+    throw error
+  }
+}
+
+export function isStopped(error: unknown): boolean {
+  return error instanceof CliError && (error.code === 'not-running' || error.code === 'stopping')
+}
+
+export async function stopNode(node: ApiClient, signal: AbortSignal): Promise<void> {
+  await node.ask('POST /leave')
+  await untilGone(node, signal)
+}
+
+export async function untilGone(node: ApiClient, signal: AbortSignal): Promise<void> {
+  for (const end = Date.now() + STOP_WITHIN_MS; Date.now() < end; ) {
+    try {
+      await node.ask('GET /status')
+    } catch (error) {
+      signal.throwIfAborted()
+      // Any other answer comes from a node that is half way out.
+      if (error instanceof CliError && error.code === 'not-running') return
+    }
+    await delay(POLL_MS, undefined, { signal })
+  }
+  throw new CliError('unexpected', `the node did not stop within ${formatDuration(STOP_WITHIN_MS)}`)
+}
+
+async function openLog(dataFolder: string, path: string) {
+  try {
+    await mkdir(dataFolder, { recursive: true, mode: 0o700 })
+    return await open(path, 'a', 0o600)
+  } catch (cause) {
+    const message = `the data folder ${dataFolder} cannot be used: ${(cause as Error).message}`
+    throw new CliError('disk', message, { cause })
+  }
+}
+
+/** Why a node did not start: what it has written to its log since that had the size `from`. */
+function complaint(path: string, from: number, code: number | null): CliError {
+  const said = readFileSync(path).subarray(from).toString()
+  const [, reason = ''] = /^p2pnode: ([\s\S]+)$/m.exec(said.replace(/^[\d-]{10} [\d:]{8} /gm, '')) ?? []
+  const kind = { [EXIT.usage]: 'conflict', [EXIT.disk]: 'disk' }[code ?? EXIT.unexpected] ?? 'unexpected'
+  return new CliError(kind, reason.trim() || `the node exited at startup; see its log: ${path}`)
+}

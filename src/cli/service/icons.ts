@@ -1,0 +1,26 @@
+/**
+ * The program's icon, a PNG of 256 by 256 pixels, in the containers that Windows and macOS need.
+ */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { PROGRAM } from '../invocation.ts'
+
+export const ICON = join(PROGRAM, '..', 'icon.png')
+
+/** An ICONDIR with one entry. A width and height of 0 mean 256. */
+export function windowsIcon(png: Buffer = readFileSync(ICON)): Buffer {
+  const header = Buffer.from([0, 0, 1, 0, 1, 0, 0, 0, 0, 0, 1, 0, 32, 0, ...Array(8).fill(0)])
+  header.writeUInt32LE(png.length, 14)
+  header.writeUInt32LE(header.length, 18)
+  return Buffer.concat([header, png])
+}
+
+/** Each element is a type, a length that includes this header, and data. */
+export function macIcon(png: Buffer = readFileSync(ICON)): Buffer {
+  const element = (type: string, data: Buffer): Buffer => {
+    const header = Buffer.alloc(8, type)
+    header.writeUInt32BE(header.length + data.length, 4)
+    return Buffer.concat([header, data])
+  }
+  return element('icns', element('ic08', png))
+}

@@ -1,0 +1,103 @@
+/**
+ * Start at login, with the entry in the applications menu. Each user has one service, for one data folder.
+ */
+import { existsSync } from 'node:fs'
+import { setTimeout as delay } from 'node:timers/promises'
+import { isOlder, packageVersion } from '../../adapters/system/version.ts'
+import { CliError } from '../../client/errors.ts'
+import { NodeError } from '../../node/api/errors.ts'
+import type { LoginApi, LoginState } from '../../node/api/setting-shapes.ts'
+import type { Context } from '../context.ts'
+import { PROGRAM } from '../invocation.ts'
+import { runningNode } from '../node-process.ts'
+import { safe } from '../render/safe-text.ts'
+import { launchd } from './launchd.ts'
+import { dataFolderOf, type LoginEntry, type Manager } from './manager.ts'
+import { removeMenuEntry, writeMenuEntry } from './menu-entry.ts'
+import { runKey } from './run-key.ts'
+import { systemd } from './systemd.ts'
+
+const POLL_MS = 200
+
+export class LoginService {
+  readonly manager: Manager
+  readonly #context: Context
+
+  constructor(context: Context) {
+    const { platform } = context.world
+    this.#context = context
+    this.manager = (platform === 'darwin' ? launchd : platform === 'win32' ? runKey : systemd)(context)
+  }
+
+  /** The entry, if it is that of this data folder. */
+  async ownEntry(): Promise<LoginEntry | undefined> {
+    const entry = this.#context.world.home === '' ? undefined : await this.manager.read()
+    return entry !== undefined && dataFolderOf(entry) === this.#context.dataFolder ? entry : undefined
+  }
+
+  /** Starts nothing. @param args - the flags of `start` */
+  async install(args: readonly string[]): Promise<void> {
+    await this.manager.write(args)
+    await writeMenuEntry(this.#context).catch((error: Error) =>
+      this.#context.out.warn(`p2pnode was not added to the applications menu: ${safe(error.message)}`)
+    )
+  }
+
+  /** Stops nothing. */
+  async uninstall(): Promise<void> {
+    await removeMenuEntry(this.#context.world)
+    await this.manager.remove()
+  }
+
+  /** Starts or restarts the service, and waits until its node is ready. @throws CliError */
+  async start(): Promise<void> {
+    const { dataFolder, signal } = this.#context
+    await this.manager.start()
+    while ((await runningNode(this.#context)) === undefined) {
+      if ((await this.manager.state()).hasFailed)
+        throw new CliError('unexpected', `the node did not start; ${this.manager.whereToLook(dataFolder)}`)
+      await delay(POLL_MS, undefined, { signal })
+    }
+  }
+
+  /** Points the entry to this program if the one that it names has moved or is older. */
+  async repair(): Promise<void> {
+    const entry = await this.ownEntry()
+    if (entry === undefined) return
+    const { program, node, args } = entry
+    const isStale =
+      [program, node].some(path => path !== undefined && !existsSync(path)) ||
+      (program !== undefined && program !== PROGRAM && isOlder(packageVersion(`${program}/../..`)))
+    if (isStale) await this.install(args)
+  }
+
+  /** For the HTTP API of a node that was started with `args`. */
+  api(args: () => string[]): LoginApi {
+    const state = async (): Promise<LoginState> => {
+      try {
+        const { enabled } = await this.manager.state()
+        return { available: true, on: enabled && (await this.ownEntry()) !== undefined }
+      } catch (error) {
+        if (error instanceof CliError && error.code === 'no-systemd') return { available: false, on: false }
+        throw error
+      }
+    }
+    const set = async (isOn: boolean): Promise<LoginState> => {
+      const now = await state()
+      if (!now.available) throw conflict('this system has no systemd user services')
+      if (now.on === isOn) return now
+      const other = dataFolderOf((await this.manager.read()) ?? { args: [] }) ?? this.#context.dataFolder
+      if (other !== this.#context.dataFolder)
+        throw conflict(`the node of ${other} already starts at login; first run: p2pnode service uninstall`)
+      await (isOn ? this.install(args()) : this.uninstall()).catch((cause: Error) => {
+        throw new NodeError({ code: 'disk', message: cause.message }, { cause })
+      })
+      return await state()
+    }
+    return { state, set }
+  }
+}
+
+function conflict(message: string): NodeError {
+  return new NodeError({ code: 'conflict', message })
+}

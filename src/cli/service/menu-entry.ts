@@ -1,0 +1,78 @@
+/**
+ * The entry in the user's applications menu, which runs `open --desktop`.
+ */
+import { mkdir, rm, writeFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { run } from '../../adapters/os/programs.ts'
+import { PROGRAM, quoted } from '../invocation.ts'
+import type { World } from '../world.ts'
+import { writeAppBundle } from './app-bundle.ts'
+import { ICON, windowsIcon } from './icons.ts'
+import type { Place } from './manager.ts'
+import { serviceFolder } from './run-key.ts'
+
+/** Its values come from variables, so that no path has to be quoted. Window style 7 is minimised. */
+const SHORTCUT_SCRIPT = `var shell = new ActiveXObject('WScript.Shell')
+var value = shell.Environment('Process')
+var link = shell.CreateShortcut(value('LINK_PATH'))
+link.TargetPath = value('LINK_TARGET')
+link.Arguments = value('LINK_ARGUMENTS')
+link.IconLocation = value('LINK_ICON') + ',0'
+link.WindowStyle = 7
+link.Save()
+`
+
+export function menuPath({ platform, env, home }: Pick<World, 'platform' | 'env' | 'home'>): string {
+  // Not p2pnode.app: the user may keep the program itself under that name.
+  if (platform === 'darwin') return join(home, 'Applications', 'Open p2pnode.app')
+  if (platform === 'win32')
+    return join(
+      env.APPDATA ?? join(home, 'AppData', 'Roaming'),
+      'Microsoft/Windows/Start Menu/Programs/p2pnode.lnk'
+    )
+  const data = env.XDG_DATA_HOME?.startsWith('/') ? env.XDG_DATA_HOME : join(home, '.local', 'share')
+  return join(data, 'applications', 'p2pnode.desktop')
+}
+
+export async function writeMenuEntry({ world, dataFolder, signal }: Place): Promise<void> {
+  const path = menuPath(world)
+  const args = [PROGRAM, 'open', '--desktop', '--data', dataFolder]
+  const command = [process.execPath, ...args]
+  await mkdir(dirname(path), { recursive: true })
+  if (world.platform === 'darwin') {
+    const script = `#!/bin/sh\nexec ${command.map(word => quoted(word, world)).join(' ')}\n`
+    return await writeAppBundle(path, 'org.p2pnode.open', script)
+  }
+  if (world.platform !== 'win32') return await writeFile(path, desktopEntry(command))
+  const [icon, script] = [join(serviceFolder(world), 'icon.ico'), join(serviceFolder(world), 'shortcut.js')]
+  await writeFile(icon, windowsIcon())
+  await writeFile(script, SHORTCUT_SCRIPT)
+  const env = {
+    ...world.env,
+    LINK_PATH: path,
+    LINK_TARGET: process.execPath,
+    LINK_ARGUMENTS: args.map(word => quoted(word, { ...world, env: {} })).join(' '),
+    LINK_ICON: icon
+  }
+  await run('cscript', ['//Nologo', '//E:JScript', script], { env, signal, windowsHide: true })
+}
+
+export function removeMenuEntry(world: World): Promise<void> {
+  return rm(menuPath(world), { recursive: true, force: true })
+}
+
+/** Desktop Entry Specification 1.5. An argument is quoted first, and then escaped like any other value. */
+export function desktopEntry(command: readonly string[], icon = ICON): string {
+  const value = (text: string): string => text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')
+  const argument = (word: string): string => `"${word.replace(/["`$\\]/g, '\\$&').replaceAll('%', '%%')}"`
+  return `[Desktop Entry]
+Type=Application
+Name=p2pnode
+Comment=Share, find and fetch files
+Comment[es]=Comparte, busca y descarga archivos
+Exec=${value(command.map(argument).join(' '))}
+Icon=${value(icon)}
+Terminal=false
+Categories=Network;FileTransfer;P2P;
+`
+}

@@ -1,0 +1,87 @@
+/**
+ * The user's Run key on Windows. It holds at most 260 characters, so it runs `service run`, and the node's flags are in a file.
+ * Nothing restarts the node after a crash.
+ */
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { run } from '../../adapters/os/programs.ts'
+import { openClient } from '../../client/client.ts'
+import { CliError } from '../../client/errors.ts'
+import { PROGRAM } from '../invocation.ts'
+import { logPath, runningNode, spawnNode, stopNode } from '../node-process.ts'
+import type { World } from '../world.ts'
+import { dataFolderOf, ifMissing, type LoginEntry, type Manager, type Place } from './manager.ts'
+
+const KEY = 'HKCU\\Software\\Microsoft\\Windows\\CurrentVersion\\Run'
+const NAME = 'p2pnode'
+const MAX_COMMAND_LENGTH = 260
+
+/** For the entry and the menu's icon. Uninstalling removes it. */
+export function serviceFolder({ env, home }: Pick<World, 'env' | 'home'>): string {
+  return join(env.LOCALAPPDATA ?? join(home, 'AppData', 'Local'), 'p2pnode-service')
+}
+
+/** @throws CliError if it is too long for the Run key */
+export function runCommand(node = process.execPath, program = PROGRAM): string {
+  const command = `"${node}" "${program}" service run`
+  if (command.length <= MAX_COMMAND_LENGTH) return command
+  const message = `the path ${program} is too long for Windows to start it at login; move p2pnode to a shorter path`
+  throw new CliError('too-large', message)
+}
+
+export function runKey({ world, dataFolder, signal }: Place): Manager {
+  const folder = serviceFolder(world)
+  const file = join(folder, 'service.json')
+  const reg = (verb: string, ...args: string[]) =>
+    run('reg', [verb, KEY, '/v', NAME, ...args], { signal, windowsHide: true })
+  const isRegistered = (): Promise<boolean> =>
+    reg('query').then(
+      () => true,
+      error => (error.code === 1 ? false : Promise.reject(error))
+    )
+  const read: Manager['read'] = async () => {
+    const text = await readFile(file, 'utf8').catch(ifMissing)
+    try {
+      return text === undefined ? undefined : (JSON.parse(text) as LoginEntry)
+    } catch (cause) {
+      throw new CliError('disk', `${file} is damaged; delete it, and run: p2pnode service install`, { cause })
+    }
+  }
+  const running = async () => {
+    const entry = await read()
+    const data = entry && dataFolderOf(entry)
+    return data === undefined ? undefined : await runningNode({ client: () => openClient(data, signal) })
+  }
+  return {
+    location: `${KEY}\\${NAME}`,
+    logOf: logPath,
+    whereToLook: data => `see its log: ${logPath(data)}`,
+    read,
+    async state() {
+      const installed = (await read()) !== undefined
+      const enabled = installed && (await isRegistered())
+      return { installed, enabled, running: (await running()) !== undefined, hasFailed: false }
+    },
+    async write(args) {
+      const command = runCommand()
+      const entry: LoginEntry = { node: process.execPath, program: PROGRAM, args: [...args] }
+      await mkdir(folder, { recursive: true })
+      await writeFile(file, JSON.stringify(entry))
+      await reg('add', '/t', 'REG_SZ', '/d', command, '/f')
+    },
+    async start() {
+      const entry = await read()
+      if (entry === undefined) throw new CliError('not-found', 'the service is not installed')
+      await this.stop()
+      await spawnNode({ dataFolder: dataFolderOf(entry) ?? dataFolder, signal }, entry.args)
+    },
+    async stop() {
+      const node = await running()
+      if (node !== undefined) await stopNode(node, signal)
+    },
+    async remove() {
+      if (await isRegistered()) await reg('delete', '/f')
+      await rm(folder, { recursive: true, force: true })
+    }
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * A user service of systemd: systemd.service(5), systemd.syntax(7), systemctl(1).
+ */
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { HEAP_FLAG, run } from '../../adapters/os/programs.ts'
+import { CliError } from '../../client/errors.ts'
+import { EXIT } from '../../client/exit-codes.ts'
+import { archiveCommand, commandFor, invocation, PROGRAM, shellFolders } from '../invocation.ts'
+import type { World } from '../world.ts'
+import { ifMissing, type LoginEntry, type Manager, type Place } from './manager.ts'
+
+const UNIT = 'p2pnode.service'
+const LOG = `journalctl --user -u ${UNIT}`
+
+export function systemd(place: Place): Manager {
+  const location = unitPath(place.world)
+  const properties = async (): Promise<Record<string, string>> => {
+    const text = await systemctl(place, 'show', UNIT, '--property=LoadState,ActiveState,UnitFileState,Result')
+    return Object.fromEntries(text.split('\n').map(line => line.split('=', 2)))
+  }
+  return {
+    location,
+    logOf: () => LOG,
+    whereToLook: () => `see why with: ${LOG} -n 20`,
+    async read() {
+      const text = await readFile(location, 'utf8').catch(ifMissing)
+      return text === undefined ? undefined : unitEntry(text)
+    },
+    async state() {
+      const { LoadState, ActiveState, UnitFileState, Result } = await properties()
+      return {
+        installed: LoadState !== 'not-found',
+        enabled: UnitFileState === 'enabled',
+        running: ActiveState === 'active',
+        hasFailed: Result !== 'success'
+      }
+    },
+    async write(args) {
+      await mkdir(dirname(location), { recursive: true })
+      await writeFile(location, unitText(place.world, args))
+      await systemctl(place, 'daemon-reload')
+      await systemctl(place, 'enable', UNIT)
+    },
+    start: async () => void (await systemctl(place, 'restart', UNIT)),
+    async stop() {
+      if ((await properties()).ActiveState !== 'inactive') await systemctl(place, 'stop', UNIT)
+    },
+    async remove() {
+      if ((await properties()).LoadState !== 'not-found') await systemctl(place, 'disable', UNIT)
+      await rm(location, { force: true })
+      await systemctl(place, 'daemon-reload')
+    }
+  }
+}
+
+/** @throws CliError `no-systemd` when no systemd runs services for this user, with what to do instead */
+async function systemctl({ world, dataFolder, signal }: Place, ...args: string[]): Promise<string> {
+  try {
+    const env = { ...world.env, LC_ALL: 'C' }
+    return (await run('systemctl', ['--user', ...args], { env, signal })).stdout
+  } catch (cause) {
+    signal.throwIfAborted()
+    const { stderr, message, code } = cause as Error & { stderr?: string; code?: string | number }
+    const reason = stderr?.trim() || message
+    if (code !== 'ENOENT' && !/Failed to connect to|not been booted with systemd/.test(reason))
+      throw new CliError('unexpected', `systemctl ${args.join(' ')}: ${reason}`, { cause })
+    const why = code === 'ENOENT' ? 'systemctl is not installed' : reason
+    const instead = commandFor(world, dataFolder, 'start --background')
+    const advice = `systemd user services are not available: ${why}\nto run a node without a terminal: ${instead}`
+    throw new CliError('no-systemd', advice, { cause })
+  }
+}
+
+/** Where the systemd of a user looks for units: systemd.unit(5). */
+export function unitPath({ env, home }: Pick<World, 'env' | 'home'>): string {
+  const config = env.XDG_CONFIG_HOME?.startsWith('/') ? env.XDG_CONFIG_HOME : join(home, '.config')
+  return join(config, 'systemd', 'user', UNIT)
+}
+
+/**
+ * The command is found at every start, in the PATH of whoever installed it: an upgrade may move p2pnode, and Node. The
+ * Node of today comes first, and when it has gone any other will do, because bin/p2pnode finds a newer one.
+ */
+export function unitText(world: World, args: readonly string[], node = process.execPath): string {
+  const program = archiveCommand() === undefined && invocation(world) === 'p2pnode' ? 'p2pnode' : PROGRAM
+  const path = [dirname(node), ...shellFolders(world.env)].join(':')
+  // In a command $ begins a variable.
+  const command = [program, 'start', ...args].map(word => quoted(word).replaceAll('$', '$$$$'))
+  return `[Unit]
+Description=p2pnode: share, find and fetch files with nobody in the middle
+
+[Service]
+Environment=${quoted(`PATH=${path}`)}
+Environment=NODE_OPTIONS=${HEAP_FLAG}
+ExecStart=/usr/bin/env ${command.join(' ')}
+Restart=on-failure
+RestartSec=10
+# Do not retry after an invalid flag, or when another node uses the data folder.
+RestartPreventExitStatus=${EXIT.usage}
+
+[Install]
+WantedBy=default.target
+`
+}
+
+/** The reverse of `unitText`. */
+export function unitEntry(text: string): LoginEntry {
+  const [line = ''] = /^ExecStart=.*$/m.exec(text) ?? []
+  const [program, _start, ...args] = [...line.matchAll(/"((?:[^"\\]|\\.)*)"/g)].map(([, word = '']) =>
+    word.replace(/\\x\w\w|\\.|%%|\$\$/g, found =>
+      found.length > 2 ? String.fromCharCode(Number.parseInt(found.slice(2), 16)) : found.slice(1)
+    )
+  )
+  return { program: program === 'p2pnode' ? undefined : program, node: undefined, args }
+}
+
+/** One word; % begins a specifier in quotes, too. */
+function quoted(word: string): string {
+  const escaped = word
+    .replace(/["\\]/g, char => `\\${char}`)
+    .replace(/\p{Cc}/gu, char => `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}`)
+    .replaceAll('%', '%%')
+  return `"${escaped}"`
+}

@@ -1,0 +1,33 @@
+/**
+ * The switch that starts the node at login.
+ */
+import { useId } from 'preact/hooks'
+import { ask } from '../api/client.ts'
+import { words } from '../words/words.ts'
+import { Trouble, useLoaded } from './loaded.tsx'
+
+export function StartAtLogin() {
+  const w = words.value
+  const id = useId()
+  const { value, trouble, attempt, reload } = useLoaded(signal => ask('GET /service', { signal }))
+  const set = (on: boolean): void => attempt(ask('PUT /service', { body: { on } }).finally(reload))
+  return (
+    <>
+      {value?.available && (
+        <p>
+          <label>
+            <input
+              type="checkbox"
+              checked={value.on}
+              aria-describedby={id}
+              onChange={({ currentTarget }) => set(currentTarget.checked)}
+            />{' '}
+            {w.manage.atLogin}
+          </label>{' '}
+          <small id={id}>{w.manage.atLoginHelp}</small>
+        </p>
+      )}
+      <Trouble text={trouble} />
+    </>
+  )
+}

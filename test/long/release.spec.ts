@@ -1,0 +1,167 @@
+/**
+ * The portable archives, from a built checkout. Only the one for this machine can run here.
+ */
+import assert from 'node:assert/strict'
+import { execFileSync, spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import * as fs from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { createInterface } from 'node:readline'
+import { packageVersion } from '../../src/adapters/system/version.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { internetHomes, whyNoHomes } from '../network/internet-homes.ts'
+import { aDesktop } from '../support/desktop.ts'
+import { parsedPlist } from '../support/plist.ts'
+
+const ROOT = resolve(import.meta.dirname, '../..')
+const NOBODY = '65534'
+const CPUS = {
+  elf: { 62: 'x64', 183: 'arm64' },
+  pe: { 34404: 'x64', 43620: 'arm64' },
+  macho: { 16777223: 'x64', 16777228: 'arm64' }
+} as Record<string, Record<number, string>>
+
+/** The targets that a file runs on, by its header; none if it is not a binary. */
+function targetsOf(bytes: Buffer): string[] {
+  const magic = bytes.toString('hex', 0, 4)
+  if (magic === '7f454c46') return [`linux-${CPUS.elf![bytes.readUInt16LE(18)]}`]
+  if (magic.startsWith('4d5a')) return [`win-${CPUS.pe![bytes.readUInt16LE(bytes.readUInt32LE(60) + 4)]}`]
+  if (magic === 'cffaedfe') return [`darwin-${CPUS.macho![bytes.readUInt32LE(4)]}`]
+  const length = magic === 'cafebabe' ? bytes.readUInt32BE(4) : 0
+  return Array.from({ length }, (_, i) => `darwin-${CPUS.macho![bytes.readUInt32BE(8 + i * 20)]}`)
+}
+
+const missing = ['tar', 'zip', 'unzip'].filter(tool => spawnSync(tool, ['--help']).error !== undefined)
+
+describe(`the archive${missing.length > 0 ? ` (skipped: needs ${missing})` : ''}`, () => {
+  let folder: string
+
+  before(function () {
+    if (missing.length > 0) this.skip()
+    folder = fs.mkdtempSync(join(tmpdir(), 'p2pnode-archives-'))
+    fs.chmodSync(folder, 0o755)
+  })
+
+  after(() => folder && fs.rmSync(folder, { recursive: true }))
+
+  /** Builds it once, and unpacks it into a folder with a space and an accent. */
+  function unpacked(target: string): string {
+    const into = join(folder, `Mis Programas é ${target}`)
+    if (fs.existsSync(into)) return join(into, 'p2pnode')
+    const release = ['--conditions=p2pnode-source', 'scripts/release.mjs', target, '--output', folder]
+    const archive = execFileSync(process.execPath, release, { cwd: ROOT, encoding: 'utf8' }).trim()
+    const isZip = target === 'win-x64'
+    assert.equal(archive, join(folder, `p2pnode-${packageVersion()}-${target}.${isZip ? 'zip' : 'tar.gz'}`))
+    assert.ok(fs.statSync(archive).size <= 60e6)
+    execFileSync('sha256sum', ['--check', `${archive}.sha256`], { cwd: folder })
+    fs.mkdirSync(into)
+    execFileSync(isZip ? 'unzip' : 'tar', [isZip ? '-q' : '-xf', archive], { cwd: into })
+    return join(into, 'p2pnode')
+  }
+
+  for (const target of ['linux-x64', 'linux-arm64', 'darwin-arm64', 'darwin-x64', 'win-x64'])
+    it(`for ${target} has Node, every addon and the licences, and no binary of another system`, function () {
+      const top = unpacked(target)
+      const files = fs
+        .readdirSync(top, { recursive: true, withFileTypes: true })
+        .flatMap(entry => (entry.isFile() ? join(entry.parentPath, entry.name) : []))
+      const binaries = files.filter(file => {
+        const targets = targetsOf(fs.readFileSync(file))
+        if (targets.length > 0 || file.endsWith('.node'))
+          assert.ok(targets.includes(target), `${file}: ${targets}`)
+        return targets.length > 0
+      })
+      for (const needed of [
+        /app\/node(\.exe)?$/,
+        /classic-level/,
+        /datachannel/,
+        /udx-native/,
+        /sodium-native/
+      ])
+        assert.ok(
+          binaries.some(file => needed.test(file)),
+          String(needed)
+        )
+      for (const needed of ['licences/node.txt', 'licences/addons.txt', 'manual/docs/guides/node.md'])
+        assert.ok(
+          files.some(file => file.endsWith(needed)),
+          needed
+        )
+      if (!target.startsWith('darwin')) return
+      const info = parsedPlist(this, join(top, 'p2pnode.app/Contents/Info.plist'))
+      fs.accessSync(join(top, 'p2pnode.app/Contents/MacOS', info.CFBundleExecutable), fs.constants.X_OK)
+      assert.equal(info.CFBundleShortVersionString, packageVersion())
+    })
+
+  it(`works for ordinary users without Node, from a read-only folder${whyNoHomes ? ` (skipped: ${whyNoHomes})` : ''}`, async function () {
+    if (whyNoHomes) this.skip()
+    const top = unpacked(`linux-${process.arch}`)
+    const tools = join(folder, 'tools')
+    const where = (tool: string) => execFileSync('which', [tool], { encoding: 'utf8' }).trim()
+    fs.mkdirSync(tools)
+    for (const tool of ['dirname', 'readlink']) fs.symlinkSync(where(tool), join(tools, tool))
+    await using homes = await internetHomes('plain', 'plain')
+    await using stack = new AsyncDisposableStack()
+
+    async function userAt(name: string, { namespace }: { namespace: string }) {
+      const desktop = stack.use(await aDesktop(tools, { P2PNODE_NAME: name, P2PNODE_RENDEZVOUS: homes.dht }))
+      fs.writeFileSync(join(desktop.home, `${name}-photo.jpg`), `photo of ${name}`)
+      execFileSync('chown', ['-R', `${NOBODY}:${NOBODY}`, desktop.home])
+      const inside = ['netns', 'exec', namespace]
+      const asUser = [...inside, where('setpriv'), `--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups']
+      const succeeds = async (...args: string[]) => {
+        const { code, out, err } = await desktop.run(where('ip'), ...args)
+        assert.equal(code, 0, `${args.join(' ')}: ${err}`)
+        return out
+      }
+      const command = [...asUser, join(top, 'p2pnode'), '--json']
+      return {
+        ...desktop,
+        doubleClick: () => succeeds(...asUser, join(top, 'Open p2pnode')),
+        fetch: (url: string) => succeeds(...inside, where('curl'), '-s', url),
+        /** @returns the last object */
+        p2pnode: async (...args: string[]) =>
+          JSON.parse((await succeeds(...command, ...args)).trimEnd().split('\n').at(-1)!),
+        async send(...flags: string[]): Promise<string> {
+          const args = [...command, 'send', `${name}-photo.jpg`, ...flags]
+          const child = spawn(where('ip'), args, { env: desktop.env, cwd: desktop.home })
+          stack.defer(() => void child.kill())
+          return JSON.parse((await once(createInterface(child.stdout), 'line'))[0]).code
+        }
+      }
+    }
+    const { homes: hosts, servers } = homes.net.internet
+    const [ana, ben, server] = [
+      await userAt('ana', hosts[0]!),
+      await userAt('ben', hosts[1]!),
+      await userAt('server', servers[0]!)
+    ]
+    const receives = async (user: typeof ana, target: string, text: string) =>
+      assert.equal(fs.readFileSync((await user.p2pnode('get', target)).path, 'utf8'), text)
+    const finds = (user: typeof ana, name: string) =>
+      eventually(() => user.p2pnode('search', name), { within: 90_000, what: name })
+
+    await receives(ben, await ana.send('--internet'), 'photo of ana')
+
+    for (const user of [ana, ben, server]) await user.doubleClick()
+    const [url] = /http:[^"]+/.exec(fs.readFileSync(await ana.nextTab(), 'utf8'))!
+    assert.match(await ana.fetch(url), /<title>p2pnode/)
+    for (const user of [ana, ben]) await user.p2pnode('connect', `${servers[0]!.address}:4801`)
+    await ben.p2pnode('share', 'ben-photo.jpg')
+    await finds(ana, 'ben-photo')
+    await receives(ana, '1', 'photo of ben')
+    const isPunched = async () => /\/punched\//.test(JSON.stringify(await ana.p2pnode('peers')))
+    await eventually(isPunched, { within: 90_000, what: 'a punched connection' })
+    await receives(ana, await server.send(), 'photo of server')
+
+    await server.p2pnode('stop')
+    await ana.p2pnode('group', 'create', 'family', '--internet', '--yes')
+    await ben.p2pnode('group', 'join', (await ana.p2pnode('group', 'invite', 'ben')).link, '--yes')
+    fs.writeFileSync(join(ana.home, 'recipe.txt'), 'for the family')
+    await ana.p2pnode('share', 'recipe.txt')
+    await finds(ben, 'recipe')
+    await receives(ben, '1', 'for the family')
+    for (const user of [ana, ben]) await user.p2pnode('stop')
+  })
+})

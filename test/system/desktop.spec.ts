@@ -1,0 +1,73 @@
+/**
+ * Opening and upgrading the built program, as a desktop user does.
+ */
+import assert from 'node:assert/strict'
+import { cp, mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises'
+import { join, resolve } from 'node:path'
+import { packageVersion } from '../../src/adapters/system/version.ts'
+import { ALONE, aDesktop } from '../support/desktop.ts'
+import { requires } from '../support/platform.ts'
+
+const ROOT = resolve(import.meta.dirname, '../..')
+
+describe('on a desktop', function () {
+  this.timeout(120_000)
+  requires(this, 'Linux')
+  let desktop: Awaited<ReturnType<typeof aDesktop>>
+
+  beforeEach(async () => {
+    desktop = await aDesktop(undefined, { ...ALONE, P2PNODE_BUILT: '1' })
+  })
+
+  afterEach(() => desktop[Symbol.asyncDispose]())
+
+  const from =
+    (root: string) =>
+    (...args: string[]) =>
+      desktop.run(process.execPath, join(root, 'bin/p2pnode'), ...args)
+  const p2pnode = from(ROOT)
+  const status = async () => JSON.parse((await p2pnode('status', '--json')).out)
+
+  it('two double clicks start one node and open its page, while --print and --json start none', async () => {
+    for (const flag of ['--print', '--json']) assert.equal((await p2pnode('open', flag)).code, 7)
+    const both = await Promise.all([p2pnode('open', '--desktop'), p2pnode('open', '--desktop')])
+    for (const { code, err } of both) assert.equal(code, 0, err)
+    const [url] = /http:[^"]+/.exec(await readFile(await desktop.nextTab(), 'utf8'))!
+    assert.match(await (await fetch(url)).text(), /<title>p2pnode/)
+    assert.equal((await p2pnode('stop')).code, 0)
+    assert.equal(await readFile(join(desktop.data, 'format.json'), 'utf8'), '{"format":4}\n')
+  })
+
+  it('a data folder of a newer format is left unchanged, and the browser shows why', async () => {
+    await mkdir(desktop.data, { recursive: true })
+    await writeFile(join(desktop.data, 'format.json'), '{"format":99}')
+    const opening = p2pnode('open', '--desktop')
+    const page = await (await fetch(await desktop.nextTab())).text()
+    assert.match(page, /p2pnode could not start.*written by a newer p2pnode: it has format 99/)
+    assert.equal((await opening).code, 2)
+    assert.match((await p2pnode('config', 'set', 'name', 'ana')).err, /written by a newer p2pnode/)
+    assert.deepEqual((await readdir(desktop.data)).sort(), ['format.json', 'node.log'])
+  })
+
+  it('a newer program offers to restart an older node, which keeps its identity and flags', async () => {
+    const old = join(desktop.home, 'old')
+    for (const path of ['bin', 'dist/program', 'dist/page'])
+      await cp(join(ROOT, path), join(old, path), { recursive: true })
+    await symlink(join(ROOT, 'node_modules'), join(old, 'node_modules'))
+    const manifest = JSON.parse(await readFile(join(ROOT, 'package.json'), 'utf8'))
+    await writeFile(join(old, 'package.json'), JSON.stringify({ ...manifest, version: '0.2.9' }))
+    await from(old)('start', '--background', '--name', 'ana')
+    const before = await status()
+    assert.match((await p2pnode('status')).err, /running node is version 0\.2\.9.*\n.* restart --upgrade\n/)
+
+    const opening = p2pnode('open', '--desktop')
+    const question = await desktop.nextTab()
+    const [, action] = /formaction="([^"]+)">Restart now/.exec(await (await fetch(question)).text())!
+    assert.equal((await fetch(new URL('/0', question), { method: 'POST' })).status, 404)
+    await (await fetch(new URL(action!, question), { method: 'POST' })).text()
+    assert.equal((await opening).code, 0)
+    const { version, peerId, nickname } = await status()
+    assert.deepEqual([version, peerId, nickname], [packageVersion(), before.peerId, 'ana'])
+    assert.match((await from(old)('restart', '--upgrade')).err, /newer than this program/)
+  })
+})

@@ -1,0 +1,125 @@
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { PROGRAM } from '../../../src/cli/invocation.ts'
+import { ICON, macIcon, windowsIcon } from '../../../src/cli/service/icons.ts'
+import { LoginService } from '../../../src/cli/service/login-service.ts'
+import { desktopEntry, menuPath } from '../../../src/cli/service/menu-entry.ts'
+import { runCommand } from '../../../src/cli/service/run-key.ts'
+import { aWorld } from '../../support/cli-world.ts'
+import { requires } from '../../support/platform.ts'
+import { parsedPlist } from '../../support/plist.ts'
+
+describe('the LaunchAgent', function () {
+  requires(this, 'POSIX paths')
+  let home: string
+  let args: string[]
+
+  beforeEach(async () => {
+    home = await mkdtemp(join(tmpdir(), 'p2pnode-agent-'))
+    args = [`--data=${home}/Zoë's <data> & more`, '--name=</array>"ana"']
+  })
+
+  afterEach(() => rm(home, { recursive: true }))
+
+  const serviceOf = (dataFolder = args[0]!.slice('--data='.length)) => {
+    const world = aWorld({ platform: 'darwin', home })
+    const out = { warn: assert.fail }
+    return new LoginService({ world, dataFolder, out, signal: new AbortController().signal } as never)
+  }
+
+  /** As if another installation had written the entry. */
+  async function installFrom(folder: string, version?: string): Promise<LoginService> {
+    const service = serviceOf()
+    await service.install(args)
+    const text = await readFile(service.manager.location, 'utf8')
+    await writeFile(service.manager.location, text.replace(PROGRAM, join(home, folder, 'bin/p2pnode')))
+    if (version !== undefined) {
+      await mkdir(join(home, folder, 'bin'), { recursive: true })
+      await writeFile(join(home, folder, 'bin/p2pnode'), '')
+      await writeFile(join(home, folder, 'package.json'), JSON.stringify({ version }))
+    }
+    return service
+  }
+
+  it('is a property list that starts the node at login with the given flags', async function () {
+    const service = serviceOf()
+    await service.install(args)
+    assert.equal(service.manager.location, join(home, 'Library/LaunchAgents/p2pnode.plist'))
+    const { ProgramArguments, RunAtLoad, KeepAlive } = parsedPlist(this, service.manager.location)
+    assert.deepEqual([RunAtLoad, KeepAlive], [true, { SuccessfulExit: false }])
+    assert.deepEqual(
+      [ProgramArguments[0], ...ProgramArguments.slice(2, 4)],
+      [process.execPath, PROGRAM, 'start']
+    )
+    assert.deepEqual(ProgramArguments.slice(-2), args)
+    assert.deepEqual(await service.ownEntry(), { node: process.execPath, program: PROGRAM, args })
+  })
+
+  it('comes with an application, and both are removed', async function () {
+    const service = serviceOf()
+    await service.install(args)
+    const app = menuPath({ platform: 'darwin', env: {}, home })
+    const info = parsedPlist(this, join(app, 'Contents/Info.plist'))
+    assert.ok(existsSync(join(app, 'Contents/Resources', info.CFBundleIconFile)))
+    const script = await readFile(join(app, 'Contents/MacOS', info.CFBundleExecutable), 'utf8')
+    const { stdout } = spawnSync('sh', ['-c', script.replace('exec ', "printf '%s\\n' ")], {
+      encoding: 'utf8'
+    })
+    const data = args[0]!.slice('--data='.length)
+    assert.deepEqual(stdout.split('\n'), [process.execPath, PROGRAM, 'open', '--desktop', '--data', data, ''])
+    await service.uninstall()
+    assert.deepEqual([app, service.manager.location].filter(existsSync), [])
+  })
+
+  for (const [what, version] of [
+    ['has moved', undefined],
+    ['is older', '0.2.0']
+  ])
+    it(`is repaired if its program ${what}`, async () => {
+      const service = await installFrom('old', version)
+      await service.repair()
+      assert.deepEqual(await service.ownEntry(), { node: process.execPath, program: PROGRAM, args })
+    })
+
+  it('is not changed by an older program, or by the node of another data folder', async () => {
+    const newer = await installFrom('new', '10.0.0')
+    await newer.repair()
+    assert.equal((await newer.ownEntry())?.program, join(home, 'new/bin/p2pnode'))
+    const moved = await installFrom('moved')
+    await serviceOf(join(home, 'other')).repair()
+    assert.equal((await moved.ownEntry())?.program, join(home, 'moved/bin/p2pnode'))
+  })
+})
+
+describe('the desktop entry', () => {
+  it('quotes arguments, and then escapes the value', () => {
+    const text = desktopEntry(['/opt/a b/node', '100% "$x" \\\nName=y'], '/opt/icon.png')
+    assert.match(text, /^Icon=\/opt\/icon\.png\nTerminal=false$/m)
+    assert.equal(/^Exec=(.*)$/m.exec(text)?.[1], String.raw`"/opt/a b/node" "100%% \\"\\$x\\" \\\\\nName=y"`)
+  })
+})
+
+describe('the Run key', () => {
+  it('quotes both paths, and refuses a command that Windows would ignore', () => {
+    assert.equal(
+      runCommand('C:\\a b\\node.exe', 'C:\\a b\\p'),
+      '"C:\\a b\\node.exe" "C:\\a b\\p" service run'
+    )
+    assert.throws(() => runCommand('node.exe', 'x'.repeat(250)), /move p2pnode to a shorter path/)
+  })
+})
+
+describe('the icon', () => {
+  it('is a PNG of 256 pixels, at the offset and length that each container states', async () => {
+    const png = await readFile(ICON)
+    assert.deepEqual([png.readUInt32BE(16), png.readUInt32BE(20)], [256, 256])
+    const [ico, icns] = [windowsIcon(), macIcon()]
+    assert.deepEqual([ico.readUInt32LE(14), ico.subarray(ico.readUInt32LE(18))], [png.length, png])
+    assert.deepEqual([icns.toString('latin1', 0, 4), icns.readUInt32BE(4)], ['icns', icns.length])
+    assert.deepEqual([icns.toString('latin1', 8, 12), icns.readUInt32BE(12)], ['ic08', png.length + 8])
+  })
+})
