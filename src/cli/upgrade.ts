@@ -50,7 +50,10 @@ export async function upgradeNode(context: Context, isConfirmed: boolean): Promi
   if (isOlder(packageVersion(), version))
     throw new CliError('conflict', `the running node is version ${version}, which is newer than this program`)
   if ((await readApiFile(dataFolder))?.temporary)
-    throw new CliError('conflict', 'the running node belongs to a send or get command, and stops with it')
+    throw new CliError(
+      'conflict',
+      'the running node was started by a send or get command, and stops when that command ends'
+    )
   const service = new LoginService(context)
   const { args, isService } = await howItRuns(context)
   if (args === undefined && !isConfirmed)

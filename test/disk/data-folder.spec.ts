@@ -62,7 +62,7 @@ describe('A data folder', () => {
     await using folder = await temporaryFolder()
     const first = await openDataFolder(folder.path)
     await assert.rejects(openDataFolder(folder.path), /another node uses the data folder/)
-    assert.deepEqual(await readdir(folder.path), ['datastore'])
+    assert.deepEqual(await readdir(folder.path), ['datastore', 'format.json'])
     await first.close()
   })
 
@@ -74,7 +74,7 @@ describe('A data folder', () => {
     // On Windows, LevelDB reports every failure to open its lock file as a held lock.
     const reason = IS_WINDOWS ? /another node uses/ : /cannot be used: .*LOCK: Is a directory/
     await assert.rejects(openDataFolder(folder.path), reason)
-    assert.deepEqual(await readdir(folder.path), ['datastore'])
+    assert.deepEqual(await readdir(folder.path), ['datastore', 'format.json'])
   })
 
   it('on Windows on ARM is refused with the advice to use Node for x64', async () => {

@@ -264,7 +264,12 @@ describe('the layers', () => {
 
   it('let the launchers, which cannot load that module, start only a Node from an absolute folder', () => {
     const launcher = (name: string): string => readFileSync(join(SRC, '..', 'bin', name), 'utf8')
-    assert.deepEqual(readdirSync(join(SRC, '..', 'bin')).sort(), ['p2pnode', 'p2pnode.cmd', 'package.json'])
+    assert.deepEqual(readdirSync(join(SRC, '..', 'bin')).sort(), [
+      'icon.png',
+      'p2pnode',
+      'p2pnode.cmd',
+      'package.json'
+    ])
     const started = launcher('p2pnode').matchAll(/(?:childProcess\.\w+|\.execve)\((.+?)[,)]/g)
     assert.deepEqual(new Set(started.map(([, program]) => program)), new Set(['node']))
     assert.match(launcher('p2pnode'), /\.filter\(path\.isAbsolute\)/)

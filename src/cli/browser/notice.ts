@@ -46,7 +46,7 @@ export async function showNotice(
       .end(
         choice < 0
           ? page(title, text, `<form method="post">${buttons.join('')}</form>`)
-          : page('p2pnode opens in a new tab', 'You can close this one.')
+          : page('p2pnode opens in a new tab', 'You can close this tab.')
       )
   })
   try {

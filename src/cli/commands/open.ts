@@ -88,7 +88,9 @@ async function startNode(context: Context): Promise<void> {
       await delay(POLL_MS, undefined, { signal })
     }
   }
-  out.note(`it runs until you stop it on its page, or with: ${commandFor(world, dataFolder, 'stop')}`)
+  out.note(
+    `it runs until you stop it in the web interface, or with: ${commandFor(world, dataFolder, 'stop')}`
+  )
 }
 
 async function offerUpgrade(context: Context): Promise<void> {

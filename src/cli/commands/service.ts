@@ -77,7 +77,7 @@ async function install(context: Context, flags: StartFlags): Promise<number> {
   for (const warning of await startWarnings(context)) out.warn(safe(warning))
   if (!isLeftRunning) await explainLan(context, startedAt)
   if (world.platform === 'linux')
-    out.note('it runs while you are logged in; to keep it running always: loginctl enable-linger')
+    out.note('it runs while you are logged in; to keep it running after you log out: loginctl enable-linger')
   out.note(undo)
   return EXIT.done
 }

@@ -39,7 +39,7 @@ export class LoginService {
   async install(args: readonly string[]): Promise<void> {
     await this.manager.write(args)
     await writeMenuEntry(this.#context).catch((error: Error) =>
-      this.#context.out.warn(`p2pnode was not added to the applications menu: ${safe(error.message)}`)
+      this.#context.out.warn(`the entry in the applications menu was not added: ${safe(error.message)}`)
     )
   }
 
@@ -88,7 +88,9 @@ export class LoginService {
       if (now.on === isOn) return now
       const other = dataFolderOf((await this.manager.read()) ?? { args: [] }) ?? this.#context.dataFolder
       if (other !== this.#context.dataFolder)
-        throw conflict(`the node of ${other} already starts at login; first run: p2pnode service uninstall`)
+        throw conflict(
+          `the node with the data folder ${other} already starts at login; first run: p2pnode service uninstall`
+        )
       await (isOn ? this.install(args()) : this.uninstall()).catch((cause: Error) => {
         throw new NodeError({ code: 'disk', message: cause.message }, { cause })
       })

@@ -30,8 +30,8 @@ export function menuPath({ platform, env, home }: Pick<World, 'platform' | 'env'
       env.APPDATA ?? join(home, 'AppData', 'Roaming'),
       'Microsoft/Windows/Start Menu/Programs/p2pnode.lnk'
     )
-  const data = env.XDG_DATA_HOME?.startsWith('/') ? env.XDG_DATA_HOME : join(home, '.local', 'share')
-  return join(data, 'applications', 'p2pnode.desktop')
+  const base = env.XDG_DATA_HOME?.startsWith('/') ? env.XDG_DATA_HOME : join(home, '.local', 'share')
+  return join(base, 'applications', 'p2pnode.desktop')
 }
 
 export async function writeMenuEntry({ world, dataFolder, signal }: Place): Promise<void> {
@@ -54,7 +54,10 @@ export async function writeMenuEntry({ world, dataFolder, signal }: Place): Prom
     LINK_ARGUMENTS: args.map(word => quoted(word, { ...world, env: {} })).join(' '),
     LINK_ICON: icon
   }
-  await run('cscript', ['//Nologo', '//E:JScript', script], { env, signal, windowsHide: true })
+  const cscript = (...flags: string[]) =>
+    run('cscript', [...flags, script], { env, signal, windowsHide: true })
+  // An editor may have taken over the file type. Wine does not know the flag.
+  await cscript('//E:JScript').catch(() => cscript())
 }
 
 export function removeMenuEntry(world: World): Promise<void> {

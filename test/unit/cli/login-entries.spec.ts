@@ -109,7 +109,7 @@ describe('the Run key', () => {
       runCommand('C:\\a b\\node.exe', 'C:\\a b\\p'),
       '"C:\\a b\\node.exe" "C:\\a b\\p" service run'
     )
-    assert.throws(() => runCommand('node.exe', 'x'.repeat(250)), /move p2pnode to a shorter path/)
+    assert.throws(() => runCommand('node.exe', 'x'.repeat(250)), /move the program to a shorter path/)
   })
 })
 
