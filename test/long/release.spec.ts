@@ -157,7 +157,7 @@ describe(`the archive${missing.length > 0 ? ` (skipped: needs ${missing})` : ''}
 
     await server.p2pnode('stop')
     await ana.p2pnode('group', 'create', 'family', '--internet')
-    await ben.p2pnode('group', 'join', (await ana.p2pnode('group', 'invite', 'ben')).link, '--yes')
+    await ben.p2pnode('group', 'join', (await ana.p2pnode('group', 'invite', 'ben')).link)
     fs.writeFileSync(join(ana.home, 'recipe.txt'), 'for the family')
     await ana.p2pnode('share', 'recipe.txt')
     await finds(ben, 'recipe')
