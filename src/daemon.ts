@@ -19,7 +19,7 @@ import { type Host, listenAddresses } from './adapters/libp2p/host/host.ts'
 import { type DataFolder, openDataFolder } from './adapters/system/data-folder.ts'
 import { whyNotWritable } from './adapters/system/machine-check.ts'
 import { removeAbandonedScratch } from './adapters/system/scratch-folder.ts'
-import { packageVersion } from './adapters/system/version.ts'
+import { packageFolder, packageVersion } from './adapters/system/version.ts'
 import type { Clock, Random } from './base/ports.ts'
 import type { Reason } from './base/reasons.ts'
 import { openCatalog } from './daemon/catalog.ts'
@@ -107,7 +107,8 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
     pid: process.pid,
     certificate: tls?.own,
     temporary: options.temporary,
-    args: startArguments(options)
+    args: startArguments(options),
+    program: packageFolder()
   })
   starting.defer(async () => await removeApiFile(options.data))
 

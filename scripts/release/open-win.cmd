@@ -7,6 +7,7 @@ echo p2pnode could not start.
 pause
 exit /b 1
 :unpack
-echo Unpack the archive first: right-click the zip file, choose Extract All, and open p2pnode in the new folder.
+echo This launcher works only inside the unpacked p2pnode folder.
+echo To unpack the archive, right-click the zip file, choose Extract All, and open p2pnode in the new folder.
 pause
 exit /b 1

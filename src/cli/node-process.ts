@@ -1,10 +1,12 @@
 /**
  * A node in another process: starting one that outlives the terminal, finding it, and stopping it.
  */
-import { readFileSync } from 'node:fs'
+import { readFileSync, statfsSync } from 'node:fs'
 import { mkdir, open } from 'node:fs/promises'
+import { dirname } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { readApiFile } from '../adapters/http/api-file.ts'
+import { freeBytes } from '../adapters/os/free-space.ts'
 import { HEAP_FLAG, spawn } from '../adapters/os/programs.ts'
 import type { ApiClient } from '../client/client.ts'
 import { CliError } from '../client/errors.ts'
@@ -14,6 +16,8 @@ import { PROGRAM } from './invocation.ts'
 import { formatDuration } from './render/units.ts'
 
 const POLL_MS = 100
+/** On such a disk, a node cannot even log why it exits. */
+const FULL_BELOW_BYTES = 1024 * 1024
 /** A node exits within 5 s. */
 const STOP_WITHIN_MS = 15_000
 
@@ -106,5 +110,7 @@ function complaint(path: string, from: number, code: number | null): CliError {
   const said = readFileSync(path).subarray(from).toString()
   const [, reason = ''] = /^p2pnode: ([\s\S]+)$/m.exec(said.replace(/^[\d-]{10} [\d:]{8} /gm, '')) ?? []
   const kind = { [EXIT.usage]: 'conflict', [EXIT.disk]: 'disk' }[code ?? EXIT.unexpected] ?? 'unexpected'
+  if (said === '' && freeBytes(statfsSync(path)) < FULL_BELOW_BYTES)
+    return new CliError('disk', `the disk of the data folder ${dirname(path)} is full; free some space`)
   return new CliError(kind, reason.trim() || `the node exited at startup; see its log: ${path}`)
 }

@@ -1,32 +1,46 @@
 /**
- * A running node that is older than this program, and its replacement.
+ * A running node that is older than this program or whose own program is gone, and its replacement.
  */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { readApiFile } from '../adapters/http/api-file.ts'
 import { isOlder, packageVersion } from '../adapters/system/version.ts'
+import type { ApiClient } from '../client/client.ts'
 import { CliError } from '../client/errors.ts'
 import type { Context } from './context.ts'
 import { commandFor } from './invocation.ts'
 import { runningNode, spawnNode, stopNode } from './node-process.ts'
 import { safe } from './render/safe-text.ts'
 import { LoginService } from './service/login-service.ts'
+import { ifAvailable } from './still-public.ts'
+
+const UNKNOWN_FLAGS =
+  'that version does not record all its flags; a restart keeps its name, folders, limits and resharing, but not flags such as --listen and --no-lan'
 
 export interface OlderNode {
-  /** Says which versions these are. */
+  /** Says why it needs a restart. */
   summary: string
   /** Says what a restart would lose, if anything. */
   caveat: string | undefined
+  /** Its program was moved, deleted or replaced, so it cannot restart itself. */
+  isOrphan: boolean
 }
 
-/** Undefined if no node is running, it is not older, or it ends with a command. */
+/** Undefined if no node is running, it needs no restart, or it ends with a command. */
 export async function olderNode(context: Context): Promise<OlderNode | undefined> {
   const version = (await (await runningNode(context))?.ask('GET /status'))?.version
-  if (version === undefined || !isOlder(version)) return undefined
-  if ((await readApiFile(context.dataFolder))?.temporary) return undefined
+  const { temporary, program } = (await readApiFile(context.dataFolder)) ?? {}
+  if (version === undefined || temporary || isOlder(packageVersion(), version)) return undefined
+  const isOrphan =
+    program !== undefined &&
+    (!existsSync(join(program, 'package.json')) || packageVersion(program) !== version)
+  if (!isOrphan && !isOlder(version)) return undefined
   return {
-    summary: `the running node is version ${safe(version)}, and this program is version ${packageVersion()}`,
-    caveat: (await howItRuns(context)).args
-      ? undefined
-      : 'that version does not record its flags, so a restart uses only the saved settings, without flags such as --no-reshare'
+    summary: isOlder(version)
+      ? `the running node is version ${safe(version)}, and this program is version ${packageVersion()}`
+      : `the node was started from ${safe(program ?? '')}, which has been moved or replaced; it needs a restart`,
+    caveat: (await howItRuns(context)).args ? undefined : UNKNOWN_FLAGS,
+    isOrphan
   }
 }
 
@@ -38,7 +52,7 @@ export async function warnOfOlderNode(context: Context): Promise<void> {
     context.dataFolder,
     `restart --upgrade${older.caveat ? ' --yes' : ''}`
   )
-  const lines = [older.summary, older.caveat ?? [], `to restart the node with this version: ${command}`]
+  const lines = [older.summary, older.caveat ?? [], `to restart the node with this program: ${command}`]
   context.out.warn(lines.flat().join('\n'))
 }
 
@@ -59,12 +73,23 @@ export async function upgradeNode(context: Context, isConfirmed: boolean): Promi
   if (args === undefined && !isConfirmed)
     throw new CliError(
       'conflict',
-      `version ${version} does not record its flags; add --yes to use only the saved settings, or stop the node and start it with its flags`
+      `the running node is version ${version}: ${UNKNOWN_FLAGS}; add --yes to accept this, or stop the node and start it with its flags`
     )
   const entry = await service.ownEntry()
   if (entry !== undefined) await service.install(entry.args)
+  const flags = args ?? [`--data=${dataFolder}`, ...(await reportedFlags(node))]
   await stopNode(node, signal)
-  await (isService ? service.start() : spawnNode(context, args ?? [`--data=${dataFolder}`]))
+  await (isService ? service.start() : spawnNode(context, flags))
+}
+
+/** Version 0.2.0 reports the value of each setting that can be saved, also when a flag has set it. */
+async function reportedFlags(node: ApiClient): Promise<string[]> {
+  const { settings = [] } = (await ifAvailable(node.ask('GET /settings'))) ?? {}
+  return settings.flatMap(({ name, kind, value, fixedBy }) => {
+    if (fixedBy === null || value === null) return []
+    if (kind === 'switch') return value === 'off' ? `--no-${name}` : []
+    return [value].flat().map(each => `--${name}=${each}`)
+  })
 }
 
 async function howItRuns(context: Context): Promise<{ args: string[] | undefined; isService: boolean }> {

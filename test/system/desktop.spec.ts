@@ -2,7 +2,7 @@
  * Opening and upgrading the built program, as a desktop user does.
  */
 import assert from 'node:assert/strict'
-import { cp, mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises'
+import { cp, mkdir, readdir, readFile, rename, symlink, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { packageVersion } from '../../src/adapters/system/version.ts'
 import { ALONE, aDesktop } from '../support/desktop.ts'
@@ -49,13 +49,40 @@ describe('on a desktop', function () {
     assert.deepEqual((await readdir(desktop.data)).sort(), ['format.json', 'node.log'])
   })
 
-  it('a newer program offers to restart an older node, which keeps its identity and flags', async () => {
+  async function installed(version: string): Promise<string> {
     const old = join(desktop.home, 'old')
     for (const path of ['bin', 'dist/program', 'dist/page'])
       await cp(join(ROOT, path), join(old, path), { recursive: true })
     await symlink(join(ROOT, 'node_modules'), join(old, 'node_modules'))
     const manifest = JSON.parse(await readFile(join(ROOT, 'package.json'), 'utf8'))
-    await writeFile(join(old, 'package.json'), JSON.stringify({ ...manifest, version: '0.2.9' }))
+    await writeFile(join(old, 'package.json'), JSON.stringify({ ...manifest, version }))
+    return old
+  }
+
+  it('a node whose program has moved is reported, and restarts from the new folder', async () => {
+    const [old, moved] = [await installed(packageVersion()), join(desktop.home, 'moved')]
+    await from(old)('start', '--background', '--name', 'ana')
+    await rename(old, moved)
+    assert.match((await from(moved)('status')).err, /old, which has been moved or replaced/)
+    assert.equal((await from(moved)('restart')).code, 0)
+    const { url } = JSON.parse((await from(moved)('open', '--json', '--print')).out)
+    assert.deepEqual([(await fetch(url)).status, (await status()).nickname], [200, 'ana'])
+  })
+
+  it('a node that does not record its flags keeps those that it reports', async () => {
+    await p2pnode('start', '--background', '--name', 'ana', '--no-reshare', '--upload-rate', '1MB')
+    const settings = async () => (await p2pnode('config', 'show', '--json')).out
+    const [before, file] = [await settings(), join(desktop.data, 'api.json')]
+    await writeFile(file, JSON.stringify({ ...JSON.parse(await readFile(file, 'utf8')), args: undefined }))
+    assert.match((await p2pnode('restart', '--upgrade')).err, /add --yes/)
+    assert.equal((await p2pnode('restart', '--upgrade', '--yes')).code, 0)
+    const { args } = JSON.parse(await readFile(file, 'utf8'))
+    for (const flag of ['--name=ana', '--no-reshare']) assert.ok(args.includes(flag), flag)
+    assert.equal(await settings(), before)
+  })
+
+  it('a newer program offers to restart an older node, which keeps its identity and flags', async () => {
+    const old = await installed('0.2.9')
     await from(old)('start', '--background', '--name', 'ana')
     const before = await status()
     assert.match((await p2pnode('status')).err, /running node is version 0\.2\.9.*\n.* restart --upgrade\n/)

@@ -18,6 +18,8 @@ export interface ApiAccess {
   temporary?: boolean | undefined
   /** The flags of `start` that start this node again. Absent up to version 0.2.0. */
   args?: string[] | undefined
+  /** The folder of the program that runs the node. Absent up to version 0.2.0. */
+  program?: string | undefined
 }
 
 const FILE = 'api.json'
@@ -31,7 +33,7 @@ export async function writeApiFile(dataFolder: string, access: ApiAccess): Promi
 export async function readApiFile(dataFolder: string): Promise<ApiAccess | undefined> {
   try {
     const access = JSON.parse(await readFile(inData(dataFolder, FILE), 'utf8')) as Partial<ApiAccess> | null
-    const { url, token, pid, certificate, temporary, args } = access ?? {}
+    const { url, token, pid, certificate, temporary, args, program } = access ?? {}
     if (typeof url !== 'string' || !URL.canParse(url) || typeof token !== 'string') return undefined
     return {
       url,
@@ -39,7 +41,8 @@ export async function readApiFile(dataFolder: string): Promise<ApiAccess | undef
       pid: Number(pid),
       ...(typeof certificate === 'string' ? { certificate } : {}),
       ...(temporary === true && { temporary }),
-      ...(Array.isArray(args) && { args: args.map(String) })
+      ...(Array.isArray(args) && { args: args.map(String) }),
+      ...(typeof program === 'string' && { program })
     }
   } catch (error) {
     if (error instanceof SyntaxError || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined

@@ -3,12 +3,15 @@
  */
 import { readFileSync } from 'node:fs'
 import nodeModule from 'node:module'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
+
+export function packageFolder(): string {
+  return dirname(nodeModule.findPackageJSON(import.meta.url) as string)
+}
 
 /** @param root - the folder of another installation */
-export function packageVersion(root?: string): string {
-  const path = root === undefined ? nodeModule.findPackageJSON(import.meta.url) : join(root, 'package.json')
-  return (JSON.parse(readFileSync(path as string, 'utf8')) as { version: string }).version
+export function packageVersion(root: string = packageFolder()): string {
+  return (JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }).version
 }
 
 export function isOlder(version: string, than: string = packageVersion()): boolean {

@@ -3,7 +3,6 @@
  */
 
 import type { Command } from 'commander'
-import { isOlder } from '../../adapters/system/version.ts'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import type { Status } from '../../node/api/api.ts'
@@ -18,7 +17,7 @@ import { safe } from '../render/safe-text.ts'
 import { pairs, table } from '../render/table.ts'
 import { count, formatDuration, ratesText } from '../render/units.ts'
 import { ifAvailable } from '../still-public.ts'
-import { upgradeNode, warnOfOlderNode } from '../upgrade.ts'
+import { olderNode, upgradeNode, warnOfOlderNode } from '../upgrade.ts'
 
 export function addNodeCommands(program: Command, run: Runner): void {
   program.command('id').description('show the name, PeerId and addresses of this node').action(run(id))
@@ -54,7 +53,7 @@ async function status(context: Context) {
   const { client, out, world } = context
   const it = await (await client()).ask('GET /status')
   out.result(it, () => withInvocation(statusText(it, Date.now()), world))
-  if (isOlder(it.version)) await warnOfOlderNode(context)
+  await warnOfOlderNode(context)
   return EXIT.done
 }
 
@@ -133,7 +132,8 @@ async function restart(context: Context, flags: { upgrade?: boolean; yes?: boole
   const { client, out } = context
   const node = await client()
   const served = await ifAvailable(node.ask('GET /served'))
-  await (flags.upgrade ? upgradeNode(context, flags.yes === true) : node.ask('POST /restart'))
+  const needsNewProcess = flags.upgrade === true || (await olderNode(context))?.isOrphan === true
+  await (needsNewProcess ? upgradeNode(context, flags.yes === true) : node.ask('POST /restart'))
   out.result({ restarted: true }, () => 'the node has restarted\n')
   for (const { name } of served?.sends ?? [])
     out.warn(`the send of ${safe(name)} has ended; send it again for a new code`)

@@ -27,9 +27,9 @@ import type { World } from '../world.ts'
 const FILE = 'open.html'
 /** The lifetime of a login code, ms. */
 const BROWSER_WAIT_MS = 60_000
-/** How long another process may hold the data folder before its node responds, ms. */
-const OTHER_START_MS = 10_000
-const POLL_MS = 200
+/** While another process holds the data folder, and its node does not respond. */
+const MAX_STARTS = 6
+const RETRY_MS = 1_000
 
 interface OpenFlags {
   print?: boolean
@@ -78,16 +78,13 @@ async function startNode(context: Context): Promise<void> {
   const service = new LoginService(context)
   const entry = await service.ownEntry()
   const options = daemonOptions({}, dataFolder, world)
-  try {
-    await spawnNode(context, entry?.args ?? startArguments(options), startVariables(options))
-  } catch (error) {
-    // After two double clicks, or at login, another process is starting the node.
-    const isTaken = /another node.* uses the data folder/.test(errorReport(error).message)
-    for (let waitedMs = 0; (await runningNode(context)) === undefined; waitedMs += POLL_MS) {
-      if (!isTaken || waitedMs >= OTHER_START_MS) throw error
-      await delay(POLL_MS, undefined, { signal })
-    }
-  }
+  // After two double clicks, or at login, another process is starting the node. After Ctrl-C, it is stopping.
+  for (let attempt = 1; (await runningNode(context)) === undefined; attempt++)
+    await spawnNode(context, entry?.args ?? startArguments(options), startVariables(options)).catch(error => {
+      const isTaken = /another node.* uses the data folder/.test(errorReport(error).message)
+      if (!isTaken || attempt === MAX_STARTS) throw error
+      return delay(RETRY_MS, undefined, { signal })
+    })
   out.note(
     `it runs until you stop it in the web interface, or with: ${commandFor(world, dataFolder, 'stop')}`
   )
@@ -102,7 +99,7 @@ async function offerUpgrade(context: Context): Promise<void> {
     older.caveat
   ]
   const choice = await showNotice(context, {
-    title: 'Restart p2pnode to finish the upgrade?',
+    title: 'Restart p2pnode?',
     text: sentences.flatMap(text => (text ? `${text[0]?.toUpperCase()}${text.slice(1)}.` : [])).join('\n\n'),
     choices: ['Restart now', 'Not now']
   })
