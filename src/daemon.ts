@@ -28,6 +28,7 @@ import type { Feature } from './daemon/feature.ts'
 import { createFollows } from './daemon/follow.ts'
 import { Gate } from './daemon/gate.ts'
 import { createGroup, openIdentity } from './daemon/group.ts'
+import { createGroupFolders } from './daemon/group-folders.ts'
 import { joinAtStart } from './daemon/joining.ts'
 import { type NodeOptions, parseOptions } from './daemon/library-options.ts'
 import { checkAddresses } from './daemon/listening.ts'
@@ -312,6 +313,7 @@ async function makeParts(
     withdraw,
     announce: () => catalog.sync.announceAgain()
   })
+  const groupFolders = createGroupFolders(context, members, transfer, follows.follows)
   const features = [
     network,
     ...(members ? [members] : []),
@@ -323,6 +325,7 @@ async function makeParts(
     transfer,
     listings,
     follows,
+    groupFolders,
     settings,
     audiences,
     replicas,
@@ -339,6 +342,7 @@ async function makeParts(
     ...transfer.api,
     ...listings.api,
     ...follows.api,
+    ...groupFolders.api,
     ...replicas.api,
     ...send.api,
     ...receive.api,

@@ -68,6 +68,14 @@ export const REASONS = [
   'received-privately',
   'private-list-damaged',
   'contains-downloads',
+  // Group folders
+  'not-in-group',
+  'unknown-group-folder',
+  'group-folder-name',
+  'group-folder-place',
+  'existing-files',
+  'own-subfolder-unshared',
+  'inbox-closed',
   // Warnings
   'downloads-on-hold',
   'wrong-clock',

@@ -106,6 +106,13 @@ export const CALLS: Rules<Omit<NodeApi, 'asGuest' | 'leave'>> = {
     restore: 'wait',
     leave: 'wait'
   },
+  groupFolders: {
+    list: 'wait',
+    create: 'wait, reveals',
+    join: 'wait, reveals',
+    leave: 'wait',
+    move: 'wait, reveals'
+  },
   replicas: {
     put: 'stream, reveals',
     list: 'wait',

@@ -21,7 +21,7 @@ export function createFollows(
   network: Network,
   { finder }: Search,
   transfer: Transfer
-): Feature<'follows'> {
+): Feature<'follows'> & { follows: Follows } {
   const { self, options, privateKey, inData, events, clock, random, log } = context
   const { shares, downloads, targets, holdings } = transfer.api
   const seal = new EnvelopeSeal(privateKey, FOLDER_VERSION)
@@ -85,6 +85,7 @@ export function createFollows(
     if (type === 'peer:connected' || type === 'neighbour:joined') peerChanges.notify()
   }
   return {
+    follows,
     api: { follows },
     services: {
       protocols: [{ start: () => follows.load() }, { start: signal => events.listen(onEvent, signal) }],

@@ -22,6 +22,7 @@ import { timeLimit } from '../node/timing/time-limit.ts'
 import {
   decodeMembersMessage,
   encodeMembersMessage,
+  type FolderPointer,
   MAX_DEVICE_ADDRESSES,
   MAX_MEMBERS_FRAME_BYTES,
   type MembersMessage
@@ -44,6 +45,10 @@ const FLUSH_MS = 3_000
 
 export interface Members extends Feature {
   currentRoster(): Roster
+  /** Its online states may be outdated. */
+  records: Pick<Roster, 'entries' | 'recordOf'>
+  /** Puts them into this device's record. */
+  publishFolders(pointers: FolderPointer[]): void
   /** Resolves when the node uses the DHT as the group's state says. */
   settle(): Promise<void>
 }
@@ -62,6 +67,7 @@ export function createMembers(context: NodeContext, network: Network, membership
   const turns = new TaskLanes<'all'>(1)
   let inUse: { nodes: string[]; rendezvous?: GroupRendezvous; failure?: Problem } | undefined
   let isRunning = false
+  let folders: FolderPointer[] = []
 
   const sync = new RosterSync({
     self,
@@ -72,7 +78,8 @@ export function createMembers(context: NodeContext, network: Network, membership
     own: () => ({
       nickname,
       addresses: host.getMultiaddrs().filter(isPublicPlace).slice(0, MAX_DEVICE_ADDRESSES).map(String),
-      dhtKey: inUse?.rendezvous?.key
+      dhtKey: inUse?.rendezvous?.key,
+      folders
     }),
     connected: () => host.getPeers().map(String),
     neighbours: () => links.neighbours().map(({ peer }) => peer),
@@ -187,6 +194,11 @@ export function createMembers(context: NodeContext, network: Network, membership
     currentRoster: () => {
       sync.refresh()
       return roster
+    },
+    records: roster,
+    publishFolders: pointers => {
+      folders = pointers
+      sync.wake()
     },
     settle,
     api: {},

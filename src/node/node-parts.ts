@@ -11,6 +11,7 @@ import type {
   DropsApi,
   FollowsApi,
   GroupApi,
+  GroupFoldersApi,
   ReplicasApi,
   Stats,
   TransferRates
@@ -76,6 +77,7 @@ export interface NodeParts extends Pick<TargetPorts, 'self' | 'peerOf'> {
   finder: ProviderFinder
   downloads: Downloads
   follows: FollowsApi
+  groupFolders: GroupFoldersApi
   listings: Listings
   /** Dials the peer if necessary. */
   entriesOfPeer: ListingPorts['ofPeer']

@@ -19,6 +19,7 @@ import type {
   GetEvent,
   GetRequest,
   GroupApi,
+  GroupFoldersApi,
   GuestApi,
   Hit,
   LinkView,
@@ -102,6 +103,10 @@ export class P2pNode implements NodeApi {
 
   get drops(): DropsApi {
     return this.#parts.drops
+  }
+
+  get groupFolders(): GroupFoldersApi {
+    return this.#parts.groupFolders
   }
 
   get follows(): FollowsApi {

@@ -33,6 +33,8 @@ export const STATE = {
   'open.html': { scope: 'own', durable: false },
 
   'group.json': { scope: 'served', durable: true },
+  // Each folder records its group.
+  'group-folders.json': { scope: 'own', durable: true },
   'members.json': { scope: 'learned', durable: false },
   'group-datastore': { scope: 'edited', durable: false },
   'group-leaving.json': { scope: 'own', durable: true },

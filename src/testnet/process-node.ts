@@ -147,6 +147,14 @@ export async function remoteApi(
       leave: options => client.ask('POST /group/leave', { body: { ...options } })
     },
     status: () => client.ask('GET /status'),
+    groupFolders: {
+      list: async () => (await client.ask('GET /group/folders')).folders,
+      create: (name, options) => client.ask('POST /group/folders', { body: { name, ...options } }),
+      join: (id, body = {}) => client.ask('POST /group/folders/:id/join', { params: { id }, body }),
+      leave: id => client.ask('POST /group/folders/:id/leave', { params: { id } }),
+      move: (id, paths) =>
+        client.ask('POST /group/folders/:id/move', { params: { id }, body: { paths: paths && [...paths] } })
+    },
     stats: () => client.ask('GET /stats'),
     peers: async () => (await client.ask('GET /peers')).peers,
     shares: async () => (await client.ask('GET /shares')).shares,

@@ -11,6 +11,7 @@ import type {
   GetEvent,
   GetRequest,
   GroupApi,
+  GroupFoldersApi,
   HandOverEvent,
   HandOverRequest,
   Hit,
@@ -42,6 +43,7 @@ export interface SearchOutcome {
 /** What can be asked of a test node: what a user can ask. */
 export interface TestApi {
   readonly group: Omit<GroupApi, 'current'>
+  readonly groupFolders: GroupFoldersApi
   status(): Promise<Status>
   stats(): Promise<Stats>
   peers(): Promise<Peer[]>
@@ -143,6 +145,13 @@ export function localApi(node: NodeApi): TestApi {
       backup: (path, options) => node.group.backup(path, options),
       restore: (path, options) => node.group.restore(path, options),
       leave: options => node.group.leave(options)
+    },
+    groupFolders: {
+      list: () => node.groupFolders.list(),
+      create: (name, options) => node.groupFolders.create(name, options),
+      join: (folder, options) => node.groupFolders.join(folder, options),
+      leave: folder => node.groupFolders.leave(folder),
+      move: (folder, paths) => node.groupFolders.move(folder, paths)
     },
     status: async () => node.status(),
     stats: async () => node.stats(),

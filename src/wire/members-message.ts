@@ -15,6 +15,8 @@ import {
   nicknameFromBytes,
   nicknameToBytes,
   some,
+  textFromBytes,
+  textToBytes,
   whole
 } from './fields.ts'
 import { type FrameRules, parseFrame, writeFrame } from './frame.ts'
@@ -27,13 +29,22 @@ import {
   type Ticket
 } from './group-message.ts'
 import { peerFromBytes, peerToBytes } from './ids.ts'
+import { MAX_SHARE_ID_BYTES } from './limits.ts'
 
 export const MAX_DEVICE_STATES = 256
 export const MAX_DEVICE_RECORDS = 16
 export const MAX_DEVICE_ADDRESSES = 4
 export const MAX_MEMBERS_FRAME_BYTES = 96 * 1024
-/** Of either envelope. */
-const MAX_RECORD_BYTES = 4096
+/** Of the records in one message, together. */
+export const MAX_RECORDS_BYTES = 64 * 1024
+/** That one device has joined. */
+export const MAX_GROUP_FOLDERS = 32
+export const NONCE_BYTES = 16
+/** These three include the envelope. */
+const MAX_OPTION_BYTES = 4096
+const MAX_RECORD_BYTES = 24 * 1024
+const MAX_ANNOUNCEMENT_BYTES = 512
+const MAX_FOLDER_NAME_BYTES = 192
 const DHT_KEY_BYTES = 32
 
 export interface InternetOption extends RendezvousPlace {
@@ -48,6 +59,20 @@ export interface DeviceRecord {
   addresses: string[]
   /** Hex. */
   dhtKey?: string | undefined
+  folders?: FolderPointer[] | undefined
+}
+
+export interface FolderPointer {
+  /** The creator's envelope. */
+  announcement: Uint8Array
+  /** Empty if the device adds nothing. */
+  share: string
+}
+
+export interface FolderAnnouncement {
+  nonce: Uint8Array
+  name: string
+  isInbox: boolean
 }
 
 export interface DeviceState {
@@ -66,13 +91,18 @@ export interface MembersMessage {
 
 const OPTION: FrameRules<pb.InternetOption> = {
   field: 'internet',
-  maxBytes: MAX_RECORD_BYTES,
+  maxBytes: MAX_OPTION_BYTES,
   lists: { nodes: MAX_RENDEZVOUS_NODES }
 }
 const RECORD: FrameRules<pb.DeviceRecord> = {
   field: 'record',
   maxBytes: MAX_RECORD_BYTES,
-  lists: { addresses: MAX_DEVICE_ADDRESSES }
+  lists: { addresses: MAX_DEVICE_ADDRESSES, folders: MAX_GROUP_FOLDERS }
+}
+const ANNOUNCEMENT: FrameRules<pb.FolderAnnouncement> = {
+  field: 'folder',
+  maxBytes: MAX_ANNOUNCEMENT_BYTES,
+  lists: {}
 }
 const MESSAGE: FrameRules<pb.MembersMessage> = {
   field: 'frame',
@@ -93,25 +123,60 @@ export function decodeInternetOption(bytes: Uint8Array): InternetOption {
   return { seq: count(seq, 'seq'), isOn: on, ...rendezvousFromWire(secret, nodes) }
 }
 
-export function encodeDeviceRecord({ seq, nickname, ticket, addresses, dhtKey }: DeviceRecord): Uint8Array {
+export function encodeFolderAnnouncement({ nonce, name, isInbox }: FolderAnnouncement): Uint8Array {
+  const announcement = {
+    nonce: exactly(nonce, 'nonce', NONCE_BYTES),
+    name: textToBytes(name, 'name', MAX_FOLDER_NAME_BYTES),
+    inbox: isInbox
+  }
+  return writeFrame(pb.FolderAnnouncement, announcement, ANNOUNCEMENT)
+}
+
+export function decodeFolderAnnouncement(bytes: Uint8Array): FolderAnnouncement {
+  const { nonce, name, inbox } = parseFrame(pb.FolderAnnouncement, bytes, ANNOUNCEMENT)
+  return {
+    nonce: exactly(nonce, 'nonce', NONCE_BYTES),
+    name: textFromBytes(some(name, 'name', MAX_FOLDER_NAME_BYTES), 'name', MAX_FOLDER_NAME_BYTES),
+    isInbox: inbox
+  }
+}
+
+export function encodeDeviceRecord({
+  seq,
+  nickname,
+  ticket,
+  addresses,
+  dhtKey,
+  folders = []
+}: DeviceRecord): Uint8Array {
   const record = {
     seq: count(seq, 'seq'),
     nickname: nicknameToBytes(nickname),
     ...checkedTicket(ticket),
     addresses: addressesToBytes(addresses, MAX_DEVICE_ADDRESSES),
-    ...(dhtKey !== undefined && { dhtKey: hexToBytes(dhtKey, 'dhtKey', DHT_KEY_BYTES) })
+    ...(dhtKey !== undefined && { dhtKey: hexToBytes(dhtKey, 'dhtKey', DHT_KEY_BYTES) }),
+    folders: folders.map(({ announcement, share }) => ({
+      announcement: some(announcement, 'announcement', MAX_ANNOUNCEMENT_BYTES),
+      share: textToBytes(share, 'share', MAX_SHARE_ID_BYTES)
+    }))
   }
   return writeFrame(pb.DeviceRecord, record, RECORD)
 }
 
 export function decodeDeviceRecord(bytes: Uint8Array): DeviceRecord {
-  const { seq, nickname, addresses, dhtKey, ...ticket } = parseFrame(pb.DeviceRecord, bytes, RECORD)
+  const { seq, nickname, addresses, dhtKey, folders, ...ticket } = parseFrame(pb.DeviceRecord, bytes, RECORD)
   return {
     seq: count(seq, 'seq'),
     nickname: nicknameFromBytes(nickname),
     ticket: checkedTicket(ticket),
     addresses: addressesFromBytes(addresses),
-    dhtKey: dhtKey.length === 0 ? undefined : bytesToHex(exactly(dhtKey, 'dhtKey', DHT_KEY_BYTES))
+    dhtKey: dhtKey.length === 0 ? undefined : bytesToHex(exactly(dhtKey, 'dhtKey', DHT_KEY_BYTES)),
+    ...(folders.length > 0 && {
+      folders: folders.map(({ announcement, share }) => ({
+        announcement: some(announcement, 'announcement', MAX_ANNOUNCEMENT_BYTES),
+        share: textFromBytes(share, 'share', MAX_SHARE_ID_BYTES)
+      }))
+    })
   }
 }
 
@@ -124,7 +189,7 @@ export function encodeMembersMessage({ states, records, internet, wanted }: Memb
       seenS: whole(seenS, 'seenS', 0, MAX_UINT32)
     })),
     records: records.map(record => some(record, 'records', MAX_RECORD_BYTES)),
-    ...(internet && { internet: some(internet, 'internet', MAX_RECORD_BYTES) }),
+    ...(internet && { internet: some(internet, 'internet', MAX_OPTION_BYTES) }),
     wanted: wanted.map(peer => peerToBytes(peer, 'wanted'))
   }
   return writeFrame(pb.MembersMessage, message, MESSAGE)
@@ -140,7 +205,7 @@ export function decodeMembersMessage(bytes: Uint8Array): MembersMessage {
       seenS
     })),
     records: records.map(record => some(record, 'records', MAX_RECORD_BYTES)),
-    internet: internet.length === 0 ? undefined : some(internet, 'internet', MAX_RECORD_BYTES),
+    internet: internet.length === 0 ? undefined : some(internet, 'internet', MAX_OPTION_BYTES),
     wanted: wanted.map(peer => peerFromBytes(peer, 'wanted'))
   }
 }

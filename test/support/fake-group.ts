@@ -1,4 +1,4 @@
-import type { GroupApi } from '../../src/node/api/api.ts'
+import type { GroupApi, GroupFolder, GroupFoldersApi } from '../../src/node/api/api.ts'
 
 const group = { id: 'group', name: 'family', isFounder: true, isRemoved: false }
 const member = { id: 'invitation', label: 'ana', isRemoved: false, devices: [] }
@@ -15,4 +15,24 @@ export const fakeGroup: GroupApi = {
   backup: async path => ({ ...group, path, peerId: 'peer' }),
   restore: async () => ({ ...group, peerId: 'peer', createdAt: 0, shares: [], skippedShares: [] }),
   leave: async () => group
+}
+
+const folder: GroupFolder = {
+  id: '0123456789abcdef0123456789abcdef',
+  name: 'Holiday',
+  isInbox: false,
+  creator: { peerId: 'peer', nickname: 'ana', isSelf: true },
+  isJoined: true,
+  path: '/downloads/Holiday',
+  own: { path: '/downloads/Holiday/ana', share: '01234567' },
+  members: [],
+  strays: []
+}
+
+export const fakeGroupFolders: GroupFoldersApi = {
+  list: async () => [],
+  create: async () => folder,
+  join: async () => folder,
+  leave: async () => folder,
+  move: async () => ({ moved: [] })
 }

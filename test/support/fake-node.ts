@@ -15,6 +15,7 @@ import type {
   FollowsApi,
   GetEvent,
   GetRequest,
+  GroupFoldersApi,
   Hit,
   NamedValue,
   NodeApi,
@@ -38,7 +39,7 @@ import { NodeError } from '../../src/node/api/errors.ts'
 import type { Entry } from '../../src/wire/entry.ts'
 import { aDownload, aFollow, aHit, anAnswer, anEntry, aPeer, CID, PEER } from './api-samples.ts'
 import { fakeAccess } from './fake-access.ts'
-import { fakeGroup } from './fake-group.ts'
+import { fakeGroup, fakeGroupFolders } from './fake-group.ts'
 import { FakeReplicas } from './fake-replicas.ts'
 
 const aDhtPeer = { peerId: PEER, id: '90', sharedBits: 3 }
@@ -105,6 +106,7 @@ export class FakeNode implements NodeApi {
     })
   }
 
+  readonly groupFolders: GroupFoldersApi = fakeGroupFolders
   readonly follows: FollowsApi = {
     add: async () => aFollow(),
     list: () => [aFollow()],

@@ -117,13 +117,24 @@ async function unfollow({ client, out, world }: Context, named: string): Promise
 }
 
 function followText(follow: Follow): string {
-  const { id, name, author, path, obstacle, conflicts, skipped, renamed } = follow
+  const { id, name, author, path } = follow
+  return [
+    `${id}  ${name} from ${peerName(author)} in ${path}`,
+    ...followDetails(follow).map(line => `  ${line}`)
+  ]
+    .map(line => `${safe(line)}\n`)
+    .join('')
+}
+
+/** Its state comes first. The lines are not yet safe to print. */
+export function followDetails(follow: Follow): string[] {
+  const { author, obstacle, conflicts, skipped, renamed } = follow
   const { edited = [], waiting = [], unavailable = [], extra = [] } = follow
   const some = (lines: string[]): string[] =>
     lines.length > MAX_SHOWN_PATHS
       ? [...lines.slice(0, MAX_SHOWN_PATHS), `and ${lines.length - MAX_SHOWN_PATHS} more`]
       : lines
-  const details = [
+  return [
     stateText(follow),
     ...(follow.only ? [`only files that match: ${follow.only.join(', ')}`] : []),
     ...(follow.keepDeleted ? ['files that the author deletes are kept'] : []),
@@ -149,9 +160,6 @@ function followText(follow: Follow): string {
       )
     )
   ]
-  return [`${id}  ${name} from ${peerName(author)} in ${path}`, ...details.map(line => `  ${line}`)]
-    .map(line => `${safe(line)}\n`)
-    .join('')
 }
 
 function stateText({ id, state, asOf, pending, error }: Follow): string {

@@ -23,6 +23,7 @@ import { qrCode } from '../render/qr-code.ts'
 import { safe } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
 import { count } from '../render/units.ts'
+import { addGroupFolderCommands } from './group-folders.ts'
 
 const FORCE = 'proceed even if the last copy of a replicated file would become unreachable'
 const RENDEZVOUS = [
@@ -73,6 +74,7 @@ export function addGroupCommands(program: Command, run: Runner): void {
     .description('move this node into a group; - reads the link from standard input')
     .option('--force', FORCE)
     .action(run(join))
+  addGroupFolderCommands(group, run)
   group
     .command('members')
     .description('list invitations, their devices, and which are online')

@@ -52,6 +52,8 @@ function text(event: NodeEvent): string {
       return `follow ${event.follow.name}: ${event.removed ? 'ended' : event.follow.state}`
     case 'group:changed':
       return `network or members changed: ${networkName(event.group)}`
+    case 'group-folders:changed':
+      return 'group folders changed'
     case 'node:restarted':
       return 'restarted'
     case 'node:leaving':

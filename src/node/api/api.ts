@@ -6,6 +6,7 @@ import type { SessionEvent as SearchEvent } from '../../search/index.ts'
 import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import type { AccessApi } from './access-shapes.ts'
 import type { FollowsApi } from './follow-shapes.ts'
+import type { GroupFoldersApi } from './group-folder-shapes.ts'
 import type { GroupApi } from './group-shapes.ts'
 import type { Listing, ListingRequest, SelectedFile, Selection } from './listing-shapes.ts'
 import type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
@@ -61,6 +62,7 @@ export type {
 export type { Visit } from '../../wire/search-message.ts'
 export type { AccessApi, Block, Lan } from './access-shapes.ts'
 export type { Follow, FollowRequest, FollowsApi } from './follow-shapes.ts'
+export type { GroupFolder, GroupFoldersApi } from './group-folder-shapes.ts'
 export type {
   Group,
   GroupApi,
@@ -268,6 +270,7 @@ export interface NodeApi {
   asGuest(account: string): GuestApi
   readonly access: AccessApi
   readonly follows: FollowsApi
+  readonly groupFolders: GroupFoldersApi
   readonly group: GroupApi
   readonly settings: SettingsApi
   /** Applies saved settings. Downloads resume; sends and other running calls end. Event streams continue. */

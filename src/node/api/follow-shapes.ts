@@ -14,6 +14,8 @@ export const followSchema = z
     path: z.string(),
     author: z.object({ peerId: z.string(), nickname: z.string().nullable() }),
     only: z.array(z.string()).optional(),
+    /** The id of the group folder that it belongs to. */
+    groupFolder: z.string().optional(),
     /** Files that the author deletes are kept. */
     keepDeleted: z.boolean().optional(),
     state: z.enum(['waiting', 'updating', 'up-to-date', 'needs-confirmation', 'paused', 'failed']),

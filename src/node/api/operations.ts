@@ -7,6 +7,7 @@ import { blockSchema, lanSchema } from './access-shapes.ts'
 import * as accounts from './account-shapes.ts'
 import * as files from './file-shapes.ts'
 import { followParamsSchema, followSchema, resolveBodySchema } from './follow-shapes.ts'
+import * as folders from './group-folder-shapes.ts'
 import * as group from './group-shapes.ts'
 import { MAX_PARAM_LENGTH, MAX_SEND_BODY_BYTES, MAX_VALUES_BYTES } from './limits.ts'
 import { listingQuerySchema, listingSchema, selectionSchema } from './listing-shapes.ts'
@@ -410,6 +411,33 @@ export const OPERATIONS = {
     params: group.groupMemberParamsSchema,
     query: group.groupRemoveQuerySchema,
     output: group.groupMemberSchema
+  },
+  'GET /group/folders': {
+    summary: 'the group folders that this device has joined or could join',
+    output: z.object({ folders: z.array(folders.groupFolderSchema) })
+  },
+  'POST /group/folders': {
+    summary: 'creates a group folder, and joins it',
+    body: folders.groupFolderCreateSchema,
+    status: 201,
+    output: folders.groupFolderSchema
+  },
+  'POST /group/folders/:id/join': {
+    summary: "shares this device's subfolder, and follows those of the others",
+    params: folders.groupFolderParamsSchema,
+    body: folders.groupFolderJoinSchema,
+    output: folders.groupFolderSchema
+  },
+  'POST /group/folders/:id/leave': {
+    summary: 'stops sharing and receiving; all files stay',
+    params: folders.groupFolderParamsSchema,
+    output: folders.groupFolderSchema
+  },
+  'POST /group/folders/:id/move': {
+    summary: "moves files that are not shared into this device's subfolder",
+    params: folders.groupFolderParamsSchema,
+    body: folders.groupFolderMoveSchema,
+    output: folders.movedStraysSchema
   },
   'POST /group/backup': {
     summary: 'writes the identity and the group to a private file on this machine',

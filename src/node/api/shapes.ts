@@ -531,6 +531,8 @@ export const nodeEventSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('follow:updated'), follow: followSchema, removed: z.literal(true).optional() }),
   /** The network, or the list of members. */
   z.object({ type: z.literal('group:changed'), group: groupSchema.nullable() }),
+  /** The list of group folders, or the members of one. */
+  z.object({ type: z.literal('group-folders:changed') }),
   z.object({ type: z.literal('node:restarted') }),
   z.object({ type: z.literal('node:leaving') })
 ])

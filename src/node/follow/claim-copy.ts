@@ -34,7 +34,8 @@ export async function claimCopy(
   const { placed, files } = ports
   const identity = identityOf({ from: version.signer, folder: version })
   const isSame = (copy: Copy): boolean =>
-    copy.isFolder && (copy.identity === identity || copy.cid === version.root || copy.cid === saved.cid)
+    copy.isFolder &&
+    (copy.identity === identity || copy.cid === version.root || (saved.cid !== '' && copy.cid === saved.cid))
   const here = placed.copies({ target: saved.path })
   // Another share of the author's is here only if the user has named this folder.
   const isEnded = (copy: Copy): boolean => isFormerFollow(copy, identity)
@@ -131,7 +132,7 @@ async function provenRows(
 ): Promise<Row[]> {
   const known = saved.isNew ? saved.cid : saved.applied
   // Adoption compares the files with this version one by one.
-  if (known === undefined || (saved.isNew && known === version.root)) return []
+  if (!known || (saved.isNew && known === version.root)) return []
   const tree = new FolderTree()
   const rows: Row[] = []
   for await (const { path, isFolder } of entriesIn(saved.path, '', ports)) {

@@ -69,10 +69,12 @@ export class FollowedCopy {
       copy = await claimCopy(this.#saved, version, { ...this.#ports, backup: this.backup }, signal)
       this.checkAt = 0
     }
+    const { keepDeleted, groupFolder, applied } = this.#saved
     const terms = {
       cid: version.root,
       marks: [...version.unreadable],
-      keepsDeleted: this.#saved.keepDeleted === true
+      // A member who joins a group folder again has a new share, and what that lacks was not deleted.
+      keepsDeleted: keepDeleted === true || (groupFolder !== undefined && applied === undefined)
     }
     // After a lost index, only the version that was on disk explains its files.
     const isAdopting =

@@ -89,7 +89,8 @@ export class Follower {
   }
 
   view(): Follow {
-    const { id, name, path, author, only, keepDeleted, asOf, conflicts, skipped, renamed } = this.saved
+    const { id, name, path, author, only, keepDeleted, groupFolder, asOf, conflicts, skipped, renamed } =
+      this.saved
     const download = this.#download
     const left = download?.size == null ? null : Math.max(0, download.size - download.bytesDone)
     this.saved.nickname = this.#ports.nicknameOf(author) ?? this.saved.nickname
@@ -100,6 +101,7 @@ export class Follower {
       author: { peerId: author, nickname: this.saved.nickname ?? null },
       ...(only && { only }),
       ...(keepDeleted && { keepDeleted }),
+      ...(groupFolder && { groupFolder }),
       state: this.#state(),
       asOf,
       obstacle: this.watch.exclusion ?? this.watch.obstacle ?? (this.#lacksFiles() ? 'unreadable' : null),

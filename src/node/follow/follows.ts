@@ -41,7 +41,15 @@ export interface FollowsPorts extends Omit<FollowerPorts, 'save' | 'onUpdated'> 
   onUpdated(follow: Follow, removed?: true): void
 }
 
+/** The follow of one device's subfolder in a group folder. */
+export interface MemberFollow extends Pick<SavedFollow, 'author' | 'name' | 'path' | 'restricted'> {
+  groupFolder: string
+  share: string
+}
+
 export class Follows implements FollowsApi {
+  /** The name of the joined group folder with this id or real path. */
+  groupFolderName: (idOrPath: string) => string | undefined = () => undefined
   readonly #ports: FollowsPorts
   readonly #followers = new Map<string, Follower>()
   readonly #changes = new TaskLanes<'all'>(1)
@@ -81,10 +89,10 @@ export class Follows implements FollowsApi {
     return this.#followers.values().some(({ saved }) => saved.path === path)
   }
 
-  /** Whether a path is a followed folder, under any of its names. */
+  /** Whether a path is a followed folder or a group folder, under any of its names. */
   async isFollowedPlace(path: string): Promise<boolean> {
-    if (this.#followers.size === 0) return false
     const real = await this.#ports.realPath(path)
+    if (this.groupFolderName(real) !== undefined) return true
     for (const { saved } of this.#followers.values())
       if ((await this.#ports.realPath(saved.path)) === real) return true
     return false
@@ -126,41 +134,68 @@ export class Follows implements FollowsApi {
     })
     return await this.#changes.run('all', async () => {
       options.signal?.throwIfAborted()
-      if (this.#isStopped) throw nodeStops()
-      const saved = await this.#newFollow(target, request)
-      const same = await this.#sameAs(saved)
-      if (same !== undefined) {
-        same.saved.keepDeleted = request.keepDeleted ?? same.saved.keepDeleted
-        await this.#save()
-        return same.view()
-      }
-      if (this.#followers.size >= MAX_FOLLOWS)
-        throw badInput('target', `a node follows at most ${MAX_FOLLOWS} folders`)
-      const follower = this.#track(saved)
-      await this.#save().catch(error => {
-        this.#followers.delete(saved.id)
-        throw error
-      })
-      follower.start()
-      return follower.view()
+      return await this.#add(await this.#newFollow(target, request))
     })
+  }
+
+  /** @throws as `add` */
+  async addMember({ share, ...member }: MemberFollow): Promise<Follow> {
+    const saved = { ...this.#blank(), ...member, cid: '', folder: { share, path: '' } }
+    return await this.#changes.run('all', () => this.#add(saved))
+  }
+
+  ofGroupFolders(): Array<MemberFollow & { id: string }> {
+    return [...this.#followers.values()].flatMap(({ saved: { groupFolder, folder, ...saved } }) =>
+      groupFolder === undefined || folder === undefined ? [] : { ...saved, groupFolder, share: folder.share }
+    )
+  }
+
+  async #add(saved: SavedFollow): Promise<Follow> {
+    if (this.#isStopped) throw nodeStops()
+    const same = await this.#sameAs(saved)
+    if (same !== undefined) {
+      same.saved.keepDeleted = saved.keepDeleted ?? same.saved.keepDeleted
+      same.saved.groupFolder ??= saved.groupFolder
+      await this.#save()
+      return same.view()
+    }
+    if (this.#followers.size >= MAX_FOLLOWS)
+      throw badInput('target', `a node follows at most ${MAX_FOLLOWS} folders`)
+    const follower = this.#track(saved)
+    await this.#save().catch(error => {
+      this.#followers.delete(saved.id)
+      throw error
+    })
+    follower.start()
+    return follower.view()
   }
 
   async remove(named: string): Promise<Follow> {
     return await this.#changes.run('all', async () => {
       const follower = this.#find(named)
-      const view = follower.view()
-      this.#followers.delete(view.id)
-      await this.#save().catch(error => {
-        this.#followers.set(view.id, follower)
-        throw error
-      })
-      await follower.stop()
-      await follower.copy.backup.remove()
-      await this.#ports.downloads.cancelUnfinished(view.path)
-      this.#ports.onUpdated(view, true)
-      return view
+      const name = this.groupFolderName(follower.saved.groupFolder ?? '')
+      if (name === undefined) return await this.#remove(follower)
+      const message = `${named} is part of the group folder ${name}; to stop it: p2pnode group folder leave NAME`
+      throw new NodeError({ code: 'conflict', reason: 'group-folder-place', message })
     })
+  }
+
+  async removeMember(id: string): Promise<Follow> {
+    return await this.#changes.run('all', () => this.#remove(this.#find(id)))
+  }
+
+  async #remove(follower: Follower): Promise<Follow> {
+    const view = follower.view()
+    this.#followers.delete(view.id)
+    await this.#save().catch(error => {
+      this.#followers.set(view.id, follower)
+      throw error
+    })
+    await follower.stop()
+    await follower.copy.backup.remove()
+    await this.#ports.downloads.cancelUnfinished(view.path)
+    this.#ports.onUpdated(view, true)
+    return view
   }
 
   async confirm(named: string): Promise<Follow> {
@@ -192,8 +227,7 @@ export class Follows implements FollowsApi {
   }
 
   async #newFollow(target: Target, { output, only, keepDeleted }: FollowRequest): Promise<SavedFollow> {
-    const { targets, finder, self, files, downloadsFolder, dataFolder, realPath, random, network } =
-      this.#ports
+    const { targets, finder, self, files, downloadsFolder, dataFolder, realPath } = this.#ports
     const { cid, name = cid, restricted = false } = target
     const isFile = targets.entriesOf(cid).some(({ mime }) => mime !== 'inode/directory')
     if (parseCid(cid).codec === 'raw' || isFile)
@@ -213,25 +247,13 @@ export class Follows implements FollowsApi {
       throw badInput('output', `${path} overlaps the data folder of this node`, 'data-folder')
     if ((await files.stat(real))?.isFolder === false)
       throw badInput('output', `${path} is a file; choose another folder with -o`, 'not-a-folder')
+    return { ...this.#blank(), name, path, only, keepDeleted, author, cid, folder: target.folder, restricted }
+  }
+
+  #blank(): Omit<SavedFollow, 'name' | 'path' | 'author' | 'cid' | 'restricted'> {
+    const { random, network } = this.#ports
     const id = Buffer.from(random.bytes(4)).toString('hex')
-    return {
-      id,
-      name,
-      path,
-      only,
-      keepDeleted,
-      isNew: true,
-      author,
-      cid,
-      folder: target.folder,
-      restricted,
-      network,
-      peers: [],
-      asOf: null,
-      conflicts: [],
-      skipped: [],
-      renamed: []
-    }
+    return { id, isNew: true, network, peers: [], asOf: null, conflicts: [], skipped: [], renamed: [] }
   }
 
   /** Beside the folder of an unrelated download, if that has the name. */
@@ -243,6 +265,7 @@ export class Follows implements FollowsApi {
     )
     if (output !== undefined && (await this.#isCopyAt(resolve(output), named, target))) return resolve(output)
     const isTaken = async (path: string): Promise<boolean> => {
+      if (this.groupFolderName(await this.#ports.realPath(path)) !== undefined) return true
       if (this.isFollowed(path) || (await files.lstat(path)) === undefined) return false
       // Its downloads may have been removed from the list. Only `-o` continues the copy of another share.
       const folder = { identity: identityOf(target), name: target.name }

@@ -8,12 +8,21 @@ import type { Follow } from '../api/api.ts'
 export interface SavedFollow
   extends Pick<
     Follow,
-    'id' | 'name' | 'path' | 'only' | 'keepDeleted' | 'asOf' | 'conflicts' | 'skipped' | 'renamed'
+    | 'id'
+    | 'name'
+    | 'path'
+    | 'only'
+    | 'keepDeleted'
+    | 'asOf'
+    | 'conflicts'
+    | 'skipped'
+    | 'renamed'
+    | 'groupFolder'
   > {
   /** Until the first version arrives, the peer that the link names. */
   author: PeerKey
   nickname?: string | undefined
-  /** From the link. */
+  /** From the link. Empty in a group folder. */
   cid: string
   /** From the link, or from the author when the follow was added. */
   folder?: FolderId | undefined

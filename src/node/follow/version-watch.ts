@@ -81,7 +81,9 @@ export class VersionWatch {
         await peerChanges.after(seen, signal)
         continue
       }
-      this.obstacle = await this.#ask(this.#saved.author, isCurrent, signal).catch(error => {
+      // The author also holds a request while its folder is empty.
+      const mayWait: boolean = isCurrent || (this.obstacle === 'unavailable' && !this.#isAuthorBehind)
+      this.obstacle = await this.#ask(this.#saved.author, mayWait, signal).catch(error => {
         onError(error)
         return 'author-unreachable' as const
       })

@@ -21,7 +21,7 @@ export interface GroupState {
   internet?: InternetState | undefined
 }
 
-export type StatementKind = 'invitation' | 'membership' | 'removals' | 'internet' | 'device'
+export type StatementKind = 'invitation' | 'membership' | 'removals' | 'internet' | 'device' | 'folder'
 
 /** A secret is the 32-byte seed of an Ed25519 key. */
 export interface GroupSeals {

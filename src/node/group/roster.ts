@@ -9,7 +9,8 @@ import {
   type DeviceRecord,
   type DeviceState,
   MAX_DEVICE_RECORDS,
-  MAX_DEVICE_STATES
+  MAX_DEVICE_STATES,
+  MAX_RECORDS_BYTES
 } from '../../wire/members-message.ts'
 
 /** Longest route that counts. It also ends the counting up after a device has left a mesh. */
@@ -157,8 +158,11 @@ export class Roster {
   newsFor(neighbour: PeerKey, now: number): { states: DeviceState[]; records: Uint8Array[] } {
     const { told, wanted } = this.#neighbour(neighbour)
     const records: Uint8Array[] = []
+    let bytes = 0
     for (const peer of [...wanted].slice(0, MAX_DEVICE_RECORDS)) {
       const record = this.recordOf(peer)
+      bytes += record?.envelope.length ?? 0
+      if (bytes > MAX_RECORDS_BYTES) break
       if (record !== undefined) records.push(record.envelope)
       wanted.delete(peer)
       // It could not keep the time of last presence before it had the record.

@@ -65,6 +65,7 @@ export class GuestPolicy {
       case 'share:removed':
       case 'share:withheld':
       case 'group:changed':
+      case 'group-folders:changed':
       case 'node:restarted':
       case 'node:leaving':
         return event

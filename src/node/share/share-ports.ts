@@ -164,7 +164,7 @@ export interface SavedShare {
   given?: string | undefined
   /** Of no other share of this node. Peers see `announcedName`. */
   name: string
-  /** What it was to be called, where a download was put beside another one of that name. */
+  /** What peers see instead of the last part of its path: the name of a renumbered download, or of a group folder. */
   called?: string | undefined
   /** `download`: a file or folder that this node fetched, shared from where it was written. */
   kind: 'share' | 'download'

@@ -68,6 +68,11 @@ export interface ShareOptions {
   includeReceived?: boolean | undefined
 }
 
+interface OwnShareOptions extends ShareOptions {
+  /** What peers see instead of the last part of the path. */
+  called?: string | undefined
+}
+
 export interface SharedFolder extends FolderId, ReturnType<ShareSync['folderAt']> {
   restricted: boolean
 }
@@ -498,7 +503,7 @@ export class Shares {
    * @param path - absolute
    * @throws NodeError `bad-input` with field `path`; `disk` when it could not be kept, and nothing is shared
    */
-  async share(path: string, options: ShareOptions = {}): Promise<Share> {
+  async share(path: string, options: OwnShareOptions = {}): Promise<Share> {
     if (this.isOffline) throw temporaryNode()
     const { scanner } = this.#ports
     const isAway = (await scanner.inspect(path)) === 'missing'
@@ -528,6 +533,7 @@ export class Shares {
       secrets,
       given,
       privateUntil,
+      ...(options.called && { called: options.called }),
       includeReceived: options.includeReceived || undefined
     })
     try {

@@ -68,6 +68,14 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'private-list-damaged':
     'La lista de descargas privadas se dañó; los archivos nuevos o modificados se retienen hasta que lo confirmes',
   'contains-downloads': 'Una carpeta que contiene la de descargas no puede incluir los archivos recibidos',
+  'not-in-group': 'Este nodo no pertenece a ningún grupo',
+  'unknown-group-folder': 'Esa carpeta del grupo ya no existe',
+  'group-folder-name': 'El grupo ya tiene una carpeta con ese nombre',
+  'group-folder-place':
+    'Esa ubicación pertenece a otra carpeta del grupo, a una carpeta seguida o a las descargas',
+  'existing-files': 'Tu subcarpeta ya contiene archivos, que se compartirían',
+  'own-subfolder-unshared': 'Tu subcarpeta ya no se comparte',
+  'inbox-closed': 'Quien creó este buzón lo ha dejado, así que nadie recibe tus archivos',
   'possible-secret': 'Se excluyó porque parece contener un secreto',
   'downloads-on-hold': 'Las descargas están en espera porque su carpeta no está disponible',
   'wrong-clock': 'El reloj de este equipo no coincide con el de los demás: corrígelo',

@@ -110,6 +110,7 @@ export interface DeviceRecord {
     membership: Uint8Array<ArrayBuffer>;
     addresses: Uint8Array<ArrayBuffer>[];
     dhtKey: Uint8Array<ArrayBuffer>;
+    folders: FolderPointer[];
 }
 export declare namespace DeviceRecord {
     const codec: () => Codec<DeviceRecord>;
@@ -138,9 +139,60 @@ export declare namespace DeviceRecord {
         field: '$.dhtKey';
         value: Uint8Array<ArrayBuffer>;
     }
+    interface DeviceRecordFoldersAnnouncementFieldEvent {
+        field: '$.folders[].announcement';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface DeviceRecordFoldersShareFieldEvent {
+        field: '$.folders[].share';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
     function encode(obj: Partial<DeviceRecord>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<DeviceRecord>): DeviceRecord;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<DeviceRecord>): Generator<DeviceRecordSeqFieldEvent | DeviceRecordNicknameFieldEvent | DeviceRecordInvitationFieldEvent | DeviceRecordMembershipFieldEvent | DeviceRecordAddressesFieldEvent | DeviceRecordDhtKeyFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<DeviceRecord>): Generator<DeviceRecordSeqFieldEvent | DeviceRecordNicknameFieldEvent | DeviceRecordInvitationFieldEvent | DeviceRecordMembershipFieldEvent | DeviceRecordAddressesFieldEvent | DeviceRecordDhtKeyFieldEvent | DeviceRecordFoldersAnnouncementFieldEvent | DeviceRecordFoldersShareFieldEvent>;
+}
+export interface FolderPointer {
+    announcement: Uint8Array<ArrayBuffer>;
+    share: Uint8Array<ArrayBuffer>;
+}
+export declare namespace FolderPointer {
+    const codec: () => Codec<FolderPointer>;
+    interface FolderPointerAnnouncementFieldEvent {
+        field: '$.announcement';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface FolderPointerShareFieldEvent {
+        field: '$.share';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<FolderPointer>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FolderPointer>): FolderPointer;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FolderPointer>): Generator<FolderPointerAnnouncementFieldEvent | FolderPointerShareFieldEvent>;
+}
+export interface FolderAnnouncement {
+    nonce: Uint8Array<ArrayBuffer>;
+    name: Uint8Array<ArrayBuffer>;
+    inbox: boolean;
+}
+export declare namespace FolderAnnouncement {
+    const codec: () => Codec<FolderAnnouncement>;
+    interface FolderAnnouncementNonceFieldEvent {
+        field: '$.nonce';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface FolderAnnouncementNameFieldEvent {
+        field: '$.name';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface FolderAnnouncementInboxFieldEvent {
+        field: '$.inbox';
+        value: boolean;
+    }
+    function encode(obj: Partial<FolderAnnouncement>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FolderAnnouncement>): FolderAnnouncement;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FolderAnnouncement>): Generator<FolderAnnouncementNonceFieldEvent | FolderAnnouncementNameFieldEvent | FolderAnnouncementInboxFieldEvent>;
 }
 export interface MembersMessage {
     states: DeviceState[];

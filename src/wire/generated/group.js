@@ -487,6 +487,12 @@ export var DeviceRecord;
                     w.uint32(50);
                     w.bytes(obj.dhtKey);
                 }
+                if (obj.folders != null && obj.folders.length > 0) {
+                    for (const value of obj.folders) {
+                        w.uint32(58);
+                        FolderPointer.codec().encode(value, w);
+                    }
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -497,7 +503,8 @@ export var DeviceRecord;
                     invitation: uint8ArrayAlloc(0),
                     membership: uint8ArrayAlloc(0),
                     addresses: [],
-                    dhtKey: uint8ArrayAlloc(0)
+                    dhtKey: uint8ArrayAlloc(0),
+                    folders: []
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -530,6 +537,15 @@ export var DeviceRecord;
                             obj.dhtKey = reader.bytes();
                             break;
                         }
+                        case 7: {
+                            if (opts.limits?.folders != null && obj.folders.length === opts.limits.folders) {
+                                throw new MaxLengthError('Decode error - repeated field "folders" had too many elements');
+                            }
+                            obj.folders.push(FolderPointer.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.folders$
+                            }));
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -539,7 +555,8 @@ export var DeviceRecord;
                 return obj;
             }, function* (reader, length, prefix, opts = {}) {
                 const obj = {
-                    addresses: 0
+                    addresses: 0,
+                    folders: 0
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -592,6 +609,21 @@ export var DeviceRecord;
                             };
                             break;
                         }
+                        case 7: {
+                            if (opts.limits?.folders != null && obj.folders === opts.limits.folders) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "folders" had too many elements');
+                            }
+                            for (const evt of FolderPointer.codec().stream(reader, reader.uint32(), `${prefix}.folders[]`, {
+                                limits: opts.limits?.folders$
+                            })) {
+                                yield {
+                                    ...evt,
+                                    index: obj.folders
+                                };
+                            }
+                            obj.folders++;
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -615,6 +647,194 @@ export var DeviceRecord;
     }
     DeviceRecord.stream = stream;
 })(DeviceRecord || (DeviceRecord = {}));
+export var FolderPointer;
+(function (FolderPointer) {
+    let _codec;
+    FolderPointer.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.announcement != null && obj.announcement.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.announcement);
+                }
+                if ((obj.share != null && obj.share.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.share);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    announcement: uint8ArrayAlloc(0),
+                    share: uint8ArrayAlloc(0)
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.announcement = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.share = reader.bytes();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.announcement`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.share`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, FolderPointer.codec());
+    }
+    FolderPointer.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, FolderPointer.codec(), opts);
+    }
+    FolderPointer.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, FolderPointer.codec(), opts);
+    }
+    FolderPointer.stream = stream;
+})(FolderPointer || (FolderPointer = {}));
+export var FolderAnnouncement;
+(function (FolderAnnouncement) {
+    let _codec;
+    FolderAnnouncement.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.nonce != null && obj.nonce.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.nonce);
+                }
+                if ((obj.name != null && obj.name.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.name);
+                }
+                if ((obj.inbox != null && obj.inbox !== false)) {
+                    w.uint32(24);
+                    w.bool(obj.inbox);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    nonce: uint8ArrayAlloc(0),
+                    name: uint8ArrayAlloc(0),
+                    inbox: false
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.nonce = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.name = reader.bytes();
+                            break;
+                        }
+                        case 3: {
+                            obj.inbox = reader.bool();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.nonce`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.name`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.inbox`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, FolderAnnouncement.codec());
+    }
+    FolderAnnouncement.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, FolderAnnouncement.codec(), opts);
+    }
+    FolderAnnouncement.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, FolderAnnouncement.codec(), opts);
+    }
+    FolderAnnouncement.stream = stream;
+})(FolderAnnouncement || (FolderAnnouncement = {}));
 export var MembersMessage;
 (function (MembersMessage) {
     let _codec;

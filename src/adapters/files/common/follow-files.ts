@@ -11,6 +11,7 @@ const FOLLOW = z.object({
   path: z.string(),
   only: z.array(z.string()).optional(),
   keepDeleted: z.boolean().optional(),
+  groupFolder: z.string().optional(),
   isNew: z.literal(true).optional(),
   author: z.string(),
   nickname: z.string().optional(),
@@ -29,13 +30,13 @@ const FOLLOW = z.object({
 
 export class JsonFollowStore extends JsonList<SavedFollow> implements FollowStore {
   constructor(path: string, options?: StateFileOptions) {
-    // Version 0.2.0 would remove the files that `keepDeleted` keeps.
+    // Version 0.2.0 would remove the files that `keepDeleted` keeps, and needs a cid.
     super(
       path,
       {
         schema: FOLLOW,
         keyOf: ({ id }) => id,
-        formats: { newest: 2, of: ({ keepDeleted }) => (keepDeleted ? 2 : 1) }
+        formats: { newest: 2, of: ({ keepDeleted, groupFolder }) => (keepDeleted || groupFolder ? 2 : 1) }
       },
       options
     )

@@ -11,6 +11,7 @@ const RECORD = z.object({
   nickname: z.string(),
   addresses: z.array(z.string()),
   dhtKey: z.string().optional(),
+  folders: z.array(z.object({ announcement: bytes, share: z.string() })).optional(),
   envelope: bytes
 })
 const ENTRIES = z.array(

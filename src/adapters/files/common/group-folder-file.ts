@@ -1,0 +1,42 @@
+/**
+ * `group-folders.json`: the group folders that this node has joined, now or earlier.
+ */
+import * as z from 'zod'
+import type { SavedGroupFolder } from '../../../node/group/folder-ports.ts'
+import { JsonList, type StateFileOptions } from './state-files.ts'
+
+const FOLDER = z.object({
+  id: z.string(),
+  name: z.string(),
+  isInbox: z.boolean(),
+  creator: z.string(),
+  envelope: z.base64(),
+  group: z.string(),
+  path: z.string(),
+  isJoined: z.boolean(),
+  share: z.string().optional(),
+  subfolders: z.array(z.object({ peer: z.string(), name: z.string() }))
+})
+
+export class GroupFolderFile {
+  readonly #list: JsonList<z.infer<typeof FOLDER>>
+
+  constructor(path: string, options: StateFileOptions) {
+    this.#list = new JsonList(path, { schema: FOLDER, keyOf: ({ id }) => id }, options)
+  }
+
+  /** @throws NodeError `disk` */
+  async load(): Promise<SavedGroupFolder[]> {
+    return (await this.#list.load()).map(each => ({
+      ...each,
+      envelope: Buffer.from(each.envelope, 'base64')
+    }))
+  }
+
+  /** @throws NodeError `disk` */
+  save(folders: readonly SavedGroupFolder[]): Promise<void> {
+    return this.#list.save(
+      folders.map(each => ({ ...each, envelope: Buffer.from(each.envelope).toString('base64') }))
+    )
+  }
+}

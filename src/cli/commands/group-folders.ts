@@ -1,0 +1,139 @@
+/**
+ * Folders that every member adds to: group folder ls, create, join, leave and move.
+ */
+import { basename } from 'node:path'
+import type { Command } from 'commander'
+import { EXIT } from '../../client/exit-codes.ts'
+import type { GroupFolder, GroupFolderPlace } from '../../node/api/group-folder-shapes.ts'
+import { shortFolderId } from '../../node/group/folder-rules.ts'
+import { peerName } from '../../typed/peer-name.ts'
+import type { Context, Runner } from '../context.ts'
+import { typedOutput, typedPath } from '../input/paths.ts'
+import { safe } from '../render/safe-text.ts'
+import { count } from '../render/units.ts'
+import { followDetails } from './follows.ts'
+
+const MAX_SHOWN_STRAYS = 10
+const OUTPUT = ['-o, --output <dir>', 'its directory, or an existing one to create it in'] as const
+const YES = ['--yes', 'share the files that are already in your subfolder'] as const
+
+export function addGroupFolderCommands(group: Command, run: Runner): void {
+  const folder = group.command('folder').description('folders that every member adds to')
+  folder
+    .command('ls', { isDefault: true })
+    .description('list the group folders, their members, and files that are not shared (the default)')
+    .allowExcessArguments(false)
+    .action(run(list))
+  folder
+    .command('create <name>')
+    .description('create a group folder, and join it')
+    .option(...OUTPUT)
+    .option('--inbox', 'only this device receives what the others add')
+    .option(...YES)
+    .action(run(create))
+  folder
+    .command('join <name>')
+    .description("share a subfolder of your own, and receive everyone else's")
+    .option(...OUTPUT)
+    .option(...YES)
+    .action(run(join))
+  folder.command('leave <name>').description('stop sharing and receiving; all files stay').action(run(leave))
+  folder
+    .command('move <name> [paths...]')
+    .description('move files that were saved elsewhere in the folder into your subfolder; all by default')
+    .action(run(move))
+}
+
+function placeOf({ world }: Context, { output, yes }: GroupFolderPlace): GroupFolderPlace {
+  return { output: output === undefined ? undefined : typedOutput('--output', output, world), yes }
+}
+
+async function create(
+  context: Context,
+  name: string,
+  flags: GroupFolderPlace & { inbox?: boolean }
+): Promise<number> {
+  const body = { name, inbox: flags.inbox, ...placeOf(context, flags) }
+  const folder = await (await context.client()).ask('POST /group/folders', { body })
+  printJoined(context, 'created', folder)
+  context.out.note(
+    `the other members join it on their page, or with: p2pnode group folder join ${shortFolderId(folder)}`
+  )
+  return EXIT.done
+}
+
+async function join(context: Context, id: string, flags: GroupFolderPlace): Promise<number> {
+  const request = { params: { id }, body: placeOf(context, flags) }
+  printJoined(context, 'joined', await (await context.client()).ask('POST /group/folders/:id/join', request))
+  return EXIT.done
+}
+
+function printJoined({ out }: Context, verb: string, folder: GroupFolder): void {
+  out.result(
+    folder,
+    () => `${safe(`${verb} ${folder.name} in ${folder.path}`)}\n${safe(purposeText(folder))}\n`
+  )
+}
+
+async function leave({ client, out }: Context, id: string): Promise<number> {
+  const folder = await (await client()).ask('POST /group/folders/:id/leave', { params: { id } })
+  out.result(folder, () => `${safe(`left ${folder.name}; its files stay in ${folder.path}`)}\n`)
+  if (folder.own !== null) out.note('members keep the copies that they have of your files')
+  return EXIT.done
+}
+
+async function move({ client, out, world }: Context, id: string, typed: string[]): Promise<number> {
+  const paths = typed.length === 0 ? undefined : typed.map(path => typedPath('path', path, world))
+  const { moved } = await (await client()).ask('POST /group/folders/:id/move', {
+    params: { id },
+    body: { paths }
+  })
+  out.result({ moved }, () => moved.map(({ from, to }) => `${safe(`moved ${from} to ${to}`)}\n`).join(''))
+  if (moved.length === 0) out.note('there is nothing to move')
+  return EXIT.done
+}
+
+async function list({ client, out }: Context): Promise<number> {
+  const { folders } = await (await client()).ask('GET /group/folders')
+  out.result({ folders }, () => folders.map(folderText).join('\n'))
+  if (folders.length === 0)
+    out.note('there are no group folders; a member creates one with: p2pnode group folder create NAME')
+  return EXIT.done
+}
+
+function purposeText({ own, isInbox, creator }: GroupFolder): string {
+  if (own === null) return 'what members add arrives in a subfolder for each; only this device receives it'
+  return `add your files to ${own.path}; ${isInbox ? `only ${peerName(creator)} receives` : 'all members receive'} them`
+}
+
+function folderText(folder: GroupFolder): string {
+  const { name, isInbox, creator, path, members, strays, problem } = folder
+  const id = shortFolderId(folder)
+  const title = `${id}  ${name}, ${isInbox ? 'an inbox of' : 'created by'} ${peerName(creator)}`
+  const lines =
+    path === null
+      ? [`not joined; to join it: p2pnode group folder join ${id}`]
+      : [
+          `in ${path}`,
+          problem?.message ?? purposeText(folder),
+          ...members.flatMap(memberLines),
+          ...strays.slice(0, MAX_SHOWN_STRAYS).map(stray => `not shared: ${stray}`),
+          ...(strays.length === 0
+            ? []
+            : [
+                `to share ${count(strays.length, 'item')} from outside your subfolder: p2pnode group folder move ${id}`
+              ])
+        ]
+  return [title, ...lines.map(line => `  ${line}`)].map(line => `${safe(line)}\n`).join('')
+}
+
+function memberLines(member: GroupFolder['members'][number]): string[] {
+  const { state, path, follow, problem } = member
+  const who = `${path === null ? '' : `${basename(path)}/ `}from ${peerName(member)}`
+  if (state !== 'joined') return [`${who}: ${state === 'left' ? 'has left' : 'was removed'}; the files stay`]
+  if (follow === null) return [`${who}: waiting${problem ? `: ${problem.message}` : ''}`]
+  if (follow.obstacle === 'unavailable' && follow.asOf === null && follow.pending === null)
+    return [`${who}: no files yet`]
+  const [first, ...details] = followDetails({ ...follow, extra: [] })
+  return [`${who}: ${first}`, ...details.map(line => `  ${line}`)]
+}

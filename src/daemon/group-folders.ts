@@ -1,0 +1,59 @@
+/**
+ * Wires group folders to the roster, the shares and the follows.
+ */
+import { GroupFolderFile } from '../adapters/files/common/group-folder-file.ts'
+import { Scanner } from '../adapters/files/index.ts'
+import { EnvelopeSeal } from '../adapters/libp2p/announce/envelope.ts'
+import { GROUP_SEALS, purposeOf } from '../adapters/libp2p/group/group-seals.ts'
+import type { NodeEvent } from '../node/api/api.ts'
+import type { Follows } from '../node/follow/follows.ts'
+import { GroupFolders } from '../node/group/group-folders.ts'
+import { Roster } from '../node/group/roster.ts'
+import { futureRealPath } from '../node/share/share-lookup.ts'
+import type { Feature } from './feature.ts'
+import type { Members } from './members.ts'
+import type { NodeContext } from './node-context.ts'
+import type { Transfer } from './transfer.ts'
+
+export function createGroupFolders(
+  context: NodeContext,
+  members: Members | undefined,
+  transfer: Transfer,
+  follows: Follows
+): Feature<'groupFolders'> {
+  const { self, nickname, group, options, privateKey, events, random, log } = context
+  const seal = new EnvelopeSeal(privateKey, purposeOf('folder'))
+  const scanner = new Scanner()
+  const folders = new GroupFolders({
+    self,
+    nickname,
+    membership: group,
+    roster: () => members?.records ?? new Roster(self),
+    seals: GROUP_SEALS,
+    seal: payload => seal.seal(payload),
+    store: new GroupFolderFile(context.inData('group-folders.json'), context),
+    shares: transfer.api.shares,
+    follows,
+    files: transfer.partFiles,
+    realPath: path => futureRealPath(path, scanner),
+    downloadsFolder: options.downloads,
+    dataFolder: context.dataFolder,
+    isTemporary: options.temporary === true,
+    random,
+    onChange: () => {
+      members?.publishFolders(folders.pointers())
+      events.emit({ type: 'group-folders:changed' })
+    },
+    onError: err => log.debug({ err }, 'group folders')
+  })
+  follows.groupFolderName = idOrPath => folders.nameOf(idOrPath)
+  const onEvent = ({ type }: NodeEvent): void => {
+    if (type === 'group:changed' || type === 'share:removed') folders.wake()
+  }
+  const load = async (signal: AbortSignal): Promise<void> => {
+    await folders.load()
+    members?.publishFolders(folders.pointers())
+    events.listen(onEvent, signal)
+  }
+  return { api: { groupFolders: folders }, services: { protocols: [{ start: load }], peers: [folders] } }
+}

@@ -1,0 +1,58 @@
+/**
+ * The group folders that the devices' records name. Each announcement is verified once.
+ */
+import { hash } from 'node:crypto'
+import type { PeerKey } from '../../base/ports.ts'
+import { decodeFolderAnnouncement } from '../../wire/members-message.ts'
+import type { AnnouncedFolder } from './folder-rules.ts'
+import type { GroupSeals } from './group-ports.ts'
+import type { RosterEntry } from './roster.ts'
+
+const ID_CHARS = 32
+
+export interface KnownFolder extends AnnouncedFolder {
+  /** The share of each device that has joined; empty if it adds nothing. */
+  shares: Map<PeerKey, string>
+}
+
+export class FolderAnnouncements {
+  readonly #seals: Pick<GroupSeals, 'open'>
+  readonly #onError: (error: unknown) => void
+  #opened = new Map<string, Promise<AnnouncedFolder | undefined>>()
+
+  constructor(seals: Pick<GroupSeals, 'open'>, onError: (error: unknown) => void) {
+    this.#seals = seals
+    this.#onError = onError
+  }
+
+  /** @throws if it is forged or malformed */
+  async open(envelope: Uint8Array): Promise<AnnouncedFolder> {
+    const opened = await this.#seals.open('folder', envelope)
+    if (opened === undefined) throw new Error('a group folder has no valid signature')
+    const { name, isInbox } = decodeFolderAnnouncement(opened.payload)
+    const id = hash('sha256', Buffer.concat([Buffer.from(opened.signer), opened.payload])).slice(0, ID_CHARS)
+    return { id, name, isInbox, creator: opened.signer, envelope }
+  }
+
+  /** By id. An invalid announcement is left out. */
+  async namedBy(devices: readonly RosterEntry[]): Promise<Map<string, KnownFolder>> {
+    const folders = new Map<string, KnownFolder>()
+    const used = new Map<string, Promise<AnnouncedFolder | undefined>>()
+    for (const { peer, record } of devices)
+      for (const { announcement, share } of record?.folders ?? []) {
+        const key = Buffer.from(announcement).toString('latin1')
+        const opening =
+          used.get(key) ??
+          this.#opened.get(key) ??
+          this.open(announcement).catch(error => void this.#onError(error))
+        used.set(key, opening)
+        const announced = await opening
+        if (announced === undefined) continue
+        const folder = folders.get(announced.id) ?? { ...announced, shares: new Map() }
+        folders.set(folder.id, folder)
+        folder.shares.set(peer, share)
+      }
+    this.#opened = used
+    return folders
+  }
+}

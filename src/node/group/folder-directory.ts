@@ -1,0 +1,112 @@
+/**
+ * A group folder on this disk: its directory, the subfolders of its devices, and what was saved outside this device's.
+ */
+import { basename, join, relative, resolve, sep } from 'node:path'
+import type { PeerKey } from '../../base/ports.ts'
+import { badInput, NodeError } from '../api/errors.ts'
+import type { MovedStrays } from '../api/group-folder-shapes.ts'
+import { numbered } from '../download/owners.ts'
+import { isInside } from '../share/share-refusals.ts'
+import type { GroupFolderPorts, SavedGroupFolder } from './folder-ports.ts'
+import { isSystemFile, nameKey, subfolderNames } from './folder-rules.ts'
+
+const MAX_STRAYS = 1_000
+
+export function subfolderOf({ path, subfolders }: SavedGroupFolder, peer: PeerKey): string | undefined {
+  const name = subfolders.find(each => each.peer === peer)?.name
+  return name === undefined ? undefined : join(path, name)
+}
+
+export class FolderDirectories {
+  readonly #ports: GroupFolderPorts
+
+  constructor(ports: GroupFolderPorts) {
+    this.#ports = ports
+  }
+
+  /**
+   * Only `output` can name an existing directory.
+   *
+   * @returns a real path
+   */
+  async placeFor(name: string, output: string | undefined): Promise<string> {
+    const { files, downloadsFolder, realPath } = this.#ports
+    const safe = files.safeName(name.replace(/^\.+/, '') || 'folder')
+    if (output !== undefined) {
+      const isParent = /[/\\]$/.test(output) || (await files.stat(output))?.isFolder === true
+      const isItself = !isParent || nameKey(basename(output)) === nameKey(safe)
+      return await realPath(isItself ? resolve(output) : join(output, safe))
+    }
+    let path = join(downloadsFolder, safe)
+    for (const names = numbered(path, files); (await files.lstat(path)) !== undefined; )
+      path = names.next().value
+    return await realPath(path)
+  }
+
+  /** @param others - the other joined folders. @throws NodeError unless this folder may own its whole directory */
+  async check(folder: SavedGroupFolder, others: readonly SavedGroupFolder[]): Promise<void> {
+    const { files, follows, realPath, dataFolder, downloadsFolder } = this.#ports
+    const { path } = folder
+    const overlaps = (other: string): boolean => isInside(other, path) || isInside(path, other)
+    const [data, downloads] = [await realPath(dataFolder), await realPath(downloadsFolder)]
+    if (isInside(path, data) || (isInside(data, path) && !isInside(downloads, path)))
+      throw badInput('output', `${path} overlaps the data folder of this node`, 'data-folder')
+    if ((await files.stat(path))?.isFolder === false)
+      throw badInput('output', `${path} is a file; choose another folder with -o`, 'not-a-folder')
+    await files.checkMounted(path)
+    const own = new Set(
+      follows.ofGroupFolders().flatMap(each => (each.groupFolder === folder.id ? each.id : []))
+    )
+    const used = others.filter(other => overlaps(other.path)).map(({ name }) => `the group folder ${name}`)
+    if (isInside(path, downloads)) used.push('the downloads folder')
+    for (const { id, name, path: other } of follows.list())
+      if (!own.has(id) && overlaps(await realPath(other))) used.push(`the followed folder ${name}`)
+    if (used.length === 0) return
+    const message = `${path} overlaps ${used[0]}; choose another folder with -o`
+    throw new NodeError({ code: 'conflict', reason: 'group-folder-place', message })
+  }
+
+  /** Another device never gets a directory that exists, because its files would be taken for that device's. */
+  async newSubfolder(folder: SavedGroupFolder, device: { peer: PeerKey; nickname: string }): Promise<string> {
+    const { files, self } = this.#ports
+    const existing = (await files.list(folder.path)).filter(
+      ({ isFolder }) => device.peer !== self || !isFolder
+    )
+    const taken = new Set([...folder.subfolders, ...existing].map(({ name }) => nameKey(name)))
+    return subfolderNames(device, files.safeName).find(name => !taken.has(nameKey(name))) as string
+  }
+
+  async hasFiles(path: string): Promise<boolean> {
+    return (await this.#ports.files.list(path)).some(({ name }) => !isSystemFile(name))
+  }
+
+  /** @param extra - the files in other devices' subfolders that are not theirs */
+  async strays(folder: SavedGroupFolder, extra: readonly string[]): Promise<string[]> {
+    const known = new Set(folder.subfolders.map(({ name }) => nameKey(name)))
+    const top = (await this.#ports.files.list(folder.path)).filter(({ name }) => !known.has(nameKey(name)))
+    return [...top.map(({ name }) => join(folder.path, name)).sort(), ...extra]
+      .filter(path => !relative(folder.path, path).split(sep).some(isSystemFile))
+      .slice(0, MAX_STRAYS)
+  }
+
+  async move(strays: readonly string[], into: string): Promise<MovedStrays> {
+    const { files } = this.#ports
+    const moved: MovedStrays['moved'] = []
+    for (const from of strays) {
+      let to = join(into, basename(from))
+      for (const names = numbered(to, files); (await files.lstat(to)) !== undefined; ) to = names.next().value
+      await this.#moveTree(from, to)
+      moved.push({ from, to })
+    }
+    return { moved }
+  }
+
+  /** File by file, because only a file can be moved without the risk of replacing another. */
+  async #moveTree(from: string, to: string): Promise<void> {
+    const { files } = this.#ports
+    if ((await files.lstat(from))?.isFolder !== true) return await files.move(from, to)
+    await files.openFolder(to)
+    for (const { name } of await files.list(from)) await this.#moveTree(join(from, name), join(to, name))
+    await files.removeEmptyFolder(from)
+  }
+}

@@ -1,0 +1,58 @@
+/**
+ * What group folders need from outside.
+ */
+import type { PeerKey, Random } from '../../base/ports.ts'
+import type { PartFiles } from '../download/download-ports.ts'
+import type { Follows } from '../follow/follows.ts'
+import type { Shares } from '../share/shares.ts'
+import type { AnnouncedFolder } from './folder-rules.ts'
+import type { GroupSeals } from './group-ports.ts'
+import type { Membership } from './membership.ts'
+import type { Roster } from './roster.ts'
+
+/** It stays after leaving, so that joining again continues in the same subfolders. */
+export interface SavedGroupFolder extends AnnouncedFolder {
+  group: string
+  path: string
+  isJoined: boolean
+  /** The id of this device's share. */
+  share?: string | undefined
+  /** Including this device's. A name never changes. */
+  subfolders: Array<{ peer: PeerKey; name: string }>
+}
+
+export interface GroupFolderPorts {
+  self: PeerKey
+  nickname: string
+  /** Undefined in the open network. */
+  membership: Pick<Membership, 'view' | 'isMember' | 'isRemoved'> | undefined
+  roster(): Pick<Roster, 'entries' | 'recordOf'>
+  seals: Pick<GroupSeals, 'open'>
+  /** Signs a `folder` statement with this node's key. */
+  seal(payload: Uint8Array): Promise<Uint8Array>
+  /** `save` is durable. */
+  store: { load(): Promise<SavedGroupFolder[]>; save(folders: readonly SavedGroupFolder[]): Promise<void> }
+  shares: Pick<Shares, 'share' | 'unshare' | 'hasId'>
+  follows: Pick<Follows, 'addMember' | 'removeMember' | 'ofGroupFolders' | 'list'>
+  files: Pick<
+    PartFiles,
+    | 'stat'
+    | 'lstat'
+    | 'list'
+    | 'move'
+    | 'safeName'
+    | 'numberedName'
+    | 'openFolder'
+    | 'checkMounted'
+    | 'removeEmptyFolder'
+  >
+  /** The path without symlinks, whether or not it exists. */
+  realPath(path: string): Promise<string>
+  downloadsFolder: string
+  dataFolder: string
+  isTemporary: boolean
+  random: Random
+  /** The pointers or the list have changed. */
+  onChange(): void
+  onError(error: unknown): void
+}

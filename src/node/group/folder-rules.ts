@@ -1,0 +1,64 @@
+/**
+ * Which subfolder a device gets in a group folder, and which folder a user means. Pure.
+ */
+import type { PeerKey } from '../../base/ports.ts'
+import type { FolderAnnouncement } from '../../wire/members-message.ts'
+import { listed, NodeError } from '../api/errors.ts'
+
+export interface AnnouncedFolder extends Omit<FolderAnnouncement, 'nonce'> {
+  /** A hash of the creator and the announcement. */
+  id: string
+  creator: PeerKey
+  envelope: Uint8Array
+}
+
+const MAX_SUBFOLDER_CHARS = 40
+const SHORT_ID_CHARS = 8
+/** What file managers leave in any folder. */
+const SYSTEM_FILES = /^(\.|thumbs\.db$|desktop\.ini$)/i
+
+/** Some file systems take two names with equal keys for one. */
+export function nameKey(name: string): string {
+  return name.normalize('NFKC').toLowerCase()
+}
+
+export function isSystemFile(name: string): boolean {
+  return SYSTEM_FILES.test(name)
+}
+
+/** The first choice is the device's name. Nothing in it hides the subfolder or changes how it is displayed. */
+export function* subfolderNames(
+  { peer, nickname }: { peer: PeerKey; nickname: string },
+  safeName: (name: string) => string
+): Generator<string, never> {
+  const visible = nickname.replace(/\p{C}/gu, '').replace(/^[.\s]+/, '')
+  const name = safeName([...visible].slice(0, MAX_SUBFOLDER_CHARS).join('') || 'member')
+  if (!isSystemFile(name)) yield name
+  const tagged = `${name}~${peer.slice(-4)}`
+  for (let number = 1; ; number++) yield number === 1 ? tagged : `${tagged} (${number})`
+}
+
+export function shortFolderId({ id }: { id: string }): string {
+  return id.slice(0, SHORT_ID_CHARS)
+}
+
+/** @throws NodeError `not-found`, or `conflict` if it could mean several */
+export function folderNamed<Folder extends { id: string; name: string }>(
+  text: string,
+  folders: readonly Folder[]
+): Folder {
+  const byId = folders.filter(({ id }) => text.length >= SHORT_ID_CHARS && id.startsWith(text))
+  const found = byId.length > 0 ? byId : folders.filter(({ name }) => nameKey(name) === nameKey(text.trim()))
+  if (found.length === 1) return found[0] as Folder
+  throw found.length === 0
+    ? new NodeError({
+        code: 'not-found',
+        reason: 'unknown-group-folder',
+        message: `there is no such group folder: ${text}; see: p2pnode group folder ls`
+      })
+    : new NodeError({
+        code: 'conflict',
+        reason: 'group-folder-name',
+        message: `several group folders are named ${text}; use the id of one: ${listed(found.map(shortFolderId))}`
+      })
+}

@@ -1,0 +1,408 @@
+/**
+ * Group folders: this device shares one subfolder of each, and follows the subfolders that the other devices' records point to.
+ */
+import { basename, dirname, join } from 'node:path'
+import type { PeerKey } from '../../base/ports.ts'
+import { type Problem, problemOf } from '../../base/reasons.ts'
+import {
+  encodeFolderAnnouncement,
+  type FolderPointer,
+  MAX_GROUP_FOLDERS,
+  NONCE_BYTES
+} from '../../wire/members-message.ts'
+import { badInput, NodeError, nodeStops } from '../api/errors.ts'
+import {
+  type GroupFolder,
+  type GroupFolderPlace,
+  type GroupFoldersApi,
+  groupFolderCreateSchema,
+  type MovedStrays
+} from '../api/group-folder-shapes.ts'
+import { temporaryNode } from '../temporary-node.ts'
+import { DelayedTask } from '../timing/delayed-task.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
+import { FolderAnnouncements, type KnownFolder } from './folder-announcements.ts'
+import { FolderDirectories, subfolderOf } from './folder-directory.ts'
+import type { GroupFolderPorts, SavedGroupFolder } from './folder-ports.ts'
+import { type AnnouncedFolder, folderNamed, nameKey } from './folder-rules.ts'
+
+const BATCH_MS = 50
+const RETRY_MS = 10_000
+
+type Member = GroupFolder['members'][number]
+
+export class GroupFolders implements GroupFoldersApi {
+  readonly #ports: GroupFolderPorts
+  readonly #announcements: FolderAnnouncements
+  readonly #directories: FolderDirectories
+  readonly #turns = new TaskLanes<'all'>(1)
+  readonly #syncing: DelayedTask
+  /** Of all groups. */
+  #saved: SavedGroupFolder[] = []
+  /** Why a device is not followed, by folder id and PeerId. */
+  #problems = new Map<string, Problem>()
+  #reported = ''
+  #isRunning = false
+
+  constructor(ports: GroupFolderPorts) {
+    this.#ports = ports
+    this.#announcements = new FolderAnnouncements(ports.seals, ports.onError)
+    this.#directories = new FolderDirectories(ports)
+    this.#syncing = new DelayedTask(() => this.#turns.run('all', () => this.#sync()), ports.onError)
+  }
+
+  /** Before this device's record is signed: one without pointers would say that it has left. */
+  async load(): Promise<void> {
+    this.#saved = await this.#ports.store.load()
+  }
+
+  /** After the shares have loaded. */
+  start(): void {
+    this.#isRunning = !this.#ports.isTemporary
+    this.wake()
+  }
+
+  async stop(): Promise<void> {
+    this.#isRunning = false
+    await this.#syncing.cancel()
+    await this.#turns.idle()
+  }
+
+  /** A record, a removal or a share may have changed. */
+  wake(): void {
+    if (this.#isRunning && this.#ports.membership !== undefined) this.#syncing.within(BATCH_MS)
+  }
+
+  /** For this device's record. */
+  pointers(): FolderPointer[] {
+    return this.#joined().map(({ envelope, share = '' }) => ({ announcement: envelope, share }))
+  }
+
+  /** The joined folder with this id or real path. */
+  nameOf(idOrPath: string): string | undefined {
+    return this.#joined().find(({ id, path }) => id === idOrPath || path === idOrPath)?.name
+  }
+
+  async list(): Promise<GroupFolder[]> {
+    const views = await Promise.all((await this.#known()).map(folder => this.#view(folder)))
+    return views.sort((a, b) => a.name.localeCompare(b.name) || a.id.localeCompare(b.id))
+  }
+
+  create(
+    typed: string,
+    options: GroupFolderPlace & { inbox?: boolean | undefined } = {}
+  ): Promise<GroupFolder> {
+    return this.#change(async () => {
+      const { seal, random } = this.#ports
+      const { data: name, error } = groupFolderCreateSchema.shape.name.safeParse(typed)
+      if (name === undefined)
+        throw badInput('name', `the name of a group folder: ${error.issues[0]?.message}`)
+      if ((await this.#known()).some(other => nameKey(other.name) === nameKey(name)))
+        throw new NodeError({
+          code: 'conflict',
+          reason: 'group-folder-name',
+          message: `the group already has a folder named ${name}; join it, or choose another name`
+        })
+      const payload = encodeFolderAnnouncement({
+        nonce: random.bytes(NONCE_BYTES),
+        name,
+        isInbox: options.inbox === true
+      })
+      return await this.#join(await this.#announcements.open(await seal(payload)), options)
+    })
+  }
+
+  join(named: string, options: GroupFolderPlace = {}): Promise<GroupFolder> {
+    return this.#change(async () => await this.#join(folderNamed(named, await this.#known()), options))
+  }
+
+  leave(named: string): Promise<GroupFolder> {
+    return this.#change(async () => {
+      const { shares } = this.#ports
+      const [saved, view] = await this.#joinedNamed(named)
+      if (saved.share !== undefined && shares.hasId(saved.share)) await shares.unshare(saved.share)
+      await this.#store({ ...saved, isJoined: false, share: undefined })
+      await this.#sync()
+      return view
+    }, true)
+  }
+
+  move(named: string, paths?: readonly string[]): Promise<MovedStrays> {
+    return this.#change(async () => {
+      const [, { name, own, strays }] = await this.#joinedNamed(named)
+      if (own === null)
+        throw new NodeError({
+          code: 'conflict',
+          message: `${name} is your inbox, so you have no subfolder in it`
+        })
+      const chosen = new Set<string>()
+      for (const given of paths ?? strays) {
+        const path = join(await this.#ports.realPath(dirname(given)), basename(given))
+        if (!strays.includes(path))
+          throw new NodeError({
+            code: 'not-found',
+            reason: 'path-missing',
+            message: `${given} is not one of the unshared files in ${name}; see: p2pnode group folder ls`
+          })
+        chosen.add(path)
+      }
+      const moved = await this.#directories.move([...chosen], own.path)
+      this.#ports.onChange()
+      return moved
+    })
+  }
+
+  /** @param isExit - a removed device may do it too */
+  #change<T>(work: () => Promise<T>, isExit = false): Promise<T> {
+    return this.#turns.run('all', async () => {
+      const group = this.#ports.membership?.view()
+      if (this.#ports.isTemporary) throw temporaryNode()
+      if (!this.#isRunning) throw nodeStops()
+      if (group === undefined || (group.isRemoved && !isExit))
+        throw new NodeError({
+          code: 'conflict',
+          reason: 'not-in-group',
+          message:
+            'this node is not a member of a group; first run p2pnode group create NAME, or p2pnode group join LINK'
+        })
+      return await work()
+    })
+  }
+
+  async #join(announced: AnnouncedFolder, { output, yes }: GroupFolderPlace): Promise<GroupFolder> {
+    const { self, nickname, shares, files } = this.#ports
+    const { id, name, isInbox, creator } = announced
+    const before = this.#saved.find(each => each.id === id)
+    const others = this.#joined().filter(each => each.id !== id)
+    if (others.length >= MAX_GROUP_FOLDERS)
+      throw badInput('name', `a device can join at most ${MAX_GROUP_FOLDERS} group folders; leave one first`)
+    const folder = await this.#placed(announced, before, output)
+    await this.#directories.check(folder, others)
+    const adds = !isInbox || creator !== self
+    if (adds && subfolderOf(folder, self) === undefined)
+      folder.subfolders.push({
+        peer: self,
+        name: await this.#directories.newSubfolder(folder, { peer: self, nickname })
+      })
+    const own = subfolderOf(folder, self)
+    if (own === undefined || (folder.share !== undefined && shares.hasId(folder.share))) {
+      await files.openFolder(folder.path)
+      await this.#store(folder)
+    } else {
+      if (yes !== true && (await this.#directories.hasFiles(own))) {
+        const audience = isInbox ? (this.#device(creator).nickname ?? creator) : 'the group'
+        const message = `${own} already contains files, which would be shared with ${audience}; add --yes to share them, or choose another folder with -o`
+        throw new NodeError({ code: 'conflict', reason: 'existing-files', message })
+      }
+      // After a crash, the next attempt finds the same directory.
+      await this.#store({ ...folder, isJoined: false, share: undefined })
+      await files.openFolder(own)
+      // With `includeReceived`, this returns a share that the subfolder already has, if the audience is the same.
+      const share = await shares.share(own, {
+        to: isInbox ? [creator] : 'all',
+        includeReceived: true,
+        called: files.safeName(name)
+      })
+      await this.#store({ ...folder, share: share.id }).catch(async error => {
+        await shares.unshare(share.id).catch(this.#ports.onError)
+        throw error
+      })
+    }
+    await this.#sync()
+    return await this.#view(folderNamed(id, await this.#known()))
+  }
+
+  /** Without `output`, a folder that was joined before returns to its directory. */
+  async #placed(
+    { id, name, isInbox, creator, envelope }: AnnouncedFolder,
+    before: SavedGroupFolder | undefined,
+    output: string | undefined
+  ): Promise<SavedGroupFolder> {
+    const { membership, follows } = this.#ports
+    // The follows outlast a damaged list of folders.
+    const followed = follows.ofGroupFolders().filter(({ groupFolder }) => groupFolder === id)
+    const earlier = before?.path ?? (followed[0] && dirname(followed[0].path))
+    const path =
+      (output === undefined ? earlier : undefined) ?? (await this.#directories.placeFor(name, output))
+    if (before?.isJoined && path !== before.path)
+      throw new NodeError({
+        code: 'conflict',
+        reason: 'group-folder-place',
+        message: `${name} is already joined in ${before.path}; to move it, leave it, move that directory, and join it with -o`
+      })
+    const subfolders =
+      before?.subfolders ?? followed.map(each => ({ peer: each.author, name: basename(each.path) }))
+    const group = membership?.view().id as string
+    return {
+      id,
+      name,
+      isInbox,
+      creator,
+      envelope,
+      group,
+      path,
+      isJoined: true,
+      share: before?.share,
+      subfolders: [...subfolders]
+    }
+  }
+
+  /** Makes the follows match the records. */
+  async #sync(): Promise<void> {
+    const { follows, shares, self, onError, onChange } = this.#ports
+    const problems = new Map<string, Problem>()
+    const known = await this.#known()
+    for (const follow of follows.ofGroupFolders()) {
+      const saved = this.#saved.find(({ id }) => id === follow.groupFolder)
+      const share = known.find(({ id }) => id === saved?.id)?.shares.get(follow.author)
+      const isOutdated =
+        this.#stateOf(follow.author, share) !== 'joined' || (share !== undefined && share !== follow.share)
+      if (saved?.isJoined === false || (this.#joined().some(each => each === saved) && isOutdated))
+        await follows.removeMember(follow.id).catch(onError)
+    }
+    for (const { id, isInbox, creator, shares: pointed } of known) {
+      const saved = this.#joined().find(each => each.id === id)
+      if (saved === undefined) continue
+      if (saved.share !== undefined && !shares.hasId(saved.share))
+        await this.#store({ ...saved, share: undefined }).catch(onError)
+      if (isInbox && creator !== self) continue
+      const followed = new Set(
+        follows.ofGroupFolders().flatMap(each => (each.groupFolder === id ? each.author : []))
+      )
+      for (const [peer, share] of pointed)
+        if (share !== '' && !followed.has(peer))
+          await this.#follow(id, peer, share).catch(error => problems.set(`${id} ${peer}`, problemOf(error)))
+    }
+    this.#problems = problems
+    if (problems.size > 0 && this.#isRunning) this.#syncing.within(RETRY_MS)
+    const members = known.map(({ id, shares }) => [id, ...shares])
+    const summary = JSON.stringify([
+      members,
+      [...problems],
+      this.#joined().map(({ id, share }) => [id, share])
+    ])
+    if (summary !== this.#reported) onChange()
+    this.#reported = summary
+  }
+
+  async #follow(id: string, peer: PeerKey, share: string): Promise<void> {
+    let folder = this.#saved.find(each => each.id === id) as SavedGroupFolder
+    if (subfolderOf(folder, peer) === undefined) {
+      const name = await this.#directories.newSubfolder(folder, {
+        peer,
+        nickname: this.#device(peer).nickname ?? ''
+      })
+      folder = { ...folder, subfolders: [...folder.subfolders, { peer, name }] }
+      await this.#store(folder)
+    }
+    const path = subfolderOf(folder, peer) as string
+    const name = `${folder.name} (${basename(path)})`
+    await this.#ports.follows.addMember({
+      groupFolder: id,
+      author: peer,
+      share,
+      name,
+      path,
+      restricted: folder.isInbox
+    })
+  }
+
+  /** A device whose record is unknown has not left. */
+  #stateOf(peer: PeerKey, share: string | undefined): Member['state'] {
+    const { membership, roster } = this.#ports
+    if (membership?.isRemoved(peer)) return 'removed'
+    const isUnknown = roster().recordOf(peer) === undefined || membership?.view().isRemoved
+    return share || isUnknown ? 'joined' : 'left'
+  }
+
+  /** A folder exists for as long as a member has joined it. */
+  async #known(): Promise<KnownFolder[]> {
+    const { roster, membership, self } = this.#ports
+    const others = roster()
+      .entries()
+      .filter(({ peer }) => peer !== self && membership?.isMember(peer))
+    const known = await this.#announcements.namedBy(others)
+    for (const folder of this.#joined())
+      if (!known.has(folder.id)) known.set(folder.id, { ...folder, shares: new Map() })
+    // Files that are handed in after the creator has gone would reach nobody.
+    return [...known.values()].filter(
+      ({ id, isInbox, creator, shares }) =>
+        !isInbox || creator === self || shares.has(creator) || this.nameOf(id) !== undefined
+    )
+  }
+
+  async #view({ id, name, isInbox, creator, shares }: KnownFolder): Promise<GroupFolder> {
+    const { self, follows } = this.#ports
+    const saved = this.#joined().find(each => each.id === id)
+    const followed = follows.list().filter(({ groupFolder }) => groupFolder === id)
+    const peers = new Set([
+      ...(saved?.subfolders ?? []).map(({ peer }) => peer),
+      ...shares.keys().filter(peer => shares.get(peer))
+    ])
+    const members = [...(isInbox && creator !== self ? [] : peers)]
+      .filter(peer => peer !== self)
+      .map((peer): Member => {
+        const problem = this.#problems.get(`${id} ${peer}`)
+        return {
+          ...this.#device(peer),
+          state: this.#stateOf(peer, shares.get(peer)),
+          path: (saved && subfolderOf(saved, peer)) ?? null,
+          follow: followed.find(({ author }) => author.peerId === peer) ?? null,
+          ...(problem && { problem })
+        }
+      })
+    const own = saved && subfolderOf(saved, self)
+    const share = saved?.share !== undefined && this.#ports.shares.hasId(saved.share) ? saved.share : null
+    const extra = followed.flatMap(({ extra = [] }) => extra)
+    const isClosed =
+      isInbox &&
+      creator !== self &&
+      this.#ports.roster().recordOf(creator) !== undefined &&
+      !shares.has(creator)
+    const problem: Problem | undefined = isClosed
+      ? {
+          reason: 'inbox-closed',
+          message: `the creator of ${name} has left it or is not a member, so nobody receives your files`
+        }
+      : own !== undefined && share === null
+        ? {
+            reason: 'own-subfolder-unshared',
+            message: `${own} is no longer shared; to share it again: p2pnode group folder join ${id.slice(0, 8)}`
+          }
+        : undefined
+    return {
+      id,
+      name,
+      isInbox,
+      creator: { ...this.#device(creator), isSelf: creator === self },
+      isJoined: saved !== undefined,
+      path: saved?.path ?? null,
+      own: own === undefined ? null : { path: own, share },
+      members,
+      strays: saved && own !== undefined ? await this.#directories.strays(saved, extra) : [],
+      ...(problem && { problem })
+    }
+  }
+
+  #device(peer: PeerKey): Pick<Member, 'peerId' | 'nickname'> {
+    const { self, nickname, roster } = this.#ports
+    return { peerId: peer, nickname: peer === self ? nickname : (roster().recordOf(peer)?.nickname ?? null) }
+  }
+
+  #joined(): SavedGroupFolder[] {
+    const id = this.#ports.membership?.view().id
+    return this.#saved.filter(({ group, isJoined }) => isJoined && group === id)
+  }
+
+  async #joinedNamed(named: string): Promise<[SavedGroupFolder, GroupFolder]> {
+    const saved = folderNamed(named, this.#joined())
+    return [saved, await this.#view(folderNamed(saved.id, await this.#known()))]
+  }
+
+  /** Takes effect once it is durable. @throws NodeError `disk` */
+  async #store(folder: SavedGroupFolder): Promise<void> {
+    const next = [...this.#saved.filter(({ id }) => id !== folder.id), folder]
+    await this.#ports.store.save(next)
+    this.#saved = next
+  }
+}

@@ -1,0 +1,195 @@
+import assert from 'node:assert/strict'
+import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { basename, dirname, join, relative } from 'node:path'
+import type { RunningNode } from '../../src/daemon.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { SendNodes } from './send-nodes.ts'
+
+const signal = new AbortController().signal
+
+async function family(net: SendNodes) {
+  const ana = await net.start('ana')
+  await ana.node.group.create('family')
+  const member = async (label: string, name = label) =>
+    await net.start(label, [], { name, dial: true, join: (await ana.node.group.invite(label)).link })
+  return { ana, member }
+}
+
+const folderOf = async ({ node }: RunningNode) =>
+  (await node.groupFolders.list())[0] ?? assert.fail('no folder')
+
+async function joins(member: RunningNode, options = {}) {
+  const { id } = await eventually(() => folderOf(member))
+  return await member.node.groupFolders.join(id, options)
+}
+
+async function save(folder: string | null | undefined, path: string, text = path): Promise<string> {
+  await mkdir(dirname(join(folder!, path)), { recursive: true })
+  await writeFile(join(folder!, path), text)
+  return join(folder!, path)
+}
+
+function holds(root: string | null, ...expected: string[]): Promise<void> {
+  return eventually(
+    async () => {
+      const entries = await readdir(root!, { recursive: true, withFileTypes: true })
+      const files = entries.flatMap(each =>
+        each.isFile() ? relative(root!, join(each.parentPath, each.name)).replaceAll('\\', '/') : []
+      )
+      assert.deepEqual(files.filter(path => !path.includes('.p2pnode-trash')).sort(), expected.sort())
+    },
+    { within: 30_000 }
+  )
+}
+
+describe('a group folder', function () {
+  this.timeout(90_000)
+
+  it('gives everyone the files of all, also a member who joins while their author is offline', async () => {
+    await using net = await SendNodes.create()
+    const { ana, member } = await family(net)
+    const ben = await member('ben')
+    const atAna = await ana.node.groupFolders.create('Holiday')
+    await save(atAna.own?.path, 'lake.jpg')
+    const offered = await eventually(() => folderOf(ben))
+    assert.deepEqual([offered.name, offered.isJoined, ben.node.follows.list()], ['Holiday', false, []])
+    const atBen = await ben.node.groupFolders.join('holiday')
+    await save(atBen.own?.path, 'day 1/hill.jpg')
+    const both = ['ana/lake.jpg', 'ben/day 1/hill.jpg']
+    for (const { path } of [atAna, atBen]) await holds(path, ...both)
+    await eventually(() => ana.node.shares().filter(({ files }) => files === 1).length === 2)
+    await assert.rejects(
+      ana.node.follows.remove(ana.node.follows.list()[0]!.id),
+      /part of the group folder Holiday/
+    )
+    await assert.rejects(ben.node.groupFolders.create('HOLIDAY'), { reason: 'group-folder-name' })
+
+    await ben.stop()
+    await holds((await joins(await member('carla'))).path, ...both)
+
+    const renamed = await net.start('ben', [], { name: 'benjamin', dial: true })
+    await save(atBen.own?.path, 'sea.jpg')
+    await holds(atAna.path, ...both, 'ben/sea.jpg')
+    assert.equal((await folderOf(renamed)).own?.path, atBen.own?.path)
+  })
+
+  it('keeps equal and hostile names apart, and moves what was saved in the wrong place', async () => {
+    await using net = await SendNodes.create()
+    const { ana, member } = await family(net)
+    const { path, own } = await ana.node.groupFolders.create('../Holiday')
+    assert.equal(basename(dirname(path!)), basename(ana.node.status().downloads))
+    await save(path, 'ben/mine.txt')
+    const others = [await member('twin', 'ANA'), await member('ben'), await member('dots', '..')]
+    for (const [i, each] of others.entries()) await save((await joins(each)).own?.path, `${i}.jpg`)
+    const [twin, ben] = others.map(({ peerId }) => peerId.slice(-4))
+    const theirs = [`ANA~${twin}/0.jpg`, `ben~${ben}/1.jpg`, 'member/2.jpg']
+    await holds(path, 'ben/mine.txt', ...theirs)
+
+    await save(own?.path, 'top.jpg', 'another')
+    await save(path, '.DS_Store')
+    const strays = [join(path!, 'ben'), await save(path, 'top.jpg'), await save(path, 'member/wrong.jpg')]
+    await eventually(async () => assert.deepEqual((await folderOf(ana)).strays, strays))
+    await assert.rejects(
+      ana.node.groupFolders.move('../Holiday', [join(path!, 'member/2.jpg')]),
+      /not one of/
+    )
+    await ana.node.groupFolders.move('../Holiday')
+    const moved = ['ben/mine.txt', 'top.jpg', 'top (2).jpg', 'wrong.jpg']
+    await holds(path, '.DS_Store', ...moved.map(each => `ana/${each}`), ...theirs)
+    await holds(join((await folderOf(others[1]!)).path!, 'ana'), ...moved)
+  })
+
+  it('keeps the files of a member who leaves, returns with an empty subfolder, or is removed', async () => {
+    await using net = await SendNodes.create()
+    const { ana, member } = await family(net)
+    const ben = await member('ben')
+    const { path } = await ana.node.groupFolders.create('Holiday')
+    const { own, path: atBen } = await joins(ben)
+    const isBen = (state: string) =>
+      eventually(async () => assert.equal((await folderOf(ana)).members[0]?.state, state))
+    await save(own?.path, 'one.jpg')
+    await save(own?.path, 'two.jpg')
+    await holds(path, 'ben/one.jpg', 'ben/two.jpg')
+    await ben.node.groupFolders.leave('Holiday')
+    await isBen('left')
+    await eventually(() => ana.node.follows.list().length === 0)
+    assert.deepEqual([ben.node.shares(), ben.node.follows.list()], [[], []])
+
+    await rm(join(own!.path, 'one.jpg'))
+    const moved = join(dirname(atBen!), 'Pictures')
+    await mkdir(moved)
+    await rename(atBen!, join(moved, 'Holiday'))
+    await assert.rejects(joins(ben, { output: moved }), { reason: 'existing-files' })
+    const again = await joins(ben, { output: moved, yes: true })
+    await save(again.own?.path, 'three.jpg')
+    await holds(path, 'ben/one.jpg', 'ben/two.jpg', 'ben/three.jpg')
+
+    await ben.node.unshare(again.own!.path)
+    assert.equal((await folderOf(ben)).problem?.reason, 'own-subfolder-unshared')
+    await joins(ben, { yes: true })
+    await save(again.own?.path, 'two.jpg', 'edited')
+    await eventually(async () => (await readFile(join(path!, 'ben/two.jpg'), 'utf8')) === 'edited', {
+      within: 30_000
+    })
+
+    await rm(join(again.own!.path, 'three.jpg'))
+    await holds(path, 'ben/one.jpg', 'ben/two.jpg')
+
+    await ana.node.group.remove('ben')
+    await isBen('removed')
+    await eventually(() => ana.node.follows.list().length === 0)
+    await holds(path, 'ben/one.jpg', 'ben/two.jpg')
+  })
+
+  it('owns its directory, and needs an id if two have its name', async () => {
+    await using net = await SendNodes.create()
+    const { ana, member } = await family(net)
+    const ben = await member('ben')
+    await ben.stop()
+    const first = await ana.node.groupFolders.create('Holiday')
+    await ana.stop()
+    const alone = await net.start('ben')
+    const second = await alone.node.groupFolders.create('Holiday')
+    await save(second.own?.path, 'hill.jpg')
+    const back = await net.start('ana', [alone])
+    await eventually(async () => (await back.node.groupFolders.list()).length === 2)
+    await assert.rejects(back.node.groupFolders.join('Holiday'), /several group folders .* id/)
+    const inside = { output: first.path! }
+    await assert.rejects(back.node.groupFolders.join(second.id, inside), { reason: 'group-folder-place' })
+    const fetched = await eventually(async () =>
+      (await Array.fromAsync(back.node.get({ target: `${alone.peerId}/Holiday` }, { signal }))).at(-1)
+    )
+    assert.equal(fetched?.path, `${first.path} (2)`)
+    const { path } = await back.node.groupFolders.join(second.id.slice(0, 8))
+    assert.equal(path, `${first.path} (3)`)
+    await holds(path, 'ben/hill.jpg')
+    await holds(first.path)
+  })
+
+  it('as an inbox, reaches only its creator', async () => {
+    await using net = await SendNodes.create()
+    const { ana, member } = await family(net)
+    const [ben, carla] = [await member('ben'), await member('carla')]
+    const inbox = await ana.node.groupFolders.create('Homework', { inbox: true })
+    const [atBen, atCarla] = [await joins(ben), await joins(carla)]
+    const essay = await save(atBen.own?.path, 'essay.txt')
+    await save(atCarla.own?.path, 'poem.txt')
+    await holds(inbox.path, 'ben/essay.txt', 'carla/poem.txt')
+    assert.deepEqual([inbox.own, (await folderOf(carla)).members, carla.node.follows.list()], [null, [], []])
+    assert.deepEqual(ana.node.shares(), [])
+    const { link } = await ben.node.link(essay)
+    await assert.rejects(Array.fromAsync(carla.node.get({ target: link, timeoutMs: 2_000 }, { signal })))
+    for (const name of ['ana', 'ben'])
+      assert.deepEqual(await Array.fromAsync(carla.node.browse(name, { signal })), [])
+    await holds(atCarla.path, 'carla/poem.txt')
+    await ana.node.groupFolders.leave('Homework')
+    await eventually(async () => assert.equal((await folderOf(ben)).problem?.reason, 'inbox-closed'))
+  })
+
+  it('needs a group', async () => {
+    await using net = await SendNodes.create()
+    const { node } = await net.start('ana')
+    assert.deepEqual(await node.groupFolders.list(), [])
+    await assert.rejects(node.groupFolders.create('Holiday'), { reason: 'not-in-group' })
+  })
+})
