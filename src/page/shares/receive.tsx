@@ -26,6 +26,7 @@ interface Receiving {
 
 function withEvent(now: Receiving, event: EventOf<'POST /receives'>): Receiving {
   if (event.type === 'ready') return { ...now, ready: event }
+  if (event.type === 'expired') return now
   const running = now.running.filter(({ name }) => name !== event.name)
   if (event.type === 'progress')
     return { ...now, running: [...running, event].sort((a, b) => a.name.localeCompare(b.name)) }
