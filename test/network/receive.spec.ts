@@ -10,6 +10,7 @@ import type { ReceiveEvent } from '../../src/node/api/api.ts'
 import { MAX_CONCURRENT_UPLOADS } from '../../src/node/receive/receives.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
+import { SkippingClock } from '../support/manual-clock.ts'
 import { requires } from '../support/platform.ts'
 import { beginUpload, resultOf, upload, uploadUrl } from '../support/uploads.ts'
 import { SendNodes } from './send-nodes.ts'
@@ -125,6 +126,34 @@ describe('receiving from a browser', () => {
     assert.deepEqual(await next('refused'), { type: 'refused', name: 'film.mp4', message })
     assert.deepEqual(await resultOf(target), { failure: 'broken' })
     assert.deepEqual(await readdir(folder), [])
+  })
+
+  it('accepts no new upload after its address expires, and ends when the running one is saved', async () => {
+    const clock = new SkippingClock()
+    const bob = await nodes.start('bob', [], { clock })
+    await assert.rejects(Array.fromAsync(bob.node.receive({ expiresInMs: 0 }, never)), /expiresInMs/)
+    const events = bob.node.receive({ folder, expiresInMs: 60_000 }, never)
+    const { url, expiresAt } = (await events[Symbol.asyncIterator]().next()).value
+    assert.ok(expiresAt > clock.now() && expiresAt <= clock.now() + 60_000)
+    const running = beginUpload(uploadUrl(url, 'film.mp4'), 12)
+    await hasFiles(1)
+    await clock.skip(0, 60_000)
+    assert.deepEqual(await upload(url, 'late.jpg', 'x'), { failure: 'expired' })
+    running.end('!')
+    const types = (await Array.fromAsync(events)).map(({ type }) => type)
+    assert.deepEqual(types.slice(-2), ['received', 'expired'])
+    assert.deepEqual(await readdir(folder), ['film.mp4'])
+    await assert.rejects(fetch(url))
+  })
+
+  it("publishes uploads into this device's subfolder of a group folder", async () => {
+    await ann.node.group.create('family')
+    const ben = await nodes.start('ben', [], { dial: true, join: (await ann.node.group.invite('ben')).link })
+    const { id, own } = await ann.node.groupFolders.create('Holiday')
+    const { path } = await eventually(() => ben.node.groupFolders.join(id))
+    await upload((await receive(own?.path)).url, 'lake.jpg', 'a lake')
+    const arrived = (): Promise<string> => readFile(join(path!, 'ann', 'lake.jpg'), 'utf8')
+    assert.equal(await eventually(arrived, { within: 30_000 }), 'a lake')
   })
 
   it('bounds concurrent uploads, and deletes them when the node stops', async () => {

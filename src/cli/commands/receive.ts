@@ -70,7 +70,7 @@ async function follow(
       else if (event.type === 'progress') {
         unfinished.add(event.name)
         progress.show({ name: event.name, size: event.size, bytesDone: event.bytes, state: 'downloading' })
-      } else {
+      } else if (event.type !== 'expired') {
         unfinished.delete(event.name)
         progress.stop()
         if (event.type === 'refused') {

@@ -6,17 +6,33 @@ import * as z from 'zod'
 import { reasonSchema } from './reason-shapes.ts'
 import { absolutePath } from './requests.ts'
 
+const WEEK_MS = 7 * 24 * 60 * 60 * 1_000
+
 export const receiveBodySchema = z.strictObject({
   folder: absolutePath.optional().meta({
     description: 'where the files are saved; the downloads folder by default',
     examples: ['/home/ana/Pictures']
-  })
+  }),
+  expiresInMs: z
+    .int()
+    .min(1)
+    .max(WEEK_MS)
+    .optional()
+    .meta({
+      description: 'after this time, no new upload is accepted; by default the address does not expire',
+      examples: [900_000]
+    })
 })
 export type ReceiveRequest = z.infer<typeof receiveBodySchema>
 
 /** All events of one upload have the same `name`. `path` ends in a numbered name when that one was taken. */
 export const receiveEventSchema = z.discriminatedUnion('type', [
-  z.object({ type: z.literal('ready'), url: z.string(), folder: z.string() }),
+  z.object({
+    type: z.literal('ready'),
+    url: z.string(),
+    folder: z.string(),
+    expiresAt: z.number().optional()
+  }),
   z.object({ type: z.literal('progress'), name: z.string(), bytes: z.number(), size: z.number().nullable() }),
   z.object({ type: z.literal('received'), name: z.string(), path: z.string(), size: z.number() }),
   z.object({
@@ -24,6 +40,8 @@ export const receiveEventSchema = z.discriminatedUnion('type', [
     name: z.string(),
     message: z.string(),
     reason: reasonSchema.optional()
-  })
+  }),
+  /** The last event: the address has expired, and its uploads have ended. */
+  z.object({ type: z.literal('expired') })
 ])
 export type ReceiveEvent = z.infer<typeof receiveEventSchema>

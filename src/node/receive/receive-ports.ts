@@ -9,6 +9,8 @@ export interface WebInbox {
   nickname: string
   /** Aborts when the inbox closes. Bodies that are still arriving must fail then. */
   signal: AbortSignal
+  /** Milliseconds until no new upload is accepted. Infinity when the address does not expire. */
+  remainingMs(): number
   /** `path` is any text, and is taken as a file name. @returns the name under which it was saved */
   save(file: FileToAdd): Promise<string>
 }

@@ -8,11 +8,13 @@ import type { Clock } from '../../base/ports.ts'
 import { problemOf } from '../../base/reasons.ts'
 import type { FileToAdd, ReceiveEvent, ReceiveRequest } from '../api/api.ts'
 import { badInput, NodeError, nodeStops } from '../api/errors.ts'
+import { receiveBodySchema } from '../api/receive-shapes.ts'
 import { futureRealPath } from '../share/share-lookup.ts'
 import type { ShareScanner } from '../share/share-ports.ts'
 import { isInside } from '../share/share-refusals.ts'
 import type { Shares } from '../share/shares.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
+import { timersOf } from '../timing/timers.ts'
 import type { InboxListener, ReceivedFiles } from './receive-ports.ts'
 
 /** Each has its own listener. */
@@ -22,6 +24,7 @@ export const MAX_CONCURRENT_UPLOADS = 8
 /** Per inbox, failed ones included. It also bounds the events that wait for a slow consumer. */
 const MAX_UPLOADS = 20_000
 const PROGRESS_MS = 200
+const EXPIRY_CHECK_MS = 1_000
 
 export interface ReceivesPorts {
   nickname: string
@@ -55,20 +58,24 @@ export class Receives {
     await Promise.all([...this.#open].map(inbox => inbox.closed))
   }
 
-  /** Runs until `signal` aborts, and throws its reason. @throws NodeError `bad-input`, `disk`, `busy`, `stopping` */
+  /** Runs until the address expires, or throws the reason of `signal`. @throws NodeError `bad-input`, `disk`, `busy`, `stopping` */
   async *receive(request: ReceiveRequest, options: { signal: AbortSignal }): AsyncGenerator<ReceiveEvent> {
     const ended = new AbortController()
     const signal = AbortSignal.any([options.signal, this.#stopping.signal, ended.signal])
     signal.throwIfAborted()
+    const { expiresInMs } = request
+    const issue = receiveBodySchema.shape.expiresInMs.safeParse(expiresInMs).error?.issues[0]
+    if (issue !== undefined) throw badInput('expiresInMs', `expiresInMs: ${issue.message}`)
     const folder = await this.#prepare(request.folder ?? this.#ports.downloads)
     signal.throwIfAborted()
     if (this.#open.size >= MAX_INBOXES)
       throw new NodeError({ code: 'busy', message: `${MAX_INBOXES} upload pages are open; close one first` })
-    const inbox = new Inbox(this.#ports, folder, signal)
+    const expiresAt = expiresInMs && this.#ports.clock.now() + expiresInMs
+    const inbox = new Inbox(this.#ports, folder, signal, expiresAt)
     this.#open.add(inbox)
     void inbox.closed.then(() => this.#open.delete(inbox))
     try {
-      yield { type: 'ready', url: await inbox.url, folder }
+      yield { type: 'ready', url: await inbox.url, folder, ...(expiresAt !== undefined && { expiresAt }) }
       yield* inbox.events()
     } finally {
       ended.abort()
@@ -97,7 +104,7 @@ export class Receives {
   }
 }
 
-/** One upload page. It closes when `signal` aborts, whether or not its events are being read. */
+/** One upload page. It closes when `signal` aborts or it has expired, whether or not its events are being read. */
 class Inbox {
   readonly url: Promise<string>
   /** Never rejects. */
@@ -109,26 +116,41 @@ class Inbox {
   /** The latest unread event of each upload, by its number. */
   readonly #unread = new Map<number, ReceiveEvent>()
   readonly #changes = new ChangeSignal()
+  readonly #expired = new AbortController()
+  readonly #expiresAt: number
   #count = 0
+  #isClosed = false
 
-  constructor(ports: ReceivesPorts, folder: string, signal: AbortSignal) {
+  constructor(ports: ReceivesPorts, folder: string, signal: AbortSignal, expiresAt = Infinity) {
+    this.#expiresAt = expiresAt
     this.#ports = ports
     this.#folder = folder
     this.#signal = signal
-    const opening = ports.listener.open({ nickname: ports.nickname, signal, save: file => this.#save(file) })
+    const opening = ports.listener.open({
+      nickname: ports.nickname,
+      signal,
+      remainingMs: () => this.#remainingMs(),
+      save: file => this.#save(file)
+    })
     this.url = opening.then(({ url }) => url)
-    this.closed = this.#closeOnAbort(opening).catch(ports.onError)
+    this.closed = this.#closeAtEnd(opening)
+      .catch(ports.onError)
+      .then(() => {
+        this.#isClosed = true
+        this.#changes.notify()
+      })
   }
 
   async *events(): AsyncGenerator<ReceiveEvent> {
-    while (!this.#signal.aborted) {
+    while (!this.#signal.aborted && !this.#isClosed) {
       const seen = this.#changes.count
       yield* this.#takeUnread()
       await this.#changes.after(seen, this.#signal)
     }
     await this.closed
     yield* this.#takeUnread()
-    throw this.#signal.reason
+    this.#signal.throwIfAborted()
+    yield { type: 'expired' }
   }
 
   *#takeUnread(): Generator<ReceiveEvent> {
@@ -138,9 +160,19 @@ class Inbox {
     }
   }
 
-  async #closeOnAbort(opening: Promise<AsyncDisposable>): Promise<void> {
+  /** By the time of day, which unlike a timer advances while the computer sleeps. */
+  #remainingMs(): number {
+    const remaining = this.#expiresAt - this.#ports.clock.now()
+    if (remaining <= 0) this.#expired.abort()
+    return this.#expired.signal.aborted ? 0 : remaining
+  }
+
+  async #closeAtEnd(opening: Promise<AsyncDisposable>): Promise<void> {
     await using _listener = await opening
-    if (!this.#signal.aborted) await once(this.#signal, 'abort')
+    const end = AbortSignal.any([this.#signal, this.#expired.signal])
+    const cancel = timersOf(this.#ports.clock).every(EXPIRY_CHECK_MS, () => this.#remainingMs())
+    if (!end.aborted) await once(end, 'abort')
+    cancel()
     await Promise.allSettled(this.#uploads)
   }
 

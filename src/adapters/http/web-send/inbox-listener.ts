@@ -24,6 +24,7 @@ const STATUS: Record<UploadFailure, number> = {
   name: 400,
   broken: 400,
   limit: 403,
+  expired: 410,
   busy: 429,
   disk: 500,
   stopped: 503,
@@ -45,7 +46,11 @@ function addRoutes(app: FastifyInstance, inbox: WebInbox): void {
   app.addHook('onRequest', async (_, reply) => void reply.header('cache-control', 'no-store'))
   app.get('/:path', (request, reply) => {
     reply.header('content-security-policy', UPLOAD_POLICY).type('text/html; charset=utf-8')
-    return uploadPage(inbox.nickname, languageOf(request.headers['accept-language'] ?? ''))
+    return uploadPage(
+      inbox.nickname,
+      languageOf(request.headers['accept-language'] ?? ''),
+      inbox.remainingMs()
+    )
   })
   app.route<{ Params: { id: string }; Querystring: { name?: unknown } }>({
     method: ['PUT', 'GET'],
@@ -62,6 +67,7 @@ function addRoutes(app: FastifyInstance, inbox: WebInbox): void {
 
 async function save(inbox: WebInbox, name: unknown, request: IncomingMessage): Promise<Result> {
   if (typeof name !== 'string' || name === '' || name.length > MAX_NAME_LENGTH) return { failure: 'name' }
+  if (inbox.remainingMs() === 0) return { failure: 'expired' }
   const length = request.headers['content-length']
   const size = length === undefined ? undefined : Number(length)
   try {

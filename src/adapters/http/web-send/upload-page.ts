@@ -22,11 +22,21 @@ const ENGLISH = {
   name: 'Not saved: the name is empty or too long.',
   broken: 'Not saved: the upload was interrupted.',
   stopped: 'Not saved: the computer has stopped receiving.',
+  expired: 'Not saved: this address has expired. Ask for a new one.',
   lost: 'Not confirmed: the computer has stopped receiving, or the connection was lost.'
 }
 
 /** Why an upload failed. The phone gets no message of the node, which would name local paths. */
-export type UploadFailure = 'full' | 'unmounted' | 'disk' | 'busy' | 'limit' | 'name' | 'broken' | 'stopped'
+export type UploadFailure =
+  | 'full'
+  | 'unmounted'
+  | 'disk'
+  | 'busy'
+  | 'limit'
+  | 'name'
+  | 'broken'
+  | 'stopped'
+  | 'expired'
 
 const WORDS: Record<Language, typeof ENGLISH> = {
   en: ENGLISH,
@@ -49,6 +59,7 @@ const WORDS: Record<Language, typeof ENGLISH> = {
     name: 'No se guardó: el nombre está vacío o es demasiado largo.',
     broken: 'No se guardó: el envío se interrumpió.',
     stopped: 'No se guardó: el ordenador dejó de recibir.',
+    expired: 'No se guardó: esta dirección ha caducado. Pide una nueva.',
     lost: 'Sin confirmar: el ordenador dejó de recibir o se perdió la conexión.'
   }
 }
@@ -76,6 +87,7 @@ const [picker, choose, text, list] = ['picker', 'choose', 'text', 'uploads'].map
 const words = JSON.parse(list.dataset.words)
 const STALLED_MS = 75000
 let queue = Promise.resolve()
+const expiresAt = Date.now() + Number(list.dataset.remaining)
 let unfinished = 0
 
 choose.onclick = () => picker.click()
@@ -117,7 +129,7 @@ function rowOf(file, name, onSaved) {
     queue = queue.then(async () => {
       const result = await upload(file, name, onProgress)
       unfinished--
-      if (result.name === undefined) return show(words[result.failure] || words.lost, 'failed')
+      if (result.name === undefined) return show(words[result.failure] || (Date.now() < expiresAt ? words.lost : words.expired), 'failed')
       show('✓ ' + (result.name === name ? words.saved : words.savedAs + ' ' + result.name), 'saved')
       if (onSaved) onSaved()
     })
@@ -158,13 +170,13 @@ function request(method, url, body, onProgress) {
 
 export const UPLOAD_POLICY = policyFor(STYLE, SCRIPT)
 
-export function uploadPage(nickname: string, language: Language): string {
+export function uploadPage(nickname: string, language: Language, remainingMs: number): string {
   const words = WORDS[language]
   const body = `<h1>${words.title} <bdi>${asText(nickname)}</bdi></h1>
 <noscript><p>${words.needsScript}</p></noscript>
 <input id="picker" type="file" multiple hidden>
 <button id="choose" class="button">${words.choose}</button>
-<ul id="uploads" data-words="${asText(JSON.stringify(words))}"></ul>
+<ul id="uploads" data-remaining="${remainingMs}" data-words="${asText(JSON.stringify(words))}"></ul>
 <form>
 <label for="text">${words.text}</label>
 <textarea id="text" rows="3" required></textarea>
