@@ -3,6 +3,7 @@ import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promise
 import { basename, dirname, join, relative } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { MAX_GROUP_FOLDERS } from '../../src/wire/members-message.ts'
 import { SendNodes } from './send-nodes.ts'
 
 const signal = new AbortController().signal
@@ -184,6 +185,16 @@ describe('a group folder', function () {
     await holds(atCarla.path, 'carla/poem.txt')
     await ana.node.groupFolders.leave('Homework')
     await eventually(async () => assert.equal((await folderOf(ben)).problem?.reason, 'inbox-closed'))
+  })
+
+  it('can have the longest name, as often as the limit allows', async () => {
+    await using net = await SendNodes.create()
+    const { ana, member } = await family(net)
+    const create = (i: number) => ana.node.groupFolders.create(`${'夏'.repeat(62)}${i}`, { inbox: true })
+    for (let i = 0; i < MAX_GROUP_FOLDERS; i++) await create(i)
+    await assert.rejects(create(99), /at most 32 group folders/)
+    const { node } = await member('ben')
+    await eventually(async () => (await node.groupFolders.list()).length === MAX_GROUP_FOLDERS)
   })
 
   it('needs a group', async () => {

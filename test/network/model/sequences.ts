@@ -9,12 +9,13 @@ import { whyNoDisks } from '../torture-disk.ts'
 import { AccessSteps, AUDIENCES } from './access-steps.ts'
 import { FaultSteps, RECORDS, whyNoLocks } from './fault-steps.ts'
 import { FEED_FOLDERS, FEED_PATHS, FEEDS, FollowSteps } from './follow-steps.ts'
+import { CONTRIBUTORS, GroupFolderSteps, KINDS } from './group-folder-steps.ts'
 import { FILE, FOLDERS, Model, Steps } from './steps.ts'
 import { contents, paths, trees } from './trees.ts'
 import { AUTHOR, HOLDERS, RECEIVER, World } from './world.ts'
 
 type AllSteps = Omit<
-  Steps & AccessSteps & FollowSteps & FaultSteps,
+  Steps & AccessSteps & FollowSteps & FaultSteps & GroupFolderSteps,
   'assertNothingLost' | 'assertNothingExposed' | 'restore'
 >
 type Name = keyof AllSteps
@@ -24,6 +25,7 @@ interface Run {
   access: AccessSteps
   follows: FollowSteps
   faults: FaultSteps
+  folders: GroupFolderSteps
   counts: Map<string, number>
 }
 
@@ -47,9 +49,9 @@ function command<N extends Name>(name: N, ...values: Arbitraries<Parameters<AllS
   const arbitrary = fc.tuple(...(values as fc.Arbitrary<unknown>[])).map(
     (args): fc.AsyncCommand<Model, Run> => ({
       check: ({ puts }) => puts.size > 0 || (name !== 'drop' && name !== 'corrupt'),
-      async run(_model, { steps, access, follows, faults, counts }) {
+      async run(_model, { steps, access, follows, faults, folders, counts }) {
         debug('%s %j', name, args)
-        const owner = [steps, access, follows, faults].find(each => name in each)!
+        const owner = [steps, access, follows, faults, folders].find(each => name in each)!
         await Reflect.apply(Reflect.get(owner, name) as () => Promise<void>, owner, args)
         steps.assertNothingLost()
         await access.assertNothingExposed()
@@ -88,6 +90,20 @@ const FOLLOW_COMMANDS = [
     fc.nat(400)
   ),
   command('catchUp', changes)
+]
+const kind = fc.constantFrom(...KINDS)
+const contributor = fc.constantFrom(...CONTRIBUTORS)
+const GROUP_COMMANDS = [
+  command('expel', feed),
+  command(
+    'contribute',
+    kind,
+    contributor,
+    fc.integer({ min: 100, max: 600_000 }),
+    fc.constantFrom(null, 'kill', 'stop'),
+    fc.boolean()
+  ),
+  command('leaveFolder', kind, contributor)
 ]
 const party = fc.constantFrom(AUTHOR, ...HOLDERS)
 const locked = fc.constantFrom('file', 'folder')
@@ -145,7 +161,7 @@ export async function runSequence(
   const kinds = [
     ...(onlyFollows ? [] : COMMANDS),
     ...FOLLOW_COMMANDS,
-    ...(isGroup ? [command('expel', feed)] : []),
+    ...(isGroup ? GROUP_COMMANDS : []),
     ...(withFaults ? FAULT_COMMANDS : [])
   ].flatMap(({ name, arbitrary }) => (unavailable.has(name) ? [] : [arbitrary]))
   const sequences = fc
@@ -169,8 +185,17 @@ export async function runSequence(
     await steps.put(FOLDERS[0]!, false)
     const follows = new FollowSteps(model, world)
     const faults = new FaultSteps(model, world, follows)
+    const folders = new GroupFolderSteps(model, world)
+    const addToBoth = async (member: number): Promise<void> => {
+      for (const kind of isGroup ? KINDS : []) await folders.contribute(kind, member, 1_000, null, false)
+    }
+    await addToBoth(RECEIVER)
     await follows.editCopy('public', 0, 'write')
-    await fc.asyncModelRun(() => ({ model, real: { steps, access, follows, faults, counts } }), commands)
+    await fc.asyncModelRun(
+      () => ({ model, real: { steps, access, follows, faults, folders, counts } }),
+      commands
+    )
+    await addToBoth(HOLDERS[0]!)
     await follows.publish('public', [
       { verb: 'rename', which: 0, path: 'b.txt', content: { seed: 0, size: 0 } }
     ])

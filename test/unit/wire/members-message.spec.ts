@@ -4,13 +4,16 @@ import { WireError } from '../../../src/wire/errors.ts'
 import { formatInvitation, parseInvitation } from '../../../src/wire/group-message.ts'
 import {
   decodeDeviceRecord,
+  decodeFolderAnnouncement,
   decodeInternetOption,
   decodeMembersMessage,
   encodeDeviceRecord,
+  encodeFolderAnnouncement,
   encodeInternetOption,
   encodeMembersMessage,
   MAX_DEVICE_RECORDS,
-  MAX_DEVICE_STATES
+  MAX_DEVICE_STATES,
+  MAX_GROUP_FOLDERS
 } from '../../../src/wire/members-message.ts'
 import { PEER } from '../../support/api-samples.ts'
 
@@ -34,15 +37,23 @@ describe('the messages about members', () => {
       nickname: 'ñu',
       ticket,
       addresses: ['/ip4/11.1.0.1/tcp/1'],
-      dhtKey: 'ab'.repeat(32)
+      dhtKey: 'ab'.repeat(32),
+      folders: Array(MAX_GROUP_FOLDERS).fill({ announcement: bytes(512), share: '01234567' })
     }
     assert.deepEqual(decodeDeviceRecord(encodeDeviceRecord(record)), record)
+    const folder = { nonce: bytes(16), name: '夏'.repeat(64), isInbox: true }
+    assert.deepEqual(decodeFolderAnnouncement(encodeFolderAnnouncement(folder)), folder)
   })
 
   it('fail only with a WireError, whatever the bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), input => {
-        for (const decode of [decodeMembersMessage, decodeInternetOption, decodeDeviceRecord])
+        for (const decode of [
+          decodeMembersMessage,
+          decodeInternetOption,
+          decodeDeviceRecord,
+          decodeFolderAnnouncement
+        ])
           try {
             decode(input)
           } catch (error) {

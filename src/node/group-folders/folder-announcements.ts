@@ -4,9 +4,9 @@
 import { hash } from 'node:crypto'
 import type { PeerKey } from '../../base/ports.ts'
 import { decodeFolderAnnouncement } from '../../wire/members-message.ts'
+import type { GroupSeals } from '../group/group-ports.ts'
+import type { RosterEntry } from '../group/roster.ts'
 import type { AnnouncedFolder } from './folder-rules.ts'
-import type { GroupSeals } from './group-ports.ts'
-import type { RosterEntry } from './roster.ts'
 
 const ID_CHARS = 32
 

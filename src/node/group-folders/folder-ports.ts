@@ -4,11 +4,11 @@
 import type { PeerKey, Random } from '../../base/ports.ts'
 import type { PartFiles } from '../download/download-ports.ts'
 import type { Follows } from '../follow/follows.ts'
+import type { GroupSeals } from '../group/group-ports.ts'
+import type { Membership } from '../group/membership.ts'
+import type { Roster } from '../group/roster.ts'
 import type { Shares } from '../share/shares.ts'
 import type { AnnouncedFolder } from './folder-rules.ts'
-import type { GroupSeals } from './group-ports.ts'
-import type { Membership } from './membership.ts'
-import type { Roster } from './roster.ts'
 
 /** It stays after leaving, so that joining again continues in the same subfolders. */
 export interface SavedGroupFolder extends AnnouncedFolder {

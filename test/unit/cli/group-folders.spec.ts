@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict'
+import { aFollow } from '../../support/api-samples.ts'
+import { startCliNode } from '../../support/cli-node.ts'
+import { fakeGroupFolders } from '../../support/fake-group.ts'
+import { FakeNode } from '../../support/fake-node.ts'
+
+describe('group folder ls', () => {
+  it("shows each member's state, the strays and their remedy, and prints names as text", async () => {
+    const folder = await fakeGroupFolders.join('Holiday')
+    const member = (nickname: string, given: object) =>
+      ({
+        peerId: 'peer',
+        nickname,
+        state: 'joined',
+        path: `/downloads/Holiday/${nickname}`,
+        follow: null,
+        ...given
+      }) as const
+    const members = [
+      member('ben', {
+        follow: aFollow({ state: 'waiting', obstacle: 'unavailable', asOf: null, pending: null })
+      }),
+      member('carla', { state: 'removed' }),
+      member('dan', { problem: { message: 'the disk is full' } })
+    ]
+    const list = async () => [
+      { ...folder, members, strays: ['/downloads/Holiday/top.jpg'] },
+      {
+        ...folder,
+        id: 'f'.repeat(32),
+        name: 'Essays\x1b[2J',
+        isInbox: true,
+        isJoined: false,
+        path: null,
+        own: null
+      }
+    ]
+    await using cli = await startCliNode(
+      Object.assign(new FakeNode(), { groupFolders: { ...fakeGroupFolders, list } })
+    )
+    const { code, out } = await cli.command('group folder ls')
+    assert.equal(code, 0)
+    assert.match(
+      out,
+      /ben\/ from ben\S*: no files yet\n.*carla\S*: was removed; the files stay\n.*waiting: the disk is full/
+    )
+    assert.match(out, /not shared: \S+top\.jpg\n.*p2pnode group folder move 01234567\n/)
+    assert.match(out, /an inbox of ana.*\n {2}not joined; to join it: p2pnode group folder join f{8}\n$/)
+    assert.ok(!out.includes('\x1b'))
+  })
+})
