@@ -1,0 +1,54 @@
+/**
+ * Two homes behind routers, when the first choice of path fails.
+ */
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import { eventually } from '../../src/testnet/index.ts'
+import {
+  findsAndFetches,
+  HomeNodes,
+  ifRouters,
+  isReachable,
+  skipWithoutRouters
+} from '../network/home-nodes.ts'
+import { sha256Of, writeNoise } from '../support/noise-file.ts'
+
+/** What the relay passes on, in all: less than a file. */
+const RELAY_BYTES = 2_000_000
+const FILE_BYTES = 3_000_000
+
+describe(`two homes behind routers${ifRouters}`, function () {
+  this.timeout(180_000)
+  skipWithoutRouters()
+
+  it('move files over WebRTC where TCP does not pass', async () => {
+    await using net = await HomeNodes.create({ homes: ['plain', 'plain'], servers: 1 })
+    await net.internet.dropTcpWithHomes(0)
+    const server = await net.start({ server: 0 }, 'server', undefined, { relay: RELAY_BYTES })
+    const [ana, ben] = await Promise.all([
+      net.start({ home: 0 }, 'ana', server),
+      net.start({ home: 1 }, 'ben', server)
+    ])
+    await Promise.all([ana, ben].map(isReachable))
+    await findsAndFetches(ben, ana, FILE_BYTES)
+    assert.match((await ben.peers()).find(({ peerId }) => peerId === ana.peerId)?.address ?? '', /webrtc/)
+  })
+
+  it('fetch by a link that has only a LAN address, although both homes use the same private range', async () => {
+    await using net = await HomeNodes.create({ homes: ['plain', 'plain'], servers: 1 })
+    const server = await net.start({ server: 0 }, 'server')
+    const offline = await net.start({ home: 0 }, 'ana')
+    const film = join(offline.folder, 'film.mov')
+    const sum = await writeNoise(film, 1_000, 1)
+    await offline.share(film)
+    const { link } = await eventually(async () => await offline.link(film))
+    assert.doesNotMatch(link, /circuit/)
+    await offline.run.end('SIGTERM')
+    const [ana, ben] = await Promise.all([
+      net.start({ home: 0 }, 'ana', server),
+      net.start({ home: 1 }, 'ben', server)
+    ])
+    await Promise.all([ana, ben].map(isReachable))
+    assert.equal(await sha256Of((await ben.get({ target: link, timeoutMs: 20_000 })).path), sum)
+  })
+})
