@@ -187,6 +187,27 @@ describe('a group folder', function () {
     await eventually(async () => assert.equal((await folderOf(ben)).problem?.reason, 'inbox-closed'))
   })
 
+  it('names a missing subfolder, and deletes nothing at the others when it is joined again', async () => {
+    await using net = await SendNodes.create()
+    const { ana, member } = await family(net)
+    const ben = await member('ben')
+    await mkdir(ana.node.status().downloads, { recursive: true })
+    await ana.node.share(ana.node.status().downloads)
+    await assert.rejects(ana.node.groupFolders.create('Holiday'), { reason: 'already-shared' })
+    assert.deepEqual(await readdir(ana.node.status().downloads), [])
+    await ana.node.unshare(ana.node.status().downloads)
+
+    const { path } = await ana.node.groupFolders.create('Holiday')
+    const { own, path: atBen } = await joins(ben)
+    await save(own?.path, 'one.jpg')
+    await holds(path, 'ben/one.jpg')
+    await rename(atBen!, `${atBen} renamed`)
+    assert.match((await folderOf(ben)).problem?.message ?? '', /is missing/)
+    await assert.rejects(ben.node.groupFolders.move('Holiday'), { reason: 'own-subfolder-unshared' })
+    await save((await joins(ben)).own?.path, 'two.jpg')
+    await holds(path, 'ben/one.jpg', 'ben/two.jpg')
+  })
+
   it('can have the longest name, as often as the limit allows', async () => {
     await using net = await SendNodes.create()
     const { ana, member } = await family(net)

@@ -24,7 +24,7 @@ import { TaskLanes } from '../timing/task-lanes.ts'
 import { FolderAnnouncements, type KnownFolder } from './folder-announcements.ts'
 import { FolderDirectories, subfolderOf } from './folder-directory.ts'
 import type { GroupFolderPorts, SavedGroupFolder } from './folder-ports.ts'
-import { type AnnouncedFolder, folderNamed, nameKey } from './folder-rules.ts'
+import { type AnnouncedFolder, folderNamed, nameKey, shortFolderId } from './folder-rules.ts'
 
 const BATCH_MS = 50
 const RETRY_MS = 10_000
@@ -129,12 +129,13 @@ export class GroupFolders implements GroupFoldersApi {
 
   move(named: string, paths?: readonly string[]): Promise<MovedStrays> {
     return this.#change(async () => {
-      const [, { name, own, strays }] = await this.#joinedNamed(named)
+      const [, { name, own, strays, problem }] = await this.#joinedNamed(named)
       if (own === null)
         throw new NodeError({
           code: 'conflict',
           message: `${name} is your inbox, so you have no subfolder in it`
         })
+      if (problem?.reason === 'own-subfolder-unshared') throw new NodeError({ code: 'conflict', ...problem })
       const chosen = new Set<string>()
       for (const given of paths ?? strays) {
         const path = join(await this.#ports.realPath(dirname(given)), basename(given))
@@ -171,7 +172,7 @@ export class GroupFolders implements GroupFoldersApi {
 
   async #join(announced: AnnouncedFolder, { output, yes }: GroupFolderPlace): Promise<GroupFolder> {
     const { self, nickname, shares, files } = this.#ports
-    const { id, name, isInbox, creator } = announced
+    const { id, isInbox, creator } = announced
     const before = this.#saved.find(each => each.id === id)
     const others = this.#joined().filter(each => each.id !== id)
     if (others.length >= MAX_GROUP_FOLDERS)
@@ -185,6 +186,14 @@ export class GroupFolders implements GroupFoldersApi {
         name: await this.#directories.newSubfolder(folder, { peer: self, nickname })
       })
     const own = subfolderOf(folder, self)
+    // An empty subfolder under the same share would delete the others' copies.
+    if (
+      own !== undefined &&
+      folder.share !== undefined &&
+      shares.hasId(folder.share) &&
+      !(await files.stat(own))
+    )
+      await shares.unshare(folder.share)
     if (own === undefined || (folder.share !== undefined && shares.hasId(folder.share))) {
       await files.openFolder(folder.path)
       await this.#store(folder)
@@ -196,20 +205,27 @@ export class GroupFolders implements GroupFoldersApi {
       }
       // After a crash, the next attempt finds the same directory.
       await this.#store({ ...folder, isJoined: false, share: undefined })
-      await files.openFolder(own)
-      // With `includeReceived`, this returns a share that the subfolder already has, if the audience is the same.
-      const share = await shares.share(own, {
-        to: isInbox ? [creator] : 'all',
-        includeReceived: true,
-        called: files.safeName(name)
-      })
-      await this.#store({ ...folder, share: share.id }).catch(async error => {
-        await shares.unshare(share.id).catch(this.#ports.onError)
-        throw error
-      })
+      await this.#shareOwn(folder, own)
     }
     await this.#sync()
     return await this.#view(folderNamed(id, await this.#known()))
+  }
+
+  /** A failure leaves no share, and no empty directory. */
+  async #shareOwn(folder: SavedGroupFolder, own: string): Promise<void> {
+    const { shares, files, onError } = this.#ports
+    const to = folder.isInbox ? [folder.creator] : 'all'
+    let share: string | undefined
+    try {
+      await files.openFolder(own)
+      // With `includeReceived`, this returns a share that the subfolder already has, if the audience is the same.
+      share = (await shares.share(own, { to, includeReceived: true, called: files.safeName(folder.name) })).id
+      await this.#store({ ...folder, share })
+    } catch (error) {
+      if (share !== undefined) await shares.unshare(share).catch(onError)
+      for (const path of [own, folder.path]) await files.removeEmptyFolder(path).catch(onError)
+      throw error
+    }
   }
 
   /** Without `output`, a folder that was joined before returns to its directory. */
@@ -331,7 +347,8 @@ export class GroupFolders implements GroupFoldersApi {
     )
   }
 
-  async #view({ id, name, isInbox, creator, shares }: KnownFolder): Promise<GroupFolder> {
+  async #view(folder: KnownFolder): Promise<GroupFolder> {
+    const { id, name, isInbox, creator, shares } = folder
     const { self, follows } = this.#ports
     const saved = this.#joined().find(each => each.id === id)
     const followed = follows.list().filter(({ groupFolder }) => groupFolder === id)
@@ -354,22 +371,7 @@ export class GroupFolders implements GroupFoldersApi {
     const own = saved && subfolderOf(saved, self)
     const share = saved?.share !== undefined && this.#ports.shares.hasId(saved.share) ? saved.share : null
     const extra = followed.flatMap(({ extra = [] }) => extra)
-    const isClosed =
-      isInbox &&
-      creator !== self &&
-      this.#ports.roster().recordOf(creator) !== undefined &&
-      !shares.has(creator)
-    const problem: Problem | undefined = isClosed
-      ? {
-          reason: 'inbox-closed',
-          message: `the creator of ${name} has left it or is not a member, so nobody receives your files`
-        }
-      : own !== undefined && share === null
-        ? {
-            reason: 'own-subfolder-unshared',
-            message: `${own} is no longer shared; to share it again: p2pnode group folder join ${id.slice(0, 8)}`
-          }
-        : undefined
+    const problem = own === undefined ? undefined : await this.#problemOf(folder, own, share)
     return {
       id,
       name,
@@ -381,6 +383,25 @@ export class GroupFolders implements GroupFoldersApi {
       members,
       strays: saved && own !== undefined ? await this.#directories.strays(saved, extra) : [],
       ...(problem && { problem })
+    }
+  }
+
+  async #problemOf(folder: KnownFolder, own: string, share: string | null): Promise<Problem | undefined> {
+    const { name, isInbox, creator, shares } = folder
+    const { roster, files } = this.#ports
+    if (isInbox && roster().recordOf(creator) !== undefined && !shares.has(creator))
+      return {
+        reason: 'inbox-closed',
+        message: `the creator of ${name} has left it or is not a member, so nobody receives your files`
+      }
+    const isMissing = (await files.stat(own)) === undefined
+    if (share !== null && !isMissing) return undefined
+    const cause = isMissing
+      ? 'is missing; move it back, or start an empty one'
+      : 'is no longer shared; share it again'
+    return {
+      reason: 'own-subfolder-unshared',
+      message: `${own} ${cause} with: p2pnode group folder join ${shortFolderId(folder)}`
     }
   }
 
