@@ -3,11 +3,11 @@
  */
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { copyFile, mkdir, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises'
+import { copyFile, mkdir, readdir, readFile, rename, rm, stat, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { ReceiveEvent } from '../../src/node/api/api.ts'
-import { MAX_CONCURRENT_UPLOADS } from '../../src/node/receive/receives.ts'
+import { MAX_CONCURRENT_UPLOADS, MAX_PAUSE_MS, MAX_PAUSED_UPLOADS } from '../../src/node/receive/receives.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { SkippingClock } from '../support/manual-clock.ts'
@@ -154,6 +154,62 @@ describe('receiving from a browser', () => {
     await upload((await receive(own?.path)).url, 'lake.jpg', 'a lake')
     const arrived = (): Promise<string> => readFile(join(path!, 'ann', 'lake.jpg'), 'utf8')
     assert.equal(await eventually(arrived, { within: 30_000 }), 'a lake')
+  })
+
+  const put = async (url: string, body: string): Promise<unknown> =>
+    await (await fetch(url, { method: 'PUT', body })).json()
+
+  it('continues an upload at its offset, also while the old connection still looks open', async () => {
+    const { url, next } = await receive()
+    const target = `${uploadUrl(url, 'film.mp4')}&size=16&modified=86400000`
+    beginUpload(target, 16)
+    while (!((await next('progress')) as { bytes: number }).bytes);
+    assert.deepEqual(await resultOf(target), { offset: 11 })
+    assert.deepEqual(await put(`${target}&offset=5`, 'wrong place'), { offset: 11 })
+    assert.deepEqual(await put(`${target}&offset=11`, ' last'), { name: 'film.mp4' })
+    assert.deepEqual(await resultOf(target), { name: 'film.mp4' })
+    assert.equal(await readFile(join(folder, 'film.mp4'), 'utf8'), 'first bytes last')
+    assert.equal((await stat(join(folder, 'film.mp4'))).mtimeMs, 86_400_000)
+    for (const query of ['size=2', 'size=9&offset=1', 'size=-1'])
+      assert.deepEqual(await put(`${uploadUrl(url, 'bad')}&${query}`, 'too long'), { failure: 'broken' })
+    assert.deepEqual(await readdir(folder), ['film.mp4'])
+  })
+
+  it('keeps a limited number of paused uploads for a limited time, and they block no other', async () => {
+    const clock = new SkippingClock()
+    ann = await nodes.start('bob', [], { clock })
+    const { url } = await receive()
+    for (let i = 0; i <= MAX_PAUSED_UPLOADS; i++)
+      assert.deepEqual(await put(`${uploadUrl(url, 'film.mp4')}&size=9`, 'half'), { offset: 4 })
+    assert.deepEqual(await upload(url, 'a.jpg', 'a'), { name: 'a.jpg' })
+    await hasFiles(MAX_PAUSED_UPLOADS + 1)
+    await clock.skip(1_000, MAX_PAUSE_MS)
+    await hasFiles(1)
+  })
+
+  it('saves equal content once for each name, also under a numbered one', async () => {
+    await writeFile(join(folder, 'a.jpg'), 'mine')
+    const { url } = await receive()
+    const twins = await Promise.all([upload(url, 'a.jpg', 'ours'), upload(url, 'a.jpg', 'ours')])
+    assert.deepEqual(new Set(twins), new Set([{ name: 'a (2).jpg' }, { name: 'a (2).jpg', duplicate: true }]))
+    assert.deepEqual(await upload((await receive()).url, 'a.jpg', 'mine'), { name: 'a.jpg', duplicate: true })
+    assert.deepEqual(await upload(url, 'b.jpg', 'ours'), { name: 'b.jpg' })
+    assert.deepEqual((await readdir(folder)).sort(), ['a (2).jpg', 'a.jpg', 'b.jpg'])
+  })
+
+  it('keeps the folders of an upload, but enters none that was there before', async () => {
+    await mkdir(join(folder, 'Mine'))
+    const { url } = await receive()
+    const into = (path: string, name: string): Promise<unknown> =>
+      put(`${uploadUrl(url, name)}&${new URLSearchParams({ folder: path })}`, name)
+    assert.deepEqual(await into('Trip/day 1', 'a'), { name: 'Trip/day 1/a' })
+    assert.deepEqual(await into('Trip', 'b'), { name: 'Trip/b' })
+    assert.deepEqual(await into('Mine', 'a'), { name: 'Mine (2)/a' })
+    assert.deepEqual(await into('Mine', 'a'), { name: 'Mine (2)/a', duplicate: true })
+    assert.deepEqual(await into('/../.ssh', 'a'), { name: 'unnamed/_.ssh/a' })
+    assert.deepEqual(await into('a/'.repeat(33), 'a'), { failure: 'name' })
+    await ann.node.share(folder)
+    assert.deepEqual(await shared(), [])
   })
 
   it('bounds concurrent uploads, and deletes them when the node stops', async () => {

@@ -11,13 +11,17 @@ import { listed } from '../../node/api/errors.ts'
 import type { Context, Runner } from '../context.ts'
 import { typedPath } from '../input/paths.ts'
 import { t } from '../language/language.ts'
-import { type CommandNode, type OwnNodeFlags, withNode } from '../own-node.ts'
+import { addOwnNodeOptions, type CommandNode, type OwnNodeFlags, withNode } from '../own-node.ts'
 import { openProgressOf, type Progress, SILENT } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
 import { percent } from '../render/units.ts'
 import { showAddress } from './send.ts'
 
+/** Accepted, so that `send` and `receive` can be given the same flags. They apply only to codes. */
+const CODE_FLAGS = ['outside', 'rendezvous']
+
 interface Shown {
+  isPaused: boolean
   name: string
   size: number | null
   bytesDone: number
@@ -25,10 +29,12 @@ interface Shown {
 }
 
 export function addReceiveCommand(program: Command, run: Runner): void {
-  program
+  const command = program
     .command('receive [dir]')
     .description('let a phone on this network upload files; not encrypted')
-    .option('--listen <addr>', 'without a running node: where to listen, as HOST:PORT', addr => [addr])
+  addOwnNodeOptions(command)
+  for (const option of command.options) if (CODE_FLAGS.includes(option.name())) option.hideHelp()
+  command
     .addHelpText(
       'after',
       '\nFiles are saved in DIR, or in the downloads folder, and are not shared. Ctrl-C stops it.'
@@ -43,9 +49,11 @@ async function receive(context: Context, dir: string | undefined, flags: OwnNode
       field: 'dir'
     })
   const body = dir === undefined ? {} : { folder: typedPath('dir', dir, context.world) }
+  if (flags.outside === true || flags.rendezvous !== undefined)
+    context.out.note(t`receive uses no code, so --outside and --rendezvous have no effect`)
   const totals = { files: 0, bytes: 0, refused: 0 }
   // The files are recorded as private in the data folder, so a node with a throwaway one will not do.
-  await withNode(context, flags, node => follow(context, node, body, totals))
+  await withNode(context, { ...flags, outside: false }, node => follow(context, node, body, totals))
   const done = { type: 'done', ...totals }
   context.out.event(done)
   context.out.note(t`files received: ${totals.files} (${formatBytes(totals.bytes)})`)
@@ -69,13 +77,18 @@ async function follow(
       if (event.type === 'ready') await showReady(context, event)
       else if (event.type === 'progress') {
         unfinished.add(event.name)
-        progress.show({ name: event.name, size: event.size, bytesDone: event.bytes, state: 'downloading' })
+        const { name, size, bytes, paused } = event
+        progress.show({ name, size, bytesDone: bytes, isPaused: paused === true, state: 'downloading' })
       } else if (event.type !== 'expired') {
         unfinished.delete(event.name)
         progress.stop()
         if (event.type === 'refused') {
           totals.refused++
           out.warn(t`${safe(event.name)} was not saved: ${safe(event.message)}`)
+          continue
+        }
+        if (event.duplicate) {
+          out.note(t`${safe(event.path)} is already here`)
           continue
         }
         totals.files++
@@ -101,7 +114,8 @@ async function showReady(context: Context, { url, folder }: Extract<ReceiveEvent
   context.out.note(t`files are saved in ${safe(folder)} and are not shared; press Ctrl-C to stop`)
 }
 
-function progressText({ size, bytesDone }: Shown): string {
+function progressText({ size, bytesDone, isPaused }: Shown): string {
+  if (isPaused) return t`connection lost at ${formatBytes(bytesDone)}; waiting for the phone`
   if (size === null) return formatBytes(bytesDone)
   return `${percent(bytesDone, size)}, ${t`${formatBytes(bytesDone)} of ${formatBytes(size)}`}`
 }

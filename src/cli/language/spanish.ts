@@ -155,6 +155,10 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'open this address on a phone on the same network; no app is needed':
     'escanéalo o escríbelo en un móvil de la misma red: no necesita ningún programa',
   'files received: {} ({})': 'archivos recibidos: {} ({})',
+  '{} is already here': '{} ya está aquí',
+  'connection lost at {}; waiting for the phone': 'conexión perdida en {}; esperando al móvil',
+  'receive uses no code, so --outside and --rendezvous have no effect':
+    'receive no usa ningún código, así que --outside y --rendezvous no tienen efecto',
   '{} was not saved: {}': '{} no se guardó: {}',
   'this node listens on no LAN address, so only this machine can open the page':
     'este nodo no escucha en ninguna dirección de la red local, así que solo este equipo puede abrir la página',

@@ -33,8 +33,22 @@ export const receiveEventSchema = z.discriminatedUnion('type', [
     folder: z.string(),
     expiresAt: z.number().optional()
   }),
-  z.object({ type: z.literal('progress'), name: z.string(), bytes: z.number(), size: z.number().nullable() }),
-  z.object({ type: z.literal('received'), name: z.string(), path: z.string(), size: z.number() }),
+  z.object({
+    type: z.literal('progress'),
+    name: z.string(),
+    bytes: z.number(),
+    size: z.number().nullable(),
+    /** The connection to the browser is lost; the upload continues when it is back. */
+    paused: z.literal(true).optional()
+  }),
+  z.object({
+    type: z.literal('received'),
+    name: z.string(),
+    path: z.string(),
+    size: z.number(),
+    /** `path` already had this content, so nothing was added. */
+    duplicate: z.literal(true).optional()
+  }),
   z.object({
     type: z.literal('refused'),
     name: z.string(),

@@ -3,6 +3,36 @@
  */
 import type { FileToAdd } from '../api/api.ts'
 
+/** How long a paused upload can still be continued after the address has expired, ms. */
+export const EXPIRY_GRACE_MS = 2 * 60_000
+
+/** What a browser says about a file. Names are any text. */
+export interface UploadedFile {
+  name: string
+  /** The folders around it, outermost first. */
+  folder: readonly string[]
+  size: number | undefined
+  /** Milliseconds since the epoch. */
+  modified?: number | undefined
+}
+
+export interface SavedUpload {
+  /** Its path inside the inbox, with `/`. */
+  name: string
+  /** That file already had this content, so nothing was added. */
+  duplicate?: true
+}
+
+/** An upload that pauses when its bytes break off. */
+export interface ResumableUpload {
+  readonly saved: Promise<SavedUpload>
+  /** Bytes that have arrived. */
+  offset(): number
+  isPaused(): boolean
+  /** Call it once at first, and once after each pause. Resolves only if the upload pauses. */
+  append(bytes: AsyncIterable<Uint8Array>): Promise<void>
+}
+
 /** Where a browser uploads to. */
 export interface WebInbox {
   /** Of the receiving node. */
@@ -11,8 +41,9 @@ export interface WebInbox {
   signal: AbortSignal
   /** Milliseconds until no new upload is accepted. Infinity when the address does not expire. */
   remainingMs(): number
-  /** `path` is any text, and is taken as a file name. @returns the name under which it was saved */
-  save(file: FileToAdd): Promise<string>
+  /** Fails when `bytes` break off. */
+  save(file: UploadedFile, bytes: AsyncIterable<Uint8Array>): Promise<SavedUpload>
+  begin(file: UploadedFile & { size: number }): ResumableUpload
 }
 
 export interface InboxListener {
@@ -24,6 +55,10 @@ export interface ReceivedFile extends Omit<FileToAdd, 'path'> {
   folder: string
   /** A result of `nameOf`. */
   name: string
+  /** Results of `nameOf`: the folders between `folder` and the file. */
+  subfolders: readonly string[]
+  /** Milliseconds since the epoch. */
+  modified: number | undefined
   signal: AbortSignal
   /** Called with the complete part file, before it gets its name. @returns paths that it must not take */
   beforePlacing(part: string, cid: string): Promise<readonly string[]>
@@ -34,8 +69,8 @@ export interface ReceivedFiles {
   nameOf(text: string): string
   /** Creates the folder if necessary. @throws NodeError `disk` when nothing can be saved there */
   prepare(folder: string): Promise<void>
-  /** Writes a file whole or not at all, and never overwrites. @throws NodeError `disk`; what `bytes` throws */
-  write(file: ReceivedFile): Promise<{ path: string; size: number }>
+  /** Writes a file whole or not at all, never overwrites, and adds no copy of an equal file of that name. @throws NodeError `disk`; what `bytes` throws */
+  write(file: ReceivedFile): Promise<{ path: string; size: number; duplicate?: true }>
   /** Deletes the part files that a crash has left. Never rejects. */
   removeLeftovers(): Promise<void>
 }

@@ -3,10 +3,10 @@
  */
 
 import { once } from 'node:events'
-import { basename, isAbsolute } from 'node:path'
+import { isAbsolute, relative, sep } from 'node:path'
 import type { Clock } from '../../base/ports.ts'
 import { problemOf } from '../../base/reasons.ts'
-import type { FileToAdd, ReceiveEvent, ReceiveRequest } from '../api/api.ts'
+import type { ReceiveEvent, ReceiveRequest } from '../api/api.ts'
 import { badInput, NodeError, nodeStops } from '../api/errors.ts'
 import { receiveBodySchema } from '../api/receive-shapes.ts'
 import { futureRealPath } from '../share/share-lookup.ts'
@@ -15,16 +15,30 @@ import { isInside } from '../share/share-refusals.ts'
 import type { Shares } from '../share/shares.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { timersOf } from '../timing/timers.ts'
-import type { InboxListener, ReceivedFiles } from './receive-ports.ts'
+import {
+  EXPIRY_GRACE_MS,
+  type InboxListener,
+  type ReceivedFiles,
+  type ResumableUpload,
+  type SavedUpload,
+  type UploadedFile
+} from './receive-ports.ts'
+import { ResumableBytes } from './resumable-bytes.ts'
 
 /** Each has its own listener. */
 const MAX_INBOXES = 8
 /** Per inbox. The page sends one file at a time, so this is the number of phones. */
 export const MAX_CONCURRENT_UPLOADS = 8
+/** Per inbox. Each has a part file; beyond this number the oldest is deleted. */
+export const MAX_PAUSED_UPLOADS = 16
+/** How long an upload waits for a phone whose screen is locked, ms. */
+export const MAX_PAUSE_MS = 12 * 60 * 60_000
 /** Per inbox, failed ones included. It also bounds the events that wait for a slow consumer. */
 const MAX_UPLOADS = 20_000
 const PROGRESS_MS = 200
-const EXPIRY_CHECK_MS = 1_000
+const CHECK_MS = 1_000
+
+type UploadBytes = AsyncIterable<Uint8Array> | ResumableBytes
 
 export interface ReceivesPorts {
   nickname: string
@@ -112,7 +126,8 @@ class Inbox {
   readonly #ports: ReceivesPorts
   readonly #folder: string
   readonly #signal: AbortSignal
-  readonly #uploads = new Set<Promise<unknown>>()
+  /** Running and paused ones, oldest first. */
+  readonly #uploads = new Map<Promise<unknown>, ResumableBytes | undefined>()
   /** The latest unread event of each upload, by its number. */
   readonly #unread = new Map<number, ReceiveEvent>()
   readonly #changes = new ChangeSignal()
@@ -130,7 +145,8 @@ class Inbox {
       nickname: ports.nickname,
       signal,
       remainingMs: () => this.#remainingMs(),
-      save: file => this.#save(file)
+      save: (file, bytes) => this.#save(file, bytes),
+      begin: file => this.#begin(file)
     })
     this.url = opening.then(({ url }) => url)
     this.closed = this.#closeAtEnd(opening)
@@ -170,24 +186,44 @@ class Inbox {
   async #closeAtEnd(opening: Promise<AsyncDisposable>): Promise<void> {
     await using _listener = await opening
     const end = AbortSignal.any([this.#signal, this.#expired.signal])
-    const cancel = timersOf(this.#ports.clock).every(EXPIRY_CHECK_MS, () => this.#remainingMs())
+    const cancel = timersOf(this.#ports.clock).every(CHECK_MS, () => this.#abandonOverdue())
     if (!end.aborted) await once(end, 'abort')
+    await Promise.allSettled(this.#uploads.keys())
     cancel()
-    await Promise.allSettled(this.#uploads)
   }
 
-  async #save(file: FileToAdd): Promise<string> {
-    this.#signal.throwIfAborted()
-    if (this.#uploads.size >= MAX_CONCURRENT_UPLOADS)
-      throw new NodeError({ code: 'busy', message: `${MAX_CONCURRENT_UPLOADS} uploads are in progress` })
-    const name = this.#ports.files.nameOf(file.path)
-    const number = Math.min(this.#count++, MAX_UPLOADS)
-    const report = (event: ReceiveEvent): void => {
-      this.#unread.set(number, event)
-      this.#changes.notify()
+  #paused(): ResumableBytes[] {
+    return [...this.#uploads.values()].flatMap(bytes => (bytes?.pausedAt === undefined ? [] : bytes))
+  }
+
+  #abandonOverdue(): void {
+    const now = this.#ports.clock.now()
+    const isExpired = this.#remainingMs() === 0
+    for (const [age, bytes] of this.#paused().reverse().entries()) {
+      const since = bytes.pausedAt ?? now
+      const until = isExpired ? Math.max(since, this.#expiresAt) + EXPIRY_GRACE_MS : since + MAX_PAUSE_MS
+      if (now >= until || age >= MAX_PAUSED_UPLOADS)
+        bytes.abandon(badInput('body', 'the connection was lost during the upload'))
     }
-    const upload = this.#write(name, file, number, report)
-    this.#uploads.add(upload)
+  }
+
+  #begin(file: UploadedFile & { size: number }): ResumableUpload {
+    const bytes = new ResumableBytes(file.size, { ...this.#ports, signal: this.#signal })
+    return {
+      saved: this.#save(file, bytes),
+      offset: () => bytes.offset,
+      isPaused: () => bytes.pausedAt !== undefined,
+      append: piece => bytes.append(piece)
+    }
+  }
+
+  async #save(file: UploadedFile, bytes: UploadBytes): Promise<SavedUpload> {
+    this.#signal.throwIfAborted()
+    if (this.#uploads.size - this.#paused().length >= MAX_CONCURRENT_UPLOADS)
+      throw new NodeError({ code: 'busy', message: `${MAX_CONCURRENT_UPLOADS} uploads are in progress` })
+    this.#abandonOverdue()
+    const upload = this.#write(file, bytes, Math.min(this.#count++, MAX_UPLOADS))
+    this.#uploads.set(upload, bytes instanceof ResumableBytes ? bytes : undefined)
     try {
       return await upload
     } finally {
@@ -195,13 +231,21 @@ class Inbox {
     }
   }
 
-  async #write(
-    name: string,
-    { bytes, size }: FileToAdd,
-    number: number,
-    report: (event: ReceiveEvent) => void
-  ): Promise<string> {
+  async #write(file: UploadedFile, source: UploadBytes, number: number): Promise<SavedUpload> {
     const { files, shares, clock } = this.#ports
+    const { size, modified } = file
+    const subfolders = file.folder.map(text => files.nameOf(text))
+    const fileName = files.nameOf(file.name)
+    const name = [...subfolders, fileName].join('/')
+    const report = (event: ReceiveEvent): void => {
+      this.#unread.set(number, event)
+      this.#changes.notify()
+    }
+    const progress = { type: 'progress', name, size: size ?? null } as const
+    const chunks =
+      source instanceof ResumableBytes
+        ? source.read(bytes => report({ ...progress, bytes, paused: true }))
+        : source
     try {
       if (number === MAX_UPLOADS) {
         const message = `one upload page accepts at most ${MAX_UPLOADS} files; open a new one`
@@ -209,11 +253,11 @@ class Inbox {
       }
       const saved = await files.write({
         folder: this.#folder,
-        name,
+        subfolders,
+        name: fileName,
         size,
-        bytes: counted(bytes, clock, done =>
-          report({ type: 'progress', name, bytes: done, size: size ?? null })
-        ),
+        modified: modified !== undefined && modified < clock.now() ? modified : undefined,
+        bytes: counted(chunks, clock, bytes => report({ ...progress, bytes })),
         signal: this.#signal,
         beforePlacing: async (part, cid) => {
           await shares.keepPrivate(part, cid)
@@ -222,7 +266,8 @@ class Inbox {
         }
       })
       report({ type: 'received', name, ...saved })
-      return basename(saved.path)
+      const { path, duplicate } = saved
+      return { name: relative(this.#folder, path).replaceAll(sep, '/'), ...(duplicate && { duplicate }) }
     } catch (error) {
       report({ type: 'refused', name, ...problemOf(this.#signal.aborted ? 'receiving was stopped' : error) })
       throw error

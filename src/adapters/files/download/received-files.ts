@@ -3,12 +3,13 @@
  * they are found after a crash, in whatever folder.
  */
 import { createHash } from 'node:crypto'
-import { access, constants, unlink } from 'node:fs/promises'
+import { access, constants, unlink, utimes } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import * as z from 'zod'
 import { blockCount, buildManifest } from '../../../content/index.ts'
 import { safeName } from '../../../content/safe-name.ts'
 import type { ReceivedFile, ReceivedFiles } from '../../../node/receive/receive-ports.ts'
+import { TaskLanes } from '../../../node/timing/task-lanes.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
 import { JsonList, type StateFileOptions } from '../common/state-files.ts'
@@ -17,6 +18,7 @@ import { checkRoom, newPartPath, writePart } from './added-file.ts'
 import type { MountedDisks } from './mounted-disks.ts'
 import { OriginMarks } from './origin-marks.ts'
 import { placeFile } from './place-file.ts'
+import { findCopy, folded, UploadFolders } from './received-places.ts'
 
 interface Options extends StateFileOptions {
   self: string
@@ -30,6 +32,9 @@ export class DiskReceivedFiles implements ReceivedFiles {
   readonly #marks: OriginMarks
   readonly #list: JsonList<{ path: string }>
   readonly #writing = new Set<string>()
+  readonly #folders = new UploadFolders()
+  /** By folded path, so that two equal uploads that end together are saved once. */
+  readonly #placing = new TaskLanes<string>(1)
   #recorded: Promise<Set<string>> | undefined
 
   /** @param file - `<data>/receiving.json` */
@@ -57,11 +62,11 @@ export class DiskReceivedFiles implements ReceivedFiles {
     }
   }
 
-  async write(file: ReceivedFile): Promise<{ path: string; size: number }> {
-    const { folder, name, signal } = file
-    const target = join(folder, name)
+  async write(file: ReceivedFile): Promise<{ path: string; size: number; duplicate?: true }> {
+    const { folder, subfolders, name, signal } = file
+    const target = join(folder, ...subfolders, name)
     // Shares never include a name that ends in `.part`.
-    const part = newPartPath(target, this.#options.self)
+    const part = newPartPath(join(folder, name), this.#options.self)
     this.#writing.add(part)
     try {
       await this.prepare(folder)
@@ -69,12 +74,11 @@ export class DiskReceivedFiles implements ReceivedFiles {
       await this.#record(parts => parts.add(part))
       const digests: Uint8Array[] = []
       const size = await writePart(part, { ...file, size: file.size, bytes: hashed(file.bytes, digests) })
-      for (const reason of this.#marks.mark([part])) this.#options.onError(new Error(reason))
       const { root } = buildManifest(digests.slice(0, blockCount(size)), size)
-      const reserved = new Set((await file.beforePlacing(part, root)).map(folded))
-      const { path } = await placeFile(part, target, 'rename', path => reserved.has(folded(path)))
-      await syncFolder(folder)
-      return { path, size }
+      const placed = await this.#placing.run(folded(target), () =>
+        this.#place(file, { path: part, size }, root)
+      )
+      return { ...placed, size }
     } catch (error) {
       signal.throwIfAborted()
       // A disk that was unmounted meanwhile explains more than the error that it caused.
@@ -84,6 +88,29 @@ export class DiskReceivedFiles implements ReceivedFiles {
       this.#writing.delete(part)
       await this.#remove(part).catch(this.#options.onError)
     }
+  }
+
+  async #place(
+    file: ReceivedFile,
+    part: { path: string; size: number },
+    cid: string
+  ): Promise<{ path: string; duplicate?: true }> {
+    const { folder, subfolders, name, modified, signal } = file
+    const { onError } = this.#options
+    const asked = join(folder, ...subfolders, name)
+    const copy = await findCopy(part, asked, { signal, onError })
+    if (copy !== undefined) return { path: copy, duplicate: true }
+    for (const reason of this.#marks.mark([part.path])) onError(new Error(reason))
+    // Before it is recorded as private: on some file systems that record has the modification time.
+    if (modified !== undefined) await utimes(part.path, new Date(), new Date(modified)).catch(onError)
+    const reserved = new Set((await file.beforePlacing(part.path, cid)).map(folded))
+    const isReserved = (path: string): boolean => reserved.has(folded(path))
+    const target = join(await this.#folders.open(folder, subfolders, isReserved), name)
+    const moved = target === asked ? undefined : await findCopy(part, target, { signal, onError })
+    if (moved !== undefined) return { path: moved, duplicate: true }
+    const { path } = await placeFile(part.path, target, 'rename', isReserved)
+    await syncFolder(dirname(path))
+    return { path }
   }
 
   async removeLeftovers(): Promise<void> {
@@ -118,11 +145,6 @@ export class DiskReceivedFiles implements ReceivedFiles {
     )
     return this.#recorded
   }
-}
-
-/** Some file systems ignore case and normalization. */
-function folded(path: string): string {
-  return path.normalize('NFC').toLowerCase()
 }
 
 /** Appends the digest of each block to `digests`. The last one is of the rest, which may be empty. */

@@ -1,24 +1,18 @@
 /**
- * The routes of `receive`: the upload page, `PUT uploads/ID?name=NAME`, and `GET uploads/ID` for the result of an upload.
+ * The routes of `receive`: the upload page, `PUT uploads/ID?name=NAME`, `GET uploads/ID` for the state of an upload, and
+ * `GET paused`. See docs/reference/sending.md.
  */
-import type { IncomingMessage } from 'node:http'
 import type { FastifyInstance } from 'fastify'
-import { badInput, NodeError } from '../../../node/api/errors.ts'
 import type { InboxListener, WebInbox } from '../../../node/receive/receive-ports.ts'
 import { REQUEST_TIMEOUT_MS } from '../constants.ts'
-import { HttpError } from '../errors.ts'
-import { transientChunks } from '../page/file-routes.ts'
+import { InboxUploads } from './inbox-uploads.ts'
 import { languageOf } from './phone-page.ts'
 import { listenSecretly } from './secret-listener.ts'
 import { UPLOAD_POLICY, type UploadFailure, uploadPage } from './upload-page.ts'
 
-/** Characters. Longer than any file system allows; the saved name is shortened to 255 bytes. */
-const MAX_NAME_LENGTH = 1_024
 const MAX_CONNECTIONS = 128
-/** Results that can be requested again. */
-const MAX_RESULTS = 256
-
-type Result = { name: string } | { failure: UploadFailure }
+/** The upload is incomplete, and continues at the offset in the response. */
+const PAUSED = 409
 
 const STATUS: Record<UploadFailure, number> = {
   name: 400,
@@ -38,7 +32,7 @@ export function inboxListener(address: () => string): InboxListener {
 }
 
 function addRoutes(app: FastifyInstance, inbox: WebInbox): void {
-  const results = new Map<string, Promise<Result>>()
+  const uploads = new InboxUploads(inbox)
   app.server.maxConnections = MAX_CONNECTIONS
   app.server.headersTimeout = REQUEST_TIMEOUT_MS
   app.removeAllContentTypeParsers()
@@ -52,52 +46,14 @@ function addRoutes(app: FastifyInstance, inbox: WebInbox): void {
       inbox.remainingMs()
     )
   })
-  app.route<{ Params: { id: string }; Querystring: { name?: unknown } }>({
+  app.get('/:path/paused', ({ query }) => uploads.paused(query) ?? {})
+  app.route<{ Params: { id: string } }>({
     method: ['PUT', 'GET'],
     url: '/:path/uploads/:id',
     handler: async ({ method, params: { id }, query, raw }, reply) => {
-      if (method === 'PUT') results.set(id, save(inbox, query.name, raw))
-      const result = results.get(id)
-      if (results.size > MAX_RESULTS) results.delete(results.keys().next().value as string)
-      const known: Result = (await result) ?? { failure: 'broken' }
-      return await reply.code('name' in known ? 200 : STATUS[known.failure]).send(known)
+      const state = await (method === 'PUT' ? uploads.put(id, query, raw) : uploads.get(id))
+      const status = 'failure' in state ? STATUS[state.failure] : 'offset' in state ? PAUSED : 200
+      return await reply.code(status).send(state)
     }
   })
-}
-
-async function save(inbox: WebInbox, name: unknown, request: IncomingMessage): Promise<Result> {
-  if (typeof name !== 'string' || name === '' || name.length > MAX_NAME_LENGTH) return { failure: 'name' }
-  if (inbox.remainingMs() === 0) return { failure: 'expired' }
-  const length = request.headers['content-length']
-  const size = length === undefined ? undefined : Number(length)
-  try {
-    return { name: await inbox.save({ path: name, size, bytes: bodyOf(request, inbox.signal) }) }
-  } catch (error) {
-    return { failure: inbox.signal.aborted ? 'stopped' : failureOf(error) }
-  }
-}
-
-/** @throws NodeError `bad-input` when the body stalls or breaks off */
-async function* bodyOf(request: IncomingMessage, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-  const cut = (): void => void request.destroy()
-  signal.throwIfAborted()
-  signal.addEventListener('abort', cut)
-  try {
-    yield* transientChunks(request)
-  } catch (error) {
-    const message = error instanceof HttpError ? error.message : 'the connection was lost during the upload'
-    throw badInput('body', message, error as Error)
-  } finally {
-    signal.removeEventListener('abort', cut)
-  }
-}
-
-function failureOf(error: unknown): UploadFailure {
-  const fault = error instanceof NodeError ? error.fault : undefined
-  if (fault?.code === 'busy') return 'busy'
-  if (fault?.code === 'forbidden') return 'limit'
-  if (fault?.code === 'bad-input') return 'broken'
-  if (fault?.code !== 'disk') return 'disk'
-  if (fault.isAway) return 'unmounted'
-  return fault.reason === 'disk-full' ? 'full' : 'disk'
 }
