@@ -280,7 +280,9 @@ async function makeParts(
   const restricted = createRestricted(context, network, catalog)
   const search = createSearch(context, network, catalog, restricted)
   const transfer = createTransfer(context, network, catalog, search)
-  const listings = createListings(context, network, catalog, search, transfer)
+  const listings = createListings(context, network, catalog, search, transfer, () =>
+    groupFolders.api.groupFolders.list()
+  )
   const follows = createFollows(context, network, search, transfer)
   const replicas = createReplicas(context, network, catalog, search, transfer)
   const send = createSend(context, network, search, transfer, {

@@ -1,10 +1,13 @@
 /**
  * Wires the listings of folders.
  */
+import { readRange, Scanner } from '../adapters/files/index.ts'
 import type { PeerKey } from '../base/ports.ts'
 import type { AskOptions, NodeEvent } from '../node/api/api.ts'
 import { NodeError, nodeStops, RANDOM_PORTS } from '../node/api/errors.ts'
+import type { GroupFolder } from '../node/api/group-folder-shapes.ts'
 import { DownloadedFiles } from '../node/listings/downloaded-files.ts'
+import { GroupFolderFiles } from '../node/listings/group-folder-files.ts'
 import { Listings } from '../node/listings/listings.ts'
 import type { SourceError } from '../swarm/index.ts'
 import type { ListedEntry } from '../wire/entry.ts'
@@ -15,12 +18,19 @@ import type { NodeContext } from './node-context.ts'
 import type { Search } from './search.ts'
 import type { Transfer } from './transfer.ts'
 
+const GROUP_FOLDER_NEWS = new Set<NodeEvent['type']>([
+  'follow:updated',
+  'share:updated',
+  'group-folders:changed'
+])
+
 export function createListings(
-  { self, events, clock, group }: NodeContext,
+  { self, nickname, events, clock, group, log }: NodeContext,
   { contacts }: Network,
   catalog: CatalogParts,
   { client }: Search,
-  { api, placed, partFiles }: Transfer
+  { api, placed, partFiles }: Transfer,
+  groupFolders: () => Promise<GroupFolder[]>
 ): Feature<'listings' | 'downloaded' | 'entriesOfPeer'> {
   const { shares, targets } = api
   const stopping = new AbortController()
@@ -30,6 +40,15 @@ export function createListings(
     files: partFiles,
     clock,
     stopped: stopping.signal
+  })
+  const grouped = new GroupFolderFiles({
+    self: { peerId: self, name: nickname },
+    folders: groupFolders,
+    scanner: new Scanner(),
+    read: readRange,
+    mimeOf: api.mimeOf,
+    stopped: stopping.signal,
+    onError: err => log.debug({ err }, 'listing of a group folder')
   })
   async function* ofPeer(peer: PeerKey, options: AskOptions): AsyncGenerator<ListedEntry> {
     const session = await client.open(peer, options).catch(cause => {
@@ -55,16 +74,20 @@ export function createListings(
     peerNamed: text => targets.peer(text),
     ofPeer,
     ofShares: () => shares.listed(),
-    ofDownload: (id, uneditedOnly) => downloaded.entries(id, uneditedOnly)
+    ofDownload: (id, uneditedOnly) => downloaded.entries(id, uneditedOnly),
+    ofGroupFolder: (id, isGuest) => grouped.entries(id, isGuest)
   })
   const forgetChanged = (event: NodeEvent): void => {
     if (event.type === 'catalogue:changed') listings.forget(event.provider)
+    else if (GROUP_FOLDER_NEWS.has(event.type)) listings.forgetGroupFolders()
   }
   targets.resolveFolder = (peer, path) => listings.resolve(peer, path)
   return {
     api: {
       listings,
-      downloaded,
+      downloaded: {
+        open: (file, isGuest) => (file.isGroupFolder ? grouped : downloaded).open(file, isGuest)
+      },
       entriesOfPeer: (peer, options) =>
         contacts.connectedAt(peer) === undefined ? ofPeer(peer, options) : catalog.sync.browse(peer, options)
     },

@@ -206,6 +206,7 @@ export function createTransfer(
   })
   const previews = new Previews({
     downloads,
+    peers: { client, finder, limit, isBlocked, onError },
     folder: inData('previews'),
     remove: adding.folders.remove,
     onError

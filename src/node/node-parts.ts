@@ -81,7 +81,7 @@ export interface NodeParts extends Pick<TargetPorts, 'self' | 'peerOf'> {
   listings: Listings
   /** Dials the peer if necessary. */
   entriesOfPeer: ListingPorts['ofPeer']
-  downloaded: DownloadedFiles
+  downloaded: Pick<DownloadedFiles, 'open'>
   previews: Previews
   drops: DropsApi
   files: Pick<PartFiles, 'safeName' | 'stat' | 'readBlock'>

@@ -302,7 +302,9 @@ export class P2pNode implements NodeApi {
       self,
       mimeOf,
       onRead: () => this.#parts.onUserWaits?.(),
-      download: request.preview ? previews.read.bind(previews) : downloads.read.bind(downloads)
+      download: request.preview
+        ? (request.sparse ? previews.readSparsely : previews.read).bind(previews)
+        : downloads.read.bind(downloads)
     }
     return await openContent({ ...request, target }, ports, signal)
   }

@@ -5,11 +5,13 @@ import { sep } from 'node:path'
 import type { BlockReader } from './download/content-reader.ts'
 import type { Target } from './download/download-record.ts'
 import type { Downloads } from './download/downloads.ts'
+import { readSparsely, type SparsePorts } from './listings/sparse-reads.ts'
 
 /** How long a buffer outlives its last reader, ms: a player that seeks reconnects. */
 const LINGER_MS = 10_000
 
 export interface PreviewPorts {
+  peers: SparsePorts
   downloads: Pick<Downloads, 'list' | 'isIntact' | 'previews' | 'add' | 'read' | 'cancel'>
   folder: string
   /** Deletes a file or folder that may not exist. */
@@ -58,6 +60,17 @@ export class Previews {
       read: (block, signal) => reader.read(block, signal),
       close: () => open.dispose()
     }
+  }
+
+  /** Fetches only the blocks that are read, unless the file is being fetched anyway. @throws as `read` */
+  async readSparsely(
+    target: Target,
+    options: { timeoutMs: number | undefined; signal: AbortSignal }
+  ): Promise<BlockReader> {
+    const download = (): Promise<BlockReader> => this.read(target, options)
+    if (this.#uses.has(target.cid) || (await this.#readableDownload(target.cid)) !== undefined)
+      return await download()
+    return await readSparsely(target, download, this.#ports.peers, options.signal)
   }
 
   async #readableDownload(wanted: string): Promise<string | undefined> {

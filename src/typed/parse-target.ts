@@ -28,7 +28,7 @@ const NAME_PART = /(?:[A-Z]|(?<![a-zA-Z\d]))(?=[a-z]{0,2}[aeiouy]|(?<=[AEIOU]))[
 export type Target = { text: string } & (
   | { kind: 'nothing' | 'fragment' | 'row' | 'rows' }
   | { kind: 'invitation' | 'encrypted' | 'link' | 'code'; isOneOfSeveral: boolean }
-  | { kind: 'download'; id: string; path: string }
+  | { kind: 'download'; id: string; path: string; isGroupFolder?: true }
   | { kind: 'peer'; peer: string; path: string }
   | { kind: 'words'; peer: string; path: string }
 )
@@ -39,8 +39,15 @@ export function parseText(typed: string): Target {
   if (text === '') return { kind: 'nothing', text }
   if (/^\d{1,6}$/.test(text)) return { kind: 'row', text }
   if (/^\d[\d ,-]*$/.test(text) && /[,-]/.test(text)) return { kind: 'rows', text }
-  const [, id, inside = ''] = /^download:(\w+)(?:\/(.*))?$/s.exec(typed) ?? []
-  if (id !== undefined) return { kind: 'download', text: typed, id, path: inside }
+  const [, place, id, inside = ''] = /^(download|group-folder):(\w+)(?:\/(.*))?$/s.exec(typed) ?? []
+  if (id !== undefined)
+    return {
+      kind: 'download',
+      text: typed,
+      id,
+      path: inside,
+      ...(place !== 'download' && { isGroupFolder: true })
+    }
   // A name may end in a space.
   const [peer = '', ...names] = typed.trimStart().split('/')
   const path = names.filter(name => name.trim() !== '').join('/')

@@ -7,6 +7,7 @@ export { BlockFile, TrustFile } from './common/access-files.ts'
 export { JsonFolderStore } from './common/folder-store.ts'
 export { JsonGuestItemStore } from './common/guest-item-store.ts'
 export { PutKeyFiles } from './common/put-key-files.ts'
+export { readRange } from './common/read-range.ts'
 export { JsonReplicaStore, JsonTombstoneStore } from './common/replica-store.ts'
 export {
   JsonAccountStore,

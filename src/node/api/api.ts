@@ -144,6 +144,8 @@ export interface ContentRequest {
   timeoutMs?: number | undefined
   /** Neither keeps nor shares a file that has to be fetched. */
   preview?: boolean | undefined
+  /** With `preview`: fetches only the blocks that are read, if a known provider serves them at once. */
+  sparse?: boolean | undefined
 }
 
 /** A file that can be read by position, also while it is still being fetched. */

@@ -12,7 +12,10 @@ const folderSchema = z.object({
     .string()
     .min(1)
     .max(MAX_PARAM_LENGTH)
-    .meta({ description: 'a peer, shares, or download:ID for a finished download', examples: ['shares'] }),
+    .meta({
+      description: 'a peer, shares, download:ID for a finished download, or group-folder:ID',
+      examples: ['shares']
+    }),
   path: z
     .string()
     .max(MAX_PARAM_LENGTH)
@@ -33,6 +36,13 @@ export const listingQuerySchema = folderSchema.extend({
     .enum(['image', 'audio', 'video'])
     .optional()
     .meta({ description: 'only files of this kind', examples: ['image'] }),
+  album: z
+    .stringbool()
+    .optional()
+    .meta({
+      description: 'the pictures and videos of the folder and of all its subfolders, in one list',
+      examples: ['true']
+    }),
   offset: z.coerce
     .number()
     .int()
@@ -70,7 +80,9 @@ const listingItemSchema = z
     files: z.number(),
     /** For `get` and `openContent`. Null for a folder that is already on this node. */
     target: z.string().nullable(),
-    restricted: z.literal(true).optional()
+    restricted: z.literal(true).optional(),
+    /** Of a file in a group folder. There, `modified` is when a photo was taken, if it says so. */
+    author: z.object({ peerId: z.string(), name: z.string() }).optional()
   })
   .meta({ id: 'ListingItem' })
 export type ListingItem = z.infer<typeof listingItemSchema>

@@ -158,6 +158,10 @@ export const contentQuerySchema = z.object({
     .stringbool()
     .optional()
     .meta({ description: 'neither keeps nor shares the file', examples: ['true'] }),
+  sparse: z
+    .stringbool()
+    .optional()
+    .meta({ description: 'with preview: fetches only the blocks of the range', examples: ['true'] }),
   rendezvous: z
     .string()
     .transform(text => text.split(','))

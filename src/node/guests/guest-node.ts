@@ -141,7 +141,11 @@ export class GuestNode implements GuestApi {
       return await this.#node.openContent(request, { ...options, publicOnly: true })
     const { target } = await this.#resolve(request.target, options)
     const earlier = new Set(this.#node.downloads().map(({ id }) => id))
-    const content = await this.#node.openContent({ ...request, target }, options)
+    // Only a download records whether a peer restricts the content.
+    const content = await this.#node.openContent(
+      { ...request, target, ...(request.sparse && { sparse: false }) },
+      options
+    )
     const started = this.#node.downloads().find(({ id, cid }) => cid === content.cid && !earlier.has(id))
     if (started !== undefined)
       await this.#parts.guestItems

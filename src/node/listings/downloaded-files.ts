@@ -33,11 +33,18 @@ interface DownloadedFile {
   path: string
 }
 
-export function downloadedTarget(id: string, path: string): string {
-  return `download:${id}/${path}`
+/** A file or folder of a finished download, or of a group folder. */
+export interface LocalTarget {
+  id: string
+  path: string
+  isGroupFolder?: true
 }
 
-export function parseDownloaded(text: string): { id: string; path: string } | undefined {
+export function downloadedTarget({ id, isGroupFolder }: LocalTarget, path: string): string {
+  return `${isGroupFolder ? 'group-folder' : 'download'}:${id}/${path}`
+}
+
+export function parseDownloaded(text: string): LocalTarget | undefined {
   const target = parseText(text)
   return target.kind === 'download' ? target : undefined
 }
@@ -62,7 +69,7 @@ export class DownloadedFiles {
   }
 
   /** @throws NodeError `not-found` */
-  async open({ id, path }: { id: string; path: string }, uneditedOnly: boolean): Promise<Content> {
+  async open({ id, path }: LocalTarget, uneditedOnly: boolean): Promise<Content> {
     const { files, mimeOf } = this.#ports
     const found = this.#filesOf(id, uneditedOnly, copy => this.#ports.placed.at(copy, path))
     const file = found.find(({ row }) => placeOf(row) === path)

@@ -3,12 +3,13 @@
  */
 import { compareNames } from '../../base/hit-folders.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
-import type { Listing, ListingRequest } from '../api/listing-shapes.ts'
+import type { Listing, ListingItem, ListingRequest } from '../api/listing-shapes.ts'
 import { FOLDER_MIME } from '../share/entries/share-entries.ts'
 
 const KINDS = ['image', 'audio', 'video'] as const
 
-export type TreeItem = ListedEntry | TreeFolder
+export type TreeEntry = ListedEntry & Pick<ListingItem, 'author'>
+export type TreeItem = TreeEntry | TreeFolder
 
 export class TreeFolder {
   readonly name: string
@@ -22,7 +23,7 @@ export class TreeFolder {
   modified = 0
   restricted: true | undefined
   readonly #folders = new Map<string, TreeFolder>()
-  readonly #files = new Map<string, ListedEntry>()
+  readonly #files = new Map<string, TreeEntry>()
   readonly #sorted = new Map<string, TreeItem[]>()
 
   constructor(path = '') {
@@ -31,7 +32,7 @@ export class TreeFolder {
   }
 
   /** On the root. Of two files with one path, the first counts. */
-  add(entry: ListedEntry): void {
+  add(entry: TreeEntry): void {
     const parts = entry.path.split('/')
     const way: TreeFolder[] = [this]
     let folder: TreeFolder = this
@@ -59,22 +60,27 @@ export class TreeFolder {
   }
 
   /** Folders first. */
-  items({ sort = 'name', order = 'asc', kind }: Pick<ListingRequest, 'sort' | 'order' | 'kind'>): TreeItem[] {
-    const key = `${sort} ${order} ${kind}`
+  items({ sort = 'name', order = 'asc', kind, album = false }: Omit<ListingRequest, 'place'>): TreeItem[] {
+    const key = `${sort} ${order} ${kind} ${album}`
     const sign = order === 'asc' ? 1 : -1
     const compare = (a: TreeItem, b: TreeItem): number =>
-      sign * ((sort === 'name' ? 0 : a[sort] - b[sort]) || compareNames(a.name, b.name))
-    const sorted =
-      this.#sorted.get(key) ??
-      [kind === undefined ? [...this.#folders.values()] : [], this.#filesOf(kind)].flatMap<TreeItem>(items =>
-        items.sort(compare)
-      )
+      sign *
+      ((sort === 'name' ? 0 : a[sort] - b[sort]) ||
+        compareNames(a.name, b.name) ||
+        compareNames(a.path, b.path))
+    const unsorted = (): TreeItem[][] =>
+      album
+        ? [this.#filesOf(kind, true).filter(({ mime }) => /^(image|video)\//.test(mime))]
+        : [kind === undefined ? [...this.#folders.values()] : [], this.#filesOf(kind)]
+    const sorted = this.#sorted.get(key) ?? unsorted().flatMap(items => items.sort(compare))
     this.#sorted.set(key, sorted)
     return sorted
   }
 
-  counts(): Listing['counts'] {
-    const [image = 0, audio = 0, video = 0] = KINDS.map(kind => this.#filesOf(kind).length)
+  /** @param isDeep - counts the files of all subfolders instead of the subfolders */
+  counts(isDeep = false): Listing['counts'] {
+    const [image = 0, audio = 0, video = 0] = KINDS.map(kind => this.#filesOf(kind, isDeep).length)
+    if (isDeep) return { folders: 0, files: this.files, image, audio, video }
     return { folders: this.#folders.size, files: this.#files.size, image, audio, video }
   }
 
@@ -83,9 +89,11 @@ export class TreeFolder {
     for (const folder of this.#folders.values()) yield* folder.allFiles()
   }
 
-  #filesOf(kind: ListingRequest['kind']): ListedEntry[] {
+  #filesOf(kind: ListingRequest['kind'], isDeep = false): TreeEntry[] {
     const prefix = kind === undefined ? '' : `${kind}/`
-    return [...this.#files.values()].filter(({ mime }) => mime.startsWith(prefix))
+    return [...(isDeep ? this.allFiles() : this.#files.values())].filter(({ mime }) =>
+      mime.startsWith(prefix)
+    )
   }
 
   #subfolder(name: string): TreeFolder {

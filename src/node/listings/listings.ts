@@ -1,5 +1,5 @@
 /**
- * Lists one folder at a time of a peer, of this node's shares, or of a finished download.
+ * Lists one folder at a time of a peer, of this node's shares, of a finished download, or of a group folder.
  */
 import { abortable } from '../../base/abort.ts'
 import { formatBytes } from '../../base/format-bytes.ts'
@@ -17,7 +17,7 @@ import { FolderTree } from '../share/entries/folder-tree.ts'
 import { runInSlices } from '../timing/run-in-slices.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { downloadedTarget, parseDownloaded } from './downloaded-files.ts'
-import { TreeFolder, type TreeItem } from './listed-tree.ts'
+import { type TreeEntry, TreeFolder, type TreeItem } from './listed-tree.ts'
 
 const OWN_PLACE = 'shares'
 const DEFAULT_LIMIT = 100
@@ -37,6 +37,8 @@ export interface ListingPorts {
   ofShares(): Iterable<ListedEntry>
   /** @throws NodeError `not-found` */
   ofDownload(id: string, uneditedOnly: boolean): Promise<ListedEntry[]>
+  /** @throws NodeError `not-found`, or `forbidden` for a guest */
+  ofGroupFolder(id: string, isGuest: boolean): Promise<TreeEntry[]>
 }
 
 export class Listings {
@@ -51,6 +53,10 @@ export class Listings {
   /** A peer has announced a change. */
   forget(peer: PeerKey): void {
     for (const publicOnly of [true, false]) this.#cache.delete(`${publicOnly} ${peer}`)
+  }
+
+  forgetGroupFolders(): void {
+    for (const key of this.#cache.keys()) if (key.includes(' group-folder:')) this.#cache.delete(key)
   }
 
   /** Loading ends as soon as `signal` aborts: services that stop earlier may be waiting for a list. */
@@ -70,7 +76,7 @@ export class Listings {
       offset,
       size: folder.size,
       target: targetOf(place, folder),
-      counts: folder.counts(),
+      counts: folder.counts(request.album),
       items: items.slice(offset, offset + limit).map(item => itemOf(place, item))
     }
   }
@@ -126,10 +132,10 @@ export class Listings {
   }
 
   async #load(place: string, publicOnly: boolean): Promise<TreeFolder> {
-    const { ofPeer, ofShares, ofDownload } = this.#ports
+    const { ofPeer, ofShares, ofDownload, ofGroupFolder } = this.#ports
     using limit = timeLimit(LOAD_MS, this.#stopped.signal)
-    const id = parseDownloaded(place)?.id
-    const local = id === undefined ? undefined : await ofDownload(id, publicOnly)
+    const source = parseDownloaded(place)
+    const local = source && (await (source.isGroupFolder ? ofGroupFolder : ofDownload)(source.id, publicOnly))
     const entries =
       local ?? (place === OWN_PLACE ? ofShares() : ofPeer(place, { signal: limit.signal, publicOnly }))
     const root = new TreeFolder()
@@ -149,7 +155,19 @@ function itemOf(place: string, item: TreeItem): ListingItem {
   const { name, path, size, modified, mime, restricted } = item
   const isFolder = item instanceof TreeFolder
   const files = isFolder ? item.files : 1
-  return { name, path, isFolder, size, modified, mime, files, target: targetOf(place, item), restricted }
+  const author = isFolder ? undefined : item.author
+  return {
+    name,
+    path,
+    isFolder,
+    size,
+    modified,
+    mime,
+    files,
+    target: targetOf(place, item),
+    restricted,
+    ...(author && { author })
+  }
 }
 
 function targetOf(place: string, item: TreeItem): string | null {
@@ -158,8 +176,8 @@ function targetOf(place: string, item: TreeItem): string | null {
 }
 
 function fileTarget(place: string, { cid, name, path, restricted }: ListedEntry): string {
-  const id = parseDownloaded(place)?.id
-  if (id !== undefined) return downloadedTarget(id, path)
+  const local = parseDownloaded(place)
+  if (local !== undefined) return downloadedTarget(local, path)
   // The address tells a download whom to ask, also where the catalog does not have this entry.
   const addresses = place === OWN_PLACE ? [] : [`/p2p/${place}`]
   return formatLink({ cid, name, ...(restricted && { restricted }), addresses })

@@ -33,8 +33,10 @@ export class Archives {
     const items = (await node.selectFiles(selection, { signal })).map(file => itemOf(file, node, signal))
     const { path = '', names = [] } = selection
     const download = node.downloads().find(({ id }) => selection.place === `download:${id}`)
-    const name = (names.length === 1 ? names[0] : path.split('/').at(-1)) || download?.name || 'files'
-    const isLocal = selection.place === 'shares' || download !== undefined
+    const name =
+      (names.length === 1 ? names[0]?.split('/').at(-1) : path.split('/').at(-1)) || download?.name || 'files'
+    const isLocal =
+      selection.place === 'shares' || download !== undefined || selection.place.startsWith('group-folder:')
     // A peer's file arrives block by block, so waiting for the checksum of one block adds no delay.
     const archive = await zipOf(items, name, Date.now(), isLocal ? undefined : BLOCK_BYTES)
     return { ...archive, mime: 'application/zip', close: () => undefined }

@@ -1,0 +1,150 @@
+/**
+ * What a camera writes at the start of a photo: its date, its orientation and a thumbnail (CIPA DC-008). Pure.
+ * The bytes are untrusted and may end anywhere. Whatever is damaged or out of bounds is treated as absent.
+ */
+
+/** Bytes at the start of a file that are searched. The EXIF segment of a JPEG has at most 64 KB, and comes first or second. */
+export const EXIF_BYTES = 128 * 1024
+/** Px of each side. A larger thumbnail could take far more memory to decode than its bytes suggest. */
+const MAX_THUMBNAIL_SIDE = 1_024
+const MIN_THUMBNAIL_SIDE = 64
+const MAX_ENTRIES = 512
+const SIGNATURE = [0x45, 0x78, 0x69, 0x66, 0, 0]
+const TAG = {
+  orientation: 0x0112,
+  thumbnailStart: 0x0201,
+  thumbnailLength: 0x0202,
+  exif: 0x8769,
+  taken: 0x9003,
+  takenZone: 0x9011,
+  width: 0xa002,
+  height: 0xa003
+} as const
+
+export interface Size {
+  width: number
+  height: number
+}
+
+export interface Exif {
+  /** Milliseconds since the epoch. A date without a zone is taken as local time. */
+  taken: number | undefined
+  /** From 1 to 8. It applies to the thumbnail too. */
+  orientation: number
+  /** Of the photo, before it is turned. */
+  size: Size | undefined
+  /** A complete JPEG. */
+  thumbnail: (Size & { bytes: Uint8Array }) | undefined
+}
+
+/** @param start - the first bytes of a JPEG or HEIC file */
+export function readExif(start: Uint8Array): Exif | undefined {
+  const bytes = tiffIn(start.subarray(0, EXIF_BYTES))
+  if (bytes === undefined) return undefined
+  const tiff = new Tiff(bytes)
+  const main = tiff.directory(tiff.number(4, 4))
+  const details = tiff.directory(tiff.value(main.entries.get(TAG.exif)))
+  const small = tiff.directory(main.next)
+  const orientation = tiff.value(main.entries.get(TAG.orientation))
+  const width = tiff.value(details.entries.get(TAG.width))
+  const height = tiff.value(details.entries.get(TAG.height))
+  const from = tiff.value(small.entries.get(TAG.thumbnailStart))
+  const to = from + tiff.value(small.entries.get(TAG.thumbnailLength))
+  return {
+    taken: dateOf(
+      tiff.text(details.entries.get(TAG.taken), 19),
+      tiff.text(details.entries.get(TAG.takenZone), 6)
+    ),
+    orientation: orientation >= 1 && orientation <= 8 ? orientation : 1,
+    size: width > 0 && height > 0 ? { width, height } : undefined,
+    thumbnail: to <= bytes.length ? thumbnailOf(bytes.subarray(from, to)) : undefined
+  }
+}
+
+/** Reads 0 beyond the end, which is also the offset of whatever is absent. */
+class Tiff {
+  readonly #bytes: Uint8Array
+  readonly #view: DataView
+  readonly #isLittleEndian: boolean
+
+  constructor(bytes: Uint8Array) {
+    this.#bytes = bytes
+    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+    this.#isLittleEndian = bytes[0] === 0x49
+  }
+
+  number(at: number, length: 2 | 4): number {
+    if (at + length > this.#bytes.length) return 0
+    return this.#view[length === 2 ? 'getUint16' : 'getUint32'](at, this.#isLittleEndian)
+  }
+
+  /** The offsets of its entries by tag, and the offset of the next directory. */
+  directory(at: number): { entries: Map<number, number>; next: number } {
+    const count = at === 0 ? 0 : this.number(at, 2)
+    const entries = new Map<number, number>()
+    if (count === 0 || count > MAX_ENTRIES) return { entries, next: 0 }
+    const end = at + 2 + 12 * count
+    for (let entry = at + 2; entry < end; entry += 12) entries.set(this.number(entry, 2), entry)
+    return { entries, next: this.number(end, 4) }
+  }
+
+  /** Of type 3, which has 16 bits, or 4. */
+  value(entry: number | undefined): number {
+    return entry === undefined ? 0 : this.number(entry + 8, this.number(entry + 2, 2) === 3 ? 2 : 4)
+  }
+
+  text(entry: number | undefined, length: number): string {
+    const at = this.value(entry)
+    return at === 0 ? '' : String.fromCharCode(...this.#bytes.subarray(at, at + length))
+  }
+}
+
+function tiffIn(bytes: Uint8Array): Uint8Array | undefined {
+  const isAt = (data: Uint8Array, at: number): boolean =>
+    SIGNATURE.every((byte, i) => data[at + i] === byte) &&
+    ['II*\0', 'MM\0*'].includes(String.fromCharCode(...data.subarray(at + 6, at + 10)))
+  if (String.fromCharCode(...bytes.subarray(4, 8)) === 'ftyp') {
+    // HEIC has no fixed place for it; cameras write it before the pixels.
+    const at = bytes.findIndex((byte, i) => byte === SIGNATURE[0] && isAt(bytes, i))
+    return at < 0 ? undefined : bytes.subarray(at + SIGNATURE.length)
+  }
+  for (const { marker, data } of segmentsOf(bytes))
+    if (marker === 0xe1 && isAt(data, 0)) return data.subarray(SIGNATURE.length)
+  return undefined
+}
+
+/** The segments of a JPEG before its pixels. The last one may be cut off. */
+function* segmentsOf(bytes: Uint8Array): Generator<{ marker: number; data: Uint8Array }> {
+  if (bytes[0] !== 0xff || bytes[1] !== 0xd8) return
+  for (let at = 2; bytes[at] === 0xff && bytes[at + 1] !== 0xda; ) {
+    const length = bigEndian(bytes, at + 2)
+    if (length < 2) return
+    yield { marker: bytes[at + 1] as number, data: bytes.subarray(at + 4, at + 2 + length) }
+    at += 2 + length
+  }
+}
+
+function thumbnailOf(bytes: Uint8Array): Exif['thumbnail'] {
+  // Some cameras pad it. Without its end marker, a browser would draw a part of it.
+  const last = bytes.findLastIndex(byte => byte !== 0 && byte !== 0xff)
+  if (bytes[last] !== 0xd9 || bytes[last - 1] !== 0xff) return undefined
+  for (const { marker, data } of segmentsOf(bytes)) {
+    if (marker < 0xc0 || marker > 0xc2) continue
+    const [height, width] = [bigEndian(data, 1), bigEndian(data, 3)]
+    const fits =
+      Math.min(width, height) >= MIN_THUMBNAIL_SIDE && Math.max(width, height) <= MAX_THUMBNAIL_SIDE
+    return fits ? { bytes, width, height } : undefined
+  }
+  return undefined
+}
+
+function bigEndian(bytes: Uint8Array, at: number): number {
+  return (bytes[at] ?? 0) * 256 + (bytes[at + 1] ?? 0)
+}
+
+function dateOf(text: string, zone: string): number | undefined {
+  const [, year, month, day, time] = /^([12]\d{3}):(\d\d):(\d\d) (\d\d:\d\d:\d\d)$/.exec(text) ?? []
+  if (year === undefined) return undefined
+  const date = Date.parse(`${year}-${month}-${day}T${time}${/^[+-]\d\d:\d\d$/.test(zone) ? zone : ''}`)
+  return Number.isNaN(date) ? undefined : date
+}

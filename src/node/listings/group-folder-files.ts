@@ -1,0 +1,165 @@
+/**
+ * The files of all members of a group folder, as they are on this disk. Their targets have the form `group-folder:ID/MEMBER/PATH`.
+ */
+import { basename } from 'node:path'
+import { EXIF_BYTES, readExif } from '../../base/exif.ts'
+import { setMostRecent } from '../../base/set-most-recent.ts'
+import { BLOCK_BYTES } from '../../wire/limits.ts'
+import type { Content } from '../api/api.ts'
+import { NodeError } from '../api/errors.ts'
+import type { GroupFolder } from '../api/group-folder-shapes.ts'
+import type { ListingItem } from '../api/listing-shapes.ts'
+import { FOLDER_MIME } from '../share/entries/share-entries.ts'
+import type { FileFacts, FoundFile, ShareScanner } from '../share/share-ports.ts'
+import { isInside } from '../share/share-refusals.ts'
+import { forEachLimit } from '../timing/for-each-limit.ts'
+import type { TreeEntry } from './listed-tree.ts'
+
+const CONCURRENT_READS = 8
+const MAX_CACHED_DATES = 100_000
+/** Nearly every camera writes the date within this many bytes. */
+const DATE_BYTES = 8 * 1024
+const DATED = /^image\/(jpeg|hei[cf])$/
+
+export interface GroupFolderFilePorts {
+  self: NonNullable<ListingItem['author']>
+  folders(): Promise<GroupFolder[]>
+  scanner: Pick<ShareScanner, 'scan' | 'facts'>
+  /** Shorter than `length` at the end of the file. */
+  read(path: string, position: number, length: number): Promise<Uint8Array>
+  mimeOf(name: string): string
+  stopped: AbortSignal
+  onError(error: unknown): void
+}
+
+interface Subfolder {
+  path: string
+  author: ListingItem['author']
+}
+
+export class GroupFolderFiles {
+  readonly #ports: GroupFolderFilePorts
+  /** By path and version. Null: the file states none. */
+  readonly #dates = new Map<string, number | null>()
+
+  constructor(ports: GroupFolderFilePorts) {
+    this.#ports = ports
+  }
+
+  /** A file in the wrong member's subfolder is left out: that member is not its author. @throws NodeError `not-found`, `forbidden` */
+  async entries(id: string, isGuest: boolean): Promise<TreeEntry[]> {
+    const folder = await this.#joined(id, isGuest)
+    const strays = new Set(folder.strays)
+    const entries: TreeEntry[] = []
+    for (const { path: root, author } of this.#subfoldersOf(folder)) {
+      const top = basename(root).normalize()
+      const inside = [...strays].filter(stray => isInside(root, stray))
+      const files = (await this.#scan(root)).filter(
+        ({ file }) => !inside.some(stray => isInside(stray, file.absolute))
+      )
+      entries.push({ cid: '', name: top, path: top, size: 0, modified: 0, mime: FOLDER_MIME })
+      await forEachLimit(files, CONCURRENT_READS, async ({ path, file }) => {
+        const name = path.slice(path.lastIndexOf('/') + 1)
+        const mime = this.#ports.mimeOf(name)
+        const taken = DATED.test(mime) ? await this.#dateOf(file) : null
+        const modified = taken ?? Number(file.mtimeNs / 1_000_000n)
+        entries.push({
+          cid: versionOf(file),
+          name,
+          path: `${top}/${path}`,
+          size: file.size,
+          modified,
+          mime,
+          author
+        })
+      })
+    }
+    return entries
+  }
+
+  /** @throws NodeError `not-found`, `forbidden` */
+  async open({ id, path }: { id: string; path: string }, isGuest: boolean): Promise<Content> {
+    const { scanner, read, mimeOf } = this.#ports
+    const subfolders = this.#subfoldersOf(await this.#joined(id, isGuest))
+    const [top, ...parts] = path.split('/')
+    const root = subfolders.find(each => basename(each.path).normalize() === top)?.path
+    const isPlain = parts.length > 0 && parts.every(part => part !== '' && !/^\.|\0|\\\.\./.test(part))
+    const inside = parts.join('/')
+    const found = root !== undefined && isPlain ? await this.#scan(root, inside) : []
+    const file = found.find(each => each.path === inside)?.file
+    const message = `${path} was not found; it may have been changed or removed`
+    const gone = new NodeError({ code: 'not-found', reason: 'path-missing', message })
+    if (file === undefined) throw gone
+    const { absolute, size } = file
+    const [cid, name] = [versionOf(file), parts.at(-1) as string]
+    return {
+      cid,
+      name,
+      size,
+      mime: mimeOf(name),
+      async *read({ start = 0, end = size } = {}) {
+        for (let at = start; at < Math.min(end, size); at += BLOCK_BYTES) {
+          const bytes = await read(absolute, at, Math.min(BLOCK_BYTES, end - at))
+          const now = await scanner.facts(absolute)
+          if (now === undefined || versionOf(now) !== cid) throw gone
+          yield bytes
+        }
+      },
+      close: () => undefined
+    }
+  }
+
+  async #joined(id: string, isGuest: boolean): Promise<GroupFolder> {
+    if (isGuest)
+      throw new NodeError({ code: 'forbidden', message: 'only an administrator can open a group folder' })
+    const folder = (await this.#ports.folders()).find(each => each.id === id)
+    if (folder?.isJoined) return folder
+    throw new NodeError({
+      code: 'not-found',
+      message: `this device has not joined the group folder ${folder?.name ?? id}`
+    })
+  }
+
+  /** Members with the same name are told apart by the names of their subfolders. */
+  #subfoldersOf({ own, members }: GroupFolder): Subfolder[] {
+    const { peerId, name } = this.#ports.self
+    const all = [{ peerId, nickname: name, path: own?.path ?? null }, ...members]
+    const byName = Map.groupBy(all, ({ nickname }) => nickname?.toLowerCase())
+    return all.flatMap(({ peerId, nickname, path }) => {
+      if (path === null) return []
+      const isUnique = nickname && byName.get(nickname.toLowerCase())?.length === 1
+      return { path, author: { peerId, name: isUnique ? nickname : basename(path) } }
+    })
+  }
+
+  /** As for a share, this skips hidden files, the trash and unfinished downloads. */
+  async #scan(root: string, inside = ''): Promise<FoundFile[]> {
+    const { scanner, stopped, onError } = this.#ports
+    const files: FoundFile[] = []
+    for await (const found of scanner.scan(root, { signal: stopped, inside })) {
+      if (found.kind === 'file' && found.path !== '') files.push(found)
+      else if (found.kind === 'error') onError(new Error(found.message))
+    }
+    return files
+  }
+
+  async #dateOf(file: FileFacts): Promise<number | null> {
+    const { read, onError } = this.#ports
+    const key = `${versionOf(file)} ${file.absolute}`
+    let date = this.#dates.get(key)
+    try {
+      if (date === undefined) date = readExif(await read(file.absolute, 0, DATE_BYTES))?.taken
+      if (date === undefined) date = readExif(await read(file.absolute, 0, EXIF_BYTES))?.taken ?? null
+    } catch (error) {
+      onError(error)
+      return null
+    }
+    setMostRecent(this.#dates, key, date, MAX_CACHED_DATES)
+    return date
+  }
+}
+
+/** Stands in for a cid, which would take reading the whole file. */
+function versionOf({ size, mtimeNs, inode }: FileFacts): string {
+  return `${size}-${mtimeNs}-${inode}`
+}

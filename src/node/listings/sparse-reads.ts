@@ -1,0 +1,111 @@
+/**
+ * Reads single blocks of a peer's file without downloading it, as for the thumbnail at the start of a photo.
+ */
+import { setTimeout as wait } from 'node:timers/promises'
+import { blockLength, ContentError, type Manifest, verifyBlock } from '../../content/index.ts'
+import { blockedContent } from '../api/errors.ts'
+import type { BlockReader } from '../download/content-reader.ts'
+import type { BlockClient, BlockSession, FindProviders } from '../download/download-ports.ts'
+import type { Target } from '../download/download-record.ts'
+import type { RequestBudget } from '../download/sources/download-limit.ts'
+import { askManifest, SourceRefused } from '../download/sources/source-answers.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+
+const MAX_PEERS = 3
+/** To reach a peer and get its list of blocks, ms. */
+const OPEN_MS = 10_000
+const LIMIT_POLL_MS = 100
+
+export interface SparsePorts {
+  client: BlockClient
+  finder: Pick<FindProviders, 'known'>
+  limit: RequestBudget
+  isBlocked(cid: string): boolean
+  onError(error: unknown): void
+}
+
+/**
+ * Asks only peers that are known to have the file. Searching, queueing and retrying are left to a download.
+ *
+ * @param download - starts one; used as soon as a peer fails, and for a file of one block
+ * @throws as `download`
+ */
+export async function readSparsely(
+  { cid, name = cid, from }: Target,
+  download: () => Promise<BlockReader>,
+  ports: SparsePorts,
+  signal: AbortSignal
+): Promise<BlockReader> {
+  const { client, finder, isBlocked, onError } = ports
+  if (isBlocked(cid)) throw blockedContent(name)
+  const peers = new Set([...(from === undefined ? [] : [from]), ...(await finder.known(cid))])
+  for (const peer of [...peers].slice(0, MAX_PEERS)) {
+    let session: BlockSession | undefined
+    try {
+      using opening = timeLimit(OPEN_MS, signal)
+      session = await client.open(peer, { signal: opening.signal })
+      const verifier = await askManifest(session, cid, () => undefined, opening.signal)
+      if (verifier.size !== null)
+        return new SparseReader(name, verifier.manifest(verifier.size), session, download, ports)
+      await session.close()
+      break
+    } catch (error) {
+      await session?.close()
+      signal.throwIfAborted()
+      onError(error)
+    }
+  }
+  return await download()
+}
+
+class SparseReader implements BlockReader {
+  readonly name: string
+  readonly manifest: Manifest
+  readonly #session: BlockSession
+  readonly #download: () => Promise<BlockReader>
+  readonly #ports: SparsePorts
+  #fallback: Promise<BlockReader> | undefined
+
+  constructor(
+    name: string,
+    manifest: Manifest,
+    session: BlockSession,
+    download: () => Promise<BlockReader>,
+    ports: SparsePorts
+  ) {
+    this.name = name
+    this.manifest = manifest
+    this.#session = session
+    this.#download = download
+    this.#ports = ports
+  }
+
+  async read(block: number, signal: AbortSignal): Promise<Uint8Array> {
+    if (this.#ports.isBlocked(this.manifest.root)) throw blockedContent(this.name)
+    try {
+      if (this.#fallback === undefined) return await this.#fetch(block, signal)
+    } catch (error) {
+      signal.throwIfAborted()
+      this.#ports.onError(error)
+    }
+    this.#fallback ??= this.#download()
+    return await (await this.#fallback).read(block, signal)
+  }
+
+  close(): void {
+    void this.#session.close()
+    this.#fallback?.then(reader => reader.close(), this.#ports.onError)
+  }
+
+  async #fetch(block: number, signal: AbortSignal): Promise<Uint8Array> {
+    const { limit } = this.#ports
+    const length = blockLength(this.manifest.size, block)
+    while (limit.mayAsk() === 0) await wait(LIMIT_POLL_MS, undefined, { signal })
+    limit.onAsked(length)
+    const answer = await this.#session.block(this.manifest.root, block, { length, signal })
+    if (answer.kind === 'refused') throw new SourceRefused(answer)
+    if (!verifyBlock(this.manifest, block, answer.bytes))
+      throw new ContentError({ code: 'changed', name: this.name })
+    return answer.bytes
+  }
+}
