@@ -79,10 +79,14 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     await page.getByRole('link', { name: 'node0' }).click()
     await page.getByRole('link', { name: 'Pictures' }).click()
     await page.getByRole('link', { name: HOSTILE }).click()
+    await page.locator('.tiles img').waitFor()
+    await page.locator('.tabs').getByText('List').click()
     await lists('.items .name', [`${HOSTILE}.png`])
     assert.equal(await page.locator('main img').count(), 0)
-    await page.goBack()
+    await page.locator('.crumbs').getByRole('link', { name: 'Pictures' }).click()
     await page.getByRole('link', { name: 'Lisbon' }).click()
+    await page.locator('.tiles img').nth(2).waitFor()
+    await page.locator('.tabs').getByText('List').click()
     await lists('.items .name', ['IMG_1.png', 'IMG_2.png', 'IMG_10.png', 'notes.txt'])
     await page.getByLabel('Sort by').selectOption('Largest first')
     await page.reload()
@@ -124,7 +128,7 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
 
   it('closes a picture with Back, and leaves no history entry for it', async () => {
     for (const name of ['node0', 'Pictures', 'Lisbon']) await page.getByRole('link', { name }).click()
-    await page.locator('.tabs').getByText('Pictures').click()
+    for (const view of ['List', 'Pictures']) await page.locator('.tabs').getByText(view).click()
     const grid = page.url()
     for (const close of [() => page.goBack(), () => page.keyboard.press('Escape')]) {
       await page.getByRole('button', { name: 'IMG_2.png' }).click()

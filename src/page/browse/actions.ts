@@ -14,7 +14,7 @@ export async function getAll(items: readonly { name: string; target: string | nu
 }
 
 export async function saveZip(body: Selection, isRemote: boolean): Promise<void> {
-  const name = (body.names?.length === 1 ? body.names[0] : body.path?.split('/').at(-1)) || 'files'
+  const name = (body.names?.length === 1 ? body.names[0] : body.path)?.split('/').at(-1) || 'files'
   save(resolve((await ask('POST /archives', { body })).path), `${name}.zip`)
   const { browse } = words.value
   say(isRemote ? `${browse.savingZip} ${browse.zipNeedsPeer}` : browse.savingZip)

@@ -1,5 +1,5 @@
 /**
- * Browse: the folders of a peer, of this node's shares, or of a finished download or a followed folder.
+ * Browse: the folders of a peer, of this node's shares, or of a finished download, a followed folder or a group folder.
  */
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { folderTarget } from '../../base/hit-folders.ts'
@@ -16,10 +16,12 @@ import { words } from '../words/words.ts'
 import { getAll, saveZip } from './actions.ts'
 import { Album, type Playing } from './album.tsx'
 import { useCloseOnBack } from './close-on-back.ts'
+import { GROUP_FOLDER, useGroupFolder } from './group-folder.ts'
 import { Line, Tile } from './items.tsx'
 import { indexOf, type Pager, usePager } from './pager.ts'
 import { Viewer } from './viewer.tsx'
 import { VirtualList } from './virtual-list.tsx'
+import { albumWords } from './words.ts'
 
 const SORTS = ['name', 'size', 'modified'] as const
 /** The node reuses a listing for at least two seconds, ms. */
@@ -58,43 +60,60 @@ export function Browse() {
 function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playing: Playing): void }) {
   const w = words.value
   const given = parameters.value
-  const sort = SORTS.find(one => one === given.sort) ?? 'name'
-  const order = given.order === 'desc' ? 'desc' : 'asc'
-  const isGrid = given.view === 'pictures'
-  const query: ListingRequest = { place, path, sort, order, ...(isGrid && { kind: 'image' }) }
+  const isGroupRoot = place.startsWith(GROUP_FOLDER) && path === ''
+  // The first listing with files decides, so that the view does not change while somebody looks at it.
+  const [suitsGrid, setSuitsGrid] = useState<boolean>()
+  const isChosen = given.view === 'pictures' || given.view === 'list'
+  const isAlbum = isGroupRoot && (isChosen ? given.view === 'pictures' : suitsGrid !== false)
+  const sort = SORTS.find(one => one === given.sort) ?? (isAlbum ? 'modified' : 'name')
+  const order = (given.order ?? (isAlbum ? 'desc' : 'asc')) === 'desc' ? 'desc' : 'asc'
+  const query: ListingRequest = { place, path, sort, order, ...(isAlbum && { album: true }) }
   const pager = usePager(query, at)
+  const groupName = useGroupFolder(place, pager)
   useEffect(() => pager.want(0, 1), [pager])
   useRefresh(pager, place)
   const listing = pager.listing.value
+  const isMostlyPictures =
+    listing === undefined || listing.counts.files === 0 ? undefined : hasMostlyPictures(listing)
+  useEffect(() => setSuitsGrid(earlier => earlier ?? isMostlyPictures), [isMostlyPictures])
+  const isGrid = isGroupRoot
+    ? isAlbum
+    : isChosen
+      ? given.view === 'pictures'
+      : (suitsGrid ?? isMostlyPictures) === true
+  const otherFiles = isAlbum && listing !== undefined ? listing.counts.files - listing.total : 0
   // The controls stay, and keep the focus, while another order loads.
   const latest = useRef<Listing>(undefined)
   latest.current = listing ?? latest.current
   const [selected, setSelected] = useState<ReadonlyMap<string, ListingItem>>(new Map())
-  const [viewed, setViewed] = useState<number>()
+  const [viewed, setViewed] = useState<{ index: number; path: string }>()
   const closeViewer = useCloseOnBack(viewed !== undefined, () => setViewed(undefined))
   const toggle = (item: ListingItem): void => {
     const next = new Map(selected)
-    if (!next.delete(item.name)) next.set(item.name, item)
+    if (!next.delete(item.path)) next.set(item.path, item)
     setSelected(next)
   }
-  const play = async (name?: string): Promise<void> => {
+  const play = async (track?: string): Promise<void> => {
     const tracks: ListingRequest = { place, path, kind: 'audio' }
-    onPlay({ query: tracks, index: name === undefined ? 0 : await indexOf(tracks, name) })
+    onPlay({ query: tracks, index: track === undefined ? 0 : await indexOf(tracks, track) })
   }
   const drawn = (item: ListingItem, index: number) => {
     const props = {
       item,
-      isSelected: selected.has(item.name),
+      href: pathTo('browse', { ...given, path: item.path }),
+      isSelected: selected.has(item.path),
       onToggle: () => toggle(item),
-      onOpen: () => (kindOf(item.mime) === 'sound' ? void play(item.name).catch(report) : setViewed(index))
+      onOpen: () =>
+        kindOf(item.mime) === 'sound'
+          ? void play(item.path).catch(report)
+          : setViewed({ index, path: item.path })
     }
-    const href = pathTo('browse', { ...given, path: item.path })
-    return isGrid ? <Tile {...props} /> : <Line {...props} href={href} />
+    return isGrid ? <Tile {...props} isRemote={isPeer(place)} /> : <Line {...props} />
   }
   const folder = latest.current
   return (
     <>
-      <Heading at={at} place={place} path={path} />
+      <Heading title={groupName ?? titleOf(place)} at={at} place={place} path={path} />
       {folder !== undefined && (
         <div class="tools">
           <div class="doing">
@@ -115,12 +134,19 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
               place={place}
               path={path}
               folder={folder}
+              canPlay={!isAlbum && folder.counts.audio > 0}
               selected={[...selected.values()]}
               onClear={() => setSelected(new Map())}
               onPlay={() => void play().catch(report)}
             />
           </div>
-          <Arrangement sort={sort} order={order} isGrid={isGrid} pictures={folder.counts.image} />
+          <Arrangement
+            sort={sort}
+            order={order}
+            isGrid={isGrid}
+            hasGrid={isGroupRoot || isGrid || folder.counts.image + folder.counts.video > 0}
+            listLabel={isGroupRoot ? albumWords.value.byMember : w.browse.list}
+          />
         </div>
       )}
       {pager.failure.value !== undefined && (
@@ -136,7 +162,20 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
           <Wave /> {w.folderLoading}
         </p>
       )}
-      {listing?.total === 0 && <p class="empty">{path === '' ? w.browse.nothing : w.emptyFolder}</p>}
+      {otherFiles > 0 && (
+        <p class="others">
+          <a href={pathTo('browse', { at, view: 'list' })}>{albumWords.value.otherFiles(otherFiles)}</a>
+        </p>
+      )}
+      {listing?.total === 0 && (
+        <p class="empty">
+          {isGroupRoot
+            ? albumWords.value[otherFiles > 0 ? 'noPictures' : 'empty']
+            : path === ''
+              ? w.browse.nothing
+              : w.emptyFolder}
+        </p>
+      )}
       {listing !== undefined && listing.total > 0 && (
         <VirtualList pager={pager} total={listing.total} isGrid={isGrid} label={w.browse.items}>
           {drawn}
@@ -146,7 +185,7 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
         <Viewer
           query={query}
           start={viewed}
-          first={isGrid ? 0 : listing.counts.folders}
+          first={listing.counts.folders}
           total={listing.total}
           isRemote={isPeer(place)}
           onClose={closeViewer}
@@ -173,13 +212,18 @@ function useRefresh(pager: Pager, place: string): void {
   }, [pager, version])
 }
 
+function hasMostlyPictures({ counts: { image, video, files, folders } }: Listing): boolean {
+  return image > 0 && 2 * (image + video) > files + folders
+}
+
 function isPeer(place: string): boolean {
-  return place !== 'shares' && !place.startsWith(DOWNLOAD)
+  return place !== 'shares' && !place.startsWith(DOWNLOAD) && !place.startsWith(GROUP_FOLDER)
 }
 
 function titleOf(place: string): string {
   const w = words.value
   if (place === 'shares') return w.myShares
+  if (place.startsWith(GROUP_FOLDER)) return albumWords.value.groupFolder
   if (!isPeer(place)) return downloads.value.find(({ id }) => DOWNLOAD + id === place)?.name ?? w.transfers
   if (peers.value.some(({ peerId }) => peerId === place)) return nameOf(place)
   // A provider of a hit may be several hops away.
@@ -188,13 +232,13 @@ function titleOf(place: string): string {
   )
 }
 
-function Heading({ at, place, path }: Where & { at: string }) {
+function Heading({ title, at, place, path }: Where & { title: string; at: string }) {
   const w = words.value
   const heading = useRef<HTMLHeadingElement>(null)
   // The link that led here is gone, and the focus with it.
   useLayoutEffect(() => heading.current?.focus({ preventScroll: true }), [])
   const parts = path === '' ? [] : path.split('/')
-  const crumbs = [titleOf(place), ...parts].map((name, i) => ({
+  const crumbs = [title, ...parts].map((name, i) => ({
     name,
     href: pathToFolder(at, parts.slice(0, i).join('/'))
   }))
@@ -226,16 +270,19 @@ function Heading({ at, place, path }: Where & { at: string }) {
 interface ActionsProps extends Where {
   folder: Listing
   selected: readonly ListingItem[]
+  canPlay: boolean
   onClear(): void
   onPlay(): void
 }
 
 /** They apply to the selection, or else to the whole folder. */
-function Actions({ place, path, folder, selected, onClear, onPlay }: ActionsProps) {
+function Actions({ place, path, folder, selected, canPlay, onClear, onPlay }: ActionsProps) {
   const w = words.value
   const isWhole = selected.length === 0
   const wanted = isWhole ? [{ name: path.replace(/^.*\//s, ''), target: folder.target }] : selected
-  const names = isWhole ? {} : { names: selected.map(({ name }) => name) }
+  const names = isWhole
+    ? {}
+    : { names: selected.map(item => item.path.slice(path === '' ? 0 : folder.path.length + 1)) }
   if (folder.counts.files + folder.counts.folders === 0) return null
   return (
     <div class="acts">
@@ -253,7 +300,7 @@ function Actions({ place, path, folder, selected, onClear, onPlay }: ActionsProp
       >
         {w.browse.zip}
       </button>
-      {folder.counts.audio > 0 && (
+      {canPlay && (
         <button type="button" onClick={onPlay}>
           {w.browse.playAll}
         </button>
@@ -266,15 +313,16 @@ interface ArrangementProps {
   sort: (typeof SORTS)[number]
   order: 'asc' | 'desc'
   isGrid: boolean
-  pictures: number
+  hasGrid: boolean
+  listLabel: string
 }
 
-function Arrangement({ sort, order, isGrid, pictures }: ArrangementProps) {
+function Arrangement({ sort, order, isGrid, hasGrid, listLabel }: ArrangementProps) {
   const w = words.value
   const change = (changed: Record<string, string>): void => go('browse', { ...parameters.value, ...changed })
   return (
     <div class="filters">
-      {(pictures > 0 || isGrid) && (
+      {hasGrid && (
         <fieldset class="tabs">
           <legend class="unseen">{w.views}</legend>
           {[false, true].map(grid => (
@@ -283,9 +331,9 @@ function Arrangement({ sort, order, isGrid, pictures }: ArrangementProps) {
                 type="radio"
                 name="view"
                 checked={grid === isGrid}
-                onChange={() => change({ view: grid ? 'pictures' : '' })}
+                onChange={() => change({ view: grid ? 'pictures' : 'list' })}
               />
-              <span>{grid ? w.kinds.picture : w.browse.list}</span>
+              <span>{grid ? w.kinds.picture : listLabel}</span>
             </label>
           ))}
         </fieldset>

@@ -1,26 +1,32 @@
 /**
  * One item of a folder, as a line or as a tile.
  */
-import { useEffect, useState } from 'preact/hooks'
+import type { RefObject } from 'preact'
+import { useEffect, useRef, useState } from 'preact/hooks'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
 import { PICTURE_BYTES } from '../find/preview.tsx'
 import { kindOf, labelOf, viewOf } from '../ui/kinds.ts'
 import { Badge } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
-import { cachedThumbnail, thumbnail } from './thumbnails.ts'
+import { isHeic, showsHeic } from './heic.ts'
+import { cachedThumbnail, fromEmbedded, fromWhole, mayEmbedThumbnail, type Thumbnail } from './thumbnails.ts'
+import { albumWords } from './words.ts'
 
 /** Tiles that are scrolled past faster than this are not fetched, ms. */
 const SETTLE_MS = 100
 
+const IS_ON_NODE = /^(localhost|127(\.\d+){3}|\[::1\])$/.test(location.hostname)
+
 interface Props {
+  /** Where a folder leads. */
+  href: string
   item: ListingItem
   isSelected: boolean
   onToggle(): void
   onOpen(): void
 }
 
-/** @param href - where a folder leads */
-export function Line({ item, href, isSelected, onToggle, onOpen }: Props & { href: string }) {
+export function Line({ item, href, isSelected, onToggle, onOpen }: Props) {
   const w = words.value
   const { name, isFolder, mime, size, files, modified } = item
   return (
@@ -38,20 +44,57 @@ export function Line({ item, href, isSelected, onToggle, onOpen }: Props & { hre
       )}
       <p>
         <span>{isFolder ? `${w.files(files)}, ${w.f.bytes(size)}` : w.f.bytes(size)}</span>
-        <span>{w.f.date(modified)}</span>
+        <span>{files > 0 && w.f.date(modified)}</span>
       </p>
     </>
   )
 }
 
-export function Tile({ item, isSelected, onToggle, onOpen }: Props) {
-  const url = useThumbnail(item)
+export function Tile({ item, href, isRemote, isSelected, onToggle, onOpen }: Props & { isRemote: boolean }) {
+  const w = words.value
+  const { name, isFolder, mime, files, modified, author } = item
+  const button = useRef<HTMLButtonElement>(null)
+  const url = useThumbnail(item, button, isRemote)
+  const kind = isFolder ? 'folder' : kindOf(mime)
+  const note = isFolder ? w.files(files) : isHeic(mime) && showsHeic() === false && albumWords.value.noHeic
+  const face =
+    url === undefined ? (
+      <span class="face">
+        {kind === 'video' ? <span class="play" /> : <Badge kind={kind} label={labelOf(name)} />}
+        <bdi>{name}</bdi>
+        {note && <small>{note}</small>}
+      </span>
+    ) : (
+      <img src={url} alt="" />
+    )
+  const label =
+    author === undefined ? name : `${name}, ${albumWords.value.by(author.name, w.f.date(modified))}`
   return (
     <>
-      <button type="button" title={item.name} aria-label={item.name} onClick={onOpen}>
-        {url === undefined ? <bdi>{item.name}</bdi> : <img src={url} alt="" />}
-      </button>
-      <Select name={item.name} isSelected={isSelected} onToggle={onToggle} />
+      {isFolder ? (
+        <a class="tile" href={href} title={name}>
+          {face}
+        </a>
+      ) : (
+        <button
+          ref={button}
+          type="button"
+          class="tile"
+          title={label}
+          aria-label={url !== undefined && author === undefined ? name : undefined}
+          onClick={onOpen}
+        >
+          {face}
+          {author !== undefined && url !== undefined && <span class="unseen">{name}</span>}
+          {author !== undefined && (
+            <span class="author">
+              <bdi>{author.name}</bdi>
+              <span>{w.f.date(modified)}</span>
+            </span>
+          )}
+        </button>
+      )}
+      <Select name={name} isSelected={isSelected} onToggle={onToggle} />
     </>
   )
 }
@@ -70,30 +113,63 @@ function Select({ name, isSelected, onToggle }: { name: string } & Pick<Props, '
 }
 
 /** Undefined while it loads, and for a picture that cannot be shown: the tile then has its name. */
-function useThumbnail({ target, mime, size }: ListingItem): string | undefined {
+function useThumbnail(
+  item: ListingItem,
+  tile: RefObject<Element | null>,
+  isRemote: boolean
+): string | undefined {
+  const { target, mime, size, modified } = item
   const [url, setUrl] = useState<string>()
+  const isShown = viewOf(mime) === 'picture' && (!isHeic(mime) || showsHeic() === true)
   useEffect(() => {
-    if (target === null || viewOf(mime) !== 'picture' || size > PICTURE_BYTES) return undefined
+    if (target === null || !isShown) return undefined
+    const picture = { target, mime, size, modified }
     const ended = new AbortController()
+    const { signal } = ended
     let made: string | undefined
-    const show = (blob: Blob): void => {
-      if (ended.signal.aborted) return
-      made = URL.createObjectURL(blob)
+    const show = (thumbnail: Thumbnail | undefined): void => {
+      if (signal.aborted || thumbnail === undefined) return
+      if (made !== undefined) URL.revokeObjectURL(made)
+      made = URL.createObjectURL(thumbnail.blob)
       setUrl(made)
     }
-    const load = (): void => {
-      thumbnail(target, ended.signal).then(show, error => {
-        if (!ended.signal.aborted) console.debug('no thumbnail could be made', error)
-      })
+    const load = async (): Promise<void> => {
+      let first = cachedThumbnail(picture)
+      if (first === undefined && mayEmbedThumbnail(picture)) {
+        if (isRemote && tile.current !== null) await untilVisible(tile.current, signal)
+        first = await fromEmbedded(picture, signal)
+        show(first)
+      }
+      // A sharper tile is worth the whole file only when no network carries it.
+      const isWanted = first === undefined || (first.isBlurred && !isRemote && IS_ON_NODE)
+      if (isWanted && size <= PICTURE_BYTES) show(await fromWhole(picture, signal))
     }
-    const cached = cachedThumbnail(target)
-    const timer = cached === undefined ? setTimeout(load, SETTLE_MS) : void show(cached)
+    show(cachedThumbnail(picture))
+    const timer = setTimeout(() => {
+      load().catch(error => signal.aborted || console.debug('no thumbnail could be made', error))
+    }, SETTLE_MS)
     return () => {
       clearTimeout(timer)
       ended.abort()
       setUrl(undefined)
       if (made !== undefined) URL.revokeObjectURL(made)
     }
-  }, [target, mime, size])
+  }, [target, mime, size, modified, isShown, isRemote, tile])
   return url
+}
+
+/** Rows beyond the edges of the window are drawn too, and would each cost a block from a peer. */
+function untilVisible(element: Element, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const observer = new IntersectionObserver(entries => {
+      if (!entries.some(({ isIntersecting }) => isIntersecting)) return
+      observer.disconnect()
+      resolve()
+    })
+    observer.observe(element)
+    signal.addEventListener('abort', () => {
+      observer.disconnect()
+      reject(signal.reason)
+    })
+  })
 }

@@ -105,10 +105,10 @@ export function usePager(query: ListingRequest, identity = query.place): Pager {
 }
 
 /** The position of a file in a listing; 0 when it is not there any more. */
-export async function indexOf(query: ListingRequest, name: string): Promise<number> {
+export async function indexOf(query: ListingRequest, path: string): Promise<number> {
   for (let offset = 0; ; offset += PAGE_ITEMS) {
     const { items } = await ask('GET /listing', { query: { ...query, offset, limit: PAGE_ITEMS } })
-    const at = items.findIndex(item => item.name === name)
+    const at = items.findIndex(item => item.path === path)
     if (at >= 0) return offset + at
     if (items.length < PAGE_ITEMS) return 0
   }

@@ -9,11 +9,13 @@ import { explain, useAttempt } from '../ui/attempt.ts'
 import { Dialog, Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { getAll, save } from './actions.ts'
-import { usePager } from './pager.ts'
+import { indexOf, usePager } from './pager.ts'
+import { albumWords } from './words.ts'
 
 interface Props {
   query: ListingRequest
-  start: number
+  /** Where the file was in the list when it was chosen. */
+  start: { index: number; path: string }
   /** The index of the first file, and the number of items. */
   first: number
   total: number
@@ -24,7 +26,7 @@ interface Props {
 export function Viewer({ query, start, first, total, isRemote, onClose }: Props) {
   const w = words.value
   const pager = usePager(query)
-  const [index, setIndex] = useState(start)
+  const [index, setIndex] = useState(start.index)
   const [queued, setQueued] = useState<number>()
   const [trouble, attempt] = useAttempt()
   useEffect(() => pager.want(index, index + 1), [pager, index])
@@ -39,7 +41,20 @@ export function Viewer({ query, start, first, total, isRemote, onClose }: Props)
     addEventListener('keydown', onKey)
     return () => removeEventListener('keydown', onKey)
   }, [first, total])
-  const item = pager.item(index)
+  // Files may have arrived since the list was drawn.
+  const [isPlaced, setPlaced] = useState(false)
+  const listed = pager.item(index)
+  const hasMoved =
+    !isPlaced && pager.listing.value !== undefined && index === start.index && listed?.path !== start.path
+  useEffect(() => {
+    if (hasMoved)
+      attempt(
+        indexOf(query, start.path)
+          .then(at => setIndex(Math.max(first, at)))
+          .finally(() => setPlaced(true))
+      )
+  }, [hasMoved])
+  const item = hasMoved ? undefined : listed
   const target = item?.target ?? undefined
   const failure = pager.failure.value === undefined ? trouble : explain(pager.failure.value)
   return (
@@ -59,6 +74,11 @@ export function Viewer({ query, start, first, total, isRemote, onClose }: Props)
           <View key={target} hit={{ ...item, cid: target }} />
         )}
       </div>
+      {item?.author !== undefined && (
+        <p>
+          <bdi>{albumWords.value.by(item.author.name, w.f.date(item.modified))}</bdi>
+        </p>
+      )}
       {failure !== '' && (
         <p class="trouble" role="alert">
           {failure}

@@ -57,7 +57,11 @@ export function VirtualList({ pager, total, isGrid, label, children }: Props) {
         const index = from + i
         const item = pager.item(index)
         return (
-          <li key={index} aria-posinset={index + 1} aria-setsize={total}>
+          <li
+            key={item === undefined ? index : `${item.isFolder} ${item.path}`}
+            aria-posinset={index + 1}
+            aria-setsize={total}
+          >
             {item !== undefined && children(item, index)}
           </li>
         )

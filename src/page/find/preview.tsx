@@ -6,6 +6,8 @@ import { useEffect, useState } from 'preact/hooks'
 import type { Hit } from '../../node/api/api.ts'
 import { read, ticket } from '../api/client.ts'
 import { downloads, peers, shownName, status } from '../api/live.ts'
+import { isHeic, showsHeic } from '../browse/heic.ts'
+import { albumWords } from '../browse/words.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { kindOf, viewOf } from '../ui/kinds.ts'
@@ -97,6 +99,8 @@ export function View({ hit }: { hit: Shown }) {
         {w.playNow}
       </button>
     )
+  if (isHeic(hit.mime) && !showsHeic())
+    return <p class="none">{showsHeic() === false && albumWords.value.heic}</p>
   if (view === 'picture' && hit.size > PICTURE_BYTES) return <p class="none">{w.tooLarge}</p>
   return <Media hit={hit} isPicture={view === 'picture'} />
 }

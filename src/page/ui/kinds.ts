@@ -5,8 +5,8 @@ export type Kind = 'folder' | 'picture' | 'video' | 'sound' | 'text' | 'other'
 
 /** Types of text that are not called so. */
 const TEXTS = /^(text\/|application\/(json|xml|javascript|x-sh|toml|yaml|x-yaml|sql|x-subrip))/
-/** What a browser draws without running it. */
-const PICTURES = /^image\/(jpeg|png|gif|webp|avif|bmp|x-icon|vnd\.microsoft\.icon)$/
+/** What a browser draws without running it. Only some browsers know HEIC. */
+const PICTURES = /^image\/(jpeg|png|gif|webp|avif|hei[cf]|bmp|x-icon|vnd\.microsoft\.icon)$/
 
 export function kindOf(mime: string): Kind {
   if (mime === 'inode/directory') return 'folder'

@@ -1,0 +1,33 @@
+/**
+ * The texts of albums, in all languages.
+ */
+import { computed } from '@preact/signals'
+import { language, words } from '../words/words.ts'
+
+const number = (n: number): string => words.value.f.number(n)
+
+const en = {
+  groupFolder: 'Group folder',
+  byMember: 'By member',
+  by: (author: string, date: string) => `Added by ${author} · ${date}`,
+  empty: 'There are no files yet. What members add appears here as it arrives.',
+  noPictures: 'There are no photos or videos yet.',
+  otherFiles: (n: number) => (n === 1 ? 'Show 1 other file' : `Show ${number(n)} other files`),
+  heic: 'This browser cannot show HEIC photos, the format of iPhones. Save the photo and open it in a photo app, or use Safari.',
+  noHeic: 'No preview'
+}
+
+const es: typeof en = {
+  groupFolder: 'Carpeta del grupo',
+  byMember: 'Miembros',
+  by: (author, date) => `Añadido por ${author} · ${date}`,
+  empty: 'Todavía no hay archivos. Lo que añadan los miembros aparecerá aquí al llegar.',
+  noPictures: 'Todavía no hay fotos ni vídeos.',
+  otherFiles: n => (n === 1 ? 'Ver 1 archivo más' : `Ver ${number(n)} archivos más`),
+  heic: 'Este navegador no puede mostrar fotos HEIC, el formato de los iPhone. Guarda la foto y ábrela en una aplicación de fotos, o usa Safari.',
+  noHeic: 'Sin vista previa'
+}
+
+const LANGUAGES: Readonly<Record<string, typeof en>> = { en, es }
+
+export const albumWords = computed(() => LANGUAGES[language.value] ?? en)

@@ -1,0 +1,170 @@
+/**
+ * Grids of pictures in Chromium: a peer's folder, and a group folder. With SCREENSHOTS=FOLDER it saves screenshots.
+ */
+import assert from 'node:assert/strict'
+import { readFile } from 'node:fs/promises'
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
+import type { Browser, Page } from 'playwright-core'
+import { eventually, line, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
+import { cameraJpeg, jpeg, landscape, type Paint } from '../support/camera-jpeg.ts'
+import { findChromium, launchChromium, openPage, post } from '../support/chromium.ts'
+import { writeFiles } from '../support/page-samples.ts'
+
+const within = { within: 60_000 }
+const chromium = await findChromium()
+const AXE = await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
+
+describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
+  const resources = new AsyncDisposableStack()
+  const faults: string[] = []
+  let browser: Browser
+  let ana: ProcessNode
+  let ben: ProcessNode
+
+  before(async function () {
+    if (chromium === undefined) this.skip()
+    const net = resources.use(await Testnet.start({ nodes: 2, topology: line, isolation: 'process' }))
+    browser = resources.use(await launchChromium(chromium))
+    ;[ana, ben] = net.nodes as [ProcessNode, ProcessNode]
+  })
+  afterEach(() => assert.deepEqual(faults.splice(0), []))
+  after(() => resources.disposeAsync())
+
+  async function look(page: Page, name: string): Promise<void> {
+    await page.evaluate(AXE)
+    for (const viewport of [
+      { width: 390, height: 844 },
+      { width: 1366, height: 768 }
+    ]) {
+      await page.setViewportSize(viewport)
+      const found =
+        'axe.run().then(({ violations }) => violations.map(({ id, nodes }) => id + nodes[0].html))'
+      assert.deepEqual(await page.evaluate(found), [])
+      assert.ok((await page.evaluate<number>('document.documentElement.scrollWidth')) <= viewport.width)
+      if (process.env.SCREENSHOTS)
+        await page.screenshot({ path: join(process.env.SCREENSHOTS, `${name}-${viewport.width}.png`) })
+    }
+  }
+
+  /** The quarter of a tile's picture that is bright, counted in reading order. */
+  const brightQuarter = (page: Page, name: string): Promise<number> =>
+    page.evaluate(`(async () => {
+      const image = document.querySelector('[title="${name}"] img')
+      await image.decode()
+      const pen = new OffscreenCanvas(8, 8).getContext('2d')
+      pen.drawImage(image, 0, 0, 8, 8)
+      return [[1, 1], [6, 1], [1, 6], [6, 6]].findIndex(([x, y]) => pen.getImageData(x, y, 1, 1).data[0] > 128)
+    })()`)
+
+  it("opens a peer's photos as a grid, from their embedded thumbnails where those are usable", async () => {
+    const corner: Paint = (x, y) => [x < 0.5 && y < 0.5 ? 240 : 20, 128, 128]
+    const small = jpeg(160, 120, corner)
+    const huge = Buffer.from(small)
+    huge.writeUInt32BE(0xffff_ffff, huge.indexOf('ffc0', 0, 'hex') + 5)
+    // The frame header is right, but the tables that decode it are gone.
+    const damaged = Buffer.from(small).fill(0x7f, small.indexOf('ffc4', 0, 'hex') + 4, small.length - 2)
+    const bytes = 1_200_000
+    const files: Record<string, Buffer | string> = {
+      'Day 2/a.txt': 'a',
+      'film.mp4': 'film',
+      'IMG_7.heic': 'heic'
+    }
+    for (let orientation = 1; orientation <= 8; orientation++) {
+      files[`large ${orientation}.jpg`] = cameraJpeg(corner, { orientation, bytes })
+      files[`small ${orientation}.jpg`] = cameraJpeg(corner, { orientation })
+    }
+    for (const [name, thumbnail] of Object.entries({ huge, damaged, none: null }))
+      files[`${name}.jpg`] = cameraJpeg(corner, { thumbnail, bytes })
+    await ben.share(await writeFiles(join(ben.folder, 'Trip'), files))
+
+    await using page = await openPage(browser, ana, faults, { viewport: { width: 1366, height: 900 } })
+    const whole: string[] = []
+    page.on('request', request => {
+      const name = /(\w+)(\W|%\w\w|%25\w\w)*\d?\.(jpg|heic)/.exec(decodeURIComponent(request.url()))?.[0]
+      if (name !== undefined && !request.url().includes('sparse')) whole.push(name)
+    })
+    await page.goto(`${ana.api}/#/browse?at=${ben.peerId}&path=Trip`)
+    await eventually(async () => (await page.locator('.tiles img').count()) === 19, within)
+    // The browser itself turns the small ones, which it decodes whole.
+    for (let i = 1; i <= 8; i++)
+      assert.equal(await brightQuarter(page, `large ${i}.jpg`), await brightQuarter(page, `small ${i}.jpg`))
+    assert.equal(await brightQuarter(page, 'large 6.jpg'), 1)
+    assert.deepEqual(whole.filter(name => !name.startsWith('small')).sort(), [
+      'damaged.jpg',
+      'huge.jpg',
+      'none.jpg'
+    ])
+    await page.getByRole('button', { name: 'film.mp4' }).waitFor()
+    await look(page, 'folder')
+    await page.getByRole('button', { name: 'IMG_7.heic' }).press('Enter')
+    await page.getByText('This browser cannot show HEIC photos').waitFor()
+    await look(page, 'heic')
+    await page.keyboard.press('Escape')
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
+    await page.getByRole('link', { name: 'Day 2' }).press('Enter')
+    await page.locator('.lines').getByText('a.txt').waitFor()
+  })
+
+  it('shows a group folder by date with authors, and adds photos as they arrive', async () => {
+    await post(ana, '/group', { name: 'family' })
+    const { link } = await eventually(
+      () => post<{ link: string }>(ana, '/group/invitations', { label: 'ben' }),
+      within
+    )
+    await post(ben, '/group/join', { link })
+    type Joined = { id: string; own: { path: string } }
+    const { id, own } = await post<Joined>(ana, '/group/folders', { name: 'Holiday' })
+    const atBen = await eventually(() => post<Joined>(ben, `/group/folders/${id}/join`), within)
+    const photo = (day: number): Buffer => cameraJpeg(landscape(day), { taken: `2024:07:${day} 12:00:00` })
+    const url = `${ana.api}/#/browse?at=group-folder:${id}`
+    await using page = await openPage(browser, ana, faults)
+    await page.goto(url)
+    await page.getByRole('heading', { name: 'Holiday' }).waitFor()
+    await page.getByText('There are no files yet').waitFor()
+
+    const days = Array.from({ length: 12 }, (_, i) => 21 - i)
+    for (const day of days) await writeFiles((day % 2 ? own : atBen.own).path, { [`${day}.jpg`]: photo(day) })
+    const authors = (): Promise<string[]> => page.locator('.tile:has(img) .author bdi').allTextContents()
+    await eventually(
+      async () =>
+        assert.deepEqual(
+          await authors(),
+          days.map(day => (day % 2 ? 'node0' : 'node1'))
+        ),
+      within
+    )
+    await page.getByRole('button', { name: '20.jpg' }).focus()
+    await writeFiles(atBen.own.path, { 'plan.txt': 'plan', 'waves.mp4': 'film', 'IMG_7.heic': 'heic' })
+    await page.getByRole('link', { name: 'Show 1 other file' }).waitFor()
+    await page.getByRole('button', { name: 'waves.mp4' }).waitFor()
+    await page.keyboard.press('Enter')
+    await page.getByRole('img', { name: '20.jpg' }).waitFor()
+    await page.getByRole('dialog').getByText('Added by node1 · 20 Jul 2024').waitFor()
+    await look(page, 'viewer')
+    await page.keyboard.press('Escape')
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
+    await look(page, 'album-en')
+
+    for (const name of ['20.jpg', '21.jpg']) await page.getByLabel(`Select ${name}`).check()
+    const saving = page.waitForEvent('download')
+    await page.getByRole('button', { name: 'Save as ZIP' }).click()
+    const zip = await readFile(await (await saving).path())
+    assert.deepEqual(
+      [19, 20, 21].map(day => zip.includes(photo(day))),
+      [false, true, true]
+    )
+    await page.getByRole('link', { name: 'Show 1 other file' }).press('Enter')
+    await page.getByRole('link', { name: 'node1' }).waitFor()
+    await look(page, 'members')
+    await page.getByRole('link', { name: 'node1' }).press('Enter')
+    await page.getByRole('button', { name: 'plan.txt' }).press('Enter')
+    assert.equal(await page.getByRole('dialog').getByRole('textbox').inputValue(), 'plan')
+
+    await using spanish = await openPage(browser, ana, faults, { locale: 'es-ES' })
+    await spanish.goto(url)
+    await spanish.locator('.tabs').getByText('Miembros').waitFor()
+    await spanish.locator('.tiles img').nth(11).waitFor()
+    await look(spanish, 'album-es')
+  })
+})
