@@ -22,6 +22,7 @@ import { removeAbandonedScratch } from './adapters/system/scratch-folder.ts'
 import { packageFolder, packageVersion } from './adapters/system/version.ts'
 import type { Clock, Random } from './base/ports.ts'
 import type { Reason } from './base/reasons.ts'
+import { createArrivals } from './daemon/arrivals.ts'
 import { openCatalog } from './daemon/catalog.ts'
 import { ConfiguredShares } from './daemon/configured-shares.ts'
 import type { Feature } from './daemon/feature.ts'
@@ -290,6 +291,7 @@ async function makeParts(
     startNode: async other => (await startNode(other)).running
   })
   const receive = createReceive(context, network, transfer)
+  const arrivals = createArrivals(context, follows.api.follows)
   const values = createValues(context, network, transfer)
   const wants = createWants(context, catalog, restricted, (cid, account) =>
     fetchWanted(account === undefined ? gated : gated.asGuest(account), cid, signal)
@@ -333,6 +335,7 @@ async function makeParts(
     replicas,
     send,
     receive,
+    arrivals,
     wants
   ]
   const api: NodeParts = {
@@ -348,6 +351,7 @@ async function makeParts(
     ...replicas.api,
     ...send.api,
     ...receive.api,
+    ...arrivals.api,
     ...values.api,
     ...wants.api,
     self,

@@ -86,6 +86,7 @@ export const REASONS = [
   'lan-blocked',
   'duplicate-identity',
   'internet-consent',
+  'removed-from-group',
   'copies-lost'
 ] as const
 

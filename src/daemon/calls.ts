@@ -69,6 +69,7 @@ export const CALLS: Rules<Omit<NodeApi, 'asGuest' | 'leave'>> = {
   entries: 'now',
   send: 'stream, reveals',
   receive: 'stream',
+  arrivals: 'read',
   values: 'read',
   addValues: 'wait, reveals',
   removeValues: 'wait',

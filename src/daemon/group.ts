@@ -261,7 +261,11 @@ export function createGroup(
   return {
     api: { group: requests },
     services: { protocols: [twins], peers: [{ stop: () => stopped.abort(nodeStops()) }] },
-    warnings: () => [...switching(), ...removal(), ...(twins.hasTwin ? [twin] : [])],
+    warnings: () => [
+      ...switching(),
+      ...removal().map(message => ({ message, reason: 'removed-from-group' as const })),
+      ...(twins.hasTwin ? [twin] : [])
+    ],
     isChanging: () => requests.isChanging
   }
 }

@@ -18,6 +18,7 @@ import type {
 } from './api/api.ts'
 import type { EventLog } from './api/event-log.ts'
 import type { SettingsApi } from './api/setting-shapes.ts'
+import type { Arrivals } from './arrivals.ts'
 import type { PartFiles } from './download/download-ports.ts'
 import type { Downloads } from './download/downloads.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
@@ -89,6 +90,7 @@ export interface NodeParts extends Pick<TargetPorts, 'self' | 'peerOf'> {
   sends: Pick<Sends, 'send'>
   receiving: Pick<Receiving, 'get' | 'open' | 'reconnect'>
   receives: Pick<Receives, 'receive'>
+  arrivals: Pick<Arrivals, 'list' | 'watch'>
   replicas: ReplicasApi
   mimeOf(name: string): string
   uploads: Uploads

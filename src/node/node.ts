@@ -6,6 +6,7 @@ import type {
   AddedFile,
   AggregateAnswer,
   AggregateRequest,
+  Arrival,
   AskOptions,
   Audience,
   Contact,
@@ -227,7 +228,11 @@ export class P2pNode implements NodeApi {
   }
 
   receive(request: ReceiveRequest, options: { signal: AbortSignal }): AsyncIterable<ReceiveEvent> {
-    return this.#parts.receives.receive(request, options)
+    return this.#parts.arrivals.watch(this.#parts.receives.receive(request, options))
+  }
+
+  arrivals(): Arrival[] {
+    return this.#parts.arrivals.list()
   }
 
   async *search(

@@ -63,6 +63,7 @@ export const STATE = {
   'follows.json': { scope: 'own', durable: true },
   'version-seq.json': { scope: 'own', durable: true },
   'receiving.json': { scope: 'own', durable: true },
+  'arrivals.json': { scope: 'own', durable: false },
   'disks.json': { scope: 'own', durable: true },
   spool: { scope: 'own', durable: false },
   previews: { scope: 'own', durable: false },

@@ -316,6 +316,10 @@ export class FakeNode implements NodeApi {
     yield { type: 'done', ...download, bytesDone: 12, state: 'done' }
   }
 
+  arrivals(): never[] {
+    return []
+  }
+
   async *receive(
     { folder = '/downloads' }: ReceiveRequest,
     { signal }: { signal: AbortSignal }

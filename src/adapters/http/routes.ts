@@ -117,6 +117,7 @@ export function nodeHandlers(node: NodeApi, answers: Answers, { contentPath, nod
     'POST /sends': ({ body }, reply) => answers.stream(reply, signal => node.send(body, { signal })),
     'POST /receives': ({ body }, reply) =>
       answers.stream(reply, signal => node.receive(body ?? {}, { signal })),
+    'GET /arrivals': () => ({ arrivals: node.arrivals() }),
     'GET /uploads': request => ({ uploads: nodeFor(request).uploads() }),
 
     'GET /content/:cid': async (request, reply) => {

@@ -54,6 +54,8 @@ function text(event: NodeEvent): string {
       return `network or members changed: ${networkName(event.group)}`
     case 'group-folders:changed':
       return 'group folders changed'
+    case 'arrivals:changed':
+      return 'recent arrivals changed'
     case 'node:restarted':
       return 'restarted'
     case 'node:leaving':

@@ -5,6 +5,7 @@
 import type { SessionEvent as SearchEvent } from '../../search/index.ts'
 import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import type { AccessApi } from './access-shapes.ts'
+import type { Arrival } from './arrival-shapes.ts'
 import type { FollowsApi } from './follow-shapes.ts'
 import type { GroupFoldersApi } from './group-folder-shapes.ts'
 import type { GroupApi } from './group-shapes.ts'
@@ -61,6 +62,7 @@ export type {
 } from '../../search/index.ts'
 export type { Visit } from '../../wire/search-message.ts'
 export type { AccessApi, Block, Lan } from './access-shapes.ts'
+export type { Arrival } from './arrival-shapes.ts'
 export type { Follow, FollowRequest, FollowsApi } from './follow-shapes.ts'
 export type { GroupFolder, GroupFoldersApi } from './group-folder-shapes.ts'
 export type {
@@ -326,6 +328,8 @@ export interface NodeApi {
   send(request: SendRequest, options: { signal: AbortSignal }): AsyncIterable<SendEvent>
   /** Opens an unencrypted upload page for browsers on the LAN, until `signal` aborts. The files are not shared. */
   receive(request: ReceiveRequest, options: { signal: AbortSignal }): AsyncIterable<ReceiveEvent>
+  /** The latest downloads, updates of followed folders and uploads from browsers, newest first. */
+  arrivals(): Arrival[]
 
   search(request: SearchRequest, options: AskOptions): AsyncIterable<SearchEvent>
   /** What a peer offers, sorted by path. `peer` may also be `PEER/PATH`, or any other target that names a folder. */

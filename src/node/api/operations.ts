@@ -5,6 +5,7 @@
 import * as z from 'zod'
 import { blockSchema, lanSchema } from './access-shapes.ts'
 import * as accounts from './account-shapes.ts'
+import { arrivalSchema } from './arrival-shapes.ts'
 import * as files from './file-shapes.ts'
 import { followParamsSchema, followSchema, resolveBodySchema } from './follow-shapes.ts'
 import * as folders from './group-folder-shapes.ts'
@@ -228,6 +229,10 @@ export const OPERATIONS = {
     summary: 'opens an upload page for browsers on the LAN, while the client stays connected',
     body: receiveBodySchema.nullish(),
     events: receiveEventSchema
+  },
+  'GET /arrivals': {
+    summary: 'recent downloads, updates of followed folders, and uploads from browsers',
+    output: z.object({ arrivals: z.array(arrivalSchema) })
   },
   'GET /uploads': {
     summary: 'what peers are downloading from this node',

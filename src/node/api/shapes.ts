@@ -513,6 +513,7 @@ export const nodeEventSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('share:updated'), share: shareSchema }),
   z.object({ type: z.literal('share:removed'), id: z.string(), path: z.string() }),
   z.object({ type: z.literal('sends:changed') }),
+  z.object({ type: z.literal('arrivals:changed') }),
   z.object({ type: z.literal('replica:updated'), cid: z.string() }),
   /** At this path lies something else than was fetched to it: from there nothing is offered any more. */
   z.object({ type: z.literal('share:withheld'), id: z.string(), path: z.string() }),

@@ -85,11 +85,19 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'lan-blocked': 'El sistema o un cortafuegos impide buscar otros nodos en la red local',
   'public-network-trusted': 'Una red pública figura como de confianza, y puede haber desconocidos en ella',
   'duplicate-identity':
-    'Otro nodo en marcha tiene la misma identidad que este. Detén uno de los dos. Para conservar ambos, saca el archivo key de la carpeta de datos del que hayas detenido; si es miembro de un grupo, ejecuta allí p2pnode group leave --force y vuelve a unirlo.',
+    'Otro nodo en marcha tiene la misma identidad que este. Detén uno de los dos. Para conservar ambos, saca el archivo key de la carpeta de datos del que hayas detenido; si es miembro de un grupo, tendrá que salir de él y volver a unirse',
+  'removed-from-group': 'Este nodo ya no es miembro del grupo: únete con una invitación nueva o sal de él',
   'copies-lost': 'Se perdieron las copias de un archivo'
 }
 
 export function causeOf(reason: string): string | undefined {
   const known = asReason(reason)
   return known === undefined ? undefined : CAUSES[known]
+}
+
+/** Remarks have no reason code. */
+export function remarkOf(remark: string): string {
+  if (remark.includes('also shared with everyone')) return 'El mismo contenido también se comparte con todos'
+  if (remark.includes('received privately')) return 'Contiene archivos que se recibieron en privado'
+  return 'Hay una observación sobre uno de sus archivos'
 }

@@ -44,6 +44,7 @@ const LEAST: Record<string, (typeof ROLES)[number] | 'all'> = {
   'GET /api/v1/served': 'admin',
   'POST /api/v1/sends': 'admin',
   'POST /api/v1/receives': 'admin',
+  'GET /api/v1/arrivals': 'admin',
   'POST /api/v1/content/:cid/receipt': 'admin',
   'GET /api/v1/search': 'user',
   'GET /api/v1/browse/:peer': 'user',

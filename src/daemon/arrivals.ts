@@ -1,0 +1,35 @@
+/**
+ * The list of recent arrivals.
+ */
+import * as z from 'zod'
+import { JsonFile } from '../adapters/files/common/state-files.ts'
+import type { FollowsApi } from '../node/api/api.ts'
+import { arrivalSchema } from '../node/api/arrival-shapes.ts'
+import { Arrivals } from '../node/arrivals.ts'
+import type { Feature } from './feature.ts'
+import type { NodeContext } from './node-context.ts'
+
+export function createArrivals(
+  { clock, events, log, inData }: NodeContext,
+  follows: Pick<FollowsApi, 'list'>
+): Feature<'arrivals'> {
+  const onError = (err: unknown): void => log.debug({ err }, 'arrivals')
+  const arrivals = new Arrivals({
+    store: new JsonFile(
+      inData('arrivals.json'),
+      { schema: z.array(arrivalSchema), empty: [] },
+      { onCorrupt: (_, err) => onError(err) }
+    ),
+    follows: () => follows.list(),
+    clock,
+    // Listeners must get the event that caused this one first.
+    onChange: () => queueMicrotask(() => events.emit({ type: 'arrivals:changed' })),
+    onError
+  })
+  const start = (signal: AbortSignal): Promise<void> => {
+    events.listen(event => arrivals.onEvent(event), signal)
+    return arrivals.start()
+  }
+  // Before the downloads resume.
+  return { api: { arrivals }, services: { host: [{ start, stop: () => arrivals.stop() }] } }
+}
