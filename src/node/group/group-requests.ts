@@ -119,7 +119,8 @@ export class GroupRequests implements GroupApi {
       await this.#refuseStranding(options)
       const secret = statements.seals.newSecret()
       const id = await statements.seals.idOf(secret)
-      const own = await statements.invite(secret)
+      // Members recognise the founder by an invitation that has the id of the group. It never becomes a link.
+      const own = await statements.invite(secret, secret)
       const founder = { secret, invitations: [{ id: own.id, label: FOUNDER_LABEL }] }
       const ticket = await statements.ticket(id, own, self)
       const internet =

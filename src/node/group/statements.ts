@@ -32,8 +32,10 @@ export class Statements {
     this.seals = seals
   }
 
-  async invite(groupSecret: Uint8Array): Promise<Credentials & { id: PeerKey }> {
-    const secret = this.seals.newSecret()
+  async invite(
+    groupSecret: Uint8Array,
+    secret: Uint8Array = this.seals.newSecret()
+  ): Promise<Credentials & { id: PeerKey }> {
     const id = await this.seals.idOf(secret)
     return { id, secret, invitation: await this.seals.seal('invitation', groupSecret, joined([id])) }
   }
