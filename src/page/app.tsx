@@ -2,10 +2,11 @@
  * The frame around the four places.
  */
 
-import { useState } from 'preact/hooks'
+import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Group } from '../node/api/group-shapes.ts'
 import { isAdmin, isViewer, session } from './api/client.ts'
-import { found, link, moving, peers, status, wasStopped } from './api/live.ts'
+import { arrivals, decisions, hasFolders } from './api/folders.ts'
+import { found, link, moving, peers, shownName, status, wasStopped } from './api/live.ts'
 import { Closed } from './closed.tsx'
 import { Find } from './find/find.tsx'
 import { text as searched } from './find/search.ts'
@@ -21,7 +22,7 @@ import { explainMessage } from './ui/attempt.ts'
 import { lazy } from './ui/lazy.tsx'
 import { Island } from './ui/parts.tsx'
 import { PLACES, pathTo, place } from './ui/places.ts'
-import { Message } from './ui/toast.tsx'
+import { Message, say } from './ui/toast.tsx'
 import { words } from './words/words.ts'
 
 const VIEWS = {
@@ -49,6 +50,7 @@ export function App() {
       <div class="toasts" role="status">
         <DropProgress />
         <Message />
+        <ArrivalNotice />
       </div>
       <main id="content" tabIndex={-1}>
         <View />
@@ -69,9 +71,25 @@ function Refused() {
   )
 }
 
+/** Announces new files in followed folders. The home view lists them itself. */
+function ArrivalNotice() {
+  const all = arrivals.value
+  const seenAt = useRef<number>(undefined)
+  useEffect(() => {
+    if (all === undefined) return
+    const [latest] = all
+    const isNew = latest !== undefined && seenAt.current !== undefined && latest.at > seenAt.current
+    seenAt.current = Math.max(seenAt.current ?? 0, latest?.at ?? 0)
+    if (isNew && latest.author !== undefined && place.peek() !== 'find')
+      say(`${words.value.home.from(latest.files, shownName(latest.author))}.`)
+  }, [all])
+  return null
+}
+
 function Header() {
   const w = words.value
   const [isOpen, setOpen] = useState(false)
+  const isHome = hasFolders.value && searched.value === ''
   const count = peers.value.filter(({ neighbour }) => neighbour).length
   return (
     <header class="top">
@@ -86,7 +104,12 @@ function Header() {
             href={pathTo(name, name === 'find' ? { q: searched.value } : {})}
             aria-current={place.value === name ? 'page' : undefined}
           >
-            {w[name]}
+            {name === 'find' && isHome ? w.home.title : w[name]}
+            {name === 'find' && isHome && decisions.value > 0 && (
+              <span class="count" title={w.home.decisions}>
+                {decisions.value}
+              </span>
+            )}
             {name === 'transfers' && moving.value > 0 && <span class="count">{moving.value}</span>}
           </a>
         ))}
@@ -140,13 +163,13 @@ function Notices() {
   const w = words.value
   const [read, setRead] = useState<readonly string[]>([])
   const internet = status.value?.group?.isRemoved ? undefined : status.value?.group?.internet
-  // The question below replaces the node's warning, which names commands.
+  // The question below replaces the node's warning.
   const warnings =
     status.value?.warningDetails.filter(
       ({ message, reason }) => reason !== 'internet-consent' && !read.includes(message)
     ) ?? []
   return (
-    <div class="notices" role="alert">
+    <div class={link.value === 'gone' ? 'notices gone' : 'notices'} role="alert">
       {link.value === 'gone' && (
         <p>
           <b>{wasStopped.value ? w.stopped : w.gone}</b> {w.goneHelp}

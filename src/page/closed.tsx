@@ -3,20 +3,17 @@
  */
 
 import { useState } from 'preact/hooks'
-import { ApiError, logIn } from './api/client.ts'
+import { ApiError, isOwnMachine, logIn } from './api/client.ts'
 import { type Explanation, explain } from './ui/attempt.ts'
 import { words } from './words/words.ts'
-
-/** The browser runs where the node does, or came through a tunnel of its owner. */
-const isHere = /^(localhost|127\.0\.0\.1|\[::1\])$/.test(location.hostname)
 
 export function Closed() {
   const w = words.value
   return (
     <main class="closed">
       <img src="icon.svg" width="64" height="64" alt="" />
-      <h1>{isHere ? w.closed : w.closedElsewhere}</h1>
-      {isHere ? (
+      <h1>{isOwnMachine ? w.closed : w.closedElsewhere}</h1>
+      {isOwnMachine ? (
         <>
           <p>{w.closedHelp}</p>
           <p class="spoken">p2pnode open</p>
@@ -58,7 +55,7 @@ function LogIn() {
         {w.password}
         <input name="password" type="password" autocomplete="current-password" required />
       </label>
-      {!isHere && location.protocol === 'http:' && <p>{w.readableLogin}</p>}
+      {!isOwnMachine && location.protocol === 'http:' && <p>{w.readableLogin}</p>}
       <button type="submit" class="main">
         {w.logIn}
       </button>

@@ -5,6 +5,7 @@ import { render } from 'preact'
 import { BASE, openSession } from './api/client.ts'
 import { follow } from './api/live.ts'
 import { App } from './app.tsx'
+import { checkFirstRun } from './home/first-run.ts'
 import { ignoreDoubleClicks } from './ui/double-click.ts'
 import './style/page.css'
 
@@ -18,7 +19,7 @@ void navigator.serviceWorker
 async function start(): Promise<void> {
   await openSession()
   render(<App />, document.getElementById('page') as HTMLElement)
-  await follow()
+  await Promise.all([checkFirstRun(), follow()])
 }
 
 addEventListener('hashchange', () => {

@@ -33,6 +33,7 @@ describe(`the pages of a new group${chromium === undefined ? ' [skipped: no chro
     await ben.getByRole('link', { name: 'node0' }).press('Enter')
     await ben.getByRole('link', { name: 'Photos' }).press('Enter')
     await button(ben, 'Follow: Photos').press('Enter')
+    await ben.getByRole('link', { name: 'Following: Photos' }).waitFor()
     await ben.getByRole('link', { name: 'Transfers' }).press('Enter')
     await ben.getByText('Up to date as of').waitFor()
     await ben.getByRole('link', { name: 'Open: Photos' }).press('Enter')
@@ -46,7 +47,7 @@ describe(`the pages of a new group${chromium === undefined ? ' [skipped: no chro
     await ben.getByRole('link', { name: 'Transfers' }).first().press('Enter')
     await button(ben, 'Keep mine: pier.png').press('Enter')
     await ben.getByText('Conflict: your pier.png').waitFor({ state: 'detached' })
-    await button(ben, 'Keep the author’s: port.png').press('Enter')
+    await button(ben, 'Take theirs: port.png').press('Enter')
     await ben.getByText('Conflict: your port.png').waitFor({ state: 'detached' })
     const names = readdirSync(copy).filter(name => name.endsWith('.png'))
     assert.deepEqual(

@@ -3,7 +3,7 @@
  * a picture of each view.
  */
 import assert from 'node:assert/strict'
-import { mkdir, rename, symlink } from 'node:fs/promises'
+import { mkdir, readFile, rename, rm, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { openClient } from '../../src/client/client.ts'
@@ -63,6 +63,30 @@ describe(`groups and follows on the page${chromium === undefined ? ' [skipped: n
     pages.assertClean()
   })
 
+  it('gets a last copy back before its holder is removed', async function () {
+    if (chromium === undefined) return this.skip()
+    await using resources = new AsyncDisposableStack()
+    const pages = await GroupPages.start(chromium, resources)
+    const founder = pages.net.node(0)
+    await founder.group.create('family')
+    await pages.net.node(1).group.join((await founder.group.invite('ben')).link)
+    const path = await writeFiles(pages.path(0, 'Notes'), { 'thesis.txt': 'three years' })
+    await eventually(async () => (await founder.put({ path, replicas: 1 })).state === 'safe', SOON)
+    await founder.unshare(path)
+    await rm(path, { recursive: true })
+    const page = await pages.open(0)
+    await page.getByRole('link', { name: 'family' }).first().click()
+    await button(page, `${en.removeShort}: ben`).click()
+    await button(page, en.group.removeNow).click()
+    await button(page, en.group.restore).click()
+    await page.getByText(en.group.restored('').slice(0, -1)).waitFor()
+    assert.doesNotMatch(await page.getByRole('dialog').innerText(), /p2pnode replicas|--force/)
+    assert.equal(await readFile(pages.path(0, 'downloads/restored/Notes/thesis.txt'), 'utf8'), 'three years')
+    await button(page, en.group.removeNow).click()
+    await page.getByText(en.group.removed, { exact: true }).waitFor()
+    pages.assertClean()
+  })
+
   for (const [locale, w] of [
     ['en-GB', en],
     ['es-ES', es]
@@ -111,11 +135,11 @@ describe(`groups and follows on the page${chromium === undefined ? ' [skipped: n
       await look(ana, 'members')
 
       await eventually(async () => (await member.search('lake')).hits.length > 0, SOON)
-      await visit(ben, w.find)
+      await visit(ben, w.home.title)
       await enter(ben.getByRole('searchbox'), (await founder.link(pages.path(0, 'Notes'))).link)
       await press(ben, `${w.follow.follow}: Notes`)
       await button(ben, `${w.follow.stop}: Notes`).waitFor()
-      await visit(ben, w.find)
+      await visit(ben, w.home.title)
       await enter(ben.getByRole('searchbox'), 'photos')
       await press(ben, `${w.choose}: ${FOLDER}`)
       await ben.locator('.preview .tree').waitFor()

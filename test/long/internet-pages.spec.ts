@@ -24,10 +24,9 @@ describe(`the Internet on the page${chromium === undefined ? ' [skipped: no chro
     if (chromium === undefined) return this.skip()
     await using resources = new AsyncDisposableStack()
     const rendezvous = [dht.address]
-    // The nodes listen nowhere, so they can meet only through the DHT.
     const pages = await GroupPages.start(chromium, resources, [
-      { name: 'ana', listen: [], dial: true, rendezvous },
-      { name: 'ben', listen: [], dial: true }
+      { name: 'ana', dial: true, rendezvous },
+      { name: 'ben', dial: true }
     ])
     const [ana, ben] = await Promise.all([
       pages.open(0, { bypassCSP: true }),
@@ -56,7 +55,7 @@ describe(`the Internet on the page${chromium === undefined ? ' [skipped: no chro
     const invitation = await link(ana)
     await ana.keyboard.press('Escape')
 
-    await visit(ana, en.find)
+    await visit(ana, en.home.title)
     await ana.getByLabel(en.internet.recipient).selectOption('internet')
     await see(ana, en.internet.sendNotice())
     await inspect(ana, 'recipient')
@@ -74,8 +73,9 @@ describe(`the Internet on the page${chromium === undefined ? ' [skipped: no chro
     await receive('first.txt', 'in first.txt')
 
     // The choice has lapsed, and the uploaded file outlives two replacements of its code.
+    await button(ana, en.chooseFile).click()
     await ana
-      .locator('[data-sends] input[type=file]')
+      .locator('dialog input[type=file]')
       .setInputFiles({ name: 'second.txt', mimeType: 'text/plain', buffer: Buffer.from('in second.txt') })
     await see(ana, en.internet.codeMembers)
     await inspect(ana, 'code-members')
@@ -125,7 +125,7 @@ describe(`the Internet on the page${chromium === undefined ? ' [skipped: no chro
     await member.connect(third.address)
     await ben.reload()
     await see(ben, 'recipe.txt')
-    await visit(ben, en.find)
+    await visit(ben, en.home.title)
     await third.stop()
     await ben.locator('.islands .offline').getByText(en.group.lastSeen('')).waitFor()
 

@@ -34,12 +34,13 @@ describe(`errors in the Spanish page${chromium === undefined ? ' [skipped: no ch
   })
   after(() => resources.disposeAsync())
 
-  /** The message with the English `detail` names its cause in Spanish. */
+  /** A message names its cause in Spanish, and shows the English `detail` only on request. */
   const shows = async (detail: RegExp, cause: RegExp): Promise<void> => {
-    const english = page.getByText(detail).first()
-    await english.waitFor()
-    assert.equal(await english.getAttribute('lang'), 'en')
-    assert.match(await english.locator('..').innerText(), cause)
+    const closed = { name: 'Detalles en inglés', expanded: false }
+    const message = page.getByRole('button', closed).locator('..').filter({ hasText: cause }).first()
+    assert.doesNotMatch(await message.innerText(), detail)
+    await message.getByRole('button', closed).click()
+    assert.equal(await page.getByText(detail).first().getAttribute('lang'), 'en')
   }
 
   it('explains bad links and codes', async () => {

@@ -123,6 +123,7 @@ describe(`the page as a web page${chromium === undefined ? ' [skipped: no chromi
     await first.getByText('received everything').waitFor()
     await third.goBack()
     const choosing = third.waitForEvent('filechooser')
+    await third.getByRole('button', { name: 'Choose a file' }).click()
     await third.getByRole('button', { name: 'Upload and send' }).click()
     await (await choosing).setFiles({ name: 'a.txt', mimeType: 'text/plain', buffer: Buffer.from('a') })
     await third.locator('.spoken').waitFor()

@@ -66,7 +66,7 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
       'Find',
       'Connect by',
       'Choose a folder',
-      'Upload files',
+      'Choose a file',
       'Send text',
       'Show the QR'
     ]) {
@@ -209,6 +209,7 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
       await phone.getByRole('button', { name: button }).tap()
       await (await choosing).setFiles({ name, mimeType: 'text/plain', buffer: Buffer.from(name) })
     }
+    await phone.getByRole('button', { name: 'Choose a folder' }).tap()
     await choose('Upload files', 'postcard.txt')
     await phone.getByRole('radio', { name: 'Everyone' }).check()
     await phone.getByRole('button', { name: 'Share', exact: true }).tap()

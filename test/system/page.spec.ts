@@ -284,7 +284,7 @@ describe('the page', () => {
     const alone = ['--listen', '/ip4/127.0.0.1/tcp/0', '--no-lan', '--no-dht', '--no-dial']
     const api = ['--api', `127.0.0.1:${await freePort()}`]
     const begin = async (): Promise<ProgramRun> => {
-      const run = test.use(new ProgramRun(['start', '--json', ...own, ...alone, ...api]))
+      const run = test.use(new ProgramRun(['start', '--json', '--name', 'ana', ...own, ...alone, ...api]))
       await run.line(({ type }) => type === 'ready', WITHIN_MS)
       return run
     }

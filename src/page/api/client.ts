@@ -33,6 +33,9 @@ export const isAdmin = computed(() => role.value === 'admin')
 /** Sees the node, and changes nothing. */
 export const isViewer = computed(() => role.value === 'viewer')
 
+/** The browser runs where the node does, or came through a tunnel of its owner. */
+export const isOwnMachine = /^(localhost|127\.0\.0\.1|\[::1\])$/.test(location.hostname)
+
 /** What the node refused, with its reason. The page adds the codes `offline` and `too-many-streams`. */
 export class ApiError extends Error {
   override readonly name = 'ApiError'

@@ -49,6 +49,10 @@ export const replicaChanges = signal(0)
 export const sendChanges = signal(0)
 /** The same for the members of the group. */
 export const groupChanges = signal(0)
+/** The same for the group folders. */
+export const folderChanges = signal(0)
+/** The same for the recent arrivals. */
+export const arrivalChanges = signal(0)
 /** What a saved search has found while this page was open. */
 export const found = signal<readonly Extract<NodeEvent, { type: 'want:matched' }>[]>([])
 
@@ -221,6 +225,8 @@ export async function refresh(): Promise<void> {
     set(follows, newFollows.follows)
     replicaChanges.value++
     sendChanges.value++
+    folderChanges.value++
+    arrivalChanges.value++
   })
   watchUploads()
 }
@@ -244,8 +250,11 @@ function draw(): void {
       if (event.type === 'want:matched') found.value = [...found.value, event].slice(-20)
       else if (event.type === 'replica:updated') replicaChanges.value++
       else if (event.type === 'sends:changed') sendChanges.value++
+      else if (event.type === 'arrivals:changed') arrivalChanges.value++
+      else if (event.type === 'group-folders:changed') folderChanges.value++
       else if (event.type === 'group:changed') {
         groupChanges.value++
+        folderChanges.value++
         isNetNews = true
       } else if (event.type === 'node:restarted')
         refresh().catch(error => console.debug('the state could not be read after a restart', error))

@@ -2,13 +2,14 @@
  * Find: who has what I want?
  */
 
+import { signal } from '@preact/signals'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { isViewer } from '../api/client.ts'
 import { peers } from '../api/live.ts'
 import { divertInvitation } from '../ui/invitation.ts'
 import { kindOf } from '../ui/kinds.ts'
 import { Wave } from '../ui/parts.tsx'
-import { go, parameters } from '../ui/places.ts'
+import { go, parameters, place } from '../ui/places.ts'
 import { readTyped } from '../ui/typed.ts'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
@@ -17,6 +18,18 @@ import { Preview } from './preview.tsx'
 import { Results } from './results.tsx'
 import * as search from './search.ts'
 import { WantLine } from './want-line.tsx'
+
+const isSearchWanted = signal(false)
+
+addEventListener('keydown', event => {
+  const { key, ctrlKey, metaKey, target } = event
+  const isTyping = target instanceof Element && target.closest('input, textarea, select') !== null
+  if (key !== '/' || ctrlKey || metaKey || isTyping || isViewer.value) return
+  if (document.querySelector('dialog[open]') !== null) return
+  event.preventDefault()
+  if (place.value !== 'find') go('find', { q: search.text.value })
+  isSearchWanted.value = true
+})
 
 export function Find() {
   const asked = isViewer.value ? '' : (parameters.value.q ?? '')
@@ -56,6 +69,12 @@ function Field({ isLarge = false }: { isLarge?: boolean }) {
   useLayoutEffect(() => {
     if (input.current !== null) input.current.value = text
   }, [text])
+  useLayoutEffect(() => {
+    if (!isSearchWanted.value) return
+    input.current?.focus()
+    input.current?.select()
+    isSearchWanted.value = false
+  }, [isSearchWanted.value])
   const isFetching = search.phase.value === 'fetching'
   return (
     <>
@@ -66,6 +85,7 @@ function Field({ isLarge = false }: { isLarge?: boolean }) {
             type="search"
             name="text"
             placeholder={w.findHint}
+            aria-keyshortcuts="/"
             aria-label={w.findHint}
             autocomplete="off"
             autocapitalize="off"

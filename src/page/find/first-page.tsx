@@ -1,13 +1,16 @@
 /**
- * The first visit: three things to do, and who is here.
+ * The home view: what this node has, who is here, and three things to do.
  */
 
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { isAdmin, isViewer } from '../api/client.ts'
+import { arrivals, hasFolders } from '../api/folders.ts'
 import { devices, peers, shownName, status } from '../api/live.ts'
+import { firstRun } from '../home/first-run.ts'
 import { ReceiveOffer, SendActions, ShareActions } from '../shares/actions.tsx'
 import { BrowseLink } from '../ui/browse-link.tsx'
+import { lazy } from '../ui/lazy.tsx'
 import { Coast, Island } from '../ui/parts.tsx'
 import { pathTo } from '../ui/places.ts'
 import { presenceText } from '../ui/presence.ts'
@@ -25,7 +28,15 @@ const COASTS = {
   narrow: { from: 230, to: 200, deep: 300 }
 }
 
+const Welcome = lazy(async () => (await import('../home/welcome.tsx')).Welcome)
+const Holdings = lazy(async () => (await import('../home/holdings.tsx')).Holdings)
+
 export function FirstPage({ field }: { field: ComponentChildren }) {
+  if (firstRun.value === 'unknown') return null
+  return firstRun.value === 'over' ? <Home field={field} /> : <Welcome field={field} />
+}
+
+function Home({ field }: { field: ComponentChildren }) {
   const w = words.value
   const [isInviting, setInviting] = useState(false)
   const connected = new Set(peers.value.map(({ peerId }) => peerId))
@@ -36,22 +47,35 @@ export function FirstPage({ field }: { field: ComponentChildren }) {
   const drawn = others.slice(0, ISLANDS)
   const offline = unconnected.filter(({ isOnline }) => !isOnline).slice(0, ISLANDS - drawn.length)
   const files = others.reduce((sum, peer) => sum + (peer.files ?? 0), 0)
+  const hasHoldings = hasFolders.value || Boolean(arrivals.value?.length)
+  const group = status.value?.group
+  const title = hasFolders.value ? (group?.name ?? w.home.title) : w.findTitle
   return (
-    <div class="first">
+    <div class={hasHoldings ? 'first home' : 'first'}>
       <section class="hero">
         <div class="say">
-          <h1>{isViewer.value ? w.viewerTitle : w.findTitle}</h1>
+          <h1>
+            <bdi>{isViewer.value ? w.viewerTitle : title}</bdi>
+          </h1>
           {isViewer.value ? <p>{w.viewerHelp}</p> : field}
-          {status.value !== undefined && (
+          {status.value !== undefined && !group?.isRemoved && (
             <p>
               <span>
                 {others.length === 0
-                  ? w.nobodyYet
+                  ? group
+                    ? w.group.alone
+                    : w.nobodyYet
                   : w.shared(drawn.map(shownName), others.length - drawn.length, files)}
               </span>{' '}
-              {devices.value.length > 0 && (
+              {(group || isAdmin.value) && (
                 <>
-                  <a href={pathTo('group')}>{w.group.allMembers}</a>
+                  <a href={pathTo('group')}>
+                    {!group
+                      ? w.welcome.group[0]
+                      : group.isFounder && devices.value.length === 0
+                        ? w.group.inviteTitle
+                        : w.group.allMembers}
+                  </a>
                   {isAdmin.value && ' · '}
                 </>
               )}
@@ -89,7 +113,8 @@ export function FirstPage({ field }: { field: ComponentChildren }) {
           ))}
         </ul>
       </section>
-      <Coast {...(isLow.value ? COASTS.low : isWide.value ? COASTS.wide : COASTS.narrow)} />
+      {hasHoldings && <Holdings />}
+      <Coast {...(isLow.value || hasHoldings ? COASTS.low : isWide.value ? COASTS.wide : COASTS.narrow)} />
       <section class="shore">
         {!isViewer.value && (
           <div>

@@ -20,7 +20,6 @@ export function Invite({ onClose }: { onClose(): void }) {
     status.value?.reach.by === 'address'
   )
   const address = elsewhere ?? lan
-  const command = `p2pnode --bootstrap ${address}`
   const join = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault()
     const typed = new FormData(event.target as HTMLFormElement).get('address')
@@ -39,8 +38,8 @@ export function Invite({ onClose }: { onClose(): void }) {
       {elsewhere === undefined && lan !== undefined && <p>{w.inviteLan}</p>}
       {address !== undefined && (
         <>
-          <p class="code">{command}</p>
-          <CopyButton text={command} label={w.copy} class="main" />
+          <p class="code">{address}</p>
+          <CopyButton text={address} label={w.copy} class="main" />
         </>
       )}
       <form onSubmit={event => void join(event)}>

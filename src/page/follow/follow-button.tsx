@@ -1,8 +1,10 @@
 import { useState } from 'preact/hooks'
 import { isAdmin } from '../api/client.ts'
 import { followFolder } from '../api/live.ts'
+import { pathTo } from '../ui/places.ts'
 import { report, say } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
+import { isTargetFollowed, rememberTarget } from './targets.ts'
 
 interface FollowButtonProps {
   /** A link, or `PEERID/PATH`. */
@@ -17,11 +19,20 @@ export function FollowButton({ target, name, only, ...rest }: FollowButtonProps)
   const w = words.value.follow
   const [isBusy, setBusy] = useState(false)
   if (!isAdmin.value) return null
+  if (isTargetFollowed(target))
+    return (
+      <a class="mine following" href={pathTo('find')} aria-label={`${w.following}: ${name}`}>
+        {w.following}
+      </a>
+    )
   const start = (): void => {
     if (isBusy) return
     setBusy(true)
     followFolder(target, only)
-      .then(follow => say(w.started(follow.name)), report)
+      .then(follow => {
+        rememberTarget(target, follow)
+        say(w.started(follow.name))
+      }, report)
       .finally(() => setBusy(false))
   }
   return (

@@ -4,16 +4,16 @@
 import { useState } from 'preact/hooks'
 import type { Follow } from '../../node/api/api.ts'
 import { ask } from '../api/client.ts'
+import { ownFollows } from '../api/folders.ts'
 import { followFolder, follows, refresh, shownName, versionOf } from '../api/live.ts'
 import { Trouble } from '../manage/loaded.tsx'
-import { type Explanation, explainMessage, useAttempt } from '../ui/attempt.ts'
+import { explainMessage, joined, useAttempt } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { divertInvitation } from '../ui/invitation.ts'
+import { Lines, Some } from '../ui/lines.tsx'
 import { Badge } from '../ui/parts.tsx'
 import { pathToFolder } from '../ui/places.ts'
 import { words } from '../words/words.ts'
-
-const SHOWN_PATHS = 10
 
 export function Followed() {
   const w = words.value.follow
@@ -26,9 +26,9 @@ export function Followed() {
   return (
     <section class="followed">
       <h2>{w.title}</h2>
-      {follows.value.length === 0 && <p class="empty">{w.none}</p>}
+      {ownFollows.value.length === 0 && <p class="empty">{w.none}</p>}
       <ul class="rows">
-        {follows.value.map(follow => (
+        {ownFollows.value.map(follow => (
           <FollowRow key={follow.id} follow={follow} />
         ))}
       </ul>
@@ -57,19 +57,22 @@ export function Followed() {
   )
 }
 
-function FollowRow({ follow }: { follow: Follow }) {
-  const { follow: w, open, f } = words.value
-  const { id, name, path, author, only, state, asOf, obstacle, error, pending } = follow
-  const [asking, setAsking] = useState<'confirm' | 'stop'>()
-  const inside = (file: string): string => (file.startsWith(path) ? file.slice(path.length + 1) : file)
+export function stateText({ state, asOf, pending }: Follow): string {
+  const { follow: w, f } = words.value
   const when = asOf === null ? undefined : f.time(asOf)
-  const stateText = [
+  return [
     state === 'up-to-date' && when !== undefined ? w.asOf(when) : w.states[state],
     pending?.bytes != null && w.pending(f.bytes(pending.bytes)),
     state !== 'up-to-date' && when !== undefined && w.last(when)
   ]
-  const { conflicts, edited = [], waiting = [], unavailable = [], extra = [] } = follow
-  const [trouble, attempt] = useAttempt()
+    .filter(Boolean)
+    .join(' ')
+}
+
+export function FollowRow({ follow }: { follow: Follow }) {
+  const { follow: w, open } = words.value
+  const { id, name, path, author, only, state, obstacle, pending } = follow
+  const [isStopping, setStopping] = useState(false)
   const stop = async (): Promise<void> => {
     await ask('DELETE /follows/:id', { params: { id } })
     follows.value = follows.value.filter(other => other.id !== id)
@@ -93,18 +96,17 @@ function FollowRow({ follow }: { follow: Follow }) {
               type="button"
               class="link"
               aria-label={`${w.stop}: ${name}`}
-              onClick={() => setAsking('stop')}
+              onClick={() => setStopping(true)}
             >
               {w.stop}
             </button>
           </span>
         </div>
         <p class={state === 'failed' || state === 'needs-confirmation' ? 'trouble' : 'state'}>
-          {stateText.filter(Boolean).join(' ')}
+          {stateText(follow)}
         </p>
         <Lines
           lines={[
-            ...(error === null ? [] : [explainMessage({ message: error, reason: follow.reason })]),
             ...(obstacle === null ? [] : [w.obstacles[obstacle]]),
             w.where(shownName(author), path),
             w.readOnly,
@@ -112,79 +114,96 @@ function FollowRow({ follow }: { follow: Follow }) {
             ...(only === undefined ? [] : [w.only(only.join(', '))])
           ]}
         />
-        {conflicts.slice(0, SHOWN_PATHS).map(({ path, savedAs }) => (
-          <div key={path}>
-            <p class="trouble">
-              <bdi>
-                {savedAs === null
-                  ? w.conflictDeleted(inside(path))
-                  : w.conflict(inside(path), inside(savedAs))}
-              </bdi>
-            </p>
-            {(['mine', 'theirs'] as const).map(keep => (
-              <button
-                key={keep}
-                type="button"
-                aria-label={`${w.keep[keep]}: ${inside(path)}`}
-                onClick={() => attempt(ask('POST /follows/resolve', { body: { path, keep } }).then(refresh))}
-              >
-                {w.keep[keep]}
-              </button>
-            ))}
-          </div>
-        ))}
-        {conflicts.length > SHOWN_PATHS && <p>{w.andMore(conflicts.length - SHOWN_PATHS)}</p>}
-        <Trouble text={trouble} />
-        <Lines
-          lines={waiting
-            .slice(0, SHOWN_PATHS / 2)
-            .flatMap(file => [w.waiting(inside(file.path)), explainMessage(file)])}
-          class="trouble"
-        />
-        {waiting.length > SHOWN_PATHS / 2 && <p>{w.andMore(waiting.length - SHOWN_PATHS / 2)}</p>}
-        <Lines lines={edited.map(file => w.edited(inside(file)))} />
-        <Lines lines={unavailable.map(file => w.unavailable(inside(file)))} />
-        <Lines lines={extra.map(file => w.extra(inside(file)))} />
-        <Lines lines={follow.skipped.map(file => w.skipped(inside(file)))} />
-        <Lines lines={follow.renamed.map(file => words.value.savedAs(file.name, inside(file.path)))} />
-        {state === 'needs-confirmation' && (
-          <button type="button" aria-label={`${w.confirm}: ${name}`} onClick={() => setAsking('confirm')}>
-            {w.confirm}
-          </button>
-        )}
+        <FollowProblems follow={follow} />
       </div>
-      {asking === 'stop' && (
-        <Confirm title={w.stopNamed(name)} action={w.stop} run={stop} onClose={() => setAsking(undefined)}>
+      {isStopping && (
+        <Confirm title={w.stopNamed(name)} action={w.stop} run={stop} onClose={() => setStopping(false)}>
           <p>
             <bdi>{w.stopHelp(path)}</bdi>
           </p>
           {pending !== null && <p>{w.stopPending}</p>}
         </Confirm>
       )}
-      {asking === 'confirm' && (
-        <Confirm
-          title={w.confirmNamed(name)}
-          action={w.confirmNow}
-          run={() => ask('POST /follows/:id/confirm', { params: { id } })}
-          onClose={() => setAsking(undefined)}
-        >
-          <p>{w.confirmHelp}</p>
-          <Lines lines={error === null ? [] : [explainMessage({ message: error, reason: follow.reason })]} />
-        </Confirm>
-      )}
     </li>
   )
 }
 
-function Lines({ lines, class: className }: { lines: readonly Explanation[]; class?: string }) {
+/** The files that differ from the author's, and the decisions that the follow waits for. */
+export function FollowProblems({ follow }: { follow: Follow }) {
+  const { follow: w, savedAs } = words.value
+  const {
+    id,
+    name,
+    path,
+    state,
+    error,
+    reason,
+    conflicts,
+    edited = [],
+    waiting = [],
+    unavailable = []
+  } = follow
+  const [isConfirming, setConfirming] = useState(false)
+  const [trouble, attempt] = useAttempt()
+  const inside = (file: string): string => (file.startsWith(path) ? file.slice(path.length + 1) : file)
+  const choice = (file: string, keep: 'mine' | 'theirs') => (
+    <button
+      type="button"
+      aria-label={`${w.keep[keep]}: ${inside(file)}`}
+      onClick={() => attempt(ask('POST /follows/resolve', { body: { path: file, keep } }).then(refresh))}
+    >
+      {w.keep[keep]}
+    </button>
+  )
+  const isAsking = state === 'needs-confirmation'
+  const cause =
+    error === null ? [] : [explainMessage({ message: error, reason }, isAsking ? w.largeUpdate : undefined)]
+  // A group folder lists them as its strays.
+  const extra = follow.groupFolder === undefined ? (follow.extra ?? []) : []
   return (
     <>
-      {lines.slice(0, SHOWN_PATHS).map(line => (
-        <p key={String(line)} class={className}>
-          <bdi>{line}</bdi>
-        </p>
-      ))}
-      {lines.length > SHOWN_PATHS && <p>{words.value.follow.andMore(lines.length - SHOWN_PATHS)}</p>}
+      <Lines lines={cause} />
+      <Some
+        items={conflicts.map(({ path: file, savedAs: theirs }) => (
+          <div key={file} class="problem">
+            <p class="trouble">
+              <bdi>
+                {theirs === null ? w.conflictDeleted(inside(file)) : w.conflict(inside(file), inside(theirs))}
+              </bdi>
+            </p>
+            <div class="acts">
+              {choice(file, 'mine')}
+              {choice(file, 'theirs')}
+            </div>
+          </div>
+        ))}
+      />
+      <Trouble text={trouble} />
+      <Lines
+        lines={waiting.map(file => joined(`${w.waiting(inside(file.path))}.`, explainMessage(file)))}
+        class="trouble"
+      />
+      <Lines lines={edited.map(file => w.edited(inside(file)))} />
+      <Lines lines={unavailable.map(file => w.unavailable(inside(file)))} />
+      <Lines lines={extra.map(file => w.extra(inside(file)))} />
+      <Lines lines={follow.skipped.map(file => w.skipped(inside(file)))} />
+      <Lines lines={follow.renamed.map(file => savedAs(file.name, inside(file.path)))} />
+      {isAsking && (
+        <button type="button" aria-label={`${w.confirm}: ${name}`} onClick={() => setConfirming(true)}>
+          {w.confirm}
+        </button>
+      )}
+      {isConfirming && (
+        <Confirm
+          title={w.confirmNamed(name)}
+          action={w.confirmNow}
+          run={() => ask('POST /follows/:id/confirm', { params: { id } })}
+          onClose={() => setConfirming(false)}
+        >
+          <p>{w.confirmHelp}</p>
+          <Lines lines={cause} />
+        </Confirm>
+      )}
     </>
   )
 }

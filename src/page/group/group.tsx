@@ -6,8 +6,10 @@ import type { Group } from '../../node/api/group-shapes.ts'
 import { ask, isAdmin } from '../api/client.ts'
 import { shares, status } from '../api/live.ts'
 import { pastedInvitation } from '../ui/invitation.ts'
+import { pathTo } from '../ui/places.ts'
 import { say } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
+import { Backup } from './backup.tsx'
 import { Internet } from './internet.tsx'
 import { InviteMember } from './invite-member.tsx'
 import { Join } from './join.tsx'
@@ -33,6 +35,11 @@ export function GroupView() {
         </p>
         {isMember && status.value.neighbours === 0 && !group.isFounder && <p>{w.alone}</p>}
         {!isAdmin.value && <p>{w.adminOnly}</p>}
+        {isAdmin.value && isMember && (
+          <p>
+            <a href={pathTo('find')}>{w.toFolders}</a>
+          </p>
+        )}
       </header>
       {isMember && <Members key={group.id} group={group} />}
       {isAdmin.value && (!isMember || pastedInvitation.value !== '') && <Join />}
@@ -40,6 +47,7 @@ export function GroupView() {
         {isAdmin.value && group === undefined && <Create />}
         {isAdmin.value && isMember && (group.isFounder ? <InviteMember /> : <p>{w.founderOnly}</p>)}
         {isMember && <Internet group={group} />}
+        {isAdmin.value && isMember && group.isFounder && <Backup group={group} />}
         {isAdmin.value && group !== undefined && <Leave group={group} />}
       </div>
     </div>

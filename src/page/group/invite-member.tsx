@@ -1,35 +1,48 @@
 import { useState } from 'preact/hooks'
-import type { Invitation } from '../../node/api/group-shapes.ts'
+import type { GroupMember, Invitation } from '../../node/api/group-shapes.ts'
 import { ask } from '../api/client.ts'
 import { groupChanges, setInternet } from '../api/live.ts'
 import { Trouble } from '../manage/loaded.tsx'
 import { Explained, useAction, useAttempt } from '../ui/attempt.ts'
+import { Confirm } from '../ui/confirm.tsx'
 import { CopyButton } from '../ui/copy.tsx'
 import { Dialog, Wave } from '../ui/parts.tsx'
-import { Qr } from '../ui/qr.tsx'
 import { words } from '../words/words.ts'
 
-/** The capacity of the largest QR code. */
-const MAX_QR_LENGTH = 2_953
-
 export function InviteMember() {
-  const { group: w, internet, copyLink, close } = words.value
+  const { group: w, internet, copyLink, close, newLink } = words.value
   const [invitation, setInvitation] = useState<Invitation>()
   const [trouble, attempt] = useAttempt()
+  /** The invitation that has the label which was typed. */
+  const [existing, setExisting] = useState<GroupMember & { label: string }>()
   const show = (created: Invitation): void => {
     setInvitation(created)
     groupChanges.value++
   }
   const invite = async (form: HTMLFormElement): Promise<void> => {
-    const label = String(new FormData(form).get('label'))
-    show(await ask('POST /group/invitations', { body: { label } }))
+    const label = String(new FormData(form).get('label')).trim()
+    const old = await invitationOf(label)
+    if (old === undefined) show(await ask('POST /group/invitations', { body: { label } }))
+    else setExisting({ ...old, label })
     form.reset()
+  }
+  /** An unused link is revoked. One that has been used stays valid, or its devices would be removed. */
+  const renew = async (given: string): Promise<void> => {
+    const { members } = await ask('GET /group/members')
+    const valid = members.filter(({ isRemoved }) => !isRemoved)
+    const old = valid.find(member => member.label === given)
+    let label = given
+    if (old?.devices.length === 0)
+      await ask('DELETE /group/members/:label', { params: { label: old.id }, query: {} })
+    else
+      for (let n = 2; valid.some(member => member.label === label); n++)
+        label = `${[...given].slice(0, 28).join('')} (${n})`
+    show(await ask('POST /group/invitations', { body: { label } }))
   }
   /** A label has one valid invitation at a time, so the unused one is revoked first. */
   const replace = async ({ label }: Invitation): Promise<void> => {
     await setInternet(true)
-    const { members } = await ask('GET /group/members')
-    const old = members.find(member => member.label === label && !member.isRemoved)
+    const old = await invitationOf(label)
     if (old?.devices.length) throw new Explained(internet.alreadyJoined(label))
     if (old !== undefined) await ask('DELETE /group/members/:label', { params: { label: old.id }, query: {} })
     // The revoked link must not stay on display if this fails.
@@ -55,6 +68,16 @@ export function InviteMember() {
         </button>
       </form>
       <Trouble text={trouble} />
+      {existing !== undefined && invitation === undefined && (
+        <Confirm
+          title={w.alreadyInvited(existing.label)}
+          action={newLink}
+          run={() => renew(existing.label)}
+          onClose={() => setExisting(undefined)}
+        >
+          <p>{existing.devices.length === 0 ? w.renewUnused : w.renewUsed}</p>
+        </Confirm>
+      )}
       {invitation !== undefined && (
         <Dialog
           title={w.invitationFor(invitation.label)}
@@ -69,7 +92,6 @@ export function InviteMember() {
           </p>
           {invitation.rendezvous !== undefined && <p>{internet.linkWorks}</p>}
           {invitation.isLocalOnly && <b class="trouble">{internet.linkLocal}</b>}
-          {invitation.link.length <= MAX_QR_LENGTH && <Qr text={invitation.link} label={w.qr} />}
           <input
             class="code"
             readOnly
@@ -89,6 +111,11 @@ export function InviteMember() {
       )}
     </section>
   )
+}
+
+async function invitationOf(label: string): Promise<GroupMember | undefined> {
+  const { members } = await ask('GET /group/members')
+  return members.find(member => member.label === label && !member.isRemoved)
 }
 
 function LocalOnly({ onReplace }: { onReplace(): Promise<void> }) {

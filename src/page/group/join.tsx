@@ -7,7 +7,7 @@ import { Explained, useAttempt } from '../ui/attempt.ts'
 import { pastedInvitation } from '../ui/invitation.ts'
 import { report, say } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
-import { Exposed, FORCE_HINT, Switch } from './switch.tsx'
+import { Exposed, Switch } from './switch.tsx'
 
 /** Nothing changes, and nobody is dialled, until the preview is confirmed. */
 export function Join() {
@@ -31,10 +31,9 @@ export function Join() {
     const { name, isReached } = await ask('POST /group/join', {
       body: { link, force: force || isUnreached }
     }).catch(error => {
-      if (!(error instanceof ApiError && error.code === 'unreachable' && FORCE_HINT.test(error.message)))
-        throw error
-      setUnreached(true)
-      throw new ApiError(error.code, error.message.replace(FORCE_HINT, ''), undefined, error.reason)
+      if (error instanceof ApiError && error.code === 'unreachable' && error.message.endsWith('--force'))
+        setUnreached(true)
+      throw error
     })
     pastedInvitation.value = ''
     if (isReached) say(w.joined(name))

@@ -9,7 +9,7 @@ import { Pages, partOf } from '../ui/pages.tsx'
 import { Island } from '../ui/parts.tsx'
 import { presenceText } from '../ui/presence.ts'
 import { words } from '../words/words.ts'
-import { FORCE_HINT } from './switch.tsx'
+import { Rescue } from './rescue.tsx'
 
 export function Members({ group }: { group: Group }) {
   const { group: w, removeShort } = words.value
@@ -25,7 +25,7 @@ export function Members({ group }: { group: Group }) {
   const self = status.value?.peerId
   const isOwn = ({ devices }: GroupMember): boolean => devices.some(({ peerId }) => peerId === self)
   const titleOf = (member: GroupMember): string =>
-    isOwn(member) ? w.you : (member.label ?? w.unlabelled(member.id.slice(-6)))
+    isOwn(member) ? w.you : member.id === group.id ? w.founder : (member.label ?? w.member)
   const [lastCopies, setLastCopies] = useState<GroupMember['lastCopies']>()
   const remove = async ({ id }: GroupMember, force: boolean): Promise<void> => {
     const removed = await ask('DELETE /group/members/:label', { params: { label: id }, query: { force } })
@@ -125,11 +125,11 @@ function Removal({
   const w = words.value.group
   const [isRefused, setRefused] = useState(false)
   const [force, setForce] = useState(false)
+  const [isRescued, setRescued] = useState(false)
   const remove = (): Promise<void> =>
     run(force).catch(error => {
-      if (!(error instanceof ApiError && error.field === 'force')) throw error
-      setRefused(true)
-      throw new ApiError(error.code, error.message.replace(FORCE_HINT, ''))
+      if (error instanceof ApiError && error.field === 'force') setRefused(true)
+      throw error
     })
   return (
     <Confirm title={w.removeNamed(name)} action={w.removeNow} run={remove} onClose={onClose}>
@@ -137,8 +137,9 @@ function Removal({
       {isRefused && (
         <>
           <p class="trouble">{w.removeStrands}</p>
+          <Rescue kind="restore" onDone={() => setRescued(true)} />
           <label class="choice">
-            <input type="checkbox" required checked={force} onChange={() => setForce(!force)} />
+            <input type="checkbox" required={!isRescued} checked={force} onChange={() => setForce(!force)} />
             {w.force}
           </label>
         </>

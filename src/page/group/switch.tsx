@@ -8,10 +8,9 @@ import { refresh } from '../api/live.ts'
 import { clear as clearSearch } from '../find/search.ts'
 import { Confirm, type ConfirmProps } from '../ui/confirm.tsx'
 import { words } from '../words/words.ts'
+import { Rescue } from './rescue.tsx'
 
 const SHOWN = 10
-/** Advice for the command line, which the checkbox replaces. */
-export const FORCE_HINT = /;[^;]*--force$/
 
 interface SwitchProps extends Omit<ConfirmProps, 'run'> {
   run(force: boolean): Promise<void>
@@ -23,11 +22,15 @@ export function Switch({ run, stranded = [], children, ...rest }: SwitchProps) {
   const w = words.value.group
   const [isRefused, setRefused] = useState(false)
   const [force, setForce] = useState(false)
+  const [isRescued, setRescued] = useState(false)
+  // A refusal does not say whose files they are.
+  const rescues = (['restore', 'handOver'] as const).filter(
+    kind => stranded.length === 0 || stranded.some(({ isOwn }) => isOwn === (kind === 'restore'))
+  )
   const change = async (): Promise<void> => {
     await run(force).catch(error => {
-      if (!(error instanceof ApiError && error.field === 'force')) throw error
-      setRefused(true)
-      throw new ApiError(error.code, error.message.replace(FORCE_HINT, ''), undefined, error.reason)
+      if (error instanceof ApiError && error.field === 'force') setRefused(true)
+      throw error
     })
     clearSearch()
     await refresh().catch(error => console.debug('the state could not be read after a switch', error))
@@ -39,8 +42,11 @@ export function Switch({ run, stranded = [], children, ...rest }: SwitchProps) {
         <>
           <p class="trouble">{w.stranding}</p>
           <Some lines={stranded.map(({ name, isOwn }) => (isOwn ? w.strandedOwn : w.strandedHeld)(name))} />
+          {rescues.map(kind => (
+            <Rescue key={kind} kind={kind} onDone={() => setRescued(true)} />
+          ))}
           <label class="choice">
-            <input type="checkbox" required checked={force} onChange={() => setForce(!force)} />
+            <input type="checkbox" required={!isRescued} checked={force} onChange={() => setForce(!force)} />
             {w.force}
           </label>
         </>

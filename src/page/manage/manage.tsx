@@ -4,7 +4,7 @@
 import { useState } from 'preact/hooks'
 import type { SettingView } from '../../node/api/setting-shapes.ts'
 import { ask } from '../api/client.ts'
-import { refresh, wasStopped } from '../api/live.ts'
+import { refresh, status, wasStopped } from '../api/live.ts'
 import { AllDownloads } from '../transfers/all-downloads.tsx'
 import { explainMessage, useAttempt } from '../ui/attempt.ts'
 import { Wave } from '../ui/parts.tsx'
@@ -81,6 +81,10 @@ function Doctor() {
   const w = words.value
   const { value, trouble, isLoading, attempt, reload } = useLoaded(signal => ask('GET /doctor', { signal }))
   const problems = value?.checks.filter(({ ok }) => !ok).length ?? 0
+  const resultOf = (name: string, ok: boolean): string | undefined =>
+    name === 'reachable' && ok && status.value !== undefined
+      ? w.reach[status.value.reach.by].replace(/\.$/, '')
+      : w.manage.checkResults[name]?.[ok ? 0 : 1]
   return (
     <section>
       <h2>{w.manage.checks}</h2>
@@ -104,7 +108,7 @@ function Doctor() {
               {reason === 'internet-consent' ? (
                 <a href={pathTo('group')}>{w.internet.question}</a>
               ) : (
-                explainMessage({ message: detail, reason }, w.manage.checkResults[name]?.[ok ? 0 : 1])
+                explainMessage({ message: detail, reason }, resultOf(name, ok))
               )}
             </p>
           </li>

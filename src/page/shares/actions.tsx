@@ -2,13 +2,14 @@
  * The ways to share and to send: from the node's disk, from the device that shows the page, or as text.
  */
 
-import { useId, useRef, useState } from 'preact/hooks'
-import { isAdmin } from '../api/client.ts'
+import { useId, useState } from 'preact/hooks'
+import { isAdmin, isOwnMachine } from '../api/client.ts'
 import { status } from '../api/live.ts'
 import { lazy } from '../ui/lazy.tsx'
 import { Dialog } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
-import { askAudience, type Dropped, sendDropped } from './dropped.ts'
+import { askAudience, sendDropped } from './dropped.ts'
+import { FileButton } from './file-button.tsx'
 import { pickToSend, pickToShare } from './picking.ts'
 import { type Recipient, recipient, recipientChoices } from './sending.ts'
 
@@ -23,7 +24,7 @@ export function ShareActions({ isMain = false }: { isMain?: boolean }) {
           {w.chooseFolder}
         </button>
       )}
-      <FileButton label={w.addFiles} onFiles={askAudience} />
+      {!(isAdmin.value && isOwnMachine) && <FileButton label={w.addFiles} onFiles={askAudience} />}
     </div>
   )
 }
@@ -38,7 +39,7 @@ export function SendActions() {
         <button type="button" onClick={pickToSend}>
           {w.chooseFile}
         </button>
-        <FileButton label={w.sendFiles} onFiles={sendDropped} />
+        {!isOwnMachine && <FileButton label={w.sendFiles} onFiles={sendDropped} />}
         <button type="button" onClick={() => setWriting(true)}>
           {w.sendText}
         </button>
@@ -90,24 +91,6 @@ export function ReceiveOffer() {
       </div>
       {isOpen && <Receive onClose={() => setOpen(false)} />}
     </div>
-  )
-}
-
-function FileButton({ label, onFiles }: { label: string; onFiles(files: readonly Dropped[]): void }) {
-  const input = useRef<HTMLInputElement>(null)
-  const take = (chooser: HTMLInputElement): void => {
-    const files = [...(chooser.files ?? [])].map(file => ({ file, path: file.name }))
-    // Otherwise choosing the same file again is no change.
-    chooser.value = ''
-    if (files.length > 0) onFiles(files)
-  }
-  return (
-    <>
-      <button type="button" onClick={() => input.current?.click()}>
-        {label}
-      </button>
-      <input ref={input} type="file" multiple hidden onChange={({ currentTarget }) => take(currentTarget)} />
-    </>
   )
 }
 

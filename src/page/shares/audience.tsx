@@ -15,7 +15,7 @@ const MAX_PEERS = 50
 /** @param current - a peer to include even if it is not connected */
 export function audienceChoices(current?: string): Array<{ value: string; label: string }> {
   const w = words.value
-  const all = { value: 'all', label: w.audience.all }
+  const all = { value: 'all', label: audienceLabel('all') }
   if (!isAdmin.value) return [all]
   const ids = new Set([
     ...(current === undefined ? [] : [current]),
@@ -27,11 +27,14 @@ export function audienceChoices(current?: string): Array<{ value: string; label:
     const isUnique = names.indexOf(name) === names.lastIndexOf(name)
     return { value, label: w.onlyFor(isUnique ? name : `${name}~${value.slice(-4)}`) }
   })
-  return [all, { value: 'lan', label: w.audience.lan }, ...people]
+  return [all, { value: 'lan', label: audienceLabel('lan') }, ...people]
 }
 
 export function audienceLabel(to: Audience): string {
   const w = words.value
+  const group = status.value?.group
+  if (group && typeof to === 'string')
+    return to === 'all' ? w.audience.group(group.name) : w.audience.groupLan
   return typeof to === 'string' ? w.audience[to] : w.onlyFor(w.f.list(to.map(nameOf)))
 }
 
@@ -78,7 +81,9 @@ export function AudienceDialog({ name, holdsHome = false, onShare, onSend, onClo
             />
             <span>
               <bdi>{label}</bdi>
-              {(value === 'all' || value === 'lan') && <small>{w.ask[value]}</small>}
+              {(value === 'all' || value === 'lan') && (
+                <small>{(network === undefined ? w.ask : w.ask.inGroup)[value]}</small>
+              )}
             </span>
           </label>
         ))}

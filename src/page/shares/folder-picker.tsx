@@ -2,14 +2,17 @@
  * Folders and files of the machine on which the node runs, to choose one without typing its path.
  */
 
+import type { ComponentChildren } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Audience } from '../../node/api/api.ts'
-import { ask } from '../api/client.ts'
+import { ask, isOwnMachine } from '../api/client.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
 import { Badge, Dialog } from '../ui/parts.tsx'
 import { go } from '../ui/places.ts'
 import { words } from '../words/words.ts'
 import { AudienceDialog } from './audience.tsx'
+import { askAudience, sendDropped } from './dropped.ts'
+import { FileButton } from './file-button.tsx'
 import { picking } from './picking.ts'
 import { send, takeRecipient } from './sending.ts'
 
@@ -26,23 +29,7 @@ interface Listing {
 export function FolderPicker() {
   const w = words.value
   const isSend = picking.value === 'send'
-  const [path, setPath] = useState<string>()
-  const [listing, setListing] = useState<Listing>()
   const [chosen, setChosen] = useState<Listing>()
-  const [trouble, setTrouble] = useState<Explanation>('')
-  const list = useRef<HTMLUListElement>(null)
-  useEffect(() => {
-    const over = new AbortController()
-    ask('GET /folders', { query: { path }, signal: over.signal }).then(
-      news => {
-        setListing(news)
-        setTrouble('')
-        list.current?.scrollTo(0, 0)
-      },
-      error => !over.signal.aborted && setTrouble(explain(error))
-    )
-    return () => over.abort()
-  }, [path])
   const close = (): void => {
     picking.value = undefined
   }
@@ -61,10 +48,64 @@ export function FolderPicker() {
     }
     return <AudienceDialog name={chosen.name} holdsHome={chosen.holdsHome} onShare={share} onClose={close} />
   }
-  const entries = listing?.entries.filter(({ isFolder }) => isSend || isFolder) ?? []
-  const title = isSend ? w.pickSend : w.pickFolder
   return (
-    <Dialog title={title} onClose={close}>
+    <PlacePicker
+      title={isSend ? w.pickSend : w.pickFolder}
+      label={isSend ? w.sendHere : w.pickHere}
+      onFolder={isSend ? ({ path }) => sendPath(path) : setChosen}
+      onFile={isSend ? sendPath : undefined}
+      onClose={close}
+    >
+      {/* The page shows no upload button then, but a tunnel makes a distant node look local. */}
+      {isOwnMachine && (
+        <FileButton
+          class="link"
+          label={isSend ? w.sendFiles : w.addFiles}
+          onFiles={files => {
+            close()
+            if (isSend) sendDropped(files)
+            else askAudience(files)
+          }}
+        />
+      )}
+    </PlacePicker>
+  )
+}
+
+interface PlacePickerProps {
+  title: string
+  /** Of the button that chooses the open folder. */
+  label(name: string): string
+  /** The dialog shows its failure. */
+  onFolder(folder: Listing): Promise<void> | void
+  /** Without it, files are not listed. */
+  onFile?: ((path: string) => void) | undefined
+  onClose(): void
+  /** Further actions. */
+  children?: ComponentChildren
+}
+
+export function PlacePicker({ title, label, onFolder, onFile, onClose, children }: PlacePickerProps) {
+  const w = words.value
+  const [path, setPath] = useState<string>()
+  const [listing, setListing] = useState<Listing>()
+  const [trouble, setTrouble] = useState<Explanation>('')
+  const list = useRef<HTMLUListElement>(null)
+  useEffect(() => {
+    const over = new AbortController()
+    ask('GET /folders', { query: { path }, signal: over.signal }).then(
+      news => {
+        setListing(news)
+        setTrouble('')
+        list.current?.scrollTo(0, 0)
+      },
+      error => !over.signal.aborted && setTrouble(explain(error))
+    )
+    return () => over.abort()
+  }, [path])
+  const entries = listing?.entries.filter(({ isFolder }) => onFile !== undefined || isFolder) ?? []
+  return (
+    <Dialog title={title} onClose={onClose}>
       <h2>{title}</h2>
       <p class="code">
         <bdi>{listing?.path}</bdi>
@@ -86,7 +127,7 @@ export function FolderPicker() {
           <li key={entry.path}>
             <button
               type="button"
-              onClick={() => (entry.isFolder ? setPath(entry.path) : sendPath(entry.path))}
+              onClick={() => (entry.isFolder ? setPath(entry.path) : onFile?.(entry.path))}
             >
               {entry.isFolder ? <Badge kind="folder" label="" /> : <span class="badge" />}
               <bdi>{entry.name}</bdi>
@@ -102,14 +143,15 @@ export function FolderPicker() {
           <button
             type="button"
             class="main"
-            onClick={() => (isSend ? sendPath(listing.path) : setChosen(listing))}
+            onClick={() => void Promise.resolve(onFolder(listing)).catch(error => setTrouble(explain(error)))}
           >
-            <bdi>{isSend ? w.sendHere(listing.name) : w.pickHere(listing.name)}</bdi>
+            <bdi>{label(listing.name)}</bdi>
           </button>
         )}
-        <button type="button" onClick={close}>
+        <button type="button" onClick={onClose}>
           {w.cancel}
         </button>
+        {children}
       </p>
     </Dialog>
   )

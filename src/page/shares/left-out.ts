@@ -2,11 +2,17 @@
  * Explains why the node left out a file, without its advice for the command line.
  */
 import type { ShareError } from '../../node/api/api.ts'
+import { withoutCommands } from '../ui/commands.ts'
 import type { Words } from '../words/en.ts'
 
-export function leftOutText({ path, message, reason, rule = '' }: ShareError, { leftOut }: Words): string {
+export function leftOutText(
+  { path, message, reason, rule = '' }: ShareError,
+  { leftOut, causeOf }: Words
+): string {
   // The rule of an ignore file is `in FILE`.
   const key = reason === 'ignored' && rule.startsWith('in ') ? 'listed' : rule || (reason ?? '')
   const why = leftOut.reasons[key] ?? (reason === 'possible-secret' ? leftOut.secret : undefined)
-  return why === undefined ? leftOut.other(path, message) : leftOut.because(path, why)
+  return why === undefined
+    ? leftOut.other(path, withoutCommands(message), causeOf(reason ?? ''))
+    : leftOut.because(path, why)
 }

@@ -2,6 +2,7 @@
  * Receiving from a phone. The node accepts uploads for as long as this dialog is open.
  */
 import { useEffect, useState } from 'preact/hooks'
+import type { ReceiveRequest } from '../../node/api/api.ts'
 import type { EventOf } from '../../node/api/operations.ts'
 import { ApiError, stream } from '../api/client.ts'
 import { type Explanation, explain, explainMessage } from '../ui/attempt.ts'
@@ -21,12 +22,12 @@ interface Receiving {
   /** Newest first. */
   finished: readonly (Event<'received' | 'refused'> & { key: number })[]
   received: number
-  failure?: Explanation
+  failure?: Explanation | undefined
 }
 
 function withEvent(now: Receiving, event: EventOf<'POST /receives'>): Receiving {
   if (event.type === 'ready') return { ...now, ready: event }
-  if (event.type === 'expired') return now
+  if (event.type === 'expired') return { ...now, running: [], failure: words.value.receive.expired }
   const running = now.running.filter(({ name }) => name !== event.name)
   if (event.type === 'progress')
     return { ...now, running: [...running, event].sort((a, b) => a.name.localeCompare(b.name)) }
@@ -35,8 +36,22 @@ function withEvent(now: Receiving, event: EventOf<'POST /receives'>): Receiving 
   return { ...now, running, finished, received: now.received + Number(event.type === 'received') }
 }
 
-export function Receive({ onClose }: { onClose(): void }) {
+interface ReceiveProps {
+  title?: string
+  /** Who will get the files, if they are shared. */
+  audience?: string
+  request?: ReceiveRequest
+  onClose(): void
+}
+
+export function Receive({
+  title = words.value.receive.title,
+  audience,
+  request = {},
+  onClose
+}: ReceiveProps) {
   const w = words.value
+  const [links, setLinks] = useState(1)
   const [{ ready, running, finished, received, failure }, setState] = useState<Receiving>({
     running: [],
     finished: [],
@@ -44,9 +59,11 @@ export function Receive({ onClose }: { onClose(): void }) {
   })
   useEffect(() => {
     const ended = new AbortController()
-    const listen = async (): Promise<never> => {
-      for await (const { data } of stream('POST /receives', { body: {}, signal: ended.signal }))
+    const listen = async (): Promise<void> => {
+      for await (const { data } of stream('POST /receives', { body: request, signal: ended.signal })) {
         setState(now => withEvent(now, data))
+        if (data.type === 'expired') return
+      }
       throw new ApiError('offline', '')
     }
     listen().catch(error => {
@@ -55,13 +72,24 @@ export function Receive({ onClose }: { onClose(): void }) {
       if (!ended.signal.aborted) setState(now => ({ ...now, running: [], failure }))
     })
     return () => ended.abort()
-  }, [])
+  }, [links])
+  const renew = (): void => {
+    setState(({ finished, received }) => ({ running: [], finished, received }))
+    setLinks(links + 1)
+  }
   const close = (): void => {
     if (running.length === 0 || confirm(w.receive.stopSure)) onClose()
   }
   return (
-    <Dialog title={w.receive.title} class="receive" onClose={close}>
-      <h2>{w.receive.title}</h2>
+    <Dialog title={title} class="receive" onClose={close}>
+      <h2>
+        <bdi>{title}</bdi>
+      </h2>
+      {audience !== undefined && (
+        <p>
+          <bdi>{audience}</bdi>
+        </p>
+      )}
       {failure !== undefined && (
         <p class="trouble" role="alert">
           {failure}
@@ -74,6 +102,7 @@ export function Receive({ onClose }: { onClose(): void }) {
             <div>
               <p>{w.receive.scan}</p>
               <p class="code">{ready.url}</p>
+              {ready.expiresAt !== undefined && <p>{w.receive.expires(w.f.time(ready.expiresAt))}</p>}
             </div>
           </div>
           {/\/\/127\./.test(ready.url) && <p class="trouble">{w.receive.noNetwork}</p>}
@@ -99,9 +128,21 @@ export function Receive({ onClose }: { onClose(): void }) {
           </>
         )}
       </p>
-      <button type="button" onClick={close}>
-        {failure === undefined ? w.receive.stop : w.close}
-      </button>
+      <div class="acts">
+        <button type="button" onClick={close}>
+          {failure === undefined ? w.receive.stop : w.close}
+        </button>
+        {failure !== undefined && (
+          <button type="button" class="main" onClick={renew}>
+            {w.newLink}
+          </button>
+        )}
+        {failure === undefined && ready !== undefined && (
+          <a href={ready.url} target="_blank" rel="noopener noreferrer">
+            {w.receive.fromHere}
+          </a>
+        )}
+      </div>
       {finished.length > 0 && (
         <ul class="people">
           {finished.map(file =>

@@ -63,7 +63,7 @@ export function SendPanel() {
             {code}
           </p>
           <p>
-            {needsCommand ? w.internet.pasteCommand : `${w.typeIt} ${w.orCommand}`} <code>{command}</code>
+            {needsCommand ? w.internet.pasteCommand : w.typeIt} {needsCommand && <code>{command}</code>}
           </p>
           <p class="acts">
             <CopyButton

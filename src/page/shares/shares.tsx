@@ -6,7 +6,7 @@ import { useState } from 'preact/hooks'
 import type { Share } from '../../node/api/api.ts'
 import { ask, isAdmin, isViewer } from '../api/client.ts'
 import { nameOf, shares, status } from '../api/live.ts'
-import { type Explanation, explain } from '../ui/attempt.ts'
+import { type Explanation, explain, explainMessage } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { copyText } from '../ui/copy.tsx'
 import { labelOf } from '../ui/kinds.ts'
@@ -167,12 +167,12 @@ function ShareRow({ share }: { share: Share }) {
         </b>
         {progress !== null && <Strip pieces={inOrder(progress.bytesDone / (bytes || 1), true)} />}
         <p>{stateOf(share, w)}</p>
-        {[
-          share.reshared && w.served.reshared,
-          share.includeReceived && w.received.included,
-          warning,
-          ...remarks
-        ].map(text => text && <p key={text}>{text}</p>)}
+        {share.reshared && <p>{w.served.reshared}</p>}
+        {share.includeReceived && <p>{w.received.included}</p>}
+        {warning !== null && <p>{explainMessage({ message: warning, reason: share.reason })}</p>}
+        {remarks.map(remark => (
+          <p key={remark}>{explainMessage(remark, w.remarkOf(remark))}</p>
+        ))}
         <Waiting share={share} attempt={attempt} />
         {said !== '' && <p>{said}</p>}
         <p class="acts">
@@ -267,9 +267,12 @@ function Audience({ share, onError }: { share: Share; onError(message: Explanati
   const current = typeof to === 'string' ? to : (one ?? 'some')
   const change = async (select: HTMLSelectElement): Promise<void> => {
     const body = { to: audienceOf(select.value) }
+    const group = status.value?.group
     const question =
       body.to === 'all'
-        ? w.shareSure.all(name)
+        ? group
+          ? w.shareSure.group(name, group.name)
+          : w.shareSure.all(name)
         : withCopiesNote(
             body.to === 'lan' ? w.shareSure.lan(name) : w.shareSure.peer(name, nameOf(select.value)),
             share

@@ -11,7 +11,7 @@ const HEIGHT = 200
 export function Graph() {
   const w = words.value
   const { down, up } = sumRates()
-  const now = samples.value.at(-1)?.at ?? 0
+  const now = Date.now()
   const paths = graphPaths(samples.value, { width: WIDTH, height: HEIGHT, now, spanMs: SPAN_S * 1_000 })
   const rate = (bytes: number): string => `${w.f.bytes(bytes)}/s`
   return (

@@ -21,6 +21,7 @@ import { Explained, explainMessage } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { labelOf } from '../ui/kinds.ts'
 import { lazy } from '../ui/lazy.tsx'
+import { Lines } from '../ui/lines.tsx'
 import { Pages, partOf } from '../ui/pages.tsx'
 import { Badge, Island, Strip } from '../ui/parts.tsx'
 import { pathTo, pathToFolder } from '../ui/places.ts'
@@ -32,7 +33,6 @@ import { awaitedSources, piecesOf, progressOf } from './progress.ts'
 
 /** That go out, or went, and are listed. */
 const SHOWN = 50
-const SHOWN_NOTES = 10
 
 const Followed = lazy(async () => (await import('../follow/followed.tsx')).Followed)
 
@@ -208,18 +208,9 @@ function Saved({ download: { size, path, renamed = [], skipped = [] } }: { downl
   const notes = [...skipped.map(w.skippedFile), ...renamed.map(file => w.savedAs(file.name, file.path))]
   const lines = [
     skipped.length > 0 ? w.savedPartly(folderOf(path)) : w.arrived(w.f.bytes(size ?? 0), folderOf(path)),
-    ...notes.slice(0, SHOWN_NOTES),
-    ...(notes.length > SHOWN_NOTES ? [w.andMoreFiles(notes.length - SHOWN_NOTES)] : [])
+    ...notes
   ]
-  return (
-    <>
-      {lines.map(line => (
-        <p key={line}>
-          <bdi>{line}</bdi>
-        </p>
-      ))}
-    </>
-  )
+  return <Lines lines={lines} />
 }
 
 function UploadRow({ upload: { name, peerId, bytes, rate, position } }: { upload: Upload }) {

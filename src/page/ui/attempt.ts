@@ -7,32 +7,37 @@ import { useState } from 'preact/hooks'
 import { type Problem, problemOf, type Warning } from '../../base/reasons.ts'
 import { ApiError } from '../api/client.ts'
 import { language, words } from '../words/words.ts'
+import { withoutCommands } from './commands.ts'
+import { Original, Remedy } from './message-parts.tsx'
 
 /** An error whose message is already complete and translated. */
 export class Explained extends Error {}
 
-/** Translated text, which may contain English details. Empty when there is nothing to report. */
+/** Translated text, with its remedy. Empty when there is nothing to report. */
 export type Explanation = string | VNode
 
-/** The translated cause, or else the meaning of the error's code, followed by the node's own message. */
+/** The translated cause, or else the meaning of the error's code. In English, the node's own message follows the meaning. */
 export function explain(error: unknown): Explanation {
   if (error instanceof Explained) return error.message
   const { errors } = words.value
   const code = error instanceof ApiError && error.code in errors ? error.code : 'unexpected'
   const meaning = errors[code as keyof typeof errors]
   const problem = problemOf(error)
-  if (problem.message === '') return `${meaning}.`
-  return causeOf(problem) === undefined
-    ? joined(`${meaning}:`, english(problem.message))
-    : explainMessage(problem)
+  const text = explainMessage(problem, meaning)
+  return language.value === 'en' && withoutCommands(problem.message) !== ''
+    ? joined(`${meaning}:`, text)
+    : text
 }
 
 /** For a message of the node that has no error code. @param otherwise - used when its cause has no translation */
-export function explainMessage(warning: Warning, otherwise?: string): Explanation {
+export function explainMessage(warning: Warning, otherwise: string = words.value.nodeReports): Explanation {
   const problem = problemOf(warning)
-  const { message } = problem
-  const cause = causeOf(problem) ?? otherwise
-  return cause === undefined ? english(message) : joined(`${cause}.`, english(message))
+  const message = withoutCommands(problem.message)
+  const cause = `${causeOf(problem) ?? otherwise}.`
+  const remedy = h(Remedy, { reason: problem.reason })
+  if (message === '') return h(Fragment, null, cause, remedy)
+  if (language.value === 'en') return h(Fragment, null, message, remedy)
+  return h(Fragment, null, cause, remedy, h(Original, { text: message }))
 }
 
 function causeOf({ reason }: Problem): string | undefined {
@@ -41,10 +46,6 @@ function causeOf({ reason }: Problem): string | undefined {
 
 export function joined(first: string, second: Explanation): Explanation {
   return typeof second === 'string' ? `${first} ${second}` : h(Fragment, null, `${first} `, second)
-}
-
-function english(text: string): Explanation {
-  return language.value === 'en' ? text : (h('bdi', { lang: 'en' }, text) as VNode)
 }
 
 /** Why the last attempt failed, or an empty text; and the function that follows an attempt. */

@@ -33,7 +33,8 @@ export const en = {
   stopped: 'The node has stopped.',
   goneHelp: 'Start it again, and this page will reconnect.',
   closed: 'Log in to use this node',
-  closedHelp: 'To log in, run this command on the computer where p2pnode is running:',
+  closedHelp:
+    'Open p2pnode from the applications menu of this computer. If it is not in the menu, this command opens it:',
   account: 'I have an account on this node',
   closedElsewhere: 'Log in to this node',
   noAccount: 'Ask the administrator for an account.',
@@ -87,6 +88,12 @@ export const en = {
   copyByHand: 'The browser blocked the clipboard. Copy the text from here:',
   /** Translates the reason code of an error or warning. */
   causeOf: (_reason: string): string | undefined => undefined,
+  /** Translates a remark about a share. */
+  remarkOf: (_remark: string): string | undefined => undefined,
+  nodeReports: 'The node reports a problem',
+  original: 'Details',
+  remedies: { settings: 'Open the settings', myShares: 'Review the files', group: 'Open the group’s page' },
+  newLink: 'New link',
   /** By the code of the error. The node's own message follows. */
   errors: {
     'bad-input': 'Invalid input',
@@ -129,8 +136,14 @@ export const en = {
     createNamed: (name: string) => `Create “${name}”?`,
     createNow: 'Create the group',
     leavesOpen: 'This node leaves the open network. Unfinished downloads and followed folders are paused.',
-    backUp:
-      'Back up the group with “p2pnode group backup FILE”: if the data folder is lost, nobody can be invited or removed.',
+    backUp: 'Afterwards, choose “Save a backup” on this page.',
+    backupTitle: 'Backup',
+    backupHelp:
+      'Only this computer has the key of the group. Without a backup, nobody can be invited or removed if it is lost.',
+    backup: 'Save a backup',
+    backupWhere: 'Choose where to save the backup',
+    backupSaved: (path: string) => `Saved as ${path}. Keep it secret, and on another disk.`,
+    toFolders: 'Go to the group folders',
     willSee: 'Members will see:',
     seeNothing: 'You share nothing yet, so members will see no files.',
     onlyLan: 'only on trusted local networks',
@@ -138,10 +151,13 @@ export const en = {
     values: (names: string) => `Members can aggregate your values: ${names}.`,
     showAll: (n: number) => `Show all ${f.number(n)}`,
     stranding: 'Changing the network would put the last copy of a file out of reach.',
-    strandedOwn: (name: string) =>
-      `Only other nodes have your ${name}. Restore it first: p2pnode replicas --restore DIR`,
-    strandedHeld: (name: string) =>
-      `This node may hold the last copy of ${name}. Hand it over first: p2pnode leave`,
+    strandedOwn: (name: string) => `Only other nodes have your ${name}.`,
+    strandedHeld: (name: string) => `This node may hold the last copy of ${name}.`,
+    restore: 'Get my files back',
+    restored: (folder: string) => `Your files are in ${folder}.`,
+    handOver: 'Pass the copies to other nodes',
+    handedOver: 'Other nodes now have the copies.',
+    notHandedOver: (names: string) => `No other node has taken ${names}.`,
     force: 'Proceed anyway, and accept that these files may be lost',
     joinTitle: 'Join a group',
     joinHelp: 'Paste your invitation. Before you join, you can review what members will see.',
@@ -160,10 +176,14 @@ export const en = {
     secret: 'This link is a secret: anyone who has it can join.',
     secretHelp:
       'It works for all of this person’s devices, and is shown only now. They paste it into the search field of their own p2pnode.',
-    qr: 'QR code of the invitation',
+    alreadyInvited: (label: string) => `${label} already has an invitation`,
+    renewUnused: 'No device has been seen with it. A new link replaces it, and the old link stops working.',
+    renewUsed:
+      'It is in use, and stays valid. A new link, for example for another device, is listed as a separate member.',
     members: 'Members',
     you: 'You',
-    unlabelled: (id: string) => `Member ${id}`,
+    founder: 'Founder',
+    member: 'Member',
     noDevices: 'No device seen yet.',
     thisDevice: 'this device',
     allMembers: 'All members',
@@ -175,8 +195,7 @@ export const en = {
     removeNow: 'Remove from the group',
     removeHelp:
       'The invitation is permanently revoked, and all of its devices are disconnected. They keep the files that they have downloaded. A member that is offline now still admits them until it learns of the removal.',
-    removeStrands:
-      'This member holds the last copy of one of your files. Restore it first: p2pnode replicas --restore DIR',
+    removeStrands: 'This member holds the last copy of one of your files.',
     confirmed: (n: number, all: number) =>
       `${f.number(n)} of ${f.number(all)} other members confirmed the removal.`,
     unconfirmed:
@@ -242,7 +261,7 @@ export const en = {
     resendHelp: 'A code for anywhere uses a public DHT, a directory that sees IP addresses but no files.',
     resendInternet: 'Get a code for anywhere',
     resendOutside: 'Get a code for a non-member here',
-    pasteCommand: 'They need the same DHT, so they paste this whole line under Find, or in a terminal:',
+    pasteCommand: 'They need the same DHT, so they paste this whole line into their search field:',
     copyCommand: 'Copy the line',
     codeSearch: 'Looking for the sender through the DHT, which sees IP addresses but no files…'
   },
@@ -250,7 +269,8 @@ export const en = {
   follow: {
     follow: 'Follow',
     help: 'Download this folder and keep it up to date',
-    started: (name: string) => `Following ${name}. See its state in Transfers.`,
+    following: 'Following',
+    started: (name: string) => `Following ${name}. It is now on your home page.`,
     title: 'Followed folders',
     none: 'Follow a peer’s folder, and its new files arrive automatically.',
     byLink: 'Link of a folder',
@@ -285,13 +305,13 @@ export const en = {
     waiting: (path: string) => `Waiting: ${path}`,
     unavailable: (path: string) => `Kept, because the author’s file is temporarily unavailable: ${path}`,
     extra: (path: string) => `Not in the author’s folder: ${path}`,
-    keep: { mine: 'Keep mine', theirs: 'Keep the author’s' },
+    keep: { mine: 'Keep mine', theirs: 'Take theirs' },
     conflict: (path: string, theirs: string) =>
       `Conflict: your ${path} was kept; the author’s version is ${theirs}`,
     conflictDeleted: (path: string) =>
       `Conflict: your ${path} was kept; the author’s folder has no such file`,
     skipped: (path: string) => `Skipped: ${path}`,
-    andMore: (n: number) => `and ${f.number(n)} more; see p2pnode follows --json`,
+    largeUpdate: 'The update removes many files',
     confirm: 'Confirm',
     confirmNamed: (name: string) => `Update ${name}?`,
     confirmHelp:
@@ -302,6 +322,84 @@ export const en = {
     stopHelp: (path: string) => `The folder will no longer be updated. The files stay in ${path}`,
     stopPending: 'The running update is cancelled, so the folder may be incomplete.',
     noVersion: 'This folder is not followed, or its first version has not arrived yet.'
+  },
+
+  welcome: {
+    title: 'Welcome to p2pnode',
+    name: 'What is your name?',
+    nameHelp: 'Others see it beside what you share. You can change it in the settings.',
+    hello: (name: string) => `Hello, ${name}. Where would you like to start?`,
+    send: ['Send a file', 'To one person, with a short code.'],
+    share: ['Share a folder', 'You choose who can see it.'],
+    group: ['Create or join a group', 'A family, a class or a team, with albums that everyone adds to.'],
+    paste: 'Did someone give you a code or an invitation? Paste it here.',
+    later: 'Not now'
+  },
+
+  home: {
+    title: 'Home',
+    decisions: 'Folders that need your decision',
+    arrivals: 'Recent arrivals',
+    noArrivals: 'Downloads, new files in your folders and uploads from a phone appear here.',
+    downloaded: 'Downloaded',
+    uploaded: (n: number) => `${files(n)} uploaded`,
+    from: (n: number | null, name: string) => `${n === null ? 'New files' : files(n)} from ${name}`,
+    andOthers: (name: string, n: number) => `${name} and ${f.number(n)} more`,
+    savedIn: (path: string) => `In ${path}`
+  },
+
+  folders: {
+    title: 'Group folders',
+    none: 'Create an album, and every member can add photos to it.',
+    create: 'New group folder',
+    createNow: 'Create the folder',
+    name: 'Name of the folder',
+    kind: 'Kind of folder',
+    album: 'Album',
+    albumHelp: (group: string) => `Everyone in ${group} can add files, and get everyone else’s.`,
+    inbox: 'Inbox',
+    inboxHelp: 'Members hand in files, and only you receive them.',
+    defaultPlace: 'It is saved in your downloads folder.',
+    place: (path: string) => `It is saved in ${path}.`,
+    changePlace: 'Choose another place',
+    placeHere: (name: string) => `Save in ${name}`,
+    existing: 'Your folder there already contains files. Agree to share them, or choose another place.',
+    frozen: 'No longer updated, because this node was removed from the group.',
+    shareExisting: 'Share the files that are already there',
+    albumBy: (name: string) => `An album by ${name}. You have not joined it.`,
+    inboxBy: (name: string) => `An inbox of ${name}. You have not joined it.`,
+    forGroup: (group: string) => `Everyone in ${group} can get what you add.`,
+    forCreator: (name: string) => `Only ${name} receives what you add.`,
+    forYou: 'Only you receive what the members add.',
+    join: 'Join',
+    joinNamed: (name: string) => `Join “${name}”?`,
+    joinHelp: 'The files of the other members are downloaded to this computer, and kept up to date.',
+    joinNow: 'Join the folder',
+    addPhotos: 'Add photos',
+    addFiles: 'Add files',
+    own: (path: string) => `Your folder: ${path}`,
+    nobody: 'Nobody else has joined yet.',
+    states: {
+      empty: 'Has added nothing yet.',
+      offline: 'Offline.',
+      left: 'Has left. Their files stay.',
+      removed: 'Was removed from the group. Their files stay.'
+    },
+    strays: (n: number) => `${entries(n)} ${n === 1 ? 'is' : 'are'} outside your folder, and not shared:`,
+    move: 'Move into my folder',
+    moved: (n: number) => `${entries(n)} moved into your folder.`,
+    /** By reason. */
+    problems: {
+      'own-subfolder-unshared': 'Your folder is no longer shared, so the others get none of your new files.',
+      'inbox-closed': 'The creator has left this inbox, so nobody receives your files.'
+    } as Readonly<Record<string, string>>,
+    shareAgain: 'Share it again',
+    leave: 'Leave',
+    leaveNamed: (name: string) => `Leave “${name}”?`,
+    leaveNow: 'Leave the folder',
+    leaveHelp: (path: string) =>
+      `You stop sharing and receiving. The others keep what they have, and all files stay in ${path}`,
+    leaveInbox: 'The members can no longer hand in files.'
   },
 
   findTitle: 'Find a file that others share',
@@ -315,11 +413,11 @@ export const en = {
   },
   nobodyYet: 'No peers are connected yet. Nodes on the same Wi-Fi appear automatically within seconds.',
   invite: 'Connect by address',
-  inviteHelp: 'They install p2pnode and start it with this command:',
+  inviteHelp: 'They choose “Connect by address” on their own page, and paste this address:',
   inviteUnreachable:
     'This node has no public address, so people elsewhere cannot connect to it. Send with a code for “Anywhere”, use a group with the Internet option, or connect both nodes to one that has a public address.',
-  inviteLan: 'This command works only on your local network:',
-  joinHelp: 'Or type the address that their node prints after “join it”:',
+  inviteLan: 'This address works only on your local network:',
+  joinHelp: 'Or paste the address of their node:',
   join: 'Connect',
   joined: 'Connected.',
   dropTitle: 'Drop files here to share them',
@@ -458,6 +556,9 @@ export const en = {
   },
 
   receive: {
+    expires: (time: string) => `The address works until ${time}.`,
+    expired: 'This address has expired.',
+    fromHere: 'Add files from this computer',
     title: 'Receive from a phone',
     help: 'The phone scans a QR code and uploads files. It needs no app.',
     start: 'Show the QR code',
@@ -574,7 +675,6 @@ export const en = {
   savedPartly: (folder: string) => `Saved in ${folder}, except:`,
   savedAs: (name: string, path: string) => `${name} was saved as ${path}`,
   skippedFile: (path: string) => `${path} already exists and was not replaced`,
-  andMoreFiles: (n: number) => `and ${n} more; see p2pnode downloads --json`,
   sentNow: (size: string) => `${size} sent`,
   waitsInQueue: (place: number) => `Queued at position ${place}.`,
   gotFromYou: 'Recent uploads',
@@ -584,9 +684,16 @@ export const en = {
     n === 0 ? 'You share nothing yet' : n === 1 ? '1 share' : `${f.number(n)} shares`,
   shareHelp: 'Drop files anywhere here, or choose a folder to share it in place.',
   seenBy: 'Visible to',
-  audience: { all: 'Everyone', lan: 'This network', some: 'Selected peers' },
+  audience: {
+    all: 'Everyone',
+    lan: 'This network',
+    some: 'Selected peers',
+    group: (name: string) => `Everyone in ${name}`,
+    groupLan: 'Members on this network'
+  },
   onlyFor: (name: string) => `Only ${name}`,
   shareSure: {
+    group: (name: string, group: string) => `Share ${name} with everyone in ${group}?`,
     all: (name: string) => `Share ${name} with everyone? Anyone will be able to find and download it.`,
     lan: (name: string) => `Share ${name} with this network?`,
     peer: (name: string, peer: string) => `Share ${name} only with ${peer}?`
@@ -595,7 +702,7 @@ export const en = {
     `Hashed ${done} of ${all}${left}. Others can already find the hashed files.`,
   readingLeft: (duration: string) => `, ${duration} left`,
   received: {
-    release: 'Share this file',
+    release: 'Share it anyway',
     releaseAll: 'Share the received files',
     releaseSure: (name: string) =>
       `Everyone who can see ${name} will get the files in it that you received privately. Continue?`,
@@ -635,6 +742,10 @@ export const en = {
   items: ([first = '', ...rest]: string[]) =>
     rest.length === 0 ? first : `${first} and ${f.number(rest.length)} more`,
   ask: {
+    inGroup: {
+      all: 'All members can find and download it. Nobody else can.',
+      lan: 'Only members on a local network that you trust.'
+    },
     title: (name: string) => `Who may see ${name}?`,
     help: 'Nothing is shared until you choose. You can stop sharing later, but others keep what they have downloaded.',
     userHelp:
@@ -665,7 +776,7 @@ export const en = {
   alreadyPublic: (name: string) => `${name}: This file is already shared with everyone.`,
   leftOut: {
     because: (name: string, reason: string) => `${name} was left out because ${reason}.`,
-    other: (name: string, message: string) => `${name} was left out: ${message}`,
+    other: (name: string, message: string, _cause?: string) => `${name} was left out: ${message}`,
     secret: 'it looks like a secret',
     /** By the node's term for the reason. */
     reasons: {
@@ -702,7 +813,7 @@ export const en = {
       safe: '',
       copying: 'Copying…',
       short:
-        'No other computer has space right now. A computer offers space with: p2pnode start --pledge SIZE',
+        'No other computer has space right now. Its owner can offer some in Settings, under “Space for copies”.',
       lost: 'Unavailable: this node no longer shares this version, and no reachable holder has an intact copy.'
     },
     holders: {
@@ -728,8 +839,7 @@ export const en = {
 
   sending: 'Sending',
   tellCode: 'Give this code to the recipient',
-  typeIt: 'They type it on their own page, under Find.',
-  orCommand: 'Or in a terminal:',
+  typeIt: 'They type it into the search field of their own p2pnode.',
   scanTitle: 'Or scan it with a phone',
   scanHelp:
     'The phone needs no app, but must be on this Wi-Fi. Others on this Wi-Fi could read the file, too.',

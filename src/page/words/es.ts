@@ -2,7 +2,7 @@
  * All that the page says, in Spanish.
  */
 import type { Words } from './en.ts'
-import { causeOf } from './es-causes.ts'
+import { causeOf, remarkOf } from './es-causes.ts'
 import { formatFor } from './format.ts'
 
 const f = formatFor('es')
@@ -32,7 +32,8 @@ export const es: Words = {
   stopped: 'El nodo se ha detenido.',
   goneHelp: 'Inícialo de nuevo y esta página se reanudará sola.',
   closed: 'Inicia sesión para usar este nodo',
-  closedHelp: 'Escribe esto en una terminal del equipo donde funciona p2pnode y la página se abrirá:',
+  closedHelp:
+    'Abre p2pnode desde el menú de aplicaciones de este equipo. Si no está en el menú, este comando lo abre:',
   account: 'Tengo una cuenta en este nodo',
   closedElsewhere: 'Entra en este nodo',
   noAccount: 'Pide una cuenta al administrador.',
@@ -85,6 +86,15 @@ export const es: Words = {
   reload: 'Recargar',
   copyByHand: 'El navegador bloqueó el portapapeles. Copia el texto desde aquí:',
   causeOf,
+  remarkOf,
+  nodeReports: 'El nodo informa de un problema',
+  original: 'Detalles en inglés',
+  remedies: {
+    settings: 'Abrir los ajustes',
+    myShares: 'Revisar los archivos',
+    group: 'Abrir la página del grupo'
+  },
+  newLink: 'Nuevo enlace',
   errors: {
     'bad-input': 'Entrada no válida',
     'not-authorised': 'No has iniciado sesión',
@@ -127,8 +137,14 @@ export const es: Words = {
     createNow: 'Crear el grupo',
     leavesOpen:
       'Este nodo sale de la red abierta. Las descargas sin terminar y las carpetas seguidas quedan en pausa.',
-    backUp:
-      'Guarda una copia del grupo con «p2pnode group backup ARCHIVO»: si se pierde la carpeta de datos, no se podrá invitar ni expulsar a nadie.',
+    backUp: 'Después, elige «Guardar una copia» en esta página.',
+    backupTitle: 'Copia de seguridad',
+    backupHelp:
+      'Solo este equipo tiene la clave del grupo. Si se pierde y no hay copia, no se podrá invitar ni expulsar a nadie.',
+    backup: 'Guardar una copia',
+    backupWhere: 'Elige dónde guardar la copia',
+    backupSaved: path => `Se guardó como ${path}. Mantenla en secreto y en otro disco.`,
+    toFolders: 'Ir a las carpetas del grupo',
     willSee: 'Los miembros verán:',
     seeNothing: 'Aún no compartes nada, así que los miembros no verán ningún archivo.',
     onlyLan: 'solo en redes locales de confianza',
@@ -136,9 +152,13 @@ export const es: Words = {
     values: names => `Los miembros pueden agregar tus valores: ${names}.`,
     showAll: n => `Mostrar los ${f.number(n)}`,
     stranding: 'Cambiar de red dejaría fuera de alcance la última copia de un archivo.',
-    strandedOwn: name =>
-      `Solo otros nodos tienen tu ${name}. Recupéralo antes: p2pnode replicas --restore CARPETA`,
-    strandedHeld: name => `Este nodo quizá guarda la última copia de ${name}. Entrégala antes: p2pnode leave`,
+    strandedOwn: name => `Solo otros nodos tienen tu ${name}.`,
+    strandedHeld: name => `Este nodo quizá guarda la última copia de ${name}.`,
+    restore: 'Recuperar mis archivos',
+    restored: folder => `Tus archivos están en ${folder}.`,
+    handOver: 'Pasar las copias a otros nodos',
+    handedOver: 'Otros nodos ya tienen las copias.',
+    notHandedOver: names => `Ningún otro nodo aceptó ${names}.`,
     force: 'Continuar de todos modos y aceptar que estos archivos pueden perderse',
     joinTitle: 'Unirse a un grupo',
     joinHelp: 'Pega tu invitación. Antes de unirte sabrás qué verán los miembros.',
@@ -157,10 +177,15 @@ export const es: Words = {
     secret: 'Este enlace es secreto: cualquiera que lo tenga puede unirse.',
     secretHelp:
       'Sirve para todos los dispositivos de esta persona y solo se muestra ahora. Debe pegarlo en el campo de búsqueda de su propio p2pnode.',
-    qr: 'Código QR de la invitación',
+    alreadyInvited: label => `${label} ya tiene una invitación`,
+    renewUnused:
+      'No se ha visto ningún dispositivo con ella. Un enlace nuevo la sustituye y el anterior deja de funcionar.',
+    renewUsed:
+      'Está en uso y sigue siendo válida. Un enlace nuevo, por ejemplo para otro dispositivo, aparece como otro miembro.',
     members: 'Miembros',
     you: 'Tú',
-    unlabelled: id => `Miembro ${id}`,
+    founder: 'Fundador',
+    member: 'Miembro',
     noDevices: 'Aún no se ha visto ningún dispositivo.',
     thisDevice: 'este dispositivo',
     allMembers: 'Todos los miembros',
@@ -172,8 +197,7 @@ export const es: Words = {
     removeNow: 'Expulsar del grupo',
     removeHelp:
       'La invitación se revoca para siempre y todos sus dispositivos se desconectan. Conservan los archivos que ya descargaron. Un miembro que ahora esté desconectado los seguirá admitiendo hasta que reciba la expulsión.',
-    removeStrands:
-      'Este miembro tiene la última copia de uno de tus archivos. Recupérala antes: p2pnode replicas --restore CARPETA',
+    removeStrands: 'Este miembro tiene la última copia de uno de tus archivos.',
     confirmed: (n: number, all: number) =>
       `${f.number(n)} de los otros ${f.number(all)} miembros confirmaron la expulsión.`,
     unconfirmed:
@@ -241,7 +265,7 @@ export const es: Words = {
       'Un código para cualquier lugar usa una DHT pública, un directorio que ve direcciones IP, pero no archivos.',
     resendInternet: 'Obtener un código para cualquier lugar',
     resendOutside: 'Obtener uno para un no miembro aquí',
-    pasteCommand: 'Necesita la misma DHT, así que debe pegar toda esta línea en Buscar o en una terminal:',
+    pasteCommand: 'Necesita la misma DHT, así que debe pegar toda esta línea en su campo de búsqueda:',
     copyCommand: 'Copiar la línea',
     codeSearch: 'Buscando a la otra persona mediante la DHT, que ve direcciones IP, pero no archivos…'
   },
@@ -249,7 +273,8 @@ export const es: Words = {
   follow: {
     follow: 'Seguir',
     help: 'Descargar esta carpeta y mantenerla al día',
-    started: name => `Siguiendo ${name}. Mira su estado en Transferencias.`,
+    following: 'Siguiendo',
+    started: name => `Siguiendo ${name}. Ya está en tu página de inicio.`,
     title: 'Carpetas seguidas',
     none: 'Sigue una carpeta de otro nodo y sus archivos nuevos llegarán automáticamente.',
     byLink: 'Enlace de una carpeta',
@@ -284,11 +309,11 @@ export const es: Words = {
     waiting: path => `En espera: ${path}`,
     unavailable: path => `Se conserva, porque el autor no puede ofrecerlo ahora: ${path}`,
     extra: path => `No está en la carpeta del autor: ${path}`,
-    keep: { mine: 'Conservar el mío', theirs: 'Conservar el del autor' },
+    keep: { mine: 'Conservar el mío', theirs: 'Usar el suyo' },
     conflict: (path, theirs) => `Conflicto: se conservó tu ${path}; la versión del autor es ${theirs}`,
     conflictDeleted: path => `Conflicto: se conservó tu ${path}; la carpeta del autor no tiene ese archivo`,
     skipped: path => `Omitido: ${path}`,
-    andMore: n => `y ${f.number(n)} más; consulta p2pnode follows --json`,
+    largeUpdate: 'La actualización elimina muchos archivos',
     confirm: 'Confirmar',
     confirmNamed: name => `¿Actualizar ${name}?`,
     confirmHelp:
@@ -299,6 +324,86 @@ export const es: Words = {
     stopHelp: path => `No llegarán más actualizaciones. Los archivos se quedan en ${path}`,
     stopPending: 'La actualización en curso se cancela, así que la carpeta puede quedar incompleta.',
     noVersion: 'No sigues esta carpeta, o su primera versión aún no ha llegado.'
+  },
+
+  welcome: {
+    title: 'Te damos la bienvenida a p2pnode',
+    name: '¿Cómo te llamas?',
+    nameHelp: 'Los demás verán este nombre junto a lo que compartas. Puedes cambiarlo en los ajustes.',
+    hello: name => `Hola, ${name}. ¿Por dónde quieres empezar?`,
+    send: ['Enviar un archivo', 'A una persona, con un código corto.'],
+    share: ['Compartir una carpeta', 'Tú eliges quién puede verla.'],
+    group: ['Crear un grupo o unirse a uno', 'Una familia, una clase o un equipo, con álbumes entre todos.'],
+    paste: '¿Te han dado un código o una invitación? Pégalo aquí.',
+    later: 'Ahora no'
+  },
+
+  home: {
+    title: 'Inicio',
+    decisions: 'Carpetas que esperan tu decisión',
+    arrivals: 'Recién llegado',
+    noArrivals:
+      'Aquí aparecen las descargas, los archivos nuevos de tus carpetas y lo que subas desde un móvil.',
+    downloaded: 'Descargado',
+    uploaded: n => `${files(n)} ${n === 1 ? 'subido' : 'subidos'}`,
+    from: (n, name) => `${n === null ? 'Archivos nuevos' : files(n)} de ${name}`,
+    andOthers: (name, n) => `${name} y ${f.number(n)} más`,
+    savedIn: path => `En ${path}`
+  },
+
+  folders: {
+    title: 'Carpetas del grupo',
+    none: 'Crea un álbum y todos los miembros podrán añadirle fotos.',
+    create: 'Nueva carpeta del grupo',
+    createNow: 'Crear la carpeta',
+    name: 'Nombre de la carpeta',
+    kind: 'Tipo de carpeta',
+    album: 'Álbum',
+    albumHelp: group => `Todos en ${group} pueden añadir archivos y recibir los de los demás.`,
+    inbox: 'Buzón',
+    inboxHelp: 'Los miembros entregan archivos y solo tú los recibes.',
+    defaultPlace: 'Se guarda en tu carpeta de descargas.',
+    place: path => `Se guarda en ${path}.`,
+    changePlace: 'Elegir otro lugar',
+    placeHere: name => `Guardar en ${name}`,
+    existing: 'Tu carpeta en ese lugar ya contiene archivos. Acepta compartirlos o elige otro lugar.',
+    frozen: 'Ya no se actualiza, porque este nodo fue expulsado del grupo.',
+    shareExisting: 'Compartir los archivos que ya están ahí',
+    albumBy: name => `Un álbum de ${name}. Aún no te has unido.`,
+    inboxBy: name => `Un buzón de ${name}. Aún no te has unido.`,
+    forGroup: group => `Todos en ${group} pueden recibir lo que añadas.`,
+    forCreator: name => `Solo ${name} recibe lo que añadas.`,
+    forYou: 'Solo tú recibes lo que añadan los miembros.',
+    join: 'Unirme',
+    joinNamed: name => `¿Unirte a «${name}»?`,
+    joinHelp: 'Los archivos de los demás miembros se descargan en este equipo y se mantienen al día.',
+    joinNow: 'Unirme a la carpeta',
+    addPhotos: 'Añadir fotos',
+    addFiles: 'Añadir archivos',
+    own: path => `Tu carpeta: ${path}`,
+    nobody: 'Todavía no se ha unido nadie más.',
+    states: {
+      empty: 'Aún no ha añadido nada.',
+      offline: 'Sin conexión.',
+      left: 'Ha salido. Sus archivos se quedan.',
+      removed: 'Ya no está en el grupo. Sus archivos se quedan.'
+    },
+    strays: n =>
+      `${entries(n)} ${n === 1 ? 'está' : 'están'} fuera de tu carpeta y no se ${n === 1 ? 'comparte' : 'comparten'}:`,
+    move: 'Mover a mi carpeta',
+    moved: n => `${entries(n)} ${n === 1 ? 'movido' : 'movidos'} a tu carpeta.`,
+    problems: {
+      'own-subfolder-unshared':
+        'Tu carpeta ya no se comparte, así que los demás no reciben tus archivos nuevos.',
+      'inbox-closed': 'Quien creó este buzón lo ha dejado, así que nadie recibe tus archivos.'
+    },
+    shareAgain: 'Volver a compartirla',
+    leave: 'Salir',
+    leaveNamed: name => `¿Salir de «${name}»?`,
+    leaveNow: 'Salir de la carpeta',
+    leaveHelp: path =>
+      `Dejas de compartir y de recibir. Los demás conservan lo que tienen y todos los archivos se quedan en ${path}`,
+    leaveInbox: 'Los miembros ya no podrán entregar archivos.'
   },
 
   findTitle: 'Busca archivos que otros comparten',
@@ -312,11 +417,11 @@ export const es: Words = {
   },
   nobodyYet: 'Todavía no hay nadie más. En la misma wifi, los demás aparecen solos en unos segundos.',
   invite: 'Conectar por dirección',
-  inviteHelp: 'La otra persona instala p2pnode y lo inicia con este comando:',
+  inviteHelp: 'La otra persona pega esta dirección en esta misma ventana de su p2pnode:',
   inviteUnreachable:
     'Este nodo no tiene dirección pública, así que nadie puede conectarse a él desde fuera. Envía con un código para «Cualquier lugar», usa un grupo con la opción de Internet o conecta ambos nodos a uno con dirección pública.',
-  inviteLan: 'Este comando solo funciona en tu red local:',
-  joinHelp: 'O escribe la dirección que su nodo muestra junto a «join it»:',
+  inviteLan: 'Esta dirección solo funciona en tu red local:',
+  joinHelp: 'O pega la dirección de su nodo:',
   join: 'Conectar',
   joined: 'Conectado.',
   dropTitle: 'Suelta archivos aquí para compartirlos',
@@ -460,6 +565,9 @@ export const es: Words = {
   },
 
   receive: {
+    expires: time => `Esta dirección caduca: ${time}.`,
+    expired: 'Esta dirección ha caducado.',
+    fromHere: 'Añadir archivos de este equipo',
     title: 'Recibir de un móvil',
     help: 'El móvil escanea un código QR y sube archivos. No necesita ninguna app.',
     start: 'Mostrar el código QR',
@@ -604,7 +712,6 @@ export const es: Words = {
   savedPartly: folder => `Guardado en ${folder}, excepto:`,
   savedAs: (name, path) => `${name} se guardó como ${path}`,
   skippedFile: path => `${path} ya existe y no se reemplazó`,
-  andMoreFiles: n => `y ${n} más; consulta p2pnode downloads --json`,
   sentNow: size => `${size} enviados`,
   waitsInQueue: place => `En espera, número ${place} de la cola.`,
   gotFromYou: 'Subidas recientes',
@@ -618,9 +725,16 @@ export const es: Words = {
         : `${f.number(n)} recursos compartidos`,
   shareHelp: 'Suelta archivos aquí, o elige una carpeta para compartirla sin copiarla.',
   seenBy: 'Quién lo ve',
-  audience: { all: 'Todos', lan: 'Esta red', some: 'Equipos elegidos' },
+  audience: {
+    all: 'Todos',
+    lan: 'Esta red',
+    some: 'Equipos elegidos',
+    group: name => `Todos en ${name}`,
+    groupLan: 'Miembros en esta red'
+  },
   onlyFor: name => `Solo ${name}`,
   shareSure: {
+    group: (name, group) => `¿Compartir ${name} con todos en ${group}?`,
     all: name => `¿Compartir ${name} con todos? Cualquiera podrá encontrarlo y descargarlo.`,
     lan: name => `¿Compartir ${name} con esta red?`,
     peer: (name, peer) => `¿Compartir ${name} solo con ${peer}?`
@@ -628,7 +742,7 @@ export const es: Words = {
   reading: (done, all, left) => `Leídos ${done} de ${all}${left}. Los demás ya pueden encontrar lo leído.`,
   readingLeft: duration => `, listo en ${duration}`,
   received: {
-    release: 'Compartir este archivo',
+    release: 'Compartirlo igualmente',
     releaseAll: 'Compartir los archivos recibidos',
     releaseSure: name =>
       `Quien pueda ver ${name} obtendrá los archivos que recibiste en privado y están ahí. ¿Continuar?`,
@@ -670,6 +784,10 @@ export const es: Words = {
   },
   items: ([first = '', ...rest]) => (rest.length === 0 ? first : `${first} y ${f.number(rest.length)} más`),
   ask: {
+    inGroup: {
+      all: 'Todos los miembros pueden encontrarlo y descargarlo. Nadie más.',
+      lan: 'Solo los miembros que estén en una red local de confianza.'
+    },
     title: name => `¿Quién puede ver ${name}?`,
     help: 'No se comparte nada hasta que elijas. Puedes dejar de compartirlo, pero los demás conservan lo que hayan descargado.',
     userHelp:
@@ -705,7 +823,8 @@ export const es: Words = {
   alreadyPublic: name => `${name}: Este archivo ya se comparte con todos.`,
   leftOut: {
     because: (name, reason) => `Se omitió ${name} porque ${reason}.`,
-    other: (name, message) => `Se omitió ${name}: ${message}`,
+    other: (name, _message, cause = 'No se puede leer o no es un archivo normal') =>
+      `Se omitió ${name}. ${cause}.`,
     secret: 'parece confidencial',
     reasons: {
       hidden: 'está oculto',
@@ -741,8 +860,7 @@ export const es: Words = {
     states: {
       safe: '',
       copying: 'Copiando…',
-      short:
-        'Ningún otro equipo tiene espacio ahora. Un equipo ofrece espacio con: p2pnode start --pledge TAMAÑO',
+      short: 'Ningún otro equipo tiene espacio ahora. Su dueño puede ofrecerlo en los ajustes.',
       lost: 'No disponible: este nodo ya no comparte esta versión y ningún equipo accesible tiene una copia intacta.'
     },
     holders: {
@@ -768,8 +886,7 @@ export const es: Words = {
 
   sending: 'Enviando',
   tellCode: 'Dile este código a la otra persona',
-  typeIt: 'Lo escribe en su propia página, en Buscar.',
-  orCommand: 'O en una terminal:',
+  typeIt: 'Lo escribe en el campo de búsqueda de su propio p2pnode.',
   scanTitle: 'O escanéalo con un móvil',
   scanHelp:
     'El móvil no necesita ningún programa, solo esta wifi. Otros en esta wifi también podrían leer el archivo.',

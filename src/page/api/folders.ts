@@ -1,0 +1,65 @@
+/**
+ * The group folders and recent arrivals of the node. Both are empty for roles other than admin.
+ */
+import { computed, effect, type Signal, signal } from '@preact/signals'
+import type { Arrival, Follow } from '../../node/api/api.ts'
+import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
+import { ask, isAdmin } from './client.ts'
+import { arrivalChanges, folderChanges, follows, status } from './live.ts'
+import { newestSetter } from './newest.ts'
+
+/** Shortest interval between two reads of a list, ms. */
+const REFRESH_MS = 500
+
+export const groupFolders = signal<readonly GroupFolder[]>([])
+/** Undefined until they have been read. */
+export const arrivals = signal<readonly Arrival[] | undefined>(undefined)
+
+export const isMember = computed(() => status.value?.group?.isRemoved === false)
+/** Those that are not part of a group folder. */
+export const ownFollows = computed(() => follows.value.filter(({ groupFolder }) => groupFolder === undefined))
+export const hasFolders = computed(
+  () => isAdmin.value && (isMember.value || follows.value.length + groupFolders.value.length > 0)
+)
+
+export function needsDecision({ conflicts, state }: Follow): boolean {
+  return conflicts.length > 0 || state === 'needs-confirmation'
+}
+
+/** How many folders wait for the user. */
+export const decisions = computed(
+  () =>
+    follows.value.filter(needsDecision).length +
+    groupFolders.value.filter(({ strays, problem }) => strays.length > 0 || problem !== undefined).length
+)
+
+export async function refreshFolders(): Promise<void> {
+  const set = newestSetter()
+  set(groupFolders, status.peek()?.group ? (await ask('GET /group/folders')).folders : [])
+}
+
+async function refreshArrivals(): Promise<void> {
+  const set = newestSetter()
+  set(arrivals, (await ask('GET /arrivals')).arrivals)
+}
+
+function readAfter(changes: Signal<number>, read: () => Promise<void>): void {
+  let seen = 0
+  let isReading = false
+  const catchUp = async (): Promise<void> => {
+    isReading = true
+    while (seen !== changes.peek()) {
+      seen = changes.peek()
+      // A lost connection is shown elsewhere, and reconnecting counts as a change.
+      await read().catch(error => console.debug('a list could not be read', error))
+      await new Promise(resolve => setTimeout(resolve, REFRESH_MS))
+    }
+    isReading = false
+  }
+  effect(() => {
+    if (changes.value !== seen && isAdmin.value && !isReading) void catchUp()
+  })
+}
+
+readAfter(folderChanges, refreshFolders)
+readAfter(arrivalChanges, refreshArrivals)

@@ -1,0 +1,35 @@
+/**
+ * Which folders of peers are followed. A follow reports its author and name, but not its path in the author's share.
+ */
+import { signal } from '@preact/signals'
+import { folderTarget } from '../../base/hit-folders.ts'
+import type { Follow } from '../../node/api/api.ts'
+import { keyFor } from '../api/client.ts'
+import { groupFolders } from '../api/folders.ts'
+import { follows } from '../api/live.ts'
+
+const KEY = keyFor('followed')
+
+/** What this browser has followed, by the id of the follow. */
+const targets = signal(new URLSearchParams(localStorage.getItem(KEY) ?? ''))
+
+export function rememberTarget(target: string, { id }: Follow): void {
+  const kept = [...targets.value].filter(
+    ([other]) => other !== id && follows.value.some(each => each.id === other)
+  )
+  const all: Array<[string, string]> = [...kept, [id, target]]
+  targets.value = new URLSearchParams(all)
+  // A link may contain a key.
+  const paths = all.filter(([, each]) => /^\w+\//.test(each))
+  localStorage.setItem(KEY, String(new URLSearchParams(paths)))
+}
+
+/** A follow that began elsewhere is matched with the author's share of the same name. */
+export function isTargetFollowed(target: string): boolean {
+  return follows.value.some(({ id, author, name, groupFolder }) => {
+    const share = groupFolders.value.find(folder => folder.id === groupFolder)?.name ?? name
+    const remembered = targets.value.get(id)
+    const isPath = remembered?.startsWith(`${author.peerId}/`) === true
+    return target === remembered || (!isPath && target === folderTarget(author.peerId, share))
+  })
+}

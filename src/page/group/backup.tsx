@@ -1,0 +1,36 @@
+import { useState } from 'preact/hooks'
+import type { Group } from '../../node/api/group-shapes.ts'
+import { ask } from '../api/client.ts'
+import { PlacePicker } from '../shares/folder-picker.tsx'
+import { words } from '../words/words.ts'
+
+export function Backup({ group }: { group: Group }) {
+  const w = words.value.group
+  const [isPicking, setPicking] = useState(false)
+  const [saved, setSaved] = useState<string>()
+  const save = async (folder: string): Promise<void> => {
+    const name = group.name.replace(/[^\p{L}\p{N}]+/gu, '-').replace(/^-|-$/g, '') || 'group'
+    const time = new Date().toISOString().slice(0, 19).replace(/\D/g, '-')
+    const path = `${folder.replace(/[\\/]$/, '')}/${[...name].slice(0, 32).join('')}-${time}.key`
+    setSaved((await ask('POST /group/backup', { body: { path } })).path)
+    setPicking(false)
+  }
+  return (
+    <section>
+      <h2>{w.backupTitle}</h2>
+      <p>{w.backupHelp}</p>
+      <button type="button" aria-haspopup="dialog" onClick={() => setPicking(true)}>
+        {w.backup}
+      </button>
+      <p role="status">{saved !== undefined && <bdi>{w.backupSaved(saved)}</bdi>}</p>
+      {isPicking && (
+        <PlacePicker
+          title={w.backupWhere}
+          label={words.value.folders.placeHere}
+          onFolder={({ path }) => save(path)}
+          onClose={() => setPicking(false)}
+        />
+      )}
+    </section>
+  )
+}

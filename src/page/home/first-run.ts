@@ -1,0 +1,24 @@
+/**
+ * Whether the page greets a new user.
+ */
+import { signal } from '@preact/signals'
+import { ask, isAdmin, session } from '../api/client.ts'
+
+export const firstRun = signal<'unknown' | 'name' | 'offers' | 'over'>('unknown')
+
+/** A node is new while nobody has named it, and it has no group, share or download. */
+export async function checkFirstRun(): Promise<void> {
+  const isNew = await isUnused().catch(error => {
+    console.debug('the settings could not be read', error)
+    return false
+  })
+  firstRun.value = isNew ? 'name' : 'over'
+}
+
+async function isUnused(): Promise<boolean> {
+  if (!isAdmin.value || session.value !== 'open') return false
+  const name = (await ask('GET /settings')).settings.find(each => each.name === 'name')
+  if (name === undefined || name.isSaved || name.fixedBy !== null) return false
+  const [{ group, shares }, { downloads }] = await Promise.all([ask('GET /status'), ask('GET /downloads')])
+  return group === null && shares.count + downloads.length === 0
+}

@@ -1,0 +1,146 @@
+/**
+ * Creating and joining a group folder. Both say beforehand who will receive this device's files.
+ */
+import type { ComponentChildren } from 'preact'
+import { useState } from 'preact/hooks'
+import type { GroupFolder, GroupFolderPlace } from '../../node/api/group-folder-shapes.ts'
+import { ApiError, ask } from '../api/client.ts'
+import { refreshFolders } from '../api/folders.ts'
+import { status } from '../api/live.ts'
+import { PlacePicker } from '../shares/folder-picker.tsx'
+import { Explained } from '../ui/attempt.ts'
+import { Confirm, type ConfirmProps } from '../ui/confirm.tsx'
+import { words } from '../words/words.ts'
+
+export function CreateFolder({ onClose }: { onClose(): void }) {
+  const w = words.value.folders
+  const [name, setName] = useState('')
+  const [inbox, setInbox] = useState(false)
+  return (
+    <Placed
+      title={w.create}
+      action={w.createNow}
+      subject={`${name} ${inbox}`}
+      run={place => ask('POST /group/folders', { body: { name, inbox, ...place } })}
+      onClose={onClose}
+    >
+      <label>
+        {w.name}
+        <input
+          required
+          pattern=".*\S.*"
+          maxLength={64}
+          autocomplete="off"
+          value={name}
+          onInput={({ currentTarget }) => setName(currentTarget.value)}
+        />
+      </label>
+      <div role="radiogroup" aria-label={w.kind}>
+        {[false, true].map(isInbox => (
+          <label key={isInbox} class="choice">
+            <input type="radio" name="kind" checked={inbox === isInbox} onChange={() => setInbox(isInbox)} />
+            <span>
+              {isInbox ? w.inbox : w.album}
+              <small>
+                <bdi>{isInbox ? w.inboxHelp : w.albumHelp(status.value?.group?.name ?? '')}</bdi>
+              </small>
+            </span>
+          </label>
+        ))}
+      </div>
+    </Placed>
+  )
+}
+
+interface JoinFolderProps {
+  folder: GroupFolder
+  /** Who receives what this device adds. */
+  audience: string
+  onClose(): void
+}
+
+export function JoinFolder({ folder: { id, name, isInbox, path }, audience, onClose }: JoinFolderProps) {
+  const w = words.value.folders
+  return (
+    <Placed
+      title={w.joinNamed(name)}
+      action={w.joinNow}
+      fixed={path}
+      run={place => ask('POST /group/folders/:id/join', { params: { id }, body: place })}
+      onClose={onClose}
+    >
+      <p>
+        <b>
+          <bdi>{audience}</bdi>
+        </b>{' '}
+        {!isInbox && w.joinHelp}
+      </p>
+    </Placed>
+  )
+}
+
+interface PlacedProps extends Omit<ConfirmProps, 'run'> {
+  run(place: GroupFolderPlace): Promise<unknown>
+  /** The directory of a folder that is joined already. */
+  fixed?: string | null
+  /** Consent to sharing existing files lapses when this changes. */
+  subject?: string
+  children: ComponentChildren
+}
+
+/** Lets the user choose the directory, and asks before files that are already there are shared. */
+function Placed({ run, fixed = null, subject = '', children, ...rest }: PlacedProps) {
+  const w = words.value.folders
+  const [output, setOutput] = useState<string>()
+  const [isPicking, setPicking] = useState(false)
+  const [refused, setRefused] = useState<string>()
+  const [agreed, setAgreed] = useState<string>()
+  const attempt = JSON.stringify([subject, output])
+  const submit = async (): Promise<void> => {
+    await run({ output, yes: agreed === attempt }).catch(error => {
+      if (!(error instanceof ApiError && error.reason === 'existing-files')) throw error
+      setRefused(attempt)
+      throw new Explained(w.existing)
+    })
+    await refreshFolders()
+  }
+  return (
+    <>
+      <Confirm {...rest} run={submit}>
+        {children}
+        <p>
+          <bdi>
+            {output === undefined && fixed === null ? w.defaultPlace : w.place(output ?? fixed ?? '')}
+          </bdi>{' '}
+          {fixed === null && (
+            <button type="button" class="link" aria-haspopup="dialog" onClick={() => setPicking(true)}>
+              {w.changePlace}
+            </button>
+          )}
+        </p>
+        {refused === attempt && (
+          <label class="choice">
+            <input
+              type="checkbox"
+              required
+              checked={agreed === attempt}
+              onChange={() => setAgreed(agreed === attempt ? undefined : attempt)}
+            />
+            {w.shareExisting}
+          </label>
+        )}
+      </Confirm>
+      {isPicking && (
+        <PlacePicker
+          title={w.changePlace}
+          label={w.placeHere}
+          onFolder={({ path }) => {
+            setOutput(path)
+            setPicking(false)
+          }}
+          onClose={() => setPicking(false)}
+        />
+      )}
+    </>
+  )
+}

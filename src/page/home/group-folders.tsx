@@ -1,0 +1,239 @@
+/**
+ * The folders that the members of the group fill together.
+ */
+import { useEffect, useState } from 'preact/hooks'
+import type { Follow } from '../../node/api/api.ts'
+import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
+import { ask } from '../api/client.ts'
+import { groupFolders, isMember, refreshFolders } from '../api/folders.ts'
+import { folderChanges, follows, link, shares, shownName, status } from '../api/live.ts'
+import { FollowProblems, stateText } from '../follow/followed.tsx'
+import { Trouble } from '../manage/loaded.tsx'
+import { Receive } from '../shares/receive.tsx'
+import { explainMessage, useAction } from '../ui/attempt.ts'
+import { Confirm } from '../ui/confirm.tsx'
+import { Lines } from '../ui/lines.tsx'
+import { Badge, Island } from '../ui/parts.tsx'
+import { pathTo, pathToFolder } from '../ui/places.ts'
+import { say } from '../ui/toast.tsx'
+import { words } from '../words/words.ts'
+import { CreateFolder, JoinFolder } from './folder-dialogs.tsx'
+
+/** No event reports a file that is saved at the top level of a folder, ms. */
+const STRAYS_MS = 5_000
+const UPLOAD_LINK_MS = 60 * 60_000
+
+type Member = GroupFolder['members'][number]
+
+export function GroupFolders() {
+  const w = words.value.folders
+  const [isCreating, setCreating] = useState(false)
+  useEffect(() => {
+    const check = (): void => {
+      if (!document.hidden && link.peek() === 'there' && groupFolders.peek().some(({ own }) => own !== null))
+        folderChanges.value++
+    }
+    check()
+    const timer = setInterval(check, STRAYS_MS)
+    addEventListener('focus', check)
+    return () => {
+      clearInterval(timer)
+      removeEventListener('focus', check)
+    }
+  }, [])
+  const all = groupFolders.value
+  return (
+    <section class="followed group-folders">
+      <div class="head">
+        <h2>{w.title}</h2>
+        {isMember.value && (
+          <button
+            type="button"
+            class={all.length === 0 ? 'main' : ''}
+            aria-haspopup="dialog"
+            onClick={() => setCreating(true)}
+          >
+            {w.create}
+          </button>
+        )}
+      </div>
+      {all.length === 0 && <p class="empty">{w.none}</p>}
+      <ul class="rows">
+        {all.map(folder => (
+          <FolderRow key={folder.id} folder={folder} />
+        ))}
+      </ul>
+      {isCreating && <CreateFolder onClose={() => setCreating(false)} />}
+    </section>
+  )
+}
+
+function FolderRow({ folder }: { folder: GroupFolder }) {
+  const { folders: w, open } = words.value
+  const { id, name, isInbox, isJoined, creator, own, members, problem } = folder
+  const [asking, setAsking] = useState<'join' | 'leave' | 'add'>()
+  const close = (): void => setAsking(undefined)
+  const audience = !isInbox
+    ? w.forGroup(status.value?.group?.name ?? '')
+    : creator.isSelf
+      ? w.forYou
+      : w.forCreator(shownName(creator))
+  const leave = async (): Promise<void> => {
+    await ask('POST /group/folders/:id/leave', { params: { id } })
+    await refreshFolders()
+  }
+  const opener = (dialog: typeof asking, label: string, className = '') => (
+    <button
+      type="button"
+      class={className}
+      aria-haspopup="dialog"
+      aria-label={`${label}: ${name}`}
+      onClick={() => setAsking(dialog)}
+    >
+      {label}
+    </button>
+  )
+  const addLabel = isInbox ? w.addFiles : w.addPhotos
+  const canAdd = own?.share != null && problem === undefined && isMember.value
+  const leftOut = shares.value.find(share => share.id === own?.share)?.errors.length ?? 0
+  return (
+    <li class="row">
+      <Badge kind="folder" label="" />
+      <div class="what">
+        <h3>
+          <bdi>{name}</bdi>
+        </h3>
+        <p>
+          <bdi>
+            {!isMember.value
+              ? w.frozen
+              : isJoined
+                ? audience
+                : (isInbox ? w.inboxBy : w.albumBy)(shownName(creator))}
+          </bdi>
+        </p>
+      </div>
+      <div class="body">
+        <div class="acts">
+          {!isJoined && isMember.value && opener('join', w.join, 'main')}
+          {canAdd && opener('add', addLabel, 'main')}
+          {isJoined && (
+            <a class="button" href={pathToFolder(`group-folder:${id}`)} aria-label={`${open}: ${name}`}>
+              {open}
+            </a>
+          )}
+          {isJoined && opener('leave', w.leave, 'link')}
+        </div>
+        {problem !== undefined && (
+          <div class="problem">
+            <p class="trouble">
+              <bdi>{w.problems[problem.reason ?? ''] ?? explainMessage(problem)}</bdi>
+            </p>
+            {problem.reason === 'inbox-closed' ? opener('leave', w.leaveNow) : opener('join', w.shareAgain)}
+          </div>
+        )}
+        {leftOut > 0 && (
+          <p class="trouble">
+            {words.value.notShared(leftOut)}. <a href={pathTo('myShares')}>{words.value.remedies.myShares}</a>
+          </p>
+        )}
+        <Strays folder={folder} />
+        {isJoined && isMember.value && members.length === 0 && (!isInbox || creator.isSelf) && (
+          <p>{w.nobody}</p>
+        )}
+        {isJoined && (
+          <ul class="contributors" aria-label={`${words.value.group.members}: ${name}`}>
+            {members.map(member => (
+              <MemberLine key={member.peerId} member={member} />
+            ))}
+          </ul>
+        )}
+        {folder.path !== null && (
+          <p>
+            <bdi>{own === null ? words.value.home.savedIn(folder.path) : w.own(own.path)}</bdi>
+          </p>
+        )}
+      </div>
+      {asking === 'join' && <JoinFolder folder={folder} audience={audience} onClose={close} />}
+      {asking === 'add' && own !== null && (
+        <Receive
+          title={`${addLabel}: ${name}`}
+          audience={audience}
+          request={{ folder: own.path, expiresInMs: UPLOAD_LINK_MS }}
+          onClose={close}
+        />
+      )}
+      {asking === 'leave' && (
+        <Confirm title={w.leaveNamed(name)} action={w.leaveNow} run={leave} onClose={close}>
+          <p>
+            <bdi>{w.leaveHelp(folder.path ?? '')}</bdi>
+          </p>
+          {isInbox && creator.isSelf && <p>{w.leaveInbox}</p>}
+        </Confirm>
+      )}
+    </li>
+  )
+}
+
+function Strays({ folder: { id, name, path, strays } }: { folder: GroupFolder }) {
+  const w = words.value.folders
+  const { trouble, isBusy, run } = useAction()
+  // Only the files that the user has seen listed are shared.
+  const move = async (): Promise<void> => {
+    const { moved } = await ask('POST /group/folders/:id/move', {
+      params: { id },
+      body: { paths: strays }
+    }).finally(refreshFolders)
+    const nameOf = (file: string): string => file.replace(/^.*[\\/]/s, '')
+    const renamed = moved
+      .filter(({ from, to }) => nameOf(from) !== nameOf(to))
+      .map(({ from, to }) => `${words.value.savedAs(nameOf(from), nameOf(to))}.`)
+    say([w.moved(moved.length), ...renamed].join(' '))
+  }
+  if (strays.length === 0) return null
+  return (
+    <div class="problem">
+      <p class="trouble">{w.strays(strays.length)}</p>
+      <Lines lines={strays.map(stray => stray.slice((path?.length ?? -1) + 1))} />
+      <button
+        type="button"
+        aria-label={`${w.move}: ${name}`}
+        aria-disabled={isBusy}
+        onClick={() => run(move)}
+      >
+        {w.move}
+      </button>
+      <Trouble text={trouble} />
+    </div>
+  )
+}
+
+function MemberLine({ member }: { member: Member }) {
+  const { peerId, state, problem } = member
+  // Events keep the list of follows current.
+  const follow = follows.value.find(({ id }) => id === member.follow?.id) ?? member.follow
+  return (
+    <li>
+      <p>
+        <Island seed={peerId} size={24} />
+        <b>
+          <bdi>{shownName(member)}</bdi>
+        </b>
+        <span>{state === 'joined' ? progressText(follow) : words.value.folders.states[state]}</span>
+      </p>
+      {problem !== undefined && <p class="trouble">{explainMessage(problem)}</p>}
+      {follow !== null && state === 'joined' && <FollowProblems follow={follow} />}
+    </li>
+  )
+}
+
+function progressText(follow: Follow | null): string {
+  const { folders, follow: w } = words.value
+  if (!isMember.value) return follow?.asOf ? w.last(words.value.f.time(follow.asOf)) : ''
+  if (follow === null) return w.states.waiting
+  const { obstacle, asOf } = follow
+  if (obstacle === 'unavailable' && asOf === null) return folders.states.empty
+  if (obstacle === 'author-unreachable')
+    return `${folders.states.offline} ${asOf === null ? '' : w.last(words.value.f.time(asOf))}`
+  return obstacle === null ? stateText(follow) : w.obstacles[obstacle]
+}

@@ -1,0 +1,124 @@
+/**
+ * The first run: a name, then three things to start with.
+ */
+import type { ComponentChildren } from 'preact'
+import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
+import { ask } from '../api/client.ts'
+import { refresh, status } from '../api/live.ts'
+import { Trouble } from '../manage/loaded.tsx'
+import { pickToSend, pickToShare } from '../shares/picking.ts'
+import { useAction } from '../ui/attempt.ts'
+import { Coast, Island, Wave } from '../ui/parts.tsx'
+import { go } from '../ui/places.ts'
+import { LANGUAGES, language, speak, words } from '../words/words.ts'
+import { firstRun } from './first-run.ts'
+
+export function Welcome({ field }: { field: ComponentChildren }) {
+  const w = words.value.welcome
+  const isNamed = firstRun.value === 'offers'
+  const heading = useRef<HTMLHeadingElement>(null)
+  useLayoutEffect(() => {
+    if (isNamed) heading.current?.focus()
+  }, [isNamed])
+  // The offers are shown once.
+  useEffect(
+    () => () => {
+      if (firstRun.peek() === 'offers') firstRun.value = 'over'
+    },
+    []
+  )
+  const offers = [
+    [w.send, pickToSend],
+    [w.share, pickToShare],
+    [w.group, () => go('group')]
+  ] as const
+  return (
+    <div class="first welcome">
+      <section class="hero">
+        <div class="say">
+          <h1 ref={heading} tabIndex={-1}>
+            <bdi>{isNamed ? w.hello(status.value?.nickname ?? '') : w.title}</bdi>
+          </h1>
+          {isNamed ? (
+            <>
+              <ul class="offers">
+                {offers.map(([[title, help], start]) => (
+                  <li key={title}>
+                    <button type="button" onClick={start}>
+                      <b>{title}</b> <span>{help}</span>
+                    </button>
+                  </li>
+                ))}
+              </ul>
+              <p>{w.paste}</p>
+              {field}
+              <p>
+                <button type="button" class="link" onClick={() => (firstRun.value = 'over')}>
+                  {w.later}
+                </button>
+              </p>
+            </>
+          ) : (
+            <Name />
+          )}
+        </div>
+        <div class="islands">{status.value && <Island seed={status.value.peerId} size={220} sea />}</div>
+      </section>
+      <Coast from={195} to={175} deep={260} />
+      <div class="shore" />
+    </div>
+  )
+}
+
+function Name() {
+  const { welcome: w, group } = words.value
+  const { trouble, isBusy, run } = useAction()
+  const input = useRef<HTMLInputElement>(null)
+  useLayoutEffect(() => input.current?.focus(), [])
+  const save = async (): Promise<void> => {
+    const value = input.current?.value.trim() || (status.value?.nickname ?? '')
+    const { needsRestart } = await ask('PUT /settings/:name', { params: { name: 'name' }, body: { value } })
+    if (needsRestart) await ask('POST /restart')
+    await refresh()
+    firstRun.value = 'offers'
+  }
+  return (
+    <>
+      <form
+        class="one-line"
+        onSubmit={event => {
+          event.preventDefault()
+          run(save)
+        }}
+      >
+        <label>
+          <b>{w.name}</b>
+          <input
+            ref={input}
+            maxLength={64}
+            autocomplete="given-name"
+            placeholder={status.value?.nickname}
+            aria-describedby="name-help"
+          />
+        </label>
+        <button type="submit" class="main" aria-disabled={isBusy}>
+          {group.check}
+        </button>
+      </form>
+      <p id="name-help">
+        {isBusy && <Wave />} {w.nameHelp}
+      </p>
+      <Trouble text={trouble} />
+      <p class="acts">
+        {Object.entries(LANGUAGES).map(
+          ([name, its]) =>
+            name !== language.value && (
+              <button key={name} type="button" class="link" lang={name} onClick={() => speak(name)}>
+                {its.language}
+              </button>
+            )
+        )}
+      </p>
+    </>
+  )
+}

@@ -1,0 +1,26 @@
+/**
+ * The node words its advice for the command line. The page has buttons instead. Pure.
+ */
+
+const COMMANDS =
+  'start|open|service|id|status|stats|events|doctor|restart|stop|leave|config|send|receive|shares?|unshare|scan|link|put|replicas|search|get|cat|downloads|pause|resume|cancel|uploads|follows?|unfollow|want|peers|connect|disconnect|browse|group|blocks?|unblock|lan|user'
+/** A command or a flag, but not a path that contains the program's name. */
+export const COMMAND = new RegExp(
+  `(?<=^|[ (\`])(p2pnode (${COMMANDS})(?![\\w/\\\\.-]*[\\w/\\\\])|--[a-z]{2}|-o\\b)`
+)
+
+/** Removes the clauses that name a command or a flag. The result is empty if the message says nothing else. */
+export function withoutCommands(message: string): string {
+  if (!COMMAND.test(message)) return message
+  const clauses = message
+    .replace(/ \((?:[^()]|\([^()]*\))*\)/g, aside => (COMMAND.test(aside) ? '' : aside))
+    .split(/(?=; |\. [A-Z])/)
+  const kept = clauses.map((clause, i) => {
+    const at = clause.search(COMMAND)
+    if (at < 0) return clause
+    // The first clause states the cause. Of a later one, only an alternative that precedes the command is of use.
+    const ends = i === 0 ? [/^.*(?=, (?:or|and) )/s, /^.*(?=[:,] )/s] : [/^.*(?=, or )/s]
+    return ends.map(end => end.exec(clause.slice(0, at))?.[0]).find(Boolean) ?? ''
+  })
+  return kept.join('').replace(/^[;.] /, '')
+}

@@ -1,0 +1,37 @@
+/**
+ * Lists that show their first items, and the rest on request.
+ */
+import type { ComponentChild } from 'preact'
+import { useState } from 'preact/hooks'
+import { words } from '../words/words.ts'
+import type { Explanation } from './attempt.ts'
+
+const SHOWN = 10
+
+export function Some({ items }: { items: readonly ComponentChild[] }) {
+  const [isAll, setAll] = useState(false)
+  return (
+    <>
+      {isAll ? items : items.slice(0, SHOWN)}
+      {items.length > SHOWN && (
+        <p>
+          <button type="button" class="link" aria-expanded={isAll} onClick={() => setAll(!isAll)}>
+            {words.value.group.showAll(items.length)}
+          </button>
+        </p>
+      )}
+    </>
+  )
+}
+
+export function Lines({ lines, class: className }: { lines: readonly Explanation[]; class?: string }) {
+  return (
+    <Some
+      items={lines.map((line, i) => (
+        <p key={i} class={className}>
+          <bdi>{line}</bdi>
+        </p>
+      ))}
+    />
+  )
+}

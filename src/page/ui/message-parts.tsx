@@ -1,0 +1,50 @@
+/**
+ * What stands beside a message of the node.
+ */
+import { useState } from 'preact/hooks'
+import type { Reason } from '../../base/reasons.ts'
+import { isAdmin } from '../api/client.ts'
+import { words } from '../words/words.ts'
+import { pathTo, place } from './places.ts'
+
+/** Where a problem is solved. */
+const REMEDIES: Partial<Record<Reason, 'settings' | 'myShares' | 'group'>> = {
+  'blocked-content': 'settings',
+  'downloads-on-hold': 'settings',
+  'untrusted-network': 'settings',
+  'temporary-trust': 'settings',
+  'public-network-trusted': 'settings',
+  'peers-full': 'settings',
+  'already-shared': 'myShares',
+  'received-privately': 'myShares',
+  'private-list-damaged': 'myShares',
+  'copies-lost': 'myShares',
+  'not-in-group': 'group',
+  'removed-from-group': 'group',
+  'behind-routers': 'group'
+}
+
+export function Remedy({ reason }: { reason: Reason | undefined }) {
+  const to = reason && REMEDIES[reason]
+  if (to === undefined || to === place.value || !isAdmin.value) return null
+  return (
+    <>
+      {' · '}
+      <a href={pathTo(to)}>{words.value.remedies[to]}</a>
+    </>
+  )
+}
+
+/** The node's own text names the files concerned, so a page in another language shows it on request. */
+export function Original({ text }: { text: string }) {
+  const [isShown, setShown] = useState(false)
+  return (
+    <>
+      {' '}
+      <button type="button" class="link original" aria-expanded={isShown} onClick={() => setShown(!isShown)}>
+        {words.value.original}
+      </button>{' '}
+      {isShown && <bdi lang="en">{text}</bdi>}
+    </>
+  )
+}

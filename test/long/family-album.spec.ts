@@ -1,0 +1,293 @@
+/**
+ * A family fills one album from the page alone. The three nodes listen nowhere, so they meet only through a private DHT on loopback.
+ */
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { mkdir, mkdtemp, readdir, readFile, realpath, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { Page } from 'playwright-core'
+import { createNode } from '../../src/index.ts'
+import { en, type Words } from '../../src/page/words/en.ts'
+import { es } from '../../src/page/words/es.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { runCli } from '../../src/testnet/process-node.ts'
+import { ifDht, useDht } from '../network/internet-nodes.ts'
+import { findChromium, launchChromium, PHONE } from '../support/chromium.ts'
+import { button, enter, GroupPages, inspect, SOON } from '../support/group-pages.ts'
+import { picture, writeFiles } from '../support/page-samples.ts'
+
+const chromium = await findChromium()
+const [GROUP, ALBUM] = ['García', 'Holiday']
+
+interface Person {
+  name: string
+  home: string
+  page: Page
+  w: Words
+}
+
+const press = (page: Page, name: string) => button(page, name).last().press('Enter')
+const visit = (page: Page, name: string) => page.getByRole('link', { name }).first().press('Enter')
+const see = (page: Page, text: string) => page.getByText(text).first().waitFor()
+
+describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PATH]' : ifDht}`, () => {
+  const dht = useDht()
+
+  it('is filled from three homes, from the first run to the removal of a member', async function () {
+    if (chromium === undefined) return this.skip()
+    await using resources = new AsyncDisposableStack()
+    const root = await realpath(await mkdtemp(join(tmpdir(), 'p2pnode-family-')))
+    resources.defer(() => rm(root, { recursive: true, force: true, maxRetries: 5 }))
+    const browser = resources.use(await launchChromium(chromium))
+    const faults: string[] = []
+
+    /** Does what the launcher does: it starts a node that has no name yet, and opens its page. */
+    const install = async (name: string, w: Words): Promise<Person> => {
+      const home = join(root, name)
+      await mkdir(home)
+      const data = join(home, 'data')
+      const downloads = join(home, 'downloads')
+      resources.use(
+        await createNode({
+          data,
+          downloads,
+          lan: false,
+          listen: [],
+          rendezvous: [dht.address],
+          api: '127.0.0.1:0'
+        })
+      )
+      const { objects } = await runCli([], ['open', '--print', '--json', '--data', data])
+      const locale = w === es ? 'es-ES' : 'en-GB'
+      const context = await browser.newContext({ locale, reducedMotion: 'reduce', bypassCSP: true })
+      context.setDefaultTimeout(60_000)
+      context.on('weberror', error => faults.push(error.error().message))
+      const page = await context.newPage()
+      // The picker would start in the real home folder.
+      await page.route(/v1\/folders\??$/, route =>
+        route.continue({
+          url: new URL(`?${new URLSearchParams({ path: home })}`, route.request().url()).href
+        })
+      )
+      await page.goto(String(objects[0]?.url))
+      return { name, home, page, w }
+    }
+    const people = await Promise.all([install('Ana', en), install('Ben', es), install('Cy', en)])
+    const [ana, ben, cy] = people
+    const look = async ({ page, w }: Person, view: string): Promise<void> => {
+      assert.doesNotMatch(await page.locator('body').innerText(), /p2pnode (group|share|follows)| --[a-z]/)
+      await inspect(page, `${view}-${w === es ? 'es' : 'en'}`)
+    }
+    const inAlbum = ({ home }: Person, ...parts: string[]): string => join(home, 'downloads', ALBUM, ...parts)
+    const has = (person: Person, path: string, content: Uint8Array | string) =>
+      eventually(
+        async () =>
+          (await readFile(inAlbum(person, path)).catch(() => undefined))?.equals(Buffer.from(content)) ===
+          true,
+        { within: 60_000, what: `${path} at ${person.name}` }
+      )
+
+    // First run
+    for (const person of people) {
+      const { name, page, w } = person
+      await page.getByLabel(w.welcome.name).waitFor()
+      if (person !== cy) await look(person, 'name')
+      await page.keyboard.type(`${name}\n`)
+      await see(page, w.welcome.hello(name))
+      if (person !== cy) await look(person, 'offers')
+    }
+
+    // The group, and its backup
+    await ana.page.getByRole('button', { name: en.welcome.group[0] }).press('Enter')
+    await ana.page.getByLabel(en.internet.option).check()
+    await enter(ana.page.getByLabel(en.group.name), GROUP)
+    await press(ana.page, en.group.createNow)
+    await press(ana.page, en.group.backup)
+    await press(ana.page, en.folders.placeHere('Ana'))
+    await see(ana.page, 'Saved as')
+    assert.equal((await readdir(ana.home)).filter(name => /^García-.*\.key$/.test(name)).length, 1)
+
+    // Invitations. Ben's first link gets lost.
+    const takeLink = async (): Promise<string> => {
+      const link = await ana.page.getByRole('dialog').getByLabel(en.group.link).inputValue()
+      await ana.page.keyboard.press('Escape')
+      return link
+    }
+    await enter(ana.page.getByLabel(en.group.label), 'Ben')
+    const lost = await takeLink()
+    for (const { name, page, w } of [ben, cy]) {
+      await enter(ana.page.getByLabel(en.group.label), name)
+      if (name === 'Ben') await press(ana.page, en.newLink)
+      const link = await takeLink()
+      assert.notEqual(link, lost)
+      await enter(page.getByRole('searchbox'), link)
+      await press(page, w.group.joinNow)
+      await see(page, w.group.joined(GROUP))
+      await page.locator('.members li', { hasText: w.group.founder }).getByText('Ana').waitFor()
+    }
+    await look(ana, 'group')
+    await look(ben, 'group')
+
+    // The album. Cy's subfolder already has a file.
+    await visit(ana.page, en.group.toFolders)
+    await see(ana.page, en.folders.none)
+    await look(ana, 'empty')
+    await press(ana.page, en.folders.create)
+    await look(ana, 'create')
+    await enter(ana.page.getByLabel(en.folders.name), ALBUM)
+    await see(ana.page, en.folders.nobody)
+    for (const person of [ben, cy]) {
+      const { page, w } = person
+      await visit(page, w.home.title)
+      await press(page, `${w.folders.join}: ${ALBUM}`)
+      await page.getByRole('dialog').getByText(w.folders.forGroup(GROUP)).waitFor()
+      await look(person, 'join')
+      await press(page, w.folders.joinNow)
+      await see(page, w.folders.states.empty)
+    }
+    await writeFiles(inAlbum(cy, 'Cy'), { 'list.txt': 'towels' })
+    await press(cy.page, `${en.folders.leave}: ${ALBUM}`)
+    await press(cy.page, en.folders.leaveNow)
+    await see(ana.page, en.folders.states.left)
+    await press(cy.page, `${en.folders.join}: ${ALBUM}`)
+    await press(cy.page, en.folders.joinNow)
+    await cy.page.getByLabel(en.folders.shareExisting).press('Space')
+    await look(cy, 'existing')
+    await press(cy.page, en.folders.joinNow)
+    await has(ana, 'Cy/list.txt', 'towels')
+
+    // Ben adds photos from his phone, and one from his computer.
+    const photos = ['beach.png', 'pier.png', 'boat.png'].map((name, i) => ({
+      name,
+      mimeType: 'image/png',
+      buffer: Buffer.from(picture(i + 1, 64, 48))
+    }))
+    await press(ben.page, `${es.folders.addPhotos}: ${ALBUM}`)
+    const phone = await browser.newPage({ ...PHONE, locale: 'es-ES' })
+    const url = await ben.page.locator('dialog .code').innerText()
+    assert.equal(new URL(url).hostname, '127.0.0.1')
+    await phone.goto(url)
+    await phone.locator('input[type=file]').first().setInputFiles(photos.slice(0, 2))
+    await see(ben.page, es.receive.received(2))
+    const [tab] = await Promise.all([
+      ben.page.context().waitForEvent('page'),
+      visit(ben.page, es.receive.fromHere)
+    ])
+    await tab.waitForLoadState()
+    await tab.locator('input[type=file]').first().setInputFiles(photos.slice(2))
+    await see(ben.page, es.receive.received(3))
+    await tab.close()
+    await look(ben, 'add')
+    await press(ben.page, es.receive.stop)
+    await ben.page.locator('.arrivals').getByText(es.home.uploaded(3)).waitFor()
+    for (const person of people)
+      for (const { name, buffer } of photos) await has(person, `Ben/${name}`, buffer)
+    for (const { page } of [ana, cy]) await page.locator('.arrivals').getByText('from Ben').first().waitFor()
+
+    // Ana and Ben edit Cy's list while Cy changes it, and save files outside their own subfolders.
+    for (const person of [ana, ben]) {
+      await has(person, 'Cy/list.txt', 'towels')
+      await writeFiles(inAlbum(person), { 'Cy/list.txt': 'towels, hats', 'map.txt': person.name })
+    }
+    await writeFiles(inAlbum(cy, 'Cy'), { 'list.txt': 'towels, sun cream' })
+    for (const [person, keep] of [
+      [ana, 'mine'],
+      [ben, 'theirs']
+    ] as const) {
+      const { page, w } = person
+      const choice = button(page, `${w.follow.keep[keep]}: list.txt`)
+      await choice.waitFor()
+      await see(page, w.folders.strays(1))
+      await look(person, 'problems')
+      await choice.press('Enter')
+      await choice.waitFor({ state: 'detached' })
+      await has(person, 'Cy/list.txt', keep === 'mine' ? 'towels, hats' : 'towels, sun cream')
+      await press(page, `${w.folders.move}: ${ALBUM}`)
+      await has(cy, `${person.name}/map.txt`, person.name)
+    }
+    assert.equal(await ana.page.getByText(en.follow.title).count(), 0)
+
+    // Ana removes Cy. The files stay.
+    await visit(ana.page, en.group.named(GROUP))
+    await press(ana.page, `${en.removeShort}: Cy`)
+    await press(ana.page, en.group.removeNow)
+    await ana.page.getByRole('dialog').waitFor({ state: 'detached' })
+    await ana.page.keyboard.press('/')
+    await ana.page.locator('[type=search]:focus').waitFor()
+    for (const person of [ana, ben]) {
+      await see(person.page, person.w.folders.states.removed)
+      await look(person, 'home')
+    }
+    await has(ben, 'Cy/list.txt', 'towels, sun cream')
+    await cy.page.getByRole('link', { name: en.remedies.group }).waitFor()
+    await look(cy, 'removed')
+
+    await visit(ben.page, `${es.open}: ${ALBUM}`)
+    await ben.page.waitForURL(/group-folder/)
+    assert.deepEqual(faults, [])
+  })
+
+  it('has an inbox, remedies for an unshared subfolder and an expired address, and a graph of what arrived', async function () {
+    if (chromium === undefined) return this.skip()
+    await using resources = new AsyncDisposableStack()
+    const pages = await GroupPages.start(chromium, resources)
+    const [teacher, pupil] = [pages.net.node(0), pages.net.node(1)]
+    await teacher.group.create('3B')
+    await pupil.group.join((await teacher.group.invite('Ben')).link)
+    const [ana, ben] = await Promise.all([pages.open(0, { locale: 'es-ES', bypassCSP: true }), pages.open(1)])
+    await press(ana, es.folders.create)
+    await ana.getByRole('radio', { name: es.folders.inbox }).check()
+    await inspect(ana, 'create-es')
+    await enter(ana.getByLabel(es.folders.name), 'Essays')
+    await see(ana, es.folders.forYou)
+    await visit(ana, es.transfers)
+
+    await press(ben, `${en.folders.join}: Essays`)
+    await ben.getByRole('dialog').getByText(en.folders.forCreator('node0')).waitFor()
+    await press(ben, en.folders.joinNow)
+    await button(ben, `${en.folders.addFiles}: Essays`).waitFor()
+    const { id, path } = (await pupil.shares())[0]!
+    await pupil.unshare(id)
+    await press(ben, `${en.folders.shareAgain}: Essays`)
+    await press(ben, en.folders.joinNow)
+    await button(ben, `${en.folders.addFiles}: Essays`).waitFor()
+
+    // The address expires at once.
+    await ben.route(
+      '**/receives',
+      route => route.continue({ postData: { ...route.request().postDataJSON(), expiresInMs: 1 } }),
+      { times: 1 }
+    )
+    await press(ben, `${en.folders.addFiles}: Essays`)
+    await see(ben, en.receive.expired)
+    await press(ben, en.newLink)
+    await see(ben, en.receive.scan)
+    await press(ben, en.receive.stop)
+
+    await writeFiles(path, { 'essay.bin': randomBytes(300_000) })
+    await see(ana, 'de node1')
+    // The line of no traffic is at a height of 136.
+    await eventually(
+      async () => /[ L]\d+\.\d \d\d?\.\d/.test((await ana.locator('.graph .in').getAttribute('d')) ?? ''),
+      SOON
+    )
+    assert.equal(await button(ana, `${es.follow.stop}: Essays (node1)`).count(), 0)
+
+    await writeFiles(pages.path(1, 'Notes'), { 'a.txt': 'a' })
+    await pupil.share(pages.path(1, 'Notes'))
+    await visit(ben, en.myShares)
+    assert.equal(
+      await ben.getByLabel(`${en.seenBy}: Notes`).locator(':checked').innerText(),
+      'Everyone in 3B'
+    )
+
+    await ben.goto(ben.url().replace(/shares$/, 'settings'))
+    await ben.setViewportSize({ width: 390, height: 500 })
+    await see(ben, en.manage.checkAgain)
+    ben.once('dialog', dialog => void dialog.accept())
+    await button(ben, en.manage.stop).click()
+    assert.ok(((await ben.getByText(en.stopped).boundingBox())?.y ?? -1) >= 0, 'the notice is in view')
+    pages.assertClean()
+  })
+})

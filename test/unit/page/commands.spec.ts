@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict'
+import { readFile } from 'node:fs/promises'
+import { noSource } from '../../../src/node/api/errors.ts'
+import { COMMAND, withoutCommands } from '../../../src/page/ui/commands.ts'
+
+describe('messages of the node on the page', () => {
+  const cases = {
+    'a is blocked on this node; see: p2pnode blocks': 'a is blocked on this node',
+    'Ben already has an invitation; choose another label, or revoke it with: p2pnode group remove Ben':
+      'Ben already has an invitation; choose another label',
+    'this node may hold the last copy of a (hand it over with: p2pnode leave); to proceed anyway, use --force':
+      'this node may hold the last copy of a',
+    'nobody is sending with this code: check its number, and that `p2pnode send` is still running':
+      'nobody is sending with this code: check its number',
+    'the update removes 30 files. Nothing was changed. To confirm, add --yes; for a followed folder, see: p2pnode follows':
+      'the update removes 30 files. Nothing was changed',
+    '/a is a followed folder; choose another folder with -o': '/a is a followed folder',
+    '--update cannot be combined with --on-exists': ''
+  }
+  for (const [message, shown] of Object.entries(cases))
+    it(`drop the command of “${message}”`, () => assert.equal(withoutCommands(message), shown))
+
+  it('keep paths and sentences that only name the program', () => {
+    for (const message of [
+      '/home/ana/Downloads/p2pnode share is not a folder',
+      'its older p2pnode ignores private modes; a--b.txt (2) stays'
+    ])
+      assert.equal(withoutCommands(message), message)
+  })
+
+  it('keep the cause of a missing source', () => {
+    for (const trouble of ['not-dialled', 'behind-router', 'relay-used-up'] as const) {
+      const shown = withoutCommands(noSource('a.txt', trouble).message)
+      assert.match(shown, /a\.txt/)
+      assert.doesNotMatch(shown, /p2pnode|--/)
+    }
+  })
+
+  it('come with no words of the page that name a command', async () => {
+    for (const file of ['en.ts', 'es.ts', 'es-causes.ts']) {
+      const text = await readFile(new URL(`../../../src/page/words/${file}`, import.meta.url), 'utf8')
+      assert.doesNotMatch(text.replace(/[“«]/g, ' '), COMMAND, file)
+    }
+  })
+})
