@@ -7,15 +7,14 @@ import { mkdir, mkdtemp, readdir, readFile, realpath, rm } from 'node:fs/promise
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
-import { createNode } from '../../src/index.ts'
 import { en, type Words } from '../../src/page/words/en.ts'
 import { es } from '../../src/page/words/es.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { runCli } from '../../src/testnet/process-node.ts'
 import { ifDht, useDht } from '../network/internet-nodes.ts'
 import { findChromium, launchChromium, PHONE } from '../support/chromium.ts'
 import { button, enter, GroupPages, inspect, SOON } from '../support/group-pages.ts'
 import { picture, writeFiles } from '../support/page-samples.ts'
+import { startDaemon } from '../support/running-daemon.ts'
 
 const chromium = await findChromium()
 const [GROUP, ALBUM] = ['García', 'Holiday']
@@ -46,19 +45,9 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
     const install = async (name: string, w: Words): Promise<Person> => {
       const home = join(root, name)
       await mkdir(home)
-      const data = join(home, 'data')
-      const downloads = join(home, 'downloads')
-      resources.use(
-        await createNode({
-          data,
-          downloads,
-          lan: false,
-          listen: [],
-          rendezvous: [dht.address],
-          api: '127.0.0.1:0'
-        })
-      )
-      const { objects } = await runCli([], ['open', '--print', '--json', '--data', data])
+      const flags = { downloads: join(home, 'downloads'), listen: [], rendezvous: [dht.address] }
+      const node = resources.use(await startDaemon(home, flags))
+      assert.deepEqual(node.ready.addresses, [])
       const locale = w === es ? 'es-ES' : 'en-GB'
       const context = await browser.newContext({ locale, reducedMotion: 'reduce', bypassCSP: true })
       context.setDefaultTimeout(60_000)
@@ -70,7 +59,7 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
           url: new URL(`?${new URLSearchParams({ path: home })}`, route.request().url()).href
         })
       )
-      await page.goto(String(objects[0]?.url))
+      await page.goto(`${node.ready.api}/#${(await node.client.ask('POST /login/codes')).code}`)
       return { name, home, page, w }
     }
     const people = await Promise.all([install('Ana', en), install('Ben', es), install('Cy', en)])
