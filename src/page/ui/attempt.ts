@@ -37,7 +37,7 @@ export function explainMessage(warning: Warning, otherwise: string = words.value
   const remedy = h(Remedy, { reason: problem.reason })
   if (message === '') return h(Fragment, null, cause, remedy)
   if (language.value === 'en') return h(Fragment, null, message, remedy)
-  return h(Fragment, null, cause, remedy, h(Original, { text: message }))
+  return h(Fragment, null, cause, remedy, h(Original, { key: message, text: message }))
 }
 
 function causeOf({ reason }: Problem): string | undefined {
