@@ -10,6 +10,7 @@ import { eventually, line, type ProcessNode, Testnet } from '../../src/testnet/i
 import { cameraJpeg, jpeg, landscape, type Paint } from '../support/camera-jpeg.ts'
 import { findChromium, launchChromium, openPage, post } from '../support/chromium.ts'
 import { writeFiles } from '../support/page-samples.ts'
+import { upload } from '../support/uploads.ts'
 
 const within = { within: 60_000 }
 const chromium = await findChromium()
@@ -116,7 +117,8 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
     type Joined = { id: string; own: { path: string } }
     const { id, own } = await post<Joined>(ana, '/group/folders', { name: 'Holiday' })
     const atBen = await eventually(() => post<Joined>(ben, `/group/folders/${id}/join`), within)
-    const photo = (day: number): Buffer => cameraJpeg(landscape(day), { taken: `2024:07:${day} 12:00:00` })
+    const photo = (day: number): Buffer<ArrayBuffer> =>
+      cameraJpeg(landscape(day), { taken: `2024:07:${day} 12:00:00` })
     const url = `${ana.api}/#/browse?at=group-folder:${id}`
     await using page = await openPage(browser, ana, faults)
     await page.goto(url)
@@ -124,7 +126,13 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
     await page.getByText('There are no files yet').waitFor()
 
     const days = Array.from({ length: 12 }, (_, i) => 21 - i)
-    for (const day of days) await writeFiles((day % 2 ? own : atBen.own).path, { [`${day}.jpg`]: photo(day) })
+    await page.getByRole('button', { name: 'Add photos' }).press('Enter')
+    await upload(await page.locator('.receive .code').innerText(), '21.jpg', photo(21))
+    await page.locator('.tiles img').waitFor()
+    await look(page, 'add')
+    await page.keyboard.press('Escape')
+    for (const day of days.slice(1))
+      await writeFiles((day % 2 ? own : atBen.own).path, { [`${day}.jpg`]: photo(day) })
     const authors = (): Promise<string[]> => page.locator('.tile:has(img) .author bdi').allTextContents()
     await eventually(
       async () =>

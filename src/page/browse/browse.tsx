@@ -1,6 +1,7 @@
 /**
  * Browse: the folders of a peer, of this node's shares, or of a finished download, a followed folder or a group folder.
  */
+import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { folderTarget } from '../../base/hit-folders.ts'
 import type { Listing, ListingItem, ListingRequest } from '../../node/api/listing-shapes.ts'
@@ -16,7 +17,7 @@ import { words } from '../words/words.ts'
 import { getAll, saveZip } from './actions.ts'
 import { Album, type Playing } from './album.tsx'
 import { useCloseOnBack } from './close-on-back.ts'
-import { GROUP_FOLDER, useGroupFolder } from './group-folder.ts'
+import { AddToFolder, GROUP_FOLDER, useGroupFolder } from './group-folder.tsx'
 import { Line, Tile } from './items.tsx'
 import { indexOf, type Pager, usePager } from './pager.ts'
 import { Viewer } from './viewer.tsx'
@@ -69,7 +70,7 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
   const order = (given.order ?? (isAlbum ? 'desc' : 'asc')) === 'desc' ? 'desc' : 'asc'
   const query: ListingRequest = { place, path, sort, order, ...(isAlbum && { album: true }) }
   const pager = usePager(query, at)
-  const groupName = useGroupFolder(place, pager)
+  const groupFolder = useGroupFolder(place, pager)
   useEffect(() => pager.want(0, 1), [pager])
   useRefresh(pager, place)
   const listing = pager.listing.value
@@ -113,7 +114,9 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
   const folder = latest.current
   return (
     <>
-      <Heading title={groupName ?? titleOf(place)} at={at} place={place} path={path} />
+      <Heading title={groupFolder?.name ?? titleOf(place)} at={at} place={place} path={path}>
+        {isGroupRoot && groupFolder !== undefined && <AddToFolder folder={groupFolder} />}
+      </Heading>
       {folder !== undefined && (
         <div class="tools">
           <div class="doing">
@@ -232,7 +235,13 @@ function titleOf(place: string): string {
   )
 }
 
-function Heading({ title, at, place, path }: Where & { title: string; at: string }) {
+function Heading({
+  title,
+  at,
+  place,
+  path,
+  children
+}: Where & { title: string; at: string; children: ComponentChildren }) {
   const w = words.value
   const heading = useRef<HTMLHeadingElement>(null)
   // The link that led here is gone, and the focus with it.
@@ -263,6 +272,7 @@ function Heading({ title, at, place, path }: Where & { title: string; at: string
           <bdi>{current}</bdi>
         </h1>
       </div>
+      {children}
     </header>
   )
 }

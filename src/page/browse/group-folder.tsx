@@ -1,0 +1,57 @@
+/**
+ * What a group folder adds to browsing: a listing that stays current while files arrive, and the way to add some.
+ */
+import { useEffect, useRef, useState } from 'preact/hooks'
+import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
+import { groupFolders, isMember } from '../api/folders.ts'
+import { follows, shares, shownName, status } from '../api/live.ts'
+import { Receive } from '../shares/receive.tsx'
+import { words } from '../words/words.ts'
+import type { Pager } from './pager.ts'
+
+export const GROUP_FOLDER = 'group-folder:'
+/** The least time between two listings, ms. */
+const REFRESH_MS = 700
+const UPLOAD_LINK_MS = 60 * 60_000
+
+/** Undefined for another kind of place, and while it loads. */
+export function useGroupFolder(place: string, pager: Pager): GroupFolder | undefined {
+  const isIt = place.startsWith(GROUP_FOLDER)
+  const folder = isIt ? groupFolders.value.find(({ id }) => GROUP_FOLDER + id === place) : undefined
+  const news = isIt ? [groupFolders.value, follows.value, shares.value] : []
+  const latest = useRef<{ pager: Pager; timer?: number | undefined; isListed?: true }>({ pager }).current
+  latest.pager = pager
+  // Later news do not postpone the listing, or a steady stream of photos would never be shown.
+  useEffect(() => {
+    if (latest.isListed && isIt)
+      latest.timer ??= window.setTimeout(() => {
+        latest.timer = undefined
+        latest.pager.refresh()
+      }, REFRESH_MS)
+    latest.isListed = true
+  }, news)
+  useEffect(() => () => clearTimeout(latest.timer), [])
+  return folder
+}
+
+export function AddToFolder({ folder: { name, isInbox, creator, own, problem } }: { folder: GroupFolder }) {
+  const w = words.value.folders
+  const [isOpen, setOpen] = useState(false)
+  if (own?.share == null || problem !== undefined || !isMember.value) return null
+  const label = isInbox ? w.addFiles : w.addPhotos
+  return (
+    <>
+      <button type="button" class="main" onClick={() => setOpen(true)}>
+        {label}
+      </button>
+      {isOpen && (
+        <Receive
+          title={`${label}: ${name}`}
+          audience={isInbox ? w.forCreator(shownName(creator)) : w.forGroup(status.value?.group?.name ?? '')}
+          request={{ folder: own.path, expiresInMs: UPLOAD_LINK_MS }}
+          onClose={() => setOpen(false)}
+        />
+      )}
+    </>
+  )
+}
