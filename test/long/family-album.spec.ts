@@ -147,7 +147,7 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
     await has(ana, 'Cy/list.txt', 'towels')
 
     // Ben adds photos from his phone, and one from his computer.
-    const photos = ['beach.png', 'pier.png', 'boat.png'].map((name, i) => ({
+    const photos = ['beach.png', 'pier.png', 'dunes.png', 'boat.png'].map((name, i) => ({
       name,
       mimeType: 'image/png',
       buffer: Buffer.from(picture(i + 1, 64, 48))
@@ -157,19 +157,19 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
     const url = await ben.page.locator('dialog .code').innerText()
     assert.equal(new URL(url).hostname, '127.0.0.1')
     await phone.goto(url)
-    await phone.locator('input[type=file]').first().setInputFiles(photos.slice(0, 2))
-    await see(ben.page, es.receive.received(2))
+    await phone.locator('input[type=file]').first().setInputFiles(photos.slice(0, 3))
+    await see(ben.page, es.receive.received(3))
     const [tab] = await Promise.all([
       ben.page.context().waitForEvent('page'),
       visit(ben.page, es.receive.fromHere)
     ])
     await tab.waitForLoadState()
-    await tab.locator('input[type=file]').first().setInputFiles(photos.slice(2))
-    await see(ben.page, es.receive.received(3))
+    await tab.locator('input[type=file]').first().setInputFiles(photos.slice(3))
+    await see(ben.page, es.receive.received(4))
     await tab.close()
     await look(ben, 'add')
     await press(ben.page, es.receive.stop)
-    await ben.page.locator('.arrivals').getByText(es.home.uploaded(3)).waitFor()
+    await ben.page.locator('.arrivals').getByText(es.home.uploaded(4)).waitFor()
     for (const person of people)
       for (const { name, buffer } of photos) await has(person, `Ben/${name}`, buffer)
     for (const { page } of [ana, cy]) await page.locator('.arrivals').getByText('from Ben').first().waitFor()
@@ -213,7 +213,7 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
     await look(cy, 'removed')
 
     await visit(ben.page, `${es.open}: ${ALBUM}`)
-    await ben.page.waitForURL(/group-folder/)
+    for (const { name } of photos) await ben.page.getByRole('button', { name }).first().waitFor()
     assert.deepEqual(faults, [])
   })
 

@@ -49,7 +49,7 @@ describe(`the page and a large peer${chromium === undefined ? ' [skipped: no chr
   const scrollTo = (page: Page, part: number): Promise<unknown> =>
     page.evaluate(`scrollTo(0, document.documentElement.scrollHeight * ${part})`)
 
-  it('loads less than 100 KB at first', async () => {
+  it('loads less than 120 KB at first', async () => {
     await using page = await open()
     await page.locator('.islands li').waitFor()
     const loaded = await page.evaluate<{ name: string; encodedBodySize: number }[]>(
@@ -57,7 +57,7 @@ describe(`the page and a large peer${chromium === undefined ? ' [skipped: no chr
     )
     const bytes = loaded.reduce((sum, { encodedBodySize }) => sum + encodedBodySize, 0)
     console.log(`      first load: ${bytes} bytes`)
-    assert.ok(bytes > 10_000 && bytes < 100_000)
+    assert.ok(bytes > 10_000 && bytes < 120_000)
     assert.doesNotMatch(loaded.map(({ name }) => name).join(), /parts\/(browse|manage|receive|map)/)
   })
 

@@ -276,7 +276,7 @@ describe(`the page as a web page${chromium === undefined ? ' [skipped: no chromi
       permissions: ['clipboard-read', 'clipboard-write']
     })
     await searchFor(page, 'size:big')
-    await page.getByText(/^La búsqueda falló\. Entrada no válida: .*size/).waitFor()
+    await page.getByText(/^La búsqueda falló\. Entrada no válida\. Detalles/).waitFor()
 
     await page.goto(`${own.api}/#/shares`)
     const copy = page.getByRole('button', { name: 'Copiar enlace: Linked' })
