@@ -112,7 +112,11 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
       assert.notEqual(link, lost)
       await enter(page.getByRole('searchbox'), link)
       await press(page, w.group.joinNow)
-      await see(page, w.group.joined(GROUP))
+      // A node whose first attempt reaches nobody keeps trying.
+      await page
+        .getByText(w.group.joined(GROUP))
+        .or(page.getByText(w.group.notReached(GROUP)))
+        .waitFor()
       await page.locator('.members li', { hasText: w.group.founder }).getByText('Ana').waitFor()
     }
     await look(ana, 'group')
