@@ -139,7 +139,8 @@ export const en = {
     backUp: 'Afterwards, choose “Save a backup” on this page.',
     backupTitle: 'Backup',
     backupHelp:
-      'Only this computer has the key of the group. Without a backup, nobody can be invited or removed if it is lost.',
+      'Only this computer has the key of the group. ' +
+      'If it is lost with no backup, nobody can be invited or removed.',
     backup: 'Save a backup',
     backupWhere: 'Choose where to save the backup',
     backupSaved: (path: string) => `Saved as ${path}. Keep it secret, and on another disk.`,
@@ -367,7 +368,7 @@ export const en = {
     frozen: 'No longer updated, because this node was removed from the group.',
     shareExisting: 'Share the files that are already there',
     albumBy: (name: string) => `An album by ${name}. You have not joined it.`,
-    inboxBy: (name: string) => `An inbox of ${name}. You have not joined it.`,
+    inboxBy: (name: string) => `An inbox created by ${name}. You have not joined it.`,
     forGroup: (group: string) => `Everyone in ${group} can get what you add.`,
     forCreator: (name: string) => `Only ${name} receives what you add.`,
     forYou: 'Only you receive what the members add.',

@@ -153,7 +153,7 @@ export const es: Words = {
     showAll: n => `Mostrar los ${f.number(n)}`,
     stranding: 'Cambiar de red dejaría fuera de alcance la última copia de un archivo.',
     strandedOwn: name => `Solo otros nodos tienen tu ${name}.`,
-    strandedHeld: name => `Este nodo quizá guarda la última copia de ${name}.`,
+    strandedHeld: name => `Este nodo podría tener la última copia de ${name}.`,
     restore: 'Recuperar mis archivos',
     restored: folder => `Tus archivos están en ${folder}.`,
     handOver: 'Pasar las copias a otros nodos',
@@ -333,7 +333,7 @@ export const es: Words = {
     hello: name => `Hola, ${name}. ¿Por dónde quieres empezar?`,
     send: ['Enviar un archivo', 'A una persona, con un código corto.'],
     share: ['Compartir una carpeta', 'Tú eliges quién puede verla.'],
-    group: ['Crear un grupo o unirse a uno', 'Una familia, una clase o un equipo, con álbumes entre todos.'],
+    group: ['Crear un grupo o unirse a uno', 'Una familia, una clase o un equipo, con álbumes en común.'],
     paste: '¿Te han dado un código o una invitación? Pégalo aquí.',
     later: 'Ahora no'
   },
