@@ -5,6 +5,7 @@
 import { join, relative, sep } from 'node:path'
 import { problemOf, withReason } from '../../../base/reasons.ts'
 import type { Share } from '../../api/api.ts'
+import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { ShareEntries } from '../entries/share-entries.ts'
 import type { ShareHashing } from '../hashing/share-hashing.ts'
 import { isSameState, isUnderAny, type KnownFile, type ShareState } from '../share-files.ts'
@@ -19,6 +20,9 @@ import type {
 import { InnerDisks } from './inner-disks.ts'
 import { type RootPorts, ShareRoot } from './share-root.ts'
 import { ShareWatching } from './share-watching.ts'
+
+/** Each path takes several turns of the event loop, and on a busy node each turn is long. */
+const CONCURRENT_PATHS = 64
 
 export interface ScanPorts extends RootPorts {
   scanner: ShareScanner
@@ -190,11 +194,11 @@ export class ShareScan {
     const links = files.linksTo(changed)
     const scope = new Set([...changed, ...links])
     files.clearErrors(scope)
-    for (const inside of new Set([...paths, ...links])) {
+    await forEachLimit([...new Set([...paths, ...links])], CONCURRENT_PATHS, async inside => {
       const options = { ...this.#options(), inside, batch: paths }
       for await (const found of this.#ports.scanner.scan(root.real, options))
         if (found.kind !== 'remark') this.#take(found, scan)
-    }
+    })
     await this.#removeUnseen(this.#knownAt(scope), scan)
     await this.#dropUnprotected(scope)
     onChange()
