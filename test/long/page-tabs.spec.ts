@@ -154,12 +154,11 @@ describe(`the page as a web page${chromium === undefined ? ' [skipped: no chromi
     await page.getByRole('link', { name: 'Lakes' }).click()
     await page.getByRole('button', { name: 'lake.png' }).click()
     await page.getByRole('img', { name: 'lake.png' }).waitFor()
-    for (const name of ['Save to this device', 'Save as ZIP']) {
-      const saving = page.waitForEvent('download')
-      await page.getByRole('button', { name }).click()
-      assert.ok((await readFile(await (await saving).path())).includes(picture(1)), name)
-      await page.keyboard.press('Escape')
-    }
+    assert.equal(await page.getByRole('button', { name: 'Save to this device' }).count(), 0)
+    await page.keyboard.press('Escape')
+    const saving = page.waitForEvent('download')
+    await page.getByRole('button', { name: 'Save as ZIP' }).click()
+    assert.ok((await readFile(await (await saving).path())).includes(picture(1)))
     await page.goto(base)
     await sendText(page, 'uploaded')
     await page.locator('.spoken').waitFor()

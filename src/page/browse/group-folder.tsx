@@ -5,14 +5,13 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { groupFolders, isMember } from '../api/folders.ts'
 import { follows, shares, shownName, status } from '../api/live.ts'
-import { Receive } from '../shares/receive.tsx'
+import { Receive, UPLOAD_LINK_MS } from '../shares/receive.tsx'
 import { words } from '../words/words.ts'
 import type { Pager } from './pager.ts'
 
 export const GROUP_FOLDER = 'group-folder:'
 /** The least time between two listings, ms. */
 const REFRESH_MS = 700
-const UPLOAD_LINK_MS = 60 * 60_000
 
 /** Undefined for another kind of place, and while it loads. */
 export function useGroupFolder(place: string, pager: Pager): GroupFolder | undefined {

@@ -4,6 +4,7 @@
 import type { RefObject } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
+import { isOwnMachine } from '../api/client.ts'
 import { PICTURE_BYTES } from '../find/preview.tsx'
 import { kindOf, labelOf, viewOf } from '../ui/kinds.ts'
 import { Badge } from '../ui/parts.tsx'
@@ -14,8 +15,6 @@ import { albumWords } from './words.ts'
 
 /** Tiles that are scrolled past faster than this are not fetched, ms. */
 const SETTLE_MS = 100
-
-const IS_ON_NODE = /^(localhost|127(\.\d+){3}|\[::1\])$/.test(location.hostname)
 
 interface Props {
   /** Where a folder leads. */
@@ -141,7 +140,7 @@ function useThumbnail(
         show(first)
       }
       // A sharper tile is worth the whole file only when no network carries it.
-      const isWanted = first === undefined || (first.isBlurred && !isRemote && IS_ON_NODE)
+      const isWanted = first === undefined || (first.isBlurred && !isRemote && isOwnMachine)
       if (isWanted && size <= PICTURE_BYTES) show(await fromWhole(picture, signal))
     }
     show(cachedThumbnail(picture))

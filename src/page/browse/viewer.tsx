@@ -3,7 +3,7 @@
  */
 import { useEffect, useState } from 'preact/hooks'
 import type { ListingRequest } from '../../node/api/listing-shapes.ts'
-import { ticket } from '../api/client.ts'
+import { isOwnMachine, ticket } from '../api/client.ts'
 import { View } from '../find/preview.tsx'
 import { explain, useAttempt } from '../ui/attempt.ts'
 import { Dialog, Wave } from '../ui/parts.tsx'
@@ -97,9 +97,11 @@ export function Viewer({ query, start, first, total, isRemote, onClose }: Props)
         {item !== undefined && target !== undefined && (
           <div class="acts">
             <span>{w.f.bytes(item.size)}</span>
-            <button type="button" onClick={() => attempt(ticket(target).then(save))}>
-              {w.browse.save}
-            </button>
+            {!(isRemote && isOwnMachine) && (
+              <button type="button" onClick={() => attempt(ticket(target).then(save))}>
+                {w.browse.save}
+              </button>
+            )}
             {isRemote && (
               <button
                 type="button"

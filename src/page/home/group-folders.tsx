@@ -9,7 +9,7 @@ import { groupFolders, isMember, refreshFolders } from '../api/folders.ts'
 import { folderChanges, follows, link, shares, shownName, status } from '../api/live.ts'
 import { FollowProblems, stateText } from '../follow/followed.tsx'
 import { Trouble } from '../manage/loaded.tsx'
-import { Receive } from '../shares/receive.tsx'
+import { Receive, UPLOAD_LINK_MS } from '../shares/receive.tsx'
 import { explainMessage, useAction } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { Lines } from '../ui/lines.tsx'
@@ -21,7 +21,6 @@ import { CreateFolder, JoinFolder } from './folder-dialogs.tsx'
 
 /** No event reports a file that is saved at the top level of a folder, ms. */
 const STRAYS_MS = 5_000
-const UPLOAD_LINK_MS = 60 * 60_000
 
 type Member = GroupFolder['members'][number]
 

@@ -15,6 +15,8 @@ type Event<Type> = Extract<EventOf<'POST /receives'>, { type: Type }>
 
 /** The latest finished uploads that are listed. */
 const SHOWN = 100
+/** The lifetime of an address that uploads into a group folder. */
+export const UPLOAD_LINK_MS = 60 * 60_000
 
 interface Receiving {
   ready?: Event<'ready'>
@@ -33,7 +35,12 @@ function withEvent(now: Receiving, event: EventOf<'POST /receives'>): Receiving 
     return { ...now, running: [...running, event].sort((a, b) => a.name.localeCompare(b.name)) }
   const key = (now.finished[0]?.key ?? 0) + 1
   const finished = [{ ...event, key }, ...now.finished].slice(0, SHOWN)
-  return { ...now, running, finished, received: now.received + Number(event.type === 'received') }
+  return {
+    ...now,
+    running,
+    finished,
+    received: now.received + Number(event.type === 'received' && !event.duplicate)
+  }
 }
 
 interface ReceiveProps {
