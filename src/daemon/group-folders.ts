@@ -47,6 +47,7 @@ export function createGroupFolders(
     onError: err => log.debug({ err }, 'group folders')
   })
   follows.groupFolderName = idOrPath => folders.nameOf(idOrPath)
+  transfer.hooks.isGroupFolder = path => folders.nameOf(path) !== undefined
   const onEvent = ({ type }: NodeEvent): void => {
     if (type === 'group:changed' || type === 'share:removed') folders.wake()
   }

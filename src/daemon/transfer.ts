@@ -67,7 +67,7 @@ type TransferApi =
 export interface Transfer extends Feature<TransferApi> {
   disks: MountedDisks
   /** Later features set these. */
-  hooks: Pick<DownloadsOptions, 'isFollowed' | 'isFollowedPlace'>
+  hooks: Pick<DownloadsOptions, 'isFollowed' | 'isFollowedPlace'> & { isGroupFolder?(path: string): boolean }
   placed: SqlitePlacedIndex
   folders: JsonFolderStore
   hashCache: SqliteHashCache
@@ -134,6 +134,7 @@ export function createTransfer(
       nicknameOf: peer => network.links.nickname(peer) ?? catalog.sync.nickname(peer),
       useLan: async () => (temporary ? undefined : await access.lan.use()),
       isFollowed: path => hooks.isFollowed?.(path) === true,
+      isGroupFolder: path => hooks.isGroupFolder?.(path) === true,
       isUpdating: path => downloads.isUpdating(path),
       emit: event => events.emit(event),
       onCacheError: err => log.warn({ err }, 'the cache of hashes'),

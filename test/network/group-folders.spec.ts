@@ -63,6 +63,11 @@ describe('a group folder', function () {
       ana.node.follows.remove(ana.node.follows.list()[0]!.id),
       /part of the group folder Holiday/
     )
+    const announced = async () =>
+      (await Array.fromAsync(ben.node.browse('ana', { signal }))).map(({ path }) => path)
+    await eventually(async () =>
+      assert.deepEqual((await announced()).sort(), ['Holiday', 'Holiday/lake.jpg', 'ben'])
+    )
     await assert.rejects(ben.node.groupFolders.create('HOLIDAY'), { reason: 'group-folder-name' })
 
     await ben.stop()

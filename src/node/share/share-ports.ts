@@ -254,6 +254,8 @@ export interface SharePorts {
   isUpdating?(path: string): boolean
   /** Whether a path is the folder of a follow. */
   isFollowed?(path: string): boolean
+  /** Whether a real path is the directory of a group folder. */
+  isGroupFolder?(path: string): boolean
   scanner: ShareScanner
   hasher: FileHasher
   cache: HashCache

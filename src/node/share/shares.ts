@@ -725,6 +725,11 @@ export class Shares {
       uptime,
       timers: timersOf(clock),
       isUpdating: () => saved.kind === 'download' && this.#ports.isUpdating?.(saved.path) === true,
+      // Otherwise each of N members would announce the files of all N.
+      areFilesUnlisted: () =>
+        saved.kind === 'download' &&
+        saved.only !== undefined &&
+        this.#ports.isGroupFolder?.(dirname(saved.path)) === true,
       onDeleted: () => this.#inBackground(this.#onDeleted(saved)),
       onWithheld: path => this.#ports.emit({ type: 'share:withheld', id: saved.id, path }),
       onError: error => this.#ports.onError?.(error),

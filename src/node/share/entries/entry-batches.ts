@@ -29,6 +29,8 @@ export interface SharedEntry {
   file: FileFacts | undefined
   /** Announced only when the audience is everyone. */
   terms: HoldTerms
+  /** Served, but not announced. */
+  isUnlisted?: boolean
   /** Peers would not take the entry, so that it is not announced. */
   onRefused?(reason: RefusedEntry['reason']): void
 }
@@ -189,7 +191,7 @@ export class EntryBatches {
     this.#views = new Map()
     for (const { entry, file, terms } of added)
       if (file != null) this.#held.set(entry, this.#ports.holdings.holdFile({ cid: entry.cid, file }, terms))
-    const announced = added.filter(isPublic).map(({ entry }) => entry)
+    const announced = added.filter(shared => isPublic(shared) && !shared.isUnlisted).map(({ entry }) => entry)
     if (announced.length > 0 || removed.length > 0) {
       for (const { entry, reason } of this.#announce(announced, removed))
         added.find(shared => shared.entry === entry)?.onRefused?.(reason)

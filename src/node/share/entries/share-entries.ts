@@ -21,6 +21,8 @@ export const FOLDER_MIME = 'inode/directory'
 export interface EntriesPorts extends FetchedPorts {
   batches: EntryBatches
   privateFiles: PrivateFiles
+  /** Only its folders are announced, and not each file. */
+  areFilesUnlisted?(): boolean
   /** Something else lies there than was fetched, and is not offered. */
   onWithheld(absolute: string): void
 }
@@ -94,7 +96,8 @@ export class ShareEntries {
       files.onRefused(known, reason)
       onChange()
     }
-    this.#ports.batches.add({ ...this.#shared(entry, file), onRefused })
+    const isUnlisted = this.#ports.areFilesUnlisted?.() === true
+    this.#ports.batches.add({ ...this.#shared(entry, file), onRefused, isUnlisted })
     this.#share.published.onAdded(known.path, cid)
     if (known.path !== '') this.folder.tree.set(known.path, entry)
   }
