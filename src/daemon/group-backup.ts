@@ -6,13 +6,14 @@
 
 import { existsSync } from 'node:fs'
 import { readdir, readFile, rm } from 'node:fs/promises'
-import { join, resolve } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { privateKeyFromProtobuf, privateKeyToProtobuf } from '@libp2p/crypto/keys'
 import type { PeerStore } from '@libp2p/interface'
 import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id'
 import { type Backup, damagedBackup, readBackup, writeBackup } from '../adapters/files/common/backup-file.ts'
 import { VersionSeqFile } from '../adapters/files/common/follow-files.ts'
 import type { SavedGroup } from '../adapters/files/common/group-file.ts'
+import { GroupFolderFile } from '../adapters/files/common/group-folder-file.ts'
 import { makeFolder } from '../adapters/files/common/sync-folder.ts'
 import {
   BlockFile,
@@ -85,6 +86,9 @@ export class GroupBackups {
       privateFiles: (await this.#privateStore().load()).map(file => ({ ...file })),
       blocks: await new BlockFile(this.#in('blocks.json')).load(),
       versionSeq: await this.#seqFile().load(),
+      groupFolders: (await this.#folderFile().load()).filter(
+        each => each.isJoined && each.group === group.view().id
+      ),
       putKeys: await this.#putKeys()
     }
     await writeBackup(real, backup, replace)
@@ -130,6 +134,7 @@ export class GroupBackups {
         gone.map(({ id }) => id)
       )
       await store.compact()
+      if (addsShares) await this.#addGroupFolders(backup, shares, options.moved ?? [])
       if (!isSelf) await this.#replaceIdentity(backup.key)
       return {
         ...state.view(),
@@ -270,6 +275,29 @@ export class GroupBackups {
     await store.load()
     await store.update(privateFiles)
     await this.#seqFile().save(Math.max(versionSeq, await this.#seqFile().load()))
+  }
+
+  /** Only those whose directory is here. */
+  async #addGroupFolders(
+    backup: Backup,
+    shares: readonly SavedShare[],
+    moved: NonNullable<RestoreOptions['moved']>
+  ): Promise<void> {
+    const file = this.#folderFile()
+    const folders = new Map((await file.load()).map(folder => [folder.id, folder]))
+    for (const folder of backup.groupFolders ?? []) {
+      const own = shares.find(({ id }) => id === folder.share)?.path
+      const move = moved.find(({ from }) => below(from, folder.path) !== undefined)
+      const place = move ? join(move.to, ...(below(move.from, folder.path) ?? [])) : folder.path
+      const isInPlace = own === undefined || dirname(own) === (await this.#realPath(place))
+      if (isInPlace && existsSync(place))
+        folders.set(folder.id, { ...folder, path: await this.#realPath(place) })
+    }
+    await file.save([...folders.values()])
+  }
+
+  #folderFile(): GroupFolderFile {
+    return new GroupFolderFile(this.#in('group-folders.json'), this.#files)
   }
 
   async #replaceIdentity(key: Uint8Array): Promise<void> {

@@ -129,6 +129,8 @@ describe('a group folder', function () {
     const again = await joins(ben, { output: moved, yes: true })
     await save(again.own?.path, 'three.jpg')
     await holds(path, 'ben/one.jpg', 'ben/two.jpg', 'ben/three.jpg')
+    await eventually(() => ana.node.follows.list()[0]?.state === 'up-to-date')
+    assert.deepEqual((await folderOf(ana)).strays, [])
 
     await ben.node.unshare(again.own!.path)
     assert.equal((await folderOf(ben)).problem?.reason, 'own-subfolder-unshared')
@@ -211,6 +213,32 @@ describe('a group folder', function () {
     await assert.rejects(ben.node.groupFolders.move('Holiday'), { reason: 'own-subfolder-unshared' })
     await save((await joins(ben)).own?.path, 'two.jpg')
     await holds(path, 'ben/one.jpg', 'ben/two.jpg')
+  })
+
+  it('shares received files again after rejoining, and stays joined after a restore on another machine', async () => {
+    await using net = await SendNodes.create()
+    const { ana, member } = await family(net)
+    const ben = await member('ben')
+    const { path } = await ana.node.groupFolders.create('Holiday')
+    const { own, path: atBen } = await joins(ben)
+    const sent = await save(net.folder, 'sent.jpg')
+    await ana.node.share(sent, { to: [ben.peerId] })
+    const { link } = await eventually(() => ana.node.link(sent))
+    await Array.fromAsync(ben.node.get({ target: link, output: own!.path }, { signal }))
+    await ben.node.groupFolders.leave('Holiday')
+    const again = await joins(ben, { yes: true })
+    await eventually(() => ben.node.shares().find(({ id }) => id === again.own?.share)?.files === 1)
+
+    const [backup, to] = [join(net.folder, 'ben.key'), join(net.folder, 'copied')]
+    await ben.node.group.backup(backup)
+    await ben.stop()
+    await rename(dirname(atBen!), to)
+    const laptop = await net.start('laptop', [], { dial: true })
+    await laptop.node.group.restore(backup, { moved: [{ from: dirname(atBen!), to }] })
+    await laptop.node.connect(ana.node.status().addresses[0]!, { signal })
+    await save(to, 'Holiday/ben/new.jpg')
+    await holds(path, 'ben/sent.jpg', 'ben/new.jpg')
+    assert.equal((await folderOf(laptop)).own?.path, join(to, 'Holiday/ben'))
   })
 
   it('can have the longest name, as often as the limit allows', async () => {

@@ -78,7 +78,8 @@ function printJoined({ out }: Context, verb: string, folder: GroupFolder): void 
 async function leave({ client, out }: Context, id: string): Promise<number> {
   const folder = await (await client()).ask('POST /group/folders/:id/leave', { params: { id } })
   out.result(folder, () => `${safe(`left ${folder.name}; its files stay in ${folder.path}`)}\n`)
-  if (folder.own !== null) out.note('members keep the copies that they have of your files')
+  if (folder.own !== null)
+    out.warn('files that have not been fetched yet are no longer delivered; the others keep what they have')
   return EXIT.done
 }
 
@@ -94,8 +95,19 @@ async function move({ client, out, world }: Context, id: string, typed: string[]
 }
 
 async function list({ client, out }: Context): Promise<number> {
-  const { folders } = await (await client()).ask('GET /group/folders')
+  const node = await client()
+  const { folders } = await node.ask('GET /group/folders')
   out.result({ folders }, () => folders.map(folderText).join('\n'))
+  const handedIn = folders.filter(({ isInbox, own, problem }) => isInbox && own !== null && !problem)
+  const members = handedIn.length > 0 ? (await node.ask('GET /group/members')).members : []
+  const online = members.flatMap(({ devices }) => devices.filter(({ isOnline }) => isOnline))
+  for (const { name, creator } of handedIn)
+    if (!online.some(({ peerId }) => peerId === creator.peerId))
+      out.warn(
+        safe(
+          `${peerName(creator)} is offline; new files in ${name} are delivered only while you are both online`
+        )
+      )
   if (folders.length === 0)
     out.note('there are no group folders; a member creates one with: p2pnode group folder create NAME')
   return EXIT.done

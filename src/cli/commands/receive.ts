@@ -6,8 +6,9 @@ import { isLoopback } from '../../adapters/http/loopback.ts'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
-import type { ReceiveEvent } from '../../node/api/api.ts'
+import type { ReceiveEvent, Share } from '../../node/api/api.ts'
 import { listed } from '../../node/api/errors.ts'
+import { isInside } from '../../node/share/share-refusals.ts'
 import type { Context, Runner } from '../context.ts'
 import { typedPath } from '../input/paths.ts'
 import { t } from '../language/language.ts'
@@ -37,7 +38,7 @@ export function addReceiveCommand(program: Command, run: Runner): void {
   command
     .addHelpText(
       'after',
-      '\nFiles are saved in DIR, or in the downloads folder, and are not shared. Ctrl-C stops it.'
+      '\nFiles are saved in DIR, or in the downloads folder, and are not shared, unless DIR is in a share that includes received files. Ctrl-C stops it.'
     )
     .action(run(receive, { stream: true }))
 }
@@ -71,10 +72,11 @@ async function follow(
   const progress: Progress<Shown> =
     out.json || out.quiet ? SILENT : await openProgressOf<Shown>(world.stderr, progressText)
   const unfinished = new Set<string>()
+  const { shares } = await client.ask('GET /shares')
   try {
     for await (const event of client.events('POST /receives', { body })) {
       out.event(event)
-      if (event.type === 'ready') await showReady(context, event)
+      if (event.type === 'ready') await showReady(context, event, shares)
       else if (event.type === 'progress') {
         unfinished.add(event.name)
         const { name, size, bytes, paused } = event
@@ -107,11 +109,20 @@ async function follow(
   throw new CliError('not-running', 'the node stopped, so the upload page is closed')
 }
 
-async function showReady(context: Context, { url, folder }: Extract<ReceiveEvent, { type: 'ready' }>) {
+async function showReady(
+  context: Context,
+  { url, folder }: Extract<ReceiveEvent, { type: 'ready' }>,
+  shares: readonly Share[]
+) {
+  const isShared = shares.some(({ path, includeReceived }) => includeReceived && isInside(path, folder))
   await showAddress(context, url)
   if (isLoopback(new URL(url).hostname))
     context.out.warn(t`this node listens on no LAN address, so only this machine can open the page`)
-  context.out.note(t`files are saved in ${safe(folder)} and are not shared; press Ctrl-C to stop`)
+  context.out.note(
+    isShared
+      ? t`files are saved in ${safe(folder)}, whose share includes received files; press Ctrl-C to stop`
+      : t`files are saved in ${safe(folder)} and are not shared; press Ctrl-C to stop`
+  )
 }
 
 function progressText({ size, bytesDone, isPaused }: Shown): string {

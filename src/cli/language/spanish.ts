@@ -162,6 +162,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{} was not saved: {}': '{} no se guardó: {}',
   'this node listens on no LAN address, so only this machine can open the page':
     'este nodo no escucha en ninguna dirección de la red local, así que solo este equipo puede abrir la página',
+  'files are saved in {}, whose share includes received files; press Ctrl-C to stop':
+    'los archivos se guardan en {}, que comparte los archivos recibidos; pulsa Ctrl-C para terminar',
   'files are saved in {} and are not shared; press Ctrl-C to stop':
     'los archivos se guardan en {} y no se comparten; pulsa Ctrl-C para terminar',
   'it is not encrypted: anyone on this network can intercept it':

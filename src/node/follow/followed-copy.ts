@@ -143,6 +143,8 @@ export class FollowedCopy {
       skipped: rows('skipped').map(pathOf),
       renamed: renamedIn(copy, placed, MAX_LISTED).map(({ name, path }) => ({ name, path }))
     })
+    // In a group folder, `extra` is offered to the user as their own files.
+    const kept = this.#saved.groupFolder === undefined ? rows('kept') : []
     this.differences = {
       edited: rows('edited').map(pathOf),
       waiting: rows('waiting').map(row => ({
@@ -150,7 +152,7 @@ export class FollowedCopy {
         ...JSON.parse(row.note ?? '{"message":""}')
       })),
       unavailable: rows('unavailable').map(pathOf),
-      extra: [...[...this.#extra].sort().map(path => ({ path })), ...rows('kept')].map(pathOf)
+      extra: [...[...this.#extra].sort().map(path => ({ path })), ...kept].map(pathOf)
     }
   }
 

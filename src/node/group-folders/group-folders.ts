@@ -205,21 +205,28 @@ export class GroupFolders implements GroupFoldersApi {
       }
       // After a crash, the next attempt finds the same directory.
       await this.#store({ ...folder, isJoined: false, share: undefined })
-      await this.#shareOwn(folder, own)
+      await this.#shareOwn(folder, own, yes === true)
     }
     await this.#sync()
     return await this.#view(folderNamed(id, await this.#known()))
   }
 
   /** A failure leaves no share, and no empty directory. */
-  async #shareOwn(folder: SavedGroupFolder, own: string): Promise<void> {
+  async #shareOwn(folder: SavedGroupFolder, own: string, withPrivate: boolean): Promise<void> {
     const { shares, files, onError } = this.#ports
     const to = folder.isInbox ? [folder.creator] : 'all'
     let share: string | undefined
     try {
       await files.openFolder(own)
       // With `includeReceived`, this returns a share that the subfolder already has, if the audience is the same.
-      share = (await shares.share(own, { to, includeReceived: true, called: files.safeName(folder.name) })).id
+      share = (
+        await shares.share(own, {
+          to,
+          withPrivate,
+          includeReceived: true,
+          called: files.safeName(folder.name)
+        })
+      ).id
       await this.#store({ ...folder, share })
     } catch (error) {
       if (share !== undefined) await shares.unshare(share).catch(onError)
@@ -388,7 +395,12 @@ export class GroupFolders implements GroupFoldersApi {
 
   async #problemOf(folder: KnownFolder, own: string, share: string | null): Promise<Problem | undefined> {
     const { name, isInbox, creator, shares } = folder
-    const { roster, files } = this.#ports
+    const { roster, files, membership } = this.#ports
+    if (membership?.view().isRemoved)
+      return {
+        reason: 'removed-from-group',
+        message: 'this node was removed from the group, so nothing is sent or received'
+      }
     if (isInbox && roster().recordOf(creator) !== undefined && !shares.has(creator))
       return {
         reason: 'inbox-closed',

@@ -6,7 +6,7 @@ import type { Follow } from '../../node/api/api.ts'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { ask } from '../api/client.ts'
 import { groupFolders, isMember, refreshFolders } from '../api/folders.ts'
-import { folderChanges, follows, link, shares, shownName, status } from '../api/live.ts'
+import { devices, folderChanges, follows, link, shares, shownName, status } from '../api/live.ts'
 import { FollowProblems, stateText } from '../follow/followed.tsx'
 import { Trouble } from '../manage/loaded.tsx'
 import { Receive, UPLOAD_LINK_MS } from '../shares/receive.tsx'
@@ -123,7 +123,14 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
           )}
           {isJoined && opener('leave', w.leave, 'link')}
         </div>
-        {problem !== undefined && (
+        {isInbox &&
+          canAdd &&
+          !devices.value.some(({ peerId, isOnline }) => isOnline && peerId === creator.peerId) && (
+            <p class="trouble">
+              <bdi>{w.creatorOffline(shownName(creator))}</bdi>
+            </p>
+          )}
+        {problem !== undefined && isMember.value && (
           <div class="problem">
             <p class="trouble">
               <bdi>{w.problems[problem.reason ?? ''] ?? explainMessage(problem)}</bdi>

@@ -391,15 +391,18 @@ export const en = {
     moved: (n: number) => `${entries(n)} moved into your folder.`,
     /** By reason. */
     problems: {
-      'own-subfolder-unshared': 'Your folder is no longer shared, so the others get none of your new files.',
+      'own-subfolder-unshared':
+        'Your folder was moved or is no longer shared, so the others get none of your new files.',
       'inbox-closed': 'The creator has left this inbox, so nobody receives your files.'
     } as Readonly<Record<string, string>>,
+    creatorOffline: (name: string) =>
+      `${name} is offline. New files are delivered only while you are both online.`,
     shareAgain: 'Share it again',
     leave: 'Leave',
     leaveNamed: (name: string) => `Leave “${name}”?`,
     leaveNow: 'Leave the folder',
     leaveHelp: (path: string) =>
-      `You stop sharing and receiving. The others keep what they have, and all files stay in ${path}`,
+      `You stop sharing and receiving. Files that have not been fetched yet are not delivered. The others keep what they have, and all files stay in ${path}`,
     leaveInbox: 'The members can no longer hand in files.'
   },
 

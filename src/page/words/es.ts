@@ -394,15 +394,17 @@ export const es: Words = {
     moved: n => `${entries(n)} ${n === 1 ? 'movido' : 'movidos'} a tu carpeta.`,
     problems: {
       'own-subfolder-unshared':
-        'Tu carpeta ya no se comparte, así que los demás no reciben tus archivos nuevos.',
+        'Tu carpeta se ha movido o ya no se comparte, así que los demás no reciben tus archivos nuevos.',
       'inbox-closed': 'Quien creó este buzón lo ha dejado, así que nadie recibe tus archivos.'
     },
     shareAgain: 'Volver a compartirla',
     leave: 'Salir',
     leaveNamed: name => `¿Salir de «${name}»?`,
     leaveNow: 'Salir de la carpeta',
+    creatorOffline: name =>
+      `${name} no tiene conexión. Los archivos nuevos solo se entregan cuando ambos estáis en línea.`,
     leaveHelp: path =>
-      `Dejas de compartir y de recibir. Los demás conservan lo que tienen y todos los archivos se quedan en ${path}`,
+      `Dejas de compartir y de recibir. Los archivos que aún no se han descargado no se entregan. Los demás conservan lo que tienen y todos los archivos se quedan en ${path}`,
     leaveInbox: 'Los miembros ya no podrán entregar archivos.'
   },
 

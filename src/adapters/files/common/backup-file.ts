@@ -2,6 +2,7 @@
  * The file of `group backup`: JSON and its checksum, in the armour of a private key. Shares withhold that form under a name such as
  * `family.key`, and it survives a change of line endings.
  */
+
 import { createHash, randomBytes } from 'node:crypto'
 import { open, readFile, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
@@ -12,6 +13,7 @@ import { syncFolder } from '../../os/atomic-write.ts'
 import { renameFile } from '../../os/rename.ts'
 import { diskError, isMissing } from './disk-error.ts'
 import { bytes, SAVED_GROUP } from './group-file.ts'
+import { GROUP_FOLDER } from './group-folder-file.ts'
 
 const BEGIN = '-----BEGIN P2PNODE GROUP PRIVATE KEY-----'
 const END = '-----END P2PNODE GROUP PRIVATE KEY-----'
@@ -38,6 +40,7 @@ const BACKUP = z.object({
   privateFiles: z.array(z.looseObject({ inode: z.string(), born: z.string(), at: z.number() })),
   blocks: z.array(blockSchema.loose()),
   versionSeq: z.int().min(0),
+  groupFolders: z.array(GROUP_FOLDER.extend({ envelope: bytes })).optional(),
   putKeys: z.array(z.object({ copy: z.string().regex(/^\w[\w.-]*$/), key: bytes, name: z.string() }))
 })
 export type Backup = Omit<z.output<typeof BACKUP>, 'format'>

@@ -5,7 +5,7 @@ import * as z from 'zod'
 import type { SavedGroupFolder } from '../../../node/group-folders/folder-ports.ts'
 import { JsonList, type StateFileOptions } from './state-files.ts'
 
-const FOLDER = z.object({
+export const GROUP_FOLDER = z.object({
   id: z.string(),
   name: z.string(),
   isInbox: z.boolean(),
@@ -19,10 +19,10 @@ const FOLDER = z.object({
 })
 
 export class GroupFolderFile {
-  readonly #list: JsonList<z.infer<typeof FOLDER>>
+  readonly #list: JsonList<z.infer<typeof GROUP_FOLDER>>
 
   constructor(path: string, options: StateFileOptions) {
-    this.#list = new JsonList(path, { schema: FOLDER, keyOf: ({ id }) => id }, options)
+    this.#list = new JsonList(path, { schema: GROUP_FOLDER, keyOf: ({ id }) => id }, options)
   }
 
   /** @throws NodeError `disk` */
