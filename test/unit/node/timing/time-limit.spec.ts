@@ -4,6 +4,7 @@ import { setImmediate as turn, setTimeout as wait } from 'node:timers/promises'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { timeLimit } from '../../../../src/node/timing/time-limit.ts'
+import { eventually } from '../../../../src/testnet/eventually.ts'
 
 describe('a time limit', () => {
   it('aborts after its time, and says so', async () => {
@@ -46,8 +47,11 @@ describe('a time limit', () => {
     }
     const ended = Array.from({ length: 20 }, work)
     // A weak reference holds on to its target until the turn in which it was made has ended.
-    await turn()
-    collect()
-    assert.equal(ended.filter(signal => signal.deref() !== undefined).length, 0)
+    // One collection does not always free every object.
+    await eventually(async () => {
+      await turn()
+      collect()
+      assert.equal(ended.filter(signal => signal.deref() !== undefined).length, 0)
+    })
   })
 })
