@@ -81,8 +81,8 @@ export class VersionWatch {
         await peerChanges.after(seen, signal)
         continue
       }
-      // The author also holds a request while its folder is empty.
-      const mayWait: boolean = isCurrent || (this.obstacle === 'unavailable' && !this.#isAuthorBehind)
+      // The author also holds a request for the first version, as while its folder is empty.
+      const mayWait: boolean = isCurrent || (this.obstacle === 'unavailable' && this.latest === undefined)
       this.obstacle = await this.#ask(this.#saved.author, mayWait, signal).catch(error => {
         onError(error)
         return 'author-unreachable' as const
