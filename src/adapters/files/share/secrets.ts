@@ -26,7 +26,7 @@ const BY_NAME: ReadonlyArray<[RegExp, string]> = [
 
 /** Names that also others have: these files are opened. */
 const SUSPECT =
-  /\.(?:pem|key|crt|cer|der|p8|pk8|priv|asc|gpg|pgp|ovpn)$|^id_|wallet|^utc--|^[^.]*(?:key|secret|[rd]sa|ed25519|identity)[^.]*(?:\.txt)?$/
+  /\.(?:pem|key|crt|cer|der|p8|pk8|priv|asc|gpg|pgp|ovpn)$|^id_|wallet|^utc--|\.backup$|^[^.]*(?:key|secret|backup|[rd]sa|ed25519|identity)[^.]*(?:\.txt)?$/
 
 /** A key may come behind its certificates. */
 const MAX_LOOK_BYTES = 64 * 1024
@@ -53,18 +53,24 @@ const WALLET_TEXT = /"(?:ciphertext|seed_version)"/
  *
  * @param names - all that it has: a link to it may be called something else
  * @param isPaired - a file of the same name with `.pub` lies beside it, as `ssh-keygen` leaves it
+ * @param isOwnerOnly - only its owner can read it, as with a new key or group backup and its copies
  * @throws when it cannot be read
  */
 export async function secretIn(
   absolute: string,
   names: readonly string[],
-  isPaired: boolean
+  isPaired: boolean,
+  isOwnerOnly = false
 ): Promise<string | undefined> {
   const plain = names
     .flatMap(name => [name, name.replace(VARIANT, '')])
     .map(name => name.toLowerCase().replace(COPY_END, ''))
   for (const [pattern, kind] of BY_NAME) if (plain.some(name => pattern.test(name))) return kind
-  if (!isPaired && !plain.some(name => SUSPECT.test(name))) return undefined
+  const isSuspect =
+    isPaired ||
+    [...plain, ...names.map(name => name.toLowerCase())].some(name => SUSPECT.test(name)) ||
+    (isOwnerOnly && plain.some(name => !name.includes('.')))
+  if (!isSuspect) return undefined
   const bytes = await firstBytes(absolute)
   const text = bytes.toString('latin1')
   const hex = bytes.toString('hex', 0, 32)

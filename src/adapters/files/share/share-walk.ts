@@ -240,7 +240,7 @@ export class ShareWalk {
       const names = ways.map(way => basename(way.path))
       const secret = ways.some(way => holdsCredentials(way.path, false))
         ? 'a file of credentials'
-        : await secretIn(absolute, names, isPaired)
+        : await secretIn(absolute, names, isPaired, (stats.mode & 0o077n) === 0n)
       if (secret != null && !ways.some(way => way.rules.bringsBack(way.path)))
         return this.#withheld(path, secret)
     }

@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict'
 import { generateKeyPairSync } from 'node:crypto'
-import { rm, symlink } from 'node:fs/promises'
+import { rm, symlink, writeFile } from 'node:fs/promises'
 import { Scanner } from '../../../../src/adapters/files/index.ts'
 import { requires } from '../../../support/platform.ts'
 import { ShareFixture } from '../../share-fixture.ts'
@@ -118,5 +118,19 @@ describe('Secrets in a share', () => {
     )
     await net.folder.write('a/.p2pignore', '!id_rsa')
     await net.until(() => net.paths.includes('a/id_rsa'))
+  })
+})
+
+describe('A group backup in a share', () => {
+  it('is left out under a name without an extension, or one that says "backup"', async function () {
+    requires(this, 'POSIX file modes')
+    await using folder = await temporaryFolder()
+    const armour = '-----BEGIN P2PNODE GROUP PRIVATE KEY-----\ne30\n'
+    await writeFile(folder.join('family'), armour, { mode: 0o600 })
+    await writeFile(folder.join('Group backup.txt'), armour)
+    await writeFile(folder.join('family.backup'), armour)
+    await writeFile(folder.join('diary'), 'only text', { mode: 0o600 })
+    const { shared, told } = await look(folder)
+    assert.deepEqual([shared, told.length], [['diary'], 3])
   })
 })
