@@ -100,3 +100,12 @@ describe('A data folder', () => {
     assert.match(fault.message, /No locks available; choose one on a disk of this machine with --data/)
   })
 })
+
+describe('The format number of a data folder', () => {
+  it('is not taken for absent when it cannot be read', async () => {
+    await using folder = await temporaryFolder()
+    await mkdir(folder.join('format.json'))
+    await assert.rejects(openDataFolder(folder.path), /cannot be used: .*format\.json/)
+    assert.deepEqual(await readdir(folder.path), ['format.json'])
+  })
+})

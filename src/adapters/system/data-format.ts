@@ -12,11 +12,15 @@ export const DATA_FORMAT = 4
 
 /**
  * @returns whether the current number is stored. Releases up to 0.2.0 stored none.
- * @throws NodeError `conflict` for a newer format
+ * @throws NodeError `conflict` for a newer format; `disk` if the number cannot be read
  */
 export async function checkFormat(folder: string): Promise<boolean> {
-  // If the folder cannot be read, opening it reports why.
-  const text = await readFile(inData(folder, 'format.json'), 'utf8').catch(() => '')
+  const path = inData(folder, 'format.json')
+  const text = await readFile(path, 'utf8').catch((cause: NodeJS.ErrnoException) => {
+    if (cause.code === 'ENOENT' || cause.code === 'ENOTDIR') return ''
+    const message = `the data folder ${folder} cannot be used: cannot read ${path}: ${cause.message}`
+    throw new NodeError({ code: 'disk', message }, { cause })
+  })
   const format = Number(/"format"\s*:\s*(\d+)/.exec(text)?.[1] ?? 0)
   if (format <= DATA_FORMAT) return format === DATA_FORMAT
   const message =
