@@ -102,11 +102,13 @@ export async function runCli(prefix: readonly string[], args: readonly string[])
 
 function argumentsOf({ index, folder, node, prefix = [] }: ProcessOptions): string[] {
   const parsed = parseOptions({ ...node, data: join(folder, 'data'), downloads: join(folder, 'downloads') })
+  const isDefault = parsed.listen === undefined && prefix.length > 0
   return startArguments({
     ...parsed,
     name: node.name ?? `node${index}`,
     api: { host: '127.0.0.1', port: 0, explicit: true },
-    listen: parsed.listen ?? (prefix.length > 0 ? undefined : ['/ip4/127.0.0.1/tcp/0'])
+    // No flag expresses an empty list, and without a flag the node listens on all interfaces.
+    listen: parsed.listen?.length ? parsed.listen : isDefault ? undefined : ['/ip4/127.0.0.1/tcp/0']
   })
 }
 

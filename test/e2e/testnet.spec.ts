@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { readApiFile } from '../../src/adapters/http/api-file.ts'
 import { openClient } from '../../src/client/client.ts'
-import { eventually, ProgramRun, runCli } from '../../src/testnet/index.ts'
+import { eventually, ProgramRun, runCli, Testnet } from '../../src/testnet/index.ts'
 import { perTest } from '../support/per-test.ts'
 import { requires } from '../support/platform.ts'
 
@@ -75,5 +75,13 @@ describe('p2pnode testnet', () => {
       assert.equal(code, 2)
       assert.match(stderr, limit)
     }
+  })
+})
+
+describe('a test node in its own process', () => {
+  it('listens only on loopback if its list of addresses is empty', async () => {
+    await using net = await Testnet.start({ nodes: 1, isolation: 'process', node: { listen: [] } })
+    for (const address of (await net.node(0).status()).addresses)
+      assert.match(address, /^\/ip4\/127\.0\.0\.1\//)
   })
 })
