@@ -120,7 +120,7 @@ export class GroupFolderFiles {
     })
   }
 
-  /** Members with the same name are told apart by the names of their subfolders. */
+  /** Uses the subfolder's name when two members have the same name. */
   #subfoldersOf({ own, members }: GroupFolder): Subfolder[] {
     const { peerId, name } = this.#ports.self
     const all = [{ peerId, nickname: name, path: own?.path ?? null }, ...members]

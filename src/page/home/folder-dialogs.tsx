@@ -54,7 +54,7 @@ export function CreateFolder({ onClose }: { onClose(): void }) {
 
 interface JoinFolderProps {
   folder: GroupFolder
-  /** Who receives what this device adds. */
+  /** The audience of this device's files. */
   audience: string
   onClose(): void
 }

@@ -45,7 +45,7 @@ function withEvent(now: Receiving, event: EventOf<'POST /receives'>): Receiving 
 
 interface ReceiveProps {
   title?: string
-  /** Who will get the files, if they are shared. */
+  /** The audience of the uploads, if they are shared. */
   audience?: string
   request?: ReceiveRequest
   onClose(): void
