@@ -103,6 +103,8 @@ export class DhtNode implements AsyncDisposable {
 
   /** @throws NodeError `unreachable` when both routers use random ports; otherwise the library's error */
   async connect(key: DhtKey, signal: AbortSignal): Promise<DhtStream> {
+    // A node that finds itself reachable in the middle of a punch makes the peer abort it, and the stream opens but stays silent.
+    await abortable(this.#dht.fullyBootstrapped(), signal)
     let isCompatible = false
     const holepunch = (): boolean => {
       isCompatible = true
