@@ -10,9 +10,9 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { eventually, Lan, type ProcessNode } from '../src/testnet/index.ts'
-import { startSyncthing } from './follow/syncthing.ts'
 import { counter, linkOf, printTable, runOn, scratch, startNodes, timed } from './lines/lab.ts'
 import { machine } from './machine.ts'
+import { startSyncthing } from './syncthing.ts'
 import { median } from './transfer/peers.ts'
 
 const FOLDERS = 100
@@ -21,7 +21,8 @@ const FILE_BYTES = 4_000
 const SETTLE_MS = 8_000
 const QUIET_BYTES = 20_000
 
-type Start = typeof startSyncthing
+/** Resolves when the author is ready. @returns a function that starts the followers, and gives their folders */
+type Start = (...args: Parameters<typeof startSyncthing>) => Promise<() => Promise<string[]>>
 /** Changes the folder, and returns a test of whether a copy has that change. */
 type Change = (folder: string) => (copy: string) => boolean
 
@@ -59,7 +60,7 @@ export async function main(args: string[]): Promise<void> {
   const starts: Record<string, Start> = {
     p2pnode: startP2pnode(false),
     restricted: startP2pnode(true),
-    syncthing: startSyncthing
+    syncthing: async (...args) => (await startSyncthing(...args)).startOthers
   }
   console.log(`${machine()}\nChanges: median (longest) time, and the largest traffic per follower.\n`)
   const row = printTable(['program', 'first sync', 'next change', ...Object.keys(CHANGES)])

@@ -3,7 +3,8 @@
  * nftables, curl, rsync and python3-libtorrent; without the kernel's netem also vde-switch and vde-wirefilter.
  *
  *   npm run bench -- lines [--scenario slow,outage,crowd,changes] [--kbit 128,1000,50000] [--rtt 40,300] [--seconds 90]
- *                          [--paths curl,tcp,punched,dht,webrtc,relay] [--content file,photos,send] [--downloaders 10] [--runs 3]
+ *                          [--paths curl,tcp,punched,dht,webrtc,relay] [--content file,photos,send] [--downloaders 10,20] [--runs 3]
+ *                          [--against CHECKOUT] [--only p2pnode,libtorrent]
  */
 import { parseArgs } from 'node:util'
 import { whyNoDelay } from '../src/testnet/index.ts'
@@ -23,7 +24,9 @@ export async function main(args: string[]): Promise<void> {
       paths: { type: 'string', default: 'curl,tcp,punched,dht,webrtc,relay' },
       content: { type: 'string', default: 'file,photos,send' },
       downloaders: { type: 'string', default: '10' },
-      runs: { type: 'string', default: '3' }
+      runs: { type: 'string', default: '3' },
+      against: { type: 'string' },
+      only: { type: 'string' }
     }
   })
   const why = await whyNoDelay()
@@ -33,7 +36,14 @@ export async function main(args: string[]): Promise<void> {
   const scenarios: Record<string, () => Promise<void>> = {
     slow: () => slow(numbers(values.kbit), numbers(values.rtt), paths, Number(values.seconds)),
     outage: () => outage(paths),
-    crowd: () => crowd(values.content.split(','), Number(values.downloaders), Number(values.runs)),
+    crowd: () =>
+      crowd({
+        contents: values.content.split(','),
+        sizes: numbers(values.downloaders),
+        runs: Number(values.runs),
+        against: values.against,
+        only: values.only?.split(',')
+      }),
     changes
   }
   console.log(machine())

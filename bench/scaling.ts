@@ -7,7 +7,8 @@ import { join } from 'node:path'
 import { openClient } from '../src/client/client.ts'
 import { eventually, type ProcessNode, Testnet } from '../src/testnet/index.ts'
 import { machine } from './machine.ts'
-import { hashedCid, Meter, whyNoMeter } from './transfer/nodes.ts'
+import { Meter, whyNoMeter } from './meter.ts'
+import { hashedCid } from './transfer/nodes.ts'
 
 interface Setting {
   from: ProcessNode

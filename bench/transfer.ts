@@ -3,7 +3,7 @@
  * alternate and medians are printed.
  *
  *   npm run bench -- transfer [--scenario single,native,sources,small,many,sparse,lossy,group] [--size MIB] [--runs 5]
- *                             [--window MIB] [--only ours,stock,bare]
+ *                             [--window MIB] [--only ours,stock,bare] [--against CHECKOUT]
  */
 
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -31,7 +31,8 @@ export async function main(args: string[]): Promise<void> {
       size: { type: 'string' },
       runs: { type: 'string', default: '5' },
       window: { type: 'string', default: '2' },
-      only: { type: 'string' }
+      only: { type: 'string' },
+      against: { type: 'string' }
     }
   })
   console.log(machine())
@@ -46,7 +47,8 @@ export async function main(args: string[]): Promise<void> {
         sizeMiB: values.size === undefined ? undefined : Number(values.size),
         runs: Number(values.runs),
         window: values.window,
-        only: values.only?.split(',')
+        only: values.only?.split(','),
+        against: values.against
       })
     } finally {
       await rm(folder, { recursive: true, force: true, maxRetries: 5 })

@@ -5,8 +5,12 @@ import { once } from 'node:events'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
+import { abortable } from '../../src/base/abort.ts'
 import { type Lan, type LanHost, type ProcessNode, ProgramRun } from '../../src/testnet/index.ts'
 import { writeNoise } from '../../test/support/noise-file.ts'
+import { type Cost, Meter } from '../meter.ts'
+import { programs } from '../programs.ts'
+import { interleaved, median } from '../transfer/peers.ts'
 import {
   counter,
   linkOf,
@@ -27,53 +31,75 @@ const IDEAL_S = BYTES / ((UPLINK_KBIT * 1_000 * PAYLOAD) / 8)
 const CONTENTS: Record<string, number> = { file: 1, photos: 200, 'large-photos': 12, send: 1 }
 const SCRIPT = join(import.meta.dirname, 'crowd.py')
 
-/** Prepares a crowd. @returns what starts all downloads; each resolves with the path of its result */
-type Crowd = (
-  lan: Lan,
-  path: string,
-  folder: string,
-  stack: AsyncDisposableStack
-) => Promise<() => Array<Promise<string>>>
+/** A crowd that has not finished by then counts as failed. */
+const GIVE_UP_MS = 400_000
 
-export async function crowd(contents: string[], downloaders: number, runs: number): Promise<void> {
+interface Prepared {
+  /** Of the downloaders. */
+  pids: number[]
+  /** Starts all downloads; each resolves with the path of its result. */
+  start(): Array<Promise<string>>
+}
+
+type Crowd = (lan: Lan, path: string, folder: string, stack: AsyncDisposableStack) => Promise<Prepared>
+
+/** The cost is that of the median downloader. */
+interface Result extends Cost {
+  ratio: number
+  copies: number
+  failed: number
+}
+
+export interface CrowdOptions {
+  contents: string[]
+  /** Numbers of downloaders. */
+  sizes: number[]
+  runs: number
+  against: string | undefined
+  only: string[] | undefined
+}
+
+export async function crowd({ contents, sizes, runs, against, only }: CrowdOptions): Promise<void> {
   const row = printTable([
-    `${downloaders} downloaders`,
+    'downloaders',
+    'content',
     'program',
     'last one, times the ideal: median',
     'all runs',
+    'CPU of a downloader, s',
+    'peak memory, MiB',
     'copies from the source',
     'failed'
   ])
-  for (const content of contents) {
-    const programs: Record<string, Crowd> =
-      content === 'send' ? { p2pnode: sending } : { p2pnode: sharing, libtorrent }
-    const results = new Map(
-      Object.keys(programs).map(name => [name, [] as Array<Awaited<ReturnType<typeof measure>>>])
-    )
-    // Every receiver of a send gets its own copy from the sender, so more runs would tell nothing new.
-    for (let run = 0; run < (content === 'send' ? 1 : runs); run++)
-      for (const [name, program] of Object.entries(programs))
-        results.get(name)?.push(await measure(program, CONTENTS[content] ?? 1, downloaders))
-    for (const [name, all] of results) {
-      const median = all.toSorted((a, b) => a.ratio - b.ratio)[Math.floor(all.length / 2)]
-      const failed = all.reduce((sum, each) => sum + each.failed, 0)
-      row(
-        content,
-        name,
-        median?.ratio.toFixed(2) ?? '',
-        all.map(({ ratio }) => ratio.toFixed(2)).join(', '),
-        median?.copies.toFixed(1) ?? '',
-        failed
+  const sharers = new Map([...programs(against)].map(([name, program]) => [name, sharing(program)]))
+  sharers.set('libtorrent', libtorrent)
+  for (const size of sizes)
+    for (const content of contents) {
+      const crowds = content === 'send' ? new Map([['p2pnode', sending]]) : sharers
+      const names = [...crowds.keys()].filter(name => only?.includes(name) ?? true)
+      // Every receiver of a send gets its own copy from the sender, so more runs would tell nothing new.
+      const results = await interleaved(names, content === 'send' ? 1 : runs, name =>
+        measure(crowds.get(name) as Crowd, CONTENTS[content] ?? 1, size)
       )
+      for (const [name, all] of results) {
+        const middle = (key: keyof Result, digits: number): string =>
+          median(all.map(each => each[key])).toFixed(digits)
+        row(
+          size,
+          content,
+          name,
+          middle('ratio', 2),
+          all.map(({ ratio }) => ratio.toFixed(2)).join(', '),
+          middle('cpuSeconds', 2),
+          middle('peakMiB', 0),
+          middle('copies', 1),
+          all.reduce((sum, each) => sum + each.failed, 0)
+        )
+      }
     }
-  }
 }
 
-async function measure(
-  program: Crowd,
-  files: number,
-  downloaders: number
-): Promise<{ ratio: number; copies: number; failed: number }> {
+async function measure(program: Crowd, files: number, downloaders: number): Promise<Result> {
   await using stack = new AsyncDisposableStack()
   const folder = stack.use(await scratch()).path
   const lan = stack.use(await shapedLan(1 + downloaders))
@@ -84,30 +110,46 @@ async function measure(
     await mkdir(path)
     for (let i = 0; i < files; i++) await writeNoise(join(path, `img${i}.jpg`), BYTES / files, i)
   }
-  const start = await program(lan, path, folder, stack)
+  const { pids, start } = await program(lan, path, folder, stack)
   await wait(3_000)
   const before = await counter(source, 'tx')
+  const meters = await Promise.all(pids.map(pid => Meter.start({ pid })))
   let outcomes: Array<PromiseSettledResult<string>> = []
   const seconds = await timed(async () => {
-    outcomes = await Promise.allSettled(start())
+    const limit = AbortSignal.timeout(GIVE_UP_MS)
+    outcomes = await Promise.allSettled(start().map(download => abortable(download, limit)))
   })
+  const costs = await Promise.all(meters.map(meter => meter.read()))
   const copies = (((await counter(source, 'tx')) - before) * PAYLOAD) / BYTES
   for (const outcome of outcomes)
     if (outcome.status === 'fulfilled') await runOn(source, 'diff', '-r', '-x', '.*', path, outcome.value)
     else console.error(String(outcome.reason))
   return {
     ratio: seconds / IDEAL_S,
+    cpuSeconds: median(costs.map(({ cpuSeconds }) => cpuSeconds)),
+    peakMiB: median(costs.map(({ peakMiB }) => peakMiB)),
     copies,
     failed: outcomes.filter(({ status }) => status === 'rejected').length
   }
 }
 
-const sharing: Crowd = async (lan, path, folder, stack) => {
-  const [source, ...others] = (await startNodes(lan, folder, stack)) as [ProcessNode, ...ProcessNode[]]
-  await source.share(path)
-  const target = await linkOf(source, path)
-  return () => others.map(async node => (await node.get({ target })).path)
+function getting(nodes: ProcessNode[], target: string): Prepared {
+  return {
+    pids: nodes.map(({ pid }) => pid),
+    start: () => nodes.map(async node => (await node.get({ target })).path)
+  }
 }
+
+const sharing =
+  (program: string): Crowd =>
+  async (lan, path, folder, stack) => {
+    const [source, ...others] = (await startNodes(lan, folder, stack, program)) as [
+      ProcessNode,
+      ...ProcessNode[]
+    ]
+    await source.share(path)
+    return getting(others, await linkOf(source, path))
+  }
 
 const sending: Crowd = async (lan, path, folder, stack) => {
   const [source, ...others] = (await startNodes(lan, folder, stack)) as [ProcessNode, ...ProcessNode[]]
@@ -116,7 +158,7 @@ const sending: Crowd = async (lan, path, folder, stack) => {
     new ProgramRun(words, { prefix: ['ip', 'netns', 'exec', (lan.hosts[0] as LanHost).namespace] })
   )
   const { code } = await send.line<{ code: string }>(({ type }) => type === 'code', 30_000)
-  return () => others.map(async node => (await node.get({ target: code })).path)
+  return getting(others, code)
 }
 
 const libtorrent: Crowd = async ({ hosts }, path, folder, stack) => {
@@ -134,10 +176,13 @@ const libtorrent: Crowd = async ({ hosts }, path, folder, stack) => {
       return { child: await start(host, 'get', target, torrent, ...peers), result: join(target, 'content') }
     })
   )
-  return () =>
-    members.map(async ({ child, result }) => {
-      child.stdin.write('\n')
-      await once(child.stdout, 'data')
-      return result
-    })
+  return {
+    pids: members.map(({ child }) => child.pid as number),
+    start: () =>
+      members.map(async ({ child, result }) => {
+        child.stdin.write('\n')
+        await once(child.stdout, 'data')
+        return result
+      })
+  }
 }

@@ -63,14 +63,21 @@ export async function shapedLan(hosts: number): Promise<Lan> {
 export async function startNodes(
   lan: Lan,
   folder: string,
-  stack: AsyncDisposableStack
+  stack: AsyncDisposableStack,
+  program?: string
 ): Promise<ProcessNode[]> {
   const nodes = await Promise.all(
     lan.hosts.map(async ({ namespace }, index) => {
       const own = join(folder, `node${index}`)
       await mkdir(own)
       return stack.use(
-        await startProcessNode({ index, folder: own, prefix: ['ip', 'netns', 'exec', namespace], node: {} })
+        await startProcessNode({
+          index,
+          folder: own,
+          prefix: ['ip', 'netns', 'exec', namespace],
+          program,
+          node: {}
+        })
       )
     })
   )

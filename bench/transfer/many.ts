@@ -3,7 +3,8 @@
  */
 import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { hashedCid, Meter, quietNode, whyNoMeter } from './nodes.ts'
+import { Meter, whyNoMeter } from '../meter.ts'
+import { hashedCid, quietNode } from './nodes.ts'
 import { noiseFile } from './noise.ts'
 import type { Scenario } from './scenario.ts'
 

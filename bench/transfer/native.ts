@@ -8,8 +8,10 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { ProcessNode } from '../../src/testnet/index.ts'
 import { sha256Of } from '../../test/support/noise-file.ts'
+import { Meter } from '../meter.ts'
+import { programs } from '../programs.ts'
 import { startRivals } from './native-rivals.ts'
-import { hashedCid, knows, Meter, quietNode, typedGet } from './nodes.ts'
+import { hashedCid, knows, quietNode, typedGet } from './nodes.ts'
 import { type NoiseFile, noiseFile } from './noise.ts'
 import { interleaved, LOOPBACK, median, transferBetween } from './peers.ts'
 import type { Scenario } from './scenario.ts'
@@ -17,16 +19,16 @@ import type { Scenario } from './scenario.ts'
 /** Fetches the file into a folder. @returns seconds */
 type Way = (target: string) => Promise<number>
 
-export const native: Scenario = async ({ folder, sizeMiB = 1024, runs, window, only }) => {
+export const native: Scenario = async ({ folder, sizeMiB = 1024, runs, window, only, against }) => {
   const file = await noiseFile(join(folder, 'source'), sizeMiB)
   await using stack = new AsyncDisposableStack()
-  const one = await Swarm.start(join(folder, 'one'), file, 1, stack)
-  const four = await Swarm.start(join(folder, 'four'), file, 4, stack)
-  const ways = new Map<string, Way>([
-    ['ours', target => one.get(target)],
-    ['four', target => four.get(target)],
-    ['bare', async () => (await transferBetween(LOOPBACK, 'bare', file, { window, folder })).seconds]
-  ])
+  const swarms = new Map<string, Swarm>()
+  for (const [name, program] of programs(against))
+    swarms.set(name, await Swarm.start(join(folder, name), file, 1, stack, program))
+  if (only?.includes('four') ?? true)
+    swarms.set('four', await Swarm.start(join(folder, 'four'), file, 4, stack))
+  const ways = new Map<string, Way>([...swarms].map(([name, swarm]) => [name, target => swarm.get(target)]))
+  ways.set('bare', async () => (await transferBetween(LOOPBACK, 'bare', file, { window, folder })).seconds)
   for (const [name, rival] of await startRivals(file, folder, stack)) ways.set(name, rival.get)
   const names = [...ways.keys()].filter(name => only?.includes(name) ?? true)
   const samples = await interleaved(names, runs, async name => {
@@ -37,13 +39,13 @@ export const native: Scenario = async ({ folder, sizeMiB = 1024, runs, window, o
     await rm(target, { recursive: true })
     return seconds
   })
-  const ours = median(samples.get('ours') ?? [])
+  const ours = median(samples.get('p2pnode') ?? [])
   for (const [way, list] of samples) {
     const seconds = median(list)
     const runsText = list.map(each => each.toFixed(2)).join(' ')
     console.log(`${way}: ${seconds.toFixed(2)} s, ratio ${(seconds / ours).toFixed(2)} (runs: ${runsText})`)
   }
-  console.log(`ours: ${one.costs()}\nfour: ${four.costs()}`)
+  for (const [name, swarm] of swarms) console.log(`${name}: ${swarm.costs()}`)
 }
 
 /** Some nodes that share the file, and one that fetches it. */
@@ -64,14 +66,15 @@ class Swarm {
     folder: string,
     file: NoiseFile,
     count: number,
-    stack: AsyncDisposableStack
+    stack: AsyncDisposableStack,
+    program?: string
   ): Promise<Swarm> {
     const seeds: ProcessNode[] = []
     for (let i = 0; i < count; i++)
-      seeds.push(stack.use(await quietNode(folder, `seed${i}`, { shares: [file.path] })))
+      seeds.push(stack.use(await quietNode(folder, `seed${i}`, { shares: [file.path], program })))
     const [cid = ''] = await Promise.all(seeds.map(hashedCid))
     const getter = stack.use(
-      await quietNode(folder, 'getter', { bootstrap: seeds.map(({ address }) => address) })
+      await quietNode(folder, 'getter', { bootstrap: seeds.map(({ address }) => address), program })
     )
     await knows(getter, count)
     return new Swarm(getter, seeds, { ...file, cid })

@@ -11,6 +11,8 @@ export interface ScenarioOptions {
   window: string
   /** Of the ways that a scenario compares. */
   only?: readonly string[] | undefined
+  /** Another checkout to compare with. */
+  against?: string | undefined
 }
 
 export type Scenario = (options: ScenarioOptions) => Promise<void>

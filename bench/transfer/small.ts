@@ -5,8 +5,11 @@ import { execFile } from 'node:child_process'
 import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { printTable, timed } from '../lines/lab.ts'
+import { type Cost, Meter, whyNoMeter } from '../meter.ts'
+import { programs } from '../programs.ts'
 import { hasLibtorrent, startTorrent } from './native-rivals.ts'
-import { hashedCid, Meter, quietNode, typedGet, whyNoMeter } from './nodes.ts'
+import { hashedCid, quietNode, typedGet } from './nodes.ts'
 import { noiseFolder } from './noise.ts'
 import { interleaved, median } from './peers.ts'
 import type { Scenario } from './scenario.ts'
@@ -15,48 +18,86 @@ const run = promisify(execFile)
 const COUNTS = [1_000, 10_000]
 const FILE_BYTES = 4 * 1024
 
-export const small: Scenario = async ({ folder, runs, only }) => {
+interface Sample {
+  seconds: number
+  getter?: Cost
+  seed?: Cost
+}
+
+/** Copies the folder to `output`. */
+type Way = (output: string) => Promise<Sample>
+
+export const small: Scenario = async ({ folder, runs, only, against }) => {
   const whyNot = whyNoMeter()
   if (whyNot !== undefined) {
     console.log(`skipped: ${whyNot}`)
     return
   }
-  for (const count of only?.map(Number) ?? COUNTS) await measure(join(folder, `${count}`), count, runs)
+  for (const count of only?.map(Number) ?? COUNTS)
+    await measure(join(folder, `${count}`), count, runs, against)
 }
 
-async function measure(folder: string, count: number, runs: number): Promise<void> {
+async function measure(folder: string, count: number, runs: number, against?: string): Promise<void> {
   const source = join(folder, 'tree')
   await mkdir(folder)
   await noiseFolder(source, count, FILE_BYTES)
-  await using seed = await quietNode(folder, 'seed', { shares: [source] })
-  const target = `p2p:${await hashedCid(seed)}?p=${encodeURIComponent(seed.address)}`
-  await using getter = await quietNode(folder, 'getter', { bootstrap: [seed.address] })
-  const cpu: Record<'getter' | 'seeder', number[]> = { getter: [], seeder: [] }
-  let number = 0
-  await using torrent = (await hasLibtorrent()) ? await startTorrent({ path: source }) : undefined
-  const samples = await interleaved(['get', 'copy', ...(torrent ? ['libtorrent'] : [])], runs, async way => {
-    const output = join(folder, `got${number++}`)
-    if (way === 'libtorrent' && torrent) return await torrent.get(output)
-    const meters = { getter: await Meter.start(getter), seeder: await Meter.start(seed) }
-    const start = performance.now()
-    if (way === 'get') await typedGet(getter, target, output)
-    else {
+  await using stack = new AsyncDisposableStack()
+  const ways = new Map<string, Way>()
+  for (const [name, program] of programs(against))
+    ways.set(name, await startPair(join(folder, name), source, program, stack))
+  ways.set('copy', async output => ({
+    seconds: await timed(async () => {
       await run('cp', ['-r', source, output])
       await run('sync', ['-f', output])
-    }
-    const seconds = (performance.now() - start) / 1000
-    if (way === 'get')
-      for (const who of ['getter', 'seeder'] as const) cpu[who].push((await meters[who].read()).cpuSeconds)
+    })
+  }))
+  if (await hasLibtorrent()) {
+    const torrent = stack.use(await startTorrent({ path: source }))
+    ways.set('libtorrent', async output => ({ seconds: await torrent.get(output) }))
+  }
+  let number = 0
+  const samples = await interleaved([...ways.keys()], runs, async name => {
+    const output = join(folder, `got${number++}`)
+    const sample = await (ways.get(name) as Way)(output)
     await rm(output, { recursive: true })
-    return seconds
+    return sample
   })
-  const [got, copied] = [median(samples.get('get') ?? []), median(samples.get('copy') ?? [])]
-  console.log(
-    `${count} files: ${(got - copied).toFixed(2)} s more than a copy; ${((got / count) * 1000).toFixed(2)} ms each; ` +
-      `CPU s: getter ${median(cpu.getter).toFixed(2)}, seeder ${median(cpu.seeder).toFixed(2)}`
-  )
-  for (const [way, seconds] of samples)
-    console.log(
-      `${way}: ${median(seconds).toFixed(2)} s (runs: ${seconds.map(each => each.toFixed(2)).join(' ')})`
+  const row = printTable([
+    `${count} files`,
+    'median, s',
+    'all runs',
+    'CPU, s: getter',
+    'source',
+    'peak memory of the getter, MiB'
+  ])
+  for (const [name, all] of samples) {
+    const middle = (of: (sample: Sample) => number | undefined, digits = 2): string => {
+      const values = all.flatMap(sample => of(sample) ?? [])
+      return values.length === 0 ? '' : median(values).toFixed(digits)
+    }
+    row(
+      name,
+      middle(({ seconds }) => seconds),
+      all.map(({ seconds }) => seconds.toFixed(2)).join(', '),
+      middle(({ getter }) => getter?.cpuSeconds),
+      middle(({ seed }) => seed?.cpuSeconds),
+      middle(({ getter }) => getter?.peakMiB, 0)
     )
+  }
+}
+
+async function startPair(
+  folder: string,
+  source: string,
+  program: string,
+  stack: AsyncDisposableStack
+): Promise<Way> {
+  const seed = stack.use(await quietNode(folder, 'seed', { shares: [source], program }))
+  const target = `p2p:${await hashedCid(seed)}?p=${encodeURIComponent(seed.address)}`
+  const getter = stack.use(await quietNode(folder, 'getter', { bootstrap: [seed.address], program }))
+  return async output => {
+    const meters = { getter: await Meter.start(getter), seed: await Meter.start(seed) }
+    const seconds = await timed(() => typedGet(getter, target, output))
+    return { seconds, getter: await meters.getter.read(), seed: await meters.seed.read() }
+  }
 }

@@ -3,8 +3,9 @@
  */
 import { mkdir, open, rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { Meter, whyNoMeter } from '../meter.ts'
 import { peaks } from './many.ts'
-import { hashedCid, Meter, quietNode, whyNoMeter } from './nodes.ts'
+import { hashedCid, quietNode } from './nodes.ts'
 import { MIB } from './noise.ts'
 import type { Scenario } from './scenario.ts'
 

@@ -14,7 +14,7 @@ import { parseOptions } from '../daemon/library-options.ts'
 import { SETTING_ROWS } from '../daemon/settings.ts'
 import { startArguments, startVariables } from '../daemon/start-arguments.ts'
 import type { StartOptions } from './memory-node.ts'
-import { type Printed, ProgramRun } from './program-run.ts'
+import { type Printed, ProgramRun, type RunOptions } from './program-run.ts'
 import { collectGet, collectSearch, lastOf, type TestApi, type TestNode } from './test-node.ts'
 
 /** From spawn to `ready`. Generous: a busy machine starts twenty at once. */
@@ -27,7 +27,7 @@ const WITHOUT_SETTINGS: Record<string, undefined> = Object.fromEntries(
   )
 )
 
-export interface ProcessOptions extends StartOptions {
+export interface ProcessOptions extends StartOptions, Pick<RunOptions, 'program'> {
   /** Put before the command: `ip netns exec NAME`. The node then listens where it does by default. */
   prefix?: readonly string[]
   /** Ends the start early, and kills the process. */
@@ -54,13 +54,14 @@ export interface CliOutcome {
 }
 
 export async function startProcessNode(options: ProcessOptions): Promise<ProcessNode> {
-  const { index, folder, prefix = [] } = options
+  const { index, folder, prefix = [], program } = options
   const data = join(folder, 'data')
   await using starting = new AsyncDisposableStack()
   const args = ['start', '--json', ...argumentsOf(options)]
   const run = starting.use(
     new ProgramRun(args, {
       prefix,
+      program,
       env: { ...WITHOUT_SETTINGS, ...startVariables({ join: options.node.join }) }
     })
   )
@@ -81,7 +82,7 @@ export async function startProcessNode(options: ProcessOptions): Promise<Process
     api: ready.api,
     data,
     run,
-    cli: (...args) => runCli(prefix, [...args, ...ofNode]),
+    cli: (...args) => runCli(prefix, [...args, ...ofNode], program),
     stop: async () => {
       // On Windows every signal is a hard kill.
       if (process.platform === 'win32') await runCli(prefix, ['stop', '--data', data])
@@ -93,8 +94,12 @@ export async function startProcessNode(options: ProcessOptions): Promise<Process
 }
 
 /** Runs the CLI to its end. */
-export async function runCli(prefix: readonly string[], args: readonly string[]): Promise<CliOutcome> {
-  await using run = new ProgramRun(args, { prefix })
+export async function runCli(
+  prefix: readonly string[],
+  args: readonly string[],
+  program?: string
+): Promise<CliOutcome> {
+  await using run = new ProgramRun(args, { prefix, program })
   const { code } = await run.ended
   const objects = run.lines.filter(line => line.startsWith('{')).map(line => JSON.parse(line) as Printed)
   return { code: code ?? -1, objects, stderr: run.stderr }

@@ -16,6 +16,8 @@ export interface RunOptions {
   /** Beyond the environment of this process; undefined takes a variable out. */
   env?: Readonly<Record<string, string | undefined>>
   cwd?: string
+  /** The `bin/p2pnode` of another installation, such as an older release. */
+  program?: string | undefined
 }
 
 export interface Ending {
@@ -31,16 +33,21 @@ export class ProgramRun implements AsyncDisposable {
   readonly lines: string[] = []
   /** Resolves when the process has ended and all that it printed is here; rejects when it cannot be started. */
   readonly ended: Promise<Ending>
+  readonly program: string
   readonly #child: ChildProcess
   readonly #stderr: Buffer[] = []
   #rest = ''
   #isOver = false
   #news = Promise.withResolvers<void>()
 
-  constructor(args: readonly string[], { prefix = [], env = {}, cwd }: RunOptions = {}) {
+  constructor(args: readonly string[], { prefix = [], env = {}, cwd, program = BIN }: RunOptions = {}) {
+    this.program = program
     // With a channel open, the program cannot restart itself with this flag.
-    const flags = args[0] === 'start' ? [HEAP_FLAG] : []
-    const [command, ...rest] = [...prefix, process.execPath, ...flags, BIN, ...args] as [string, ...string[]]
+    const flags = args[0] === 'start' && program === BIN ? [HEAP_FLAG] : []
+    const [command, ...rest] = [...prefix, process.execPath, ...flags, program, ...args] as [
+      string,
+      ...string[]
+    ]
     const child = spawn(command, rest, {
       // bin/p2pnode ends when the channel breaks: a node goes on without its reader, and must not without this process.
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],

@@ -3,8 +3,8 @@
  */
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { eventually, type Lan } from '../../src/testnet/index.ts'
-import { runOn, spawnOn } from '../lines/lab.ts'
+import { eventually, type Lan } from '../src/testnet/index.ts'
+import { runOn, spawnOn } from './lines/lab.ts'
 
 /** Its shortest setting; the default is 10 s. */
 const WATCHER_DELAY_S = 1
@@ -23,13 +23,20 @@ const OPTIONS = {
   setLowPriority: false
 }
 
-/** Resolves when the first host has scanned `original`. @returns a function that starts the others, and gives their folders */
+export interface Syncthing {
+  /** Of the first host. */
+  pid: number
+  /** Starts the other hosts. @returns their folders */
+  startOthers(): Promise<string[]>
+}
+
+/** Resolves when the first host has scanned `original`. */
 export async function startSyncthing(
   lan: Lan,
   folder: string,
   original: string,
   stack: AsyncDisposableStack
-): Promise<() => Promise<string[]>> {
+): Promise<Syncthing> {
   const members = await Promise.all(
     lan.hosts.map(async (host, i) => {
       const home = join(folder, `syncthing${i}`)
@@ -38,7 +45,11 @@ export async function startSyncthing(
       return { host, home, id, path: i === 0 ? original : join(home, 'copy') }
     })
   )
-  const start = async ({ host, home, path }: (typeof members)[number]): Promise<() => string> => {
+  const start = async ({
+    host,
+    home,
+    path
+  }: (typeof members)[number]): Promise<{ pid: number; log(): string }> => {
     await mkdir(join(path, '.stfolder'), { recursive: true })
     const type = path === original ? 'sendonly' : 'receiveonly'
     await writeFile(
@@ -62,16 +73,17 @@ export async function startSyncthing(
     child.stdout.on('data', text => {
       log += text
     })
-    return () => log
+    return { pid: child.pid as number, log: () => log }
   }
   const [author, ...followers] = members
-  const log = await start(author as (typeof members)[number])
+  const { pid, log } = await start(author as (typeof members)[number])
   await eventually(async () => log().includes('Completed initial scan'), {
     within: 300_000,
     what: "Syncthing's scan"
   })
-  return async () => {
+  const startOthers = async (): Promise<string[]> => {
     await Promise.all(followers.map(start))
     return followers.map(({ path }) => path)
   }
+  return { pid, startOthers }
 }
