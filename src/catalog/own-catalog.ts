@@ -1,7 +1,7 @@
 /**
  * What this node offers: its entries in pages, and the heads that it signs about them.
  *
- * Entries can be found here the moment they change. Others learn of them with the next head: `publish` when
+ * Entries can be found here the moment they change, except those of a very large share. Others learn of them with the next head: `publish` when
  * something changed or so that it does not expire, `goodbye` before leaving.
  *
  * Pages stay in the store across restarts, and only what they are called stays in memory. After a start nobody knows yet whether
@@ -27,6 +27,8 @@ export const MAX_OWN_ENTRIES = 1_000_000
 const PAGE_HASH = /^[0-9a-f]{64}$/
 /** Changes that are few enough to go into pages at once: each may touch a page, which takes about 3 ms. */
 const SETTLED_AT_ONCE = 8
+/** Beyond this many waiting changes, entries are written only once, in page order, which takes a third of the time. */
+const MAX_SHELVED = 10_000
 const NO_KEY = new Uint8Array(0)
 
 export interface OwnCatalogInit {
@@ -129,24 +131,23 @@ export class OwnCatalog {
   /**
    * Adds and removes entries. Those that peers would refuse are left out and returned.
    *
-   * Added entries can be found at once. A few changes go into pages at once, too; many wait for `settle`, and so do
-   * removals among them.
+   * Added entries can be found at once, up to MAX_SHELVED. A few changes go into pages at once, too; many wait for `settle`,
+   * and so do removals among them.
    */
   change(added: Iterable<Entry>, removed: Iterable<EntryKey>): RefusedEntry[] {
-    const gone = [...removed]
+    return this.#init.store.batch(() => this.#change(added, [...removed]))
+  }
+
+  #change(added: Iterable<Entry>, gone: readonly EntryKey[]): RefusedEntry[] {
     const { waiting, refused } = admit(
-      this.#restored ? this.#newOf(added, gone) : added,
+      this.#restored ? this.#newOf([...added], gone) : added,
       gone,
       MAX_OWN_ENTRIES - this.#tree.files - this.#waiting.size
     )
     this.#waiting.add(waiting)
-    if (this.#waiting.size > SETTLED_AT_ONCE)
+    if (this.#waiting.size <= SETTLED_AT_ONCE) while (this.#waiting.size > 0) this.settle(refused)
+    else if (this.#waiting.size <= MAX_SHELVED || waiting.length <= SETTLED_AT_ONCE)
       this.#shelve(waiting.map(change => change.entry).filter(entry => entry != null))
-    else {
-      this.#init.store.batch(() => {
-        while (this.#waiting.size > 0) this.settle(refused)
-      })
-    }
     return refused
   }
 
@@ -224,7 +225,7 @@ export class OwnCatalog {
 
   *entries(): Generator<Entry> {
     for (const entry of this.#tree.entries()) {
-      if (this.#waiting.size === 0 || !this.#waiting.has(entry)) yield entry
+      if (!this.#waiting.has(entry)) yield entry
     }
     yield* this.#waiting.entries()
   }
@@ -326,14 +327,14 @@ export class OwnCatalog {
   }
 
   /** Those of `added` that are not in a page as they are. */
-  *#newOf(added: Iterable<Entry>, removed: readonly EntryKey[]): Generator<Entry> {
+  #newOf(added: readonly Entry[], removed: readonly EntryKey[]): Entry[] {
     const { self, store } = this.#init
     const gone = new Set(removed.map(keyOf))
-    for (const entry of added) {
-      const isChanging = gone.has(keyOf(entry)) || this.#waiting.has(entry)
-      const page = isChanging ? undefined : store.locate(self, entry)
-      if (page == null || !PAGE_HASH.test(page)) yield entry
-    }
+    const pages = store.locate(self, added)
+    return added.filter((entry, i) => {
+      const isChanging = (gone.size > 0 && gone.has(keyOf(entry))) || this.#waiting.has(entry)
+      return isChanging || !PAGE_HASH.test(pages[i] ?? '')
+    })
   }
 
   #commit(changes: readonly Waiting[]): void {

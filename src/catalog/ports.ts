@@ -39,7 +39,7 @@ export interface EntryStore {
   /** Entries of one page in the order they were put, or undefined. */
   page(provider: PeerKey, hash: string): readonly Entry[] | undefined
   /** Hash of the page that an equal entry of `provider` was put with last, or undefined. */
-  locate(provider: PeerKey, entry: Entry): string | undefined
+  locate(provider: PeerKey, entries: readonly Entry[]): Array<string | undefined>
   /**
    * Offers that match, of `provider` or of all, at most `limit`, newest entries first.
    *

@@ -1,18 +1,15 @@
 /**
  * Changes of own entries on their way into pages: a large share comes faster than pages can be made.
  */
-import type { Entry, EntryKey } from '../wire/entry.ts'
+import { checkOwnPath, type Entry, type EntryKey } from '../wire/entry.ts'
 import { WireError } from '../wire/errors.ts'
+import { cidSortKey, cidToBytes } from '../wire/ids.ts'
 import { MAX_CID_BYTES, MAX_PAGE_BYTES, MAX_PAGE_ENTRIES } from '../wire/limits.ts'
-import { pageKey } from '../wire/page.ts'
+import { comparePageKeys, pageKey } from '../wire/page.ts'
 import type { KeyedChange, PageTree } from './page-tree.ts'
 
-/**
- * Bounds of one step of many changes: pages that it touches, and changes in all, which make new pages. Each page takes
- * about 4 ms to read, encode and write, and a step is one hole in the event loop.
- */
-const MAX_STEP_PAGES = 1
-const MAX_STEP_CHANGES = 128
+/** Changes of one step, which reads one page and may split it. A step blocks the event loop for about 10 ms. */
+const MAX_STEP_CHANGES = 256
 /** Parts of all ranks: with a million changes each holds 244, about one step. */
 const SHELVES = 4_096
 const RANKS_PER_SHELF = 2 ** 48 / SHELVES
@@ -26,32 +23,56 @@ const ENTRY_FRAME_BYTES = 32
 export type RefusedEntry = { entry: Entry; reason: 'too-many' | 'too-long' | 'malformed' }
 
 /** A change that is not in a page yet. */
-export interface Waiting extends KeyedChange {
-  id: EntryKey
+export class Waiting implements KeyedChange {
+  readonly id: EntryKey
+  readonly entry: Entry | undefined
   /** The first 48 bits of its key. */
-  rank: number
+  readonly rank: number
+  /** It was taken, or a later change has replaced it. */
+  isOver = false
+  #key: Uint8Array | undefined
+
+  /** @throws WireError when `id` cannot have a key */
+  constructor(id: EntryKey, entry: Entry | undefined) {
+    checkOwnPath(id.path)
+    this.id = id
+    this.entry = entry
+    this.rank = rankOf(cidSortKey(cidToBytes(id.cid)))
+  }
+
+  /** Computed when its turn comes: it takes more memory than all the rest. */
+  get key(): Uint8Array {
+    this.#key ??= pageKey(this.id)
+    return this.#key
+  }
 }
 
 export class WaitingChanges {
-  readonly #changes = new Map<string, Waiting>()
+  /** By path: a text of cid and path would be a copy of both. */
+  readonly #changes = new Map<string, Waiting[]>()
+  #size = 0
   /** The changes by the first bits of their rank: sorting all of a large share would hold everything up. */
   readonly #shelves: Array<Shelf | undefined> = new Array(SHELVES)
   /** The shelf that steps are taken from. */
   #at = 0
 
   get size(): number {
-    return this.#changes.size
+    return this.#size
   }
 
   has(id: EntryKey): boolean {
-    return this.#changes.has(keyOf(id))
+    return this.#changes.get(id.path)?.some(change => change.id.cid === id.cid) === true
   }
 
   /** Of two changes of one entry the later one counts. */
   add(changes: readonly Waiting[]): void {
     for (const change of changes) {
       const shelf = shelfOf(change)
-      this.#changes.set(keyOf(change.id), change)
+      const { cid, path } = change.id
+      const earlier = this.#changes.get(path)?.find(({ id }) => id.cid === cid)
+      if (earlier !== undefined) this.#remove(earlier)
+      this.#changes.set(path, this.#changes.get(path)?.concat(change) ?? [change])
+      this.#size++
       this.#shelves[shelf] ??= new Shelf()
       this.#shelves[shelf].add(change)
     }
@@ -60,37 +81,40 @@ export class WaitingChanges {
   /** Takes out what goes into pages next, in page order: so it touches few pages of `tree`, and each page mostly once. */
   takeStep(tree: PageTree): Waiting[] {
     const next = this.#next()
-    let size = Math.min(MAX_STEP_PAGES, next.length)
-    while (size < next.length) {
-      const more = Math.min(2 * size, next.length)
-      if (tree.pagesTouchedBy(next.slice(0, more)) > MAX_STEP_PAGES) break
-      size = more
-    }
-    const step = next.slice(0, size)
-    for (const change of step) this.#changes.delete(keyOf(change.id))
+    const step = next.slice(0, tree.countInFirstPage(next))
+    for (const change of step) this.#remove(change)
     // Empty shelves are a few hundred bytes each, and in time there would be all of them.
     if (this.#changes.size === 0) this.#shelves.fill(undefined)
     return step
+  }
+
+  #remove(change: Waiting): void {
+    const { path } = change.id
+    const others = this.#changes.get(path)?.filter(each => each !== change) ?? []
+    if (others.length > 0) this.#changes.set(path, others)
+    else this.#changes.delete(path)
+    change.isOver = true
+    this.#size--
   }
 
   /** Changes of the next shelves, in page order. */
   #next(): Waiting[] {
     const next: Waiting[] = []
     if (this.#changes.size === 0) return next
-    const most = Math.min(MAX_STEP_CHANGES, this.#changes.size)
-    const isWaiting = (change: Waiting): boolean => this.#changes.get(keyOf(change.id)) === change
+    const most = Math.min(MAX_STEP_CHANGES, this.#size)
     for (let looked = 0; looked < SHELVES && next.length === 0; looked++) {
-      next.push(...(this.#shelves[this.#at]?.first(most, isWaiting) ?? []))
+      next.push(...(this.#shelves[this.#at]?.first(most) ?? []))
       if (next.length === 0) this.#at = (this.#at + 1) % SHELVES
     }
     for (let shelf = this.#at + 1; shelf < SHELVES && next.length < most; shelf++)
-      next.push(...(this.#shelves[shelf]?.first(most - next.length, isWaiting) ?? []))
+      next.push(...(this.#shelves[shelf]?.first(most - next.length) ?? []))
     return next
   }
 
   /** Entries that come. */
   *entries(): Generator<Entry> {
-    for (const { entry } of this.#changes.values()) if (entry != null) yield entry
+    for (const changes of this.#changes.values())
+      for (const { entry } of changes) if (entry != null) yield entry
   }
 }
 
@@ -108,17 +132,17 @@ class Shelf {
   }
 
   /** The first ones that still wait, at most `count`. */
-  first(count: number, isWaiting: (change: Waiting) => boolean): Waiting[] {
+  first(count: number): Waiting[] {
     const first: Waiting[] = []
     while (first.length === 0 && (this.#at < this.#sorted.length || this.#fresh.length > 0)) {
       if (this.#at === this.#sorted.length) {
         this.#sorted = this.#fresh.splice(0, MAX_SORTED).sort(byKey)
         this.#at = 0
       }
-      while (this.#at < this.#sorted.length && !isWaiting(this.#sorted[this.#at] as Waiting)) this.#at++
+      while (this.#sorted[this.#at]?.isOver) this.#at++
       for (let i = this.#at; i < this.#sorted.length && first.length < count; i++) {
         const change = this.#sorted[i] as Waiting
-        if (isWaiting(change)) first.push(change)
+        if (!change.isOver) first.push(change)
       }
     }
     if (first.length === 0) {
@@ -130,7 +154,7 @@ class Shelf {
 }
 
 function byKey(a: Waiting, b: Waiting): number {
-  return a.rank - b.rank || Buffer.compare(a.key, b.key)
+  return a.rank - b.rank || comparePageKeys(a.key, b.key)
 }
 
 /** Takes what there is room for, is well formed, and is no longer than fits into a page with 255 like it. */
@@ -160,8 +184,7 @@ export function admit(
 
 function keyed(id: EntryKey, entry: Entry | undefined): Waiting | undefined {
   try {
-    const key = pageKey(id)
-    return { id, entry, key, rank: rankOf(key) }
+    return new Waiting(id, entry)
   } catch (error) {
     if (error instanceof WireError) return undefined
     throw error

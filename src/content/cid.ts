@@ -88,7 +88,7 @@ function parseUsual(text: string): CidFacts | undefined {
   const bytes = base32Decode(text)
   if (bytes?.[0] !== 1 || bytes[2] !== SHA2_256 || bytes[3] !== HASH_BYTES) return undefined
   const codec = bytes[1] === CODES.raw ? 'raw' : bytes[1] === CODES['dag-pb'] ? 'dag-pb' : undefined
-  return codec && { text, codec, digest: bytes.subarray(USUAL_PREFIX_BYTES) }
+  return codec && { text, codec, digest: bytes.slice(USUAL_PREFIX_BYTES) }
 }
 
 /** Facts of a cid, or undefined when it is of a kind that this node does not know. */

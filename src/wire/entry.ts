@@ -2,7 +2,7 @@
  * An entry, in the form that the catalog and the search carry.
  */
 import { WireError } from './errors.ts'
-import { type Bytes, count, textFromBytes, textToBytes } from './fields.ts'
+import { type Bytes, checkText, count, textFromBytes, textToBytes } from './fields.ts'
 import type * as pb from './generated/catalog.js'
 import { cidFromBytes, cidToBytes } from './ids.ts'
 import { MAX_MIME_BYTES, MAX_NAME_BYTES, MAX_PATH_BYTES, MAX_PATH_DEPTH } from './limits.ts'
@@ -37,8 +37,13 @@ export type EntryKey = Pick<Entry, 'cid' | 'path'>
  *
  * @throws WireError with the field that is wrong
  */
-export function checkEntry(entry: Entry): void {
-  entryToWire(entry)
+export function checkEntry({ cid, path, size, mime, modified }: Entry): void {
+  cidToBytes(cid)
+  checkOwnPath(path)
+  count(size, 'size')
+  checkText(mime, 'mime', MAX_MIME_BYTES)
+  checkMime(mime)
+  count(modified, 'modified')
 }
 
 export function entryToWire(entry: Entry): pb.Entry {
@@ -74,26 +79,31 @@ export function entryKeyFromWire(wire: pb.EntryKey): EntryKey {
 }
 
 /** UTF-8 of a path; throws for one that breaks the rules. */
-export function pathToBytes(path: string): Bytes {
+function pathToBytes(path: string): Bytes {
   const bytes = textToBytes(path, 'path', MAX_PATH_BYTES)
   checkPath(path)
   return bytes
 }
+
+/** Throws as `pathToBytes`, without encoding the path. */
+export function checkOwnPath(path: string): void {
+  checkText(path, 'path', MAX_PATH_BYTES)
+  checkPath(path)
+}
+
+/** An empty part, `.`, `..`, or a NUL. */
+const BAD_PART = /(?:^|\/)\.{0,2}(?:\/|$)|\0/
 
 /**
  * A path of parts that are names: relative, and with no way out of the folder it is put into. A backslash is a character
  * like others; who writes files on a system where it is not must replace it.
  */
 function checkPath(path: string): void {
-  const parts = path.split('/')
-  if (parts.length > MAX_PATH_DEPTH) {
-    throw new WireError({ code: 'too-many', field: 'path', limit: MAX_PATH_DEPTH })
-  }
-  const isBad = (part: string): boolean => part === '' || part === '.' || part === '..' || part.includes('\0')
-  if (parts.some(isBad)) throw new WireError({ code: 'malformed', field: 'path' })
-  const name = nameOf(path)
-  // A UTF-16 unit takes at most three bytes: most names need not be encoded to know.
-  if (name.length * 3 > MAX_NAME_BYTES) textToBytes(name, 'name', MAX_NAME_BYTES)
+  let depth = 1
+  for (let slash = path.indexOf('/'); slash >= 0; slash = path.indexOf('/', slash + 1)) depth++
+  if (depth > MAX_PATH_DEPTH) throw new WireError({ code: 'too-many', field: 'path', limit: MAX_PATH_DEPTH })
+  if (BAD_PART.test(path)) throw new WireError({ code: 'malformed', field: 'path' })
+  checkText(nameOf(path), 'name', MAX_NAME_BYTES)
 }
 
 function nameOf(path: string): string {

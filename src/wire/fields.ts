@@ -27,12 +27,16 @@ export function count(value: number, field: string): number {
 }
 
 export function textToBytes(text: string, field: string, maxBytes: number): Bytes {
-  // A UTF-16 unit takes at least one byte.
+  checkText(text, field, maxBytes)
+  return encoder.encode(text)
+}
+
+export function checkText(text: string, field: string, maxBytes: number): void {
+  // A UTF-16 unit takes at least one byte, and at most three.
   if (text.length > maxBytes) throw new WireError({ code: 'too-long', field, limit: maxBytes })
   if (!text.isWellFormed()) throw new WireError({ code: 'malformed', field })
-  const bytes = encoder.encode(text)
-  checkLength(bytes, field, maxBytes)
-  return bytes
+  if (text.length * 3 > maxBytes && Buffer.byteLength(text) > maxBytes)
+    throw new WireError({ code: 'too-long', field, limit: maxBytes })
 }
 
 export function textFromBytes(bytes: Uint8Array, field: string, maxBytes: number): string {

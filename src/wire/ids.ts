@@ -39,7 +39,8 @@ export function cidFromBytes(bytes: Uint8Array, field = 'cid'): string {
 
 /** The 32 bytes by which an entry is put into a page: the digest inside the cid, or sha2-256 of a cid that has another length. */
 export function cidSortKey(bytes: Uint8Array): Uint8Array {
-  if (isShortCid(bytes)) return bytes.subarray(SHORT_CID_PREFIX_BYTES)
+  // A view would make V8 move these few bytes off its heap.
+  if (isShortCid(bytes)) return bytes.slice(SHORT_CID_PREFIX_BYTES)
   const { digest } = CID.decode(bytes).multihash
   return digest.length === HASH_BYTES ? digest : hash('sha256', bytes, 'buffer')
 }

@@ -3,7 +3,7 @@
  * page says whether two nodes know the same. SPEC.md, "Pages".
  */
 import { hash } from 'node:crypto'
-import { type Entry, type EntryKey, entryFromWire, entryToWire, pathToBytes } from './entry.ts'
+import { checkEntry, checkOwnPath, type Entry, type EntryKey, entryFromWire } from './entry.ts'
 import { WireError } from './errors.ts'
 import { checkCount, checkLength, hashesToBytes } from './fields.ts'
 import { type FrameRules, parseFrame } from './frame.ts'
@@ -30,12 +30,17 @@ const MODIFIED_TAG = 5 << 3
  * Its bits, most significant first, are the way through the tree of pages.
  */
 export function pageKey(entry: EntryKey): Uint8Array {
-  return keyOf(cidToBytes(entry.cid), pathToBytes(entry.path))
+  const cid = cidToBytes(entry.cid)
+  checkOwnPath(entry.path)
+  return keyOf(cid, entry.path)
 }
 
 /** Below 0, 0 or above 0, as `a` comes before, with or after `b`. */
 export function comparePageKeys(a: Uint8Array, b: Uint8Array): number {
-  return Buffer.compare(a, b)
+  // Not Buffer.compare: a native call makes V8 move each key off its heap.
+  for (let i = 0; i < a.length && i < b.length; i++)
+    if (a[i] !== b[i]) return (a[i] as number) - (b[i] as number)
+  return a.length - b.length
 }
 
 /**
@@ -49,7 +54,10 @@ export function comparePageKeys(a: Uint8Array, b: Uint8Array): number {
 export function encodePage(entries: readonly Entry[], keys?: readonly Uint8Array[]): Uint8Array {
   checkCount(entries, 'entries', MAX_PAGE_ENTRIES)
   const keyed = entries.map((entry, i) => {
-    const wire = entryToWire(entry)
+    checkEntry(entry)
+    const { cid, path, size, mime, modified } = entry
+    // From Node's pool: an array of its own for each text takes longer than all the rest.
+    const wire = { cid: cidToBytes(cid), path: Buffer.from(path), size, mime: Buffer.from(mime), modified }
     return { wire, key: keys?.[i] ?? keyOf(wire.cid, wire.path) }
   })
   keyed.sort((a, b) => comparePageKeys(a.key, b.key))
@@ -128,10 +136,12 @@ export function pagesRoot(hashes: readonly string[]): Uint8Array {
   return new Uint8Array(hash('sha256', hashesToBytes(hashes), 'buffer'))
 }
 
-function keyOf(cid: Uint8Array, path: Uint8Array): Uint8Array {
+function keyOf(cid: Uint8Array, path: Uint8Array | string): Uint8Array {
   const key = new Uint8Array(2 * HASH_BYTES)
   key.set(cidSortKey(cid))
-  key.set(hash('sha256', path, 'buffer'), HASH_BYTES)
+  // As text, the digest takes a third of the time of a Buffer.
+  const digest = hash('sha256', path, 'binary')
+  for (let i = 0; i < HASH_BYTES; i++) key[HASH_BYTES + i] = digest.charCodeAt(i)
   return key
 }
 

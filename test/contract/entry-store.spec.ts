@@ -222,11 +222,10 @@ export function entryStoreContract(
       const store = open()
       const apple = entry('apple')
       store.putPage('ana', '01', [entry('pear'), apple])
-      assert.equal(store.locate('ana', { ...apple }), '01')
-      assert.equal(store.locate('bob', apple), undefined)
-      assert.equal(store.locate('ana', { ...apple, modified: 3 }), undefined)
+      assert.deepEqual(store.locate('ana', [{ ...apple, modified: 3 }, { ...apple }]), [undefined, '01'])
+      assert.deepEqual(store.locate('bob', [apple]), [undefined])
       store.dropPage('ana', '01')
-      assert.equal(store.locate('ana', apple), undefined)
+      assert.deepEqual(store.locate('ana', [apple]), [undefined])
     })
 
     it('does in a batch what it does without', () => {
@@ -311,7 +310,7 @@ entryStoreContract('AllEntries', () => {
     hasPage: (provider, hash) => storeOf(provider).hasPage(provider, hash),
     facts: provider => storeOf(provider).facts(provider),
     page: (provider, hash) => storeOf(provider).page(provider, hash),
-    locate: (provider, entry) => storeOf(provider).locate(provider, entry),
+    locate: (provider, entries) => storeOf(provider).locate(provider, entries),
     batch: run => run(),
     search: (...query) => all.search(...query),
     byCid: cid => all.byCid(cid),

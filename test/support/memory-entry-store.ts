@@ -91,7 +91,11 @@ export class MemoryEntryStore implements EntryStore {
     return this.#shelves.get(provider)?.pages.get(hash)
   }
 
-  locate(provider: PeerKey, entry: Entry): string | undefined {
+  locate(provider: PeerKey, entries: readonly Entry[]): Array<string | undefined> {
+    return entries.map(entry => this.#locate(provider, entry))
+  }
+
+  #locate(provider: PeerKey, entry: Entry): string | undefined {
     const held = this.#shelves.get(provider)?.held
     if (held == null) return undefined
     const equal = this.byCid(entry.cid).filter(

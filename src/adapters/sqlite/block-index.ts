@@ -34,7 +34,7 @@ export class BlockIndex {
     if (!isNew) return
     const large = database.prepare('select path from file where digests is not null').all()
     inTransaction(database, () => {
-      for (const { path } of large) this.#add(path as string)
+      for (const { path } of large) this.add(path as string)
     })
   }
 
@@ -43,18 +43,13 @@ export class BlockIndex {
     return rows.map(({ root, number }) => ({ cid: root as string, block: number as number }))
   }
 
-  /** Keeps the index in step with `write`, which replaces the row of a file. */
-  around(path: string, write: () => void): void {
-    this.remove(path)
-    write()
-    this.#add(path)
-  }
-
+  /** Call it before the row of a file is replaced or deleted. */
   remove(path: string): void {
     for (const key of this.#keysAt(path)) this.#sql.remove.run(key, path)
   }
 
-  #add(path: string): void {
+  /** Call it after the row of a file was written. */
+  add(path: string): void {
     for (const [block, key] of this.#keysAt(path).entries()) this.#sql.add.run(key, path, block)
   }
 

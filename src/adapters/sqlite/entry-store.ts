@@ -22,6 +22,7 @@ import {
 } from '../../catalog/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { cidToBytes } from '../../wire/ids.ts'
+import { MAX_CID_BYTES } from '../../wire/limits.ts'
 import { renameFileSync } from '../os/rename.ts'
 import { candidates, rowsOf } from './candidates.ts'
 import { connect } from './connection.ts'
@@ -39,7 +40,7 @@ import { idsOf, Maintenance } from './maintenance.ts'
 import { MaintenanceSchedule } from './maintenance-thread.ts'
 import { PageIndex, readPages } from './page-index.ts'
 import { PageWriter } from './page-writer.ts'
-import { type EntryRow, entryOf, prepareStatements, type Statements } from './statements.ts'
+import { type EntryRow, entryOf, type LocatedRow, prepareStatements, type Statements } from './statements.ts'
 
 /** How long a disk that made trouble is left alone, ms. */
 const RETRY_MS = 60_000
@@ -156,13 +157,21 @@ export class SqliteEntryStore implements EntryStore {
     })
   }
 
-  locate(provider: PeerKey, entry: Entry): string | undefined {
-    const rows = this.#read(sql => sql.byEntry.all(cidToBytes(entry.cid), entry.path)) ?? []
-    for (const row of rows as unknown as EntryRow[]) {
-      const page = this.#pages.byId(row[1])
-      if (page?.provider === provider && isRowOf(row, entry)) return page.hash
+  locate(provider: PeerKey, entries: readonly Entry[]): Array<string | undefined> {
+    const cids = Buffer.alloc(entries.length * MAX_CID_BYTES)
+    const wanted = entries.map(({ cid, path }, i) => {
+      const bytes = cidToBytes(cid)
+      cids.set(bytes, i * MAX_CID_BYTES)
+      return [bytes.length, path]
+    })
+    const rows = this.#read(sql => sql.withKeys.all(JSON.stringify(wanted), cids)) ?? []
+    const hashes = entries.map((): string | undefined => undefined)
+    for (const [at, id, size, mime, modified] of rows as unknown as LocatedRow[]) {
+      const [entry, page] = [entries[at] as Entry, this.#pages.byId(id)]
+      const isEqual = size === entry.size && mime === entry.mime && modified === entry.modified
+      if (isEqual && page?.provider === provider) hashes[at] = page.hash
     }
-    return undefined
+    return hashes
   }
 
   search(query: ParsedQuery, limit: number, provider?: PeerKey, onCut?: () => void): Offer[] {
@@ -212,8 +221,9 @@ export class SqliteEntryStore implements EntryStore {
         while (this.#database.isTransaction) this.#attempt(() => this.#database.exec('commit'))
       }
     } finally {
+      const hasWritten = this.#batch.length > 0
       this.#batch = undefined
-      if (this.#retryAt === undefined) this.#schedule?.wrote(this.#goneEntries)
+      if (hasWritten && this.#retryAt === undefined) this.#schedule?.wrote(this.#goneEntries)
       while (this.#maintenance?.sweep() || this.#maintenance?.merge());
     }
   }
@@ -339,8 +349,4 @@ export class SqliteEntryStore implements EntryStore {
     this.#redo()
     this.#options.onCorrupt?.(aside, error)
   }
-}
-
-function isRowOf([, , , , size, mime, modified]: EntryRow, entry: Entry): boolean {
-  return size === entry.size && mime === entry.mime && modified === entry.modified
 }

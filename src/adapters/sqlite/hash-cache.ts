@@ -14,6 +14,8 @@ import { inTransaction, isUnusable, makeFile, setDatabaseAside } from './databas
 
 /** Files of one answer of `sharedAfter`. */
 const SOME_FILES = 1_000
+/** Rows read after one that was found. A scan asks in the order of the paths, and a query costs as much as ten rows. */
+const READ_AHEAD = 64
 /** How long files that are not shared any more are remembered. */
 const KEEP_FORGOTTEN_MS = 24 * 60 * 60_000
 
@@ -34,8 +36,12 @@ const SCHEMA = `
   create table if not exists file_status (path text primary key, status text not null) strict, without rowid;
 `
 
+const PATH_ROWS = 'select stamp, root, gone_at, status, path from file left join file_status using (path)'
+type PathRow = [stamp: string, root: string, goneAt: number | null, status: string | null, path: string]
+
 interface Statements {
   byPath: StatementSync
+  following: StatementSync
   byStamp: StatementSync
   digests: StatementSync
   put: StatementSync
@@ -62,6 +68,8 @@ export class SqliteHashCache implements HashCache {
   readonly #options: HashCacheOptions
   #database: DatabaseSync | undefined
   #prepared: Statements | undefined
+  /** By path. Valid until the next transaction. */
+  readonly #ahead = new Map<string, PathRow>()
 
   /** @param path - `<data>/hashes.db`. Opened on first use */
   constructor(path: string, options: HashCacheOptions = {}) {
@@ -71,26 +79,27 @@ export class SqliteHashCache implements HashCache {
 
   find(file: FileFacts): string | undefined {
     return this.#try(sql => {
-      const stamp = stampOf(file)
-      const own = sql.byPath.get(file.absolute)
-      if (own?.stamp === stamp) {
-        if (mayBeRewritten(own.status as string | null, file.status)) return undefined
-        if (own.status !== file.status) tryWrite(() => putStatus(sql, file))
-        if (own.gone_at != null) tryWrite(() => sql.revive.run(file.absolute))
-        return own.root as string
+      const row = this.#rowOf(sql, file)
+      if (row === undefined) return undefined
+      const [, root, goneAt, status, path] = row
+      if (path === file.absolute) {
+        if (mayBeRewritten(status, file.status)) return undefined
+        if (status !== file.status) tryWrite(() => putStatus(sql, file))
+        if (goneAt !== null) tryWrite(() => sql.revive.run(file.absolute))
+        return root
       }
-      const moved = sql.byStamp.get(stamp)
-      if (moved == null) return undefined
       tryWrite(() => {
-        sql.blocks.around(file.absolute, () => sql.copy.run(file.absolute, moved.path as string))
+        sql.blocks.remove(file.absolute)
+        sql.copy.run(file.absolute, path)
+        sql.blocks.add(file.absolute)
         putStatus(sql, file)
       })
-      return moved.root as string
+      return root
     })
   }
 
   lastAt(absolute: string): string | undefined {
-    return this.#try(sql => sql.byPath.get(absolute)?.root as string | undefined)
+    return this.#try(sql => (sql.byPath.get(absolute) as PathRow | undefined)?.[1])
   }
 
   digests(file: FileFacts): Uint8Array | undefined {
@@ -109,7 +118,9 @@ export class SqliteHashCache implements HashCache {
     this.#inTransaction(sql => {
       for (const { file, root, digests } of files) {
         const packed = file.size <= BLOCK_BYTES ? null : digests
-        sql.blocks.around(file.absolute, () => sql.put.run(file.absolute, stampOf(file), root, packed))
+        sql.blocks.remove(file.absolute)
+        sql.put.run(file.absolute, stampOf(file), root, packed)
+        if (packed !== null) sql.blocks.add(file.absolute)
         putStatus(sql, file)
       }
     })
@@ -133,12 +144,31 @@ export class SqliteHashCache implements HashCache {
 
   /** Opened again when it is used again. */
   close(): void {
+    this.#ahead.clear()
     this.#prepared = undefined
     this.#database?.close()
     this.#database = undefined
   }
 
+  /** A row with the file's stamp: its own, or else one of another name. */
+  #rowOf(sql: Statements, file: FileFacts): PathRow | undefined {
+    const { absolute } = file
+    const stamp = stampOf(file)
+    const ready = this.#ahead.get(absolute)
+    // The caller may change the row.
+    this.#ahead.delete(absolute)
+    if (ready?.[0] === stamp) return ready
+    const other = sql.byStamp.get(stamp) as PathRow | undefined
+    if (other === undefined) return undefined
+    const own = other[4] === absolute ? other : (sql.byPath.get(absolute) as PathRow | undefined)
+    if (own?.[0] !== stamp) return other
+    this.#ahead.clear()
+    for (const next of sql.following.all(absolute) as unknown as PathRow[]) this.#ahead.set(next[4], next)
+    return own
+  }
+
   #inTransaction(run: (sql: Statements) => void): void {
+    this.#ahead.clear()
     this.#try(sql => inTransaction(this.#database as DatabaseSync, () => run(sql)))
   }
 
@@ -164,10 +194,11 @@ export class SqliteHashCache implements HashCache {
     if (this.#options.onNetwork === true) database.exec('pragma locking_mode = exclusive')
     database.exec(SCHEMA)
     this.#prepared = {
-      byPath: database.prepare(
-        'select stamp, root, gone_at, status from file left join file_status using (path) where path = ?'
-      ),
-      byStamp: database.prepare('select path, root from file where stamp = ? limit 1'),
+      byPath: database.prepare(`${PATH_ROWS} where path = ?`, { returnArrays: true }),
+      following: database.prepare(`${PATH_ROWS} where path > ? order by path limit ${READ_AHEAD}`, {
+        returnArrays: true
+      }),
+      byStamp: database.prepare(`${PATH_ROWS} where stamp = ? limit 1`, { returnArrays: true }),
       // Also under an earlier name: a full disk may have kept the new one from being written.
       digests: database.prepare(
         'select root, digests from file where stamp = ? order by path = ? desc limit 1'

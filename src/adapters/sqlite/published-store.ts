@@ -5,7 +5,7 @@ import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import type { PublishedStore } from '../../node/share/share-ports.ts'
 import type { FolderId } from '../../wire/follow-message.ts'
 import { connect } from './connection.ts'
-import { inTransaction, isUnusable, makeFile, setDatabaseAside } from './database.ts'
+import { inTransaction, isDiskTrouble, isUnusable, makeFile, setDatabaseAside } from './database.ts'
 import type { HashCacheOptions } from './hash-cache.ts'
 
 /** The oldest is forgotten. */
@@ -20,11 +20,13 @@ const SCHEMA = `
   create table if not exists published (
     share text not null, path text not null, cid text not null, primary key (share, path)
   ) strict, without rowid;
-  create index if not exists published_by_cid on published (share, cid);
   create table if not exists linked (
     number integer primary key, cid text not null, share text not null, path text not null, unique (cid, share, path)
   ) strict;
 `
+
+/** Created on first use: most nodes never need it, and it makes publishing several times slower. */
+const CID_INDEX = 'create index if not exists published_by_cid on published (share, cid)'
 
 export class SqlitePublishedStore implements PublishedStore {
   readonly #path: string
@@ -40,8 +42,9 @@ export class SqlitePublishedStore implements PublishedStore {
 
   load(share: string): Map<string, string> {
     return this.#try(() => {
-      const rows = this.#sql('select path, cid from published where share = ?').iterate(share)
-      return new Map(rows.map(({ path, cid }) => [path as string, cid as string]))
+      const rows = this.#sql('select path, cid from published where share = ?')
+      rows.setReturnArrays(true)
+      return new Map(rows.all(share) as unknown as Array<[string, string]>)
     })
   }
 
@@ -55,7 +58,15 @@ export class SqlitePublishedStore implements PublishedStore {
 
   hasContent(share: string, cid: string): boolean {
     const query = 'select 1 from published where share = ? and cid = ?'
-    return this.#try(() => this.#sql(query).get(share, cid) !== undefined)
+    return this.#try(() => {
+      try {
+        this.#sql(CID_INDEX).run()
+      } catch (error) {
+        // The query works without it.
+        if (!isDiskTrouble(error)) throw error
+      }
+      return this.#sql(query).get(share, cid) !== undefined
+    })
   }
 
   forget(share: string): void {

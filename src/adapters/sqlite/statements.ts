@@ -4,9 +4,13 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import type { Entry } from '../../wire/entry.ts'
 import { cidFromBytes } from '../../wire/ids.ts'
+import { MAX_CID_BYTES } from '../../wire/limits.ts'
 
 /** id, page, cid, path, size, mime, modified. An array: a row as an object takes twice the time. */
 export type EntryRow = [number, number, Uint8Array, string, number, string, number]
+
+/** The place of a key among those asked for, then page, size, mime and modified. */
+export type LocatedRow = [number, number, number, string, number]
 
 const ENTRY = 'e.id, e.page, e.cid, e.path, e.size, e.mime, e.modified'
 const FITS = 'e.size between ? and ? and e.modified >= ?'
@@ -47,7 +51,11 @@ export function prepareStatements(database: DatabaseSync) {
     // All of a page at once: a third cheaper than one by one. In the order of the numbers given.
     entries: rows(`select ${ENTRY} from json_each(?) n cross join entry e on e.id = n.value order by n.key`),
     byCid: rows(`select ${ENTRY} from entry e where e.cid = ? limit ?`),
-    byEntry: rows(`select ${ENTRY} from entry e where e.cid = ? and e.path = ? order by e.id desc`),
+    // ?1: the length of each cid, and the path. ?2: the cids, at equal distances. The rows of one key come oldest first.
+    withKeys: rows(
+      `select n.key, e.page, e.size, e.mime, e.modified from json_each(?1) n cross join entry e
+       on e.cid = substr(?2, n.key * ${MAX_CID_BYTES} + 1, n.value ->> 0) and e.path = n.value ->> 1`
+    ),
     // `cross` in this and the next ones, or SQLite goes through all entries by their time.
     byWords: rows(
       `select ${ENTRY} from (select rowid as id from entry_words where entry_words match ? order by rowid desc limit ?) c

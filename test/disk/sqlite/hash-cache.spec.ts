@@ -123,6 +123,17 @@ describe('SqliteHashCache', () => {
     cache.close()
   })
 
+  it('answers from the newest rows, although it has read ahead', async () => {
+    await using folder = await temporaryFolder()
+    const cache = filled(folder)
+    assert.equal(cache.find(largeFile), large.root)
+    cache.put([{ file: smallFile, root: zeroManifest(6).root, digests: small.digests }])
+    assert.equal(cache.find(smallFile), zeroManifest(6).root)
+    assert.equal(cache.find(largeFile), large.root)
+    assert.equal(cache.find({ ...smallFile, size: 6 }), undefined)
+    cache.close()
+  })
+
   it('lets go of a forgotten file after a day, but not of one that came back', async () => {
     await using folder = await temporaryFolder()
     const cache = filled(folder)

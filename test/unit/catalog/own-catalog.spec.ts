@@ -33,6 +33,16 @@ describe('OwnCatalog', () => {
     assert.equal(catalogue.pageList(), undefined)
   })
 
+  it('stores the rest of a very large share only with its pages, and a single file at once @slow', () => {
+    const { store, self, catalogue } = own()
+    const all = entries(10_200)
+    for (let at = 0; at < all.length; at += 100) catalogue.change(all.slice(at, at + 100), [])
+    catalogue.change([entry('red apple')], [])
+    assert.equal(store.count(self), 10_001)
+    while (catalogue.settle());
+    assert.deepEqual([store.count(self), catalogue.files], [10_201, 10_201])
+  })
+
   it('has a few entries in pages at once, wherever in the order they are @slow', () => {
     const { store, self, catalogue } = own()
     catalogue.change(entries(2_000), [])

@@ -39,8 +39,10 @@ describe('WaitingChanges', () => {
         looks++
         return rank
       }
-      const watched = (change: Waiting): Waiting =>
-        Object.defineProperty({ ...change }, 'rank', { get: () => look(change.rank) })
+      const watched = (change: Waiting): Waiting => {
+        const { rank } = change
+        return Object.defineProperty(change, 'rank', { get: () => look(rank) })
+      }
       for (let at = 0; at < count; at += 100) {
         waiting.add(changesOf(all.slice(at, at + 100)).map(watched))
         if (at % 400 === 0) waiting.takeStep(new PageTree())

@@ -149,8 +149,8 @@ class PageStore implements EntryStore {
     return this.#pages.get(provider)?.get(hash)
   }
 
-  locate(): undefined {
-    return undefined
+  locate(): [] {
+    return []
   }
 
   search(): [] {

@@ -85,18 +85,22 @@ export class HashPool implements FileHasher {
     return this.#threads.filter(({ isRunning }) => isRunning).length
   }
 
-  async hash(file: FileFacts, options: HashOptions): Promise<Uint8Array> {
-    options.signal.throwIfAborted()
-    const { promise: aborted, reject: abort } = Promise.withResolvers<never>()
-    const waiting = this.#waitingFor(options.signal)
-    waiting.add(abort)
-    const work = { dead: false }
-    try {
-      return await Promise.race([this.#hashUnits(file, work, options), aborted])
-    } finally {
-      work.dead = true
-      waiting.delete(abort)
-    }
+  hash(file: FileFacts, options: HashOptions): Promise<Uint8Array> {
+    return new Promise((resolve, reject) => {
+      options.signal.throwIfAborted()
+      const waiting = this.#waitingFor(options.signal)
+      const work = { dead: false }
+      const fail = (reason: unknown): void => {
+        work.dead = true
+        waiting.delete(fail)
+        reject(reason)
+      }
+      waiting.add(fail)
+      this.#hashUnits(file, work, options).then(digests => {
+        waiting.delete(fail)
+        resolve(digests)
+      }, fail)
+    })
   }
 
   /** Units that are being hashed are finished: some 50 ms. */
@@ -138,7 +142,8 @@ export class HashPool implements FileHasher {
     work: { dead: boolean },
     { onProgress, isWanted }: HashOptions
   ): Promise<Uint8Array> {
-    const digests = new Uint8Array(blockCount(file.size) * HASH_BYTES)
+    const blocks = blockCount(file.size)
+    const digests = new Uint8Array(blocks * HASH_BYTES)
     const take = async (unit: HashUnit): Promise<void> => {
       const answer = await this.#submit(unit, () => work.dead || isWanted?.() === false)
       if (answer.kind !== 'hashed') {
@@ -150,13 +155,16 @@ export class HashPool implements FileHasher {
       this.#bytesHashed += bytes
       if (!work.dead) onProgress?.(bytes)
     }
+    if (blocks <= UNIT_BLOCKS) {
+      await take({ file, firstBlock: 0, blocks })
+      return digests
+    }
     // Few at a time, so that a small file that comes later does not wait for all of a large one.
     const units = unitsOf(file)
     const takeNext = async (): Promise<void> => {
       for (let unit = units.next(); !unit.done; unit = units.next()) await take(unit.value)
     }
-    const width = file.size > UNIT_BLOCKS * BLOCK_BYTES ? 2 * this.#maxThreads : 1
-    await Promise.all(Array.from({ length: width }, takeNext))
+    await Promise.all(Array.from({ length: 2 * this.#maxThreads }, takeNext))
     return digests
   }
 

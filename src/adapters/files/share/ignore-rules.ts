@@ -82,13 +82,16 @@ export async function readIgnoreFiles(absolute: string, path: string): Promise<I
 
 /** The rules for what lies in one folder: its own come after those of the folders above, and the last one that fits counts. */
 export class IgnoreRules {
-  readonly #owners: Ignore
+  /** Undefined without rules: the library remembers every path that it has tested. */
+  readonly #owners: Ignore | undefined
 
   /** @param above - rules of the folder above; with `files` these come after them */
   constructor(above?: IgnoreRules, folder = '', files: readonly IgnoreFile[] = []) {
+    const inherited = above === undefined ? undefined : above.#owners
+    if (inherited === undefined && files.length === 0) return
     const isCaseIgnored = process.platform !== 'linux'
     this.#owners = ignore({ ignorecase: isCaseIgnored, allowRelativePaths: true })
-    if (above != null) this.#owners.add(above.#owners)
+    if (inherited !== undefined) this.#owners.add(inherited)
     for (const { path, lines } of files)
       for (const text of lines.flatMap(({ texts }) => texts))
         this.#owners.add({ pattern: fromShare(folder, text).normalize('NFC'), mark: path })
@@ -111,13 +114,14 @@ export class IgnoreRules {
 
   /** As `why`, but only the owner's ignore files count. */
   whyListed(path: string, isFolder: boolean): string | undefined {
+    if (this.#owners === undefined) return undefined
     const { ignored, rule } = this.#owners.test(path.normalize('NFC') + (isFolder ? '/' : ''))
     return ignored ? `in ${rule?.mark}` : undefined
   }
 
   /** Whether the owner wants the file shared, with a rule that begins with `!`. */
   bringsBack(path: string): boolean {
-    return this.#owners.test(path.normalize('NFC')).unignored
+    return this.#owners?.test(path.normalize('NFC')).unignored === true
   }
 }
 

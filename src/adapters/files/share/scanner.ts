@@ -58,17 +58,16 @@ export class Scanner implements ShareScanner {
     root: string,
     options: ScanOptions & { inside?: string }
   ): AsyncGenerator<FoundFile | FoundError | Remark> {
-    for await (const found of this.preview(root, options)) if (found.kind !== 'ignored') yield found
+    for await (const batch of this.#walk(root, options))
+      for (const found of batch) if (found.kind !== 'ignored' && found.kind !== 'folder') yield bare(found)
   }
 
   async *preview(
     root: string,
     options: ScanOptions
   ): AsyncGenerator<FoundFile | FoundError | Ignored | Remark> {
-    for await (const found of this.inventory(root, options)) {
-      if (found.kind === 'file') yield { kind: 'file', path: found.path, file: found.file }
-      else if (found.kind !== 'folder') yield found
-    }
+    for await (const found of this.inventory(root, options))
+      if (found.kind !== 'folder') yield found.kind === 'ignored' ? found : bare(found)
   }
 
   /** As `preview`, with modes and dates. With `everything`, each folder is listed too, before its content. */
@@ -76,11 +75,18 @@ export class Scanner implements ShareScanner {
     root: string,
     options: ScanOptions & { inside?: string }
   ): AsyncGenerator<InventoryItem | FoundError | Ignored | Remark> {
+    for await (const batch of this.#walk(root, options)) yield* batch
+  }
+
+  async *#walk(
+    root: string,
+    options: ScanOptions & { inside?: string }
+  ): AsyncGenerator<Array<InventoryItem | FoundError | Ignored | Remark>> {
     let stats = await lstat(root, { bigint: true }).catch(() => undefined)
     if (stats?.isDirectory())
       return yield* new ShareWalk(root, options, this.#hiddenIn(root, options)).from(options.inside ?? '')
     if (stats?.isSymbolicLink()) stats = await stat(root, { bigint: true }).catch(() => undefined)
-    if (stats?.isFile()) yield { kind: 'file', path: '', file: factsOf(root, stats), ...metadataOf(stats) }
+    if (stats?.isFile()) yield [{ kind: 'file', path: '', file: factsOf(root, stats), ...metadataOf(stats) }]
   }
 
   #hiddenIn(root: string, { everything, signal, batch = {} }: ScanOptions): HiddenFiles | undefined {
@@ -89,4 +95,9 @@ export class Scanner implements ShareScanner {
     this.#hidden.set(batch, hidden)
     return hidden
   }
+}
+
+/** Without the mode and date of a file. */
+function bare(found: FoundFile | FoundError | Remark): FoundFile | FoundError | Remark {
+  return found.kind === 'file' ? { kind: 'file', path: found.path, file: found.file } : found
 }

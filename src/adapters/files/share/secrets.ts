@@ -62,14 +62,18 @@ export async function secretIn(
   isPaired: boolean,
   isOwnerOnly = false
 ): Promise<string | undefined> {
-  const plain = names
-    .flatMap(name => [name, name.replace(VARIANT, '')])
-    .map(name => name.toLowerCase().replace(COPY_END, ''))
+  const plain: string[] = []
+  let isSuspect = isPaired
+  for (const name of names) {
+    const lower = name.toLowerCase()
+    for (const each of [lower, lower.replace(VARIANT, '')]) {
+      const original = each.replace(COPY_END, '')
+      if (!plain.includes(original)) plain.push(original)
+    }
+    isSuspect ||= !plain.includes(lower) && SUSPECT.test(lower)
+  }
   for (const [pattern, kind] of BY_NAME) if (plain.some(name => pattern.test(name))) return kind
-  const isSuspect =
-    isPaired ||
-    [...plain, ...names.map(name => name.toLowerCase())].some(name => SUSPECT.test(name)) ||
-    (isOwnerOnly && plain.some(name => !name.includes('.')))
+  isSuspect ||= plain.some(name => SUSPECT.test(name) || (isOwnerOnly && !name.includes('.')))
   if (!isSuspect) return undefined
   const bytes = await firstBytes(absolute)
   const text = bytes.toString('latin1')
@@ -82,6 +86,7 @@ export async function secretIn(
 
 /** Whether a path, with parts joined by `/`, is a well-known location of credentials or is inside one. */
 export function holdsCredentials(path: string, isFolder: boolean): boolean {
+  if (!path.startsWith('.') && !path.includes('/.')) return false
   const names = path.split('/').map(name => name.toLowerCase().replace(COPY_END, ''))
   if (names.some(name => CREDENTIAL_FOLDER.test(name))) return true
   const name = names.at(-1) ?? ''

@@ -67,22 +67,22 @@ export class ShareWalk {
     this.#hidden = hidden
   }
 
-  /** What is at and below a path inside. `..` and the like lead nowhere. */
-  async *from(inside: string): AsyncGenerator<Found | Remark> {
+  /** What is at and below a path inside, in batches: each `yield` passes through every folder above. `..` and the like lead nowhere. */
+  async *from(inside: string): AsyncGenerator<Array<Found | Remark>> {
     if (inside !== '') return yield* this.#at(inside)
     this.#hidden?.expectWholeTree()
     const ways = [{ path: '', rules: new IgnoreRules() }]
     yield* this.#folder({ kind: 'unvisited', path: '', absolute: this.#root, ways })
-    for (const message of this.#unmet.remarks()) yield { kind: 'remark', message }
+    const remarks = this.#unmet.remarks()
     const failure = this.#hidden?.failure
     if (failure !== undefined)
-      yield {
-        kind: 'remark',
-        message: `files with the hidden attribute are shared, because they cannot be listed: ${meaning(failure)}`
-      }
+      remarks.push(
+        `files with the hidden attribute are shared, because they cannot be listed: ${meaning(failure)}`
+      )
+    yield remarks.map(message => ({ kind: 'remark', message }))
   }
 
-  async *#at(inside: string): AsyncGenerator<Found> {
+  async *#at(inside: string): AsyncGenerator<Found[]> {
     this.#isWhole = false
     const link = join(this.#root, ...inside.split('/'))
     const absolute = await realpath(dirname(link)).catch(() => undefined)
@@ -96,7 +96,7 @@ export class ShareWalk {
           ? [{ path: above, rules: await this.#rulesIn(above) }]
           : await this.#ways(this.#root, above, folder => this.#rulesIn(folder))
     } catch (error) {
-      yield errorAt(path, error)
+      yield [errorAt(path, error)]
       return
     }
     const name = basename(link)
@@ -105,23 +105,24 @@ export class ShareWalk {
     yield* this.#entries({ kind: 'unvisited', path, absolute, ways, paired }, [name])
   }
 
-  async *#folder(folder: FoundFolder): AsyncGenerator<Found> {
+  async *#folder(folder: FoundFolder): AsyncGenerator<Found[]> {
     const { path, absolute } = folder
     let { ways } = folder
     let names: string[]
     try {
       const entries = await readdir(absolute, { encoding: 'buffer', withFileTypes: true })
-      for (const entry of entries) if (!isUtf8(entry.name)) yield badName(path, entry)
-      names = entries.filter(entry => isUtf8(entry.name)).map(entry => entry.name.toString())
+      const { good = [], bad = [] } = Object.groupBy(entries, ({ name }) => (isUtf8(name) ? 'good' : 'bad'))
+      yield bad.map(entry => badName(path, entry))
+      names = good.map(entry => entry.name.toString())
       if (names.some(isIgnoreFile)) {
         const files = await readIgnoreFiles(absolute, path)
         ways = ways.map(way => ({ path: way.path, rules: new IgnoreRules(way.rules, way.path, files) }))
         if (this.#isWhole) this.#unmet.add(path, files, ways[0]?.rules ?? new IgnoreRules())
       }
       if (this.#options.everything === true)
-        yield { kind: 'folder', path, ...metadataOf(await stat(absolute, { bigint: true })) }
+        yield [{ kind: 'folder', path, ...metadataOf(await stat(absolute, { bigint: true })) }]
     } catch (error) {
-      if (!isMissing(error)) yield errorAt(path, error)
+      if (!isMissing(error)) yield [errorAt(path, error)]
       return
     }
     const paired = new Set(names.filter(name => name.endsWith('.pub')).map(name => name.slice(0, -4)))
@@ -129,38 +130,42 @@ export class ShareWalk {
   }
 
   /** @param folder - its ways have the rules for what lies in it */
-  async *#entries(folder: FoundFolder, names: string[]): AsyncGenerator<Found> {
+  async *#entries(folder: FoundFolder, names: string[]): AsyncGenerator<Found[]> {
     const seen = new Set<string>()
     for (let i = 0; i < names.length; i += CONCURRENT_STATS) {
       this.#options.signal.throwIfAborted()
       const some = names.slice(i, i + CONCURRENT_STATS)
       const looked = await Promise.all(some.map(name => this.#look(folder, name)))
+      const batch: Found[] = []
       for (const found of looked) {
         if (found == null) continue
         if (found.kind !== 'error' && found.kind !== 'ignored' && seen.has(found.path)) {
-          yield {
+          batch.push({
             kind: 'error',
             path: found.path,
             message: 'another file has the same name, with its accents encoded differently'
-          }
+          })
           continue
         }
         seen.add(found.path)
-        if (found.kind !== 'unvisited') yield found
-        else if (found.isLink !== true) yield* this.#folder(found)
-        else yield* this.#linkedFolder(found)
+        if (found.kind !== 'unvisited') batch.push(found)
+        else {
+          yield batch.splice(0)
+          yield* found.isLink === true ? this.#linkedFolder(found) : this.#folder(found)
+        }
       }
+      yield batch
     }
   }
 
   /** Through the first of the links to it. Which one that is, only a walk through everything tells. */
-  async *#linkedFolder(folder: FoundFolder): AsyncGenerator<Found> {
+  async *#linkedFolder(folder: FoundFolder): AsyncGenerator<Found[]> {
     const { path, absolute } = folder
     const first = this.#linked.get(absolute)
     if (!this.#isWhole) {
-      yield { kind: 'error', path, message: 'a link to a folder', unsure: path, needsAll: true }
+      yield [{ kind: 'error', path, message: 'a link to a folder', unsure: path, needsAll: true }]
     } else if (first != null) {
-      yield { kind: 'error', path, message: `its folder is already shared as ${first}` }
+      yield [{ kind: 'error', path, message: `its folder is already shared as ${first}` }]
     } else {
       this.#linked.set(absolute, path)
       yield* this.#folder(folder)
@@ -245,7 +250,8 @@ export class ShareWalk {
         return this.#withheld(path, secret)
     }
     if (this.#options.everything === true) await access(absolute, constants.R_OK)
-    return { kind: 'file', path, file: factsOf(absolute, stats), ...metadataOf(stats) }
+    const { mode, modified } = metadataOf(stats)
+    return { kind: 'file', path, file: factsOf(absolute, stats), mode, modified }
   }
 
   #withheld(path: string, secret: string): FoundError {
@@ -334,6 +340,8 @@ function errorAt(path: string, error: unknown): FoundError {
 }
 
 function pathFlaw(path: string): string | undefined {
+  // A UTF-16 unit takes at most three bytes.
+  if (path.length * 3 <= MAX_NAME_BYTES && path.length < 2 * MAX_INSIDE_DEPTH) return undefined
   if (Buffer.byteLength(path.slice(path.lastIndexOf('/') + 1)) > MAX_NAME_BYTES)
     return `its name is longer than ${MAX_NAME_BYTES} bytes`
   if (Buffer.byteLength(path) > MAX_INSIDE_BYTES) return `its path is longer than ${MAX_INSIDE_BYTES} bytes`

@@ -283,8 +283,14 @@ export class ShareScan {
       this.#entries.remove(known, files.finished === undefined ? 'outdate' : 'remove')
     }
     this.disks.onFile(found.path)
-    const place = found.path === '' ? '' : relative(this.root.real, found.file.absolute)
-    this.#hashing.add(files.add(found.path, place.replaceAll(sep, '/').normalize('NFC'), found.file, scan))
+    this.#hashing.add(files.add(found.path, this.#placeOf(found), found.file, scan))
     onProgress()
+  }
+
+  /** The path inside at which a file really is: another one if a link leads to it. */
+  #placeOf({ path, file: { absolute } }: FoundFile): string {
+    const { real } = this.root
+    if (path === '' || absolute === real + sep + path) return path
+    return relative(real, absolute).replaceAll(sep, '/').normalize('NFC')
   }
 }
