@@ -4,13 +4,14 @@
  */
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import type { NodeApi } from '../node/api/api.ts'
-import { MAX_CHOSEN_NEIGHBOURS } from '../node/peers/supervisor.ts'
 
 /** V8 reads them at each collection, so they apply to a running process. */
 const USUAL_GROWTH_FLAG = '--heap-growing-percent=100'
-const GROWTH_FLAG = '--heap-growing-percent=20'
-const FLAGS = ['--semi-space-growth-factor=1', GROWTH_FLAG, '--optimize-for-size']
+const LARGE_GROWTH_FLAG = '--heap-growing-percent=50'
+const FLAGS = ['--semi-space-growth-factor=1', '--heap-growing-percent=20', '--optimize-for-size']
 const LARGE_HEAP_BYTES = 96 * 2 ** 20
+/** More than the downloaders of a crowd have, whose CPU time the flags would raise by a third. */
+const HUB_NEIGHBOURS = 32
 const CHECK_MS = 1_000
 
 /** The flags hold for the whole process, so the library leaves them to its host. Ends when `signal` aborts. */
@@ -18,12 +19,12 @@ export async function limitHeapOfHub(node: NodeApi, signal: AbortSignal): Promis
   // A limit of four times the live size, which is V8's own choice, would still apply after the heap has become large.
   setFlagsFromString(USUAL_GROWTH_FLAG)
   using _large = setInterval(() => {
-    if (getHeapStatistics().used_heap_size > LARGE_HEAP_BYTES) setFlagsFromString(GROWTH_FLAG)
+    if (getHeapStatistics().used_heap_size > LARGE_HEAP_BYTES) setFlagsFromString(LARGE_GROWTH_FLAG)
   }, CHECK_MS).unref()
   let neighbours = 0
   for await (const { event } of node.events({ signal, sinceId: 0 })) {
     if (event.type === 'neighbour:left') neighbours--
-    if (event.type !== 'neighbour:joined' || ++neighbours <= MAX_CHOSEN_NEIGHBOURS) continue
+    if (event.type !== 'neighbour:joined' || ++neighbours <= HUB_NEIGHBOURS) continue
     for (const flag of FLAGS) setFlagsFromString(flag)
     return
   }

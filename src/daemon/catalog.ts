@@ -31,6 +31,7 @@ export interface CatalogHooks {
   /** Entries of others were learned. */
   onEntries: Array<(provider: PeerKey, entries: readonly Entry[]) => void>
   browseRestricted?: CatalogSyncInit['browseRestricted']
+  isChanging?: CatalogSyncInit['isChanging']
 }
 
 /** @param closing - closes the databases when it is disposed of */
@@ -109,6 +110,7 @@ export async function openCatalog(
       for (const listener of hooks.onEntries) listener(provider, shown)
     },
     browseRestricted: (peer, signal) => hooks.browseRestricted?.(peer, signal),
+    isChanging: () => hooks.isChanging?.() === true,
     onError: err => log.debug({ err }, 'catalog')
   })
   links.onJoin(peer => catalog.onNeighbourJoined(peer))

@@ -179,6 +179,7 @@ export function createTransfer(
     limit,
     introduce: async (peer, addresses, from) => void (await contacts.learn(peer, addresses, from)),
     connectedAt: peer => contacts.connectedAt(peer),
+    neighbours: network.neighbours,
     nicknameOf: peer => network.links.nickname(peer) ?? catalog.sync.nickname(peer),
     folder: options.downloads,
     hold: (result, reshared) =>
@@ -252,6 +253,7 @@ export function createTransfer(
   )
   if (!temporary) {
     catalog.hooks.announced.push(() => shares.announced())
+    catalog.hooks.isChanging = () => shares.isAddingFolder
     search.hooks.shared.push(() => shares.openRoots())
   }
   const migration = { start: () => downloadStore.adoptReplicas(join(inData('replicas'), 'downloads')) }

@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
+import { writeNoise } from '../support/noise-file.ts'
 
 const MIB = 1024 * 1024
 
@@ -74,4 +75,32 @@ describe('a bystander', () => {
     await assert.rejects(bob.get({ target: link, timeoutMs: 1 }), /no source/)
     await eventually(async () => (await heard(carl)) > 0)
   }).timeout(60_000)
+})
+
+describe('a neighbour that is downloading a folder', () => {
+  it('serves its part to a node that cannot reach the source', async () => {
+    await using net = await Testnet.start({ nodes: 3 })
+    const [ann, bob, carl] = net.nodes as [TestNode, TestNode, TestNode]
+    const album = join(ann.folder, 'album')
+    await mkdir(album)
+    for (let i = 0; i < 20; i++) await writeNoise(join(album, `${i}.jpg`), 200_000, i)
+    await ann.share(album)
+    const { link } = await eventually(() => ann.link(album))
+    net.setLink(0, 1, { rate: 400_000 })
+    const untilFirstBytes = async (node: TestNode): Promise<void> => {
+      const enough = new AbortController()
+      const onProgress = ({ bytesDone }: { bytesDone: number }) => bytesDone > 0 && enough.abort()
+      await node.get({ target: link }, { onProgress, signal: enough.signal }).catch(error => {
+        if (!enough.signal.aborted) throw error
+      })
+    }
+    await untilFirstBytes(bob)
+    await ann.stop()
+    await untilFirstBytes(carl)
+    const [download] = await carl.downloads()
+    assert.deepEqual(
+      download?.sources.flatMap(({ peerId, bytes }) => (bytes > 0 ? peerId : [])),
+      [bob.peerId]
+    )
+  })
 })

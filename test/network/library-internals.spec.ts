@@ -147,6 +147,8 @@ describe('private members of the libp2p packages', () => {
     await echo(stream)
     assert.equal(typeof member(sent[0]?.[0], 'sublist'), 'function')
     assert.equal(typeof member(stream, 'onMuxerDrain'), 'function')
+    assert.equal(typeof member(stream, 'sendWindowUpdate'), 'function')
+    assert.ok(member<number>(stream, 'recvWindowCapacity') <= member<number>(stream, 'recvWindow'))
   })
 
   it('traffic: a stream delivers its data through dispatchEvent', async () => {

@@ -5,7 +5,6 @@
  * Living Standard, section 9.2.
  */
 import { Readable } from 'node:stream'
-import { setTimeout as delay } from 'node:timers/promises'
 import { FIRST_EVENT_MS } from './constants.ts'
 import { errorBody } from './errors.ts'
 
@@ -92,15 +91,9 @@ export async function begun<T>(items: AsyncIterable<T>): Promise<AsyncIterator<T
 }
 
 async function orSilence<T>(promise: Promise<T>, ms: number): Promise<T | 'silence'> {
-  const timer = new AbortController()
-  const silence = delay(ms, 'silence' as const, { signal: timer.signal, ref: false })
-  // The timer's own abort is no error.
-  silence.catch(() => undefined)
-  try {
-    return await Promise.race([promise, silence])
-  } finally {
-    timer.abort()
-  }
+  const silence = Promise.withResolvers<'silence'>()
+  using _timer = setTimeout(silence.resolve, ms, 'silence').unref()
+  return await Promise.race([promise, silence.promise])
 }
 
 function frame({ id, data }: SentEvent, name = data.type): string {

@@ -25,6 +25,7 @@ import { toMessageStream, toNodeDuplex } from '@libp2p/tls/utils'
 import { abortable } from '../../base/abort.ts'
 import { noteRecord } from '../../base/read-buffers.ts'
 import { peerOfCertificate } from './certificate.ts'
+import { joinWrites } from './joined-writes.ts'
 import { ownCertificate } from './own-certificate.ts'
 import { takeSocket } from './plain-socket.ts'
 
@@ -88,6 +89,7 @@ class DirectTls implements ConnectionEncrypter {
       const remotePeer = await peerOfCertificate(secured.getPeerX509Certificate(), options.remotePeer)
       const streamMuxer = isServer ? chosen.muxer : this.#muxerOf(secured, muxers)
       if (socket !== undefined) secured.prependListener('data', noteRecord)
+      joinWrites(secured)
       return {
         remotePeer,
         connection: toMessageStream(connection, secured),

@@ -39,6 +39,8 @@ const FIRST_DELAY_MS = 150
 const QUIET_MS = 1_000
 /** but at last after this, ms. */
 const LONGEST_WAIT_MS = 60_000
+/** Longest wait for the rest of a change that `isChanging` reports, ms. */
+const LONGEST_HOLD_MS = 10_000
 /** Pause before more changes are put into pages, in times of what that took before: a tenth of a core at most. */
 const SETTLE_PAUSE = 10
 /** Entries put back in one go when the store was lost. */
@@ -77,6 +79,8 @@ export interface CatalogSyncInit {
   clock: Clock
   /** `seq` of the last head published with this key, 0 for none. */
   lastSeq: number
+  /** More entries are about to come, and belong in the same announcement. */
+  isChanging?(): boolean
   /** A head was published: its `seq` is the next start's `lastSeq`. */
   onSeq?(seq: number): void
   /** Entries of a provider, or our own, changed; `entries`: how many there are now. */
@@ -103,6 +107,7 @@ export class CatalogSync {
   readonly #settling: DelayedTask
   readonly #counts = new Counters<'published' | 'publish-failed' | 'announced-bytes' | 'refused-entries'>()
   #changedAt = 0
+  #heldSince: number | undefined
   #publishedAt = 0
   /** The same by the clock of the day, ms. */
   #publishedOn = 0
@@ -187,11 +192,13 @@ export class CatalogSync {
    * @returns entries that peers would refuse, and that were left out
    */
   change(added: Iterable<Entry>, removed: Iterable<EntryKey>): RefusedEntry[] {
-    const refused = this.#own.change(added, removed)
+    const gone = [...removed]
+    const refused = this.#own.change(added, gone)
     this.#counts.add('refused-entries', refused.length)
     this.#changedAt = this.#timers.uptime()
     if (this.#own.dirty && !this.#running.aborted && !this.#left) {
-      this.#settling.within(SETTLE_PAUSE * this.#settleMs)
+      // Additions wait for the announcement: each round may rewrite every page.
+      if (gone.length > 0) this.#settling.within(SETTLE_PAUSE * this.#settleMs)
       const earliest = this.#publishedAt + ANNOUNCE_DELAY_MS - this.#changedAt
       this.#publishing.within(Math.max(FIRST_DELAY_MS, earliest))
     }
@@ -346,6 +353,12 @@ export class CatalogSync {
       this.#publishing.within(QUIET_MS)
       return
     }
+    this.#heldSince ??= now
+    if (this.#init.isChanging?.() && now - this.#heldSince < LONGEST_HOLD_MS) {
+      this.#publishing.within(FIRST_DELAY_MS)
+      return
+    }
+    this.#heldSince = undefined
     this.#publishing.within(REFRESH_MS)
     // Whoever offers nothing keeps silent: most of what a network would gossip about is nodes without files.
     if (!this.#own.needsHead) return

@@ -24,7 +24,7 @@ import type { FetchedFile } from './sources/fetched-file.ts'
 /** Sources that are remembered of a download: those that gave most. */
 const MAX_SOURCES = 64
 /** Pause between two progress events of one download, ms. */
-export const PROGRESS_MS = 100
+export const PROGRESS_MS = 250
 /** How often it is looked whether it still gets anywhere when there is no news, ms. */
 const LOOK_MS = 500
 /** For another source to be found when there is no way to those that are known, ms. The download goes on looking. */

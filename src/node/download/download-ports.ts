@@ -260,8 +260,8 @@ export interface PartFiles {
   syncFolder(path: string): Promise<void>
   /** Hashes of a file that is there and has `size` bytes; with `key`, of its ciphertext. Rejects with the reason of `signal`, when that aborts. */
   manifestOf(path: string, size: number, signal: AbortSignal, key?: Uint8Array): Promise<Manifest | undefined>
-  /** The bytes at a block's place in a file that is there; fewer where it ends. */
-  readBlock(path: string, block: number): Promise<Uint8Array>
+  /** The bytes at a block's place in a file that is there; fewer where it ends, or where `into` does. */
+  readBlock(path: string, block: number, into?: Uint8Array): Promise<Uint8Array>
 }
 
 export interface FileResult {
@@ -328,6 +328,7 @@ export interface TransferPorts {
   onError?(error: unknown): void
   /** When the newest open connection to a peer was made, ms since the epoch. */
   connectedAt?(peer: PeerKey): number | undefined
+  neighbours?(): readonly PeerKey[]
   /** As a peer calls itself. */
   nicknameOf?(peer: PeerKey): string | undefined
   /** `from`, a source, says where another is that has the file. */

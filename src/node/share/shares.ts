@@ -197,6 +197,11 @@ export class Shares {
     return this.#private.isDamaged ? [UNCONFIRMED] : []
   }
 
+  /** Some files of a downloaded folder are shared, and the rest and the folder itself are about to be. */
+  get isAddingFolder(): boolean {
+    return this.#syncs.values().some(sync => sync.saved.only !== undefined && sync.isFirstScan)
+  }
+
   /** Whether downloads are served to others. */
   get reshares(): boolean {
     return this.#options.reshare

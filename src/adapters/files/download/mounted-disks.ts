@@ -2,7 +2,8 @@
  * Remembers the mount points of disks that downloads were written to. When such a disk is unmounted, its mount point is an ordinary
  * folder: files written there would fill another disk, and be hidden once this one is back.
  */
-import { readFile, realpath, stat } from 'node:fs/promises'
+import { readFileSync } from 'node:fs'
+import { realpath, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import * as z from 'zod'
 import { NodeError } from '../../../node/api/errors.ts'
@@ -72,7 +73,7 @@ async function resolveExisting(path: string): Promise<{ real: string; existing: 
 }
 
 async function mountPointOf(real: string): Promise<string> {
-  if (process.platform === 'linux') return await listedMountPoint(real)
+  if (process.platform === 'linux') return listedMountPoint(real)
   const { dev } = await stat(real)
   let top = real
   while (dirname(top) !== top && (await stat(dirname(top))).dev === dev) top = dirname(top)
@@ -80,9 +81,10 @@ async function mountPointOf(real: string): Promise<string> {
 }
 
 /** Device numbers would miss bind mounts and count Btrfs subvolumes. Format: fstab(5), with octal escapes. */
-async function listedMountPoint(real: string): Promise<string> {
+function listedMountPoint(real: string): string {
   let longest = '/'
-  for (const line of (await readFile('/proc/self/mounts', 'utf8')).split('\n')) {
+  // The kernel answers from memory, without waiting for any disk.
+  for (const line of readFileSync('/proc/self/mounts', 'utf8').split('\n')) {
     const mount = (line.split(' ')[1] ?? '').replace(/\\([0-7]{3})/g, (_, octal) =>
       String.fromCharCode(Number.parseInt(octal, 8))
     )

@@ -2,9 +2,10 @@
  * The disk as downloads see it.
  */
 
-import type { Stats } from 'node:fs'
+import { closeSync, open as openWithCallback, read, type Stats } from 'node:fs'
 import { chmod, lstat, open, readdir, rmdir, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
+import { promisify } from 'node:util'
 import { blockCount, buildManifest, type Manifest, sha256 } from '../../../content/index.ts'
 import { numberedName, safeName } from '../../../content/safe-name.ts'
 import type { PartFiles, TargetFacts } from '../../../node/download/download-ports.ts'
@@ -20,6 +21,9 @@ import { deletePart, deletePartsIn, deleteStrayParts, openPartFile, partPath } f
 import { placeFile } from './place-file.ts'
 import { DiskTrash } from './trash.ts'
 import { WriteThread } from './write-thread.ts'
+
+const openFd = promisify(openWithCallback)
+const readFd = promisify(read)
 
 /** `stop` ends the thread that writes; what it is doing is done. */
 export function diskPartFiles(
@@ -85,12 +89,13 @@ const FILES: Omit<
         throw diskError(error, 'delete', path)
     })
   },
-  async readBlock(path, block) {
+  async readBlock(path, block, into = Buffer.allocUnsafeSlow(BLOCK_BYTES)) {
     try {
-      await using handle = await open(path, 'r')
-      const bytes = Buffer.allocUnsafeSlow(BLOCK_BYTES)
-      const { bytesRead } = await handle.read(bytes, 0, BLOCK_BYTES, block * BLOCK_BYTES)
-      return bytes.subarray(0, bytesRead)
+      using opened = new DisposableStack()
+      // Closing a file that was only read waits for no disk, and a turn on the thread pool costs as much as the read.
+      const fd = opened.adopt(await openFd(path, 'r'), closeSync)
+      const { bytesRead } = await readFd(fd, into, 0, into.length, block * BLOCK_BYTES)
+      return into.subarray(0, bytesRead)
     } catch (error) {
       throw diskError(error, 'read', path)
     }

@@ -10,12 +10,21 @@ import { SendWindow } from '../../../node/line/send-window.ts'
 /** Yamux grows a stream's receive window only when frames are less than four round trips apart, which a LAN would never meet. */
 const MIN_YAMUX_RTT_MS = 25
 
+/** Received bytes that a stream does not yet report in a window update. Yamux would answer every request with a packet of its own. */
+const UNREPORTED_BYTES = 4 * 1024
+
 /** Private yamux APIs that we depend on. */
 interface YamuxInternals {
   rtt: number
   sendPing(id: number): void
   handlePingResponse(id: number): void
-  _newStream(...args: unknown[]): AbstractStream
+  _newStream(...args: unknown[]): YamuxStream
+}
+
+interface YamuxStream extends AbstractStream {
+  recvWindow: number
+  recvWindowCapacity: number
+  sendWindowUpdate(): void
 }
 
 /** By muxer, and by each of its streams. */
@@ -62,7 +71,7 @@ export class Line implements LineFacts {
     muxer.handlePingResponse = id =>
       id === this.#answers && id < this.#pings ? this.#onAnswer() : refuse(id)
     const newStream = muxer._newStream.bind(muxer)
-    muxer._newStream = (...args) => this.#pace(newStream(...args))
+    muxer._newStream = (...args) => this.#pace(withFewerUpdates(newStream(...args)))
     // The upgrade of the connection is not complete before the next turn.
     setImmediate(() => this.ping())
   }
@@ -91,7 +100,7 @@ export class Line implements LineFacts {
     }
   }
 
-  #pace(stream: AbstractStream): AbstractStream {
+  #pace(stream: YamuxStream): YamuxStream {
     lines.set(stream, this)
     const send = stream.sendData.bind(stream)
     stream.sendData = (data: Uint8ArrayList): SendResult => {
@@ -124,4 +133,15 @@ export class Line implements LineFacts {
     // The first one to wake may take all the room, so they take turns at being first.
     for (const i of waiting.keys()) waiting[(i + 1) % waiting.length]?.onMuxerDrain()
   }
+}
+
+function withFewerUpdates(stream: YamuxStream): YamuxStream {
+  const update = stream.sendWindowUpdate.bind(stream)
+  // The first update opens or acknowledges the stream.
+  let isFirst = true
+  stream.sendWindowUpdate = () => {
+    if (isFirst || stream.recvWindow - stream.recvWindowCapacity > UNREPORTED_BYTES) update()
+    isFirst = false
+  }
+  return stream
 }

@@ -19,6 +19,8 @@ export const HAVE: Protocol = { id: HAVE_PROTOCOL, maxStreams: 96, maxFrameBytes
 const TIMEOUT_MS = 15_000
 /** Pieces that arrive within this time of a report share the next one, ms. Every piece is reported to every other downloader. */
 const REPORT_GAP_MS = 400
+/** In a crowd the gap grows, so that a download sends at most this many reports a second. */
+const MAX_REPORTS_PER_S = 16
 
 export interface ReportPorts {
   follow(root: string): PieceLog | undefined
@@ -50,7 +52,9 @@ export async function reportPieces(
     for await (const runs of log.follow(MAX_PIECE_RUNS, left.signal)) {
       await send({ type: 'pieces', id, total: log.total, runs })
       if (runs.length > 0 && runs.length < MAX_PIECE_RUNS)
-        await wait(REPORT_GAP_MS, undefined, { ref: false })
+        await wait(Math.max(REPORT_GAP_MS, (1_000 * log.followers) / MAX_REPORTS_PER_S), undefined, {
+          ref: false
+        })
     }
   await frames.close({ signal: stopped })
 }

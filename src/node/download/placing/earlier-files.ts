@@ -113,7 +113,9 @@ export class EarlierFiles {
       if (!isIntact(found, row.written)) return undefined
       const manifest = manifestOf(found.content)
       // It may be moved to the trash between two blocks.
-      const reader = { readBlock: (_: string, block: number) => files.readBlock(now(), block) }
+      const reader = {
+        readBlock: (_: string, block: number, into?: Uint8Array) => files.readBlock(now(), block, into)
+      }
       return {
         file: { ...servedFrom(path, { placed: path, manifest }, reader), ...found.facts.traits },
         manifest

@@ -1,7 +1,7 @@
 /**
  * A file that is being fetched, for those who read it meanwhile: a download of its own, or one file of a folder.
  */
-import { ContentError, type Manifest, verifyBlock } from '../../../content/index.ts'
+import { blockLength, ContentError, type Manifest, verifyBlock } from '../../../content/index.ts'
 import type { ServedFile } from '../../../swarm/index.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
 import type { PartFiles } from '../download-ports.ts'
@@ -31,8 +31,13 @@ export function servedFrom(
     blocks: manifest.blocks,
     has: block => block >= 0 && block < manifest.blocks,
     innerNodes: async () => manifest.innerNodes,
-    async read(block) {
-      const bytes = await files.readBlock(placed, block)
+    async read(block, into) {
+      const length = blockLength(manifest, block)
+      const bytes = await files.readBlock(
+        placed,
+        block,
+        into?.subarray(0, length) ?? Buffer.allocUnsafeSlow(length)
+      )
       if (!verifyBlock(manifest, block, bytes)) throw new ContentError({ code: 'changed', name })
       return bytes
     }

@@ -17,6 +17,7 @@ export class PieceLog {
   readonly #order: number[] = []
   readonly #changes = new ChangeSignal()
   #isClosed = false
+  #followers = 0
 
   constructor(total: number) {
     this.#pieces = new Bitset(total)
@@ -24,6 +25,10 @@ export class PieceLog {
 
   get total(): number {
     return this.#pieces.size
+  }
+
+  get followers(): number {
+    return this.#followers
   }
 
   add(piece: number): void {
@@ -41,6 +46,9 @@ export class PieceLog {
 
   /** Yields what there is, even if that is nothing, and then each addition. */
   async *follow(maxRuns: number, signal: AbortSignal): AsyncGenerator<PieceRun[]> {
+    using following = new DisposableStack()
+    this.#followers++
+    following.defer(() => void this.#followers--)
     for (let at = 0; !signal.aborted; ) {
       const runs: PieceRun[] = []
       for (; at < this.#order.length && runs.length < maxRuns; at++) {

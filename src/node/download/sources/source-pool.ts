@@ -5,6 +5,7 @@
 
 import { abortable } from '../../../base/abort.ts'
 import type { PeerKey } from '../../../base/ports.ts'
+import { sample } from '../../../base/random.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { ContentError, isSendersFault } from '../../../content/index.ts'
 import { type ServedFile, SourceError, type SourceView, type Swarm } from '../../../swarm/index.ts'
@@ -22,6 +23,8 @@ import { SourceSearch } from './source-search.ts'
 const MAX_SESSIONS = 32
 /** Guests are not admitted beyond this number of sessions, so that there is room for sources with everything. */
 const MAX_SESSIONS_FOR_GUESTS = 24
+/** Neighbours that are tried each time strangers are asked. */
+const NEIGHBOURS_AT_ONCE = 3
 /** Peers remembered as left or banned. The oldest goes. */
 const MAX_REMEMBERED = 256
 /** How often those who wait for a source look again, ms. */
@@ -55,6 +58,8 @@ export interface PoolPorts
     | 'secret'
     | 'nicknameOf'
     | 'connectedAt'
+    | 'neighbours'
+    | 'random'
     | 'onRestricted'
     | 'onChange'
     | 'onSource'
@@ -146,6 +151,7 @@ export class SourcePool {
         this.#guests.delete(peer)
         return this.join(peer)
       },
+      joinNeighbours: () => this.#joinNeighbours(),
       hasDenied: peer => this.#isBanned(peer) || this.#retries.hasRefused(peer),
       isFed: () => this.count > 0 && ports.swarm?.()?.isCovered !== false
     })
@@ -241,6 +247,13 @@ export class SourcePool {
   /** Sources whose session is open. */
   open(): Array<[Source, BlockSession]> {
     return [...this.#sources.values()].flatMap(source => (source.session ? [[source, source.session]] : []))
+  }
+
+  /** Only for the first node or listing. After that, the downloaders of a swarm find each other. */
+  #joinNeighbours(): void {
+    const { neighbours, random, swarm, folderPool } = this.#ports
+    if (neighbours === undefined || folderPool !== undefined || swarm?.() !== undefined) return
+    for (const peer of sample(neighbours(), NEIGHBOURS_AT_ONCE, random)) this.joinGuest(peer)
   }
 
   /** Joins the folder's guests. @returns its other sources, including those that just failed */

@@ -25,6 +25,8 @@ export interface SearchPorts extends Pick<JobPorts, 'finder' | 'clock' | 'secret
   isOpenToAll(): boolean
   /** Tries a peer; says whether it is a new one. */
   join(peer: PeerKey): boolean
+  /** Tries some neighbours, which may be downloading the same content. */
+  joinNeighbours(): void
   /** It said that it does not have it, or lied. */
   hasDenied(peer: PeerKey): boolean
   /** There are sources that can give all of it. */
@@ -53,7 +55,11 @@ export class SourceSearch {
         const { finder, join } = this.#ports
         const known = await finder.known(this.#cid)
         for (const peer of known) isNews = join(peer) || isNews
-        if (this.#mayAskStrangers(known)) isNews = (await this.#askStrangers(signal)) || isNews
+        if (this.#mayAskStrangers(known)) {
+          // A source that serves a crowd may be too busy for a handshake, and no search finds those that it serves.
+          if (!known.every(this.#ports.hasDenied)) this.#ports.joinNeighbours()
+          isNews = (await this.#askStrangers(signal)) || isNews
+        }
       } catch {
         // A search that fails found nothing; the next one may.
       }

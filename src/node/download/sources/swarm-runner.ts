@@ -61,6 +61,7 @@ export class SwarmRunner {
   readonly #fetches = new Map<string, AbortController>()
 
   #waitedAt = 0
+  #nextPump: NodeJS.Immediate | undefined
 
   constructor(plan: FetchPlan, pool: SourcePool, ports: RunnerPorts) {
     this.plan = plan
@@ -130,6 +131,14 @@ export class SwarmRunner {
     }
   }
 
+  /** Once for all the reports of this turn of the event loop: the busier the node, the more they are. */
+  #pumpSoon(): void {
+    this.#nextPump ??= setImmediate(() => {
+      this.#nextPump = undefined
+      this.pump()
+    })
+  }
+
   get #isPublic(): boolean {
     return this.plan.isAlone !== true && this.#pool.isOpenToAll && !this.#ports.secret.aborted
   }
@@ -163,7 +172,7 @@ export class SwarmRunner {
       if (isFirst) set(new Bitset(pieces))
       isFirst = false
       swarm.onPieces(peer, runs)
-      this.pump()
+      this.#pumpSoon()
     }
     const answer = await session.watch(cid, { total: pieces, onPieces, signal })
     if (answer.kind === 'ended' && answer.cause !== undefined) this.#ports.onError?.(answer.cause)

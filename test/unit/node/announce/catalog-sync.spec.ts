@@ -14,7 +14,7 @@ const NOW = 1_750_000_000_000
 const DAY_MS = 86_400_000
 
 /** A node whose neighbours are a test; looks after its heads at each `tick`. */
-async function alone(options: { lastSeq?: number } = {}) {
+async function alone(options: { lastSeq?: number; isChanging?: () => boolean } = {}) {
   const clock = new ManualClock(NOW)
   const published: Uint8Array[] = []
   let server: CatalogServer | undefined
@@ -46,6 +46,7 @@ async function alone(options: { lastSeq?: number } = {}) {
       }
     },
     clock,
+    isChanging: () => options.isChanging?.() === true,
     lastSeq: options.lastSeq ?? 0
   })
   await sync.start(new AbortController().signal)
@@ -111,8 +112,27 @@ describe('CatalogSync', () => {
       most = Math.max(most, steps - before)
     }
     await passing
-    assert.ok(steps > 20, `${steps}`)
+    assert.ok(steps > 3_000 / 256, `${steps}`)
     assert.equal(most, 1)
+  })
+
+  it('announces a change that comes in parts once, unless it takes more than ten seconds', async () => {
+    let isChanging = true
+    await using node = await alone({ isChanging: () => isChanging })
+    const addForSeconds = async (seconds: number) => {
+      for (let i = 0; i < seconds; i++) {
+        node.sync.change([entry(`album/${node.clock.now()}`)], [])
+        await node.clock.advance(1_000)
+      }
+    }
+    await addForSeconds(3)
+    assert.equal((await node.seqs()).length, 0)
+    isChanging = false
+    await node.clock.advance(1_000)
+    assert.equal((await node.seqs()).length, 1)
+    isChanging = true
+    await addForSeconds(12)
+    assert.equal((await node.seqs()).length, 2)
   })
 
   it('keeps what others offer when the clock is set ahead and back, and forgets it in its time', async () => {

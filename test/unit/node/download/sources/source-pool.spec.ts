@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { setImmediate } from 'node:timers/promises'
+import { seededRandom } from '../../../../../src/base/random.ts'
 import type { BlockSession } from '../../../../../src/node/download/download-ports.ts'
 import { type PoolPorts, SourcePool } from '../../../../../src/node/download/sources/source-pool.ts'
 
@@ -13,6 +14,7 @@ async function poolWithAnn(ports: Partial<PoolPorts> = {}): Promise<SourcePool> 
       client: { open: async () => ({ close: async () => undefined }) as BlockSession },
       finder: { known: async () => [], find: async function* () {} },
       self: 'me',
+      random: seededRandom(1),
       clock: { now: () => 0 },
       secret: new AbortController().signal,
       onRestricted: () => assert.fail('nobody says so'),
