@@ -35,6 +35,8 @@ describe('A data folder that version 0.1.0 left when it was killed', function ()
   async function start(data: string, ...flags: string[]) {
     const own = ['--data', data, '--downloads', join(folder, 'downloads'), '--listen', '/ip4/127.0.0.1/tcp/0']
     const alone = ['--api', '127.0.0.1:0', '--no-lan', '--no-dht', '--no-dial', '--name', 'old']
+    // Otherwise the warnings would depend on this machine's router.
+    alone.push('--trust-lan', 'any')
     const run = resources.use(new ProgramRun(['start', '--json', ...own, ...alone, ...flags]))
     const ready = await run.line<{ peerId: string; addresses: string[] }>(
       ({ type }) => type === 'ready',

@@ -37,6 +37,8 @@ describe('Data folders of an author and a holder, written by the previous releas
     const own = ['--data', data, '--downloads', `${data}-downloads`, '--listen', '/ip4/127.0.0.1/tcp/0']
     const alone = ['--api', '127.0.0.1:0', '--no-lan', '--no-dht', '--no-dial']
     const times = ['--replica-times', 'pollMs=300,checkMs=300']
+    // Otherwise the warnings would depend on this machine's router.
+    alone.push('--trust-lan', 'any')
     const run = resources.use(new ProgramRun(['start', '--json', ...own, ...alone, ...times, ...flags]))
     const ready = await run.line<{ addresses: [string]; api: string }>(({ type }) => type === 'ready', 30_000)
     return { ...(await remoteApi(run, data)), address: ready.addresses[0], url: `${ready.api}/api/v1` }

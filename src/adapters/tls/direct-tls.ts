@@ -89,7 +89,7 @@ class DirectTls implements ConnectionEncrypter {
       const remotePeer = await peerOfCertificate(secured.getPeerX509Certificate(), options.remotePeer)
       const streamMuxer = isServer ? chosen.muxer : this.#muxerOf(secured, muxers)
       if (socket !== undefined) secured.prependListener('data', noteRecord)
-      joinWrites(secured)
+      joinWrites(secured, connection)
       return {
         remotePeer,
         connection: toMessageStream(connection, secured),

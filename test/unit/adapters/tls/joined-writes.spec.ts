@@ -12,7 +12,7 @@ async function writesOf(...lengths: number[]): Promise<number[][]> {
       done()
     }
   })
-  joinWrites(socket)
+  joinWrites(socket, { close: async () => {}, abort: () => {} })
   for (const length of lengths) socket.write(new Uint8Array(length))
   await finished(socket.end())
   return writes
