@@ -66,11 +66,11 @@ export function hasBlock({ have }: Source, block: number): boolean {
   return have === 'all' || have.has(block)
 }
 
-/** Silence after which it is given up, ms. */
-export function patienceMs({ meter, roundTripMs }: Source, now: number): number {
+/** Silence after which it is given up, ms. It doubles with each earlier timeout. */
+export function patienceMs({ meter, roundTripMs }: Source, timeouts: number, now: number): number {
   const rate = meter.rate(now)
   const expectedMs = rate === 0 ? 0 : (SILENCE_BYTES / rate) * 1000
-  return Math.min(MAX_SILENCE_MS, Math.max(MIN_SILENCE_MS + roundTripMs, expectedMs))
+  return Math.min(MAX_SILENCE_MS, Math.max(MIN_SILENCE_MS * 2 ** timeouts + roundTripMs, expectedMs))
 }
 
 /** Blocks that it should be asked for at once: for one round trip and QUEUE_MS at its rate, and one more to arrive meanwhile. */

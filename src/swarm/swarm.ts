@@ -62,6 +62,8 @@ export class Swarm {
   readonly #readers = new Map<symbol, number>()
   /** The block that each former source was sending. It can resume there. */
   readonly #interrupted = new Map<PeerKey, number>()
+  /** How often each peer has timed out. An overloaded source would only have its work cancelled again and again. */
+  readonly #timeouts = new Map<PeerKey, number>()
   readonly #actions: SwarmAction[] = []
   #tickedAt: number | undefined
   /** Why sources went, and what was thrown away. */
@@ -252,9 +254,10 @@ export class Swarm {
   tick(now: number, mayAsk = Number.POSITIVE_INFINITY): SwarmAction[] {
     this.#forgiveOwnSilence(now)
     for (const source of [...this.#sources.values()]) {
-      if (source.asked.size > 0 && now - source.heardAt > patienceMs(source, now)) {
-        this.#drop(source.peer, 'timeout')
-      }
+      const timeouts = this.#timeouts.get(source.peer) ?? 0
+      if (source.asked.size === 0 || now - source.heardAt <= patienceMs(source, timeouts, now)) continue
+      setMostRecent(this.#timeouts, source.peer, timeouts + 1, MAX_SOURCES)
+      this.#drop(source.peer, 'timeout')
     }
     this.#request(now, mayAsk)
     return this.#actions.splice(0)

@@ -102,6 +102,18 @@ describe('Swarm', () => {
     assert.ok(now < 23_000, `took ${now} ms`)
   })
 
+  it('waits twice as long for a source that has timed out before', () => {
+    const swarm = new Swarm({ blocks: 4 }, seededRandom(1))
+    let now = 0
+    const secondsUntilDropped = (): number => {
+      const since = now
+      swarm.addSource('ann', 'all', now)
+      while (!swarm.tick(now).some(({ kind }) => kind === 'drop')) now += 250
+      return Math.round((now - since) / 1_000)
+    }
+    assert.deepEqual(Array.from({ length: 5 }, secondsUntilDropped), [5, 10, 20, 30, 30])
+  })
+
   it('does not drop a slow source that sends all the time', () => {
     const { swarm, dropped } = run([{ peer: 'slow', rate: 40_000 }], { blocks: 3 })
     assert.ok(swarm.isDone)

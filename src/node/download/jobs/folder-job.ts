@@ -43,6 +43,8 @@ const CONCURRENT_GROUPS = 3
 const TICK_MS = 250
 /** Small files that no source of the folder offers for this long are looked for one by one, ms. */
 const SWARM_PATIENCE_MS = 3_000
+/** The same while other downloaders are connected or a source has timed out: a search for each file would add to their load. */
+const CROWD_PATIENCE_MS = 20_000
 /** Downloads of single files at once: they share the line. */
 const CONCURRENT_FILES = 8
 /** A file that nobody gives for so long makes room for others, and is tried again when these are there, ms. */
@@ -418,7 +420,11 @@ export class FolderJob {
     await this.#runSwarm(small, tree.isShared)
     let left = wanted.filter(file => this.#isMissing(file))
     for (;;) {
-      await forEachLimit(left, CONCURRENT_FILES, file => this.#once([file], () => this.#fetch(file)))
+      await forEachLimit(left, CONCURRENT_FILES, async file => {
+        // The source of the folder may be back.
+        if (!file.isLarge && this.#isMissing(file)) await this.#whileSwarmRuns(() => 0)
+        await this.#once([file], () => this.#fetch(file))
+      })
       left = [...this.#failed].flatMap(([file, error]) => (isNoSource(error) ? file : []))
       if (left.length === 0 || placement.copy.follow !== undefined) break
       await wait(RETRY_PAUSE_MS, undefined, { signal: this.#signal })
@@ -479,7 +485,7 @@ export class FolderJob {
    * @param isListed - the whole tree is known, so that the groups are those of other downloaders
    */
   async #runSwarm(small: readonly WantedFile[], isListed: boolean): Promise<void> {
-    const { clock, random } = this.#ports
+    const { random } = this.#ports
     const { cid, sequential } = this.#record
     const byPath = new Map(small.map(file => [file.path, file]))
     const files = this.#small as SmallFiles
@@ -502,9 +508,16 @@ export class FolderJob {
     this.#runner = runner
     for (const [source, session] of this.#pool.open())
       this.#pool.track(runner.use(source, session).catch(error => this.#pool.leave(source, error)))
-    for (let fedAt = clock.now(); !plan.swarm.isDone && !plan.swarm.isRefused; ) {
-      if (plan.swarm.canProgress) fedAt = clock.now()
-      else if (clock.now() - fedAt >= SWARM_PATIENCE_MS) return
+    await this.#whileSwarmRuns(() => (this.#pool.isCrowded ? CROWD_PATIENCE_MS : SWARM_PATIENCE_MS))
+  }
+
+  /** Returns when the swarm is done, or could request nothing for `patienceMs`. */
+  async #whileSwarmRuns(patienceMs: () => number): Promise<void> {
+    const { clock } = this.#ports
+    const { swarm } = (this.#runner as SwarmRunner).plan
+    for (let fedAt = clock.now(); !swarm.isDone && !swarm.isRefused; ) {
+      if (swarm.canProgress) fedAt = clock.now()
+      else if (clock.now() - fedAt >= patienceMs()) return
       using limit = timeLimit(TICK_MS, this.#signal)
       await this.#changes.after(this.#changes.count, limit.signal)
       this.#signal.throwIfAborted()

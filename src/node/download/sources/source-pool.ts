@@ -168,6 +168,14 @@ export class SourcePool {
     return this.#sources.values().reduce((count, { heard }) => count + Number(heard), 0)
   }
 
+  /** Other downloaders are among its sources, or one that has delivered has timed out. */
+  get isCrowded(): boolean {
+    return (
+      this.#sources.values().some(({ isGuest, heard }) => isGuest && heard) ||
+      this.#gone.values().some(({ bytes, state }) => bytes > 0 && state === 'left: timeout')
+    )
+  }
+
   /** Those that are there, or are being reached. */
   get size(): number {
     return this.#sources.size
