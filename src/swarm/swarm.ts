@@ -332,7 +332,8 @@ export class Swarm {
   }
 
   #pickBest(source: Source, mayBegin: boolean, now: number): number | undefined {
-    const late = this.#pickLate(source, now, block => this.#isRead(block, URGENT_BLOCKS))
+    const isUrgent = (block: number): boolean => this.#isRead(block, URGENT_BLOCKS)
+    const late = this.#readers.size === 0 ? undefined : this.#pickLate(source, now, isUrgent)
     if (late !== undefined) return late
     if (this.#table.missing === 0) return this.#pickLate(source, now, () => true)
     if (!mayBegin) return undefined

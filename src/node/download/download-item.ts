@@ -24,7 +24,9 @@ import type { FetchedFile } from './sources/fetched-file.ts'
 /** Sources that are remembered of a download: those that gave most. */
 const MAX_SOURCES = 64
 /** Pause between two progress events of one download, ms. */
-export const PROGRESS_MS = 250
+const PROGRESS_MS = 250
+/** Each event lists all sources, so in a crowd the pause is this long for each of them, ms. */
+const PROGRESS_MS_PER_SOURCE = 50
 /** How often it is looked whether it still gets anywhere when there is no news, ms. */
 const LOOK_MS = 500
 /** For another source to be found when there is no way to those that are known, ms. The download goes on looking. */
@@ -65,6 +67,7 @@ export class DownloadItem {
   readonly changes = new ChangeSignal()
   #ended = Promise.withResolvers<void>()
   #toldAt = 0
+  #shownSources = 0
 
   constructor(record: DownloadRecord, flags: Uint8Array | undefined) {
     this.record = record
@@ -194,9 +197,14 @@ export class DownloadItem {
     this.record.reason = reason
   }
 
-  /** Whether `pauseMs` have passed since it last was true. */
-  mayTell(now: number, pauseMs: number): boolean {
-    if (now - this.#toldAt < pauseMs) return false
+  /** Pause between two progress events, ms. */
+  get progressMs(): number {
+    return Math.max(PROGRESS_MS, PROGRESS_MS_PER_SOURCE * this.#shownSources)
+  }
+
+  /** Whether `progressMs` have passed since it last was true. */
+  mayTell(now: number): boolean {
+    if (now - this.#toldAt < this.progressMs) return false
     this.#toldAt = now
     return true
   }
@@ -279,6 +287,8 @@ export class DownloadItem {
     const left = record.size === null ? null : Math.max(0, record.size - bytesDone - (job?.bytesPending ?? 0))
     const flags = record.state === 'done' ? undefined : (job?.flags ?? this.#flags)
     const pieces = flags && record.size !== null ? piecesOf(flags, blockCount(record.size)) : undefined
+    const sources = this.#sources()
+    this.#shownSources = sources.length
     return {
       id: record.id,
       cid: record.cid,
@@ -289,7 +299,7 @@ export class DownloadItem {
       state: this.#state(),
       rate,
       etaS: left === null || rate === 0 ? null : Math.ceil(left / rate),
-      sources: this.#sources(),
+      sources,
       path: record.path ?? record.target,
       error: record.error,
       ...withReason(this.#reason),
@@ -359,7 +369,7 @@ export async function* waitFor(
       const isWaiting = item.job?.awaitsPath === true && clock.now() - since >= CUT_OFF_MS
       const waiting = isWaiting ? `${item.job?.trouble.message}; retrying until the timeout` : undefined
       yield { type: 'progress', ...item.view(), ...(waiting !== undefined && { waiting }) }
-      await Promise.race([item.ended, wait(PROGRESS_MS)])
+      await Promise.race([item.ended, wait(item.progressMs)])
     } else if (timeoutMs === undefined) await item.changes.after(told, signal)
     else {
       using limit = timeLimit(LOOK_MS, signal)

@@ -20,7 +20,7 @@ import { isInside } from '../share/share-refusals.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { destinationOf, fileToSkip } from './destination.ts'
 import { DISK_CHECK_MS, DiskPause } from './disk-pause.ts'
-import { DownloadItem, type Finished, PROGRESS_MS, waitFor } from './download-item.ts'
+import { DownloadItem, type Finished, waitFor } from './download-item.ts'
 import type { DownloadResult, DownloadsOptions, JobPorts } from './download-ports.ts'
 import { beginning } from './download-queue.ts'
 import { DownloadReading } from './download-reading.ts'
@@ -602,7 +602,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
       secret: item.secret,
       onChange: () => {
         item.notify()
-        if (item.mayTell(clock.now(), PROGRESS_MS)) this.#emit(item)
+        if (item.mayTell(clock.now())) this.#emit(item)
       }
     }
   }
