@@ -168,7 +168,7 @@ describe('the page', () => {
     const choose = sending.getByRole('button', { name: 'Choose a file' })
     const picker = sending.getByRole('dialog')
     await choose.click()
-    await picker.getByRole('button', { name: 'Up' }).click()
+    await picker.getByRole('button', { name: '↑ Up' }).click()
     await sending.mouse.click(5, 5)
     await picker.waitFor({ state: 'detached' })
     await choose.click()
