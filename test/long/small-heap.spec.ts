@@ -8,7 +8,7 @@ const FILES = 100_000
 
 describe('a node whose heap is limited to 256 MB', () => {
   it('shares 100,000 files, answers searches and serves a download, also after a restart', async () => {
-    await using net = await Testnet.start({ nodes: 1 })
+    await using net = await Testnet.start({ nodes: 1, isolation: 'process' })
     const [asker, folder] = [net.node(0), join(net.node(0).folder, 'small computer')]
     const share = join(folder, 'archive')
     for (let i = 0; i < FILES; i++) {
