@@ -3,7 +3,7 @@ import Mocha from 'mocha'
 
 /** For what the last test started to be gone. */
 const GRACE_MS = 30_000
-/** A run of this length names its slowest tests. */
+/** A run of this length names its slowest tests, and explains each failure without waiting for the end. */
 const LONG_RUN_MS = 60_000
 const SLOWEST = 20
 
@@ -12,6 +12,9 @@ export default class Reporter extends Mocha.reporters.Spec {
     super(runner, options)
     const times = []
     runner.on('pass', test => times.push({ title: test.fullTitle(), ms: test.duration }))
+    runner.on('fail', (_test, error) => {
+      if (Date.now() - this.stats.start >= LONG_RUN_MS) console.log(error.stack ?? error.message)
+    })
     runner.once('end', () => {
       const { passes = 0, failures = 0, pending = 0, duration } = this.stats
       if (duration >= LONG_RUN_MS) printSlowest(times)
