@@ -119,7 +119,8 @@ export function createTransfer(
       store: new JsonShareStore(inData('shares.json'), { onCorrupt }),
       published: new SqlitePublishedStore(inData('published.db'), {
         onNetwork: isOnNetworkDisk(dataFolder),
-        onCorrupt
+        onCorrupt,
+        onError: err => log.debug({ err }, 'index of published content')
       }),
       privateFiles: new JsonPrivateFileStore(inData('private-files.json'), { onCorrupt }),
       // The shares of a temporary node only keep track of private downloads. Nothing serves or announces them.

@@ -8,8 +8,8 @@ describe('a question to 60 nodes', () => {
   it('has the exact sum, with two messages a link, in a line, in a ring, and with chords', () =>
     sumsAsLinksCome(NODES, 120_000))
 
-  // The most messages that a network of this size can cause.
-  it('has the exact sum, with two messages on each of the 1,770 links, when all know all', async () => {
+  // The most messages that a network of this size can cause. One process negotiates 3,540 streams within their timeout.
+  it('has the exact sum, with two messages on each of the 1,770 links, when all know all @alone', async () => {
     await using net = await Testnet.start({
       nodes: NODES,
       topology: complete,
@@ -19,7 +19,8 @@ describe('a question to 60 nodes', () => {
     const answer = await net.node(7).aggregate({ op: 'sum', timeoutMs: 120_000 })
     assert.deepEqual(
       [answer.value, answer.nodes, answer.complete],
-      [`${(NODES * (NODES - 1)) / 2 + NODES / 2}`, NODES, true]
+      [`${(NODES * (NODES - 1)) / 2 + NODES / 2}`, NODES, true],
+      JSON.stringify(answer)
     )
     const messages = await sent(net)
     assert.equal(net.edges.length, (NODES * (NODES - 1)) / 2)

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
+import { setImmediate } from 'node:timers/promises'
 import { zstdCompressSync } from 'node:zlib'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
@@ -141,6 +142,25 @@ describe('transfer from a hostile server', () => {
       assert.ok((await readFile((await done).path)).equals(file.bytes))
     })
   }
+})
+
+describe('a download whose own process stalls', () => {
+  it('does not time out its source or repeat a request', async () => {
+    const answerTimeoutMs = 2_000
+    const file = content(MIB / 2)
+    let requests = 0
+    const honest = served(file)
+    const read: typeof honest.read = async (...block) => {
+      if (requests++ === 0)
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, answerTimeoutMs + 100)
+      await setImmediate()
+      return await honest.read(...block)
+    }
+    await using source = await startSeed([{ ...honest, read }])
+    await using getter = await startGetter([source], { answerTimeoutMs })
+    await get(getter, { target: file.manifest.root })
+    assert.equal(requests, 1)
+  })
 })
 
 async function answerHonestly(

@@ -28,14 +28,19 @@ const SCHEMA = `
 /** Created on first use: most nodes never need it, and it makes publishing several times slower. */
 const CID_INDEX = 'create index if not exists published_by_cid on published (share, cid)'
 
+export interface PublishedStoreOptions extends HashCacheOptions {
+  /** Receives errors that only make queries slower. */
+  onError?: (error: unknown) => void
+}
+
 export class SqlitePublishedStore implements PublishedStore {
   readonly #path: string
-  readonly #options: HashCacheOptions
+  readonly #options: PublishedStoreOptions
   readonly #statements = new Map<string, StatementSync>()
   #database: DatabaseSync | undefined
 
   /** @param path - opened on first use */
-  constructor(path: string, options: HashCacheOptions = {}) {
+  constructor(path: string, options: PublishedStoreOptions = {}) {
     this.#path = path
     this.#options = options
   }
@@ -64,6 +69,7 @@ export class SqlitePublishedStore implements PublishedStore {
       } catch (error) {
         // The query works without it.
         if (!isDiskTrouble(error)) throw error
+        this.#options.onError?.(error)
       }
       return this.#sql(query).get(share, cid) !== undefined
     })

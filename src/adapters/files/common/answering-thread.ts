@@ -5,7 +5,7 @@
 import { parentPort, type Worker } from 'node:worker_threads'
 import { startWorker } from '../../os/workers.ts'
 
-/** A thread without work ends after this, ms. */
+/** By default, a thread without work ends after this, ms. */
 const IDLE_MS = 3_000
 const STOPS = new Error('the node is stopping')
 
@@ -17,6 +17,7 @@ interface Open<Answer> {
 /** @typeParam Request, Answer - survive a structured clone */
 export class AnsweringThread<Request, Answer> {
   readonly #script: URL
+  readonly #idleMs: number
   readonly #open = new Map<number, Open<Answer>>()
   #worker: Worker | undefined
   #idleTimer: NodeJS.Timeout | undefined
@@ -24,8 +25,9 @@ export class AnsweringThread<Request, Answer> {
   #isStopped = false
 
   /** @param script - calls `answerRequests` */
-  constructor(script: URL) {
+  constructor(script: URL, idleMs = IDLE_MS) {
     this.#script = script
+    this.#idleMs = idleMs
   }
 
   /** Requests without an answer. */
@@ -82,7 +84,7 @@ export class AnsweringThread<Request, Answer> {
 
   #rest(worker: Worker): void {
     worker.unref()
-    this.#idleTimer = setTimeout(() => void this.#terminate(), IDLE_MS).unref()
+    this.#idleTimer = setTimeout(() => void this.#terminate(), this.#idleMs).unref()
   }
 
   #end(worker: Worker, reason: Error): void {

@@ -19,6 +19,8 @@ export class MountedDisks {
   readonly #list: JsonList<{ path: string }>
   readonly #onError: (error: unknown) => void
   #known: Promise<string[]> | undefined
+  /** The path that was checked last, unless it is on one of the known disks. */
+  #unwatched: string | undefined
 
   /** @param file - `<data>/disks.json` */
   constructor(file: string, options: StateFileOptions & { onError(error: unknown): void }) {
@@ -42,13 +44,20 @@ export class MountedDisks {
     throw new NodeError({ code: 'disk', message, isAway: true })
   }
 
+  /** As `check`, for further files of a download whose folder was checked when it began. */
+  async recheck(path: string): Promise<void> {
+    if (path !== this.#unwatched) await this.check(path)
+  }
+
   async #missingDisk(path: string): Promise<string | undefined> {
+    this.#unwatched = undefined
     this.#known ??= this.#list.load().then(disks => disks.map(disk => disk.path))
     const [known, { real, existing }] = await Promise.all([this.#known, resolveExisting(path)])
     const mount = await mountPointOf(existing)
     const away = known.find(disk => containsReal(disk, real) && !containsReal(disk, mount))
     if (away === undefined && !known.includes(mount) && dirname(mount) !== mount)
       await this.#remember(mount, known)
+    if (!known.some(disk => containsReal(disk, real))) this.#unwatched = path
     return away
   }
 

@@ -41,7 +41,7 @@ export function diskPartFiles(
     openFolder: (path, isPrivate) => checkMounted(path).then(() => openFolder(path, isPrivate)),
     expectSmall: () => thread.start(),
     async place(files) {
-      if (files[0] !== undefined) await checkMounted(dirname(files[0].target))
+      if (files[0] !== undefined) await disks?.recheck(dirname(files[0].target))
       return await thread.place(
         files.map(({ id, target, onExists, bytes, traits }) => {
           return { part: partPath(target, id), target, onExists, bytes, size: bytes.length, traits }

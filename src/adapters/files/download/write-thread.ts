@@ -16,8 +16,14 @@ import type {
   WriteRequest
 } from './write-worker.ts'
 
+/** On a slow line or a busy CPU, blocks arrive many seconds apart. Restarting the thread costs more than writing 20 of them. */
+const IDLE_MS = 60_000
+
 export class WriteThread {
-  readonly #thread = new AnsweringThread<WriteRequest, WriteAnswer>(workerScript('write-worker', import.meta))
+  readonly #thread = new AnsweringThread<WriteRequest, WriteAnswer>(
+    workerScript('write-worker', import.meta),
+    IDLE_MS
+  )
   readonly #onError: ((error: unknown) => void) | undefined
   readonly #openFiles: OpenFiles
 

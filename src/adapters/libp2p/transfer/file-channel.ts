@@ -13,6 +13,7 @@ import type {
   Refused,
   SessionEvents
 } from '../../../node/download/download-ports.ts'
+import { StallAwareClock } from '../../../node/timing/stall-aware-clock.ts'
 import { SourceError } from '../../../swarm/index.ts'
 import {
   decodeFileMessage,
@@ -103,7 +104,9 @@ export class FileChannel {
   #nextId = 1
   #open = 0
   #asked = 0
-  #heardAt = performance.now()
+  /** A pause of this process is not the peer's silence. */
+  readonly #clock = new StallAwareClock({ now: () => performance.now() })
+  #heardAt = this.#clock.now()
   #lineBytes: number
   /** When the raw bytes began that are being read. */
   #readingSince: number | undefined
@@ -119,7 +122,12 @@ export class FileChannel {
     this.#events = events
     this.#timeoutMs = timeoutMs
     this.#lineBytes = lineOf(frames.stream)?.bytesRead ?? 0
-    this.#watch = setInterval(() => this.#checkSilence(), Math.min(WATCH_MS, timeoutMs / 2))
+    const watchMs = Math.min(WATCH_MS, timeoutMs / 2)
+    this.#clock.expect(watchMs)
+    this.#watch = setInterval(() => {
+      this.#clock.expect(watchMs)
+      this.#checkSilence()
+    }, watchMs)
     this.#watch.unref()
     void this.#readAnswers()
   }
@@ -310,7 +318,7 @@ export class FileChannel {
       },
       fail: reject
     }
-    if (this.#open === 0) this.#heardAt = performance.now()
+    if (this.#open === 0) this.#heardAt = this.#clock.now()
     this.#pending.set(id, pending)
     this.#open++
     this.#asked += handler.cost
@@ -429,7 +437,7 @@ export class FileChannel {
   }
 
   #onHeard(bytes: number): void {
-    this.#heardAt = performance.now()
+    this.#heardAt = this.#clock.now()
     this.#events.onAlive(bytes)
   }
 
@@ -446,7 +454,7 @@ export class FileChannel {
     this.#lineBytes = lineOf(this.#frames.stream)?.bytesRead ?? 0
     if (this.#open === 0) return void this.#cutUnwanted()
     if (this.#lineBytes - before >= LIFE_BYTES) this.#onHeard(0)
-    const silentMs = performance.now() - this.#heardAt
+    const silentMs = this.#clock.now() - this.#heardAt
     if (silentMs > this.#timeoutMs)
       this.end(new SourceError({ code: 'timeout', afterMs: Math.round(silentMs) }))
   }

@@ -11,8 +11,7 @@ import { frame } from '../streams.ts'
 const MIN_BYTES = 1024
 /** Compression has to save a twentieth. */
 const MAX_RATIO = 0.95
-/** Slices that are compressed first, to recognize media, archives and ciphertext at a sixtieth of the cost. */
-const SAMPLES = 4
+/** Bytes whose entropy is measured first, to recognize media, archives and ciphertext at almost no cost. */
 const SAMPLE_BYTES = 4 * 1024
 const LEVEL = 5
 /** A window of 2 MiB holds the largest message. */
@@ -22,8 +21,8 @@ const MAX_WINDOW_LOG = 21
 export async function pack(id: number, parts: readonly Uint8Array[]): Promise<Uint8Array[] | undefined> {
   const unpacked = parts.reduce((sum, { length }) => sum + length, 0)
   if (unpacked < MIN_BYTES || unpacked > MAX_UNPACKED_BYTES) return undefined
+  if (!mayShrink(parts, unpacked)) return undefined
   const answers = parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts)
-  if (!mayShrink(answers)) return undefined
   const packed = await promisify(zlib.zstdCompress)(answers, {
     pledgedSrcSize: unpacked,
     chunkSize: unpacked,
@@ -44,14 +43,18 @@ export async function unpack(packed: Uint8Array, unpacked: number): Promise<Uint
   return answers
 }
 
-function mayShrink(bytes: Uint8Array): boolean {
-  const step = Math.floor(bytes.length / SAMPLES)
-  if (step <= SAMPLE_BYTES) return true
-  const slices = Array.from({ length: SAMPLES }, (_, i) => bytes.subarray(i * step, i * step + SAMPLE_BYTES))
-  const sample = Buffer.concat(slices)
-  const params = { [zlib.constants.ZSTD_c_compressionLevel]: 1 }
-  return (
-    zlib.zstdCompressSync(sample, { params, pledgedSrcSize: sample.length }).length <
-    MAX_RATIO * sample.length
-  )
+/** Estimates the entropy from evenly spaced bytes. Small messages are always tried. */
+function mayShrink(parts: readonly Uint8Array[], bytes: number): boolean {
+  // Odd, so that it does not keep hitting the same byte of fixed-size records.
+  const step = Math.floor(bytes / SAMPLE_BYTES) | 1
+  if (step <= 3) return true
+  const counts = new Uint16Array(256)
+  let at = 0
+  for (const part of parts) {
+    for (; at < part.length; at += step) counts[part[at] as number]!++
+    at -= part.length
+  }
+  const total = Math.ceil(bytes / step)
+  const bits = counts.reduce((sum, count) => sum + (count && count * Math.log2(total / count)), 0)
+  return bits < MAX_RATIO * 8 * total
 }
