@@ -37,9 +37,9 @@ describe(`the pages of a new group${chromium === undefined ? ' [skipped: no chro
     await ben.getByRole('link', { name: 'Transfers' }).press('Enter')
     await ben.getByText('Up to date as of').waitFor()
     await ben.getByRole('link', { name: 'Open: Photos' }).press('Enter')
-    await ben.getByText('pier.png').waitFor()
+    await ben.getByTitle('pier.png').waitFor()
     await writeFiles(photos, { 'port.png': picture(2, 64, 48) })
-    await ben.getByText('port.png').waitFor()
+    await ben.getByTitle('port.png').waitFor()
 
     const copy = (await pages.net.node(1).follows())[0]!.path
     await writeFiles(copy, { 'pier.png': 'my pier', 'port.png': 'my port' })
