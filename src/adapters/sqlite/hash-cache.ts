@@ -193,15 +193,16 @@ export class SqliteHashCache implements HashCache {
     // Who is alone with the file needs no shared memory for the log, which a network disk may not have.
     if (this.#options.onNetwork === true) database.exec('pragma locking_mode = exclusive')
     database.exec(SCHEMA)
+    // `+?`: with a bare parameter, SQLite would compile these queries again for every value.
     this.#prepared = {
-      byPath: database.prepare(`${PATH_ROWS} where path = ?`, { returnArrays: true }),
+      byPath: database.prepare(`${PATH_ROWS} where path = +?`, { returnArrays: true }),
       following: database.prepare(`${PATH_ROWS} where path > ? order by path limit ${READ_AHEAD}`, {
         returnArrays: true
       }),
-      byStamp: database.prepare(`${PATH_ROWS} where stamp = ? limit 1`, { returnArrays: true }),
+      byStamp: database.prepare(`${PATH_ROWS} where stamp = +? limit 1`, { returnArrays: true }),
       // Also under an earlier name: a full disk may have kept the new one from being written.
       digests: database.prepare(
-        'select root, digests from file where stamp = ? order by path = ? desc limit 1'
+        'select root, digests from file where stamp = +? order by path = +? desc limit 1'
       ),
       put: database.prepare('insert or replace into file values (?, ?, ?, ?, null)'),
       putStatus: database.prepare('insert or replace into file_status values (?, ?)'),

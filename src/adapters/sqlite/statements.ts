@@ -50,7 +50,8 @@ export function prepareStatements(database: DatabaseSync) {
     moveEntries: prepare('update entry set page = ? where id in (select value from json_each(?))'),
     // All of a page at once: a third cheaper than one by one. In the order of the numbers given.
     entries: rows(`select ${ENTRY} from json_each(?) n cross join entry e on e.id = n.value order by n.key`),
-    byCid: rows(`select ${ENTRY} from entry e where e.cid = ? limit ?`),
+    // `+?`: with a bare parameter as the limit, SQLite would compile the query again for every call.
+    byCid: rows(`select ${ENTRY} from entry e where e.cid = ? limit +?`),
     // ?1: the length of each cid, and the path. ?2: the cids, at equal distances. The rows of one key come oldest first.
     withKeys: rows(
       `select n.key, e.page, e.size, e.mime, e.modified from json_each(?1) n cross join entry e
