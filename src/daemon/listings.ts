@@ -28,7 +28,7 @@ export function createListings(
   { self, nickname, events, clock, group, log }: NodeContext,
   { contacts }: Network,
   catalog: CatalogParts,
-  { client }: Search,
+  { client, providers }: Search,
   { api, placed, partFiles }: Transfer,
   groupFolders: () => Promise<GroupFolder[]>
 ): Feature<'listings' | 'downloaded' | 'entriesOfPeer'> {
@@ -73,6 +73,8 @@ export function createListings(
     self,
     peerNamed: text => targets.peer(text),
     ofPeer,
+    serves: (peer, cid, signal) => providers.has(peer, cid, signal),
+    clock,
     ofShares: () => shares.listed(),
     ofDownload: (id, uneditedOnly) => downloaded.entries(id, uneditedOnly),
     ofGroupFolder: (id, isGuest) => grouped.entries(id, isGuest)
@@ -81,7 +83,7 @@ export function createListings(
     if (event.type === 'catalogue:changed') listings.forget(event.provider)
     else if (GROUP_FOLDER_NEWS.has(event.type)) listings.forgetGroupFolders()
   }
-  targets.resolveFolder = (peer, path) => listings.resolve(peer, path)
+  targets.resolveFolder = (peer, path, options) => listings.resolve(peer, path, options)
   return {
     api: {
       listings,

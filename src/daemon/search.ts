@@ -24,6 +24,7 @@ export interface Search extends Feature<'searches' | 'index' | 'finder' | 'rows'
   hooks: SearchHooks
   /** Asks peers for blocks. */
   client: FileClient
+  providers: ProviderProbe
   index: WordIndex
   finder: ProviderFinder
   /** Undefined without a DHT. */
@@ -82,6 +83,16 @@ export function createSearch(
     const found = await locateInDht(kademlia, peer, signal)
     if (found !== undefined) indexExchange.remember({ peer, addresses: found.addresses }, found.from)
   }
+  const providers = new ProviderProbe({
+    client: probeClient,
+    canReach: peer => indexExchange.canReach(peer),
+    reach: async (peer, signal) => {
+      using _permit = policy.allowRelay(peer)
+      if (indexExchange.canReach(peer)) await indexExchange.reach(peer, signal)
+    },
+    locate: dial ? locate : undefined,
+    clock
+  })
   const searches = new Searches({
     self,
     nickname,
@@ -90,16 +101,7 @@ export function createSearch(
     links,
     joiningMs: () => network.supervisor.joiningMs(),
     index: index.search,
-    providers: new ProviderProbe({
-      client: probeClient,
-      canReach: peer => indexExchange.canReach(peer),
-      reach: async (peer, signal) => {
-        using _permit = policy.allowRelay(peer)
-        if (indexExchange.canReach(peer)) await indexExchange.reach(peer, signal)
-      },
-      locate: dial ? locate : undefined,
-      clock
-    }),
+    providers,
     isBlocked: id => network.access.isBlocked(id),
     answerBudget,
     restricted,
@@ -128,6 +130,7 @@ export function createSearch(
   return {
     hooks,
     client,
+    providers,
     index,
     finder,
     records,

@@ -3,7 +3,6 @@
  */
 
 import { isAbsolute } from 'node:path'
-import { abortable } from '../base/abort.ts'
 import { linkAddresses } from '../base/join-addresses.ts'
 import type { PeerKey } from '../base/ports.ts'
 import { reasonOf } from '../base/reasons.ts'
@@ -25,6 +24,7 @@ import type { AskOptions, Download, GuestApi, Hit, LinkView } from './api/api.ts
 import { badInput, hasFault, listed, NodeError } from './api/errors.ts'
 import type { Target } from './download/download-record.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
+import type { Listings } from './listings/listings.ts'
 import { filesNamed, onlyFile } from './named-files.ts'
 import type { HostView } from './node-ports.ts'
 import type { Contacts } from './peers/ports.ts'
@@ -83,7 +83,7 @@ export function checkedTarget(text: string): Typed {
 
 export class Targets {
   /** Set by the listings, which are built later. */
-  resolveFolder: ((peer: PeerKey, path: string) => Promise<Target>) | undefined
+  resolveFolder: Listings['resolve'] | undefined
   readonly #ports: TargetPorts
   readonly #rows: ListedRows
 
@@ -213,15 +213,15 @@ export class Targets {
   async #atPeer(
     peer: PeerKey,
     path: string,
-    { signal }: ResolveOptions
+    { signal, identify }: ResolveOptions
   ): Promise<Target & Pick<NamedFolder, 'listed'>> {
     if (path === '' || this.resolveFolder === undefined)
       throw badInput(
         'target',
         'this names a peer; add a path (PEER/PATH), or list its files with: p2pnode browse PEER'
       )
-    // The listing itself continues: other callers share it.
-    const target = await abortable(this.resolveFolder(peer, path), signal)
+    // A follow learns the current version from the author.
+    const target = await this.resolveFolder(peer, path, { signal, mustBeServed: identify === undefined })
     const { cid, name = cid, restricted } = target
     await this.#remember({ cid, name, ...(restricted && { restricted }), addresses: [`/p2p/${peer}`] })
     return { ...target, from: peer, listed: path.normalize().split('/').filter(Boolean).join('/') }

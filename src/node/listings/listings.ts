@@ -1,10 +1,12 @@
 /**
  * Lists one folder at a time of a peer, of this node's shares, of a finished download, or of a group folder.
  */
+import { setTimeout as wait } from 'node:timers/promises'
 import { abortable } from '../../base/abort.ts'
+import { backoffMs } from '../../base/backoff.ts'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { folderTarget } from '../../base/hit-folders.ts'
-import type { PeerKey } from '../../base/ports.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import { formatLink } from '../../content/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
@@ -27,6 +29,10 @@ const REUSE_FACTOR = 20
 const MIN_REUSE_MS = 2_000
 const MAX_REUSE_MS = 5 * 60_000
 const LOAD_MS = 10 * 60_000
+/** How long to wait for a peer to finish scanning a folder, and the pauses between two listings, ms. */
+const SETTLE_MS = 30_000
+const FIRST_RELIST_MS = 500
+const MAX_RELIST_MS = 4_000
 
 export interface ListingPorts {
   self: PeerKey
@@ -34,6 +40,9 @@ export interface ListingPorts {
   peerNamed(text: string): PeerKey
   /** Dials the peer if necessary. @throws NodeError */
   ofPeer(peer: PeerKey, options: AskOptions): AsyncIterable<ListedEntry>
+  /** Null when the peer does not answer. */
+  serves(peer: PeerKey, cid: string, signal: AbortSignal): Promise<boolean | null>
+  clock: Clock
   ofShares(): Iterable<ListedEntry>
   /** @throws NodeError `not-found` */
   ofDownload(id: string, uneditedOnly: boolean): Promise<ListedEntry[]>
@@ -94,12 +103,35 @@ export class Listings {
     }))
   }
 
-  /** Peers announce no cids of subfolders, but serve them. The cid follows from the files. @throws as `list` */
-  async resolve(peer: PeerKey, path: string): Promise<Target> {
-    const item = (await this.#tree(this.#placeOf(peer), false)).at(path.normalize()) ?? missing(path)
-    const cid =
-      item instanceof TreeFolder ? (announcedCid(item) ?? (await runInSlices(cidOf(item)))) : item.cid
-    return { cid, name: item.name, restricted: item.restricted }
+  /**
+   * Peers announce no cids of subfolders, but serve them. The cid follows from the files. While a peer scans, its list is incomplete
+   * and yields a cid that nobody will ever have, so with `mustBeServed` the list is read again until the peer serves the result.
+   *
+   * @throws as `list`; NodeError `no-source` when the folder does not settle
+   */
+  async resolve(
+    peer: PeerKey,
+    path: string,
+    { signal = this.#stopped.signal, mustBeServed }: Partial<AskOptions> & { mustBeServed: boolean }
+  ): Promise<Target> {
+    const { serves, clock } = this.#ports
+    const place = this.#placeOf(peer)
+    const giveUpAt = clock.now() + SETTLE_MS
+    for (let attempts = 0; ; attempts++) {
+      // The listing itself continues: other callers share it.
+      const item = (await abortable(this.#tree(place, false), signal)).at(path.normalize()) ?? missing(path)
+      const { name, restricted } = item
+      const announced = item instanceof TreeFolder ? announcedCid(item) : item.cid
+      const cid = announced ?? (await runInSlices(cidOf(item as TreeFolder)))
+      const isCertain = announced !== undefined || place === OWN_PLACE || !mustBeServed
+      if (isCertain || (await serves(peer, cid, signal)) !== false) return { cid, name, restricted }
+      if (clock.now() >= giveUpAt) {
+        const message = `${path} is still being scanned or changed by its owner; try again later, or use: p2pnode follow`
+        throw new NodeError({ code: 'no-source', reason: 'not-offered', message })
+      }
+      await wait(backoffMs(attempts, FIRST_RELIST_MS, MAX_RELIST_MS), undefined, { signal })
+      this.forget(peer)
+    }
   }
 
   #placeOf(text: string): string {

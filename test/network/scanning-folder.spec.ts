@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict'
+import { eventually } from '../../src/testnet/index.ts'
+import { SkippingClock } from '../support/manual-clock.ts'
+import { type BackupNode, BackupNodes } from './backup-nodes.ts'
+
+/** The owner lists two files of Trip, whose hashes it remembers, and waits to hash the third. */
+async function startScan(nodes: BackupNodes): Promise<BackupNode> {
+  const owner = await nodes.start('ana')
+  const trip = nodes.path('Trip')
+  for (const name of ['a', 'b']) await nodes.write(`Trip/day/${name}.txt`)
+  const { id } = await owner.share(trip)
+  await eventually(() => owner.link(trip))
+  await owner.unshare(id)
+  owner.api.pauseHashing()
+  await nodes.write('Trip/day/c.txt')
+  await owner.share(trip)
+  await eventually(async () => assert.equal((await owner.shares())[0]?.hashed, 2))
+  return owner
+}
+
+const names = async (node: BackupNode) => (await node.browse('ana')).map(({ name }) => name).sort()
+
+describe('get of a folder that its owner is still scanning', () => {
+  for (const target of ['ana/Trip', 'ana/Trip/day'])
+    it(`waits for all files of ${target}`, async () => {
+      await using nodes = await BackupNodes.create()
+      const owner = await startScan(nodes)
+      const other = await nodes.start('ben', { dial: true })
+      await eventually(async () => assert.deepEqual(await names(other), ['a.txt', 'b.txt']))
+      const done = other.get({ target })
+      await eventually(async () => (await owner.stats()).traffic?.['sent /p2pnode/file/1.0.0'])
+      owner.api.resumeHashing()
+      await done
+      assert.equal(Object.keys(await nodes.read('ben/downloads')).length, 3)
+    })
+
+  it('names the cause when the scan takes too long, and leaves no download behind', async () => {
+    await using nodes = await BackupNodes.create()
+    await startScan(nodes)
+    const clock = new SkippingClock()
+    const other = await nodes.start('ben', { dial: true, clock })
+    await eventually(async () => assert.deepEqual(await names(other), ['a.txt', 'b.txt']))
+    let failure: unknown
+    other.get({ target: 'ana/Trip' }).catch(error => {
+      failure = error
+    })
+    await eventually(async () => {
+      await clock.skip(0, 5_000)
+      return failure !== undefined
+    })
+    assert.match(String(failure), /Trip is still being scanned/)
+    assert.deepEqual(await other.downloads(), [])
+  })
+})
