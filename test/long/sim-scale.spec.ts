@@ -77,10 +77,13 @@ describe('100,000 virtual nodes with sessions of an hour', () => {
 
   it('find everything by a flood of 7 hops and next to nothing by one of 4, for thousands of times the messages', function () {
     this.timeout(0)
-    const report = run({ strategies: [floodStrategy(4), floodStrategy(7)], queries: 20, floodQueries: 20 })
-    print(report)
-    assert.ok((find(report, 'flood-4', 'singleton').success ?? 1) < 0.3)
-    assert.equal(find(report, 'flood-7', 'singleton').success, 1)
-    assert.ok(find(report, 'flood-7', 'none').messagesByKind.query > 700_000)
+    const near = run({ strategies: [floodStrategy(4)], queries: 20 })
+    print(near)
+    assert.ok((find(near, 'flood-4', 'singleton').success ?? 1) < 0.3)
+    // Each of these reaches every node, so a few suffice.
+    const far = run({ strategies: [floodStrategy(7)], queries: 5, floodQueries: 5 })
+    print(far)
+    assert.equal(find(far, 'flood-7', 'singleton').success, 1)
+    assert.ok(find(far, 'flood-7', 'none').messagesByKind.query > 700_000)
   })
 })
