@@ -126,7 +126,7 @@ export class Listings {
       const isCertain = announced !== undefined || place === OWN_PLACE || !mustBeServed
       if (isCertain || (await serves(peer, cid, signal)) !== false) return { cid, name, restricted }
       if (clock.now() >= giveUpAt) {
-        const message = `${path} is still being scanned or changed by its owner; try again later, or use: p2pnode follow`
+        const message = `${path} is still being scanned or modified by its owner; try again later, or use: p2pnode follow PEER/FOLDER`
         throw new NodeError({ code: 'no-source', reason: 'not-offered', message })
       }
       await wait(backoffMs(attempts, FIRST_RELIST_MS, MAX_RELIST_MS), undefined, { signal })
