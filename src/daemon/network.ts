@@ -28,6 +28,7 @@ import { SEARCH_PROTOCOL, SearchLinks } from '../adapters/libp2p/search/search-l
 import { SEND_PROTOCOL } from '../adapters/libp2p/send/send-streams.ts'
 import { FILE_PROTOCOL } from '../adapters/libp2p/transfer/file-server.ts'
 import { DhtView } from '../adapters/libp2p/word-index/dht-view.ts'
+import { watchLoad } from '../adapters/os/event-loop-load.ts'
 import { packageVersion } from '../adapters/system/version.ts'
 import { directTls } from '../adapters/tls/index.ts'
 import type { PeerKey } from '../base/ports.ts'
@@ -209,6 +210,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
       open: (peer, signal) => links.open(peer, signal)
     },
     clock,
+    isBusy: watchLoad(),
     random,
     peerOf,
     log: message => log.debug(message),
