@@ -187,6 +187,7 @@ export function createTransfer(
       'files' in result
         ? shares.addFinishedFolder(result.path, result.files, reshared)
         : shares.addFinished(result.path, result.manifest, reshared),
+    scanned: id => shares.reshareScanned(id),
     onUpdated: download => events.emit({ type: 'download:updated', download }),
     onSource: (cid, peer, state) => log.debug({ cid, peer, state }, 'source of a download')
   })

@@ -27,7 +27,9 @@ describe('private content', () => {
         overlapsShare: path => local.shares.overlaps(path),
         placed: local.placed,
         hold: async (result, reshared) =>
-          'files' in result && (await local.shares.addFinishedFolder(result.path, result.files, reshared))
+          'files' in result
+            ? await local.shares.addFinishedFolder(result.path, result.files, reshared)
+            : undefined
       })
     )
     return { local, getter }

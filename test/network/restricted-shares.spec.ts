@@ -165,7 +165,7 @@ describe('A download of which a source says that it is for some', () => {
     for (const restricted of [false, true]) {
       await using seed = await startSeed([root, served(files[0]!), served(files[1]!, { restricted })])
       const shared: string[] = []
-      await using getter = await startGetter([seed], { hold: async ({ path }) => shared.push(path) })
+      await using getter = await startGetter([seed], { hold: async ({ path }) => void shared.push(path) })
       const done = await get(getter, root.root)
       assert.deepEqual([done.restricted, shared.length], restricted ? [true, 0] : [undefined, 1])
     }

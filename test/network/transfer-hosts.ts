@@ -205,7 +205,7 @@ export async function startGetter(
     clock,
     random: { next: Math.random, bytes: length => crypto.getRandomValues(new Uint8Array(length)) },
     folder: join(data, 'files'),
-    hold: async result => 'manifest' in result && finished.push(result),
+    hold: async result => void ('manifest' in result && finished.push(result)),
     ...options
   })
   await downloads.start(new AbortController().signal)

@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { readFile } from 'node:fs/promises'
+import { readFile, stat, utimes } from 'node:fs/promises'
 import { formatLink } from '../../src/content/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { type BackupNode, BackupNodes, WITHIN } from '../network/backup-nodes.ts'
@@ -11,6 +11,7 @@ import { perTest } from '../support/per-test.ts'
 import { SlowLine } from '../support/slow-line.ts'
 
 const MIB = 1024 * 1024
+const SUMMER = new Date(Date.UTC(2009, 7, 11))
 const FILE = '/p2pnode/file/1.0.0'
 
 describe('transfers between real nodes', () => {
@@ -27,7 +28,8 @@ describe('transfers between real nodes', () => {
   }
 
   async function writeAlbum(files: number, bytes: number) {
-    for (let i = 0; i < files; i++) await net.write(`album/${i % 3}/${i}.jpg`, randomBytes(bytes))
+    for (let i = 0; i < files; i++)
+      await utimes(await net.write(`album/${i % 3}/${i}.jpg`, randomBytes(bytes)), SUMMER, SUMMER)
   }
 
   const traffic = async (node: BackupNode, what: string) => (await node.stats()).traffic?.[what] ?? 0
@@ -67,12 +69,14 @@ describe('transfers between real nodes', () => {
       return { ben, cem }
     }
 
-    it('serve a partial folder, and give up together when nobody has the rest', async () => {
+    it('serve a partial folder with its dates, and give up together when nobody has the rest', async () => {
       const { ben, cem } = await strand(true)
       await eventually(async () => (await bytesDone(cem)) === (await bytesDone(ben)), WITHIN)
       const photos = async (name: string) =>
         Object.keys(await net.read(`${name}/downloads`)).filter(path => path.endsWith('.jpg'))
       assert.deepEqual(await photos('cem'), await photos('ben'))
+      const [photo] = await photos('cem')
+      assert.deepEqual((await stat(net.path(`cem/downloads/${photo}`))).mtime, SUMMER)
     })
 
     it('serve nothing of it with --no-reshare', async () => {

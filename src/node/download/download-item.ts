@@ -7,6 +7,7 @@ import { Bitset } from '../../base/bitset.ts'
 import type { Clock } from '../../base/ports.ts'
 import { asReason, type Problem, type Reason, withReason } from '../../base/reasons.ts'
 import { blockCount, isFolderFault } from '../../content/index.ts'
+import type { ServedFile } from '../../swarm/index.ts'
 import type { Download, DownloadSource, GetEvent } from '../api/api.ts'
 import { NodeError, onlyFiles } from '../api/errors.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
@@ -19,7 +20,7 @@ import { FolderJob } from './jobs/folder-job.ts'
 import { checkpointsOf, flaggedBytes } from './jobs/verified-blocks.ts'
 import { piecesOf } from './pieces.ts'
 import type { Placement } from './placing/placement.ts'
-import type { FetchedFile } from './sources/fetched-file.ts'
+import { type FetchedFile, servedFrom } from './sources/fetched-file.ts'
 
 /** Sources that are remembered of a download: those that gave most. */
 const MAX_SOURCES = 64
@@ -35,6 +36,13 @@ const CUT_OFF_MS = 3_000
 export interface Finished {
   result: DownloadResult
   placement: Placement
+}
+
+/** A file or folder that other downloaders can fetch. */
+export interface Offer {
+  served: ServedFile
+  /** Of a file that is complete. */
+  path?: string | undefined
 }
 
 export class DownloadItem {
@@ -58,6 +66,12 @@ export class DownloadItem {
   result: DownloadResult | undefined
   /** Why it failed, for those who watch. */
   failure: unknown
+  /** Other downloaders have asked for the pieces of the current run. */
+  hasFollowers = false
+  /** Serves them the result of the last run until a share offers it. Scanning a large folder takes many seconds. */
+  handover: ((cid: string) => Offer | undefined) | undefined
+  /** Resolves when a share offers the result of the last run, or none will. */
+  shared: Promise<void> = Promise.resolve()
   #flags: Uint8Array | undefined
   /** Where somebody reads. */
   #readers = new Map<symbol, number>()
@@ -168,6 +182,14 @@ export class DownloadItem {
     }
   }
 
+  offer(cid: string): Offer | undefined {
+    const { job } = this
+    if (job === undefined) return this.handover?.(cid)
+    if (job instanceof FolderJob) return offerIn(job, cid)
+    const served = this.record.cid === cid ? job.served() : undefined
+    return served && { served }
+  }
+
   /** A run that is just ending is waited for: what it comes to is no answer to who asks now. */
   async notEnding(): Promise<void> {
     if (this.job?.isEnding) await this.work
@@ -260,12 +282,15 @@ export class DownloadItem {
           checkpoints: checkpointsOf(this.record, ports.store)
         })
     this.job = job
+    this.hasFollowers = false
     if (job instanceof DownloadJob) for (const [reader, block] of this.#readers) job.readAt(reader, block)
     const running = job.run(this.#halt.signal)
     // Without the result, which has an entry for each file of a folder.
     this.#running = Promise.allSettled([running]).then(() => undefined)
     try {
-      return { result: await running, placement: job.placement as Placement }
+      const result = await running
+      if (this.hasFollowers) this.handover = handoverOf(job, result, this.record.name, ports)
+      return { result, placement: job.placement as Placement }
     } finally {
       this.record.bytesDone = job.bytesDone
       this.record.sources = this.#sources().map(({ position: _, ...source }) => ({ ...source, rate: 0 }))
@@ -342,6 +367,26 @@ export class DownloadItem {
     this.#readers.delete(reader)
     if (this.job instanceof DownloadJob) this.job.endReading(reader)
   }
+}
+
+function offerIn(job: FolderJob, cid: string): Offer | undefined {
+  const file = job.file(cid)
+  const served = file?.served() ?? job.folder(cid)
+  return served && { served, path: file?.placed()?.path }
+}
+
+function handoverOf(
+  job: DownloadJob | FolderJob,
+  result: DownloadResult,
+  name: string,
+  { files }: JobPorts
+): DownloadItem['handover'] {
+  if (job instanceof FolderJob) return cid => offerIn(job, cid)
+  // A file that was already there may be private.
+  if ('files' in result || result.outcome !== 'written') return undefined
+  const { path, manifest } = result
+  const served = servedFrom(name, { placed: path, manifest }, files)
+  return cid => (cid === manifest.root ? { served, path } : undefined)
 }
 
 /** Bytes of what is flagged; 0 when the flags are not those of a file of `size` bytes. */

@@ -6,7 +6,7 @@ import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import type { Manifest } from '../../content/index.ts'
 import type { ServedFile } from '../../swarm/index.ts'
 import type { FileRefusal, FileTraits, KnownSource, PieceRun } from '../../wire/file-message.ts'
-import type { Download, OnExists, RenamedFile, UpdateReport } from '../api/api.ts'
+import type { Download, OnExists, RenamedFile, Share, UpdateReport } from '../api/api.ts'
 import type { NodeError } from '../api/errors.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import type { FolderNodes } from '../holdings/ports.ts'
@@ -391,6 +391,8 @@ export interface DownloadsOptions extends TransferPorts {
   /** How often disks are looked at that ended a download, ms. */
   diskRetryMs?: number
   /** A listed download has placed files that may be served. */
-  hold(result: DownloadResult, reshared: Reshared): Promise<unknown>
+  hold(result: DownloadResult, reshared: Reshared): Promise<Pick<Share, 'id'> | undefined>
+  /** Resolves when a share that `hold` returned offers the files, or has ended. */
+  scanned?(share: string): Promise<void>
   onUpdated?(download: Download): void
 }

@@ -300,19 +300,24 @@ export class Downloads implements BlockSource, FollowedDownloads {
 
   /** What running downloads have of a file, as far as it is for all. */
   async find(root: string, _asker: PeerKey): Promise<ServedFile | undefined> {
+    const { files, onError } = this.#options
     for (const item of this.#offered()) {
-      const served =
-        item.file(root)?.served() ?? (item.job instanceof FolderJob ? item.job.folder(root) : undefined)
-      if (served !== undefined) return served
+      const offer = item.offer(root)
+      if (offer === undefined) continue
+      const facts = offer.path === undefined ? undefined : await files.stat(offer.path).catch(onError)
+      return { ...offer.served, ...facts?.traits }
     }
     return undefined
   }
 
   follow(root: string, follower: PeerKey): PieceLog | undefined {
-    for (const { job, record } of this.#offered()) {
+    for (const item of this.#offered()) {
+      const { job, record } = item
       const log =
         job instanceof FolderJob ? job.follow(root, follower) : record.cid === root && job?.follow(follower)
-      if (log) return log
+      if (!log) continue
+      item.hasFollowers = true
+      return log
     }
     return undefined
   }
@@ -324,14 +329,14 @@ export class Downloads implements BlockSource, FollowedDownloads {
       .flatMap(({ peer, bytes }) => (bytes > 0 ? [peer] : []))
   }
 
-  /** Running downloads that other peers may fetch from. */
+  /** Downloads that other peers may fetch from. */
   #offered(): Iterable<DownloadItem> {
     const { reshare } = this.#options
     return this.#items
       .values()
       .filter(
-        ({ job, record, isListed, isReplica }) =>
-          job && record.finish === 'hold' && (isListed ? reshare !== false : isReplica)
+        ({ job, handover, record, isListed, isReplica }) =>
+          (job ?? handover) && record.finish === 'hold' && (isListed ? reshare !== false : isReplica)
       )
   }
 
@@ -580,6 +585,10 @@ export class Downloads implements BlockSource, FollowedDownloads {
     } catch (error) {
       await this.#onFailure(item, error)
     }
+    const { handover } = item
+    void item.shared.then(() => {
+      if (item.handover === handover) item.handover = undefined
+    })
     await this.#changed(item)
     item.isRunning = false
     this.#startWaiting()
@@ -630,7 +639,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     const isHeld = item.isListed && record.finish === 'hold' && isFetched
     const reshared = isHeld ? resharedOf(record, result, placement, placed) : undefined
     if ('files' in result && result.failure !== undefined) {
-      if (reshared !== undefined) this.#track(this.#hold(item, result, reshared))
+      if (reshared !== undefined) this.#hold(item, result, reshared)
       throw result.failure
     }
     const facts = await files.stat(result.path)
@@ -645,18 +654,21 @@ export class Downloads implements BlockSource, FollowedDownloads {
       mtimeMs: facts?.mtimeMs ?? 0
     })
     this.#pruneFinished(record)
-    if (reshared !== undefined) this.#track(this.#hold(item, result, reshared))
+    if (reshared !== undefined) this.#hold(item, result, reshared)
     this.#track(this.#retryDisks(result.path))
   }
 
-  async #hold(item: DownloadItem, result: DownloadResult, reshared: Reshared): Promise<void> {
-    try {
-      await this.#options.hold(result, reshared)
-    } catch (error) {
+  #hold(item: DownloadItem, result: DownloadResult, reshared: Reshared): void {
+    const { hold, scanned } = this.#options
+    const holding = hold(result, reshared).catch(async error => {
       const { message, reason } = problemOf(error)
       item.setError({ message: `finished, but not shared: ${message}`, reason })
       await this.#changed(item)
-    }
+      return undefined
+    })
+    this.#track(holding.then(() => undefined))
+    // Not tracked: stopping the node must not wait for a scan.
+    item.shared = holding.then(share => share && scanned?.(share.id))
   }
 
   #emit(item: DownloadItem): void {

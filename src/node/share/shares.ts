@@ -703,6 +703,12 @@ export class Shares {
     return await this.#finished.addFolder(path, files, download)
   }
 
+  /** Resolves when the share of a download has scanned its changes, or has ended. A user's share is not waited for: it may be restricted. */
+  async reshareScanned(id: string): Promise<void> {
+    const sync = this.#syncs.get(id)
+    if (sync?.saved.kind === 'download') await sync.rested()
+  }
+
   /** Also one that is not served in this run. */
   hasId(id: string): boolean {
     return this.#syncs.has(id) || this.#dormant.some(share => share.id === id)

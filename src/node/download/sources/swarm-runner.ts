@@ -16,8 +16,11 @@ import { DROPPED, type Source, type SourcePool } from './source-pool.ts'
 const POLL_MS = 5_000
 /** Pauses before a source is asked for other sources, ms; the last one repeats. */
 const SOURCES_PAUSES_MS = [1_000, 5_000, 30_000]
-/** With this many sources no more are requested. Downloaders that find this one come on top. */
-const ENOUGH_SOURCES = 12
+/**
+ * With this many sources no more are requested. Downloaders that find this one come on top, which doubles the number on average.
+ * Each costs two streams and a report for every piece.
+ */
+const ENOUGH_SOURCES = 6
 
 /** `keep` verifies and writes it, and rejects when the disk fails. `partial`: the source lacks some files of a group. */
 export interface FetchedPiece {
@@ -86,11 +89,14 @@ export class SwarmRunner {
 
   /** Downloads from a source until it leaves the pool. @throws why it has to leave */
   async use(source: Source, session: BlockSession): Promise<void> {
-    const { pieces, askHave } = this.plan
+    const { pieces, askHave, isInFolder } = this.plan
     // A folder finds other downloaders for its large files too, however few its groups are.
     const isShared = pieces > 1 || askHave === undefined
-    if (source.isGuest && isShared) await this.#follow(source, session)
-    else {
+    if (source.isGuest && isShared) {
+      // In a large crowd, the original source may be too busy to accept a connection.
+      const finding = isInFolder ? undefined : this.#findOthers(source, session)
+      await Promise.all([finding, this.#follow(source, session)])
+    } else {
       const askedAt = performance.now()
       const have = (await askHave?.(session, source.ended.signal)) ?? 'all'
       const isAsked = askHave !== undefined && pieces > 1
