@@ -17,6 +17,8 @@ export const QUEUE_MS = 250
 export const DEFAULT_ROUND_TRIP_MS = 100
 /** Blocks of one download in memory, asked or being checked. Four downloads then take 96 MiB at the very most. */
 export const MAX_IN_FLIGHT_BLOCKS = 24
+/** No requests are sent while this many blocks wait to be verified and written. A crash loses them. */
+export const MAX_UNVERIFIED_BLOCKS = 8
 /** Sources of one download at once. */
 export const MAX_SOURCES = 32
 

@@ -19,6 +19,7 @@ import {
   MAX_IN_FLIGHT_BLOCKS,
   MAX_REFUSALS,
   MAX_SOURCES,
+  MAX_UNVERIFIED_BLOCKS,
   MIN_SILENCE_MS,
   OWN_SILENCE_MS,
   READ_AHEAD_BLOCKS,
@@ -291,8 +292,11 @@ export class Swarm {
   /** One block for each source in turn, so that a cap on all of them does not starve the last. */
   #request(now: number, mayAsk: number): void {
     const requests = new Map<PeerKey, number[]>()
-    let room =
-      (MAX_IN_FLIGHT_BLOCKS * BLOCK_BYTES) / (this.#groupBytes ?? BLOCK_BYTES) - this.#table.inFlight.size
+    const { inFlight } = this.#table
+    const piecesPerBlock = BLOCK_BYTES / (this.#groupBytes ?? BLOCK_BYTES)
+    const unverified = inFlight.values().reduce((count, { held }) => count + Number(held), 0)
+    const isBehind = unverified >= MAX_UNVERIFIED_BLOCKS * piecesPerBlock
+    let room = isBehind ? 0 : MAX_IN_FLIGHT_BLOCKS * piecesPerBlock - inFlight.size
     let left = mayAsk
     const eager = new Set(this.#sources.values().filter(source => source.busyUntil <= now))
     while (eager.size > 0 && left > 0) {

@@ -6,6 +6,7 @@ import {
   MAX_IN_FLIGHT_BLOCKS,
   MAX_SOURCE_WINDOW,
   MAX_SOURCES,
+  MAX_UNVERIFIED_BLOCKS,
   PICK_STEPS,
   START_WINDOW
 } from '../../../src/swarm/constants.ts'
@@ -227,6 +228,21 @@ describe('Swarm', () => {
     const asked = requested(swarm, 500)
     assert.ok((asked.get('p0')?.length ?? 0) <= MAX_SOURCE_WINDOW)
     assert.equal([...asked.values()].flat().length, MAX_IN_FLIGHT_BLOCKS)
+  })
+
+  it('stops requesting while received blocks wait to be verified', () => {
+    const swarm = new Swarm({ blocks: 1_000 }, seededRandom(1))
+    swarm.addSource('ann', 'all', 0)
+    const received: number[] = []
+    for (let now = 0; now < 50; now++) {
+      for (const block of requested(swarm, now).get('ann') ?? []) {
+        swarm.onReceived('ann', block, now)
+        received.push(block)
+      }
+    }
+    assert.equal(received.length, MAX_UNVERIFIED_BLOCKS)
+    swarm.onBlock('ann', received[0]!, 50)
+    assert.ok(requested(swarm, 50).has('ann'))
   })
 
   /** Blocks that lie with a source of this rate and round trip in the middle of a long file. */
