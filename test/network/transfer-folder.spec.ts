@@ -183,6 +183,21 @@ describe('a folder that is fetched', () => {
     )
   })
 
+  it('reports the state finding while no source offers the remaining files', async () => {
+    const files = numbered(4, 1_000)
+    const folder = folderOf(files)
+    const offered = Object.values(files).slice(1)
+    await using seed = await startSeed([servedFolder(folder), ...offered.map(file => served(file))])
+    await using getter = await startGetter([seed])
+    const states: string[] = []
+    const signal = AbortSignal.timeout(9_000)
+    for await (const event of getter.downloads.get({ target: readPasted(folder.cid) }, { signal })) {
+      if (event.type === 'progress' && event.bytesDone === 3_000) states.push(event.state)
+      if (states.at(-1) === 'finding') break
+    }
+    assert.deepEqual([...new Set(states)], ['downloading', 'finding'])
+  })
+
   it('has all other files when nobody gives some of them, and says how many', async () => {
     const files = numbered(200, 1_000)
     const folder = folderOf(files)

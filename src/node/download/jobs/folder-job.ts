@@ -45,6 +45,8 @@ const TICK_MS = 250
 const SWARM_PATIENCE_MS = 3_000
 /** The same while other downloaders are connected or a source has timed out: a search for each file would add to their load. */
 const CROWD_PATIENCE_MS = 20_000
+/** Time without a usable source after which the state is `finding` again, ms. It covers the gap between two files. */
+const STALL_MS = 2_000
 /** Downloads of single files at once: they share the line. */
 const CONCURRENT_FILES = 8
 /** A file that nobody gives for so long makes room for others, and is tried again when these are there, ms. */
@@ -131,7 +133,10 @@ export class FolderJob {
   }
 
   get state(): 'finding' | 'verifying' | 'downloading' {
-    return this.#tree === undefined ? 'finding' : 'downloading'
+    if (this.#tree === undefined) return 'finding'
+    const swarm = this.#runner?.plan.swarm
+    const canProgress = swarm === undefined || (!swarm.isDone && swarm.canProgress)
+    return canProgress || this.#ports.clock.now() - this.fedAt < STALL_MS ? 'downloading' : 'finding'
   }
 
   get placement(): Placement | undefined {
