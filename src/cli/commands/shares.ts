@@ -399,7 +399,7 @@ function audienceText({ to, reshared }: Share, known: Nicknames): string {
   return reshared ? `${who} (${t('download')})` : who
 }
 
-function waitingText(root: string, { path, why, wasPublished }: WaitingFile): string {
+function waitingText(root: string, { path, why, wasPublished }: WaitingFile, shown: string): string {
   const cause = {
     busy: t('it is being written'),
     hashing: t('it is being hashed'),
@@ -408,8 +408,8 @@ function waitingText(root: string, { path, why, wasPublished }: WaitingFile): st
     'disk-missing': t('its disk is not mounted')
   }[why]
   const line = wasPublished
-    ? t`waiting: ${safe(path)}: ${cause}; followers keep their copy`
-    : t`waiting: ${safe(path)}: ${cause}`
+    ? t`waiting: ${safe(shown)}: ${cause}; followers keep their copy`
+    : t`waiting: ${safe(shown)}: ${cause}`
   if (why !== 'disk-missing') return line
   return `${line}\n  ${t`if the disk is gone for good: p2pnode shares --forget-disk "${safe(join(root, path))}"`}`
 }
@@ -432,12 +432,14 @@ function shareTable(shares: readonly Share[], screen: Screen, known: Nicknames):
     screen
   )
   const more = shares.reduce((sum, { moreErrors }) => sum + moreErrors, 0)
+  const shown = (root: string, path: string): string =>
+    shares.length > 1 && path ? join(root, path) : path || root
   const told = shares.flatMap(({ path: root, errors }) =>
-    errors.map(({ path, message }) => `${t`not shared: ${safe(path || root)}: ${safe(message)}`}\n`)
+    errors.map(({ path, message }) => `${t`not shared: ${safe(shown(root, path))}: ${safe(message)}`}\n`)
   )
   if (more > 0) told.push(`${t`not shared: ${count(more, 'more file')}`}\n`)
   for (const { path, waiting = [], moreWaiting = 0 } of shares) {
-    for (const file of waiting) told.push(`${waitingText(path, file)}\n`)
+    for (const file of waiting) told.push(`${waitingText(path, file, shown(path, file.path))}\n`)
     if (moreWaiting > 0) told.push(`${t`waiting: ${count(moreWaiting, 'more file')}`}\n`)
   }
   for (const { path, warning } of shares)

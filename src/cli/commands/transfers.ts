@@ -25,7 +25,7 @@ import {
   withNode
 } from '../own-node.ts'
 import { noteRelayed } from '../reach-notes.ts'
-import { openProgress, progressText, queuePlace, SILENT } from '../render/progress.ts'
+import { openProgress, progressText, queuePlace, SILENT, sourceCount } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
 import { savedNotes } from '../render/saved-notes.ts'
 import { table } from '../render/table.ts'
@@ -309,14 +309,15 @@ const change =
     const node = await client()
     const id = await downloadCalled(node, named, actsOn)
     const download = await node.ask(operation, { params: { id } })
-    const { state } = download
-    const removed = state === 'done' ? 'removed from the list; the file stays where it is' : 'cancelled'
-    out.result(
-      download,
-      () => `${safe(download.name)}: ${operation.startsWith('DELETE') ? removed : progressText(download)}\n`
-    )
+    const describe = operation.startsWith('DELETE') ? removalText : progressText
+    out.result(download, () => `${safe(download.name)}: ${describe(download)}\n`)
     return EXIT.done
   }
+
+function removalText({ state, isFolder, bytesDone, path }: Download): string {
+  if (state === 'done') return t`removed from the list; the file stays where it is`
+  return isFolder && bytesDone > 0 ? t`cancelled; complete files remain in ${safe(path)}` : t`cancelled`
+}
 
 /**
  * Id of the download with this id or name. What is neither goes to the node, which says so.
@@ -383,7 +384,7 @@ function uploadState({ state, position, sentAt }: Upload, now: number): string {
 /** How many sources, and our best place where all that remain are busy. */
 function sourcesText(download: Download): string {
   const place = queuePlace(download)
-  return `${download.sources.length}${place === undefined ? '' : t`, place ${place}`}`
+  return `${sourceCount(download)}${place === undefined ? '' : t`, place ${place}`}`
 }
 
 async function noteLimits(

@@ -49,13 +49,20 @@ export function queuePlace({ sources }: Pick<Download, 'sources'>): number | und
     : Math.min(...places)
 }
 
+/** The current sources of a running download; otherwise, all that it has used. */
+export function sourceCount({ state, sources }: Pick<Download, 'state' | 'sources'>): number {
+  const isRunning = state === 'downloading' || state === 'finding'
+  return sources.filter(source => !(isRunning && source.state.startsWith('left'))).length
+}
+
 /** What is known of a download in one line, without its name. */
 export function progressText(download: Download): string {
-  const { size, rate, etaS, sources, bytesPending = 0 } = download
+  const { size, rate, etaS, bytesPending = 0 } = download
   const bytesDone = Math.min(download.bytesDone + bytesPending, size ?? Number.POSITIVE_INFINITY)
   const state = t(download.state)
   const place = queuePlace(download)
-  const from = count(sources.length, 'source') + (place === undefined ? '' : t`, place ${place} in the queue`)
+  const from =
+    count(sourceCount(download), 'source') + (place === undefined ? '' : t`, place ${place} in the queue`)
   const reason = download.state === 'finding' ? whyFinding(download) : ''
   // The size is unknown before the first source has answered, and for a file of one block until that has arrived.
   if (size === null && download.state !== 'downloading') return state + reason

@@ -200,6 +200,13 @@ describe('commands for shares and wants', () => {
     assert.ok(out.endsWith('not shared: a: permission denied\nnot shared: 1,200 more files\n'), out)
   })
 
+  it('shares prints full paths in its notes when it lists several shares', async () => {
+    const [music] = [await node.share('/music'), await node.share('/films')]
+    const waiting = [{ path: 'b', why: 'busy', wasPublished: false }]
+    Object.assign(music, { errors: [{ path: 'a', message: 'permission denied' }], waiting })
+    assert.match((await command('shares')).out, /not shared: .music.a: .*\nwaiting: .music.b: /)
+  })
+
   it('shares tells what is wrong with a whole share under its path, and warnings as such', async () => {
     const [music, films] = [await node.share('/music'), await node.share('/films')]
     music.errors.push({ path: '', message: 'it is not there' })

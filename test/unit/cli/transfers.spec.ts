@@ -69,6 +69,22 @@ describe('commands that move files', () => {
     assert.match((await cli.command('cancel film.mkv')).out, /removed from the list; the file stays/)
   })
 
+  it('cancel says where the saved files of a folder remain', async () => {
+    await using cli = await startCliNode()
+    cli.node.running = [aDownload({ id: 'd1', name: 'Trip', path: '/dl/Trip', isFolder: true, bytesDone: 9 })]
+    assert.equal((await cli.command('cancel d1')).out, 'Trip: cancelled; complete files remain in /dl/Trip\n')
+  })
+
+  it('downloads counts the sources that have left only after a download has stopped', async () => {
+    await using cli = await startCliNode()
+    const sources = ['active', 'left: gone'].map(state => ({ peerId: state, bytes: 1, rate: 0, state }))
+    cli.node.running = [
+      aDownload({ id: 'd1', name: 'running', state: 'downloading', sources }),
+      aDownload({ id: 'd2', name: 'finished', state: 'done', sources })
+    ]
+    assert.match((await cli.command('downloads')).out, / 1 +running .*\n.* 2 +finished /)
+  })
+
   it('pause and resume by name consider only the downloads that they can act on', async () => {
     await using cli = await startCliNode()
     const cases = [
