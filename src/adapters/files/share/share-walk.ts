@@ -3,9 +3,10 @@
  */
 
 import { isUtf8 } from 'node:buffer'
-import type { BigIntStats, Dirent } from 'node:fs'
-import { access, constants, lstat, readdir, realpath, stat } from 'node:fs/promises'
+import { type BigIntStats, type Dirent, lstat as lstatWithCallback } from 'node:fs'
+import { access, constants, readdir, realpath, stat } from 'node:fs/promises'
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path'
+import { promisify } from 'node:util'
 import { problemOf } from '../../../base/reasons.ts'
 import type {
   FoundError,
@@ -23,8 +24,11 @@ import { pathsAlong } from './link-paths.ts'
 import { holdsCredentials, secretIn } from './secrets.ts'
 import { UnmetRules } from './unmet-rules.ts'
 
-/** Files looked at at once: more than the four threads that do it wait in their queue only. */
-const CONCURRENT_STATS = 32
+/** Takes about half the CPU time of the one in `node:fs/promises`. */
+const lstat = promisify(lstatWithCallback)
+
+/** Files examined at once. Each batch costs a turn of the event loop, and wakes the threads of Node's pool. */
+const CONCURRENT_STATS = 128
 /** Room for the share's name, which is the first part of every path. */
 const MAX_INSIDE_BYTES = MAX_PATH_BYTES - MAX_NAME_BYTES - 1
 const MAX_INSIDE_DEPTH = MAX_PATH_DEPTH - 1
