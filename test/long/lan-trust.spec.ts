@@ -40,13 +40,14 @@ describe(`trusted networks${ifLan}`, function () {
   const warnings = async (node: ProcessNode) => (await node.status()).warnings.join('\n')
 
   it('trusts the first private network, and withholds everything behind another router with the same subnet', async () => {
-    const net = test.use(await LanNodes.create())
-    await net.lan.ip(0, 'route', 'add', 'default', 'via', '10.77.0.2')
+    // The router is a third host: a node distrusts its own interface for a few seconds after that has changed.
+    const net = test.use(await LanNodes.create({ hosts: 3 }))
+    await net.lan.ip(0, 'route', 'add', 'default', 'via', '10.77.0.3')
     const [owner, guest] = await Promise.all([net.start(0, HOLDER), net.start(1, HOLDER)])
     await findOneAnother(owner, guest)
     assert.match(owner.run.stderr, /10.77.0.0\/24 is now trusted/)
     assert.deepEqual(await rights(owner, guest), [true, true, true])
-    await net.lan.ip(1, 'link', 'set', 'eth0', 'address', '02:00:00:00:ca:fe')
+    await net.lan.ip(2, 'link', 'set', 'eth0', 'address', '02:00:00:00:ca:fe')
     await net.lan.ip(0, 'neighbour', 'flush', 'all')
     assert.match(JSON.stringify((await owner.cli('lan')).objects), /"isPresent":true,"isTrusted":false/)
     assert.match(await warnings(owner), /p2pnode lan trust 10.77.0.0\/24/)
