@@ -191,7 +191,7 @@ export class Follower {
     let isUpdated = false
     // A new version comes first; checking all files takes longer than most updates.
     if (this.copy.has(version) || saved.applied === version.root) await this.copy.check(signal)
-    if (!this.copy.has(version)) {
+    if (!this.copy.has(version) || this.#hasUnfinishedUpdate()) {
       this.#reached = undefined
       if (!(await this.#update(version, signal))) return
       isUpdated = true
@@ -210,6 +210,13 @@ export class Follower {
       .filter(peer => peer !== saved.author)
       .slice(0, MAX_PEERS)
     if (isUpdated) await this.#ports.save()
+  }
+
+  /** After a crash, the files may be complete although their download was never recorded as done, or reshared. */
+  #hasUnfinishedUpdate(): boolean {
+    return this.#ports.downloads
+      .recordsAt(this.saved.path)
+      .some(({ update, state }) => update !== undefined && state === 'unfinished')
   }
 
   /** @returns false when a newer version has taken over, or the author was excluded */
