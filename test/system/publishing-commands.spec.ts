@@ -220,7 +220,7 @@ describe('Publishing from the command line', function () {
     await output('get', /p2pe:\S+/.exec(encrypted)?.[0] as string, '-o', `${inbox}/`)
     await output('scan')
     await copyFile(join(inbox, 'listed'), join(inbox, 'copy'))
-    assert.match(await output('scan'), /not shared: copy: it was received privately/)
+    assert.match(await output('scan'), /not shared: .*inbox.copy: it was received privately/)
   })
 
   it('says what is still shared after Ctrl-C', async () => {
