@@ -29,6 +29,7 @@ import type { DownloadsOptions } from '../node/download/download-ports.ts'
 import { Downloads } from '../node/download/downloads.ts'
 import { DownloadLimit } from '../node/download/sources/download-limit.ts'
 import { GuestItems } from '../node/guests/guest-items.ts'
+import { BlockDigests } from '../node/holdings/block-digests.ts'
 import { Holdings } from '../node/holdings/holdings.ts'
 import { Previews } from '../node/previews.ts'
 import { withoutReplicas } from '../node/replicas/replica-entries.ts'
@@ -103,8 +104,13 @@ export function createTransfer(
     isBlocked,
     onError: err => log.error({ err }, 'catalog')
   })
+  const digests = new BlockDigests({
+    cache: hashCache,
+    hasher: hashPool,
+    onError: err => log.debug({ err }, 'block digests')
+  })
   const reader = new DiskReader(
-    file => hashCache.digests(file),
+    file => digests.of(file),
     digest => hashCache.locate(digest)
   )
   const holdings = new Holdings(self, reader, () => server.recheck())
@@ -295,6 +301,7 @@ export function createTransfer(
         { stop: () => hashCache.close() },
         { stop: () => placed.close() },
         hashPool,
+        digests,
         reader,
         shares,
         partFiles,

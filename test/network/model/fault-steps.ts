@@ -158,10 +158,16 @@ export class FaultSteps {
     const feed = await this.#follows.follow(kind)
     const disk = this.#world.disk(index)
     const news = this.#follows.news(`news on a full disk ${this.#count++}`, 100_000)
-    if (index === AUTHOR) for (const change of [...changes, news]) this.#follows.apply(feed, change)
-    await disk.fill()
-    if (index === AUTHOR) await (await this.#world.client(AUTHOR)).ask('POST /shares/scan', { body: {} })
-    else {
+    if (index === AUTHOR) {
+      const client = await this.#world.client(AUTHOR)
+      // The hashes must be computed while they cannot be stored.
+      await client.ask('POST /shares/pause')
+      for (const change of [...changes, news]) this.#follows.apply(feed, change)
+      await disk.fill()
+      await client.ask('POST /shares/resume')
+      await client.ask('POST /shares/scan', { body: {} })
+    } else {
+      await disk.fill()
       await this.#follows.change(feed, [news, ...changes.filter(({ verb }) => verb === 'write')])
       await this.#reaches(feed, index, 'reports the full disk', ({ state, error }) =>
         assert.ok((state === 'paused' || state === 'failed') && error !== null)

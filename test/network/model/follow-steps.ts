@@ -240,6 +240,7 @@ export class FollowSteps {
       const { downloads } = await (await this.#world.client(index)).ask('GET /downloads')
       return {
         follow,
+        unfinished: downloads.filter(({ state }) => state !== 'done'),
         last: downloads.findLast(({ path, state }) => path === follow.path && state === 'done')
       }
     }
@@ -247,8 +248,8 @@ export class FollowSteps {
     const converge = async (index: number): Promise<void> => {
       const poll = async (): Promise<void> => {
         if (lie !== undefined) return
-        const { follow, last } = await claimOf(index)
-        assert.equal(follow.state, 'up-to-date', JSON.stringify(follow))
+        const { follow, unfinished, last } = await claimOf(index)
+        assert.equal(follow.state, 'up-to-date', JSON.stringify({ cid: feed.cid, follow, unfinished }))
         const disk = sharedPart(snapshot(follow.path))
         const after = await claimOf(index)
         assert.deepEqual([after.follow, after.last?.id], [follow, last?.id], 'an update began meanwhile')

@@ -28,7 +28,7 @@ import { HandleCache } from './handle-cache.ts'
 const PATH_CHECK_MS = 1_000
 
 /** Block digests of a file in its state, packed. Requested only for files of more than one block. */
-type Digests = (file: FileFacts) => Uint8Array | undefined
+type Digests = (file: FileFacts) => Promise<Uint8Array> | Uint8Array | undefined
 
 export class DiskReader implements FileReader, OpenFiles {
   readonly locate?: NonNullable<FileReader['locate']>
@@ -103,7 +103,7 @@ export class DiskReader implements FileReader, OpenFiles {
   async #innerNodes(held: HeldFile, name: string): Promise<Uint8Array[]> {
     const { cid: root, file } = held
     if (file.size <= BLOCK_BYTES) return []
-    const digests = held.digests ?? this.#digests(file)
+    const digests = held.digests ?? (await this.#digests(file))
     const nodes = digests == null ? [] : await runInSlices(innerNodesInSteps(digests, file.size))
     // Digests of another state of the file are as good as none.
     const top = nodes[0]

@@ -1,0 +1,69 @@
+/**
+ * The block digests of held files. They come from the hash cache; a file is hashed again if the cache has lost them, for example
+ * because the disk was full or the database was damaged.
+ */
+import { abortable } from '../../base/abort.ts'
+import { NodeError, nodeStops } from '../api/errors.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+import type { FileFacts } from './ports.ts'
+
+/** Manifests are served one at a time, so a request that takes longer is refused, and the peer retries. */
+const MAX_WAIT_MS = 2_000
+
+export interface BlockDigestsPorts {
+  cache: { digests(file: FileFacts): Uint8Array | undefined }
+  hasher: { hash(file: FileFacts, options: { signal: AbortSignal }): Promise<Uint8Array> }
+  onError(error: unknown): void
+}
+
+export class BlockDigests {
+  readonly #ports: BlockDigestsPorts
+  /** Kept while the file is held, since the cache may still be unwritable: 32 bytes per block. */
+  readonly #rehashed = new WeakMap<FileFacts, Promise<Uint8Array>>()
+  readonly #stopped = new AbortController()
+
+  constructor(ports: BlockDigestsPorts) {
+    this.#ports = ports
+  }
+
+  /** @throws NodeError `busy` while a large file is being hashed; otherwise as the hasher */
+  async of(file: FileFacts): Promise<Uint8Array> {
+    const known = this.#cached(file) ?? this.#rehashed.get(file)
+    if (known !== undefined) return await known
+    const digests = this.#rehash(file)
+    this.#rehashed.set(file, digests)
+    return await digests
+  }
+
+  stop(): void {
+    this.#stopped.abort(nodeStops())
+  }
+
+  #cached(file: FileFacts): Uint8Array | undefined {
+    try {
+      return this.#ports.cache.digests(file)
+    } catch (error) {
+      this.#ports.onError(error)
+      return undefined
+    }
+  }
+
+  /** Hashing continues after the timeout, and its result then replaces the rejection. */
+  async #rehash(file: FileFacts): Promise<Uint8Array> {
+    const hashing = this.#ports.hasher.hash(file, { signal: this.#stopped.signal })
+    hashing.then(
+      () => this.#rehashed.set(file, hashing),
+      error => {
+        this.#rehashed.delete(file)
+        this.#ports.onError(error)
+      }
+    )
+    using limit = timeLimit(MAX_WAIT_MS)
+    try {
+      return await abortable(hashing, limit.signal)
+    } catch (error) {
+      if (!limit.signal.aborted) throw error
+      throw new NodeError({ code: 'busy', message: 'the file is being hashed; try again later' })
+    }
+  }
+}

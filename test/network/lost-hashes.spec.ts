@@ -1,0 +1,59 @@
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { readFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
+import { eventually } from '../../src/testnet/index.ts'
+import { getSent, SendNodes } from './send-nodes.ts'
+
+const SOON = { within: 20_000 }
+const { signal } = new AbortController()
+const FAULTS = {
+  'rejects writes': "create trigger full before insert on file begin select raise(abort, 'disk full'); end",
+  'loses its rows': 'create trigger lost after insert on file_status begin delete from file; end'
+}
+
+/** Ana adds a file of several blocks to her share after `fault` has hit her hash cache. */
+async function shareFilm(nodes: SendNodes, fault: string) {
+  const ana = await nodes.start('ana')
+  const ben = await nodes.start('ben', [ana])
+  const note = await nodes.write('Trip/note', 'note')
+  await ana.node.share(dirname(note))
+  await ana.node.scan(undefined, { signal })
+  using database = new DatabaseSync(join(nodes.folder, 'ana/data/hashes.db'))
+  database.exec(fault)
+  const bytes = randomBytes(3e6)
+  const film = await nodes.write('Trip/film', bytes)
+  await ana.node.scan(undefined, { signal })
+  const linkOf = async (path: string) => (await ana.node.link(path)).plainLink
+  return { ana, ben, bytes, film: await linkOf(film), folder: await linkOf(dirname(film)) }
+}
+
+describe('A shared file whose hashes were not stored', () => {
+  for (const [name, fault] of Object.entries(FAULTS))
+    it(`reaches a follower when the cache ${name}`, async () => {
+      await using nodes = await SendNodes.create()
+      const { ben, bytes, folder } = await shareFilm(nodes, fault)
+      const { path } = await ben.node.follows.add({ target: folder })
+      await eventually(() => assert.equal(ben.node.follows.list()[0]!.state, 'up-to-date'), SOON)
+      assert.ok(bytes.equals(await readFile(join(path, 'film'))))
+    })
+
+  it('is refused during a slow rehash, which runs only once, and is served afterwards', async () => {
+    await using nodes = await SendNodes.create()
+    const { ana, ben, bytes, film } = await shareFilm(nodes, FAULTS['rejects writes'])
+    const hashed = async () => (await ana.node.stats()).hashing!.bytes!
+    const before = await hashed()
+    ana.node.pauseHashing()
+    for (const _ of [1, 2]) {
+      await assert.rejects(getSent(ben, film, 500))
+      await eventually(
+        () => assert.equal(ben.node.downloads()[0]!.sources[0]?.state, 'left: not-found'),
+        SOON
+      )
+    }
+    ana.node.resumeHashing()
+    assert.ok(bytes.equals(await readFile((await getSent(ben, film)).path)))
+    assert.equal((await hashed()) - before, bytes.length)
+  })
+})
