@@ -66,11 +66,12 @@ import { fetchWanted } from './node/search/want-fetches.ts'
 import { withoutSecrets } from './node/secrets.ts'
 import { inData, type StateName } from './node/stored-state.ts'
 import { temporaryNode } from './node/temporary-node.ts'
+import { systemTimers } from './node/timing/timers.ts'
 
 export type { NodeOptions } from './daemon/library-options.ts'
 export type { DaemonOptions, Log, RunningDaemon, RunningNode } from './daemon/options.ts'
 
-const systemClock: Clock = { now: () => Date.now() }
+const systemClock: Clock = { now: () => Date.now(), timers: systemTimers }
 const systemRandom: Random = {
   next: () => Math.random(),
   bytes: length => new Uint8Array(randomBytes(length))

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { eventually } from '../../src/testnet/index.ts'
-import { SkippingClock } from '../support/manual-clock.ts'
 import { type BackupNode, BackupNodes } from './backup-nodes.ts'
 
 /** The owner lists two files of Trip, whose hashes it remembers, and waits to hash the third. */
@@ -37,7 +36,8 @@ describe('get of a folder that its owner is still scanning', () => {
   it('names the cause when the scan takes too long, and leaves no download behind', async () => {
     await using nodes = await BackupNodes.create()
     await startScan(nodes)
-    const clock = new SkippingClock()
+    let skippedMs = 0
+    const clock = { now: () => Date.now() + skippedMs }
     const other = await nodes.start('ben', { dial: true, clock })
     await eventually(async () => assert.deepEqual(await names(other), ['a.txt', 'b.txt']))
     let failure: unknown
@@ -45,7 +45,7 @@ describe('get of a folder that its owner is still scanning', () => {
       failure = error
     })
     await eventually(async () => {
-      await clock.skip(0, 5_000)
+      skippedMs += 5_000
       return failure !== undefined
     })
     assert.match(String(failure), /Trip is still being scanned/)

@@ -12,7 +12,7 @@ import { MAX_SINGLE_PAGES } from '../../wire/limits.ts'
 import { pageHash, pagesRoot } from '../../wire/page.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { timersOf } from '../timing/timers.ts'
+import { steadyNow, timersOf } from '../timing/timers.ts'
 
 /** Providers that are pulled at the same time. Each may hold about a MiB that has come. */
 const MAX_PULLS = 32
@@ -101,7 +101,7 @@ export class CatalogPulls {
 
   #start(): void {
     if (this.#signal.aborted) return
-    const now = this.#init.clock.now()
+    const now = steadyNow(this.#init.clock)
     if (this.#active.size < MAX_PULLS) this.#startPulls(now)
 
     for (const provider of this.#pauses.keys()) {
@@ -200,9 +200,9 @@ export class CatalogPulls {
       const tries = (this.#pauses.get(provider)?.tries ?? 0) + 1
       const pause = backoffMs(tries - 1, FIRST_PAUSE_MS, LONGEST_PAUSE_MS)
       const outlastsNews = outcome === 'unfinished'
-      this.#pauses.set(provider, { tries, until: clock.now() + pause, outlastsNews })
+      this.#pauses.set(provider, { tries, until: steadyNow(clock) + pause, outlastsNews })
     } else if (outcome === 'partial') {
-      this.#pauses.set(provider, { tries: 0, until: clock.now() + PART_PAUSE_MS, outlastsNews: true })
+      this.#pauses.set(provider, { tries: 0, until: steadyNow(clock) + PART_PAUSE_MS, outlastsNews: true })
     } else {
       this.#pauses.delete(provider)
     }

@@ -12,6 +12,7 @@ import type { Download, DownloadSource, GetEvent } from '../api/api.ts'
 import { NodeError, onlyFiles } from '../api/errors.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { steadyNow } from '../timing/timers.ts'
 import type { DiskPause } from './disk-pause.ts'
 import type { DownloadResult, JobPorts } from './download-ports.ts'
 import { type DownloadRecord, type DownloadRequest, updateOf } from './download-record.ts'
@@ -404,14 +405,14 @@ export async function* waitFor(
   item: DownloadItem,
   { timeoutMs, clock, signal }: { timeoutMs?: number; clock: Clock; signal: AbortSignal }
 ): AsyncGenerator<GetEvent> {
-  const since = clock.now()
+  const since = steadyNow(clock)
   for (let told: number | undefined; ; ) {
     signal.throwIfAborted()
     if (item.failure !== undefined) throw item.failure
     if (item.record.state === 'done') break
     if (item.changes.count !== told) {
       told = item.changes.count
-      const isWaiting = item.job?.awaitsPath === true && clock.now() - since >= CUT_OFF_MS
+      const isWaiting = item.job?.awaitsPath === true && steadyNow(clock) - since >= CUT_OFF_MS
       const waiting = isWaiting ? `${item.job?.trouble.message}; retrying until the timeout` : undefined
       yield { type: 'progress', ...item.view(), ...(waiting !== undefined && { waiting }) }
       await Promise.race([item.ended, wait(item.progressMs)])
@@ -422,7 +423,7 @@ export async function* waitFor(
     }
     if (timeoutMs === undefined) continue
     const patience = item.job?.isCutOff === true ? Math.min(timeoutMs, CUT_OFF_MS) : timeoutMs
-    const stuck = whyStuck(item, Math.max(since, item.job?.fedAt ?? 0) + patience <= clock.now())
+    const stuck = whyStuck(item, Math.max(since, item.job?.fedAt ?? 0) + patience <= steadyNow(clock))
     if (stuck !== undefined) throw stuck
   }
   yield { type: 'done', ...item.view() }

@@ -18,6 +18,7 @@ import type { Copy } from '../placed/placed-index.ts'
 import type { Reshared } from '../share/finished-downloads.ts'
 import { isInside } from '../share/share-refusals.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
+import { steadyNow } from '../timing/timers.ts'
 import { destinationOf, fileToSkip } from './destination.ts'
 import { DISK_CHECK_MS, DiskPause } from './disk-pause.ts'
 import { DownloadItem, type Finished, waitFor } from './download-item.ts'
@@ -152,7 +153,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     const { job, isQueued = false, diskPause } = this.#items.get(id) ?? {}
     return job === undefined
       ? isQueued || diskPause !== undefined
-      : !job.isEnding && this.#options.clock.now() - job.fedAt >= ms
+      : !job.isEnding && steadyNow(this.#options.clock) - job.fedAt >= ms
   }
 
   /** Whether an update is writing at or around a path. */
@@ -511,7 +512,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
       const { diskPause } = item
       if (diskPause === undefined || item.isDiskAway) continue
       const disk = await files.diskOf(written ?? item.record.target).catch(() => undefined)
-      const isOver = diskPause.isOver(disk, clock.now(), written !== undefined)
+      const isOver = diskPause.isOver(disk, steadyNow(clock), written !== undefined)
       if (isOver && item.diskPause === diskPause) item.reopen()
     }
     this.#startWaiting()
@@ -557,7 +558,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
 
   #startWaiting(): void {
     if (this.#stopped === undefined || this.#stopped.signal.aborted) return
-    for (const item of beginning([...this.#items.values()], this.#options.clock.now())) {
+    for (const item of beginning([...this.#items.values()], steadyNow(this.#options.clock))) {
       item.isRunning = true
       item.work = this.#run(item)
       this.#track(item.work)
@@ -611,7 +612,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
       secret: item.secret,
       onChange: () => {
         item.notify()
-        if (item.mayTell(clock.now())) this.#emit(item)
+        if (item.mayTell(steadyNow(clock))) this.#emit(item)
       }
     }
   }

@@ -18,6 +18,7 @@ import type { Target } from '../download/download-record.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
 import { runInSlices } from '../timing/run-in-slices.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { steadyNow } from '../timing/timers.ts'
 import { downloadedTarget, parseDownloaded } from './downloaded-files.ts'
 import { type TreeEntry, TreeFolder, type TreeItem } from './listed-tree.ts'
 
@@ -116,7 +117,7 @@ export class Listings {
   ): Promise<Target> {
     const { serves, clock } = this.#ports
     const place = this.#placeOf(peer)
-    const giveUpAt = clock.now() + SETTLE_MS
+    const giveUpAt = steadyNow(clock) + SETTLE_MS
     for (let attempts = 0; ; attempts++) {
       // The listing itself continues: other callers share it.
       const item = (await abortable(this.#tree(place, false), signal)).at(path.normalize()) ?? missing(path)
@@ -125,7 +126,7 @@ export class Listings {
       const cid = announced ?? (await runInSlices(cidOf(item as TreeFolder)))
       const isCertain = announced !== undefined || place === OWN_PLACE || !mustBeServed
       if (isCertain || (await serves(peer, cid, signal)) !== false) return { cid, name, restricted }
-      if (clock.now() >= giveUpAt) {
+      if (steadyNow(clock) >= giveUpAt) {
         const message = `${path} is still being scanned or modified by its owner; try again later, or use: p2pnode follow PEER/FOLDER`
         throw new NodeError({ code: 'no-source', reason: 'not-offered', message })
       }

@@ -5,6 +5,7 @@
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import type { Warning } from '../../base/reasons.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { steadyNow } from '../timing/timers.ts'
 import type { Access } from './access.ts'
 import { type Candidate, DialBook } from './dial-book.ts'
 import type { Contact, Contacts, Links } from './ports.ts'
@@ -85,7 +86,7 @@ export class Supervisor {
   async start(signal: AbortSignal): Promise<void> {
     this.#signal = signal
     this.#startedAt = performance.now()
-    const now = this.#options.clock.now()
+    const now = steadyNow(this.#options.clock)
     for (const address of this.#options.bootstrap) this.#addAddress(address, now)
     // By PeerId, so that every address of a member is tried, including those learned later.
     for (const [peer, addresses] of Map.groupBy(this.#options.members ?? [], this.#options.peerOf)) {
@@ -135,7 +136,7 @@ export class Supervisor {
     if (!this.#options.dial || peer === this.#options.self) return
     if (!(await this.#options.contacts.learn(peer, addresses, from))) return
     const source = from === 'lan' ? 'lan' : 'referral'
-    this.#book.add({ peer, source, fresh: from === 'lan' }, this.#options.clock.now())
+    this.#book.add({ peer, source, fresh: from === 'lan' }, steadyNow(this.#options.clock))
     this.tick()
   }
 
@@ -153,7 +154,7 @@ export class Supervisor {
         'it closed the connection immediately; its user may have disconnected or blocked this node'
       )
     }
-    this.#book.add({ peer, source: 'user' }, this.#options.clock.now())
+    this.#book.add({ peer, source: 'user' }, steadyNow(this.#options.clock))
     return peer
   }
 
@@ -166,18 +167,18 @@ export class Supervisor {
   onDisconnected(peer: PeerKey): void {
     this.#linkAt.delete(peer)
     this.#full.delete(peer)
-    this.#book.onDisconnected(peer, this.#options.clock.now())
+    this.#book.onDisconnected(peer, steadyNow(this.#options.clock))
   }
 
   /** This machine is elsewhere: whoever could not be reached from where it was may be now. */
   retry(): void {
-    this.#book.retry(this.#options.clock.now())
+    this.#book.retry(steadyNow(this.#options.clock))
     this.tick()
   }
 
   onNeighbour(peer: PeerKey): void {
     if (this.#options.dial && !this.#shunned.has(peer)) {
-      this.#book.add({ peer, source: 'neighbour' }, this.#options.clock.now())
+      this.#book.add({ peer, source: 'neighbour' }, steadyNow(this.#options.clock))
     }
   }
 
@@ -200,7 +201,7 @@ export class Supervisor {
   }
 
   #dialDue(contacts: ReadonlyMap<PeerKey, Contact>): void {
-    const now = this.#options.clock.now()
+    const now = steadyNow(this.#options.clock)
     const skip = ({ key, peer }: Candidate): boolean =>
       this.#dialling.has(key) ||
       (peer !== undefined && (contacts.has(peer) || this.#shunned.has(peer) || peer === this.#options.self))
@@ -222,14 +223,14 @@ export class Supervisor {
       using limit = timeLimit(DIAL_TIMEOUT_MS, this.#signal as AbortSignal)
       const peer = await this.#options.contacts.dial(candidate, limit.signal)
       if (candidate.source === 'user') this.#options.access?.named.add(peer)
-      this.#book.onConnected(key, peer, this.#options.clock.now())
+      this.#book.onConnected(key, peer, steadyNow(this.#options.clock))
       // An address without a PeerId has led to one whom the user disconnected.
       if (this.#shunned.has(peer)) await this.#options.contacts.hangUp(peer)
     } catch (err) {
       const { message } = err as Error
       this.#warnOfFirstFailure(candidate, message)
       this.#options.log(`cannot connect to ${key}: ${message}`)
-      const isGivenUp = this.#book.onFailed(key, this.#options.clock.now())
+      const isGivenUp = this.#book.onFailed(key, steadyNow(this.#options.clock))
       if (isGivenUp && candidate.peer !== undefined) await this.#options.contacts.forget(candidate.peer)
     } finally {
       this.#dialling.delete(key)
@@ -249,17 +250,18 @@ export class Supervisor {
   }
 
   #openLinks(contacts: ReadonlyMap<PeerKey, Contact>): void {
-    const now = this.#options.clock.now()
+    const now = steadyNow(this.#options.clock)
     const neighbours = new Set(this.#options.links.neighbours())
     let chosen = neighbours.size + this.#linking.size
     for (const { peer, direction, since, speaks, path } of contacts.values()) {
       // A link would hold one of the relay's few circuits for good.
       if (path === 'relayed' && chosen > 0) continue
-      const mayLink = speaks || (direction === 'outbound' && now - since >= UNTOLD_PATIENCE_MS)
+      // `since` is a date, and the clock may have been set back.
+      const ageMs = Math.abs(this.#options.clock.now() - since)
+      const mayLink = speaks || (direction === 'outbound' && ageMs >= UNTOLD_PATIENCE_MS)
       if (!mayLink || neighbours.has(peer) || this.#linking.has(peer) || this.#shunned.has(peer)) continue
       if ((this.#linkAt.get(peer) ?? 0) > now) continue
-      const waited =
-        direction === 'outbound' || (now - since >= CALLER_PATIENCE_MS && chosen < MIN_NEIGHBOURS)
+      const waited = direction === 'outbound' || (ageMs >= CALLER_PATIENCE_MS && chosen < MIN_NEIGHBOURS)
       if (!waited || chosen >= this.#maxChosen) continue
       chosen++
       this.#run(this.#link(peer, this.#signal as AbortSignal))
@@ -283,10 +285,10 @@ export class Supervisor {
       const pause = answer === 'neighbour' ? LINK_RETRY_MS : refusalPauseMs(answer.retryAfterS)
       if (answer !== 'neighbour' && answer.refused === 'full') this.#full.add(peer)
       else this.#full.delete(peer)
-      this.#linkAt.set(peer, this.#options.clock.now() + pause)
+      this.#linkAt.set(peer, steadyNow(this.#options.clock) + pause)
       if (answer !== 'neighbour') await this.#onRefused(peer, answer.refused, answer.addresses)
     } catch (err) {
-      this.#linkAt.set(peer, this.#options.clock.now() + LINK_RETRY_MS)
+      this.#linkAt.set(peer, steadyNow(this.#options.clock) + LINK_RETRY_MS)
       this.#options.log(`no link to ${peer}: ${(err as Error).message}`)
     }
   }

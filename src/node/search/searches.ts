@@ -26,6 +26,7 @@ import type { RestrictedListings } from '../restricted/restricted-listings.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { StallAwareClock } from '../timing/stall-aware-clock.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { steadyNow } from '../timing/timers.ts'
 import { type IndexSearch, wordFrequency } from '../word-index/index-search.ts'
 import type { ProviderCheck, SearchLinks } from './ports.ts'
 import { withRestrictedHits } from './restricted-hits.ts'
@@ -89,10 +90,10 @@ export class Searches {
 
   constructor(options: SearchesOptions) {
     const { store, links, random } = options
-    const now = options.clock.now()
+    const now = steadyNow(options.clock)
     this.#options = options
-    this.#clock = new StallAwareClock(options.clock)
-    this.#answerBudget = options.answerBudget ?? new AnswerCpuBudget(now)
+    this.#clock = new StallAwareClock({ now: () => steadyNow(options.clock) })
+    this.#answerBudget = options.answerBudget ?? new AnswerCpuBudget(options.clock.now())
     this.#reputation = new Reputation(now)
     this.#store = new StoreSearch({
       ...options,
@@ -259,7 +260,7 @@ export class Searches {
 
   #drawDecoy(peer: PeerKey, query: ParsedQuery, found: Iterable<Entry>): ParsedQuery | undefined {
     try {
-      return this.#decoys.draw(peer, query, found, this.#options.clock.now())
+      return this.#decoys.draw(peer, query, found, steadyNow(this.#options.clock))
     } catch (error) {
       this.#options.onError?.(error)
       return undefined

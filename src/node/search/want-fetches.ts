@@ -6,6 +6,7 @@ import type { Clock } from '../../base/ports.ts'
 import { reasonOf } from '../../base/reasons.ts'
 import type { Download, NodeApi } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
+import { steadyNow } from '../timing/timers.ts'
 
 /** Open at once. Whoever invents files that match may make us look for no more. A guess. */
 export const MAX_FETCHES = 16
@@ -56,7 +57,7 @@ export class WantFetches {
   }
 
   #begin(): void {
-    const now = this.#ports.clock.now()
+    const now = steadyNow(this.#ports.clock)
     for (const [cid, beginAt] of this.#waiting) {
       if (this.#isStopped || this.#open.size >= MAX_FETCHES) return
       if (beginAt > now) continue
@@ -72,7 +73,7 @@ export class WantFetches {
       this.#ports.onFetched(cid)
     } catch {
       // Why is told with the download.
-      this.#wait(cid, this.#ports.clock.now() + RETRY_MS)
+      this.#wait(cid, steadyNow(this.#ports.clock) + RETRY_MS)
       this.#retryLater()
     }
     this.#open.delete(cid)

@@ -11,6 +11,7 @@ import type { DownloadRecord, DownloadRequest } from '../download/download-recor
 import type { Downloads } from '../download/downloads.ts'
 import { isInside } from '../share/share-refusals.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { steadyNow } from '../timing/timers.ts'
 import { Receipts, receiptOf } from './receipts.ts'
 import type { SenderLink } from './sender-link.ts'
 import { type Lease, SenderLinks, type SenderLinksPorts } from './sender-links.ts'
@@ -149,12 +150,12 @@ export class Receiving {
     const { timeoutMs = PATIENCE_MS } = request
     const wanted = { ...request, ...fromSender(await link.offer(timeoutMs, signal), link), code }
     let bytesDone = -1
-    let movedAt = clock.now()
+    let movedAt = steadyNow(clock)
     for (;;) {
       const before = { bytesDone, outages: link.outages }
       try {
         for await (const event of downloads.get(wanted, { signal })) {
-          if (event.bytesDone > bytesDone) [bytesDone, movedAt] = [event.bytesDone, clock.now()]
+          if (event.bytesDone > bytesDone) [bytesDone, movedAt] = [event.bytesDone, steadyNow(clock)]
           if (event.type === 'progress') this.#receipts.follow(event.id, lease)
           else {
             // The caller may stop this node as soon as it sees `done`.
@@ -166,7 +167,7 @@ export class Receiving {
         }
         return
       } catch (error) {
-        const leftMs = movedAt + timeoutMs - clock.now()
+        const leftMs = movedAt + timeoutMs - steadyNow(clock)
         // A sender that was reachable all along and delivered nothing is not asleep.
         const isFutile = bytesDone === before.bytesDone && link.outages === before.outages
         if (signal.aborted || !hasFault(error, 'no-source') || isFutile || leftMs <= 0) throw error

@@ -10,6 +10,7 @@ import type { SendRefusal } from '../../wire/send-message.ts'
 import { NodeError } from '../api/errors.ts'
 import type { ChangeSignal } from '../timing/change-signal.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { steadyNow } from '../timing/timers.ts'
 import type { SendLinks, SendStream } from './send-ports.ts'
 import { expected, type Sends } from './sends.ts'
 
@@ -65,12 +66,12 @@ export class SenderSearch {
     const own = sends.openOwn(code)
     if (own !== undefined) return { peer: self, stream: own }
     const tried = new Set<PeerKey>()
-    const settlesAt = clock.now() + OTHERS_MS
+    const settlesAt = steadyNow(clock) + OTHERS_MS
     let refusal: SendRefusal | undefined
     using limit = timeLimit(timeoutMs, signal)
     const over = limit.signal
     const remainingMs = (): number =>
-      refusal === undefined || refusal === 'busy' ? Number.POSITIVE_INFINITY : settlesAt - clock.now()
+      refusal === undefined || refusal === 'busy' ? Number.POSITIVE_INFINITY : settlesAt - steadyNow(clock)
     try {
       // A node that has no neighbour by then can still ask the DHT.
       if (neighbours() === 0) await this.#nextJoin(joins.count, OTHERS_MS, over)

@@ -18,3 +18,11 @@ export const systemTimers: Timers = {
 export function timersOf(clock: Clock): Timers {
   return clock.timers ?? systemTimers
 }
+
+/**
+ * The time for timeouts, retries and rates, ms. Setting the system clock does not change it, so never store it or compare it with a
+ * date. It is far above 0, which can therefore mean "never". A custom clock without timers is used as it is.
+ */
+export function steadyNow(clock: Clock): number {
+  return clock.timers === undefined ? clock.now() : Math.floor(performance.timeOrigin + clock.timers.uptime())
+}

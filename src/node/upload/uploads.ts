@@ -8,6 +8,7 @@ import { setMostRecent } from '../../base/set-most-recent.ts'
 import { TokenBucket } from '../../base/token-bucket.ts'
 import { FirstCopies, RateMeter, type SlotAnswer, UploadSlots } from '../../swarm/index.ts'
 import type { Upload } from '../api/api.ts'
+import { steadyNow } from '../timing/timers.ts'
 
 /** An upload that stopped half way leaves the list after this time, ms. */
 const UPLOAD_IDLE_MS = 60_000
@@ -52,6 +53,8 @@ interface Line {
   bytes: number
   meter: RateMeter
   movedAt: number
+  /** `movedAt` as a date, ms since the epoch. */
+  sentAt: number
   hasArrived: boolean
 }
 
@@ -91,14 +94,14 @@ export class Uploads {
     this.#options = options
     this.#clock = options.clock
     this.#slots = new UploadSlots(options.slots)
-    this.#all = byteBucket(options.bytesPerSecond, options.clock.now())
+    this.#all = byteBucket(options.bytesPerSecond, steadyNow(options.clock))
     this.#limits = peerLimits(options.peerBytesPerSecond)
   }
 
   /** Also for uploads that are running. */
   setRates(bytesPerSecond: number | undefined, peerBytesPerSecond: number | undefined): void {
     this.#options = { ...this.#options, bytesPerSecond, peerBytesPerSecond }
-    this.#all = byteBucket(bytesPerSecond, this.#clock.now())
+    this.#all = byteBucket(bytesPerSecond, steadyNow(this.#clock))
     this.#limits = peerLimits(peerBytesPerSecond)
   }
 
@@ -121,7 +124,7 @@ export class Uploads {
 
   /** May the peer be sent blocks of `file`? */
   ask(peer: PeerKey, { root, name }: UploadedFile): SlotAnswer {
-    const answer = this.#slots.ask(peer, this.#clock.now())
+    const answer = this.#slots.ask(peer, steadyNow(this.#clock))
     if (answer.kind === 'go') this.#waiting.delete(peer)
     else this.#waiting.set(peer, { root, name })
     return answer
@@ -137,12 +140,12 @@ export class Uploads {
 
   /** A stream of the peer has got blocks to send, or has sent the last of them: a slot that rests is given away. */
   work(peer: PeerKey, change: 'begins' | 'ends'): void {
-    this.#slots.work(peer, change, this.#clock.now())
+    this.#slots.work(peer, change, steadyNow(this.#clock))
   }
 
   /** Milliseconds to wait before the next request of the peer, for `files`, is looked at. Takes its cost when that is 0. */
   requestWaitMs(peer: PeerKey, files = 1): number {
-    const now = this.#clock.now()
+    const now = steadyNow(this.#clock)
     const { requests } = this.#limits.of(peer, now)
     return requests.take(files, now) ? 0 : requests.waitMs(files, now)
   }
@@ -163,19 +166,19 @@ export class Uploads {
 
   /** Milliseconds to wait before `bytes` go to the peer, which are counted now. */
   sendWaitMs(peer: PeerKey, bytes: number): number {
-    const now = this.#clock.now()
+    const now = steadyNow(this.#clock)
     const own = this.#limits.of(peer, now).bytes
     return Math.max(own?.reserve(bytes, now) ?? 0, this.#all?.reserve(bytes, now) ?? 0)
   }
 
   /** Something is on its way to the peer: its slot does not rest. */
   touch(peer: PeerKey): void {
-    this.#slots.touch(peer, this.#clock.now())
+    this.#slots.touch(peer, steadyNow(this.#clock))
   }
 
   /** Bytes of a block went out. */
   sent(peer: PeerKey, file: UploadedFile, bytes: number): void {
-    const now = this.#clock.now()
+    const now = steadyNow(this.#clock)
     this.#slots.touch(peer, now)
     const key = `${peer} ${file.root}`
     const known = this.#lines.get(key)
@@ -187,10 +190,12 @@ export class Uploads {
       bytes: 0,
       meter: new RateMeter(now),
       movedAt: now,
+      sentAt: 0,
       hasArrived: false
     }
     line.bytes += bytes
     line.movedAt = now
+    line.sentAt = this.#clock.now()
     line.meter.add(bytes, now)
     setMostRecent(this.#lines, key, line, MAX_UPLOADS)
     if (now - this.#sentAt > PAUSE_MS)
@@ -200,15 +205,15 @@ export class Uploads {
 
   /** What was sent, what moved last at the end, then who waits for it. */
   list(): Upload[] {
-    const now = this.#clock.now()
+    const now = steadyNow(this.#clock)
     const sent: Upload[] = []
     for (const [key, line] of this.#lines) {
-      const { peerId, cid, name, bytes, meter, movedAt } = line
+      const { peerId, cid, name, bytes, meter, movedAt, sentAt } = line
       const state = this.#stateOf(line)
       if (state === 'sending' && now - movedAt > UPLOAD_IDLE_MS) this.#lines.delete(key)
       else {
         const rate = Math.round(meter.rate(now))
-        sent.push({ peerId, cid, name, bytes, rate, state, position: null, sentAt: movedAt })
+        sent.push({ peerId, cid, name, bytes, rate, state, position: null, sentAt })
       }
     }
     const queue = this.#slots.queue(now)

@@ -17,6 +17,7 @@ import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { TokenBucket } from '../../../base/token-bucket.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
+import { steadyNow } from '../../../node/timing/timers.ts'
 import { RELAYED_STRANGERS, RESERVATIONS_PER_GUEST } from '../../../reach/limits.ts'
 import { isPath, reachOf } from '../host/addresses.ts'
 import type { Host } from '../host/host.ts'
@@ -165,7 +166,7 @@ export class RelayReservations {
       if (host === undefined || !this.#isNeeded || this.#places.size >= RESERVATIONS_PER_GUEST) return
       const connection = directTo(host, peer)
       const [address] = connection === undefined ? [] : placeOn(connection)
-      if (address === undefined || this.#places.has(peer) || at > this.#clock.now()) continue
+      if (address === undefined || this.#places.has(peer) || at > steadyNow(this.#clock)) continue
       if (await this.#request(peer, address, connection as Connection)) this.#onPlace()
     }
   }
@@ -184,7 +185,7 @@ export class RelayReservations {
       this.#places.delete(peer)
       const at = this.#offers.get(peer)
       if (at !== undefined)
-        this.#offers.set(peer, this.#clock.now() + (at === 0 ? FIRST_REFUSED_MS : REFUSED_MS))
+        this.#offers.set(peer, steadyNow(this.#clock) + (at === 0 ? FIRST_REFUSED_MS : REFUSED_MS))
       if (at === 0) setTimeout(this.#onNews, 2 * FIRST_REFUSED_MS).unref()
       return false
     }

@@ -13,6 +13,7 @@ import { buildManifest, type Manifest } from '../../../content/index.ts'
 import { type ServedFile, type SourceView, Swarm } from '../../../swarm/index.ts'
 import type { FileTraits } from '../../../wire/file-message.ts'
 import { NodeError, noSource } from '../../api/errors.ts'
+import { steadyNow } from '../../timing/timers.ts'
 import type { BlockAnswer, FileResult, JobPorts, PartFile } from '../download-ports.ts'
 import type { FileTask } from '../download-record.ts'
 import type { Placement } from '../placing/placement.ts'
@@ -86,7 +87,7 @@ export class DownloadJob {
     this.#placement = options.folder?.placement
     this.#target = task.target
     this.#bytesDone = task.bytesDone
-    this.#fedAt = ports.clock.now()
+    this.#fedAt = steadyNow(ports.clock)
     this.#fetcher = new BlockFetcher(task, {
       ...ports,
       folderPool: options.folder?.pool,
@@ -143,7 +144,7 @@ export class DownloadJob {
     )
   }
 
-  /** When it last had a source, or began; ms since the epoch. */
+  /** When it last had a source, or began, by `steadyNow`. */
   get fedAt(): number {
     return this.#fedAt
   }
@@ -262,7 +263,7 @@ export class DownloadJob {
   }
 
   #tick(): void {
-    const now = this.#ports.clock.now()
+    const now = steadyNow(this.#ports.clock)
     this.#pool.retry()
     this.#fetcher.pump()
     // A rate that falls is news, too.
@@ -402,7 +403,7 @@ export class DownloadJob {
     if (blocks.flags.has(block)) return true
     this.#traits = withTraits(this.#traits, traits)
     if (manifest.blocks === 1) this.#task.size = length
-    const now = this.#ports.clock.now()
+    const now = steadyNow(this.#ports.clock)
     this.#bytesDone += length
     this.#task.bytesDone = this.#bytesDone
     this.#fedAt = now

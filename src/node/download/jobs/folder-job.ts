@@ -22,6 +22,7 @@ import { ChangeSignal } from '../../timing/change-signal.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import { TaskLanes } from '../../timing/task-lanes.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
+import { steadyNow } from '../../timing/timers.ts'
 import type { FileResult, FolderResult, JobPorts, SmallFile } from '../download-ports.ts'
 import type { DownloadRecord, FileTask } from '../download-record.ts'
 import { renamedIn } from '../finished-result.ts'
@@ -118,7 +119,7 @@ export class FolderJob {
   constructor(record: DownloadRecord, ports: JobPorts) {
     this.#record = record
     this.#ports = ports
-    this.#fedAt = ports.clock.now()
+    this.#fedAt = steadyNow(ports.clock)
     this.#pool = new SourcePool(record, {
       ...ports,
       onFault: error => this.#ended.abort(error),
@@ -136,7 +137,7 @@ export class FolderJob {
     if (this.#tree === undefined) return 'finding'
     const swarm = this.#runner?.plan.swarm
     const canProgress = swarm === undefined || (!swarm.isDone && swarm.canProgress)
-    return canProgress || this.#ports.clock.now() - this.fedAt < STALL_MS ? 'downloading' : 'finding'
+    return canProgress || steadyNow(this.#ports.clock) - this.fedAt < STALL_MS ? 'downloading' : 'finding'
   }
 
   get placement(): Placement | undefined {
@@ -185,10 +186,10 @@ export class FolderJob {
     return [...all.values()]
   }
 
-  /** When anything last came, or it began; ms since the epoch. */
+  /** When anything last came, or it began, by `steadyNow`. */
   get fedAt(): number {
     return this.#isLocal || this.#running.values().some(job => job.isFed)
-      ? this.#ports.clock.now()
+      ? steadyNow(this.#ports.clock)
       : Math.max(this.#fedAt, this.#pool.fedAt, this.#runner?.fedAt ?? 0)
   }
 
@@ -313,7 +314,7 @@ export class FolderJob {
       return await work
     } finally {
       this.#isLocal = false
-      this.#fedAt = this.#ports.clock.now()
+      this.#fedAt = steadyNow(this.#ports.clock)
     }
   }
 
@@ -520,9 +521,9 @@ export class FolderJob {
   async #whileSwarmRuns(patienceMs: () => number): Promise<void> {
     const { clock } = this.#ports
     const { swarm } = (this.#runner as SwarmRunner).plan
-    for (let fedAt = clock.now(); !swarm.isDone && !swarm.isRefused; ) {
-      if (swarm.canProgress) fedAt = clock.now()
-      else if (clock.now() - fedAt >= patienceMs()) return
+    for (let fedAt = steadyNow(clock); !swarm.isDone && !swarm.isRefused; ) {
+      if (swarm.canProgress) fedAt = steadyNow(clock)
+      else if (steadyNow(clock) - fedAt >= patienceMs()) return
       using limit = timeLimit(TICK_MS, this.#signal)
       await this.#changes.after(this.#changes.count, limit.signal)
       this.#signal.throwIfAborted()
@@ -581,7 +582,7 @@ export class FolderJob {
     const mayHaveSome = wanted.isLarge && this.#tree?.isNew === false
     const onChange = (): void => {
       // A source of a single block counts before it has said whether it has that block.
-      if (wanted.isLarge && job.isFed) this.#fedAt = this.#ports.clock.now()
+      if (wanted.isLarge && job.isFed) this.#fedAt = steadyNow(this.#ports.clock)
       this.#ports.onChange()
     }
     const options: JobOptions = {
@@ -620,7 +621,7 @@ export class FolderJob {
     this.#total += file.manifest.size - wanted.size
     this.#record.size = this.#total
     this.#finishedBytes += file.manifest.size
-    this.#fedAt = this.#ports.clock.now()
+    this.#fedAt = steadyNow(this.#ports.clock)
     this.#placed.set(wanted, file)
     this.#failed.delete(wanted)
     this.#small?.onServed(wanted.path)
@@ -632,7 +633,7 @@ export class FolderJob {
 
   /** What a crash must not lose: that it is a folder, where it lies, and about how much of it is there. */
   #saveSometimes(): void {
-    const now = this.#ports.clock.now()
+    const now = steadyNow(this.#ports.clock)
     if (now - this.#savedAt < SAVE_EVERY_MS) return
     this.#savedAt = now
     this.#record.bytesDone = this.bytesDone

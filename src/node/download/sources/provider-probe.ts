@@ -5,7 +5,7 @@ import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { SeenTable } from '../../../base/seen-table.ts'
 import type { ProviderCheck } from '../../search/ports.ts'
 import { timeLimitOn } from '../../timing/time-limit.ts'
-import { timersOf } from '../../timing/timers.ts'
+import { steadyNow, timersOf } from '../../timing/timers.ts'
 import type { BlockClient, HaveAnswer } from '../download-ports.ts'
 
 /** For one provider, which may have to be dialled, ms. */
@@ -36,7 +36,7 @@ export class ProviderProbe implements ProviderCheck {
 
   constructor(options: ProviderProbeOptions) {
     this.#options = options
-    this.#located = new SeenTable({ lifetimeMs: LOCATED_MS, capacity: MAX_LOCATED }, options.clock.now())
+    this.#located = new SeenTable({ lifetimeMs: LOCATED_MS, capacity: MAX_LOCATED }, steadyNow(options.clock))
   }
 
   async has(peer: PeerKey, cid: string, ended: AbortSignal): Promise<boolean | null> {
@@ -61,7 +61,7 @@ export class ProviderProbe implements ProviderCheck {
   /** Not again soon, and not for many at once. */
   async #locate(peer: PeerKey, signal: AbortSignal): Promise<void> {
     const { locate, clock } = this.#options
-    const now = clock.now()
+    const now = steadyNow(clock)
     const at = this.#located.get(peer) ?? Number.NEGATIVE_INFINITY
     if (locate === undefined || this.#locating >= MAX_LOCATING || now - at < LOCATED_MS) return
     this.#located.set(peer, now, now)

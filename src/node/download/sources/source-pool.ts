@@ -12,6 +12,7 @@ import { type ServedFile, SourceError, type SourceView, type Swarm } from '../..
 import type { DownloadSource } from '../../api/api.ts'
 import { NodeError, type SourceTrouble } from '../../api/errors.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
+import { steadyNow } from '../../timing/timers.ts'
 import type { BlockSession, JobPorts } from '../download-ports.ts'
 import type { FileTask, SourcePolicy } from '../download-record.ts'
 import { localSession } from './local-session.ts'
@@ -124,7 +125,7 @@ export class SourcePool {
     this.#policy = sourcePolicy
     this.#chosen =
       sourcePolicy === undefined ? [] : 'only' in sourcePolicy ? [sourcePolicy.only] : sourcePolicy.first
-    this.#givenAt = ports.clock.now()
+    this.#givenAt = steadyNow(ports.clock)
     const banned = sources.filter(({ state }) => isBan(state))
     for (const { peerId, state } of banned)
       setMostRecent(this.#gone, peerId, { bytes: 0, state }, MAX_REMEMBERED)
@@ -185,7 +186,7 @@ export class SourcePool {
     return this.#closed
   }
 
-  /** When content last arrived, or a part of a pending answer; ms since the epoch. Refusals do not count. */
+  /** When content last arrived, or a part of a pending answer, by `steadyNow`. Refusals do not count. */
   get fedAt(): number {
     return Math.max(this.#givenAt, this.#asking > 0 ? this.#heardAt : 0)
   }
@@ -395,7 +396,8 @@ export class SourcePool {
       peer,
       how,
       (source.heard && (source.isGuest || !hasRefused)) || this.#chosen.includes(peer),
-      this.#now()
+      this.#now(),
+      this.#ports.connectedAt?.(peer)
     )
     this.#hangUp(source)
     if (this.count === 0) this.#search.wake()
@@ -431,7 +433,7 @@ export class SourcePool {
   }
 
   #now(): number {
-    return this.#ports.clock.now()
+    return steadyNow(this.#ports.clock)
   }
 
   /** A class that fetches a one-block file would otherwise open a relayed connection between every two of its nodes. */

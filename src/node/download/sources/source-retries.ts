@@ -24,7 +24,8 @@ const MAX_REMEMBERED = 256
 
 interface Retry {
   at: number
-  leftAt: number
+  /** Identifies the connection that was open when the source left. */
+  connectedAt: number | undefined
   failures: number
   isUseful: boolean
   awaitsPath: boolean
@@ -39,7 +40,8 @@ export class SourceRetries {
     peer: PeerKey,
     how: 'closed' | 'silent' | 'refused' | 'no-path',
     isUseful: boolean,
-    now: number
+    now: number,
+    connectedAt?: number
   ): void {
     const known = this.#retries.get(peer)
     // One that comes back and breaks off again before it gave a block is no better than one that stays away.
@@ -54,7 +56,7 @@ export class SourceRetries {
       peer,
       {
         at: now + pauseMs,
-        leftAt: now,
+        connectedAt,
         failures,
         isUseful: wasUseful,
         awaitsPath,
@@ -81,7 +83,7 @@ export class SourceRetries {
   /** Ends the pause of useful sources that have a new connection. */
   wakeConnected(connectedAt: (peer: PeerKey) => number | undefined): void {
     for (const [peer, retry] of this.#retries)
-      if (retry.isUseful && (connectedAt(peer) ?? 0) > retry.leftAt)
+      if (retry.isUseful && (connectedAt(peer) ?? retry.connectedAt) !== retry.connectedAt)
         Object.assign(retry, { at: 0, failures: 0 })
   }
 

@@ -7,6 +7,7 @@ import { abortable } from '../../../base/abort.ts'
 import { backoffMs } from '../../../base/backoff.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
+import { steadyNow } from '../../timing/timers.ts'
 import type { JobPorts } from '../download-ports.ts'
 
 /** Pauses between two looks at who is known: the first and the longest, ms. */
@@ -77,7 +78,7 @@ export class SourceSearch {
 
   #mayAskStrangers(known: readonly PeerKey[]): boolean {
     const { clock, secret, hasDenied, isFed, isOpenToAll } = this.#ports
-    const now = clock.now()
+    const now = steadyNow(clock)
     if (isFed()) {
       this.#hungrySince = undefined
       this.#strangerRounds = 0
@@ -99,7 +100,7 @@ export class SourceSearch {
     } finally {
       for (const each of [signal, secret]) each.removeEventListener('abort', end)
       this.#strangersAt =
-        clock.now() + backoffMs(this.#strangerRounds++, MIN_PAUSE_MS, MAX_STRANGERS_PAUSE_MS)
+        steadyNow(clock) + backoffMs(this.#strangerRounds++, MIN_PAUSE_MS, MAX_STRANGERS_PAUSE_MS)
     }
     return isNews
   }
@@ -110,7 +111,7 @@ export class SourceSearch {
     // Nobody says when a source leaves that alone had some of it.
     if (this.#hungrySince === undefined) return STRANGERS_AFTER_MS
     const at = Math.max(this.#hungrySince + STRANGERS_AFTER_MS, this.#strangersAt)
-    return Math.max(MIN_PAUSE_MS, at - this.#ports.clock.now())
+    return Math.max(MIN_PAUSE_MS, at - steadyNow(this.#ports.clock))
   }
 
   /** True when it was cut short. Even then it takes the shortest pause, so that a source that leaves at once costs little. */

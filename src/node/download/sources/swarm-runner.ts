@@ -8,6 +8,7 @@ import type { PeerKey } from '../../../base/ports.ts'
 import { sample } from '../../../base/random.ts'
 import { type Have, RateMeter, type Swarm } from '../../../swarm/index.ts'
 import type { PieceRun } from '../../../wire/file-message.ts'
+import { steadyNow } from '../../timing/timers.ts'
 import type { BlockSession, JobPorts, PieceOptions, Refused } from '../download-ports.ts'
 import { SourceRefused } from './source-answers.ts'
 import { DROPPED, type Source, type SourcePool } from './source-pool.ts'
@@ -70,7 +71,7 @@ export class SwarmRunner {
     this.plan = plan
     this.#pool = pool
     this.#ports = ports
-    this.#meter = new RateMeter(ports.clock.now())
+    this.#meter = new RateMeter(steadyNow(ports.clock))
   }
 
   /** Bytes/s, verified or not: on a slow line one block takes a minute. */
@@ -150,7 +151,7 @@ export class SwarmRunner {
   }
 
   #now(): number {
-    return this.#ports.clock.now()
+    return steadyNow(this.#ports.clock)
   }
 
   #add(source: Source, have: Have, roundTripMs?: number): void {

@@ -37,7 +37,8 @@ describe('SourceRetries', () => {
 
   it('retries a useful source at once when it has connected again', () => {
     const retries = new SourceRetries()
-    for (let i = 0; i < 8; i++) retries.onLeft('ann', 'closed', true, 1_000)
+    for (let i = 0; i < 8; i++) retries.onLeft('ann', 'closed', true, 1_000, 500)
+    retries.wakeConnected(() => undefined)
     retries.wakeConnected(() => 500)
     assert.deepEqual(retries.due(2_000), [])
     retries.wakeConnected(() => 1_500)

@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict'
+import { randomBytes, randomUUID } from 'node:crypto'
+import { readdir, rm } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { systemTimers } from '../../src/node/timing/timers.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { getSent, SendNodes } from './send-nodes.ts'
+
+const SOON = { within: 20_000 }
+const DAY_MS = 86_400_000
+const { signal } = new AbortController()
+
+/** Ben is connected to Ana, and has a clock that can be set. */
+async function startPair(nodes: SendNodes, anaOptions = {}) {
+  const clock = { shiftMs: 0, now: (): number => Date.now() + clock.shiftMs, timers: systemTimers }
+  const listen = [`/memory/${randomUUID()}`]
+  const startAna = () => nodes.start('ana', [], { listen, ...anaOptions })
+  const ana = await startAna()
+  const ben = await nodes.start('ben', [ana], { clock })
+  const folder = dirname(await nodes.write('Trip/note', 'note'))
+  await ana.node.share(folder)
+  await ana.node.scan(undefined, { signal })
+  return { ana, ben, clock, startAna, link: (await ana.node.link(folder)).plainLink }
+}
+
+describe('A node whose clock is changed', () => {
+  for (const [direction, shiftMs] of Object.entries({ back: -DAY_MS, forward: DAY_MS }))
+    it(`redials its source and finishes a waiting download after the clock is set ${direction}`, async () => {
+      await using nodes = await SendNodes.create()
+      const { ana, ben, clock, startAna, link } = await startPair(nodes)
+      await ana.stop()
+      const interrupt = async () => {
+        await eventually(() => assert.match(ben.node.downloads()[0]!.sources[0]!.state, /^left/), SOON)
+        clock.shiftMs = shiftMs
+        await startAna()
+      }
+      const [{ path }] = await Promise.all([getSent(ben, link, 50_000), interrupt()])
+      assert.deepEqual(await readdir(path), ['note'])
+    })
+
+  it('replaces a stalled update with a newer version after the clock is set back', async () => {
+    await using nodes = await SendNodes.create()
+    const { ana, ben, clock, link } = await startPair(nodes, { rates: { upload: 1e6 } })
+    const film = await nodes.write('Trip/film', randomBytes(20e6))
+    await ana.node.scan(undefined, { signal })
+    const { path } = await ben.node.follows.add({ target: link })
+    await eventually(() => ben.node.downloads()[0]!.bytesDone > 1e6, SOON)
+    clock.shiftMs = -DAY_MS
+    await rm(film)
+    await eventually(() => assert.equal(ben.node.follows.list()[0]!.state, 'up-to-date'), SOON)
+    assert.deepEqual(await readdir(path), ['note'])
+  })
+})
