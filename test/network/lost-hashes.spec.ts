@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
+import { followDetails } from '../../src/cli/commands/follows.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { getSent, SendNodes } from './send-nodes.ts'
 
@@ -16,7 +17,8 @@ const FAULTS = {
 /** Ana adds a file of several blocks to her share after `fault` has hit her hash cache. */
 async function shareFilm(nodes: SendNodes, fault: string) {
   const ana = await nodes.start('ana')
-  const ben = await nodes.start('ben', [ana])
+  const clock = { skippedMs: 0, now: (): number => Date.now() + clock.skippedMs }
+  const ben = await nodes.start('ben', [ana], { clock })
   const note = await nodes.write('Trip/note', 'note')
   await ana.node.share(dirname(note))
   await ana.node.scan(undefined, { signal })
@@ -26,7 +28,7 @@ async function shareFilm(nodes: SendNodes, fault: string) {
   const film = await nodes.write('Trip/film', bytes)
   await ana.node.scan(undefined, { signal })
   const linkOf = async (path: string) => (await ana.node.link(path)).plainLink
-  return { ana, ben, bytes, film: await linkOf(film), folder: await linkOf(dirname(film)) }
+  return { ana, ben, clock, bytes, film: await linkOf(film), folder: await linkOf(dirname(film)) }
 }
 
 describe('A shared file whose hashes were not stored', () => {
@@ -38,6 +40,20 @@ describe('A shared file whose hashes were not stored', () => {
       await eventually(() => assert.equal(ben.node.follows.list()[0]!.state, 'up-to-date'), SOON)
       assert.ok(bytes.equals(await readFile(join(path, 'film'))))
     })
+
+  it('makes a follow report a stall until it is served', async () => {
+    await using nodes = await SendNodes.create()
+    const { ana, ben, clock, folder } = await shareFilm(nodes, FAULTS['rejects writes'])
+    ana.node.pauseHashing()
+    await ben.node.follows.add({ target: folder })
+    const shows = (expected: RegExp) => () => {
+      clock.skippedMs += 1_000
+      assert.match(followDetails(ben.node.follows.list()[0]!).join('\n'), expected)
+    }
+    await eventually(shows(/^updating\nno peer is sending/), SOON)
+    ana.node.resumeHashing()
+    await eventually(shows(/^up to date.*$/), SOON)
+  })
 
   it('is refused during a slow rehash, which runs only once, and is served afterwards', async () => {
     await using nodes = await SendNodes.create()

@@ -136,6 +136,7 @@ export function followDetails(follow: Follow): string[] {
       : lines
   return [
     stateText(follow),
+    ...(follow.pending?.stalled ? ['no peer is sending the remaining files; retrying'] : []),
     ...(follow.only ? [`only files that match: ${follow.only.join(', ')}`] : []),
     ...(follow.keepDeleted ? ['files that the author deletes are kept'] : []),
     ...(obstacle === null ? [] : [OBSTACLES[obstacle] + (obstacle === 'blocked' ? ` ${author.peerId}` : '')]),
@@ -169,7 +170,7 @@ function stateText({ id, state, asOf, pending, error }: Follow): string {
   const texts: Record<Follow['state'], string> = {
     'up-to-date': when === undefined ? 'up to date' : `up to date as of ${when}`,
     waiting: `waiting for the author${last}`,
-    updating: `updating${pending?.bytes == null ? '' : `, ${formatBytes(pending.bytes)} pending`}${last}`,
+    updating: `updating${pending?.bytes ? `, ${formatBytes(pending.bytes)} pending` : ''}${last}`,
     'needs-confirmation': `waiting, because ${error}; to allow it: p2pnode follows --confirm ${id}`,
     paused: `paused${error === null ? '' : `: ${error}`}${last}`,
     failed: `the update failed and will be retried: ${error}${last}`

@@ -39,7 +39,14 @@ export const followSchema = z
     /** Of `error`. */
     reason: reasonSchema.optional(),
     /** The download that applies a newer version. `bytes` is null until the version is listed. */
-    pending: z.object({ download: z.string(), bytes: z.number().nullable() }).nullable(),
+    pending: z
+      .object({
+        download: z.string(),
+        bytes: z.number().nullable(),
+        /** No source has delivered anything for ten seconds. */
+        stalled: z.literal(true).optional()
+      })
+      .nullable(),
     /** Local edits that were kept. `savedAs`: the author's version; null when the author's version has no such file. */
     conflicts: z.array(z.object({ path: z.string(), savedAs: z.string().nullable() })),
     /** Paths that updates never write, such as those through a symlink. */

@@ -151,9 +151,13 @@ export class Downloads implements BlockSource, FollowedDownloads {
   /** Whether a download that is meant to run has had nothing from its sources for `ms`. */
   isStalled(id: string, ms: number): boolean {
     const { job, isQueued = false, diskPause } = this.#items.get(id) ?? {}
-    return job === undefined
-      ? isQueued || diskPause !== undefined
-      : !job.isEnding && steadyNow(this.#options.clock) - job.fedAt >= ms
+    return job === undefined ? isQueued || diskPause !== undefined : this.starvedMs(id) >= ms
+  }
+
+  /** How long a running download has received nothing from its sources; 0 if it is not running. */
+  starvedMs(id: string): number {
+    const job = this.#items.get(id)?.job
+    return job === undefined || job.isEnding ? 0 : steadyNow(this.#options.clock) - job.fedAt
   }
 
   /** Whether an update is writing at or around a path. */

@@ -19,13 +19,15 @@ import { VersionWatch, type WatchPorts } from './version-watch.ts'
 
 /** A newer version replaces an update that has had nothing for this long: its files may have changed at the author. */
 const STALLED_MS = 2_000
+/** A stall of this length is shown to the user. */
+const SHOWN_STALL_MS = 10_000
 const STALL_CHECK_MS = 250
 const FIRST_RETRY_MS = 2_000
 const MAX_RETRY_MS = 60_000
 const MAX_PEERS = 8
 
 export interface FollowerPorts extends WatchPorts, Omit<CopyPorts, 'onError'> {
-  downloads: Pick<Downloads, 'add' | 'watch' | 'isStalled' | 'recordsAt' | 'cancelUnfinished'>
+  downloads: Pick<Downloads, 'add' | 'watch' | 'isStalled' | 'starvedMs' | 'recordsAt' | 'cancelUnfinished'>
   finder: Pick<ProviderFinder, 'name' | 'known'>
   nicknameOf(peer: PeerKey): string | undefined
   /** Durable when it resolves. */
@@ -40,6 +42,7 @@ export class Follower {
   readonly #ports: FollowerPorts
   readonly #news = new ChangeSignal()
   #download: Download | undefined
+  #isStalled = false
   /** Why the update to `root` has not happened. */
   #failure: { root: string; error: Error } | undefined
   #confirmedRoot: string | undefined
@@ -107,7 +110,10 @@ export class Follower {
       obstacle: this.watch.exclusion ?? this.watch.obstacle ?? (this.#lacksFiles() ? 'unreadable' : null),
       error: download?.error ?? this.#error(),
       ...withReason(download?.error == null ? reasonOf(this.#failure?.error) : download.reason),
-      pending: download === undefined ? null : { download: download.id, bytes: left },
+      pending:
+        download === undefined
+          ? null
+          : { download: download.id, bytes: left, ...(this.#isStalled && { stalled: true }) },
       conflicts,
       skipped,
       renamed,
@@ -244,6 +250,7 @@ export class Follower {
     })
     using _check = setInterval(() => {
       if (this.watch.latest?.root !== root && downloads.isStalled(id, STALLED_MS)) outdated.abort()
+      this.#checkStall(id)
     }, STALL_CHECK_MS)
     try {
       for await (const event of downloads.watch(id, AbortSignal.any([signal, outdated.signal]))) {
@@ -258,8 +265,16 @@ export class Follower {
       return false
     } finally {
       this.#download = undefined
+      this.#isStalled = false
       if (!signal.aborted) this.copy.list()
     }
+  }
+
+  #checkStall(id: string): void {
+    const isStalled = this.#ports.downloads.starvedMs(id) >= SHOWN_STALL_MS
+    if (isStalled === this.#isStalled) return
+    this.#isStalled = isStalled
+    this.#report()
   }
 
   #onApplied({ path }: Download): void {

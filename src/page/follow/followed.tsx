@@ -62,7 +62,8 @@ export function stateText({ state, asOf, pending }: Follow): string {
   const when = asOf === null ? undefined : f.time(asOf)
   return [
     state === 'up-to-date' && when !== undefined ? w.asOf(when) : w.states[state],
-    pending?.bytes != null && w.pending(f.bytes(pending.bytes)),
+    pending?.bytes && w.pending(f.bytes(pending.bytes)),
+    pending?.stalled && w.stalled,
     state !== 'up-to-date' && when !== undefined && w.last(when)
   ]
     .filter(Boolean)

@@ -278,6 +278,7 @@ export const en = {
     asOf: (when: string) => `Up to date as of ${when}.`,
     last: (when: string) => `Last up to date: ${when}.`,
     pending: (size: string) => `${size} pending.`,
+    stalled: 'No peer is sending the remaining files. Retrying.',
     states: {
       'up-to-date': 'Up to date.',
       waiting: 'Waiting for the author.',

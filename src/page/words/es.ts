@@ -281,6 +281,7 @@ export const es: Words = {
     asOf: when => `Al día (comprobado: ${when}).`,
     last: when => `Última vez al día: ${when}.`,
     pending: size => `Pendiente: ${size}.`,
+    stalled: 'Ningún equipo está enviando los archivos restantes. Reintentando.',
     states: {
       'up-to-date': 'Al día.',
       waiting: 'Esperando al autor.',
