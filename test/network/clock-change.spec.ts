@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { randomBytes, randomUUID } from 'node:crypto'
 import { readdir, rm } from 'node:fs/promises'
 import { dirname } from 'node:path'
+import { cidText } from '../../src/content/index.ts'
 import { systemTimers } from '../../src/node/timing/timers.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { getSent, SendNodes } from './send-nodes.ts'
@@ -37,6 +38,16 @@ describe('A node whose clock is changed', () => {
       const [{ path }] = await Promise.all([getSent(ben, link, 50_000), interrupt()])
       assert.deepEqual(await readdir(path), ['note'])
     })
+
+  it('starts an update behind downloads without a source after the clock is set back', async () => {
+    await using nodes = await SendNodes.create()
+    const { ben, clock, link } = await startPair(nodes)
+    const lost = Array.from({ length: 4 }, () => cidText('raw', randomBytes(32)))
+    await Promise.all(lost.map(cid => assert.rejects(getSent(ben, cid, 100), /no source/)))
+    clock.shiftMs = -DAY_MS
+    await ben.node.follows.add({ target: link })
+    await eventually(() => assert.equal(ben.node.follows.list()[0]!.state, 'up-to-date'), SOON)
+  })
 
   it('replaces a stalled update with a newer version after the clock is set back', async () => {
     await using nodes = await SendNodes.create()
