@@ -230,7 +230,7 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     await page.getByText('The upload is not encrypted').waitFor()
     await phone.goto(await page.locator('.receive .code').innerText())
     await choose('Choose files', 'receipt.txt')
-    await page.getByRole('listitem').getByText('receipt.txt').waitFor()
+    await page.getByRole('dialog').getByRole('listitem').getByText('receipt.txt').waitFor()
     assert.equal(await readFile(join(own.folder, 'downloads/receipt.txt'), 'utf8'), 'receipt.txt')
     await page.getByRole('button', { name: 'Stop receiving' }).click()
   })
