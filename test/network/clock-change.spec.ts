@@ -49,6 +49,18 @@ describe('A node whose clock is changed', () => {
     await eventually(() => assert.equal(ben.node.follows.list()[0]!.state, 'up-to-date'), SOON)
   })
 
+  it('does not keep a future date for "up to date as of" after the clock is corrected', async () => {
+    await using nodes = await SendNodes.create()
+    const { ben, clock, link } = await startPair(nodes)
+    const asOf = () => ben.node.follows.list()[0]!.asOf!
+    clock.shiftMs = DAY_MS
+    await ben.node.follows.add({ target: link })
+    await eventually(() => asOf() > Date.now(), SOON)
+    clock.shiftMs = 0
+    await nodes.write('Trip/new', 'new')
+    await eventually(() => asOf() <= Date.now(), SOON)
+  })
+
   it('replaces a stalled update with a newer version after the clock is set back', async () => {
     await using nodes = await SendNodes.create()
     const { ana, ben, clock, link } = await startPair(nodes, { rates: { upload: 1e6 } })

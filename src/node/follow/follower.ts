@@ -210,7 +210,11 @@ export class Follower {
     this.#reached = version
     saved.applied = version.root
     const confirmed = this.watch.latest?.root === version.root ? this.watch.confirmedAt : confirmedAt
-    saved.asOf = Math.max(saved.asOf ?? 0, confirmed ?? Math.min(version.issuedAt, this.#ports.clock.now()))
+    const now = this.#ports.clock.now()
+    // A date in the future was recorded before the clock was corrected.
+    const past = (date: number | null): number | undefined =>
+      date !== null && date <= now ? date : undefined
+    saved.asOf = Math.max(past(saved.asOf) ?? 0, past(confirmed) ?? Math.min(version.issuedAt, now))
     const others = version.restricted ? [] : await this.#ports.finder.known(version.root)
     saved.peers = [...new Set([...others, ...saved.peers])]
       .filter(peer => peer !== saved.author)
