@@ -9,7 +9,7 @@ import { EnvelopeSeal } from '../adapters/libp2p/announce/envelope.ts'
 import { ipOf } from '../adapters/libp2p/host/addresses.ts'
 import { SqliteEntryStore } from '../adapters/sqlite/index.ts'
 import type { PeerKey } from '../base/ports.ts'
-import { reasonOf } from '../base/reasons.ts'
+import { reasonOf, type Warning } from '../base/reasons.ts'
 import { AllEntries } from '../catalog/index.ts'
 import { CatalogSync, type CatalogSyncInit } from '../node/announce/catalog-sync.ts'
 import { AccessRequests } from '../node/peers/access-requests.ts'
@@ -17,6 +17,8 @@ import type { Entry } from '../wire/entry.ts'
 import type { Feature } from './feature.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
+
+const UNSAVED = 'the catalog cannot be saved, and is kept in memory'
 
 export interface CatalogParts extends Feature<'catalog' | 'access'> {
   store: AllEntries
@@ -44,11 +46,7 @@ export async function openCatalog(
   const { host, links, access, protocols } = network
   const isBlocked = (id: string): boolean => access.isBlocked(id)
   const hooks: CatalogHooks = { announced: [], onEntries: [] }
-  const onTrouble = (err: unknown): void => {
-    const message = `the catalog cannot be saved, and is kept in memory: ${(err as Error).message}`
-    log.warn({ err }, message)
-    context.warn(message, reasonOf(err))
-  }
+  const onTrouble = (err: unknown): void => log.warn({ err }, UNSAVED)
   let isOpen = false
   const onLost =
     (refill: () => void | Promise<void>) =>
@@ -136,6 +134,10 @@ export async function openCatalog(
     api: { catalog, access: requests },
     services: { protocols: [exchange], work: [catalog] },
     stats: () => ({ exchange: exchange.counts.toJSON(), catalogue: catalog.stats() }),
-    warnings: () => catalog.warnings()
+    warnings: () => [...catalog.warnings(), ...diskWarnings(own.trouble ?? others.trouble)]
   }
+}
+
+function diskWarnings(error: Error | undefined): Warning[] {
+  return error === undefined ? [] : [{ message: `${UNSAVED}: ${error.message}`, reason: reasonOf(error) }]
 }

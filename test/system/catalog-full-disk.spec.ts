@@ -30,6 +30,7 @@ describe('The catalogue on a full disk', () => {
       await disk.fill()
       for (let page = 0; page < 40; page++) store.putPage(ANA, `page ${page}`, entries(100, `late${page}`))
       assert.match(String(troubles[0]), /full/)
+      assert.equal(store.trouble, troubles[0])
       const found = (text: string): number => store.search(parseQuery(text, NOW), 10_000).length
       assert.equal(store.count(), 4_100)
       assert.equal(found('before'), 100)
@@ -37,6 +38,7 @@ describe('The catalogue on a full disk', () => {
 
       await disk.heal()
       await store.close()
+      assert.equal(store.trouble, undefined)
       const again = new SqliteEntryStore(path)
       assert.equal(again.count(), 4_100)
       assert.equal(again.page(ANA, 'page 39')?.length, 100)

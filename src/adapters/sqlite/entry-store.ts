@@ -82,6 +82,7 @@ export class SqliteEntryStore implements EntryStore {
   #batch: Change[] | undefined
   /** When to try the disk again, while there is only a copy in memory. */
   #retryAt: number | undefined
+  #trouble: Error | undefined
 
   /** Opens the database, or makes it. @throws NodeError `disk` when it is neither damaged nor can be opened */
   constructor(path: string, options: SqliteEntryStoreOptions = {}) {
@@ -255,6 +256,16 @@ export class SqliteEntryStore implements EntryStore {
     else if (page !== undefined) this.#writer.drop(page)
   }
 
+  /** The last disk error, until the database is back on the disk. */
+  get trouble(): Error | undefined {
+    return this.#trouble
+  }
+
+  #onTrouble(error: unknown): void {
+    this.#trouble = error as Error
+    this.#options.onTrouble?.(error)
+  }
+
   /** Goes on with a copy in memory. */
   #leaveDisk(error: unknown): void {
     const disk = this.#database
@@ -275,7 +286,7 @@ export class SqliteEntryStore implements EntryStore {
     this.#retryAt = performance.now() + RETRY_MS
     this.#maintenance = new Maintenance(this.#database, page => this.#gone.delete(page))
     this.#redo()
-    this.#options.onTrouble?.(error)
+    this.#onTrouble(error)
   }
 
   /** Writes what is in memory, if the disk takes it by now. */
@@ -318,7 +329,7 @@ export class SqliteEntryStore implements EntryStore {
       return run(this.#sql)
     } catch (error) {
       if (isDamage(error)) this.#beginAnew(error)
-      else if (isDiskTrouble(error)) this.#options.onTrouble?.(error)
+      else if (isDiskTrouble(error)) this.#onTrouble(error)
       else throw error
       return undefined
     }
@@ -335,6 +346,7 @@ export class SqliteEntryStore implements EntryStore {
     this.#pages = pages
     this.#maintenance = undefined
     this.#retryAt = undefined
+    this.#trouble = undefined
     this.#gone.clear()
     const earlier = sql.goneEntries.get()?.n as number
     if (earlier > 0) this.#gone.set('earlier', earlier)
