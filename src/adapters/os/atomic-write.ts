@@ -32,6 +32,8 @@ export async function writeAtomically(
   } catch (error) {
     // What failed is the write; that its remains cannot be deleted either adds nothing.
     await unlink(temporary).catch(() => {})
+    // The errors of an open file do not name it.
+    if (error instanceof Error && !('path' in error)) error.message += ` '${path}'`
     throw error
   }
   if (options.durable) await syncFolder(dirname(path))

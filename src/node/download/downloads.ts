@@ -277,7 +277,8 @@ export class Downloads implements BlockSource, FollowedDownloads {
   /** @throws NodeError `not-found` */
   async cancel(id: string): Promise<Download> {
     const { update, target, state, copy } = this.#item(id).record
-    if (state === 'done' && update !== undefined && this.#options.isFollowed?.(target)) throw followed(target)
+    if (state === 'done' && update !== undefined && this.#options.isFollowed?.(target))
+      throw followed(target, 'leave its last update in the list')
     const download = await this.#cancel(id)
     this.#dropUnused([copy])
     return download

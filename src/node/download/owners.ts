@@ -88,10 +88,10 @@ export function cameFrom({ peers = [], sources }: DownloadRecord, peer: PeerKey)
   return peers.includes(peer) || sources.some(({ peerId }) => peerId === peer)
 }
 
-export function followed(path: string): NodeError {
+export function followed(path: string, alternative = 'choose another folder with -o'): NodeError {
   return new NodeError({
     code: 'conflict',
-    message: `${path} is a followed folder; choose another folder with -o, or stop following it with: p2pnode unfollow NAME`
+    message: `${path} is a followed folder; ${alternative}, or stop following it with: p2pnode unfollow NAME`
   })
 }
 
