@@ -34,6 +34,7 @@ export function createFollows(
     seqStore: new VersionSeqFile(inData('version-seq.json'), context),
     forwarded: request => follows.forwarded(request),
     safeName: transfer.partFiles.safeName,
+    onError: err => log.debug({ err }, 'cannot publish a version'),
     clock
   })
   const links = new FollowStreams({

@@ -21,7 +21,7 @@ const OBSTACLES: Readonly<Record<NonNullable<Follow['obstacle']>, string>> = {
   'not-shared':
     'the author does not share this folder with you; it may have been withdrawn, or the link may be outdated; to keep updating this copy, unfollow the folder, then follow a new link or PEER/PATH with -o set to the path of this copy',
   unavailable:
-    "the author's folder is being scanned, is empty, was renamed or deleted, or is on a disk that is not mounted",
+    "the author's folder is being scanned, is empty, or was renamed or deleted, or the author's disk is full or not mounted",
   unreadable: 'some files are temporarily unavailable from the author; all other files are updated',
   blocked: 'you have blocked the author; updates resume after: p2pnode unblock',
   removed: 'the author was removed from the group; updates resume if it joins again',

@@ -12,6 +12,7 @@ import {
   type VersionRequest
 } from '../../wire/follow-message.ts'
 import { DEFAULT_UNREADABLE_PATHS, MAX_FOLLOWED_PATH_BYTES, MAX_UNREADABLE_PATHS } from '../../wire/limits.ts'
+import { hasFault } from '../api/errors.ts'
 import { collapseMarks, pathHash } from '../placed/marks.ts'
 import type { SharedFolder, Shares } from '../share/shares.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
@@ -33,6 +34,7 @@ export interface OwnVersionPorts {
   /** A version of a folder that this node follows, and may forward. */
   forwarded(request: VersionRequest): SignedVersion | undefined
   safeName(name: string): string
+  onError?(error: unknown): void
   clock: Clock
 }
 
@@ -51,6 +53,16 @@ export class OwnVersions {
   }
 
   async answer(request: VersionRequest, asker: PeerKey, signal: AbortSignal): Promise<VersionAnswer> {
+    try {
+      return await this.#hold(request, asker, signal)
+    } catch (error) {
+      if (!hasFault(error, 'disk')) throw error
+      this.#ports.onError?.(error)
+      return { type: 'no-newer', reason: 'unavailable' }
+    }
+  }
+
+  async #hold(request: VersionRequest, asker: PeerKey, signal: AbortSignal): Promise<VersionAnswer> {
     using hold = timeLimit(HOLD_MS, signal)
     for (;;) {
       const seen = this.changes.count

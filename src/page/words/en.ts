@@ -293,7 +293,7 @@ export const en = {
       'not-shared':
         'The author does not share this folder with you. It may have been withdrawn, or the link may be outdated. Ask for a new link.',
       unavailable:
-        'The author’s folder is being scanned, is empty, was renamed or deleted, or is on a disk that is not mounted.',
+        'The author’s folder is being scanned, is empty, or was renamed or deleted, or the author’s disk is full or not mounted.',
       unreadable: 'Some of the author’s files are temporarily unavailable. All other files are updated.',
       blocked: 'You have blocked the author. Updates resume when you remove the block.',
       removed: 'The author was removed from the group. Updates resume if they join again.',

@@ -296,7 +296,7 @@ export const es: Words = {
       'not-shared':
         'El autor no comparte esta carpeta contigo. Quizá la retiró, o el enlace es antiguo. Pide un enlace nuevo.',
       unavailable:
-        'La carpeta del autor se está examinando, está vacía, se ha renombrado o borrado, o está en un disco sin montar.',
+        'La carpeta del autor se está examinando, está vacía, se ha renombrado o borrado, o el disco del autor está lleno o sin montar.',
       unreadable: 'El autor no puede ofrecer algunos archivos ahora. Los demás se actualizan.',
       blocked: 'Has bloqueado al autor. Las actualizaciones se reanudan cuando lo desbloquees.',
       removed: 'El autor fue expulsado del grupo. Las actualizaciones se reanudan si vuelve a unirse.',
