@@ -50,6 +50,8 @@ export class Copies {
   readonly #ports: CopiesPorts
   readonly #jobs: CopyJobs
   readonly #removals = new TaskLanes<KeptFile | 'surplus'>(1)
+  /** Copies whose offer is being saved. */
+  readonly #accepting = new Set<KeptFile>()
   #arrivalsAtTick = 0
 
   constructor(ports: CopiesPorts) {
@@ -84,7 +86,7 @@ export class Copies {
   review(): void {
     const { files, clock, options } = this.#ports
     const copies = files.copies()
-    for (const file of copies) if (!file.copy.hasAll && !this.#removals.isBusy(file)) this.#jobs.fetch(file)
+    for (const file of copies) if (!file.copy.hasAll && !this.#removals.isBusy(file)) this.#resume(file)
     for (const file of unaudited(copies, clock.now(), options.checkMs))
       if (this.#jobs.rehashState(file) !== 'running') this.#jobs.rehash(file)
   }
@@ -178,6 +180,11 @@ export class Copies {
     return file?.copy === undefined || this.#removals.isBusy(file) ? undefined : (file as KeptCopy)
   }
 
+  /** Fetches from every holder and the author. A new copy is skipped: it starts with one source, so that the author uploads once. */
+  #resume(file: KeptCopy): void {
+    if (!this.#accepting.has(file)) this.#jobs.fetch(file)
+  }
+
   /** @returns why the offer is refused, if it is */
   async #take(
     from: PeerKey,
@@ -202,6 +209,7 @@ export class Copies {
     if (refusal !== undefined) return refusal
     const file = this.#add(signed, { group })
     this.#addHolders(file, [{ peer: from }, ...holders])
+    this.#accepting.add(file)
     try {
       await files.save()
       await tombstones.lift(order)
@@ -210,6 +218,8 @@ export class Copies {
       onError(error)
       files.delete(file)
       return 'full'
+    } finally {
+      this.#accepting.delete(file)
     }
     if (files.isActive(file)) this.#jobs.fetch(file, [holders.at(-1)?.peer ?? from])
     return undefined
@@ -224,7 +234,7 @@ export class Copies {
       files.setOrder(signed, clock.now())
     if (isMember(file, from)) {
       if (file.copy.hasAll) this.#jobs.rehash(file)
-      else this.#jobs.fetch(file)
+      else this.#resume(file)
     }
     await files.save()
   }

@@ -28,6 +28,8 @@ export interface Villager {
   freeBytes: number
   /** Files that never come. */
   stuck: boolean
+  /** The named sources of each fetch. */
+  sources: Array<readonly string[]>
   stop(): Promise<void>
 }
 
@@ -105,6 +107,7 @@ export class Village implements AsyncDisposable {
       saved,
       freeBytes: 1e9,
       stuck: false,
+      sources: [],
       stop
     }
     this.#villagers.set(peer, villager)
@@ -166,7 +169,8 @@ export class Village implements AsyncDisposable {
       start: async () => [],
       verify: async ({ cid }) => own().has.has(cid),
       stop: async () => undefined,
-      fetch: async ({ cid, size }, { onBytes, signal }) => {
+      fetch: async ({ cid, size }, { sources, onBytes, signal }) => {
+        own().sources.push(sources)
         const isThere = (): boolean =>
           !own().stuck && [...this.#villagers.values()].some(({ isOnline, has }) => isOnline && has.has(cid))
         await eventually(isThere, { within: 3_600_000, signal })
