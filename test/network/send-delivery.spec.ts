@@ -201,14 +201,15 @@ describe('the delivery of a send', () => {
 
   it('is confirmed by a receiver that restarts', async () => {
     const carl = await nodes.start('carl', [slow])
-    const sent = await send(slow, [await film('restart')])
+    // Blocks keep arriving while a node stops, and the download must still be unfinished afterwards.
+    const sent = await send(slow, [await nodes.write('restart', randomBytes(32 * MIB))])
     const failing = assert.rejects(getSent(carl, sent.code))
     await underWay(sent)
     await carl.stop()
     await failing
     const again = await nodes.start('carl', [slow])
     assert.equal((await sent.ended).receivers[0]?.hasAll, true)
-    assert.equal((await stat((await getSent(again, sent.code)).path)).size, 7 * MIB)
+    assert.equal((await stat((await getSent(again, sent.code)).path)).size, 32 * MIB)
   })
 
   it('has arrived at a reader only when that has read it all', async () => {
