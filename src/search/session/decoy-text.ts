@@ -12,6 +12,8 @@ export interface DecoySource {
   names: readonly string[]
   /** Words of the true query: where few names are known, they help out. */
   queryWords: readonly string[]
+  /** Words of the peer's previous decoy. A file that matched it by chance would match any subset of them, in any order. */
+  previous?: readonly string[] | undefined
   /** Whether something that is known fits. */
   isKnown(text: string): boolean
   random: Random
@@ -27,11 +29,12 @@ const TRIES = 8
 
 /** Undefined: too little is known here to make up something that does not exist. */
 export function decoyText(source: DecoySource): string | undefined {
+  const isNew = (word: string): boolean => source.previous?.includes(word) !== true
   for (let tries = 0; tries < TRIES; tries++) {
-    const words = draw(source)
+    const words = draw(source, isNew)
     const text = words.join(' ')
     const isUsable = words.length >= MIN_WORDS && Buffer.byteLength(text) <= MAX_QUERY_TEXT_BYTES
-    if (isUsable && !source.isKnown(text)) return text
+    if (isUsable && words.some(isNew) && !source.isKnown(text)) return text
   }
   return undefined
 }
@@ -40,17 +43,20 @@ export function decoyText(source: DecoySource): string | undefined {
  * Of names that have no word in common with one another, nor with the query: words of one series, or one town, may well be
  * together in the name of a file that is not known here.
  */
-function draw({ names, queryWords, random }: DecoySource): string[] {
+function draw({ names, queryWords, random }: DecoySource, isNew: (word: string) => boolean): string[] {
   const words: string[] = []
   const related = new Set(queryWords)
   for (const name of sample(names, names.length, random)) {
     const own = indexWords(name)
-    const [word] = own.some(each => related.has(each)) ? [] : sample(own, 1, random)
+    const [word] = own.some(each => related.has(each))
+      ? []
+      : sample(own.some(isNew) ? own.filter(isNew) : own, 1, random)
     if (word === undefined) continue
     words.push(word)
     for (const each of own) related.add(each)
     if (words.length === WORDS) break
   }
+  if (!words.some(isNew)) words.splice(1)
   if (words.length >= MIN_WORDS) return words
   return [...words, ...sample(queryWords.filter(isIndexWord), WORDS - words.length, random)]
 }

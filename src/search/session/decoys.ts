@@ -47,9 +47,8 @@ export class Decoys {
     const text = decoyText({
       names: this.#names,
       queryWords: query.wireWords,
+      previous: this.#last.get(peer)?.split(' '),
       isKnown: drawn => {
-        // A peer that has a match by chance would answer with it again.
-        if (drawn === this.#last.get(peer)) return true
         const decoy = parseQuery(drawn, now)
         return Iterator.from(found).some(entry => matches(decoy, entry)) || isKnown(decoy)
       },

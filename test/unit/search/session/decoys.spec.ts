@@ -66,11 +66,24 @@ describe('Decoys', () => {
     }
   })
 
-  it('are another one the second time', () => {
-    const { draw } = decoysOf(['holiday.jpg', 'zebra.pdf'])
-    const texts = Array.from({ length: 20 }, () => draw('ann') ?? '')
-    for (let i = 1; i < texts.length; i++) assert.notEqual(texts[i], texts[i - 1])
-  })
+  for (const names of [
+    ['holiday.jpg', 'zebra.pdf'],
+    ['holiday.jpg', 'zebra.pdf', 'quiet.mp3'],
+    ['paris louvre.jpg', 'paris tower.jpg']
+  ]) {
+    it(`always include a word that the peer's previous decoy lacked, given ${names.join(', ')}`, () => {
+      const { draw } = decoysOf(names)
+      let previous: string[] = []
+      for (let i = 0; i < 2_000; i++) {
+        const words = draw('ann')?.split(' ') ?? []
+        assert.ok(
+          words.some(word => !previous.includes(word)),
+          `[${words}] after [${previous}]`
+        )
+        previous = words
+      }
+    })
+  }
 
   it('read the names that are known only now and then, once they are many', () => {
     const { draw, readings, pass } = decoysOf(Array.from({ length: 256 }, (_, i) => `name${i}.txt`))
