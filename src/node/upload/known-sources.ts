@@ -35,10 +35,13 @@ export async function knownSources(
   peers.delete(asker)
   peers.delete(self)
   const named: KnownSource[] = []
-  for (const peer of peers) {
-    if (named.length >= MAX_SOURCES) break
-    const addresses = await contacts.addressesFor(asker, peer)
-    if (addresses.length > 0) named.push({ peer, addresses })
+  const candidates = [...peers]
+  while (candidates.length > 0 && named.length < MAX_SOURCES) {
+    // In parallel: the asker's block requests wait behind this answer, and each lookup can take a turn of a busy event loop.
+    const lookups = candidates
+      .splice(0, MAX_SOURCES - named.length)
+      .map(async peer => ({ peer, addresses: await contacts.addressesFor(asker, peer) }))
+    named.push(...(await Promise.all(lookups)).filter(({ addresses }) => addresses.length > 0))
   }
   return named
 }

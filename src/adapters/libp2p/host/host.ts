@@ -31,6 +31,7 @@ import { type Admission, type EncrypterFactory, otherNetwork } from '../group/ad
 import { withLines } from '../line/line.ts'
 import { hasZone } from './addresses.ts'
 import type { DialPolicy } from './dial-policy.ts'
+import { cacheReads } from './fewer-reads.ts'
 import { skipIdleWrites } from './fewer-writes.ts'
 import { composeGaters } from './gaters.ts'
 import { heedfulDht } from './heedful-dht.ts'
@@ -217,6 +218,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
         : {})
     }
   })
+  cacheReads(host.peerStore)
   skipIdleWrites(host.peerStore, host.peerId)
   return host as unknown as Host
 }

@@ -35,6 +35,17 @@ describe('knownSources', () => {
     assert.deepEqual(await named({}, 'ann'), ['cleo', 'bob'])
   })
 
+  it('looks up addresses in parallel', async () => {
+    let started = 0
+    const addressesFor = async () => {
+      started++
+      await Promise.resolve()
+      assert.equal(started, 3)
+      return ['/ip4/1.2.3.4/tcp/1']
+    }
+    assert.equal((await knownSources('bafy', 'dan', { ...facts({}), contacts: { addressesFor } })).length, 3)
+  })
+
   it('does not tell who fetches what the asker may not see', async () => {
     assert.deepEqual(await named({ maySee: false }), ['ann', 'bob'])
   })

@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict'
+import { generateKeyPair } from '@libp2p/crypto/keys'
+import type { PeerId } from '@libp2p/interface'
+import { peerIdFromPrivateKey } from '@libp2p/peer-id'
+import type { Host } from '../../src/adapters/libp2p/host/host.ts'
+import { overriding } from '../../src/base/overriding.ts'
+import { openDatastore, startNodeHost } from '../support/stock-hosts.ts'
+
+describe('the cache of peer records', () => {
+  let resources: AsyncDisposableStack
+  let host: Host
+  let reads: string[]
+  let id: PeerId
+  const protocols = async () => (await host.peerStore.get(id)).protocols
+  beforeEach(async () => {
+    resources = new AsyncDisposableStack()
+    reads = []
+    const datastore = await openDatastore(resources)
+    const counting = overriding(datastore, {
+      get(key, options) {
+        reads.push(String(key))
+        return datastore.get(key, options)
+      }
+    })
+    host = await startNodeHost(resources, counting)
+    id = peerIdFromPrivateKey(await generateKeyPair('Ed25519'))
+    await host.peerStore.save(id, { protocols: ['/a'] })
+  })
+  afterEach(() => resources.disposeAsync())
+
+  it('reads a record once, and gives each caller its own copy', async () => {
+    ;(await protocols()).push('/modified')
+    reads.length = 0
+    assert.deepEqual(await protocols(), ['/a'])
+    assert.ok(!reads.includes(`/peers/${id.toCID()}`))
+  })
+
+  it('returns the result of every kind of write', async () => {
+    const { peerStore } = host
+    assert.deepEqual(await protocols(), ['/a'])
+    await peerStore.merge(id, { protocols: ['/b'] })
+    assert.deepEqual(await protocols(), ['/a', '/b'])
+    const [, duringPatch] = await Promise.all([peerStore.patch(id, { protocols: ['/c'] }), protocols()])
+    assert.deepEqual(duringPatch, ['/c'])
+    await peerStore.save(id, { protocols: ['/d'] })
+    assert.deepEqual(await protocols(), ['/d'])
+    await Promise.allSettled([peerStore.delete(id), protocols()])
+    await assert.rejects(protocols(), { name: 'NotFoundError' })
+  })
+})
