@@ -19,7 +19,7 @@ const POLL_MS = 5_000
 const SOURCES_PAUSES_MS = [1_000, 5_000, 30_000]
 /**
  * With this many sources no more are requested. Downloaders that find this one come on top, which doubles the number on average.
- * Each costs two streams and a report for every piece.
+ * Each costs two streams and a report for every piece. A source that has no upload slot for this node does not count.
  */
 const ENOUGH_SOURCES = 6
 
@@ -83,8 +83,7 @@ export class SwarmRunner {
   get fedAt(): number {
     const { swarm } = this.plan
     if (swarm.isDone || !swarm.canProgress) return 0
-    const isQueued = swarm.sources(this.#now()).some(({ state }) => state === 'busy')
-    if (isQueued || this.#ports.limit?.mayAsk() === 0) this.#waitedAt = this.#now()
+    if (this.#queues > 0 || this.#ports.limit?.mayAsk() === 0) this.#waitedAt = this.#now()
     return Math.max(this.#pool.heardAt, this.#waitedAt)
   }
 
@@ -150,6 +149,15 @@ export class SwarmRunner {
     return this.plan.isAlone !== true && this.#pool.isOpenToAll && !this.#ports.secret.aborted
   }
 
+  /** The number of sources in whose upload queue this node waits. */
+  get #queues(): number {
+    return this.plan.swarm.sources(this.#now()).filter(({ state }) => state === 'busy').length
+  }
+
+  get #needsSources(): boolean {
+    return this.#pool.size - this.#queues < ENOUGH_SOURCES
+  }
+
   #now(): number {
     return steadyNow(this.#ports.clock)
   }
@@ -202,11 +210,11 @@ export class SwarmRunner {
     const { introduce, random, onError } = this.#ports
     if (introduce === undefined) return
     for (let turn = 0; ; turn++) {
-      const isDue = this.#isPublic && this.#pool.size < ENOUGH_SOURCES && (turn > 0 || !this.plan.isInFolder)
+      const isDue = this.#isPublic && this.#needsSources && (turn > 0 || !this.plan.isInFolder)
       const named = isDue ? await session.sources(this.plan.cid, { signal }) : []
       const others = named.filter(({ peer }) => this.#pool.get(peer) === undefined)
       for (const { peer, addresses } of sample(others, ENOUGH_SOURCES, random)) {
-        if (this.#pool.size >= ENOUGH_SOURCES) break
+        if (!this.#needsSources) break
         await introduce(peer, addresses, from).then(
           () => this.#pool.joinGuest(peer),
           onError ?? (() => undefined)

@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict'
+import { setImmediate } from 'node:timers/promises'
+import { seededRandom } from '../../../../../src/base/random.ts'
+import type { BlockSession } from '../../../../../src/node/download/download-ports.ts'
+import { SourcePool } from '../../../../../src/node/download/sources/source-pool.ts'
+import { type FetchPlan, SwarmRunner } from '../../../../../src/node/download/sources/swarm-runner.ts'
+import { Swarm } from '../../../../../src/swarm/index.ts'
+
+/** The size of the pool after its first source has named twenty others. */
+async function sourcesWith(answer: 'busy' | 'piece'): Promise<number> {
+  const named = Array.from({ length: 20 }, (_, i) => ({ peer: `peer ${i}`, addresses: [] }))
+  const session = {
+    sources: () => setImmediate(named),
+    close: async () => undefined
+  } as unknown as BlockSession
+  const ports = {
+    random: seededRandom(1),
+    clock: { now: () => 0 },
+    secret: new AbortController().signal,
+    onChange: () => undefined,
+    onFault: assert.ifError
+  }
+  const plan: FetchPlan = {
+    cid: 'cid',
+    swarm: new Swarm({ blocks: 4 }, ports.random),
+    pieces: 4,
+    bytesOf: () => 1,
+    askHave: async () => 'all',
+    fetch: async () =>
+      answer === 'busy'
+        ? { kind: 'refused', reason: 'busy', position: 3 }
+        : { kind: 'piece', bytes: 1, keep: async () => 'whole' }
+  }
+  const pool: SourcePool = new SourcePool(
+    { cid: 'cid', name: 'film.mkv', sources: [] },
+    {
+      ...ports,
+      self: 'me',
+      client: { open: async () => session },
+      finder: { known: async () => [], find: async function* () {} },
+      onRestricted: () => undefined,
+      use: async source => (source.isGuest ? undefined : runner.use(source, session))
+    }
+  )
+  const runner = new SwarmRunner(plan, pool, { ...ports, introduce: async () => undefined })
+  pool.join('ann')
+  while (pool.size === 1) await setImmediate()
+  const { size } = pool
+  await pool.close()
+  return size
+}
+
+describe('SwarmRunner', () => {
+  it('finds six sources, not counting one whose upload queue it waits in', async () => {
+    assert.deepEqual([await sourcesWith('piece'), await sourcesWith('busy')], [6, 7])
+  })
+})
