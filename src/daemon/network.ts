@@ -77,6 +77,8 @@ export interface Network extends Feature<'host' | 'reach' | 'dht' | 'links' | 's
   withdraw(): Promise<unknown>
   /** After `withdraw`, those that the node had until then. */
   neighbours(): PeerKey[]
+  /** The event loop has had almost no idle time lately. */
+  isBusy(): boolean
 }
 
 /** Nothing of it runs yet. */
@@ -196,6 +198,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     protocols: [CATALOG_PROTOCOL, FILE_PROTOCOL, SEND_PROTOCOL, FOLLOW.id]
   })
   const self = host.peerId.toString()
+  const isBusy = watchLoad()
   const supervisor = new Supervisor({
     self,
     bootstrap: options.bootstrap ?? [],
@@ -210,7 +213,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
       open: (peer, signal) => links.open(peer, signal)
     },
     clock,
-    isBusy: watchLoad(),
+    isBusy,
     random,
     peerOf,
     log: message => log.debug(message),
@@ -252,6 +255,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     supervisor,
     strike,
     neighbours,
+    isBusy,
     withdraw: () => {
       lastNeighbours = neighbours()
       // It waits for dials, which end only with the run.

@@ -260,10 +260,15 @@ export class DownloadItem {
     this.#halt = new AbortController()
     const ports = await prepare()
     this.#halt.signal.throwIfAborted()
+    if (this.record.isFolder) return await this.#runJob(new FolderJob(this.record, ports), ports)
+    const asFile = new DownloadJob(this.record, ports, {
+      flags: this.#flags,
+      checkpoints: checkpointsOf(this.record, ports.store)
+    })
     try {
-      return await this.#runOnce(ports)
+      return await this.#runJob(asFile, ports)
     } catch (error) {
-      if (this.record.isFolder || !isFolderFault((error as Error).cause)) throw error
+      if (!isFolderFault((error as Error).cause)) throw error
       const { owner, finish } = this.record
       if (owner === 'reader' || owner === 'preview' || finish === 'decrypt') {
         throw onlyFiles(this.record.cid)
@@ -271,17 +276,11 @@ export class DownloadItem {
       this.#halt.signal.throwIfAborted()
       // A cid does not say what it names; the first node did.
       this.record.isFolder = true
-      return await this.#runOnce(ports)
+      return await this.#runJob(new FolderJob(this.record, ports, asFile.guests), ports)
     }
   }
 
-  async #runOnce(ports: JobPorts): Promise<Finished> {
-    const job = this.record.isFolder
-      ? new FolderJob(this.record, ports)
-      : new DownloadJob(this.record, ports, {
-          flags: this.#flags,
-          checkpoints: checkpointsOf(this.record, ports.store)
-        })
+  async #runJob(job: DownloadJob | FolderJob, ports: JobPorts): Promise<Finished> {
     this.job = job
     this.hasFollowers = false
     if (job instanceof DownloadJob) for (const [reader, block] of this.#readers) job.readAt(reader, block)

@@ -137,6 +137,10 @@ export class DownloadJob {
     return this.#pool.views()
   }
 
+  get guests(): PeerKey[] {
+    return this.#pool.guests
+  }
+
   /** It has a source with something to give, or needs none right now. */
   get isFed(): boolean {
     return (

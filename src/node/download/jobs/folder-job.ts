@@ -85,6 +85,7 @@ export class FolderJob {
   readonly #record: DownloadRecord
   readonly #ports: JobPorts
   readonly #pool: SourcePool
+  readonly #guests: readonly PeerKey[]
   #small: SmallFiles | undefined
   #runner: SwarmRunner | undefined
   readonly #writing = new TaskLanes(CONCURRENT_GROUPS)
@@ -116,7 +117,9 @@ export class FolderJob {
   #savedAt = 0
   #saving: Promise<void> = Promise.resolve()
 
-  constructor(record: DownloadRecord, ports: JobPorts) {
+  /** @param guests - neighbours that were asked for the first node, before the cid was known to be a folder */
+  constructor(record: DownloadRecord, ports: JobPorts, guests: readonly PeerKey[] = []) {
+    this.#guests = guests
     this.#record = record
     this.#ports = ports
     this.#fedAt = steadyNow(ports.clock)
@@ -271,6 +274,7 @@ export class FolderJob {
     const { files } = this.#ports
     this.#signal = AbortSignal.any([signal, this.#ended.signal])
     const searching = this.#pool.run(this.#signal)
+    for (const peer of this.#guests) this.#pool.joinGuest(peer)
     const timer = setInterval(() => this.#tick(), TICK_MS)
     const isResumed = this.#record.path !== null
     try {
