@@ -36,9 +36,9 @@ const TCP = '/ip4/127.0.0.1/tcp/0'
 async function startHost(
   resources: AsyncDisposableStack,
   listen: string[] = [TCP],
-  dht = true,
-  onWrite?: (key: string) => void
+  options: { dht?: boolean; policy?: DialPolicy; onWrite?: (key: string) => void } = {}
 ): Promise<Host> {
+  const { dht = true, policy = new DialPolicy({ dial: true }), onWrite } = options
   const path = await mkdtemp(join(tmpdir(), 'p2pnode-host-'))
   resources.defer(() => rm(path, { recursive: true }))
   const folder = await openDataFolder(path)
@@ -55,7 +55,7 @@ async function startHost(
     listen,
     strictListen: true,
     dht,
-    policy: new DialPolicy({ dial: true }),
+    policy,
     userAgent: 'test'
   })
   await host.start()
@@ -96,8 +96,8 @@ describe('the libp2p host', () => {
     const written: string[] = []
     const onWrite = (key: string): void => void written.push(key)
     const [ann, bob] = [
-      await startHost(resources, [TCP], false, onWrite),
-      await startHost(resources, [TCP], false, onWrite)
+      await startHost(resources, [TCP], { dht: false, onWrite }),
+      await startHost(resources, [TCP], { dht: false, onWrite })
     ]
     await ann.dial(bob.getMultiaddrs())
     const ping = (): Promise<number> => ann.services.ping.ping(bob.peerId)
@@ -113,7 +113,7 @@ describe('the libp2p host', () => {
   it('writes nothing into the peer store for a dial that fails, and for what it knows', async () => {
     await using resources = new AsyncDisposableStack()
     const written: string[] = []
-    const host = await startHost(resources, [TCP], false, key => written.push(key))
+    const host = await startHost(resources, [TCP], { dht: false, onWrite: key => written.push(key) })
     const peer = peerIdFromPrivateKey(await generateKeyPair('Ed25519'))
     const [near, far] = [multiaddr('/ip4/127.0.0.1/tcp/1'), multiaddr('/ip4/127.0.0.2/tcp/1')]
     await host.peerStore.merge(peer, { multiaddrs: [near] })
@@ -128,9 +128,9 @@ describe('the libp2p host', () => {
   it('does not dial back whom it hung up on, though a DHT has marked it as one to keep', async () => {
     await using resources = new AsyncDisposableStack()
     const [ann, bob, cid] = [
-      await startHost(resources, [TCP], false),
-      await startHost(resources, [TCP], false),
-      await startHost(resources, [TCP], false)
+      await startHost(resources, [TCP], { dht: false }),
+      await startHost(resources, [TCP], { dht: false }),
+      await startHost(resources, [TCP], { dht: false })
     ]
     await ann.dial(bob.getMultiaddrs())
     await ann.peerStore.merge(bob.peerId, { tags: { 'keep-alive-kad-dht': { value: 1 } } })
@@ -217,32 +217,34 @@ describe('the libp2p host', () => {
     await assert.rejects(ann.dial(overTcp), /no valid addresses/)
   })
 
-  it('believes the DHT no more about others than whoever answered there', async () => {
-    await using resources = new AsyncDisposableStack()
-    const [ann, bob] = [await startHost(resources), await startHost(resources)]
-    const peer = peerIdFromPrivateKey(await generateKeyPair('Ed25519'))
-    const near = [multiaddr('/ip4/127.0.0.1/tcp/9'), multiaddr('/ip4/8.8.4.4/tcp/9')]
-    await bob.peerStore.merge(peer, { multiaddrs: near })
-    const connection = await ann.dial(bob.getMultiaddrs())
-    const told = async (): Promise<string[]> => {
-      const found = await locateInDht(
-        ann.services.dht as SingleKadDHT,
-        String(peer),
-        AbortSignal.timeout(30_000)
-      )
-      return (found?.addresses ?? []).map(address => address.replace(/\/p2p\/.*/, '')).sort()
-    }
-    const isTold = async (): Promise<boolean> => `${await told()}` === `${near}`
-    await eventually(isTold, { what: 'what one on this machine says' })
-    const kept = async (): Promise<string[]> =>
-      (await ann.peerStore.get(peer)).addresses.map(({ multiaddr: address }) => String(address)).sort()
-    await eventually(async () => assert.deepEqual(await kept(), near.map(String)))
-    await ann.peerStore.delete(peer)
-    // From now on he seems to be far away.
-    connection.remoteAddr = multiaddr('/ip4/9.9.9.9/tcp/9')
-    assert.deepEqual(await told(), ['/ip4/8.8.4.4/tcp/9'])
-    await eventually(async () => assert.deepEqual(await kept(), ['/ip4/8.8.4.4/tcp/9']))
-  })
+  const [LOCAL, PUBLIC] = ['/ip4/127.0.0.1/tcp/9', '/ip4/8.8.4.4/tcp/9']
+  for (const [what, responder, expected] of [
+    ['keeps a loopback address in a DHT answer from this machine', LOCAL, [LOCAL, PUBLIC]],
+    ['drops a loopback address in a DHT answer from the Internet', '/ip4/9.9.9.9/tcp/9', [PUBLIC]]
+  ] as const) {
+    it(what, async () => {
+      await using resources = new AsyncDisposableStack()
+      // The DHT would dial the public address.
+      const policy = new DialPolicy({ dial: false })
+      const ann = await startHost(resources, [TCP], { policy })
+      const bob = await startHost(resources, [TCP], { policy })
+      for (const address of bob.getMultiaddrs()) policy.name(address)
+      const connection = await ann.dial(bob.getMultiaddrs())
+      connection.remoteAddr = multiaddr(responder)
+      const peer = peerIdFromPrivateKey(await generateKeyPair('Ed25519'))
+      await bob.peerStore.merge(peer, { multiaddrs: [multiaddr(LOCAL), multiaddr(PUBLIC)] })
+
+      const dht = ann.services.dht as SingleKadDHT
+      const told = await eventually(async () => {
+        const found = await locateInDht(dht, String(peer), AbortSignal.timeout(30_000))
+        assert.ok(found !== undefined)
+        return found.addresses
+      })
+      assert.deepEqual(told.map(address => address.replace(/\/p2p\/.*/, '')).sort(), expected)
+      const { addresses } = await eventually(() => ann.peerStore.get(peer))
+      assert.deepEqual(addresses.map(({ multiaddr: address }) => String(address)).sort(), expected)
+    })
+  }
 
   it('finds in the DHT where somebody is of whom it knows nothing, and dials only what it was told by one that may', async () => {
     await using resources = new AsyncDisposableStack()
