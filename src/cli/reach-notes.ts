@@ -15,12 +15,14 @@ const LARGE_BYTES = 16 * 1024 * 1024
 export async function noteOnlyLan(node: ApiClient, out: Output, addresses: readonly string[]): Promise<void> {
   const { reach, group } = await node.ask('GET /status')
   if (addresses.length === 0 || reach.by === 'rendezvous') return
-  const isStuck = reach.unreachedBootstrap !== undefined || Boolean(group)
+  const { elsewhere, lan, loopback } = joinAddresses(addresses)
+  const isLoopbackOnly = loopback !== undefined && lan === undefined && elsewhere === undefined
+  const isStuck = isLoopbackOnly || reach.unreachedBootstrap !== undefined || Boolean(group)
   if (reach.by === 'lan' && reach.advice !== null)
     out.note(
-      `only nodes on this LAN can download it from this node; for others, ${isStuck ? safe(reach.advice) : `use: p2pnode send --internet PATH; or ${safe(reach.advice)}`}`
+      `only nodes on this ${isLoopbackOnly ? 'machine' : 'LAN'} can download it from this node; for others, ${isStuck ? safe(reach.advice) : `use: p2pnode send --internet PATH; or ${safe(reach.advice)}`}`
     )
-  else if (joinAddresses(addresses).elsewhere === undefined)
+  else if (elsewhere === undefined)
     out.note(
       'this link contains only LAN addresses; a node elsewhere must already be connected to your peers to use it'
     )

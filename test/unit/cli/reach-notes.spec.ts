@@ -9,6 +9,12 @@ const LAN = `/ip4/192.168.1.20/tcp/4801/p2p/${PEER}`
 describe('link warns that it works only on the LAN', () => {
   const cases: Array<[what: string, reach: Partial<Status['reach']>, addresses: string[], note: RegExp]> = [
     ['and names the next step', { advice: 'x' }, [LAN], /only nodes on this LAN.*send --internet/],
+    [
+      'or only on this machine',
+      { advice: 'x' },
+      [`/ip4/127.0.0.1/tcp/4801/p2p/${PEER}`],
+      /only nodes on this machine .*for others, x/
+    ],
     ['not in a group that uses a DHT', { by: 'rendezvous' }, [LAN], /^$/],
     [
       'with an unreachable bootstrap address',
