@@ -192,6 +192,17 @@ describe('A followed folder', function () {
     await assert.rejects(ben.node.follows.resolve({ path: 'c.txt', keep: 'mine' }), /has no conflict/)
   })
 
+  it('lists the edited copy of a conflict as an extra file before it is up to date', async () => {
+    await follow({ 'a.txt': 'a' })
+    await writeTree(copy, { 'a.txt': 'mine' })
+    await writeTree(original, { 'a.txt': 'second' })
+    await becomes({ 'a.txt': 'mine', 'a (2).txt': 'second' })
+    await writeTree(copy, { 'a (2).txt': 'merged by me' })
+    await eventually(() => stateOf(ben).conflicts.every(({ savedAs }) => !savedAs?.endsWith('(2).txt')), SOON)
+    await reaches(ben, { state: 'up-to-date' })
+    assert.deepEqual(stateOf(ben).extra, [join(copy, 'a (2).txt')])
+  })
+
   it('renames the files of a renamed folder, and removes the old folder', async () => {
     await follow({ 'old/a.txt': 'a', 'old/deep/b.txt': 'b' })
     const { ino } = await stat(join(copy, 'old/deep/b.txt'))

@@ -37,6 +37,8 @@ export class FollowedCopy {
   #changed = new Set<string>()
   /** Paths inside that have no row. */
   readonly #extra = new Set<string>()
+  /** The copies of conflicts before the last update. It leaves an edited one to the user, which no watch reports. */
+  #conflictCopies: string[] = []
   #lastCheck: { endedAt: number; ms: number } | undefined
   #needsRun = false
 
@@ -81,6 +83,10 @@ export class FollowedCopy {
       copy.follow?.isAdopting === true && (this.#saved.applied ?? version.root) === version.root
     placed.write(copy.id, { copy: { follow: { id: this.#saved.id, ...terms, isAdopting } } })
     this.#needsRun = false
+    this.#noteAbandonedCopies(copy)
+    this.#conflictCopies = placed
+      .withState(copy.id, ['conflict', 'pending', 'waiting'], MAX_LISTED)
+      .flatMap(({ savedAs }) => savedAs ?? [])
     return copy.id
   }
 
@@ -95,6 +101,7 @@ export class FollowedCopy {
     const isFull = startedAt >= this.checkAt || !isThere
     if (!isThere || (isFull && this.#watch?.isPartial())) await this.close()
     if (isThere && this.#watch === undefined) await this.#startWatch(copy.root)
+    this.#noteAbandonedCopies(copy)
     const paths = isFull ? [''] : [...this.#changed]
     this.#changed = new Set()
     if (paths.length === 0) return
@@ -210,6 +217,11 @@ export class FollowedCopy {
     return this.#ports.placed
       .copies({ target: this.#saved.path })
       .find(({ follow }) => follow?.id === this.#saved.id)
+  }
+
+  #noteAbandonedCopies({ id }: Copy): void {
+    for (const path of this.#conflictCopies.splice(0))
+      if (!this.#ports.placed.at(id, path).some(row => placeOf(row) === path)) this.#changed.add(path)
   }
 
   /** Without a watch, changes are found by the periodic check. */
