@@ -242,6 +242,25 @@ describe('a folder that is fetched', () => {
     await assertSame(join(getter.folder, 'files', tree.cid), all)
   })
 
+  it('keeps its size when it resumes and no source has one of its large files', async () => {
+    const files = { 'small.bin': content(1_000, 1), 'large.bin': content(3_000_000, 2) }
+    const folder = folderOf(files)
+    const gate = new BlockGate(1)
+    const offered = [servedFolder(folder), served(files['small.bin']), gate.guard(served(files['large.bin']))]
+    await using seed = await startSeed(offered)
+    await using getter = await startGetter([seed])
+    const id = await getter.downloads.add({ target: { cid: folder.cid } })
+    await eventually(() => getter.downloads.list()[0]!.bytesDone > 1_000)
+    await getter.downloads.pause(id)
+    offered.pop()
+    gate.open()
+    const small = join(getter.folder, 'files', folder.cid, 'small.bin')
+    await rm(small)
+    await getter.downloads.resume(id)
+    await eventually(() => readFile(small))
+    assert.equal(getter.downloads.list()[0]!.size, 3_001_000)
+  })
+
   it('is known for a folder after a crash', async () => {
     const files = numbered(2, 3_000_000)
     const folder = folderOf(files)

@@ -401,7 +401,9 @@ export class FolderJob {
     this.#finishedBytes = isDifference
       ? placed.totals(placement.copy.id).bytes - bytesOf(wanted)
       : bytesOf(there.map(({ manifest }) => manifest))
-    this.#total = this.#finishedBytes + bytesOf(wanted)
+    // An earlier run may have counted the parts that no source can list now.
+    const known = unread.length > 0 ? (record.size ?? 0) : 0
+    this.#total = Math.max(known, this.#finishedBytes + bytesOf(wanted))
     record.size = this.#total
     this.#saveSometimes()
     onChange()
