@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import type { ListingRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { writeTree } from '../support/file-tree.ts'
 import { type Daemon, startDaemon } from '../support/running-daemon.ts'
 import { zipEntries } from '../support/zip-entries.ts'
 
@@ -181,6 +182,40 @@ describe('Folders of a peer', function () {
       assert.match((await ben.command('get', 'ana/Music')).err, /several shares are named Music/)
     )
     await ana.node.unshare(id)
+  })
+
+  describe('in two shares with the same name', () => {
+    const ids: string[] = []
+    before(async () => {
+      for (const side of ['x', 'y']) {
+        await writeTree(join(folder, side), {
+          'Docs/equal/same.txt': 'same',
+          'Docs/differs/f.txt': side,
+          [`Notes/split/${side}.txt`]: side,
+          [`Notes/${side}/only.txt`]: side
+        })
+        for (const name of ['Docs', 'Notes']) ids.push((await ana.node.share(join(folder, side, name))).id)
+      }
+      await ana.client.ask('POST /shares/scan', { body: {} })
+      await eventually(async () => assert.deepEqual(await names({ path: 'Notes' }), ['split', 'x', 'y']))
+    })
+    after(async () => {
+      for (const id of ids) await ana.node.unshare(id)
+    })
+
+    for (const path of ['Docs', 'Docs/differs', 'Docs/differs/f.txt', 'Notes/split'])
+      it(`are refused for the ambiguous path ${path}`, async () => {
+        await eventually(async () => {
+          const { err } = await ben.command('get', `ana/${path}`)
+          assert.match(err, /several (shares|files) are named .*by its cid: baf\w+ .*, baf\w+/)
+        })
+      })
+
+    it('are downloaded where the path has one meaning', async () => {
+      assert.deepEqual(await get('ana/Docs/equal'), ['same.txt'])
+      assert.deepEqual(await get('ana/Docs/equal/same.txt'), ['same.txt'])
+      assert.deepEqual(await get('ana/Notes/y'), ['only.txt'])
+    })
   })
 
   it('that are restricted are hidden from an account', async () => {

@@ -22,8 +22,12 @@ export class TreeFolder {
   files = 0
   modified = 0
   restricted: true | undefined
+  /** Different files have the same path somewhere below it. */
+  isAmbiguous = false
   readonly #folders = new Map<string, TreeFolder>()
   readonly #files = new Map<string, TreeEntry>()
+  /** On the root, by path: a second file with other content. */
+  readonly #rivals = new Map<string, TreeEntry>()
   readonly #sorted = new Map<string, TreeItem[]>()
 
   constructor(path = '') {
@@ -41,8 +45,13 @@ export class TreeFolder {
       folder.restricted ||= entry.restricted
       way.push(folder)
     }
-    if (entry.mime === FOLDER_MIME) folder.entries.push(entry)
-    if (entry.mime === FOLDER_MIME || folder.#files.has(entry.name)) return
+    if (entry.mime === FOLDER_MIME) return void folder.entries.push(entry)
+    const first = folder.#files.get(entry.name)
+    if (first !== undefined && first.cid !== entry.cid) {
+      this.#rivals.set(first.path, entry)
+      for (const above of way) above.isAmbiguous = true
+    }
+    if (first !== undefined) return
     folder.#files.set(entry.name, entry)
     for (const above of way) {
       above.size += entry.size
@@ -57,6 +66,11 @@ export class TreeFolder {
     for (const part of path.split('/').filter(Boolean))
       item = item instanceof TreeFolder ? (item.#folders.get(part) ?? item.#files.get(part)) : undefined
     return item
+  }
+
+  /** On the root: a different file with the same path. */
+  rivalOf({ path }: TreeEntry): TreeEntry | undefined {
+    return this.#rivals.get(path)
   }
 
   /** Folders first. */

@@ -108,7 +108,7 @@ export class Listings {
    * Peers announce no cids of subfolders, but serve them. The cid follows from the files. While a peer scans, its list is incomplete
    * and yields a cid that nobody will ever have, so with `mustBeServed` the list is read again until the peer serves the result.
    *
-   * @throws as `list`; NodeError `no-source` when the folder does not settle
+   * @throws as `list`; NodeError `no-source` when the folder does not settle, or `conflict` for an ambiguous path
    */
   async resolve(
     peer: PeerKey,
@@ -120,12 +120,15 @@ export class Listings {
     const giveUpAt = steadyNow(clock) + SETTLE_MS
     for (let attempts = 0; ; attempts++) {
       // The listing itself continues: other callers share it.
-      const item = (await abortable(this.#tree(place, false), signal)).at(path.normalize()) ?? missing(path)
+      const root = await abortable(this.#tree(place, false), signal)
+      const item = root.at(path.normalize()) ?? missing(path)
       const { name, restricted } = item
-      const announced = item instanceof TreeFolder ? announcedCid(item) : item.cid
+      const announced = announcedCid(root, item)
       const cid = announced ?? (await runInSlices(cidOf(item as TreeFolder)))
       const isCertain = announced !== undefined || place === OWN_PLACE || !mustBeServed
       if (isCertain || (await serves(peer, cid, signal)) !== false) return { cid, name, restricted }
+      // The first list may have been a cached one.
+      if (attempts > 0) refuseMergedShares(root, item)
       if (steadyNow(clock) >= giveUpAt) {
         const message = `${path} is still being scanned or modified by its owner; try again later, or use: p2pnode follow PEER/FOLDER`
         throw new NodeError({ code: 'no-source', reason: 'not-offered', message })
@@ -216,14 +219,31 @@ function fileTarget(place: string, { cid, name, path, restricted }: ListedEntry)
   return formatLink({ cid, name, ...(restricted && { restricted }), addresses })
 }
 
-/** @throws NodeError `conflict` when the listing is that of several shares, none of which has all of it */
-function announcedCid({ entries, size, path }: TreeFolder): string | undefined {
+/** Undefined for a subfolder. @throws NodeError `conflict` when the path has several meanings */
+function announcedCid(root: TreeFolder, item: TreeItem): string | undefined {
+  if (!(item instanceof TreeFolder)) {
+    const rival = root.rivalOf(item)
+    if (rival !== undefined) throw ambiguous('files', item.path, [item, rival])
+    return item.cid
+  }
+  const { entries, size, isAmbiguous } = item
   const whole = entries.length > 1 ? entries.find(entry => entry.size === size) : entries[0]
-  if (whole !== undefined || entries.length === 0) return whole?.cid
+  if (isAmbiguous || (whole === undefined && entries.length > 0)) refuseMergedShares(root, item)
+  return (whole ?? entries[0])?.cid
+}
+
+/** @throws NodeError `conflict` when different shares have the name of the item's top folder */
+function refuseMergedShares(root: TreeFolder, { path }: TreeItem): void {
+  const top = root.at(path.split('/')[0] ?? '')
+  if (top instanceof TreeFolder && new Set(top.entries.map(({ cid }) => cid)).size > 1)
+    throw ambiguous('shares', top.path, top.entries)
+}
+
+function ambiguous(what: 'files' | 'shares', path: string, entries: readonly ListedEntry[]): NodeError {
   const choices = listed(entries.map(entry => `${entry.cid} (${formatBytes(entry.size)})`))
-  throw new NodeError({
+  return new NodeError({
     code: 'conflict',
-    message: `several shares are named ${path}; get one by its cid: ${choices}`
+    message: `several ${what} are named ${path}; get one by its cid: ${choices}`
   })
 }
 
