@@ -3,7 +3,7 @@
  */
 
 import { existsSync } from 'node:fs'
-import { join, sep } from 'node:path'
+import { basename, join, sep } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Command } from 'commander'
 import { readApiFile } from '../../adapters/http/api-file.ts'
@@ -186,6 +186,7 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
     if (shared.some(({ state }) => state === 'scanning'))
       out.note(t`the files are being listed and hashed; see: p2pnode shares`)
     context.signal.throwIfAborted()
+    await warnOfMoved(context, node, shared)
     if (shared.length > 0 && to !== undefined && to !== 'all') {
       const hasCopies = await warnOfCopies(context, node, shared)
       const who = to === 'lan' ? t('peers on trusted LANs') : safe(peerNames(to, known).join(', '))
@@ -199,6 +200,16 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
   } finally {
     if (context.signal.aborted && requested.length > 0) await warnStillShared(context, requested)
   }
+}
+
+/** Followers are bound to a share, and a moved folder is a new one. */
+async function warnOfMoved({ out }: Context, node: ApiClient, added: readonly Share[]): Promise<void> {
+  const { shares = [] } = (await ifAvailable(node.ask('GET /shares'))) ?? {}
+  for (const { id, path, state } of shares)
+    if (state === 'paused' && added.some(each => each.id !== id && basename(each.path) === basename(path)))
+      out.warn(
+        t`${safe(path)} is shared but missing. If you moved it, its followers no longer get updates; send them a new link, and run: p2pnode unshare ${id}`
+      )
 }
 
 /** The share when nothing of it is left to hash, or as it was when somebody did not want to wait so long. */

@@ -77,8 +77,11 @@ export function progressText(download: Download): string {
 
 function whyFinding({ sources }: Download): string {
   const isAny = (pattern: RegExp): boolean => sources.some(({ state }) => pattern.test(state))
+  // Among several sources, one that lacks it may be another downloader.
   if (isAny(/^left: (changed|not-found)/))
-    return `: ${t`the source no longer offers it; looking for another`}`
+    return sources.length > 1
+      ? `: ${t`no reachable source has the missing data; looking for another`}`
+      : `: ${t`the source no longer offers it; looking for another`}`
   if (isAny(/^left: relay-used-up/)) return `: ${t`the relay has used up its daily quota`}`
   return isAny(/^left/) ? `: ${t`the source is not responding; retrying`}` : ''
 }

@@ -227,6 +227,9 @@ describe('rendering', () => {
       progressText(aDownload({ sources })),
       /^finding, .*: the source is not responding; retrying$/
     )
+    const lacking = { ...sources[0]!, peerId: 'bob', state: 'left: not-found' }
+    assert.match(progressText(aDownload({ sources: [lacking] })), /the source no longer offers it/)
+    assert.match(progressText(aDownload({ sources: [...sources, lacking] })), /no reachable source has/)
     const relayed = sources.map(source => ({ ...source, state: 'left: relay-used-up' }))
     assert.match(progressText(aDownload({ sources: relayed })), /: the relay has used up its daily quota$/)
     assert.equal(progressText(aDownload({ size: null, state: 'downloading' })), 'downloading, 0 sources')

@@ -91,6 +91,14 @@ describe('commands for shares and wants', () => {
     assert.match((await command('share /music')).err, /being listed and hashed; see: p2pnode shares/)
   })
 
+  it('share warns that followers do not move with a folder', async () => {
+    const old = await node.share(resolve('/old/music'))
+    assert.doesNotMatch((await command('share /other/music')).err, /followers/)
+    Object.assign(old, { state: 'paused' })
+    assert.doesNotMatch((await command('share /films')).err, /followers/)
+    assert.match((await command('share /new/music')).err, RegExp(`followers .* p2pnode unshare ${old.id}`))
+  })
+
   it('share --to some says who can find it', async () => {
     for (const to of ['lan', PEER])
       assert.match(

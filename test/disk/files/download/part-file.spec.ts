@@ -184,7 +184,10 @@ describe('PartFile', () => {
   it('says how much room is missing on the disk', async () => {
     await using folder = await temporaryFolder()
     const opening = opened({ target: folder.join('big'), id: ID, size: 2 ** 43 })
-    await assert.rejects(opening, isFault('disk', /not enough space.*: [\d.]+ \w+ needed, [\d.]+ \w+ free/))
+    await assert.rejects(
+      opening,
+      isFault('disk', /not enough space.*: at least [\d.]+ \w+ needed, [\d.]+ \w+ free/)
+    )
   })
 
   it('says what is wrong with the place', async () => {
