@@ -208,7 +208,7 @@ async function warnOfMoved({ out }: Context, node: ApiClient, added: readonly Sh
   for (const { id, path, state } of shares)
     if (state === 'paused' && added.some(each => each.id !== id && basename(each.path) === basename(path)))
       out.warn(
-        t`${safe(path)} is shared but missing. If you moved it, its followers no longer get updates; send them a new link, and run: p2pnode unshare ${id}`
+        t`${safe(path)} is shared but cannot be found. If you moved it, its followers no longer receive updates; send them a new link, and run: p2pnode unshare ${id}`
       )
 }
 
