@@ -19,7 +19,7 @@ const OBSTACLES: Readonly<Record<NonNullable<Follow['obstacle']>, string>> = {
   'author-unreachable': 'the author cannot be reached',
   unsupported: "the author's p2pnode is too old to be followed, or is not fully running",
   'not-shared':
-    'the author does not share this folder with you; it may have been withdrawn, or the link may be outdated; to keep updating this copy, unfollow the folder, then follow a new link or PEER/PATH with -o set to the path of this copy',
+    'the author does not share this folder with you; it may have been withdrawn, or the link may be outdated; to keep updating this copy, unfollow the folder, then follow a new link or PEER/PATH with -o set to the path of this copy; if the author renamed the folder, rename this copy to match first',
   unavailable:
     "the author's folder is being scanned, is empty, or was renamed or deleted, or the author's disk is full or not mounted",
   unreadable: 'some files are temporarily unavailable from the author; all other files are updated',
