@@ -88,8 +88,14 @@ describe(`the upload page${chromium === undefined ? ' [skipped: no chromium in P
     await pick('film.mp4')
     await shows('The connection was lost')
     if (process.env.SCREENSHOTS) await page.screenshot({ path: join(process.env.SCREENSHOTS, 'outage.png') })
+    // Polling can miss the short time between the two outages.
+    await page.evaluate(`{
+      const notice = document.querySelector('#notice')
+      const record = () => notice.matches(':empty') && notice.setAttribute('data-was-cleared', '')
+      new MutationObserver(record).observe(notice, { childList: true, characterData: true, subtree: true })
+    }`)
     Object.assign(wifi, { isDown: false, breaksAt: 20 * MB })
-    await page.locator('#notice:empty').waitFor({ state: 'attached' })
+    await page.locator('#notice[data-was-cleared]').waitFor({ state: 'attached' })
     await shows('The connection was lost')
     const url = page.url()
     page.on('dialog', dialog => dialog.accept())
