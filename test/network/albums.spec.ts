@@ -39,10 +39,11 @@ describe('albums', function () {
     for (const [i, photo] of photos.entries()) await net.write(`${i}.jpg`, photo)
     await ana.node.share(join(net.folder, 'files'))
     await ana.node.scan(undefined, never)
-    const { items } = await eventually(
-      () => ben.node.list({ place: ana.peerId, path: 'files' }, never),
-      within
-    )
+    const { items } = await eventually(async () => {
+      const listing = await ben.node.list({ place: ana.peerId, path: 'files' }, never)
+      assert.equal(listing.total, photos.length)
+      return listing
+    }, within)
     const [large, small] = items.map(({ target }) => ({ target: target!, preview: true, sparse: true }))
     assert.deepEqual(await read(ben.node, large!, 1_000), photos[0]!.subarray(0, 1_000))
     assert.deepEqual(await read(ben.node, small!), photos[1])

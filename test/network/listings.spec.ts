@@ -198,6 +198,7 @@ describe('Folders of a peer', function () {
       }
       await ana.client.ask('POST /shares/scan', { body: {} })
       await eventually(async () => assert.deepEqual(await names({ path: 'Notes' }), ['split', 'x', 'y']))
+      await eventually(async () => assert.deepEqual(await names({ path: 'Docs' }), ['differs', 'equal']))
     })
     after(async () => {
       for (const id of ids) await ana.node.unshare(id)
