@@ -213,7 +213,7 @@ export class Targets {
   async #atPeer(
     peer: PeerKey,
     path: string,
-    { signal, identify }: ResolveOptions
+    { signal, identify, publicOnly }: ResolveOptions
   ): Promise<Target & Pick<NamedFolder, 'listed'>> {
     if (path === '' || this.resolveFolder === undefined)
       throw badInput(
@@ -221,7 +221,11 @@ export class Targets {
         'this names a peer; add a path (PEER/PATH), or list its files with: p2pnode browse PEER'
       )
     // A follow learns the current version from the author.
-    const target = await this.resolveFolder(peer, path, { signal, mustBeServed: identify === undefined })
+    const target = await this.resolveFolder(peer, path, {
+      signal,
+      publicOnly,
+      mustBeServed: identify === undefined
+    })
     const { cid, name = cid, restricted } = target
     await this.#remember({ cid, name, ...(restricted && { restricted }), addresses: [`/p2p/${peer}`] })
     return { ...target, from: peer, listed: path.normalize().split('/').filter(Boolean).join('/') }

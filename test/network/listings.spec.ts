@@ -238,5 +238,13 @@ describe('Folders of a peer', function () {
       ],
       [200, 404, 404, 404, 404, 404]
     )
+
+    await writeTree(join(folder, 'public'), { 'Tax/2025/return.txt': 'blank form' })
+    await ana.node.share(join(folder, 'public/Tax'))
+    const target = `${ana.peerId}/Tax/2025/return.txt`
+    const { cid } = await ana.node.link(join(folder, 'Tax/2025/return.txt'))
+    await eventually(async () => assert.match((await ben.command('get', target)).err, /several files/))
+    const answer = await ben.request('POST', '/downloads', { target }, token)
+    assert.doesNotMatch(await answer.text(), RegExp(cid))
   })
 })

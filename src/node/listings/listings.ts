@@ -113,14 +113,18 @@ export class Listings {
   async resolve(
     peer: PeerKey,
     path: string,
-    { signal = this.#stopped.signal, mustBeServed }: Partial<AskOptions> & { mustBeServed: boolean }
+    {
+      signal = this.#stopped.signal,
+      publicOnly = false,
+      mustBeServed
+    }: Partial<AskOptions> & { mustBeServed: boolean }
   ): Promise<Target> {
     const { serves, clock } = this.#ports
     const place = this.#placeOf(peer)
     const giveUpAt = steadyNow(clock) + SETTLE_MS
     for (let attempts = 0; ; attempts++) {
       // The listing itself continues: other callers share it.
-      const root = await abortable(this.#tree(place, false), signal)
+      const root = await abortable(this.#tree(place, publicOnly), signal)
       const item = root.at(path.normalize()) ?? missing(path)
       const { name, restricted } = item
       const announced = announcedCid(root, item)
