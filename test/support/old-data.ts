@@ -3,7 +3,8 @@
  */
 import { execFile } from 'node:child_process'
 import { readdir, readFile, stat, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 
@@ -17,15 +18,20 @@ export async function unpackOldData(folder: string): Promise<string> {
 }
 
 /** Unpacks a fixture as if it had just been written in `folder`. */
-export async function unpackFixture(fixture: `data-${1 | 2 | 3}`, folder: string): Promise<void> {
+export async function unpackFixture(fixture: `data-${1 | 2 | 3 | 4}`, folder: string): Promise<void> {
   const archive = fileURLToPath(new URL(`../fixtures/${fixture}/data.tar.gz`, import.meta.url))
   await promisify(execFile)('tar', ['-xzf', archive, '-C', folder])
+  const origin = `/tmp/p2pnode-${fixture}`
   for (const name of await readdir(folder, { recursive: true })) {
-    if (!name.endsWith('.json')) continue
     const path = join(folder, name)
+    if (basename(name) === 'placed.db') {
+      using placed = new DatabaseSync(path)
+      placed.prepare('update copies set json = replace(json, ?, ?)').run(origin, folder)
+    }
+    if (!name.endsWith('.json')) continue
     const ageMs = Math.round(Date.now() - (await stat(path)).mtimeMs)
     const text = (await readFile(path, 'utf8'))
-      .replaceAll(`/tmp/p2pnode-${fixture}`, folder)
+      .replaceAll(origin, folder)
       .replace(EXPIRING, time => String(Number(time) + ageMs))
     await writeFile(path, text)
   }
