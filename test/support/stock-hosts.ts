@@ -32,9 +32,13 @@ export async function storedKeys(datastore: Datastore, prefix: string): Promise<
   return await Array.fromAsync(datastore.queryKeys({ prefix }), String)
 }
 
-export async function startNodeHost(resources: AsyncDisposableStack, datastore: Datastore): Promise<Host> {
+export async function startNodeHost(
+  resources: AsyncDisposableStack,
+  datastore: Datastore,
+  traffic = new Traffic()
+): Promise<Host> {
   const host = await createHost({
-    traffic: new Traffic(),
+    traffic,
     privateKey: await generateKeyPair('Ed25519'),
     datastore,
     listen: [LOOPBACK],
