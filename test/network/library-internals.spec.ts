@@ -165,8 +165,7 @@ describe('private members of the libp2p packages', () => {
       merges.map(
         ([, data]) => `${Object.keys(data as PeerData)} ${Object.keys((data as PeerData).metadata ?? {})}`
       )
-    await host.dialProtocol(bob.getMultiaddrs(), ECHO)
-    assert.ok(merged().includes('protocols '), `${merged()}`)
+    await host.dial(bob.getMultiaddrs())
     assert.ok((await host.peerStore.get(bob.peerId)).metadata.has('last-dial-success'))
     const wrongPeer = `${bob.getMultiaddrs()[0]}`.replace(`${bob.peerId}`, `${ann.peerId}`)
     await assert.rejects(host.dial(multiaddr(wrongPeer)))

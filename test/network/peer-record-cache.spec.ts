@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { generateKeyPair } from '@libp2p/crypto/keys'
 import type { PeerId } from '@libp2p/interface'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
+import { multiaddr } from '@multiformats/multiaddr'
 import type { Host } from '../../src/adapters/libp2p/host/host.ts'
 import { overriding } from '../../src/base/overriding.ts'
 import { openDatastore, startNodeHost } from '../support/stock-hosts.ts'
@@ -32,6 +33,16 @@ describe('the cache of peer records', () => {
     ;(await protocols()).push('/modified')
     reads.length = 0
     assert.deepEqual(await protocols(), ['/a'])
+    assert.ok(!reads.includes(`/peers/${id.toCID()}`))
+  })
+
+  it('keeps a record when addresses that it has are merged again, as after every DHT answer', async () => {
+    const multiaddrs = [multiaddr(`/ip4/127.0.0.1/tcp/1/p2p/${id}`)]
+    await host.peerStore.merge(id, { multiaddrs })
+    await protocols()
+    reads.length = 0
+    await host.peerStore.merge(id, { multiaddrs })
+    await protocols()
     assert.ok(!reads.includes(`/peers/${id.toCID()}`))
   })
 

@@ -219,7 +219,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
     }
   })
   cacheReads(host.peerStore)
-  skipIdleWrites(host.peerStore, host.peerId)
+  skipIdleWrites(host.peerStore)
   return host as unknown as Host
 }
 
