@@ -1,7 +1,7 @@
 /**
  * Frames and raw bytes over a libp2p stream, with back-pressure in both directions. The only place that touches
- * a stream's events: js-libp2p 3 loses data or memory in many other orders of the same calls (pausing inside a
- * dispatch, waiting on `onDrain()` twice, attaching a reader late, taking an end for success).
+ * a stream's events: js-libp2p 3 loses data or memory in many other orders of the same calls (attaching a
+ * reader late, taking a `drain` for room, taking an end for success).
  */
 import type { Stream, StreamCloseEvent, StreamMessageEvent } from '@libp2p/interface'
 import { Uint8ArrayList } from 'uint8arraylist'
@@ -208,7 +208,7 @@ export class FrameStream {
 
   #releaseSender(): void {
     if (this.stream.readStatus !== 'paused') return
-    // `resume` dispatches what it holds; pausing inside that dispatch would be lost.
+    // `resume` dispatches what it holds; pausing inside that dispatch would withhold the window update, and idle the line.
     this.#resuming = true
     try {
       this.stream.resume()
