@@ -86,7 +86,7 @@ for (const [kind, text] of Object.entries(queries)) {
   let hits = 0
   for (let i = 0; i < QUERIES; i++) {
     took.measure(() => {
-      hits += lookup.find(parseQuery(text(i), clock.now()), false).length
+      hits += lookup.find(parseQuery(text(i), clock.now()), false).hits.length
     })
   }
   times[kind] = { p50: took.wall(0.5), p99: took.wall(0.99), cpuP99: took.cpu(0.99), hits: hits / QUERIES }

@@ -43,9 +43,10 @@ export async function main(args: string[]): Promise<void> {
 async function benchNetwork(what: string, nodes: number, topology: Topology, queries: number): Promise<void> {
   await using net = await Testnet.start({ nodes, topology }, async net => {
     for (const node of net.nodes) await shareFile(node, `single${node.index} thing.txt`)
-    // In a ring nobody hears of those who are more than seven links away.
+    // In a ring, the pages of those who are more than seven links away may not arrive.
     const heard = topology === ring ? Math.min(nodes, 1 + 2 * MAX_HEAD_HOPS) : nodes
-    await net.caughtUp(2 * heard, 120_000)
+    for (const node of net.nodes)
+      await eventually(async () => (await node.status()).catalogue.entries >= 2 * heard, { within: 120_000 })
   })
   const chance = seededRandom(7)
   console.log(`${nodes} nodes in one process, ${what}: ${queries} searches for a file that one node has\n`)

@@ -30,7 +30,8 @@ const PROTOCOLS = [
   'direct',
   'restricted',
   'follow',
-  'twin'
+  'twin',
+  'library'
 ]
 
 const TSCONFIG = {

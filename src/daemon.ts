@@ -294,7 +294,7 @@ async function makeParts(
   const receive = createReceive(context, network, transfer)
   const arrivals = createArrivals(context, follows.api.follows)
   const values = createValues(context, network, transfer)
-  const wants = createWants(context, catalog, restricted, (cid, account) =>
+  const wants = createWants(context, network, catalog, search, restricted, (cid, account) =>
     fetchWanted(account === undefined ? gated : gated.asGuest(account), cid, signal)
   )
   const audiences = serveRestricted(context, network, restricted, transfer.api.shares)

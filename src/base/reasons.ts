@@ -19,6 +19,8 @@ export const REASONS = [
   'misplaced-secret',
   'unknown-name',
   'ambiguous-name',
+  'search-expired',
+  'no-more-results',
   'switching-networks',
   // Addresses and sources
   'invalid-address',

@@ -2,8 +2,22 @@
  * Own entries and those of others together. They lie apart: the own ones survive a restart, and neither hide the other.
  */
 import type { PeerKey } from '../base/ports.ts'
-import type { EntryStore, Offer } from './ports.ts'
+import type { EntryKey } from '../wire/entry.ts'
+import type { EntryStore, FoundOffers, Offer, SearchRange } from './ports.ts'
 import type { ParsedQuery } from './query-text.ts'
+
+/** In a cursor: this store has no more matches. */
+const END = 'end'
+
+export interface AllEntriesInit {
+  self: PeerKey
+  own: EntryStore
+  others: EntryStore
+  /** Leaves out the offers of others. */
+  isBlocked?: (cid: string) => boolean
+  /** Leaves out own entries. */
+  isWithdrawn?: (entry: EntryKey) => boolean
+}
 
 export class AllEntries implements Pick<EntryStore, 'search' | 'byCid' | 'count'> {
   readonly #self: PeerKey
@@ -11,30 +25,38 @@ export class AllEntries implements Pick<EntryStore, 'search' | 'byCid' | 'count'
   readonly #others: EntryStore
   readonly #isShown: (offer: Offer) => boolean
 
-  /** @param stores.isBlocked - takes a cid, whose offers are then left out */
-  constructor({
-    self,
-    own,
-    others,
-    isBlocked
-  }: { self: PeerKey; own: EntryStore; others: EntryStore; isBlocked?: (cid: string) => boolean }) {
-    this.#isShown = ({ entry }) => isBlocked?.(entry.cid) !== true
+  constructor({ self, own, others, isBlocked, isWithdrawn }: AllEntriesInit) {
+    this.#isShown = ({ provider, entry }) =>
+      !(provider === self ? isWithdrawn?.(entry) : isBlocked?.(entry.cid))
     this.#self = self
     this.#own = own
     this.#others = others
   }
 
-  search(query: ParsedQuery, limit: number, provider?: PeerKey, onCut?: () => void): Offer[] {
-    if (provider === this.#self) return this.#own.search(query, limit, undefined, onCut)
-    if (provider != null) return this.#others.search(query, limit, provider, onCut).filter(this.#isShown)
-    const own = this.#own.search(query, limit, undefined, onCut)
-    const found = [...own, ...this.#others.search(query, limit, undefined, onCut).filter(this.#isShown)]
-    if (found.length > limit) onCut?.()
-    return found.sort((a, b) => b.entry.modified - a.entry.modified).slice(0, limit)
+  /** Without a provider, `limit` applies to own entries and to those of others separately. */
+  search(query: ParsedQuery, { limit, provider, cursor }: SearchRange): FoundOffers {
+    if (provider === this.#self) return this.#shown(this.#own.search(query, { limit, cursor }))
+    if (provider !== undefined) return this.#shown(this.#others.search(query, { limit, provider, cursor }))
+    const [ownAt, othersAt] = cursor?.split(' ') ?? []
+    const step = (store: EntryStore, at: string | undefined): FoundOffers =>
+      at === END ? { offers: [] } : store.search(query, { limit, cursor: at })
+    const own = this.#shown(step(this.#own, ownAt))
+    const others = this.#shown(step(this.#others, othersAt))
+    return {
+      offers: [...own.offers, ...others.offers],
+      ...((own.cursor ?? others.cursor) !== undefined && {
+        cursor: `${own.cursor ?? END} ${others.cursor ?? END}`
+      }),
+      ...((own.isFailed ?? others.isFailed) && { isFailed: true })
+    }
+  }
+
+  #shown(found: FoundOffers): FoundOffers {
+    return { ...found, offers: found.offers.filter(this.#isShown) }
   }
 
   byCid(cid: string): Offer[] {
-    return [...this.#own.byCid(cid), ...this.#others.byCid(cid).filter(this.#isShown)]
+    return [...this.#own.byCid(cid), ...this.#others.byCid(cid)].filter(this.#isShown)
   }
 
   count(provider?: PeerKey): number {

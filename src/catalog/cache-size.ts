@@ -1,30 +1,32 @@
 /**
- * How much is kept of others, and what that takes in memory.
+ * How much of other providers' catalogs is cached.
  */
 import type { Entry } from '../wire/entry.ts'
 
 export interface CacheLimits {
-  /** Entries of all other providers. */
+  /** A provider with more entries is never cached; searches ask it. */
+  maxProviderEntries: number
+  /** Of all providers together. */
   maxEntries: number
-  /** Memory that they take, bytes, as estimated by `bytesOf` and the figures below. */
+  /** As counted by `bytesOf` and PAGE_BYTES. */
   maxBytes: number
+  /** Heads without pages that are forwarded to a neighbour. */
+  maxUncachedHeads: number
 }
 
-export const CACHE_LIMITS: Readonly<CacheLimits> = { maxEntries: 200_000, maxBytes: 100_000_000 }
-/** Part of the cache that one provider can have. */
-export const MAX_PROVIDER_SHARE = 1 / 4
-/** Memory for the hash of a page that is to be pulled, in the list and among the missing, bytes: measured 109 with 8,000. */
-export const LISTED_PAGE_BYTES = 110
-/**
- * Memory for a page that is here beside its entries, bytes: its hash in two lists, and its place in the store. Measured 375 with
- * one entry in each of 16,000 pages.
- */
-export const KEPT_PAGE_BYTES = 400
+export const CACHE_LIMITS: Readonly<CacheLimits> = {
+  maxProviderEntries: 30_000,
+  maxEntries: 100_000,
+  maxBytes: 16 * 1024 * 1024,
+  maxUncachedHeads: 512
+}
 
-/**
- * Memory of entries with their place in the memory store, bytes. Measured with 50,000 entries each, of which one word is
- * unique: 711 bytes with paths of 12 characters, 803 with 42, 1,028 with 150.
- */
+/** Charged for each page, so that pages of one entry cannot fill the heap: a page's hashes and record take about 400 bytes. */
+export const PAGE_BYTES = 256
+/** An encoded entry without its path and media type: cid, size, time, tags and lengths. */
+const ENTRY_BYTES = 56
+
+/** The encoded size of entries, within a few bytes each. */
 export function bytesOf(entries: readonly Entry[]): number {
-  return entries.reduce((sum, { path, mime }) => sum + 700 + Math.ceil(2.5 * path.length) + mime.length, 0)
+  return entries.reduce((sum, { path, mime }) => sum + ENTRY_BYTES + Buffer.byteLength(path) + mime.length, 0)
 }

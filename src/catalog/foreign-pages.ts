@@ -1,8 +1,9 @@
 /**
- * Pages of other providers: which ones are here, which are missing, and who makes room when the cache is full.
+ * Pages of other providers. A provider is cached wholly or not at all; when the cache is full, nearer providers replace farther ones.
  *
- *   listless ──page list──▶ pulling ──last page──▶ complete        a new head with other pages: back to listless
- *       └──delta that fits what was complete──────────▲            no room, a broken page, or nobody has more: partial
+ *   uncached ──page list, and room──▶ pulling ──last page──▶ complete ──new head──▶ outdated ──page list──▶ pulling
+ *      ▲                                                        ▲                      │
+ *      └── too large, evicted or malformed, from any state      └── delta that fits ───┘
  *
  * Until a new set of pages is complete the old ones stay, so nothing vanishes while it is only being replaced.
  */
@@ -11,22 +12,16 @@ import type { Entry } from '../wire/entry.ts'
 import { WireError } from '../wire/errors.ts'
 import type { Head } from '../wire/head.ts'
 import { decodePage, encodePage, pageHash, pagesRoot } from '../wire/page.ts'
-import {
-  bytesOf,
-  type CacheLimits,
-  KEPT_PAGE_BYTES,
-  LISTED_PAGE_BYTES,
-  MAX_PROVIDER_SHARE
-} from './cache-size.ts'
-import { type Content, emptyContent } from './foreign-content.ts'
+import { CacheRoom, NOTHING, type Size } from './cache-room.ts'
+import { bytesOf, type CacheLimits, PAGE_BYTES } from './cache-size.ts'
 import { changePages, type Delta, type PayWork } from './foreign-delta.ts'
 import type { EntryStore } from './ports.ts'
 
 export type DeltaVerdict = 'applied' | 'no-base' | 'too-wide' | 'misfit' | 'over-rate' | 'no-room'
 
-/** What is here stays, but no more of this head is wanted. */
-interface PartialVerdict {
-  kind: 'partial'
+/** Nothing of this provider is kept. */
+interface Uncached {
+  kind: 'uncached'
   reason: 'no-room' | 'malformed'
 }
 
@@ -34,50 +29,54 @@ export type PageListVerdict =
   | { kind: 'complete' }
   /** `missing`: hashes of the pages to pull, in page order. */
   | { kind: 'pull'; missing: string[] }
-  | PartialVerdict
+  | Uncached
   | { kind: 'reject'; reason: 'unknown-provider' | 'other-head' | 'wrong-root' }
 
 export type PageVerdict =
   | { kind: 'kept'; entries: number; complete: boolean }
-  | PartialVerdict
+  | Uncached
   | { kind: 'reject'; reason: 'unasked' }
 
+/** Lists of hashes are those of all pages, in page order. */
+interface Content {
+  head: Head
+  /** The last set of pages that was complete here. `stamp` differs for each such set. */
+  base: { seq: number; root: Uint8Array; hashes: string[]; stamp: number } | undefined
+  /** Pages of `head`, while they are pulled. */
+  list: string[] | undefined
+  missing: Set<string>
+  /** The pages that are in the store. */
+  pages: Map<string, Size>
+  /** Room of earlier heads. It stays reserved while their pages may be in the store. */
+  earlier: Size
+  /** The mean size of its entries, once a page was seen. It outlives the pages, so that they are not pulled in vain again. */
+  entryBytes: number
+  /** Its pages contradict `head`. */
+  isMalformed: boolean
+}
+
+export interface ForeignPagesInit {
+  store: EntryStore
+  limits: CacheLimits
+  /** Hops to a provider. */
+  distanceOf(provider: PeerKey): number
+  onEntries?: ((provider: PeerKey, entries: readonly Entry[]) => void) | undefined
+  /** Its pages were removed, although its head remains. */
+  onUncached(provider: PeerKey): void
+}
+
 export class ForeignPages {
-  readonly #self: PeerKey
+  readonly #init: ForeignPagesInit
   readonly #store: EntryStore
-  readonly #limits: CacheLimits
-  readonly #distanceOf: (provider: PeerKey) => number
+  readonly #room: CacheRoom
   readonly #contents = new Map<PeerKey, Content>()
-  /** Providers whose newest head is not complete here, whether or not it ever will be. */
   readonly #incomplete = new Set<PeerKey>()
-  /** Those of them to pull from whoever has more. */
-  readonly #wanted = new Set<PeerKey>()
-  readonly #onEntries: ((provider: PeerKey, entries: readonly Entry[]) => void) | undefined
-  #entries = 0
-  #bytes = 0
+  #stamps = 0
 
-  /** @param distanceOf - hops to a provider that is known here; the farthest makes room first */
-  constructor(
-    self: PeerKey,
-    store: EntryStore,
-    limits: CacheLimits,
-    distanceOf: (provider: PeerKey) => number,
-    onEntries?: (provider: PeerKey, entries: readonly Entry[]) => void
-  ) {
-    this.#onEntries = onEntries
-    this.#self = self
-    this.#store = store
-    this.#limits = limits
-    this.#distanceOf = distanceOf
-  }
-
-  get entries(): number {
-    return this.#entries
-  }
-
-  /** Estimated memory of all entries and lists. */
-  get bytes(): number {
-    return this.#bytes
+  constructor(init: ForeignPagesInit) {
+    this.#init = init
+    this.#store = init.store
+    this.#room = new CacheRoom(init.limits, init.distanceOf)
   }
 
   /** Providers whose newest head is not complete here. */
@@ -85,48 +84,46 @@ export class ForeignPages {
     return this.#incomplete
   }
 
-  /** Those of them of which more is wanted. */
-  get wanted(): ReadonlySet<PeerKey> {
-    return this.#wanted
+  /** Those of them for which there is room. */
+  wanted(): PeerKey[] {
+    const fits = this.#room.fitting()
+    return [...this.#incomplete].filter(provider => {
+      const content = this.#contents.get(provider) as Content
+      return !content.isMalformed && fits(provider, sizeOf(content))
+    })
   }
 
   /** Providers of which at least one entry is here. */
   get providers(): number {
-    let count = 0
-    for (const content of this.#contents.values()) if (content.entries > 0) count++
-    return count
+    return this.#contents.values().reduce((count, { pages }) => count + Number(pages.size > 0), 0)
   }
 
-  get isHalfFull(): boolean {
-    return this.#entries * 2 >= this.#limits.maxEntries || this.#bytes * 2 >= this.#limits.maxBytes
-  }
-
-  /** A provider's newest head. `changed`: entries went, because it has none. */
+  /** A provider's newest head. `changed`: entries were removed, because it has none, too many, or not as many as it says. */
   onHead(head: Head): { changed: boolean } {
     const content = this.#contents.get(head.provider) ?? this.#begin(head)
-    const before = content.entries
-    content.head = head
-    this.#forgetList(content)
-    content.partial = false
+    const before = content.pages.size
+    const earlier = before > 0 ? sizeOf(content) : NOTHING
+    Object.assign(content, { head, list: undefined, earlier, isMalformed: false })
+    content.missing.clear()
     this.#incomplete.add(head.provider)
-    this.#wanted.add(head.provider)
-    if (head.pageCount === 0) this.#finish(content, [])
-    else if (content.base != null && equal(content.base.root, head.pagesRoot)) {
-      this.#finish(content, content.base.hashes)
-    }
-    return { changed: content.entries !== before }
+    if (head.pageCount === 0) {
+      this.#clear(content)
+      this.#finish(content, [])
+    } else if (content.base != null && equal(content.base.root, head.pagesRoot)) {
+      const { hashes } = content.base
+      if (this.#admit(content, hashes, new Map()) === undefined) this.#finish(content, hashes)
+    } else if (before === 0) this.#room.release(head.provider)
+    else if (!this.#reserve(content)) this.#uncache(content, 'no-room')
+    return { changed: content.pages.size !== before }
   }
 
   isComplete(provider: PeerKey): boolean {
     return this.#contents.has(provider) && !this.#incomplete.has(provider)
   }
 
-  isPartial(provider: PeerKey): boolean {
-    return this.#contents.get(provider)?.partial === true
-  }
-
-  countOf(provider: PeerKey): number {
-    return this.#contents.get(provider)?.entries ?? 0
+  /** Changes whenever its entries are replaced in the store. Undefined: its newest head is not complete here. */
+  stampOf(provider: PeerKey): number | undefined {
+    return this.#incomplete.has(provider) ? undefined : this.#contents.get(provider)?.base?.stamp
   }
 
   /** Pages of the newest head that are not here, in page order; undefined while nobody has listed them. */
@@ -141,11 +138,10 @@ export class ForeignPages {
     if (content?.base == null || delta.baseSeq === 0 || content.base.seq !== delta.baseSeq) return 'no-base'
     const changed = changePages(this.#store, content.head, content.base.hashes, delta, pay)
     if (changed.kind !== 'fits') return changed.kind
-    const news = changed.put.flatMap(page => page.entries)
-    const newBytes = bytesOf(news) + changed.put.length * KEPT_PAGE_BYTES
-    if (!this.#makeRoom(content, news.length, newBytes)) return 'no-room'
+    const fresh = new Map(changed.put.map(({ hash, entries }) => [hash, entries]))
+    if (this.#admit(content, changed.hashes, fresh) !== undefined) return 'no-room'
     this.#store.batch(() => {
-      for (const { hash, entries } of changed.put) this.#put(content, hash, entries)
+      for (const [hash, entries] of fresh) this.#put(content, hash, entries)
       this.#finish(content, changed.hashes)
     })
     return 'applied'
@@ -160,18 +156,18 @@ export class ForeignPages {
       return { kind: 'reject', reason: 'wrong-root' }
     }
     // No two pages of a provider have an entry in common, and none is empty, so no two are equal.
-    if (new Set(hashes).size < hashes.length) return this.#giveUp(content, hashes, 'malformed')
-    const missing = hashes.filter(hash => !this.#store.hasPage(provider, hash))
+    if (new Set(hashes).size < hashes.length) return this.#uncache(content, 'malformed')
+    const refusal = this.#admit(content, hashes, new Map())
+    if (refusal !== undefined) return refusal
+    const missing = hashes.filter(hash => !content.pages.has(hash))
     if (missing.length === 0) {
       this.#finish(content, [...hashes])
       return { kind: 'complete' }
     }
-    this.#forgetList(content)
+    this.#dropAllBut(content, [...hashes, ...(content.base?.hashes ?? [])])
     content.list = [...hashes]
     content.missing = new Set(missing)
-    this.#account(content, 0, hashes.length * LISTED_PAGE_BYTES)
-    if (this.#makeRoom(content, 0, 0)) return { kind: 'pull', missing }
-    return this.#giveUp(content, hashes, 'no-room')
+    return { kind: 'pull', missing }
   }
 
   /** One of the pages that are missing, as its provider encoded it. */
@@ -181,40 +177,19 @@ export class ForeignPages {
     if (content?.list == null || !content.missing.has(hash)) return { kind: 'reject', reason: 'unasked' }
     const entries = decodeOrNothing(bytes)
     // The hash is in the signed list, so the provider itself made a page that no one can read.
-    if (entries == null) return this.#giveUp(content, content.list, 'malformed')
-    if (!this.#makeRoom(content, entries.length, KEPT_PAGE_BYTES + bytesOf(entries))) {
-      this.#settle(content, content.list)
-      content.missing.clear()
-      return { kind: 'partial', reason: 'no-room' }
-    }
+    if (entries == null) return this.#uncache(content, 'malformed')
+    const refusal = this.#admit(content, content.list, new Map([[hash, entries]]))
+    if (refusal !== undefined) return refusal
     this.#put(content, hash, entries)
     content.missing.delete(hash)
-    content.partial = false
     const complete = content.missing.size === 0
     if (complete) this.#finish(content, content.list)
     return { kind: 'kept', entries: entries.length, complete }
   }
 
-  /** Who was asked has no more of the newest head than is here. False when that is nothing. `isAll`: there is nobody else to ask. */
-  keepPart(provider: PeerKey, isAll: boolean): boolean {
-    const content = this.#contents.get(provider)
-    if (content?.list == null || content.missing.size === content.list.length) return false
-    content.partial = true
-    if (isAll) this.#settle(content, content.list)
-    return true
-  }
-
-  /** Somebody tells the newest head again, and may have more of it than those who were asked. */
-  onToldAgain(provider: PeerKey): void {
-    const content = this.#contents.get(provider)
-    if (content?.partial === true && content.missing.size > 0) this.#wanted.add(provider)
-  }
-
-  /** All page hashes of the newest head, when its pages can be had from here: all, or those that are kept. */
+  /** All page hashes of the newest head, when it is complete here. */
   listOf(provider: PeerKey): string[] | undefined {
-    const content = this.#contents.get(provider)
-    if (this.isComplete(provider)) return content?.base?.hashes
-    return content?.partial === true ? content.list : undefined
+    return this.isComplete(provider) ? this.#contents.get(provider)?.base?.hashes : undefined
   }
 
   /** Bytes of a page, as its provider encoded it. */
@@ -227,11 +202,10 @@ export class ForeignPages {
   drop(provider: PeerKey): number {
     const content = this.#contents.get(provider)
     if (content == null) return 0
-    const { entries } = content
+    const entries = this.#store.count(provider)
     this.#clear(content)
     this.#contents.delete(provider)
     this.#incomplete.delete(provider)
-    this.#wanted.delete(provider)
     return entries
   }
 
@@ -244,118 +218,111 @@ export class ForeignPages {
   }
 
   #begin(head: Head): Content {
-    const content = emptyContent(this.#self, head)
+    const content: Content = {
+      head,
+      base: undefined,
+      list: undefined,
+      missing: new Set(),
+      pages: new Map(),
+      earlier: NOTHING,
+      entryBytes: 0,
+      isMalformed: false
+    }
     this.#contents.set(head.provider, content)
     return content
+  }
+
+  /** Checks the pages of `hashes` that are here or in `fresh` against the head and the limits. Undefined: they may be kept. */
+  #admit(
+    content: Content,
+    hashes: readonly string[],
+    fresh: ReadonlyMap<string, readonly Entry[]>
+  ): Uncached | undefined {
+    const seen = { pages: 0, entries: 0, bytes: 0 }
+    for (const hash of hashes) {
+      const entries = fresh.get(hash)
+      const page = entries === undefined ? content.pages.get(hash) : pageSize(entries)
+      if (page === undefined) continue
+      seen.pages++
+      seen.entries += page.entries
+      seen.bytes += page.bytes
+    }
+    // No page is empty.
+    const unseen = hashes.length - seen.pages
+    const { files, pageCount } = content.head
+    if (hashes.length !== pageCount || (unseen > 0 ? seen.entries + unseen > files : seen.entries !== files))
+      return this.#uncache(content, 'malformed')
+    if (seen.entries > 0) content.entryBytes = seen.bytes / seen.entries
+    return this.#reserve(content) ? undefined : this.#uncache(content, 'no-room')
+  }
+
+  /** Takes room for all entries of the head, if necessary from providers that are farther away. */
+  #reserve(content: Content): boolean {
+    const evicted = this.#room.reserve(content.head.provider, sizeOf(content))
+    for (const provider of evicted ?? []) this.#uncache(this.#contents.get(provider) as Content, 'no-room')
+    return evicted !== undefined
+  }
+
+  #uncache(content: Content, reason: Uncached['reason']): Uncached {
+    this.#clear(content)
+    content.isMalformed = reason === 'malformed'
+    this.#incomplete.add(content.head.provider)
+    this.#init.onUncached(content.head.provider)
+    return { kind: 'uncached', reason }
   }
 
   #finish(content: Content, hashes: string[]): void {
     const { provider, seq, pagesRoot: root } = content.head
     this.#dropAllBut(content, hashes)
-    content.base = { seq, root, hashes }
-    this.#forgetList(content)
-    content.partial = false
-    this.#incomplete.delete(provider)
-    this.#wanted.delete(provider)
-  }
-
-  #giveUp(content: Content, listed: readonly string[], reason: PartialVerdict['reason']): PartialVerdict {
-    this.#settle(content, listed)
-    this.#forgetList(content)
-    return { kind: 'partial', reason }
-  }
-
-  /** Is content with those of the pages listed that are here. */
-  #settle(content: Content, listed: readonly string[]): void {
-    this.#dropAllBut(content, listed)
-    content.base = undefined
-    content.partial = true
-    this.#wanted.delete(content.head.provider)
-    if (content.pages.size === 0) this.#forgetList(content)
-  }
-
-  #forgetList(content: Content): void {
-    if (content.list == null) return
-    this.#account(content, 0, -content.list.length * LISTED_PAGE_BYTES)
+    const stamp = content.base?.hashes === hashes ? content.base.stamp : ++this.#stamps
+    content.base = { seq, root, hashes, stamp }
     content.list = undefined
     content.missing.clear()
-  }
-
-  /** Makes room for a page of `content`, if need be at the cost of providers that are farther away. */
-  #makeRoom(content: Content, entries: number, bytes: number): boolean {
-    const { maxEntries, maxBytes } = this.#limits
-    const isOver = (part: { entries: number; bytes: number }, share: number): boolean =>
-      part.entries + entries > maxEntries * share || part.bytes + bytes > maxBytes * share
-    if (isOver(content, MAX_PROVIDER_SHARE)) {
-      // Outdated pages count, too, and are worth less than new ones.
-      if (content.list != null) {
-        this.#dropAllBut(content, content.list)
-        content.base = undefined
-      }
-      if (isOver(content, MAX_PROVIDER_SHARE)) return false
-    }
-    while (isOver({ entries: this.#entries, bytes: this.#bytes }, 1)) {
-      const farthest = this.#farthest()
-      if (farthest == null || !this.#isFarther(farthest, content)) return false
-      this.#clear(farthest)
-      farthest.partial = true
-      this.#incomplete.add(farthest.head.provider)
-      this.#wanted.delete(farthest.head.provider)
-    }
-    return true
-  }
-
-  #farthest(): Content | undefined {
-    let farthest: Content | undefined
-    for (const content of this.#contents.values()) {
-      if (content.bytes > 0 && (farthest == null || this.#isFarther(content, farthest))) farthest = content
-    }
-    return farthest
-  }
-
-  #isFarther(a: Content, b: Content): boolean {
-    const difference = this.#distanceOf(a.head.provider) - this.#distanceOf(b.head.provider)
-    return difference === 0 ? a.tieBreak > b.tieBreak : difference > 0
+    content.earlier = NOTHING
+    // No more than was reserved before.
+    if (hashes.length > 0) this.#reserve(content)
+    this.#incomplete.delete(provider)
   }
 
   #put(content: Content, hash: string, entries: readonly Entry[]): void {
     const { provider } = content.head
     // A delta can make a page that was pulled just before.
-    if (this.#store.hasPage(provider, hash)) return
+    if (content.pages.has(hash)) return
     this.#store.putPage(provider, hash, entries)
-    this.#onEntries?.(provider, entries)
-    const taken = { entries: entries.length, bytes: KEPT_PAGE_BYTES + bytesOf(entries) }
-    content.pages.set(hash, taken)
-    this.#account(content, taken.entries, taken.bytes)
+    this.#init.onEntries?.(provider, entries)
+    content.pages.set(hash, pageSize(entries))
   }
 
   #clear(content: Content): void {
-    this.#store.dropProvider(content.head.provider)
-    this.#forgetList(content)
-    this.#account(content, -content.entries, -content.bytes)
+    if (content.pages.size > 0) this.#store.dropProvider(content.head.provider)
+    this.#room.release(content.head.provider)
     content.pages.clear()
+    content.missing.clear()
+    content.list = undefined
     content.base = undefined
+    content.earlier = NOTHING
   }
 
   #dropAllBut(content: Content, hashes: readonly string[]): void {
-    const { provider } = content.head
     const kept = new Set(hashes)
+    const others = [...content.pages.keys()].filter(hash => !kept.has(hash))
+    if (others.length === 0) return
     this.#store.batch(() => {
-      for (const [hash, { entries, bytes }] of content.pages) {
-        if (kept.has(hash)) continue
-        this.#store.dropPage(provider, hash)
+      for (const hash of others) {
+        this.#store.dropPage(content.head.provider, hash)
         content.pages.delete(hash)
-        this.#account(content, -entries, -bytes)
       }
     })
   }
+}
 
-  #account(content: Content, entries: number, bytes: number): void {
-    content.entries += entries
-    content.bytes += bytes
-    this.#entries += entries
-    this.#bytes += bytes
-  }
+function sizeOf({ head, entryBytes, earlier }: Content): Size {
+  const bytes = Math.round(head.files * entryBytes) + head.pageCount * PAGE_BYTES
+  return { entries: Math.max(head.files, earlier.entries), bytes: Math.max(bytes, earlier.bytes) }
+}
+
+function pageSize(entries: readonly Entry[]): Size {
+  return { entries: entries.length, bytes: bytesOf(entries) }
 }
 
 function decodeOrNothing(bytes: Uint8Array): Entry[] | undefined {

@@ -1,17 +1,20 @@
 export { AllEntries } from './all-entries.ts'
 export { AnnounceBudget } from './announce-budget.ts'
-export { bytesOf, CACHE_LIMITS, type CacheLimits } from './cache-size.ts'
+export { bytesOf, CACHE_LIMITS, type CacheLimits, PAGE_BYTES } from './cache-size.ts'
 export { QueryError } from './errors.ts'
-export { type HeadVerdict, KnownCatalog, NEAR_HOPS, type Wanted } from './known-catalog.ts'
+export { type HeadVerdict, KnownCatalog, type KnownProvider, type Wanted } from './known-catalog.ts'
+export { matchingOffers } from './matching-offers.ts'
 export { OwnCatalog, type PageList, type Published } from './own-catalog.ts'
 export type {
   AnnounceTopic,
   CatalogLinks,
   CatalogServer,
   EntryStore,
+  FoundOffers,
   HeadSeal,
   Offer,
   PageFacts,
+  SearchRange,
   TopicVerdict
 } from './ports.ts'
 export {
@@ -25,6 +28,7 @@ export {
   wordCount
 } from './query-text.ts'
 export { rank } from './ranking.ts'
+export { type IdRange, stepSearch } from './search-cursor.ts'
 export { HeadOpener } from './signed-head.ts'
 export type { RefusedEntry } from './waiting-changes.ts'
 export { wireWordsOf } from './wire-words.ts'

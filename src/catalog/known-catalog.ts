@@ -2,12 +2,14 @@
  * What this node knows of others, their newest heads and their pages: what is wanted of them, and what neighbours are told.
  */
 import { Counters } from '../base/counters.ts'
+import { inTurns } from '../base/in-turns.ts'
 import type { PeerKey } from '../base/ports.ts'
 import type { Announcement } from '../wire/announcement.ts'
 import type { HeadNotice } from '../wire/catalog-message.ts'
 import type { Entry } from '../wire/entry.ts'
-import type { SignedHead } from '../wire/head.ts'
+import type { Head, SignedHead } from '../wire/head.ts'
 import { MAX_HEAD_HOPS } from '../wire/limits.ts'
+import type { ListingState } from '../wire/listing.ts'
 import { CACHE_LIMITS, type CacheLimits } from './cache-size.ts'
 import { ClockWitnesses } from './clock-witnesses.ts'
 import type { PayWork } from './foreign-delta.ts'
@@ -16,8 +18,22 @@ import { type HeadRefusal, type KnownHead, KnownHeads, MAX_HEADS, type ToldHead 
 import type { PageList } from './own-catalog.ts'
 import type { EntryStore } from './ports.ts'
 
-/** Providers within so many hops are kept even when the cache is more than half full. */
-export const NEAR_HOPS = 2
+/** A provider that offers something, or is about to, according to its newest head. */
+export interface KnownProvider {
+  peer: PeerKey
+  nickname: string
+  seq: number
+  /** Without folders, if the head counts those. */
+  files: number
+  listing: ListingState
+  /** It neither serves the library protocol nor signs receipts. */
+  isReleased: boolean
+  hops: number
+  /** The neighbour that first told of it. */
+  via: PeerKey
+  /** Changes whenever its entries are replaced in the cache. Undefined: its newest head is not wholly cached. */
+  cacheStamp: number | undefined
+}
 
 export type HeadVerdict =
   /** News. `changed`: entries came or went at once. `complete`: nothing needs to be pulled. `isNew`: so is the provider. */
@@ -31,7 +47,7 @@ export interface Wanted {
   provider: PeerKey
   seq: number
   pages: string[] | undefined
-  /** Peers that told the head, the latest first. */
+  /** Peers that offered the pages, the latest first. */
   tellers: PeerKey[]
 }
 
@@ -42,7 +58,7 @@ export interface KnownStats {
   entries: number
   /** Heads whose pages are not all here. */
   incomplete: number
-  /** Those of which only a part is kept, since there is no room or nobody near has more. */
+  /** Those that stay uncached, since there is no room or no neighbour has their pages. */
   partial: number
   /** Why heads, deltas and pages were refused, and how often. */
   counts: Record<string, number>
@@ -63,18 +79,24 @@ export class KnownCatalog {
   readonly clocks = new ClockWitnesses()
   readonly #heads: KnownHeads
   readonly #pages: ForeignPages
+  readonly #store: EntryStore
+  readonly #maxUncachedHeads: number
   readonly #counts = new Counters()
+  /** The providers whose heads are forwarded without pages, as of a version of the heads. */
+  #pageless = { version: -1, heads: 0, chosen: new Set<PeerKey>(), leftOut: new Set<PeerKey>() }
 
   constructor({ self, store, now, limits = {}, onEntries }: KnownCatalogInit) {
     this.#heads = new KnownHeads(self, limits.maxHeads ?? MAX_HEADS, now)
     const cache = { ...CACHE_LIMITS, ...limits }
-    this.#pages = new ForeignPages(
-      self,
+    this.#store = store
+    this.#maxUncachedHeads = cache.maxUncachedHeads
+    this.#pages = new ForeignPages({
       store,
-      cache,
-      provider => this.#heads.get(provider)?.hops ?? Infinity,
-      onEntries
-    )
+      limits: cache,
+      distanceOf: provider => this.#heads.get(provider)?.hops ?? Infinity,
+      onEntries,
+      onUncached: provider => this.#heads.tell(provider)
+    })
   }
 
   /** The newest head of a provider. */
@@ -91,13 +113,39 @@ export class KnownCatalog {
     return this.#heads.get(provider)?.hops
   }
 
+  /** Every provider that a search must cover. */
+  census(): KnownProvider[] {
+    const providers: KnownProvider[] = []
+    for (const [peer, { signed, hops, introducedBy }] of this.#heads) {
+      const { nickname, seq, files, folders, listing = 'whole' } = signed.head
+      if (isEmpty(signed.head)) continue
+      providers.push({
+        peer,
+        nickname,
+        seq,
+        files: Math.max(0, files - (folders ?? 0)),
+        listing,
+        isReleased: folders === undefined,
+        hops,
+        via: introducedBy,
+        cacheStamp: this.#pages.stampOf(peer)
+      })
+    }
+    return providers
+  }
+
   /** A head that a peer pushed. `hops`: between that peer and the provider, as it says. */
-  onHead(signed: SignedHead, hops: number, from: PeerKey, now: number): HeadVerdict {
+  onHead(signed: SignedHead, hops: number, from: PeerKey, now: number, noPages = false): HeadVerdict {
     // Nobody else is at distance 0, so a teller that says so is at least next to it.
-    const distance = from === signed.head.provider ? 1 : Math.max(hops, 1) + 1
-    if (distance > MAX_HEAD_HOPS) return this.#refuse('too-far')
+    const told = from === signed.head.provider ? 1 : Math.max(hops, 1) + 1
+    if (told > MAX_HEAD_HOPS && !noPages) return this.#refuse('too-far')
+    // A head without pages travels any distance, and its count of hops stops at the maximum.
+    const distance = told > MAX_HEAD_HOPS ? (this.hops(signed.head.provider) ?? MAX_HEAD_HOPS) : told
     this.clocks.onHead(from, signed.head.seq, now, false)
-    return this.#learn({ signed, distance, from, teller: { peer: from, hops: distance - 1 } }, now)
+    return this.#learn(
+      { signed, distance, from, teller: { peer: from, hops: told - 1, hasPages: !noPages } },
+      now
+    )
   }
 
   /**
@@ -114,16 +162,21 @@ export class KnownCatalog {
   ): HeadVerdict {
     const { provider } = signed.head
     const isAuthor = from === provider
-    const distance = isAuthor ? 1 : (this.#heads.get(provider)?.hops ?? MAX_HEAD_HOPS)
+    const known = this.#heads.get(provider)
+    const distance = isAuthor ? 1 : (known?.hops ?? MAX_HEAD_HOPS)
     // Who passes changes on has applied them, most likely. Without changes only the author has the pages for sure.
     const hops = isAuthor ? 0 : MAX_HEAD_HOPS
-    const teller = isAuthor || announcement.baseSeq > 0 ? { peer: from, hops } : undefined
+    const hasOffered =
+      known?.signed.head.seq === signed.head.seq &&
+      known.tellers.some(({ peer, hasPages }) => peer === from && hasPages)
+    const teller = { peer: from, hops, hasPages: isAuthor || announcement.baseSeq > 0 || hasOffered }
     // The topic brings heads within seconds; one that is pushed may be hours old.
     this.clocks.onHead(from, signed.head.seq, now, isAuthor)
     const verdict = this.#learn({ signed, distance, from, teller }, now)
     if (verdict.kind === 'refused' || verdict.complete || announcement.baseSeq === 0) return verdict
     const delta = this.#pages.onDelta(provider, announcement, pay)
     this.#counts.add(`delta-${delta}`)
+    if (delta === 'no-room') return { ...verdict, changed: true }
     if (delta !== 'applied') return verdict
     this.#heads.tell(provider)
     return { ...verdict, changed: true, complete: true }
@@ -132,9 +185,9 @@ export class KnownCatalog {
   /** Answer to a request for the pages of a head; `seq` is that of the head that came with it. */
   onPageList(provider: PeerKey, seq: number, hashes: readonly string[]): PageListVerdict {
     const verdict = this.#pages.onPageList(provider, seq, hashes)
-    if (verdict.kind === 'reject' || verdict.kind === 'partial')
+    if (verdict.kind === 'reject' || verdict.kind === 'uncached')
       this.#counts.add(`page-list-${verdict.reason}`)
-    if (verdict.kind === 'partial' || verdict.kind === 'complete') this.#heads.tell(provider)
+    if (verdict.kind === 'complete') this.#heads.tell(provider)
     return verdict
   }
 
@@ -142,23 +195,8 @@ export class KnownCatalog {
   onPage(provider: PeerKey, bytes: Uint8Array): PageVerdict {
     const verdict = this.#pages.onPage(provider, bytes)
     if (verdict.kind !== 'kept') this.#counts.add(`page-${verdict.reason}`)
-    if (verdict.kind === 'partial' || (verdict.kind === 'kept' && verdict.complete))
-      this.#heads.tell(provider)
+    if (verdict.kind === 'kept' && verdict.complete) this.#heads.tell(provider)
     return verdict
-  }
-
-  /**
-   * Keeps the pages of a provider that are here, after `asked` gave all that they have.
-   *
-   * @returns `unfinished`: another peer has told the head, too, so the rest stays wanted; `none`: no page is here
-   */
-  keepPart(provider: PeerKey, asked: readonly PeerKey[]): 'partial' | 'unfinished' | 'none' {
-    const isAll = this.#heads.get(provider)?.tellers.every(({ peer }) => asked.includes(peer)) === true
-    const wasKept = this.#pages.isPartial(provider)
-    if (!this.#pages.keepPart(provider, isAll)) return 'none'
-    // Two that keep a part each would tell one another for ever.
-    if (!wasKept) this.#heads.tell(provider)
-    return isAll ? 'partial' : 'unfinished'
   }
 
   /**
@@ -167,7 +205,7 @@ export class KnownCatalog {
    * @param skip - asked about each one when its turn comes, so it can go by what was done with those before
    */
   wanted(skip: (provider: PeerKey, tellers: readonly PeerKey[]) => boolean = () => false): Generator<Wanted> {
-    const byHops = Map.groupBy(this.#pages.wanted, provider => this.#heads.get(provider)?.hops)
+    const byHops = Map.groupBy(this.#pages.wanted(), provider => this.#heads.get(provider)?.hops)
     const distances = Array.from({ length: MAX_HEAD_HOPS }, (_, i) => byHops.get(i + 1) ?? [])
     return this.#wantedOf(distances, skip)
   }
@@ -175,43 +213,44 @@ export class KnownCatalog {
   /**
    * Heads to tell a neighbour that changed after `version`, and the version to ask with next time; 0 for all.
    *
-   * Left out: what it told us itself, providers that we do not keep, heads whose pages are still coming in or cannot be had here,
-   * since whoever is told asks for them, and heads in the second half of their life. A live provider renews long before that, and a dead one
-   * would otherwise live on from newcomer to newcomer.
+   * Left out: what it told us itself, and heads in the second half of their life. A live provider renews long before that, and a
+   * dead one would otherwise live on from newcomer to newcomer. A released neighbour would ask for the pages of every head, so it
+   * is told only those that are cached here.
    *
-   * @param hasForwarded - the neighbour has what the topic took on from here; but the topic does not say how far away a
+   * @param about.hasForwarded - the neighbour has what the topic took on from here; but the topic does not say how far away a
    * provider is, so each is told once all the same
    */
   notices(
     neighbour: PeerKey,
     version: number,
     now: number,
-    hasForwarded = false
+    about: { hasForwarded?: boolean; hasLibrary?: boolean } = {}
   ): { heads: HeadNotice[]; version: number } {
+    const pageless = about.hasLibrary === true ? this.#choosePageless() : undefined
     const heads: HeadNotice[] = []
     for (const [provider, known] of this.#heads) {
-      if (known.version <= version || known.hops >= MAX_HEAD_HOPS || provider === neighbour) continue
+      if (known.version <= version || provider === neighbour) continue
+      const hasPages = this.#canServe(provider, known)
       const teller = known.tellers.find(({ peer }) => peer === neighbour)
-      const hasHead = teller !== undefined || (hasForwarded && known.forwarded)
+      const hasHead =
+        (teller !== undefined && (teller.hasPages || !hasPages)) ||
+        (about.hasForwarded === true && known.forwarded)
       const isNearer = known.located > version && known.hops + 1 < (teller?.hops ?? MAX_HEAD_HOPS)
       if (hasHead && !isNearer) continue
-      if (known.tellUntil <= now || !this.#isKept(provider, known) || this.#pages.listOf(provider) == null) {
-        known.owed = true
-        continue
-      }
-      heads.push({ envelope: known.signed.envelope, hops: known.hops })
+      if (known.tellUntil <= now || !(hasPages || pageless?.has(provider))) known.owed = true
+      else
+        heads.push({ envelope: known.signed.envelope, hops: known.hops, ...(!hasPages && { noPages: true }) })
     }
     return { heads, version: this.#heads.version }
   }
 
   /** It may come back from a restart, without the heads that it once told us. */
   onNeighbourLeft(neighbour: PeerKey): void {
-    for (const [provider, known] of this.#heads)
-      if (this.#pages.isComplete(provider))
-        known.tellers = known.tellers.filter(({ peer }) => peer !== neighbour)
+    for (const [, known] of this.#heads)
+      known.tellers = known.tellers.filter(({ peer }) => peer !== neighbour)
   }
 
-  /** An announcement of a provider goes on by the topic, with all that is needed to be complete. */
+  /** An announcement of a provider goes on by the topic. */
   onForwarded(provider: PeerKey): void {
     const known = this.#heads.get(provider)
     if (known != null) known.forwarded = true
@@ -222,7 +261,7 @@ export class KnownCatalog {
     return this.#heads.version
   }
 
-  /** Newest head and all page hashes of a provider, when its pages can be had from here, or a part of them. */
+  /** Newest head and all page hashes of a provider, when it is cached. */
   pageList(provider: PeerKey): PageList | undefined {
     const envelope = this.#heads.get(provider)?.signed.envelope
     const hashes = this.#pages.listOf(provider)
@@ -277,9 +316,9 @@ export class KnownCatalog {
     return {
       heads: this.#heads.size,
       providers: this.#pages.providers,
-      entries: this.#pages.entries,
+      entries: this.#store.count(),
       incomplete: this.#pages.incomplete.size,
-      partial: [...this.#pages.incomplete].filter(provider => this.#pages.isPartial(provider)).length,
+      partial: this.#pages.incomplete.size - [...this.wanted()].length,
       counts: this.#counts.toJSON()
     }
   }
@@ -290,7 +329,6 @@ export class KnownCatalog {
     const { provider } = head
     if (heard.kind === 'refused') return this.#refuse(heard.reason)
     if (heard.kind === 'known') {
-      if (told.teller !== undefined) this.#pages.onToldAgain(provider)
       const complete = this.#pages.isComplete(provider)
       return { ...heard, provider, changed: false, complete }
     }
@@ -306,21 +344,43 @@ export class KnownCatalog {
   ): Generator<Wanted> {
     for (const provider of distances.flat()) {
       const known = this.#heads.get(provider)
-      if (known == null || !this.#isKept(provider, known)) continue
-      const tellers = known.tellers.map(({ peer }) => peer)
-      if (skip(provider, tellers)) continue
+      if (known == null) continue
+      const tellers = known.tellers.flatMap(({ peer, hasPages }) => (hasPages ? peer : []))
+      if (tellers.length === 0 || skip(provider, tellers)) continue
       const pages = this.#pages.missingOf(provider)
       yield { provider, seq: known.signed.head.seq, pages, tellers }
     }
   }
 
-  /** Near ones, all while there is plenty of room, and those of which we have something: it must not grow old. */
-  #isKept(provider: PeerKey, { hops }: KnownHead): boolean {
-    return hops <= NEAR_HOPS || !this.#pages.isHalfFull || this.#pages.countOf(provider) > 0
+  #canServe(provider: PeerKey, { hops }: KnownHead): boolean {
+    return hops < MAX_HEAD_HOPS && this.#pages.isComplete(provider)
+  }
+
+  /** The largest providers whose pages cannot be served. File counts are claims, so the neighbours that told of them take turns. */
+  #choosePageless(): ReadonlySet<PeerKey> {
+    const before = this.#pageless
+    if (before.version === this.#heads.version && before.heads === this.#heads.size) return before.chosen
+    const largestFirst = [...this.#heads]
+      .filter(([provider, known]) => !this.#canServe(provider, known))
+      .sort(([, a], [, b]) => b.signed.head.files - a.signed.head.files)
+    const ranked = Array.from(inTurns(largestFirst, ([, { introducedBy }]) => introducedBy))
+      // Receivers do not count empty heads, so they could not tell that one has displaced a provider.
+      .sort(([, a], [, b]) => Number(isEmpty(a.signed.head)) - Number(isEmpty(b.signed.head)))
+      .map(([provider]) => provider)
+    const chosen = new Set(ranked.slice(0, this.#maxUncachedHeads))
+    for (const provider of chosen) if (before.leftOut.has(provider)) this.#heads.tell(provider)
+    const leftOut = new Set(ranked.slice(this.#maxUncachedHeads))
+    this.#pageless = { version: this.#heads.version, heads: this.#heads.size, chosen, leftOut }
+    return chosen
   }
 
   #refuse(reason: HeadRefusal): HeadVerdict {
     this.#counts.add(`head-${reason}`)
     return { kind: 'refused', reason }
   }
+}
+
+/** Its provider offers nothing, and is not about to. */
+function isEmpty({ files, listing = 'whole' }: Head): boolean {
+  return files === 0 && listing === 'whole'
 }

@@ -29,11 +29,13 @@ export type HeadRefusal =
   | 'full'
   | 'teller-share'
 
-/** A peer that can be asked for the pages of a provider. */
+/** A peer that has told a head. */
 export interface Teller {
   peer: PeerKey
   /** Links between it and the provider, as it says; MAX_HEAD_HOPS when it told by the topic, which does not say. */
   hops: number
+  /** It can be asked for the pages. */
+  hasPages: boolean
 }
 
 export interface KnownHead {
@@ -43,7 +45,7 @@ export interface KnownHead {
   expiresAt: number
   /** Until when it is told to others, ms. */
   tellUntil: number
-  /** The latest first. */
+  /** Those with pages first, and among them the latest. */
   tellers: Teller[]
   introducedBy: PeerKey
   /** Grows over all heads with each change that neighbours should hear of. */
@@ -62,7 +64,7 @@ export interface ToldHead {
   /** Links to the provider by this way. */
   distance: number
   from: PeerKey
-  teller: Teller | undefined
+  teller: Teller
 }
 
 export type Hearing =
@@ -210,7 +212,7 @@ export class KnownHeads {
       hops: distance,
       expiresAt: now + lifeMs,
       tellUntil: now + lifeMs / 2,
-      tellers: teller === undefined ? [] : [teller],
+      tellers: [teller],
       introducedBy: before?.introducedBy ?? from,
       version,
       located: before == null || before.owed || distance < before.hops ? version : before.located,
@@ -221,9 +223,11 @@ export class KnownHeads {
 
   /** Says whether somebody new can be asked for the pages. */
   #hearAgain(known: KnownHead, { distance, teller }: ToldHead): boolean {
-    const others = known.tellers.filter(({ peer }) => peer !== teller?.peer)
-    const newTeller = teller !== undefined && others.length === known.tellers.length
-    if (teller !== undefined) known.tellers = [teller, ...others].slice(0, MAX_TELLERS)
+    const before = known.tellers.find(({ peer }) => peer === teller.peer)
+    const newTeller = teller.hasPages === true && before?.hasPages !== true
+    known.tellers = [teller, ...known.tellers.filter(each => each !== before)]
+      .sort((a, b) => Number(b.hasPages) - Number(a.hasPages))
+      .slice(0, MAX_TELLERS)
     this.#comeNearer(known, distance)
     return newTeller
   }

@@ -13,10 +13,13 @@ import type { Entry, EntryKey } from '../wire/entry.ts'
 import { WireError } from '../wire/errors.ts'
 import type { Head, SignedHead } from '../wire/head.ts'
 import { MAX_DELTA_ENTRIES } from '../wire/limits.ts'
+import type { ListingState } from '../wire/listing.ts'
 import { comparePageKeys, encodePage, pagesRoot } from '../wire/page.ts'
 import { MAX_DELTA_PAGES } from './foreign-delta.ts'
+import { matchingOffers } from './matching-offers.ts'
 import { type PageRef, PageTree } from './page-tree.ts'
 import type { EntryStore, HeadSeal, PageFacts } from './ports.ts'
+import { parseQuery } from './query-text.ts'
 import { RetiredPages } from './retired-pages.ts'
 import { sealHead } from './signed-head.ts'
 import { admit, keyOf, type RefusedEntry, type Waiting, WaitingChanges } from './waiting-changes.ts'
@@ -30,6 +33,7 @@ const SETTLED_AT_ONCE = 8
 /** Beyond this many waiting changes, entries are written only once, in page order, which takes a third of the time. */
 const MAX_SHELVED = 10_000
 const NO_KEY = new Uint8Array(0)
+const FOLDERS = parseQuery('mime:inode/directory', 0)
 
 export interface OwnCatalogInit {
   self: PeerKey
@@ -66,6 +70,8 @@ export class OwnCatalog {
   /** Pages of the store in which entries wait, or waited in an earlier run. */
   #shelves: string[]
   #lastShelf = 0
+  /** Keys of removed entries that the store may still hold. */
+  readonly #withdrawn = new Set<string>()
   /** There are entries of an earlier run: what is added may be there already. */
   #restored: boolean
   /** Waiting changes that this round of settling still has to come to. */
@@ -76,6 +82,10 @@ export class OwnCatalog {
   #published: { signed: SignedHead; hashes: string[] } | undefined
   #delta: Delta | undefined
   #dirty = false
+  /** Some waiting entries are not in the store. */
+  #hasUnshelved = false
+  /** Counted when it is asked for after a change. */
+  #folders: number | undefined
   #seq: number
   /** Heads are made one after the other: `seq` and delta of each build on the one before. */
   #lastPublish: Promise<unknown> = Promise.resolve()
@@ -118,6 +128,25 @@ export class OwnCatalog {
     return this.#waiting.size
   }
 
+  /** Whether a search of the store sees every entry. */
+  get isSearchable(): boolean {
+    return !this.#hasUnshelved || this.#waiting.size === 0
+  }
+
+  /** Removing a large share from the store takes seconds. Its entries must not be found meanwhile. */
+  isWithdrawn(entry: EntryKey): boolean {
+    return this.#withdrawn.size > 0 && this.#withdrawn.has(keyOf(entry))
+  }
+
+  /** Entries that are folders: one for each shared or fetched folder. */
+  get folders(): number {
+    this.#folders ??= matchingOffers(this.#init.store, FOLDERS, {
+      limit: MAX_OWN_ENTRIES,
+      provider: this.#init.self
+    }).offers.length
+    return this.#folders
+  }
+
   /** There is something to say, or something that was said in an earlier run to take back. */
   get needsHead(): boolean {
     return this.dirty || this.files > 0 || (this.#published == null && this.#seq > 0)
@@ -144,10 +173,16 @@ export class OwnCatalog {
       gone,
       MAX_OWN_ENTRIES - this.#tree.files - this.#waiting.size
     )
+    if (this.#waiting.size === 0) this.#hasUnshelved = false
     this.#waiting.add(waiting)
+    for (const { id, entry } of waiting)
+      if (entry === undefined) this.#withdrawn.add(keyOf(id))
+      else if (this.isWithdrawn(id)) this.#withdrawn.delete(keyOf(id))
     if (this.#waiting.size <= SETTLED_AT_ONCE) while (this.#waiting.size > 0) this.settle(refused)
     else if (this.#waiting.size <= MAX_SHELVED || waiting.length <= SETTLED_AT_ONCE)
       this.#shelve(waiting.map(change => change.entry).filter(entry => entry != null))
+    else this.#hasUnshelved = true
+    this.#folders = undefined
     return refused
   }
 
@@ -173,13 +208,20 @@ export class OwnCatalog {
       refused.push(...bad.map(entry => ({ entry, reason: 'malformed' as const })))
       this.#commit(step.filter(({ entry }) => entry == null || !bad.includes(entry)))
     }
-    return this.#round > 0 || (this.#waiting.size === 0 && this.#shelves.length > 0)
+    return this.#round > 0 || (this.#waiting.size === 0 && this.#shelves.length + this.#withdrawn.size > 0)
   }
 
   /** Makes the head of all entries that are in pages; what waits is left to a later one. `now`: ms since the epoch. */
-  publish(now: number): Promise<Published> {
+  publish(now: number, listing: ListingState = 'whole'): Promise<Published> {
     return this.#next(async () => {
-      const content = { files: this.#tree.files, bytes: this.#tree.bytes, hashes: this.#tree.hashes() }
+      const { files, bytes } = this.#tree
+      const content = {
+        files,
+        bytes,
+        hashes: this.#tree.hashes(),
+        listing,
+        folders: Math.min(files, this.folders)
+      }
       const delta = this.#delta
       this.#dirty = false
       this.#touched = 0
@@ -207,7 +249,7 @@ export class OwnCatalog {
   goodbye(now: number): Promise<Published> {
     return this.#next(async () => {
       this.#delta = undefined
-      return await this.#announce({ files: 0, bytes: 0, hashes: [] }, undefined, now)
+      return await this.#announce({ files: 0, bytes: 0, hashes: [], folders: 0 }, undefined, now)
     })
   }
 
@@ -255,6 +297,7 @@ export class OwnCatalog {
     this.#tree = new PageTree(hash => this.#load(hash))
     this.#waiting = new WaitingChanges()
     this.#shelves = []
+    this.#folders = undefined
     this.#delta = undefined
     this.#dirty = true
   }
@@ -268,7 +311,7 @@ export class OwnCatalog {
   }
 
   async #announce(
-    { files, bytes, hashes }: { files: number; bytes: number; hashes: string[] },
+    { hashes, ...content }: Pick<Head, 'files' | 'bytes' | 'listing' | 'folders'> & { hashes: string[] },
     delta: Delta | undefined,
     now: number
   ): Promise<Published> {
@@ -281,8 +324,7 @@ export class OwnCatalog {
       nickname,
       seq: this.#seq,
       ttlS,
-      files,
-      bytes,
+      ...content,
       pledgeFree: 0,
       pageCount: hashes.length,
       pagesRoot: pagesRoot(hashes)
@@ -315,6 +357,8 @@ export class OwnCatalog {
   #clearShelf(): boolean {
     const name = this.#shelves.pop()
     if (name != null) this.#init.store.dropPage(this.#init.self, name)
+    this.#folders = undefined
+    if (this.#shelves.length === 0) this.#withdrawn.clear()
     return this.#shelves.length > 0
   }
 
@@ -348,6 +392,7 @@ export class OwnCatalog {
       for (const hash of change.dropped) this.#retire(hash)
     })
     this.#note(changes)
+    this.#folders = undefined
     this.#dirty = true
   }
 

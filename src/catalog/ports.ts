@@ -12,6 +12,23 @@ export interface Offer {
   entry: Entry
 }
 
+export interface SearchRange {
+  /** Most offers to return. */
+  limit: number
+  /** Undefined: all providers. */
+  provider?: PeerKey | undefined
+  /** From the previous result. One of another run of the store starts again at the top. */
+  cursor?: string | undefined
+}
+
+export interface FoundOffers {
+  offers: Offer[]
+  /** Where to continue; undefined: there are no more matches. It may come without offers. */
+  cursor?: string | undefined
+  /** The store could not be read. */
+  isFailed?: true
+}
+
 /** A page without its entries. */
 export interface PageFacts {
   hash: string
@@ -40,13 +57,9 @@ export interface EntryStore {
   page(provider: PeerKey, hash: string): readonly Entry[] | undefined
   /** Hash of the page that an equal entry of `provider` was put with last, or undefined. */
   locate(provider: PeerKey, entries: readonly Entry[]): Array<string | undefined>
-  /**
-   * Offers that match, of `provider` or of all, at most `limit`, newest entries first.
-   *
-   * @param onCut - called when there may be more: beyond `limit`, or because there were too many to look at them all
-   */
-  search(query: ParsedQuery, limit: number, provider?: PeerKey, onCut?: () => void): Offer[]
-  /** Every offer of one cid. */
+  /** The matches among a bounded number of candidates, those stored last first; at the end, those stored since the search began. An entry keeps its position while it is stored. */
+  search(query: ParsedQuery, range: SearchRange): FoundOffers
+  /** Offers of one cid. If there are thousands, some may be left out, but no provider. */
   byCid(cid: string): Offer[]
   /** Number of entries kept of `provider`, or of all. */
   count(provider?: PeerKey): number
@@ -66,6 +79,8 @@ export interface HeadSeal {
 export interface CatalogLinks {
   /** Peers that heads go to. */
   neighbours(): PeerKey[]
+  /** Whether a neighbour serves the library protocol, and so understands `noPages` and sends `last`. */
+  hasLibrary(neighbour: PeerKey): boolean
   /** Sends one message that has no answer. Rejects when the peer did not take it. */
   push(peer: PeerKey, message: CatalogMessage, signal: AbortSignal): Promise<void>
   /** Sends a request and gives its answers as they come; each wait has a time limit. */
@@ -76,7 +91,7 @@ export interface CatalogLinks {
 
 /** The receiving side of the catalog exchange. */
 export interface CatalogServer {
-  onHeads(from: PeerKey, heads: readonly HeadNotice[]): Promise<void>
+  onHeads(from: PeerKey, heads: readonly HeadNotice[], isLast: boolean): Promise<void>
   /** Answers to a request, in order. Asking for the next one says that the peer took the one before. */
   answer(from: PeerKey, request: CatalogMessage, signal: AbortSignal): AsyncIterable<CatalogMessage>
 }

@@ -32,6 +32,8 @@ export interface CatalogHooks {
   announced: Array<() => Entry[]>
   /** Entries of others were learned. */
   onEntries: Array<(provider: PeerKey, entries: readonly Entry[]) => void>
+  onHints?: CatalogSyncInit['onHints']
+  listing?: CatalogSyncInit['listing']
   browseRestricted?: CatalogSyncInit['browseRestricted']
   isChanging?: CatalogSyncInit['isChanging']
 }
@@ -64,7 +66,7 @@ export async function openCatalog(
     }
   const onNetwork = isOnNetworkDisk(context.dataFolder)
   // A temporary node must not announce the entries of earlier runs.
-  const { temporary = false } = context.options
+  const { temporary = false, cachedEntries } = context.options
   const own = new SqliteEntryStore(inData(temporary ? 'temporary.db' : 'catalogue.db'), {
     durable: !temporary,
     onNetwork,
@@ -80,12 +82,19 @@ export async function openCatalog(
   })
   closing.defer(async () => await others.close())
   isOpen = true
-  const store = new AllEntries({ self, own, others, isBlocked })
+  const store: AllEntries = new AllEntries({
+    self,
+    own,
+    others,
+    isBlocked,
+    isWithdrawn: entry => catalog.isWithdrawn(entry)
+  })
 
   const seqFile = new SeqFile(inData('seq.json'), { onCorrupt: context.onCorrupt })
   const exchange = new CatalogExchange({
     host,
     neighbours: network.neighbours,
+    hasLibrary: peer => links.factsOf(peer)?.hasLibrary === true,
     protocols
   })
   const catalog = new CatalogSync({
@@ -99,6 +108,7 @@ export async function openCatalog(
     links: exchange,
     topic: new GossipAnnounceTopic(host.services.pubsub),
     clock,
+    limits: cachedEntries === undefined ? {} : { maxEntries: cachedEntries },
     lastSeq: temporary ? 0 : await seqFile.load(),
     onSeq: seq =>
       void seqFile.save(seq).catch(err => log.warn({ err }, 'the catalog sequence number was not saved')),
@@ -107,6 +117,8 @@ export async function openCatalog(
       const shown = entries.filter(({ cid }) => !access.isHidden({ provider, cid }))
       for (const listener of hooks.onEntries) listener(provider, shown)
     },
+    onHints: (provider, entries) => hooks.onHints?.(provider, entries),
+    listing: () => hooks.listing?.() ?? 'whole',
     browseRestricted: (peer, signal) => hooks.browseRestricted?.(peer, signal),
     isChanging: () => hooks.isChanging?.() === true,
     onError: err => log.debug({ err }, 'catalog')

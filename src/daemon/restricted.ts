@@ -55,7 +55,10 @@ export function serveRestricted(
     clock,
     onError
   })
-  streams.serve((...request) => answers.answer(...request))
+  streams.serve(
+    (...request) => answers.answer(...request),
+    peer => shares.listing(peer)
+  )
   const notices = new AudienceNotices({
     access,
     events,

@@ -3,6 +3,8 @@
  */
 
 import { JsonRowStore } from '../adapters/files/index.ts'
+import { receiptSeal } from '../adapters/libp2p/announce/statement-seal.ts'
+import { LibraryStreams } from '../adapters/libp2p/search/library-streams.ts'
 import { FileClient } from '../adapters/libp2p/transfer/file-client.ts'
 import { DhtRecords, locateInDht } from '../adapters/libp2p/word-index/dht-records.ts'
 import { IndexExchange } from '../adapters/libp2p/word-index/index-exchange.ts'
@@ -13,6 +15,7 @@ import { ListedRows } from '../node/search/listed-rows.ts'
 import { Searches } from '../node/search/searches.ts'
 import { ProviderRecords } from '../node/word-index/provider-records.ts'
 import { WordIndex } from '../node/word-index/word-index.ts'
+import type { Entry } from '../wire/entry.ts'
 import type { WireHit } from '../wire/search-message.ts'
 import type { CatalogParts } from './catalog.ts'
 import type { Feature } from './feature.ts'
@@ -37,6 +40,8 @@ export interface SearchHooks {
   shared: Array<() => string[]>
   /** The answer to a query for something that is sent with a code. */
   sent?: (text: string) => WireHit | undefined
+  /** A public folder that has this cid and no entry. */
+  subfolder?: (cid: string) => Entry | undefined
 }
 
 export function createSearch(
@@ -67,7 +72,7 @@ export function createSearch(
     links: indexExchange,
     store,
     neighbours: links,
-    catalog: () => catalog.status(),
+    catalog: () => ({ complete: catalog.status().complete, providers: catalog.providers().length }),
     isBlocked: peer => !network.access.mayConnect(peer),
     onFlood: peer => strike(peer, 'flooding'),
     smallNetwork: options.smallNetwork,
@@ -93,12 +98,26 @@ export function createSearch(
     locate: dial ? locate : undefined,
     clock
   })
+  const connect = async (peer: string, signal: AbortSignal): ReturnType<typeof dialer.connectBriefly> => {
+    await providers.reach(peer, signal)
+    return await dialer.connectBriefly(peer, signal)
+  }
+  const library = new LibraryStreams({
+    host,
+    protocols: network.protocols,
+    connect: dial ? connect : undefined
+  })
   const searches = new Searches({
     self,
     nickname,
     nicknameOf: peer => links.nickname(peer) ?? catalog.nickname(peer),
     store,
+    catalog,
     links,
+    library,
+    seal: receiptSeal(context.privateKey),
+    subfolder: cid => (network.access.isBlocked(cid) ? undefined : hooks.subfolder?.(cid)),
+    knownNodes: () => index.peersKnown,
     joiningMs: () => network.supervisor.joiningMs(),
     index: index.search,
     providers,
@@ -118,7 +137,7 @@ export function createSearch(
       routing: dht,
       shared: () => hooks.shared.flatMap(cids => cids()).filter(cid => !network.access.isBlocked(cid)),
       // Without dialling, too, what an earlier run has left is given up.
-      isNeeded: () => dial && index.isNeeded,
+      isNeeded: () => dial && index.needsProviderRecords,
       clock,
       onError: err => log.warn({ err }, 'provider record')
     })
@@ -136,11 +155,13 @@ export function createSearch(
     records,
     api: { searches, index, finder, rows },
     services: {
+      protocols: [library],
       work: [{ stop: () => rows.flush() }, indexExchange, index, records, searches, client, probeClient]
     },
     stats: () => ({
       'provider-records': records?.counts.toJSON() ?? {},
       'index-streams': indexExchange.counts.toJSON(),
+      'library-streams': library.counts.toJSON(),
       search: searches.stats(),
       index: index.stats()
     })

@@ -146,8 +146,10 @@ export const SETTINGS = {
   replicaTimes: { argument: '<times>', help: '', parse: parseTimes, format: timesText, default: undefined },
   // For test networks of a given shape. By default a node chooses 12 neighbours, and accepts more.
   maxNeighbours: COUNT,
-  // Below this number of known peers, a network with complete catalogs uses no word index; 200 by default.
+  // Below this number of known peers, a network uses no word index; 512 by default.
   smallNetwork: COUNT,
+  // For tests, in which small libraries stand in for those that do not fit the cache; 100,000 by default.
+  cachedEntries: COUNT,
   downloads: {
     ...PATH,
     argument: '<dir>',

@@ -143,7 +143,10 @@ export function createTransfer(
       isFollowed: path => hooks.isFollowed?.(path) === true,
       isGroupFolder: path => hooks.isGroupFolder?.(path) === true,
       isUpdating: path => downloads.isUpdating(path),
-      emit: event => events.emit(event),
+      emit: event => {
+        events.emit(event)
+        catalog.sync.onSharesChanged()
+      },
       onCacheError: err => log.warn({ err }, 'the cache of hashes'),
       onError: err => log.error({ err }, 'shares')
     },
@@ -228,7 +231,14 @@ export function createTransfer(
     downloads,
     uploads,
     knownSources: (root, asker) =>
-      knownSources(root, asker, { self, store: catalog.store, uploads, downloads, own: holdings, contacts }),
+      knownSources(root, asker, {
+        self,
+        store: search.api.searches.relayed,
+        uploads,
+        downloads,
+        own: holdings,
+        contacts
+      }),
     isBlocked
   })
   access.onChange(() => server.recheck())
@@ -244,7 +254,7 @@ export function createTransfer(
     {
       self,
       ownNickname: context.nickname,
-      store: catalog.store,
+      store: search.api.searches.found,
       host: view,
       contacts,
       links,
@@ -263,6 +273,8 @@ export function createTransfer(
   if (!temporary) {
     catalog.hooks.announced.push(() => shares.announced())
     catalog.hooks.isChanging = () => shares.isAddingFolder
+    catalog.hooks.listing = () => shares.listing()
+    search.hooks.subfolder = cid => shares.publicSubfolder(cid)
     search.hooks.shared.push(() => shares.openRoots())
   }
   const migration = { start: () => downloadStore.adoptReplicas(join(inData('replicas'), 'downloads')) }

@@ -1,45 +1,114 @@
 /**
  * Saved searches, and the downloads that they start.
  */
+import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import { JsonWantStore } from '../adapters/files/index.ts'
+import type { PeerKey } from '../base/ports.ts'
+import { matches, matchingOffers, type Offer, type ParsedQuery } from '../catalog/index.ts'
 import { PeerTasks } from '../node/restricted/peer-tasks.ts'
+import { WantCoverage } from '../node/search/want-coverage.ts'
+import { WantPages } from '../node/search/want-pages.ts'
+import { WantSearches } from '../node/search/want-searches.ts'
 import { Wants } from '../node/search/wants.ts'
 import { temporaryNode } from '../node/temporary-node.ts'
+import type { Entry } from '../wire/entry.ts'
 import type { CatalogParts } from './catalog.ts'
 import type { Feature } from './feature.ts'
+import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
 import type { Restricted } from './restricted.ts'
+import type { Search } from './search.ts'
 
 export function createWants(
   context: NodeContext,
+  { links, access }: Network,
   catalog: CatalogParts,
+  { api: { searches } }: Search,
   { streams, listings }: Restricted,
   fetch: (cid: string, account?: string) => Promise<void>
 ): Feature<'wants'> {
   const { self, inData, events, clock, random, log, onCorrupt } = context
-  const matching: PeerTasks = new PeerTasks(
-    async (peer, signal) => {
-      if (wants.list().length === 0) return
-      for await (const page of listings.pages(peer, signal)) wants.onEntries(peer, page)
-    },
-    err => log.debug({ err }, 'wants')
-  )
+  const onError = (err: unknown): void => log.debug({ err }, 'wants')
+  const matching: PeerTasks = new PeerTasks(async (peer, signal) => {
+    if (wants.saved().length === 0) return
+    for await (const page of listings.pages(peer, signal)) wants.onEntries(peer, page)
+  }, onError)
   const matchAll = (): void => {
     for (const peer of streams.providers()) matching.request(peer)
   }
-  const wants = new Wants({
+  const visible = (provider: PeerKey, entries: readonly Entry[]): Entry[] =>
+    entries.filter(({ cid }) => !access.isHidden({ provider, cid }))
+  const pages = new WantPages({
+    catalog: catalog.sync,
+    finds: searches.finds,
+    isNeighbour: peer => links.isNeighbour(peer),
+    onEntries: (provider, entries) => wants.onEntries(provider, visible(provider, entries)),
+    onError
+  })
+  const coverage: WantCoverage = new WantCoverage({
+    wants: () => wants.saved(),
+    census: () => catalog.sync.census(),
+    unmatched: () => new Map([...matching.pending()].map(peer => [peer, links.nickname(peer) ?? ''])),
+    pages,
+    searches: new WantSearches({
+      searches,
+      providers: () => catalog.sync.census().providers,
+      clock,
+      onHit: ({ id }, hit) => {
+        for (const { peerId, denied } of hit.providers) if (!denied) wants.onFound(id, peerId, hit)
+      },
+      onError
+    })
+  })
+  const searchKnown = async (query: ParsedQuery, limit: number): Promise<Offer[]> => {
+    const offers: Offer[] = []
+    for (const provider of catalog.sync.providers()) {
+      if (offers.length === limit || catalog.store.count(provider) === 0) continue
+      offers.push(...matchingOffers(catalog.store, query, { limit: limit - offers.length, provider }).offers)
+      await yieldToOthers()
+    }
+    // What a search has just shown, of providers for which the cache cannot answer.
+    const cached = new Set(
+      catalog.sync
+        .census()
+        .providers.flatMap(({ peer, cacheStamp, listing }) =>
+          cacheStamp === undefined || listing === 'scanning' ? [] : peer
+        )
+    )
+    const isKnown = (peer: PeerKey): boolean =>
+      links.isNeighbour(peer) || catalog.sync.filesOf(peer) !== undefined
+    const shown = searches.found
+      .values()
+      .filter(({ provider, entry }) => !cached.has(provider) && isKnown(provider) && matches(query, entry))
+    return [
+      ...offers,
+      ...shown
+        .filter(({ provider, entry }) => visible(provider, [entry]).length > 0)
+        .take(limit - offers.length)
+    ]
+  }
+  const wants: Wants = new Wants({
     store: new JsonWantStore(inData('wants.json'), { onCorrupt }),
-    search: (query, limit) => catalog.store.search(query, limit),
+    search: searchKnown,
+    gapsOf: want => coverage.gapsOf(want),
     self,
     clock,
     random,
     emit: event => events.emit(event),
     fetch: context.options.temporary ? () => Promise.reject(temporaryNode()) : fetch,
-    onAdded: matchAll,
+    onAdded: want => {
+      matchAll()
+      return coverage.onAdded(want)
+    },
     onRestricted: match => void listings.cids.add([match.peerId], [match]),
     onError: err => log.warn({ err }, 'wants')
   })
   catalog.hooks.onEntries.push((provider, entries) => wants.onEntries(provider, entries))
+  catalog.hooks.onHints = (provider, entries) =>
+    pages.onHints(
+      provider,
+      visible(provider, entries).filter(entry => wants.isNewMatch(provider, entry))
+    )
   streams.onNotice(peer => matching.request(peer))
-  return { api: { wants }, services: { work: [wants, matching, { start: matchAll }] } }
+  return { api: { wants }, services: { work: [wants, coverage, matching, { start: matchAll }] } }
 }

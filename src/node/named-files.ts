@@ -6,8 +6,9 @@ import { formatBytes } from '../base/format-bytes.ts'
 import { formatLink } from '../content/index.ts'
 import { parseTarget, parseText } from '../typed/parse-target.ts'
 import { peerName } from '../typed/peer-name.ts'
-import type { GuestApi, Hit } from './api/api.ts'
-import { badInput } from './api/errors.ts'
+import type { Entry } from '../wire/entry.ts'
+import type { Gap, GuestApi, Hit, SearchQuery } from './api/api.ts'
+import { badInput, INCOMPLETE_SEARCH } from './api/errors.ts'
 import { MAX_SEARCH_LIMIT } from './api/limits.ts'
 import type { NamedFile } from './api/search-shapes.ts'
 import { confirmedFirst } from './search/hit-order.ts'
@@ -17,6 +18,14 @@ const SEARCH_MS = 10_000
 /** The most selective words of a name are enough, and a query has room for only a few. */
 const MAX_WORDS = 6
 const MAX_LISTED = 10
+/** Pages of SEARCH_MS each, after which a name counts as too common to look up. */
+const MAX_PAGES = 3
+
+export interface NamedFiles {
+  files: NamedFile[]
+  /** Why there may be others. */
+  gaps: Gap[]
+}
 
 /**
  * The different files that have a name, or whose path ends in it; reachable ones first. Case matters only when a name
@@ -26,16 +35,23 @@ export async function filesNamed(
   node: Pick<GuestApi, 'search' | 'entriesOf'>,
   name: string,
   signal: AbortSignal,
-  accepts: (hit: Hit) => boolean = () => true
-): Promise<NamedFile[]> {
-  if (!['words', 'row', 'rows'].includes(parseTarget(name).kind)) return []
-  const text = queryFor(name)
-  if (text === '') return []
-  const hits = new Map<string, Hit>()
-  const request = { text, limit: MAX_SEARCH_LIMIT, timeoutMs: SEARCH_MS }
-  for await (const event of node.search(request, { signal, terminal: UNLISTED }))
-    if (event.type !== 'done' && accepts(event)) hits.set(event.cid, event)
+  isWanted: (hit: Hit) => boolean = () => true
+): Promise<NamedFiles> {
+  const text = ['words', 'row', 'rows'].includes(parseTarget(name).kind) ? queryFor(name) : ''
+  if (text === '') return { files: [], gaps: [] }
   const ending = `/${name.replaceAll('\\', '/').replace(/^\.\/|\/$/g, '')}`
+  const foldedEnding = folded(ending)
+  const accepts = ({ path }: Entry): boolean => folded(`/${path}`).endsWith(foldedEnding)
+  const hits = new Map<string, Hit>()
+  let gaps: Gap[] = []
+  let request: SearchQuery | undefined = { text, limit: MAX_SEARCH_LIMIT, timeoutMs: SEARCH_MS }
+  for (let page = 0; request !== undefined && page < MAX_PAGES; page++)
+    for await (const event of node.search(request, { signal, terminal: UNLISTED, accepts })) {
+      if (event.type === 'done') {
+        gaps = event.gaps
+        request = event.next !== undefined && hasMore(gaps) ? { after: event.next } : undefined
+      } else if (isWanted(event)) hits.set(event.cid, event)
+    }
   const matching = (fold: (text: string) => string): Hit[] =>
     confirmedFirst(hits.values())
       .filter(({ providers }) => providers.some(({ denied }) => !denied))
@@ -46,12 +62,21 @@ export async function filesNamed(
         return entry === undefined ? [] : { ...hit, name: entry.name, path: entry.path }
       })
   const exact = matching(text => text.normalize())
-  return (exact.length > 0 ? exact : matching(text => text.normalize().toLowerCase())).map(
+  const files = (exact.length > 0 ? exact : matching(folded)).map(
     ({ cid, name, path, size, providers, restricted }) => {
       const link = formatLink({ cid, name, ...(restricted && { restricted }), addresses: [] })
       return { cid, name, path, size, providers, link }
     }
   )
+  return { files, gaps }
+}
+
+function folded(text: string): string {
+  return text.normalize().toLowerCase()
+}
+
+function hasMore(gaps: readonly Gap[]): boolean {
+  return gaps.some(({ reason }) => reason === 'more')
 }
 
 /** Without its extension or slashes, a name may look like a secret, which a search refuses. */
@@ -65,16 +90,28 @@ function queryFor(name: string): string {
   return words.join(' ')
 }
 
-/** @throws NodeError `bad-input` when there is none, or several */
-export function onlyFile(name: string, files: readonly NamedFile[], what: 'file' | 'folder'): NamedFile {
-  const [first] = files
-  if (first === undefined)
-    throw badInput('target', `no ${what} named ${name} was found; try: p2pnode search WORDS`, 'unknown-name')
+/** @throws NodeError `bad-input` when there is none, or there may be several */
+export function onlyFile(name: string, { files, gaps }: NamedFiles, what: 'file' | 'folder'): NamedFile {
+  const [first, second] = files
+  if (hasMore(gaps) && second === undefined)
+    throw badInput(
+      'target',
+      `the search for ${name} did not finish; give a longer path, or pick a row from: p2pnode search WORDS`,
+      'ambiguous-name'
+    )
+  if (first === undefined) {
+    const where = gaps.length === 0 ? '' : INCOMPLETE_SEARCH
+    throw badInput(
+      'target',
+      `no ${what} named ${name} was found${where}; try: p2pnode search WORDS`,
+      'unknown-name'
+    )
+  }
   if (files.length === 1) return first
   const choices = files.slice(0, MAX_LISTED).map(({ cid, path, size, providers }) => {
     const owners = providers.slice(0, 3).map(peerName)
     return `\n  ${cid}  ${formatBytes(size)}  ${path}  ${owners.join(', ')}`
   })
-  const message = `${files.length} different ${what}s are named ${name}; choose one ${what === 'file' ? 'by its cid' : 'as PEER/PATH'}:`
+  const message = `${hasMore(gaps) ? 'at least ' : ''}${files.length} different ${what}s are named ${name}; choose one ${what === 'file' ? 'by its cid' : 'as PEER/PATH'}:`
   throw badInput('target', message + choices.join(''), 'ambiguous-name')
 }

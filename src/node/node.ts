@@ -34,7 +34,8 @@ import type {
   ReceiveRequest,
   ReplicasApi,
   SearchEvent,
-  SearchRequest,
+  SearchOptions,
+  SearchQuery,
   SelectedFile,
   Selection,
   SendEvent,
@@ -46,9 +47,11 @@ import type {
   Stats,
   Status,
   Upload,
-  Want
+  Want,
+  WantOptions
 } from './api/api.ts'
 import { NodeError } from './api/errors.ts'
+import { MAX_LISTED_ROWS } from './api/limits.ts'
 import type { ReadRequest } from './api/requests.ts'
 import { checkMultiaddr, EXAMPLE_ADDRESS } from './api/typed-values.ts'
 import { openContent } from './download/content-reader.ts'
@@ -236,20 +239,28 @@ export class P2pNode implements NodeApi {
   }
 
   async *search(
-    request: SearchRequest,
-    options: AskOptions,
+    request: SearchQuery,
+    options: SearchOptions,
     listed: ListedRows = this.#parts.rows
   ): AsyncGenerator<SearchEvent> {
-    const rows = listed.begin(options.terminal)
+    const { searches } = this.#parts
+    const after = request.after === 'last' ? listed.nextOf(options.terminal) : request.after
+    const from = request.from === undefined ? undefined : this.#targets.peer(request.from)
+    const events = searches.search({ ...request, after, from }, options)
+    const rows = listed.begin(options.terminal, after)
+    rows.noteSearch()
     const hits = new Map<number, Hit>()
     this.#parts.onUserWaits?.()
     try {
-      for await (const event of this.#parts.searches.search(request, options)) {
+      for await (const event of events) {
         this.#parts.onUserWaits?.()
-        if (event.type === 'done')
-          for (const folder of hitFolderRows(hits.values())) rows.set(folder.row, folder)
-        else {
-          hits.set(event.row, event)
+        if (event.type === 'done') {
+          const folders = hitFolderRows(hits.values())
+          for (const folder of folders) rows.set(folder.row, folder)
+          if (event.next !== undefined) searches.skipRows(event.next, folders.length)
+          rows.noteSearch(event)
+        } else {
+          if (event.row <= MAX_LISTED_ROWS) hits.set(event.row, event)
           const shown = event.providers.find(({ confirmed }) => confirmed) ?? event.providers[0]
           rows.set(event.row, { ...event, from: shown?.peerId })
           const peers = event.providers.map(({ peerId }) => peerId)
@@ -289,8 +300,9 @@ export class P2pNode implements NodeApi {
     const { kind, text } = checkedTarget(request.target)
     if (kind === 'encrypted') return yield* this.#encrypted.get({ ...request, target: text }, options.signal)
     if (kind === 'code') return yield* receiving.get({ ...request, target: text }, options)
-    const target = await this.#targets.resolve(request.target, options)
-    yield* downloads.get({ ...request, target }, options)
+    const { gaps, ...target } = await this.#targets.resolve(request.target, { ...options, findsName: true })
+    for await (const event of downloads.get({ ...request, target }, options))
+      yield gaps ? { ...event, gaps } : event
   }
 
   async openContent(request: ReadRequest, { signal, terminal, publicOnly }: AskOptions): Promise<Content> {
@@ -337,7 +349,7 @@ export class P2pNode implements NodeApi {
     return this.#parts.wants.list()
   }
 
-  addWant(text: string, options: { get?: boolean | undefined } = {}): Promise<Want> {
+  addWant(text: string, options: WantOptions = {}): Promise<Want> {
     return this.#parts.wants.add(withoutLink(text), options)
   }
 

@@ -3,14 +3,14 @@
  */
 import { codeParts, codesIn, nearestWord } from '../typed/code-text.ts'
 import { withoutInvitations } from '../typed/invitation-text.ts'
-import { parseText, type Target } from '../typed/parse-target.ts'
+import { isDoubtful, parseText, type Target } from '../typed/parse-target.ts'
 import { badInput } from './api/errors.ts'
 
 /** These also match inside URLs, and never match a quote or backslash, so JSON stays valid. */
 const KEY = /(key(?:=|%3D))[\w-]{20,}/gi
 const WORD = '(?:[-_.,+ \\u2010-\\u2015]|%20)+(?:yo-yo|[a-z]+)'
 const CODE_SHAPE = new RegExp(`(?<!\\\\u?\\d{0,3})(\\d{4}(?:${WORD}){3})(${WORD})?`, 'gi')
-const HIDDEN = '[hidden]'
+export const HIDDEN = '[hidden]'
 
 export function withoutSecrets(text: string): string {
   return withoutInvitations(text)
@@ -35,6 +35,13 @@ const REFUSALS: Partial<Record<Target['kind'], string>> = {
 /** @throws NodeError `bad-input`, which does not repeat the text */
 export function refuseInvitation(field: string, text: string): void {
   if (parseText(text).kind === 'invitation') refuseSecrets(field, text)
+}
+
+/** @returns whether the query resembles part of a secret, and so should stay on this node. @throws as `refuseSecrets` for a whole one */
+export function checkQueryText(field: string, text: string): boolean {
+  if (isDoubtful(text)) return true
+  refuseSecrets(field, text)
+  return false
 }
 
 /** Checks a text that other nodes would receive. @throws NodeError `bad-input`, which does not repeat the text */

@@ -20,7 +20,7 @@ import { parseTarget, type Target as Typed } from '../typed/parse-target.ts'
 import { distinctNames, peerName, peersNamed } from '../typed/peer-name.ts'
 import type { Entry } from '../wire/entry.ts'
 import type { FolderId, NamedFolder } from '../wire/follow-message.ts'
-import type { AskOptions, Download, GuestApi, Hit, LinkView } from './api/api.ts'
+import type { AskOptions, Download, Gap, Hit, LinkView } from './api/api.ts'
 import { badInput, hasFault, listed, NodeError } from './api/errors.ts'
 import type { Target } from './download/download-record.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
@@ -29,11 +29,14 @@ import { filesNamed, onlyFile } from './named-files.ts'
 import type { HostView } from './node-ports.ts'
 import type { Contacts } from './peers/ports.ts'
 import type { ListedRows } from './search/listed-rows.ts'
+import type { Searches } from './search/searches.ts'
 import { refuseSecrets } from './secrets.ts'
 import { FOLDER_MIME } from './share/entries/share-entries.ts'
 import type { Located } from './share/share-lookup.ts'
 import { isInside } from './share/share-refusals.ts'
 import type { Shares } from './share/shares.ts'
+
+const NAME_SEARCH_MS = 3_000
 
 interface Nicknames {
   nickname(peer: PeerKey): string | undefined
@@ -46,14 +49,14 @@ export interface TargetPorts {
   host: Pick<HostView, 'addresses' | 'contacts'>
   contacts: Pick<Contacts, 'remember'>
   links: Nicknames
-  catalog: Nicknames & { providers?(): PeerKey[] }
+  catalog: Nicknames & { providers?(): PeerKey[]; status?(): { complete: boolean } }
   /** The other devices of the group. */
   members?: Nicknames & { list(): Array<{ peer: PeerKey; isOnline: boolean }> }
   isRemovedFromGroup?(): boolean
   shares: Pick<Shares, 'list' | 'locate' | 'locateFolder' | 'onLinked' | 'has'>
   finder: Pick<ProviderFinder, 'name' | 'known' | 'restricted'>
   downloads: { list(): Download[] }
-  searches: Pick<GuestApi, 'search'>
+  searches: Pick<Searches, 'search'>
   /** Files and folders that this node shares. */
   own: BlockSource
   /** PeerId at the end of a multiaddr, if there is one. Throws NodeError when the text is no multiaddr. */
@@ -67,8 +70,15 @@ export interface ResolveOptions extends Partial<AskOptions> {
   isFolderOfPeer?: boolean
   /** A name is not searched for. */
   isKnownOnly?: boolean
+  /** The name of a bare cid is searched for, if no cached provider has it. That reveals the cid, as its download does. */
+  findsName?: boolean
   /** Finds `Target.folder` where the text does not give it. */
   identify?: (author: PeerKey, folder: NamedFolder) => Promise<FolderId | undefined>
+}
+
+export interface Resolved extends Target {
+  /** It was found by its name, in an incomplete search. */
+  gaps?: Gap[] | undefined
 }
 
 /** @throws NodeError `bad-input` for what is no target anywhere: an invitation, part of a link, several links */
@@ -136,8 +146,10 @@ export class Targets {
   }
 
   /** A row, a cid, a link, `PEER/PATH` or a name, with all that is known of it. @throws NodeError */
-  async resolve(text: string, options: ResolveOptions = {}): Promise<Target> {
+  async resolve(text: string, options: ResolveOptions = {}): Promise<Resolved> {
     const { listed, ...target } = await this.#resolve(text, options)
+    if (options.findsName && target.name === undefined && !target.restricted)
+      target.name = await this.#searchName(target.cid, options)
     const { cid, name = cid, from, folder } = target
     if (
       folder !== undefined ||
@@ -149,12 +161,14 @@ export class Targets {
     return { ...target, folder: await options.identify(from, { cid, name, listed }) }
   }
 
-  async #resolve(text: string, options: ResolveOptions): Promise<Target & Pick<NamedFolder, 'listed'>> {
+  async #resolve(text: string, options: ResolveOptions): Promise<Resolved & Pick<NamedFolder, 'listed'>> {
     const typed = checkedTarget(text)
     switch (typed.kind) {
       case 'row': {
         const { cid, name, restricted, from } = await this.#row(typed.text, options)
-        return cid.includes('/') ? await this.#resolve(cid, options) : { cid, name, restricted, from }
+        if (cid.includes('/')) return await this.#resolve(cid, options)
+        if (from !== undefined) this.#ports.finder.name(cid, [from])
+        return { cid, name, restricted, from }
       }
       case 'peer':
         return await this.#atPeer(typed.peer, typed.path, options)
@@ -170,6 +184,28 @@ export class Targets {
       default:
         return await this.#linked(typed.text)
     }
+  }
+
+  async #searchName(
+    cid: string,
+    { signal = new AbortController().signal }: ResolveOptions
+  ): Promise<string | undefined> {
+    const { catalog, finder, searches, downloads } = this.#ports
+    if (catalog.status?.().complete !== false || downloads.list().some(download => download.cid === cid))
+      return undefined
+    if ((await finder.known(cid)).length > 0) return undefined
+    for await (const event of searches.search(
+      { text: `cid:${cid}`, limit: 1, timeoutMs: NAME_SEARCH_MS },
+      { signal, publicOnly: true }
+    )) {
+      if (event.type !== 'hit') continue
+      finder.name(
+        cid,
+        event.providers.map(({ peerId }) => peerId)
+      )
+      return event.name
+    }
+    return undefined
   }
 
   /** A peer, and the path in its list that a target names; the path is empty for the peer itself. */
@@ -232,7 +268,7 @@ export class Targets {
   }
 
   /** `NICKNAME/PATH` if that peer has it, and otherwise the name, or the end of the path, of anyone's file. */
-  async #byName({ text, peer, path }: Typed & { kind: 'words' }, options: ResolveOptions): Promise<Target> {
+  async #byName({ text, peer, path }: Typed & { kind: 'words' }, options: ResolveOptions): Promise<Resolved> {
     const isPeer = this.#peersNamed(peer).length > 0
     const isSelf = !isPeer && this.#isSelf(peer)
     if (path === '' || !(isPeer || isSelf)) return await this.#searched(text, options)
@@ -241,30 +277,29 @@ export class Targets {
     } catch (error) {
       const isMissing = hasFault(error, 'not-found')
       if (!(isMissing || hasFault(error, 'unreachable')) || options.isFolderOfPeer) throw error
-      return await this.#searched(text, options).catch(second => {
+      // The path may be that of a restricted share.
+      return await this.#searched(text, options, true).catch(second => {
         if (reasonOf(second) !== 'unknown-name') throw second
         throw isMissing ? badInput('target', error.message, error) : error
       })
     }
   }
 
-  async #searched(text: string, options: ResolveOptions): Promise<Target> {
+  async #searched(text: string, options: ResolveOptions, isLocal = false): Promise<Resolved> {
     if (options.isKnownOnly) return await this.#linked(text)
     const { self, searches, finder } = this.#ports
     const { signal = new AbortController().signal, publicOnly, isFolderOfPeer = false } = options
     const node: Parameters<typeof filesNamed>[0] = {
-      search: (request, given) => searches.search(request, { ...given, publicOnly }),
+      search: (request, given) => searches.search(request, { ...given, publicOnly, isLocal }),
       entriesOf: cid => this.entriesOf(cid)
     }
     const others = ({ providers }: Pick<Hit, 'providers'>): Hit['providers'] =>
       providers.filter(({ peerId, denied }) => peerId !== self && !denied)
     const accepts = (hit: Hit): boolean =>
       !isFolderOfPeer || (hit.mime === FOLDER_MIME && others(hit).length > 0)
-    const file = onlyFile(
-      text,
-      await filesNamed(node, text, signal, accepts),
-      isFolderOfPeer ? 'folder' : 'file'
-    )
+    const named = await filesNamed(node, text, signal, accepts)
+    const file = onlyFile(text, named, isFolderOfPeer ? 'folder' : 'file')
+    const gaps = named.gaps.filter(({ count, reason }) => count > 0 || reason !== 'withheld')
     const sources = others(file)
     if (isFolderOfPeer && sources.length > 1) {
       const choices = sources.map(source => `${peerName(source)}/${source.path ?? file.path}`)
@@ -276,7 +311,11 @@ export class Targets {
       sources.map(({ peerId }) => peerId)
     )
     const from = isFolderOfPeer ? sources[0]?.peerId : undefined
-    return { ...(await this.#linked(file.link)), ...(from !== undefined && { from }) }
+    return {
+      ...(await this.#linked(file.link)),
+      ...(from !== undefined && { from }),
+      ...(gaps.length > 0 && { gaps })
+    }
   }
 
   async #targetOf({ cid, name, restricted }: Link): Promise<Target> {
@@ -295,11 +334,7 @@ export class Targets {
   async #locateRestricted(cid: string): Promise<void> {
     const { finder, own, self } = this.#ports
     if ((await finder.known(cid)).length > 0 || (await own.find(cid, self)) !== undefined) return
-    const offers = (await finder.restricted?.locate(cid)) ?? []
-    finder.name(
-      cid,
-      offers.map(({ provider }) => provider)
-    )
+    finder.name(cid, (await finder.restricted?.locate(cid)) ?? [])
   }
 
   /** What the catalog knows of a target. */

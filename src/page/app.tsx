@@ -23,6 +23,7 @@ import { lazy } from './ui/lazy.tsx'
 import { Island } from './ui/parts.tsx'
 import { PLACES, pathTo, place } from './ui/places.ts'
 import { Message, say } from './ui/toast.tsx'
+import { inAddress } from './ui/typed.ts'
 import { words } from './words/words.ts'
 
 const VIEWS = {
@@ -101,7 +102,7 @@ function Header() {
         {PLACES.map(name => (
           <a
             key={name}
-            href={pathTo(name, name === 'find' ? { q: searched.value } : {})}
+            href={pathTo(name, name === 'find' ? { q: inAddress(searched.value) } : {})}
             aria-current={place.value === name ? 'page' : undefined}
           >
             {name === 'find' && isHome ? w.home.title : w[name]}

@@ -15,12 +15,15 @@ export const SEEN_QUERY_MS = 2 * 60_000
 export const MAX_CARRIED_COPIES = 2
 
 /**
- * What a node waits for reports, per hop below it. A child with one hop less waits that much less, so its report
+ * What a node waits for reports, per hop below it, if the query states no time. A child with one hop less waits that much less, so its report
  * still has time for the way back. 300 ms is a guess: four times the median round trip between home connections.
  */
 export const REPORT_HOP_MS = 300
 /** Added to every wait: queues, ticks, busy machines. A guess. */
 export const REPORT_SLACK_MS = 200
+/** What each hop subtracts from the time that a query states: the way there and back, with a margin. */
+export const HOP_RTTS = 1.5
+export const HOP_SLACK_MS = 50
 
 /** Cost, 1 + budget per query, that a neighbour may cause here. A burst is one query with the largest budget. */
 export const QUERY_RATE: Readonly<BucketRate> = { perSecond: 512, burst: 4_096 }
@@ -55,7 +58,7 @@ export const MAX_ALL_HELD_BYTES = 16 * 1024 * 1024
 /** Pairs of cid and provider that a query remembers, to pass each on once. */
 export const MAX_MERGE_KEYS = 8 * MAX_QUERY_HITS
 
-/** Distinct results after which a search asks nobody else. SEARCH of Gnutella's dynamic querying used 50 to 150 raw ones. */
+/** Distinct results after which a search of a large network asks nobody else. SEARCH of Gnutella's dynamic querying used 50 to 150 raw ones. */
 export const ENOUGH_RESULTS = 30
 /**
  * Results from one peer that count towards enough, unless they are our own. With 10 % spammers and no such
@@ -76,6 +79,30 @@ export const PROBE_SLACK_MS = 100
 export const MIN_PROBE_MS = 200
 export const MAX_PROBE_MS = 1_000
 
+/** Hits with which a provider answers a flood. The rest is asked of that provider alone. */
+export const FLOOD_ANSWER_HITS = 50
+/** The fewest matches that are requested from a provider, so that there is something to rank. */
+export const MIN_FIND_LIMIT = 200
+/** Per page of results: providers that are dialled, dials at a time, and floods for a single provider. */
+export const MAX_PAGE_DIALS = 32
+export const MAX_OPEN_DIALS = 8
+export const MAX_PAGE_FLOODS = 8
+export const MAX_OPEN_FLOODS = 2
+/** Requests at a time to providers that are connected. */
+export const MAX_OPEN_FINDS = 32
+/** Pause before a busy provider is asked again, unless it names a time, ms. */
+export const BUSY_RETRY_MS = 1_000
+/** Providers that have answered for a cid, after which no more are sought. */
+export const ENOUGH_SOURCES = 20
+/** The budget of a flood for each known node. With 300 nodes, 4,096 copies reach 99.8 %, and 512 reach 79 % (simulated). */
+export const BUDGET_PER_NODE = 32
+/** How long a search that has covered every provider still waits for its flood's report, ms. */
+export const REPORT_GRACE_MS = 250
+/** How long a search waits for the first exchange of heads, ms. */
+export const JOIN_WAIT_MS = 2_000
+/** Providers that one gap names. */
+export const MAX_GAP_PEERS = 10
+
 /** Rows whose providers are asked whether they have it, and providers of one row: what a person looks at first. */
 export const CONFIRMED_ROWS = 10
 export const CONFIRMED_PROVIDERS = 3
@@ -87,12 +114,10 @@ export const CONFIRM_MS = 1_500
  * it would show the first row 0.05 s sooner and cost half a message more (simulated: 100,000 nodes).
  */
 export const DECOY_DELAY_MS = 400
-/** What a server of the index has for answering a decoy, and a neighbour at most for staying silent, ms. */
+/** What a provider or a server of the index has for answering a decoy, and a neighbour at most for staying silent, ms. */
 export const DECOY_MS = 1_000
-/** Decoys of one search: liars take two. More are not needed for the rows that a person looks at first. */
+/** Decoys of one search. More are not needed for the rows that a person looks at first. */
 export const MAX_DECOYS = 24
-/** Entries of one search that are remembered, so that its decoys do not fit them. */
-export const MAX_SEEN_ENTRIES = 1_000
 /**
  * How long a peer counts as tested, or as a liar, ms. Guesses: soon enough to notice who begins to lie, and so that whoever
  * was accused wrongly is heard again the same evening.

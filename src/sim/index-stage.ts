@@ -5,7 +5,6 @@ import type { ParsedQuery } from '../catalog/index.ts'
 import type { LookupHandlers } from '../search/index.ts'
 import {
   askTimeoutMs,
-  isIndexed,
   lookupKeys,
   lookupWords,
   MAX_COUNTED_FREQUENCY,
@@ -16,7 +15,6 @@ import type { Matches } from './matches.ts'
 import { wordNumber } from './names.ts'
 import type { Requests } from './requests.ts'
 import { askServer, type ServerAnswer } from './server-answer.ts'
-import type { World } from './world.ts'
 
 export interface IndexStageOptions {
   requests: Requests
@@ -57,12 +55,6 @@ export class IndexStage {
       groupOf: undefined,
       hasEnough: handlers.hasEnough
     })
-  }
-
-  /** Whether this network needs an index at all. */
-  static isUsed(world: World, asker: number): boolean {
-    const known = world.known.countOf(asker)
-    return isIndexed({ complete: known === world.options.nodes - 1, peersKnown: known })
   }
 
   /** Call it at first, and now and then. */

@@ -2,10 +2,9 @@
  * Whose entries a node knows when nothing changes any more: the rules of the catalog, applied to the whole network at
  * once instead of head by head. A test lets real catalogs exchange heads and pages until they rest, and compares.
  *
- * Near providers come first. Those within two hops are kept while there is any room, farther ones while the cache is less
- * than half full.
+ * Near providers come first, each whole or not at all. Of the others, a node knows the heads of the largest.
  */
-import { CACHE_LIMITS, type CacheLimits, NEAR_HOPS } from '../catalog/index.ts'
+import { CACHE_LIMITS, type CacheLimits } from '../catalog/index.ts'
 import { MAX_HEAD_HOPS } from '../wire/limits.ts'
 import { mixed } from './chance.ts'
 import type { Graph } from './topology.ts'
@@ -15,37 +14,49 @@ export interface KnownProvidersOptions {
   seed: number
   /** Entries that a node shares. */
   entriesOf: (node: number) => number
-  /** Memory that the catalog reckons for one entry. */
+  /** Bytes that the catalog counts for one entry. */
   bytesPerEntry: number
   limits?: CacheLimits
 }
 
+export interface KnownHead {
+  provider: number
+  isCached: boolean
+  hops: number
+  /** The neighbour through which it is reached. */
+  via: number
+}
+
 export class KnownProviders {
+  readonly limits: CacheLimits
   readonly #options: KnownProvidersOptions
   /** Entries that fit. */
   readonly #capacity: number
   /** Node by node, a bit for each provider; those that a search asked for. */
-  readonly #known = new Map<number, { bits: Uint32Array; count: number }>()
+  readonly #known = new Map<number, Uint32Array>()
+  /** All providers, largest first. */
+  #bySize: number[] | undefined
   /** Whom the walk under way has met: its number. */
   readonly #met: Uint32Array
   #walk = 0
 
   constructor(options: KnownProvidersOptions) {
     this.#options = options
-    const { maxEntries, maxBytes } = options.limits ?? CACHE_LIMITS
+    this.limits = options.limits ?? CACHE_LIMITS
+    const { maxEntries, maxBytes } = this.limits
     this.#capacity = Math.min(maxEntries, maxBytes / options.bytesPerEntry)
     this.#met = new Uint32Array(options.graph.nodes)
   }
 
   /** Whether the entries of `provider` are in the catalog of `node`, or are its own. */
   isKnown(node: number, provider: number): boolean {
-    const { bits } = this.#cacheOf(node)
+    const bits = this.#cacheOf(node)
     return ((bits[provider >>> 5]! >>> (provider & 31)) & 1) === 1
   }
 
-  /** How many other providers `node` knows. */
-  countOf(node: number): number {
-    return this.#cacheOf(node).count
+  /** Own and cached ones. */
+  entriesAt(node: number): number {
+    return [node, ...this.knownTo(node)].reduce((sum, provider) => sum + this.#options.entriesOf(provider), 0)
   }
 
   /** Forgets what was worked out: a node takes a bit for every other one. */
@@ -55,72 +66,85 @@ export class KnownProviders {
 
   /** Providers whose entries `node` keeps, nearest first. */
   knownTo(node: number): number[] {
-    const { entriesOf } = this.#options
-    const kept: number[] = []
-    let entries = 0
-    let hops = 0
-    for (const ring of this.#rings(node)) {
-      hops++
-      const news = ring.reduce((sum, provider) => sum + entriesOf(provider), 0)
-      const limit = hops > NEAR_HOPS ? this.#capacity / 2 : this.#capacity
-      if (entries + news <= limit) {
-        for (const provider of ring) kept.push(provider)
-        entries += news
-      } else {
-        kept.push(...this.#partOf(ring, node, entries, limit))
-        return kept
-      }
-    }
-    return kept
+    const smallest = this.#providers().at(-1)
+    const entries = smallest === undefined ? Infinity : this.#options.entriesOf(smallest)
+    if (entries > this.limits.maxProviderEntries) return []
+    return this.#nearby(node, entries).flatMap(({ provider, isCached }) => (isCached ? provider : []))
   }
 
-  /** Of equally far providers as many as there is room for; their heads come in any order, another one at each node. */
-  #partOf(ring: number[], node: number, before: number, limit: number): number[] {
-    const { entriesOf, seed } = this.#options
-    let entries = before
-    for (let i = 0; i < ring.length; i++) {
-      const j = i + (mixed(seed, node, i) % (ring.length - i))
-      const provider = ring[j] as number
-      const news = entriesOf(provider)
-      // Pulling ends when the limit is reached, not before, but never beyond what fits at all.
-      if (entries >= limit || entries + news > this.#capacity) return ring.slice(0, i)
-      ring[j] = ring[i] as number
-      ring[i] = provider
-      entries += news
-    }
-    return ring
-  }
-
-  #cacheOf(node: number): { bits: Uint32Array; count: number } {
-    let cache = this.#known.get(node)
-    if (cache === undefined) {
-      const providers = this.knownTo(node)
-      const bits = new Uint32Array((this.#options.graph.nodes + 31) >>> 5)
-      for (const provider of providers) bits[provider >>> 5]! |= 1 << (provider & 31)
-      bits[node >>> 5]! |= 1 << (node & 31)
-      cache = { bits, count: providers.length }
-      this.#known.set(node, cache)
-    }
-    return cache
-  }
-
-  /** Nodes at 1 hop, at 2, and so on as far as heads travel. */
-  *#rings(node: number): Generator<number[]> {
+  /** The providers that `node` knows of: its neighbours, those that it caches, and the largest of the others. */
+  headsAt(node: number): KnownHead[] {
     const { graph } = this.#options
+    // In a large network the walk ends with the cache, and the other providers count as far away.
+    const minRoom = this.#providers().length > this.limits.maxUncachedHeads ? 1 : 0
+    const nearby = new Map(this.#nearby(node, minRoom).map(head => [head.provider, head]))
+    const near = [...nearby.values()].filter(({ isCached, hops }) => isCached || hops === 1)
+    const taken = new Set([node, ...near.map(({ provider }) => provider)])
+    const neighbours = graph.neighboursOf(node)
+    const largest = this.#providers()
+      .values()
+      .filter(provider => !taken.has(provider))
+      .take(this.limits.maxUncachedHeads)
+    const farOf = (provider: number): KnownHead => ({
+      provider,
+      isCached: false,
+      hops: MAX_HEAD_HOPS,
+      via: neighbours[provider % neighbours.length] as number
+    })
+    return neighbours.length === 0
+      ? []
+      : [...near, ...largest.map(provider => nearby.get(provider) ?? farOf(provider))]
+  }
+
+  #providers(): number[] {
+    const { graph, entriesOf } = this.#options
+    this.#bySize ??= Array.from({ length: graph.nodes }, (_, each) => each)
+      .filter(each => entriesOf(each) > 0)
+      .sort((a, b) => entriesOf(b) - entriesOf(a))
+    return this.#bySize
+  }
+
+  #cacheOf(node: number): Uint32Array {
+    let bits = this.#known.get(node)
+    if (bits === undefined) {
+      bits = new Uint32Array((this.#options.graph.nodes + 31) >>> 5)
+      for (const provider of [node, ...this.knownTo(node)]) bits[provider >>> 5]! |= 1 << (provider & 31)
+      this.#known.set(node, bits)
+    }
+    return bits
+  }
+
+  /**
+   * Providers by distance, as far as pages travel, or until less than `minRoom` entries fit. The heads of equally far ones
+   * come in another order at each node.
+   */
+  #nearby(node: number, minRoom = 0): KnownHead[] {
+    const { graph, seed, entriesOf } = this.#options
     const walk = ++this.#walk
-    this.#met[node] = walk
-    let ring = [node]
+    const heads: KnownHead[] = []
+    let room = this.#capacity
+    let ring = Array.from(graph.neighboursOf(node), via => ({ provider: via, via }))
+    for (const provider of [node, ...graph.neighboursOf(node)]) this.#met[provider] = walk
     for (let hops = 1; hops <= MAX_HEAD_HOPS && ring.length > 0; hops++) {
-      const next: number[] = []
-      for (const from of ring) {
-        for (const to of graph.neighboursOf(from)) {
-          if (this.#met[to] === walk) continue
-          this.#met[to] = walk
-          next.push(to)
-        }
+      for (let i = 0; i < ring.length; i++) {
+        const j = i + (mixed(seed, node, i) % (ring.length - i))
+        const drawn = ring[j]!
+        ring[j] = ring[i]!
+        ring[i] = drawn
+        const entries = entriesOf(drawn.provider)
+        const isCached = entries <= Math.min(room, this.limits.maxProviderEntries)
+        if (entries > 0) heads.push({ ...drawn, isCached, hops })
+        if (isCached) room -= entries
+        if (room < minRoom && hops > 1) return heads
       }
-      yield next
+      const next: typeof ring = []
+      for (const { provider: from, via } of ring)
+        for (const provider of graph.neighboursOf(from)) {
+          if (this.#met[provider] !== walk) next.push({ provider, via })
+          this.#met[provider] = walk
+        }
       ring = next
     }
+    return heads
   }
 }

@@ -4,16 +4,18 @@
  * Copies of a file fall as r^-2.3, so about 70 % of the files exist once, and at most 5 % of the nodes have one. A quarter
  * of the nodes shares nothing, the others' collections are log-normal. A name has five words, and how often a word occurs
  * follows Zipf and Mandelbrot.
+ *
+ * Of heavy-tailed libraries only a uniform sample is stored, from which the targets of queries are drawn. The other files that
+ * match a query are generated when it is asked, as single copies.
  */
 import { firstIndex } from '../base/first-index.ts'
 import type { Random } from '../base/ports.ts'
-import { normalOf } from './chance.ts'
+import { seededRandom } from '../base/random.ts'
+import { mixed, normalOf } from './chance.ts'
 import { Lists } from './lists.ts'
+import type { WorldOptions } from './options.ts'
 
-export interface LibraryOptions {
-  nodes: number
-  /** Copies that a node shares, on average. */
-  filesPerNode: number
+export interface LibraryOptions extends Pick<WorldOptions, 'nodes' | 'filesPerNode'> {
   random: Random
 }
 
@@ -27,39 +29,82 @@ const FREE_RIDERS = 0.25
 const COLLECTION_SPREAD = 1.2
 /** Chance of the word of rank i, counted from 0, is as 1 / (i + this). */
 const WORD_OFFSET = 51
+/** Heavy-tailed libraries are log-normal, too. These figures are assumptions: no measured distribution is published. */
+const HEAVY = { median: 3_000, spread: 2, most: 1_000_000 }
+/** Of these, the copies that are stored for each node, on average. */
+const SAMPLE_PER_NODE = 30
 
 export class Library {
   readonly nodes: number
+  /** Those that are stored. */
   readonly files: number
+  /** Copies in the network for each one that is stored. */
+  readonly scale: number
   /** Most copies that a file may have. */
   readonly mostCopies: number
   readonly #words: Uint32Array
   readonly #holders: Lists
   readonly #filesOfNode: Lists
   readonly #filesOfWord: Lists
+  readonly #wordUpTo = sums(WORDS, i => 1 / (i + WORD_OFFSET))
+  readonly #shareUpTo: Float64Array
+  readonly #isHeavy: boolean
+  readonly #seed: number
+  /** Files that were generated for queries, numbered from `files` on; and their numbers, by the words of the query. */
+  readonly #generated: Array<{ words: Uint32Array; holders: Uint32Array }> = []
+  readonly #generatedFor = new Map<string, number[]>()
 
   constructor(options: LibraryOptions) {
-    const { random } = options
-    this.nodes = options.nodes
-    this.mostCopies = Math.max(2, Math.floor(options.nodes * MOST_COPIES))
-    const copies = placeCopies(options, this.mostCopies)
+    const { nodes, filesPerNode, random } = options
+    this.nodes = nodes
+    this.mostCopies = Math.max(2, Math.floor(nodes * MOST_COPIES))
+    this.#isHeavy = filesPerNode === 'heavy'
+    this.#shareUpTo = sums(nodes, () => (this.#isHeavy ? heavyCollection(random) : collection(random)))
+    const stored = nodes * (filesPerNode === 'heavy' ? SAMPLE_PER_NODE : filesPerNode)
+    const total = this.#shareUpTo.at(-1) as number
+    const copies = placeCopies(
+      this.#isHeavy ? Math.min(total, stored) : stored,
+      this.#shareUpTo,
+      this.mostCopies,
+      random
+    )
+    this.scale = this.#isHeavy ? Math.max(1, total / stored) : 1
     this.files = copies.files
     this.#holders = new Lists(copies.file, copies.node, copies.files)
     this.#filesOfNode = new Lists(copies.node, copies.file, options.nodes)
-    this.#words = drawWords(copies.files, random)
+    this.#words = drawWords(copies.files, this.#wordUpTo, random)
     const fileOfWord = Uint32Array.from(this.#words, (_, i) => Math.floor(i / WORDS_PER_FILE))
     this.#filesOfWord = new Lists(this.#words, fileOfWord, WORDS)
+    this.#seed = this.#words[0] ?? 0
   }
 
   wordsOf(file: number): Uint32Array {
-    return this.#words.subarray(file * WORDS_PER_FILE, (file + 1) * WORDS_PER_FILE)
+    return (
+      this.#generated[file - this.files]?.words ??
+      this.#words.subarray(file * WORDS_PER_FILE, (file + 1) * WORDS_PER_FILE)
+    )
   }
 
   /** Nodes that have a copy. */
   holdersOf(file: number): Uint32Array {
+    if (file >= this.files) return this.#generated[file - this.files]!.holders
     return this.#holders.of(file)
   }
 
+  /** All files of a node, stored or not. */
+  sizeOf(node: number): number {
+    const stored = this.filesOf(node).length
+    return this.#isHeavy
+      ? Math.max(stored, (this.#shareUpTo[node] as number) - (this.#shareUpTo[node - 1] ?? 0))
+      : stored
+  }
+
+  /** The share of all names that have a word. */
+  chanceOf(word: number): number {
+    return WORDS_PER_FILE / (word + WORD_OFFSET) / (this.#wordUpTo.at(-1) as number)
+  }
+
+  /** Those that are stored. */
   filesOf(node: number): Uint32Array {
     return this.#filesOfNode.of(node)
   }
@@ -76,17 +121,41 @@ export class Library {
       const has = this.wordsOf(file)
       if (words.every(word => has.includes(word))) found.push(file)
     }
-    return found
+    return this.scale === 1 ? found : [...found, ...this.#generate(words)]
+  }
+
+  #generate(words: readonly number[]): number[] {
+    const key = String(words)
+    const known = this.#generatedFor.get(key)
+    if (known !== undefined) return known
+    const random = seededRandom(words.reduce((seed, word) => mixed(seed, word, 0), this.#seed))
+    const unstored = (this.#shareUpTo.at(-1) as number) * (1 - 1 / this.scale)
+    // Each further word has one place less in the name.
+    const expected = words.reduce(
+      (count, word, i) => count * this.chanceOf(word) * (1 - i / WORDS_PER_FILE),
+      unstored
+    )
+    const files: number[] = []
+    // A Poisson process of rate 1, run for the expected count.
+    const gap = (): number => -Math.log(1 - random.next())
+    for (let at = gap(); at < expected; at += gap()) {
+      const others = drawWords(1, this.#wordUpTo, random).filter(word => !words.includes(word))
+      files.push(this.files + this.#generated.length)
+      this.#generated.push({
+        words: Uint32Array.from([...words, ...others].slice(0, WORDS_PER_FILE)),
+        holders: Uint32Array.of(drawFrom(this.#shareUpTo, random))
+      })
+    }
+    this.#generatedFor.set(key, files)
+    return files
   }
 }
 
 /** Places copies of one file after the other until there are enough. `file[i]` has a copy at `node[i]`. */
-function placeCopies({ nodes, filesPerNode, random }: LibraryOptions, mostCopies: number) {
-  const wanted = nodes * filesPerNode
+function placeCopies(wanted: number, shareUpTo: Float64Array, mostCopies: number, random: Random) {
   const file = new Uint32Array(wanted + mostCopies)
   const node = new Uint32Array(wanted + mostCopies)
   const copiesUpTo = sums(mostCopies, i => (i + 1) ** -COPIES_EXPONENT)
-  const shareUpTo = sums(nodes, () => collection(random))
   let files = 0
   let length = 0
   while (length < wanted) {
@@ -110,8 +179,12 @@ function collection(random: Random): number {
   return random.next() < FREE_RIDERS ? 0 : size
 }
 
-function drawWords(files: number, random: Random): Uint32Array {
-  const upTo = sums(WORDS, i => 1 / (i + WORD_OFFSET))
+function heavyCollection(random: Random): number {
+  const size = HEAVY.median * Math.exp(HEAVY.spread * normalOf(1 - random.next(), random.next()))
+  return random.next() < FREE_RIDERS ? 0 : Math.min(HEAVY.most, Math.ceil(size))
+}
+
+function drawWords(files: number, upTo: Float64Array, random: Random): Uint32Array {
   const words = new Uint32Array(files * WORDS_PER_FILE)
   for (let start = 0; start < words.length; start += WORDS_PER_FILE) {
     for (let i = start; i < start + WORDS_PER_FILE; ) {

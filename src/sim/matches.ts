@@ -2,7 +2,7 @@
  * The entries of one query in the whole network, found once: every node that is asked takes its part from here. This is
  * the one shared store that stands behind the catalogues of all virtual nodes.
  */
-import type { EntryStore, Offer, ParsedQuery } from '../catalog/index.ts'
+import type { EntryStore, Offer } from '../catalog/index.ts'
 import type { Entry } from '../wire/entry.ts'
 import { wordOf } from './names.ts'
 import type { World } from './world.ts'
@@ -18,10 +18,11 @@ export class Matches {
   readonly #entries = new Map<number, Entry>()
   readonly #fileByCid = new Map<string, number>()
 
-  constructor(world: World, words: readonly number[]) {
+  /** @param isDecoy - its words are in no name */
+  constructor(world: World, words: readonly number[], isDecoy = false) {
     this.#world = world
     this.words = words
-    const files = world.library.filesWithAll(words)
+    const files = isDecoy ? [] : world.library.filesWithAll(words)
     for (const file of files) {
       const entry = world.names.entryOf(file, world.library.wordsOf(file))
       this.#entries.set(file, entry)
@@ -53,18 +54,18 @@ export class Matches {
   storeOf(node: number): Pick<EntryStore, 'search' | 'count'> {
     const { known, library, names } = this.#world
     return {
-      count: () => library.filesOf(node).length,
-      search: (_query: ParsedQuery, limit: number, provider?: string): Offer[] => {
+      count: () => library.sizeOf(node),
+      search: (_query, { limit, provider, cursor = '0' }) => {
+        const files = provider === undefined ? this.files : this.at(node)
         const offers: Offer[] = []
-        for (const file of this.files) {
-          const entry = this.entryOf(file)
-          for (const holder of library.holdersOf(file)) {
-            const isWanted = provider === undefined ? known.isKnown(node, holder) : holder === node
-            if (isWanted) offers.push({ provider: names.peerOf(holder), entry })
-            if (offers.length === limit) return offers
-          }
+        for (let i = Number(cursor); i < files.length; i++) {
+          if (offers.length >= limit) return { offers, cursor: String(i) }
+          const file = files[i] as number
+          for (const holder of provider === undefined ? library.holdersOf(file) : [node])
+            if (holder === node || known.isKnown(node, holder))
+              offers.push({ provider: names.peerOf(holder), entry: this.entryOf(file) })
         }
-        return offers
+        return { offers }
       }
     }
   }

@@ -3,7 +3,15 @@
  * sends a million. A test compares with what the codec writes.
  */
 import type { IndexHit } from '../wire/index-message.ts'
-import { HASH_BYTES, MAX_QUERY_BUDGET, QUERY_ID_BYTES } from '../wire/limits.ts'
+import type { FindRequest, FoundPage } from '../wire/library-message.ts'
+import {
+  HASH_BYTES,
+  MAX_QUERY_BUDGET,
+  QUERY_ID_BYTES,
+  RECEIPT_DIGEST_BYTES,
+  SIGNATURE_BYTES
+} from '../wire/limits.ts'
+import type { Receipt } from '../wire/receipt.ts'
 import type { SearchMessage, WireHit } from '../wire/search-message.ts'
 
 /** PeerId of an Ed25519 key, and a CIDv1 of sha2-256: the only ones that virtual nodes have. */
@@ -55,6 +63,22 @@ export function foundBytes({
   return framed(field(bytes + (closer.length + providers.size) * CONTACT_BYTES))
 }
 
+/** A request of the library protocol, with the varint that says its length. */
+export function libraryFindBytes(request: FindRequest): number {
+  return framed(field(text(request.text) + text(request.cursor ?? '') + number(request.limit)))
+}
+
+export function libraryFoundBytes({ entries, cursor = '', files }: FoundPage): number {
+  return framed(
+    field(entries.reduce((sum, entry) => sum + field(entryBytes(entry)), text(cursor) + number(files)))
+  )
+}
+
+function receiptBytes({ count, busy, files, cursor = '' }: Receipt): number {
+  const fixed = field(PEER_BYTES) + field(RECEIPT_DIGEST_BYTES) + field(SIGNATURE_BYTES)
+  return field(fixed + number(count) + number(Number(busy)) + number(files) + text(cursor))
+}
+
 /** Bytes of an entry inside another message. */
 function entryBytes(entry: WireHit['entry']): number {
   const { path, size, mime, modified } = entry
@@ -83,21 +107,37 @@ function framed(length: number): number {
 function bodyBytes(message: SearchMessage): number {
   switch (message.type) {
     case 'query': {
-      const { hops, budget, ownOnly, report } = message
+      const { hops, budget, ownOnly, report, waitMs = 0, receipts } = message
       // A flood without bounds has a budget that no wire carries.
       const told = Math.min(budget, MAX_QUERY_BUDGET)
       const flags = Number(hops > 0) + Number(ownOnly) + Number(report)
-      return ID_FIELD + text(message.text) + (1 + flags) * SMALL_FIELD + number(told)
+      const asked =
+        receipts &&
+        text(receipts.wholeText ?? '') + (receipts.only ? field(PEER_BYTES) : 0) + text(receipts.cursor ?? '')
+      return (
+        ID_FIELD +
+        text(message.text) +
+        (1 + flags) * SMALL_FIELD +
+        number(told) +
+        number(waitMs) +
+        (asked === undefined ? 0 : field(asked))
+      )
     }
     case 'hits':
-      return message.hits.reduce((sum, hit) => sum + field(hitBytes(hit)), ID_FIELD)
+      return message.hits.reduce(
+        (sum, hit) => sum + field(hitBytes(hit)),
+        ID_FIELD + (message.receipt ? receiptBytes(message.receipt) : 0)
+      )
     case 'report': {
-      const { nodes, queries, answers, bytes, duplicates, truncated } = message
+      const { nodes, queries, answers, bytes, duplicates, truncated, busy } = message
       const counts = number(nodes) + number(queries) + number(answers) + number(bytes) + number(duplicates)
-      return ID_FIELD + counts + (truncated ? SMALL_FIELD : 0)
+      return ID_FIELD + counts + (truncated ? SMALL_FIELD : 0) + (busy ? SMALL_FIELD : 0)
     }
     case 'cancel':
       return ID_FIELD
+    case 'ping':
+    case 'pong':
+      return number(message.nonce)
     default:
       throw new RangeError(`virtual nodes send no ${message.type}`)
   }

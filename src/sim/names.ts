@@ -55,17 +55,16 @@ export class Names {
 
   /** @param words - of the file's name */
   entryOf(file: number, words: ArrayLike<number>): Entry {
-    return this.#entry(`file ${file}`, words, file)
+    return this.#entry(`file ${file}`, Array.from(words, wordOf).join(' '), file)
   }
 
-  /** An entry that nobody has: what a liar answers. Its name fits a query for `words`. */
-  fakeOf(liar: number, index: number, words: ArrayLike<number>): Entry {
-    return this.#entry(`fake ${liar} ${index}`, words, mixed(this.#seed, liar, index))
+  /** An entry that nobody has: what a liar answers. */
+  fakeOf(liar: number, index: number, name: string): Entry {
+    return this.#entry(`fake ${liar} ${index}`, name, mixed(this.#seed, liar, index))
   }
 
-  #entry(content: string, words: ArrayLike<number>, number: number): Entry {
+  #entry(content: string, name: string, number: number): Entry {
     const digest = hash('sha256', `${this.#seed} ${content}`, 'buffer')
-    const name = Array.from(words, wordOf).join(' ')
     return {
       cid: CID.createV1(RAW_CODEC, Digest.create(SHA2_256, digest)).toString(),
       name,

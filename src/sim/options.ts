@@ -9,8 +9,8 @@ export interface WorldOptions {
   nodes: number
   seed: number
   topology: TopologyName
-  /** Copies that a node shares, on average. */
-  filesPerNode: number
+  /** Copies that a node shares, on average. `heavy`: heavy-tailed libraries of up to a million files. */
+  filesPerNode: number | 'heavy'
   /** Mean time that a node stays, ms; Infinity: all stay. */
   sessionMs: number
   /** Part of the nodes that take everything and answer nothing. */
@@ -23,7 +23,7 @@ export interface WorldOptions {
   nat?: number | undefined
 }
 
-export const WORLD_DEFAULTS: Readonly<WorldOptions> = {
+export const WORLD_DEFAULTS: Readonly<WorldOptions & { filesPerNode: number }> = {
   nodes: 10_000,
   seed: 1,
   topology: 'random',

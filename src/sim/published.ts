@@ -5,9 +5,11 @@ import {
   MAX_ITEMS_PER_KEY,
   MAX_PUBLISHED_ITEMS,
   MAX_PUBLISHED_KEYS,
+  MAX_PUBLISHING_ENTRIES,
   MAX_WORDS_PER_ENTRY,
   rarestFirst
 } from '../search/word-index/index.ts'
+import { unit } from './chance.ts'
 import { type Library, WORDS_PER_FILE } from './library.ts'
 import { wordOf } from './names.ts'
 
@@ -23,7 +25,19 @@ export class Published {
     this.#library = library
   }
 
+  /** The share of its files that a node publishes. */
+  shareOf(node: number): number {
+    const size = this.#library.sizeOf(node)
+    return size > MAX_PUBLISHING_ENTRIES ? 0 : Math.min(1, MAX_PUBLISHED_ITEMS / size)
+  }
+
   has(node: number, word: number, file: number): boolean {
+    if (this.#library.sizeOf(node) > MAX_PUBLISHING_ENTRIES) return false
+    // Of a sampled library only the odds are known. They are understated a little, as if no word were in two names.
+    if (this.#library.scale > 1) {
+      const words = WORDS_PER_FILE * Math.min(MAX_PUBLISHED_ITEMS, this.#library.sizeOf(node))
+      return unit(0, node, file) < this.shareOf(node) && unit(1, node, word) * words < MAX_PUBLISHED_KEYS
+    }
     const files = this.#library.filesOf(node)
     if (files.length <= MAX_ITEMS_PER_KEY && files.length * WORDS_PER_FILE <= MAX_PUBLISHED_KEYS) return true
     let published = this.#large.get(node)

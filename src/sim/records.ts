@@ -42,6 +42,9 @@ export class Records {
   readonly #facts = new Map<number, KeyFacts>()
   /** By key and provider. */
   readonly #holders = new Map<string, ReadonlyMap<number, number>>()
+  /** By word and provider. */
+  readonly #refusals = new Map<string, boolean>()
+  #publishedFiles: number | undefined
   #loads: ReadonlyMap<number, ServerLoad> | undefined
 
   constructor(options: { world: World; places: Places; churn: Churn }) {
@@ -55,6 +58,7 @@ export class Records {
   clear(): void {
     this.#facts.clear()
     this.#holders.clear()
+    this.#refusals.clear()
   }
 
   /** Computed only with NAT: when every node is a server, the total limit is far away. */
@@ -115,7 +119,11 @@ export class Records {
     if (!words.every(word => this.#published.has(provider, word, file))) return false
     if (words.length === 1) return this.#isTaken(provider, key, offered, file)
     // Under a pair of words lies what had no place under either of them.
-    return words.every(word => this.#wasRefused(provider, word))
+    return words.every(word => {
+      const name = `${word} ${provider}`
+      if (!this.#refusals.has(name)) this.#refusals.set(name, this.#wasRefused(provider, word))
+      return this.#refusals.get(name)
+    })
   }
 
   #isTaken(provider: number, key: number, offered: number, file: number): boolean {
@@ -127,6 +135,7 @@ export class Records {
     const key = this.#places.keyOf([word])
     const { offered } = this.#factsOf(key, [word])
     const { library } = this.#world
+    if (library.scale > 1) return offered > HOLDER_LIMITS.perKey
     return library
       .filesOf(provider)
       .some(file => library.wordsOf(file).includes(word) && !this.#isTaken(provider, key, offered, file))
@@ -189,6 +198,13 @@ export class Records {
 
   #offered(word: number): number {
     const { library } = this.#world
+    if (library.scale > 1) {
+      this.#publishedFiles ??= Array.from(
+        { length: library.nodes },
+        (_, node) => library.sizeOf(node) * this.#published.shareOf(node)
+      ).reduce((a, b) => a + b)
+      return this.#publishedFiles * library.chanceOf(word)
+    }
     let offered = 0
     for (const file of library.filesWith(word)) {
       offered += Math.min(HOLDER_LIMITS.providersPerCid, library.holdersOf(file).length)

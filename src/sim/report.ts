@@ -10,6 +10,10 @@ export interface SimReport {
   nodes: number
   seed: number
   topology: string
+  /** The mean, or `heavy`; and the files of the median and of the largest library that is not empty. */
+  libraries: { filesPerNode: number | 'heavy'; median: number; largest: number }
+  /** Searches that ran at the same time. */
+  together: number
   /** Mean stay of a node, ms; null: nobody leaves. */
   sessionMs: number | null
   droppers: number
@@ -75,6 +79,12 @@ export interface ClassReport {
   success: number | null
   /** Where the true value lies with 95 % probability (Wilson). */
   successInterval: [low: number, high: number] | null
+  /** Part of the queries that showed the very file that was meant. Null without such queries. */
+  targetFound: number | null
+  /** Part of the queries that showed every match, or a full page of them. */
+  allFound: number | null
+  /** Queries that reported no gap, and lacked a match. */
+  silentMisses: number
   /** Per query, over the whole network. */
   messages: number
   /** Per query, with those of the connections that were made for it. */
@@ -110,6 +120,8 @@ export interface QueryResult
     'costs' | 'firstHitMs' | 'targetMs' | 'elapsedMs' | 'nodesReached' | 'truncated'
   > {
   succeeded: boolean
+  hasAll: boolean
+  isSilentMiss: boolean
   fetch?: FetchResult | undefined
   /** Of the first ten rows. */
   shown: number
@@ -130,6 +142,10 @@ export function classReport(queryClass: QueryClass, results: readonly QueryResul
     queries,
     success: queries === 0 ? null : succeeded / queries,
     successInterval: queries === 0 ? null : wilson(succeeded, queries),
+    targetFound:
+      queries === 0 || queryClass === 'none' ? null : count(({ targetMs }) => targetMs !== null) / queries,
+    allFound: queries === 0 ? null : count(({ hasAll }) => hasAll) / queries,
+    silentMisses: count(({ isSilentMiss }) => isSilentMiss),
     messages: mean(({ costs }) => MESSAGE_KINDS.reduce((all, kind) => all + costs.messages[kind], 0)),
     bytes: mean(({ costs }) => costs.bytes + costs.dialBytes),
     firstHitMs: quantiles(results.map(({ firstHitMs }) => firstHitMs)),

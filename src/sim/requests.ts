@@ -45,13 +45,13 @@ export class Requests {
     return { isWarm, rttMs: isWarm ? 2 * this.world.latencyMs(this.asker, peer) : null }
   }
 
-  /** @param onArrived - called when the request is there, unless nobody is */
-  send(kind: MessageKind, peer: number, bytes: number, onArrived: () => void): void {
+  /** @param onArrived - called when the request is there. @returns false if the peer cannot be reached */
+  send(kind: MessageKind, peer: number, bytes: number, onArrived: () => void): boolean {
     const isRelayed = this.routes?.needsRelay(peer) === true
     const relay = isRelayed ? (this.#circuits.get(peer) ?? this.routes?.knownRelay(peer)) : undefined
     if (!this.world.index.churn.isAlive(peer) || (isRelayed && relay === undefined)) {
       this.#network.count(kind, KNOCK_BYTES)
-      return
+      return false
     }
     let setupMs = 0
     let roundTrips = STREAM_ROUND_TRIPS
@@ -66,6 +66,7 @@ export class Requests {
       setupMs + (2 * roundTrips + 1) * this.#cross(kind, peer, bytes + STREAM_BYTES),
       onArrived
     )
+    return true
   }
 
   /** @param onArrived - called when the asker has the answer */

@@ -55,11 +55,11 @@ function answerOf(
   { world, asker }: Requests,
   peer: number,
   key: number,
-  { matches, keyWords }: ServerQuestion
+  { query, matches, keyWords }: ServerQuestion
 ): ServerAnswer | undefined {
   const character = world.characterOf(peer)
   if (character === 'dropper') return undefined
-  if (character === 'spammer') return { hits: world.fakesOf(peer, matches.words), full: false, closer: [] }
+  if (character === 'spammer') return { hits: world.fakesOf(peer, query.text), full: false, closer: [] }
   const kept = world.index.records.find(peer, matches, keyWords)
   const own = matches.at(peer).map(file => ({ item: file, providers: [peer] }))
   const hits = [...own, ...kept.hits].map(({ item, providers }) => ({

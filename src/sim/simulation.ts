@@ -1,7 +1,7 @@
 /**
  * A whole simulation: the same queries by every strategy in one world. Equal options give equal reports.
  */
-import { ENOUGH_RESULTS } from '../search/index.ts'
+import { DEFAULT_LIMIT, ENOUGH_RESULTS } from '../search/index.ts'
 import { fetchResult, natReport } from './nat-report.ts'
 import type { WorldOptions } from './options.ts'
 import { type QueryOutcome, QueryRun } from './query-run.ts'
@@ -14,6 +14,8 @@ import {
 } from './report.ts'
 import { Routes } from './routes.ts'
 import type { Strategy } from './strategies.ts'
+import type { Costs } from './virtual-network.ts'
+import { VirtualNodes } from './virtual-nodes.ts'
 import { drawQueries, QUERY_CLASSES, type SimQuery } from './workload.ts'
 import { World } from './world.ts'
 
@@ -23,6 +25,8 @@ export interface SimulationOptions extends Partial<WorldOptions> {
   queries: number
   /** The same for floods, which cost as much as thousands of other searches; by default few. */
   floodQueries?: number | undefined
+  /** Searches that start a second apart, and share the rates of the links. Default: 1. */
+  together?: number | undefined
 }
 
 export interface SimProgress {
@@ -37,11 +41,12 @@ const SHOWN_ROWS = 10
 /** Queries of each class for a flood, up to this ttl and beyond: one that reaches everybody costs the same each time. */
 const FLOOD_QUERIES = 20
 const FEW_HOPS = 4
+const TOGETHER_APART_MS = 1_000
 const FAR_FLOOD_QUERIES = 2
 
 /** Yields after every query, so that the caller can show progress, rest, or stop. */
 export function* simulate(options: SimulationOptions): Generator<SimProgress, SimReport> {
-  const { strategies, queries: _, floodQueries: __, ...given } = options
+  const { strategies, queries: _, floodQueries: __, together = 1, ...given } = options
   const world = new World(given)
   const reports: StrategyReport[] = []
   for (const strategy of strategies) {
@@ -50,19 +55,24 @@ export function* simulate(options: SimulationOptions): Generator<SimProgress, Si
     for (const queryClass of QUERY_CLASSES) {
       const results: QueryResult[] = []
       const queries = drawQueries(world, queryClass, count)
-      for (const query of queries) {
-        results.push(resultOf(world, query, strategy))
+      for (let i = 0; i < queries.length; i += together) {
+        results.push(...runTogether(world, queries.slice(i, i + together), strategy))
         yield { strategy: strategy.name, class: queryClass, done: results.length, of: queries.length }
       }
       classes.push(classReport(queryClass, results))
     }
     reports.push({ strategy: strategy.name, classes })
   }
-  const { nodes, seed, topology, sessionMs, droppers, spammers, gang } = world.options
+  const { nodes, seed, topology, filesPerNode, sessionMs, droppers, spammers, gang } = world.options
+  const sizes = Array.from({ length: nodes }, (_, node) => world.library.sizeOf(node))
+    .filter(size => size > 0)
+    .sort((a, b) => a - b)
   return {
     nodes,
     seed,
     topology,
+    libraries: { filesPerNode, median: sizes[sizes.length >> 1] ?? 0, largest: sizes.at(-1) ?? 0 },
+    together,
     sessionMs: Number.isFinite(sessionMs) ? sessionMs : null,
     droppers,
     spammers,
@@ -77,19 +87,38 @@ function queriesFor({ session }: Strategy, { queries, floodQueries }: Simulation
   return floodQueries ?? Math.min(queries, session.ttl <= FEW_HOPS ? FLOOD_QUERIES : FAR_FLOOD_QUERIES)
 }
 
-function resultOf(world: World, query: SimQuery, strategy: Strategy): QueryResult {
-  const routes = world.nat && new Routes(world, world.nat, query.asker)
-  const run = new QueryRun(world, query, strategy, routes)
-  const outcome = run.run()
-  const succeeded = hasSucceeded(run, outcome)
-  const shown = outcome.rows.slice(0, SHOWN_ROWS)
-  return {
-    ...outcome,
-    succeeded,
-    fetch: routes && fetchResult(world, routes, run, outcome, succeeded),
-    shown: shown.length,
-    fakesShown: shown.filter(row => !run.exists(row)).length
-  }
+export function runTogether(world: World, queries: readonly SimQuery[], strategy: Strategy): QueryResult[] {
+  const nodes = new VirtualNodes(world, strategy.limits, queries[0]?.asker ?? 0)
+  const runs = queries.map((query, i) => {
+    const routes = world.nat && new Routes(world, world.nat, query.asker)
+    const run = new QueryRun(world, query, strategy, routes, nodes)
+    run.startIn(i * TOGETHER_APART_MS)
+    return { run, routes }
+  })
+  nodes.network.run()
+  world.clear()
+  return runs.map(({ run, routes }) => {
+    const { outcome } = run
+    const succeeded = hasSucceeded(run, outcome)
+    const shown = outcome.rows.slice(0, SHOWN_ROWS)
+    const found = outcome.rows.filter(row => run.exists(row)).length
+    return {
+      ...outcome,
+      costs: shareOf(outcome.costs, runs.length),
+      succeeded,
+      hasAll: found === run.matchCount || (!strategy.isExhaustive && found === DEFAULT_LIMIT),
+      isSilentMiss: outcome.gaps.length === 0 && found < run.matchCount,
+      fetch: routes && fetchResult(world, routes, run, outcome, succeeded),
+      shown: shown.length,
+      fakesShown: shown.filter(row => !run.exists(row)).length
+    }
+  })
+}
+
+function shareOf({ messages, ...others }: Costs, parts: number): Costs {
+  const divided = <Counts extends Record<string, number>>(counts: Counts): Counts =>
+    Object.fromEntries(Object.entries(counts).map(([name, count]) => [name, count / parts])) as Counts
+  return { messages: divided(messages), ...divided(others) }
 }
 
 function hasSucceeded(run: QueryRun, { query, rows, targetMs }: QueryOutcome): boolean {

@@ -7,7 +7,9 @@ import { MAX_QUERY_REACH } from '../wire/limits.ts'
 /** How a virtual node searches. */
 export interface Strategy {
   name: string
-  session: Pick<SessionOptions, 'strategy' | 'ttl'>
+  session: Pick<SessionOptions, 'strategy' | 'ttl'> & { wide?: true }
+  /** It continues until there are no more results. */
+  isExhaustive?: true
   /** Of the engines; without it the node's own. */
   limits?: FloodLimits
 }
@@ -19,6 +21,12 @@ const NO_BOUND = 1e15
 export const UNBOUNDED: FloodLimits = { budget: NO_BOUND, classicBudget: NO_BOUND, rate: undefined }
 
 export const AUTO: Strategy = { name: 'auto', session: { strategy: 'auto', ttl: MAX_QUERY_REACH } }
+
+/** As `search --wide`. */
+export const WIDE: Strategy = { name: 'wide', session: { ...AUTO.session, wide: true } }
+
+/** As `search --all`. */
+export const EXHAUSTIVE: Strategy = { ...WIDE, name: 'exhaustive', isExhaustive: true }
 
 export const INDEX_ONLY: Strategy = { name: 'index', session: { strategy: 'index', ttl: MAX_QUERY_REACH } }
 
@@ -35,8 +43,8 @@ export const ALL_STRATEGIES: readonly Strategy[] = [
 
 /** `auto`, `index`, `flood-4` and so on; undefined for another word. */
 export function strategyOf(name: string): Strategy | undefined {
-  if (name === 'auto') return AUTO
-  if (name === 'index') return INDEX_ONLY
+  const named = [AUTO, WIDE, EXHAUSTIVE, INDEX_ONLY].find(strategy => strategy.name === name)
+  if (named !== undefined) return named
   const ttl = Number(/^flood-([1-9])$/.exec(name)?.[1])
   return ttl >= 1 && ttl <= MAX_QUERY_REACH ? floodStrategy(ttl) : undefined
 }

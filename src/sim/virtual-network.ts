@@ -1,5 +1,5 @@
 /**
- * Virtual time and the links between virtual nodes, for one query: what is sent arrives after the latency of its link, and
+ * Virtual time and the links between virtual nodes, for the queries that run together: what is sent arrives after the latency of its link, and
  * is counted. Nodes are made when something first comes to them.
  */
 import type { SearchAction } from '../search/index.ts'
@@ -8,7 +8,22 @@ import { EventHeap } from './event-heap.ts'
 import { searchMessageBytes } from './message-bytes.ts'
 import type { World } from './world.ts'
 
-export const MESSAGE_KINDS = ['query', 'hits', 'report', 'cancel', 'find', 'found', 'have', 'has'] as const
+/** `find` and `found` are of the word index, `ask` and `answer` of the library protocol. `receipt`: a frame with nothing else. */
+export const MESSAGE_KINDS = [
+  'query',
+  'hits',
+  'report',
+  'cancel',
+  'find',
+  'found',
+  'have',
+  'has',
+  'receipt',
+  'ping',
+  'pong',
+  'ask',
+  'answer'
+] as const
 export type MessageKind = (typeof MESSAGE_KINDS)[number]
 
 /** What a query cost, over the whole network. */
@@ -44,7 +59,7 @@ interface Live {
 
 export class VirtualNetwork {
   readonly costs: Costs = {
-    messages: { query: 0, hits: 0, report: 0, cancel: 0, find: 0, found: 0, have: 0, has: 0 },
+    messages: Object.fromEntries(MESSAGE_KINDS.map(kind => [kind, 0])) as Costs['messages'],
     bytes: 0,
     dials: 0,
     dialBytes: 0
@@ -105,13 +120,16 @@ export class VirtualNetwork {
   }
 
   #send(from: number, to: number, message: SearchMessage): void {
-    this.count(message.type as MessageKind, searchMessageBytes(message))
+    const isReceipt = message.type === 'hits' && message.hits.length === 0
+    this.count(isReceipt ? 'receipt' : (message.type as MessageKind), searchMessageBytes(message))
     this.after(this.#options.world.latencyMs(from, to), () => this.#deliver(from, to, message))
   }
 
   #deliver(from: number, to: number, message: SearchMessage): void {
     const { engine } = this.#liveAt(to)
-    if (engine !== undefined) this.perform(to, engine.onMessage(from, message, this.now))
+    // The link answers pings, also that of a node that ignores everything else.
+    if (message.type === 'ping') this.#send(to, from, { ...message, type: 'pong' })
+    else if (engine !== undefined) this.perform(to, engine.onMessage(from, message, this.now))
   }
 
   /** At most one tick waits for each node; one that comes too early asks for the next. */

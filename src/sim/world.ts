@@ -75,7 +75,7 @@ export class World {
     this.known = new KnownProviders({
       graph: this.graph,
       seed: this.saltedSeed('catalogue'),
-      entriesOf: node => this.library.filesOf(node).length,
+      entriesOf: node => this.library.sizeOf(node),
       bytesPerEntry: bytesOf([this.names.entryOf(0, this.library.wordsOf(0))])
     })
   }
@@ -98,6 +98,8 @@ export class World {
 
   /** Entries with a word that a node knows; more than `most` are not counted. */
   frequencyAt(node: number, word: number, most: number): number {
+    if (this.library.scale > 1)
+      return Math.min(most, Math.round(this.known.entriesAt(node) * this.library.chanceOf(word)))
     let count = 0
     for (const file of this.library.filesWith(word)) {
       for (const holder of this.library.holdersOf(file)) {
@@ -113,13 +115,13 @@ export class World {
     return { peer: this.names.peerOf(node), nickname: nicknameOf(node) }
   }
 
-  /** What a spammer answers to a query for `words`: files that it says it has, and that nobody has. */
+  /** What a spammer answers to a query: files that it says it has, and that nobody has. */
   fakesOf(
     spammer: number,
-    words: readonly number[]
+    text: string
   ): Array<{ entry: Entry; providers: [{ peer: PeerKey; nickname: string }] }> {
     return Array.from({ length: FAKES }, (_, i) => ({
-      entry: this.names.fakeOf(this.options.gang ? 0 : spammer, i, words),
+      entry: this.names.fakeOf(this.options.gang ? 0 : spammer, i, text),
       providers: [this.providerOf(this.options.gang ? this.#accompliceOf(spammer, i) : spammer)]
     }))
   }

@@ -23,12 +23,13 @@ import type {
   PutRequest,
   Replicas,
   SearchEvent,
-  SearchRequest,
+  SearchQuery,
   Share,
   Stats,
   Status,
   Upload,
-  Want
+  Want,
+  WantOptions
 } from '../node/api/api.ts'
 import type { Entry } from '../wire/entry.ts'
 
@@ -51,7 +52,7 @@ export interface TestApi {
   share(path: string, options?: { to?: Audience }): Promise<Share>
   unshare(target: string): Promise<void>
   link(target: string): Promise<LinkView>
-  search(request: SearchRequest | string): Promise<SearchOutcome>
+  search(request: SearchQuery | string): Promise<SearchOutcome>
   browse(peer: string): Promise<Entry[]>
   /** Resolves with the finished download. `onProgress` hears of every step, and may abort by `signal`. */
   get(
@@ -66,7 +67,7 @@ export interface TestApi {
   follows(): Promise<Follow[]>
   unfollow(id: string): Promise<Follow>
   wants(): Promise<Want[]>
-  addWant(text: string, options?: { get?: boolean }): Promise<Want>
+  addWant(text: string, options?: WantOptions): Promise<Want>
   uploads(): Promise<Upload[]>
   values(name?: string): Promise<NamedValue[]>
   addValues(name: string | undefined, values: readonly string[]): Promise<NamedValue[]>

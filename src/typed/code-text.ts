@@ -70,6 +70,12 @@ export function codesIn(text: string): string[] {
   return damaged === undefined ? [] : [damaged.join('-')]
 }
 
+/** Whether a code, as `codesIn` returns it, has its number and all its words. */
+export function isWholeCode(code: string): boolean {
+  const parts = codeParts(code)
+  return hasNumber(parts) && parts.length >= 4 && parts.slice(1).filter(part => KNOWN.has(part)).length >= 3
+}
+
 /** Whether a code, as `codesIn` returns it, has the additional word of an Internet code. */
 export function isInternetCode(code: string): boolean {
   return codeParts(code).length === 5

@@ -1,12 +1,15 @@
 /**
  * The one place that decides what a typed or pasted text is, for commands, routes and the page.
  */
-import { codesIn, resemblesCode } from './code-text.ts'
+import { codesIn, isWholeCode, resemblesCode } from './code-text.ts'
 import { invitationIn } from './invitation-text.ts'
 import { linksIn } from './link-text.ts'
 
 /** More than a mail with the longest link. The rest of a longer text is not searched. */
 const MAX_CHARS = 64 * 1024
+/** A key of 32 bytes in base64url. */
+const KEY_CHARS = 43
+const LONGEST_NAME = 256
 const PEER_ID = /^12D3KooW\w{44}$/
 const FLAG = /\s--(bootstrap|rendezvous)[\s=]+["']?([^\s"']+)/g
 /** What is left of a link that lost its beginning, and any other URL. */
@@ -55,6 +58,14 @@ export function parseText(typed: string): Target {
   return secretIn(text.slice(0, MAX_CHARS)) ?? { kind: 'words', text, peer: peer.trim(), path }
 }
 
+/** Whether a text only resembles part of a code or key, as some ordinary names do. */
+export function isDoubtful(typed: string): boolean {
+  const { kind, text } = parseText(typed)
+  if (kind === 'code') return !isWholeCode(text) && !LINK_PART.test(typed)
+  if (kind !== 'fragment' || LINK_PART.test(text)) return false
+  return keyMaterialIn(text).every(({ length }) => length !== KEY_CHARS && length < LONGEST_NAME)
+}
+
 /** For a field that names something to fetch. There, a text that only resembles a code is taken for a mistyped one. */
 export function parseTarget(typed: string): Target {
   const target = parseText(typed)
@@ -92,15 +103,15 @@ function secretIn(text: string): Target | undefined {
   // The name of this filter is one typo away from a code word.
   const [code, otherCode] = codesIn(text.replace(/\bcid:\w{40,}/g, ''))
   if (code !== undefined) return { kind: 'code', text: code, isOneOfSeveral: otherCode !== undefined }
-  return LINK_PART.test(text) || hasKeyMaterial(text) ? { kind: 'fragment', text } : undefined
+  return LINK_PART.test(text) || keyMaterialIn(text).length > 0 ? { kind: 'fragment', text } : undefined
 }
 
-/** A piece of base64url. It mixes capitals and small letters, and unlike a name it does not consist mostly of words and numbers. */
-function hasKeyMaterial(text: string): boolean {
-  return (text.match(LONG_RUN) ?? []).some(run => {
+/** Pieces of base64url. Each mixes capitals and small letters, and unlike a name does not consist mostly of words and numbers. */
+function keyMaterialIn(text: string): string[] {
+  return (text.match(LONG_RUN) ?? []).filter(run => {
     const count = (pattern: RegExp): number => (run.match(pattern) ?? []).length / run.length
     const isMixed = count(/[a-z]/g) > 0.1 && count(/[A-Z]/g) > 0.15 && count(/[a-z]+|[A-Z]+|\d+/g) > 0.28
     const isName = count(/[-_]/g) >= 0.15 || (run.match(NAME_PART) ?? []).join('').length >= 0.6 * run.length
-    return run.length >= 256 || (isMixed && !isName && !/^(?:12D3KooW|Qm)/.test(run))
+    return run.length >= LONGEST_NAME || (isMixed && !isName && !/^(?:12D3KooW|Qm)/.test(run))
   })
 }

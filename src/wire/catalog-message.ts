@@ -21,11 +21,13 @@ export interface HeadNotice {
   envelope: Uint8Array
   /** Links between the sender and the provider; 0 for the sender's own head. */
   hops: number
+  /** The sender cannot serve this head's pages. */
+  noPages?: true
 }
 
 export type CatalogMessage =
-  /** Unasked: heads that are new to the sender. No answer. */
-  | { type: 'heads'; heads: HeadNotice[] }
+  /** Unasked: heads that are new to the sender. No answer. `last` ends the first exchange of a link. */
+  | { type: 'heads'; heads: HeadNotice[]; last?: true }
   /** Request: the pages of a provider's newest head. Answer: `page-list`, or `unknown`. */
   | { type: 'get-page-list'; provider: PeerKey }
   /** `hashes`: all page hashes in order, hex; sha2-256 over them is the head's `pagesRoot`. */
@@ -51,7 +53,13 @@ export function encodeCatalogMessage(message: CatalogMessage): Uint8Array {
 /** Heads and pages inside come as they are: their own decoders check them. */
 export function decodeCatalogMessage(bytes: Uint8Array): CatalogMessage {
   const wire = parseFrame(pb.CatalogMessage, bytes, RULES)
-  if (wire.heads != null) return { type: 'heads', heads: wire.heads.heads.map(checkNotice) }
+  if (wire.heads != null) {
+    const heads = wire.heads.heads.map(each => ({
+      ...checkNotice(each),
+      ...(each.noPages && { noPages: each.noPages })
+    }))
+    return { type: 'heads', heads, ...(wire.heads.last && { last: true }) }
+  }
   if (wire.getPageList != null) {
     return { type: 'get-page-list', provider: peerFromBytes(wire.getPageList.provider, 'provider') }
   }
@@ -79,7 +87,12 @@ function toWire(message: CatalogMessage): pb.CatalogMessage {
   switch (message.type) {
     case 'heads':
       checkCount(message.heads, 'heads', MAX_HEADS_PER_FRAME)
-      return { heads: { heads: message.heads.map(checkNotice) } }
+      return {
+        heads: {
+          heads: message.heads.map(each => ({ ...checkNotice(each), noPages: each.noPages === true })),
+          last: message.last === true
+        }
+      }
     case 'get-page-list':
       return { getPageList: { provider: peerToBytes(message.provider, 'provider') } }
     case 'page-list': {
@@ -101,7 +114,7 @@ function toWire(message: CatalogMessage): pb.CatalogMessage {
   }
 }
 
-function checkNotice({ envelope, hops }: HeadNotice): pb.HeadNotice {
+function checkNotice({ envelope, hops }: Omit<HeadNotice, 'noPages'>): Omit<pb.HeadNotice, 'noPages'> {
   return {
     envelope: some(envelope, 'envelope', MAX_ENVELOPE_BYTES),
     hops: whole(hops, 'hops', 0, MAX_HEAD_HOPS)

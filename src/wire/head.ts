@@ -7,6 +7,7 @@ import { type FrameRules, parseFrame, writeFrame } from './frame.ts'
 import * as pb from './generated/catalog.js'
 import { peerFromBytes, peerToBytes } from './ids.ts'
 import { HASH_BYTES, MAX_ENVELOPE_BYTES, MAX_HEAD_TTL_S, MAX_PAGES } from './limits.ts'
+import { type ListingState, listingFromWire, listingToWire } from './listing.ts'
 
 /** A provider's numbered statement about all its entries. What is signed is its encoding, which travels byte for byte. */
 export interface Head {
@@ -23,6 +24,10 @@ export interface Head {
   pageCount: number
   /** sha2-256 over the page hashes, in order. */
   pagesRoot: Uint8Array
+  /** Undefined: `whole`. */
+  listing?: ListingState | undefined
+  /** How many of `files` are folders. Undefined: the provider is a released node, without the library protocol. */
+  folders?: number | undefined
 }
 
 /** A head whose signature was checked, with the envelope that carries it. */
@@ -40,7 +45,9 @@ export function encodeHead(head: Head): Uint8Array {
     ...numbers,
     provider: peerToBytes(head.provider, 'provider'),
     nickname: nicknameToBytes(head.nickname),
-    pagesRoot: exactly(head.pagesRoot, 'pagesRoot', HASH_BYTES)
+    pagesRoot: exactly(head.pagesRoot, 'pagesRoot', HASH_BYTES),
+    listing: listingToWire(head.listing),
+    ...(head.folders !== undefined && { folders: count(head.folders, 'folders') })
   }
   return writeFrame(pb.Head, wire, RULES)
 }
@@ -52,11 +59,13 @@ export function decodeHead(payload: Uint8Array): Head {
     ...checkNumbers(wire),
     provider: peerFromBytes(wire.provider, 'provider'),
     nickname: nicknameFromBytes(wire.nickname),
-    pagesRoot: exactly(wire.pagesRoot, 'pagesRoot', HASH_BYTES)
+    pagesRoot: exactly(wire.pagesRoot, 'pagesRoot', HASH_BYTES),
+    ...(wire.listing > 0 && { listing: listingFromWire(wire.listing) }),
+    ...(wire.folders != null && { folders: count(wire.folders, 'folders') })
   }
 }
 
-function checkNumbers(head: Omit<Head, 'provider' | 'nickname' | 'pagesRoot'>) {
+function checkNumbers(head: Omit<Head, 'provider' | 'nickname' | 'pagesRoot' | 'listing'>) {
   return {
     seq: whole(head.seq, 'seq', 1, Number.MAX_SAFE_INTEGER),
     ttlS: whole(head.ttlS, 'ttlS', 0, MAX_HEAD_TTL_S),

@@ -70,6 +70,16 @@ export const MAX_REFERRALS = 3
 export const MAX_VISITS = 400
 /** A count in a report: an unsigned number of 32 bits. What is more is told as this. */
 export const MAX_REPORT_COUNT = 0xffff_ffff
+/** The longest that a node waits for the reports of one query, ms. */
+export const MAX_QUERY_WAIT_MS = 30_000
+/** A position in a provider's matches, bytes of text. Only its author reads it. */
+export const MAX_CURSOR_BYTES = 64
+/** Digest of the entries that a receipt covers, bytes. */
+export const RECEIPT_DIGEST_BYTES = 16
+
+/** One answer of the library protocol: its entries, and its frame in bytes. */
+export const MAX_FOUND_ENTRIES = 1_000
+export const MAX_LIBRARY_FRAME_BYTES = 256 * 1024
 
 /** Raw leaf of a file, bytes (IPFS profile unixfs-v1-2025). */
 export const BLOCK_BYTES = 1024 * 1024

@@ -12,6 +12,7 @@ import {
   MAX_RESTRICTED_PAGE_ENTRIES,
   MAX_TYPED_QUERY_BYTES
 } from './limits.ts'
+import { type ListingState, listingFromWire, listingToWire } from './listing.ts'
 
 export interface ListRequest {
   /** A query; empty for all entries. */
@@ -22,7 +23,7 @@ export interface ListRequest {
 export type RestrictedMessage =
   | { type: 'notice' }
   | ({ type: 'list' } & ListRequest)
-  | { type: 'listed'; entries: Entry[]; last: boolean }
+  | { type: 'listed'; entries: Entry[]; last: boolean; listing?: ListingState }
 
 const RULES: FrameRules<pb.RestrictedMessage> = {
   field: 'frame',
@@ -47,7 +48,8 @@ export function decodeRestrictedMessage(bytes: Uint8Array): RestrictedMessage {
   // Short pages could keep a listing open forever.
   if (!listed.last && listed.entries.length < MAX_RESTRICTED_PAGE_ENTRIES)
     throw new WireError({ code: 'malformed', field: 'entries' })
-  return { type: 'listed', entries: listed.entries.map(entryFromWire), last: listed.last }
+  const listing = listed.listing === 0 ? {} : { listing: listingFromWire(listed.listing) }
+  return { type: 'listed', entries: listed.entries.map(entryFromWire), last: listed.last, ...listing }
 }
 
 function toWire(message: RestrictedMessage): Partial<pb.RestrictedMessage> {
@@ -63,7 +65,13 @@ function toWire(message: RestrictedMessage): Partial<pb.RestrictedMessage> {
       }
     case 'listed':
       checkCount(message.entries, 'entries', MAX_RESTRICTED_PAGE_ENTRIES)
-      return { listed: { entries: message.entries.map(entryToWire), last: message.last } }
+      return {
+        listed: {
+          entries: message.entries.map(entryToWire),
+          last: message.last,
+          listing: listingToWire(message.listing)
+        }
+      }
   }
 }
 

@@ -33,11 +33,20 @@ import {
   MAX_QUERY_HITS,
   MAX_QUERY_REACH,
   MAX_QUERY_TEXT_BYTES,
+  MAX_QUERY_WAIT_MS,
   MAX_REFERRALS,
   MAX_REPORT_COUNT,
   MAX_VISITS,
   QUERY_ID_BYTES
 } from './limits.ts'
+import {
+  type Receipt,
+  type ReceiptRequest,
+  receiptFromWire,
+  receiptToWire,
+  requestFromWire,
+  requestToWire
+} from './receipt.ts'
 
 export interface HitProvider {
   peer: PeerKey
@@ -70,6 +79,10 @@ export interface Query {
   report: boolean
   /** The report is to name every copy; only with `report`. */
   trace?: boolean | undefined
+  /** How long the receiver may wait for reports. Undefined: the sender is a released node, or wants no report. */
+  waitMs?: number | undefined
+  /** Providers sign what they answered; only with `ownOnly`. */
+  receipts?: ReceiptRequest | undefined
 }
 
 /** A copy of a query that came to a node, as that node says. */
@@ -99,19 +112,23 @@ export interface FloodReport {
   duplicates: number
   /** A copy was not sent for want of budget or rate. */
   truncated: boolean
+  /** A rate limit or a full queue cut it, so a later attempt may reach further. */
+  busy?: true | undefined
+  /** A copy went to a released node, which passes on no receipts. */
+  released?: true | undefined
   /** With `trace`: the copies behind the sender and its own, at most MAX_VISITS. */
   visits?: Visit[] | undefined
 }
 
 export type SearchMessage =
-  /** First message in both directions. */
-  | { type: 'hello'; nickname: string }
+  /** First message in both directions. `library`: the sender serves the library protocol, and relays receipts. */
+  | { type: 'hello'; nickname: string; library?: true }
   /** Answer to `hello`. From here on both are neighbours. */
-  | { type: 'welcome'; nickname: string }
+  | { type: 'welcome'; nickname: string; library?: true }
   /** Answer to `hello`: no room. `addresses`: up to 3 others to try, multiaddrs with PeerId. */
   | { type: 'refused'; reason: 'full' | 'blocked' | 'unwilling'; addresses: string[]; retryAfterS?: number }
   | ({ type: 'query' } & Query)
-  | { type: 'hits'; id: string; hits: WireHit[] }
+  | { type: 'hits'; id: string; hits: WireHit[]; receipt?: Receipt | undefined }
   | ({ type: 'report'; id: string } & FloodReport)
   /** The asker has enough; goes where the query went. */
   | { type: 'cancel'; id: string }
@@ -146,8 +163,8 @@ export function encodeSearchMessage(message: SearchMessage): Uint8Array {
 
 export function decodeSearchMessage(bytes: Uint8Array): SearchMessage {
   const wire = parseFrame(pb.SearchMessage, bytes, RULES)
-  if (wire.hello != null) return { type: 'hello', nickname: nicknameFromBytes(wire.hello.nickname) }
-  if (wire.welcome != null) return { type: 'welcome', nickname: nicknameFromBytes(wire.welcome.nickname) }
+  if (wire.hello != null) return { type: 'hello', ...greetingFromWire(wire.hello) }
+  if (wire.welcome != null) return { type: 'welcome', ...greetingFromWire(wire.welcome) }
   if (wire.refused != null) {
     const reason = wordFromNumber(REFUSALS, wire.refused.reason, 'reason')
     const { addresses, retryAfterS } = wire.refused
@@ -160,7 +177,13 @@ export function decodeSearchMessage(bytes: Uint8Array): SearchMessage {
   }
   if (wire.query != null) return { type: 'query', ...queryFromWire(wire.query) }
   if (wire.hits != null) {
-    return { type: 'hits', id: queryIdFromBytes(wire.hits.id), hits: wire.hits.hits.map(hitFromWire) }
+    const { id, hits, receipt } = wire.hits
+    return {
+      type: 'hits',
+      id: queryIdFromBytes(id),
+      hits: hits.map(hitFromWire),
+      ...(receipt != null && { receipt: receiptFromWire(receipt) })
+    }
   }
   if (wire.report != null) return { type: 'report', ...reportFromWire(wire.report) }
   if (wire.cancel != null) return { type: 'cancel', id: queryIdFromBytes(wire.cancel.id) }
@@ -172,9 +195,9 @@ export function decodeSearchMessage(bytes: Uint8Array): SearchMessage {
 function toWire(message: SearchMessage): Partial<pb.SearchMessage> {
   switch (message.type) {
     case 'hello':
-      return { hello: { nickname: nicknameToBytes(message.nickname) } }
+      return { hello: { nickname: nicknameToBytes(message.nickname), library: message.library === true } }
     case 'welcome':
-      return { welcome: { nickname: nicknameToBytes(message.nickname) } }
+      return { welcome: { nickname: nicknameToBytes(message.nickname), library: message.library === true } }
     case 'refused': {
       const reason = wordToNumber(REFUSALS, message.reason, 'reason')
       const { addresses, retryAfterS } = message
@@ -184,7 +207,13 @@ function toWire(message: SearchMessage): Partial<pb.SearchMessage> {
       return { query: queryToWire(message) }
     case 'hits':
       checkCount(message.hits, 'hits', MAX_HITS_PER_FRAME)
-      return { hits: { id: queryIdToBytes(message.id), hits: message.hits.map(hitToWire) } }
+      return {
+        hits: {
+          id: queryIdToBytes(message.id),
+          hits: message.hits.map(hitToWire),
+          ...(message.receipt && { receipt: receiptToWire(message.receipt) })
+        }
+      }
     case 'report':
       return { report: reportToWire(message) }
     case 'cancel':
@@ -196,21 +225,32 @@ function toWire(message: SearchMessage): Partial<pb.SearchMessage> {
   }
 }
 
+function greetingFromWire({ nickname, library }: pb.Hello): { nickname: string; library?: true } {
+  return { nickname: nicknameFromBytes(nickname), ...(library && { library }) }
+}
+
 function queryToWire(query: Query): pb.Query {
   const nonce = exactly(query.nonce, 'nonce', QUERY_ID_BYTES)
   const text = textToBytes(query.text, 'text', MAX_QUERY_TEXT_BYTES)
   checkQuery(query)
-  const { ttl, hops, budget, ownOnly, report, trace = false } = query
-  return { nonce, text, ttl, hops, budget, ownOnly, report, trace }
+  const { ttl, hops, budget, ownOnly, report, trace = false, receipts } = query
+  const waitMs = whole(query.waitMs ?? 0, 'waitMs', 0, MAX_QUERY_WAIT_MS)
+  const wire = { nonce, text, ttl, hops, budget, ownOnly, report, trace, waitMs }
+  return receipts === undefined ? wire : { ...wire, receipts: requestToWire(receipts) }
 }
 
 function queryFromWire(wire: pb.Query): Query {
-  const { ttl, hops, budget, ownOnly, report, trace } = wire
+  const { ttl, hops, budget, ownOnly, report, trace, waitMs, receipts } = wire
   const nonce = exactly(wire.nonce, 'nonce', QUERY_ID_BYTES)
   const text = textFromBytes(wire.text, 'text', MAX_QUERY_TEXT_BYTES)
   checkQuery({ text, ttl, hops, budget })
   const query = { id: queryId(nonce, text), nonce, text, ttl, hops, budget, ownOnly, report }
-  return trace ? { ...query, trace } : query
+  return {
+    ...query,
+    ...(trace && { trace }),
+    ...(waitMs > 0 && { waitMs: Math.min(waitMs, MAX_QUERY_WAIT_MS) }),
+    ...(receipts != null && ownOnly && { receipts: requestFromWire(receipts) })
+  }
 }
 
 function checkQuery({ text, ttl, hops, budget }: Pick<Query, 'text' | 'ttl' | 'hops' | 'budget'>): void {
@@ -260,14 +300,21 @@ function reportToWire(report: FloodReport & { id: string }): pb.Report {
     bytes: told(report.bytes, 'bytes'),
     duplicates: told(report.duplicates, 'duplicates'),
     truncated: report.truncated,
+    busy: report.busy === true,
+    released: report.released === true,
     visits: (report.visits ?? []).slice(0, MAX_VISITS).map(visitToWire)
   }
 }
 
 function reportFromWire(wire: pb.Report): FloodReport & { id: string } {
-  const { nodes, queries, answers, bytes, duplicates, truncated } = wire
+  const { nodes, queries, answers, bytes, duplicates, truncated, busy, released } = wire
   const report = { id: queryIdFromBytes(wire.id), nodes, queries, answers, bytes, duplicates, truncated }
-  return wire.visits.length === 0 ? report : { ...report, visits: wire.visits.map(visitFromWire) }
+  return {
+    ...report,
+    ...(busy && { busy }),
+    ...(released && { released }),
+    ...(wire.visits.length > 0 && { visits: wire.visits.map(visitFromWire) })
+  }
 }
 
 function visitToWire({ peer, from, hops, hits, again }: Visit): pb.Visit {

@@ -8,13 +8,13 @@ import { join } from 'node:path'
 import fc from 'fast-check'
 import { SqliteEntryStore } from '../../src/adapters/sqlite/index.ts'
 import { AllEntries } from '../../src/catalog/all-entries.ts'
-import type { EntryStore, Offer } from '../../src/catalog/ports.ts'
+import type { EntryStore, Offer, SearchRange } from '../../src/catalog/ports.ts'
 import { matches, parseQuery } from '../../src/catalog/query-text.ts'
 import type { Entry } from '../../src/wire/entry.ts'
 import { pageKey } from '../../src/wire/page.ts'
 import { MemoryEntryStore } from '../support/memory-entry-store.ts'
-import { cidOf, entry } from '../unit/catalog/fixtures.ts'
-import { cutOf, manyOf } from './entry-store.ts'
+import { cidOf, entries, entry } from '../unit/catalog/fixtures.ts'
+import { manyOf, offersOf, stepsOf } from './entry-store.ts'
 
 const NOW = 1_750_000_000_000
 
@@ -27,8 +27,8 @@ export function entryStoreContract(
   describe(`${name} as an EntryStore`, () => {
     afterEach(close)
 
-    const find = (store: EntryStore, text: string, limit = 100): string[] =>
-      store.search(parseQuery(text, NOW), limit).map(offer => `${offer.provider}:${offer.entry.path}`)
+    const find = (store: EntryStore, text: string): string[] =>
+      offersOf(store, text).map(offer => `${offer.provider}:${offer.entry.path}`)
 
     it('finds an entry as soon as its page is put, and no more once it is dropped', () => {
       const store = open()
@@ -93,19 +93,93 @@ export function entryStoreContract(
         for (let page = 0; page < 48; page++)
           store.putPage('ana', `${page}`, manyOf('img', page, { size: 10, modified: days(9) }))
       })
-      assert.deepEqual(cutOf(store, 'img size:>1MB'), { found: ['img large'], isCut: false })
-      assert.deepEqual(cutOf(store, 'img newer:2d'), { found: ['img new'], isCut: false })
-      assert.deepEqual(cutOf(store, 'img newer:2d size:>1MB'), { found: [], isCut: false })
+      assert.deepEqual(find(store, 'img size:>1MB'), ['ana:img large'])
+      assert.deepEqual(find(store, 'img newer:2d'), ['ana:img new'])
+      assert.deepEqual(find(store, 'img newer:2d size:>1MB'), [])
     })
 
-    it('tells when there may be more than it gives', () => {
+    it('returns a cursor only if there are more matches', () => {
       const store = open()
-      store.putPage('ana', '01', [entry('apple 1'), entry('apple 2')])
-      store.putPage('bob', '02', [entry('apple 3')])
-      assert.equal(cutOf(store, 'apple', 2).isCut, true)
-      assert.equal(cutOf(store, 'apple', 3).isCut, false)
-      assert.equal(cutOf(store, 'size:>=0', 3).isCut, false)
-      assert.equal(cutOf(store, 'pear', 1).isCut, false)
+      store.putPage('bob', '01', [entry('apple 1'), entry('apple 2')])
+      store.putPage('cho', '02', [entry('apple 3')])
+      const counts = (text: string, limit: number) =>
+        Array.from(stepsOf(store, text, { limit }), paths => paths.length)
+      assert.deepEqual(counts('apple', 2), [2, 1])
+      assert.deepEqual(counts('apple', 3), [3])
+      assert.deepEqual(counts('size:>=0', 3), [3])
+      assert.deepEqual(counts('pear', 1), [0])
+    })
+
+    it('finds a phrase among more than 5,000 candidates, in bounded steps @slow', () => {
+      const store = open()
+      store.putPage('ana', 'first', [entry('red apple 1')])
+      store.batch(() => {
+        for (let page = 0; page < 24; page++) store.putPage('ana', `${page}`, manyOf('apple red', page))
+      })
+      store.putPage('ana', 'last', [entry('red apple 2')])
+      assert.deepEqual(
+        [...stepsOf(store, '"red apple"', { limit: 10 })],
+        [['red apple 2'], [], [], ['red apple 1']]
+      )
+    })
+
+    it('returns each of more than 2,000 copies of a cid once @slow', () => {
+      const store = open()
+      const [cid, other] = [cidOf('empty'), cidOf('other')]
+      const pages = Array.from({ length: 18 }, (_, i) => manyOf('copy', i, { cid: i % 2 ? cid : other }))
+      for (const [i, page] of pages.entries()) store.putPage(i < 2 ? 'ana' : 'bob', `${i}`, page)
+      const found = (text: string, range: SearchRange) => [...stepsOf(store, text, range)].flat().sort()
+      const paths = (of: Entry[]) => of.map(({ path }) => path).sort()
+      const copies = pages.flat().filter(each => each.cid === cid)
+      assert.deepEqual(found(`cid:${cid}`, { limit: 700 }), paths(copies))
+      assert.deepEqual(found(`cid:${cid}`, { limit: 9_000, provider: 'ana' }), paths(copies.slice(0, 256)))
+      assert.deepEqual(found(`cid:${cid} cid:${other}`, { limit: 9_000 }), paths(pages.flat()))
+    })
+
+    it('returns each unchanged match once, whatever changes between two steps', () => {
+      const store = open()
+      const [kept, removed] = [entries(20, 'apple'), entries(10, 'old apple')]
+      store.putPage('ana', '0', kept.slice(0, 10))
+      store.putPage('ana', 'old', removed)
+      store.putPage('bob', '0', kept.slice(10))
+      const seen: string[] = []
+      let page = 0
+      for (const paths of stepsOf(store, 'apple', { limit: 3 })) {
+        seen.push(...paths)
+        store.dropPage('ana', 'old')
+        for (const provider of ['ana', 'bob']) {
+          const moved = store.page(provider, `${page}`) as Entry[]
+          store.putPage(provider, `${page + 1}`, [entry(`new apple ${page}`), ...moved])
+          store.dropPage(provider, `${page}`)
+        }
+        page++
+      }
+      assert.deepEqual(
+        seen.filter(path => path.startsWith('apple')).sort(),
+        kept.map(({ path }) => path).sort()
+      )
+    })
+
+    it('returns the matches that are moved or added between two steps', () => {
+      const store = open()
+      store.putPage('ana', 'before', entries(10, 'here apple'))
+      store.putPage('ana', 'kept', entries(4, 'apple'))
+      const { cursor } = store.search(parseQuery('apple', NOW), { limit: 2 })
+      store.dropPage('ana', 'before')
+      store.putPage('ana', 'after', entries(10, 'there apple'))
+      const rest = [...stepsOf(store, 'apple', { limit: 3, cursor })].flat()
+      assert.deepEqual(
+        [rest.length, new Set(rest).size, rest.filter(path => path.startsWith('there')).length],
+        [12, 12, 10]
+      )
+    })
+
+    it('starts at the top with a cursor of another store, or one that is malformed', () => {
+      const [store, other] = [open(), open()]
+      for (const each of [store, other]) each.putPage('ana', '01', entries(3, 'apple'))
+      const foreign = other.search(parseQuery('apple', NOW), { limit: 2 }).cursor
+      for (const cursor of [foreign, 'x', ':', 'a:-1'])
+        assert.equal([...stepsOf(store, 'apple', { limit: 9, cursor })].flat().length, 3, cursor)
     })
 
     it('gives a page back as it was put', () => {
@@ -134,14 +208,14 @@ export function entryStoreContract(
       assert.equal(store.count(), 0)
     })
 
-    it('gives the newest first, at most as many as asked for', () => {
+    it('gives those stored last first, at most as many as asked for', () => {
       const store = open()
       store.putPage('ana', '01', [
         entry('apple 1', { modified: 100 }),
         entry('apple 2', { modified: 300 }),
         entry('apple 3', { modified: 200 })
       ])
-      assert.deepEqual(find(store, 'apple', 2), ['ana:apple 2', 'ana:apple 3'])
+      assert.deepEqual([...stepsOf(store, 'apple', { limit: 2 })], [['apple 3', 'apple 2'], ['apple 1']])
     })
 
     it('finds every provider of a cid', () => {
@@ -152,6 +226,20 @@ export function entryStoreContract(
       const offers = store.byCid(cid).map(offer => `${offer.provider}:${offer.entry.path}`)
       assert.deepEqual(offers.sort(), ['ana:a', 'bob:b', 'bob:c'])
       assert.deepEqual(store.byCid(cidOf('unknown')), [])
+    })
+
+    it('lists the copies of a cid, and every provider of one that has thousands @slow', () => {
+      const store = open()
+      const cid = cidOf('empty')
+      store.putPage('bob', 'first', manyOf('a', 0, { cid }))
+      assert.equal(store.byCid(cid).length, 256)
+      store.batch(() => {
+        for (const [i, copy] of entries(2_100, 'b').entries())
+          store.putPage('bob', `${i}`, [{ ...copy, cid }])
+      })
+      for (const provider of ['cho', 'gone']) store.putPage(provider, '01', [entry('z', { cid })])
+      store.dropProvider('gone')
+      assert.deepEqual(new Set(store.byCid(cid).map(({ provider }) => provider)), new Set(['bob', 'cho']))
     })
 
     it('answers filters without words', () => {
@@ -201,12 +289,8 @@ export function entryStoreContract(
         const many = Array.from({ length: 256 }, (_, i) => entry(`apple ${page} ${i}`, { modified: 5 }))
         store.putPage('bob', `${page}`, many)
       }
-      const query = parseQuery('apple', NOW)
-      assert.deepEqual(
-        store.search(query, 10, 'ana').map(({ entry }) => entry.path),
-        ['apple of ana']
-      )
-      assert.deepEqual(store.search(query, 10, 'cho'), [])
+      assert.deepEqual([...stepsOf(store, 'apple', { limit: 10, provider: 'ana' })], [['apple of ana']])
+      assert.deepEqual([...stepsOf(store, 'apple', { limit: 10, provider: 'cho' })], [[]])
     })
 
     it('tells about pages without their entries', () => {

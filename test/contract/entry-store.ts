@@ -1,23 +1,32 @@
 /**
- * Many entries, and what a store says of a search among them.
+ * Many entries, and searches among them that follow the store's cursor.
  */
-import type { EntryStore } from '../../src/catalog/ports.ts'
+import { matchingOffers } from '../../src/catalog/matching-offers.ts'
+import type { EntryStore, Offer, SearchRange } from '../../src/catalog/ports.ts'
 import { parseQuery } from '../../src/catalog/query-text.ts'
 import type { Entry } from '../../src/wire/entry.ts'
 import { entry } from '../unit/catalog/fixtures.ts'
 
 const NOW = 1_750_000_000_000
 
+type Searchable = Pick<EntryStore, 'search'>
+
 /** A full page of entries with that word. */
-export function manyOf(word: string, page: number, facts: Partial<Entry>): Entry[] {
+export function manyOf(word: string, page: number, facts: Partial<Entry> = {}): Entry[] {
   return Array.from({ length: 256 }, (_, i) => entry(`${word} ${page} ${i}`, facts))
 }
 
-/** Paths that are found, and whether the store says that there may be more. */
-export function cutOf(store: EntryStore, text: string, limit = 1_000): { found: string[]; isCut: boolean } {
-  let isCut = false
-  const offers = store.search(parseQuery(text, NOW), limit, undefined, () => {
-    isCut = true
-  })
-  return { found: offers.map(({ entry }) => entry.path), isCut }
+/** Every match of a query. */
+export function offersOf(store: Searchable, text: string): Offer[] {
+  return matchingOffers(store, parseQuery(text, NOW), { limit: Infinity }).offers
+}
+
+/** The paths that each step of a search returns. The next step is taken when it is asked for. */
+export function* stepsOf(store: Searchable, text: string, range: SearchRange): Generator<string[]> {
+  let { cursor } = range
+  do {
+    const found = store.search(parseQuery(text, NOW), { ...range, cursor })
+    cursor = found.cursor
+    yield found.offers.map(({ entry }) => entry.path)
+  } while (cursor !== undefined)
 }

@@ -7,9 +7,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { SqliteEntryStore } from '../../src/adapters/sqlite/index.ts'
 import type { EntryStore } from '../../src/catalog/ports.ts'
-import { parseQuery } from '../../src/catalog/query-text.ts'
 import { MemoryEntryStore } from '../support/memory-entry-store.ts'
 import { entry } from '../unit/catalog/fixtures.ts'
+import { offersOf } from './entry-store.ts'
 
 const NAMES = ['我的茶.txt', "AC-DC Don't Stop.mp3", 'ACDC Dont.mp3', 'SummerPlan S01E02.mkv', 'کتاب ۱۲.pdf']
 
@@ -38,7 +38,7 @@ const stores: Record<string, EntryStore> = {
 
 describe('names in an EntryStore', () => {
   before(() => {
-    const entries = NAMES.map((name, i) => entry(name, { modified: 1_000 - i }))
+    const entries = NAMES.map(name => entry(name))
     for (const store of Object.values(stores)) store.putPage('ana', '01', entries)
   })
 
@@ -50,8 +50,8 @@ describe('names in an EntryStore', () => {
   for (const [kind, store] of Object.entries(stores)) {
     for (const { text, finds } of QUERIES) {
       it(`are found by ${text} in a ${kind}`, () => {
-        const hits = store.search(parseQuery(text, 0), 10).map(({ entry }) => NAMES.indexOf(entry.path))
-        assert.deepEqual(hits, finds)
+        const hits = offersOf(store, text).map(({ entry }) => NAMES.indexOf(entry.path))
+        assert.deepEqual(hits.sort(), finds)
       })
     }
   }

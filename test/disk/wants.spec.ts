@@ -32,7 +32,7 @@ async function start(store: WantStore = new MemoryWantStore(), given: Partial<Wa
   const clock = { time: 1_000_000_000_000 }
   const wants = new Wants({
     store,
-    search: (query, limit) => catalogue.search(query, limit),
+    search: async (query, limit) => catalogue.search(query, { limit }).offers,
     self: 'me',
     clock: { now: () => clock.time },
     random: seededRandom(3),
@@ -65,6 +65,23 @@ describe('Wants', () => {
       id,
       'ann'
     ])
+    await wants.stop()
+  })
+
+  it('fetch the matches of every want, also when more wait than one want keeps', async () => {
+    const { promise: released, resolve } = Promise.withResolvers<void>()
+    const fetched = new Set<string>()
+    const { wants } = await start(undefined, { fetch: cid => released.then(() => void fetched.add(cid)) })
+    for (const word of ['aaa', 'bbb', 'ccc']) {
+      await wants.add(word, { get: true })
+      wants.onEntries(
+        'ann',
+        Array.from({ length: 900 }, (_, i) => entry(`${word} ${i}`))
+      )
+    }
+    resolve()
+    await setImmediate()
+    assert.equal(fetched.size, 2_700)
     await wants.stop()
   })
 
@@ -251,6 +268,7 @@ describe('Wants', () => {
     wants.onEntries('ann', many)
     const [want] = wants.list()
     assert.deepEqual([want!.count, want!.matches[0]!.name], [MAX_MATCHES, 'word 10'])
+    assert.deepEqual(want!.gaps, [{ reason: 'more', count: 0, peers: [] }])
     for (let i = 1; i < MAX_WANTS; i++) await wants.add(`query${i}`)
     await assert.rejects(wants.add('one more'), /256 saved searches/)
     await wants.stop()

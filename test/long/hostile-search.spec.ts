@@ -26,9 +26,8 @@ import { CATALOG, FILE, SEARCH, Siege } from '../network/siege.ts'
 import { HostileProvider, pageOf, rawEntry } from '../support/hostile-catalogue.ts'
 import { garbage, type HostileHost, type RawStream } from '../support/hostile-host.ts'
 
-/** What a search tells that it dropped while it asked the neighbours. */
-const droppedBy = ({ done }: SearchOutcome) =>
-  done.stages.find(({ stage }) => stage === 'neighbours')?.droppedHits
+/** What a search tells that it dropped of its flood. */
+const droppedBy = ({ done }: SearchOutcome) => done.stages.find(({ stage }) => stage === 'flood')?.droppedHits
 
 describe('a search link with a hostile peer', () => {
   let siege: Siege

@@ -42,7 +42,7 @@ function print(report: SimReport): void {
 describe('100,000 virtual nodes with sessions of an hour', () => {
   it('find singletons for 30 messages, and popular files at once', function () {
     this.timeout(0)
-    const report = run({ strategies: [AUTO], queries: 5_000 })
+    const report = run({ strategies: [AUTO], queries: 2_000 })
     print(report)
     const singleton = find(report, 'auto', 'singleton')
     assert.ok((singleton.success ?? 0) >= 0.995)

@@ -17,8 +17,9 @@ import {
 } from '../../src/adapters/libp2p/announce/announce-topic.ts'
 import { CatalogExchange } from '../../src/adapters/libp2p/announce/catalog-exchange.ts'
 import { EnvelopeSeal } from '../../src/adapters/libp2p/announce/envelope.ts'
-import { parseQuery } from '../../src/catalog/index.ts'
+import type { CacheLimits } from '../../src/catalog/index.ts'
 import { CatalogSync } from '../../src/node/announce/catalog-sync.ts'
+import { offersOf } from '../contract/entry-store.ts'
 import { MemoryEntryStore } from '../support/memory-entry-store.ts'
 import { openProtocols } from '../support/open-protocols.ts'
 
@@ -54,7 +55,10 @@ export async function startBareHost(privateKey: PrivateKey): Promise<Libp2p<{ pu
   return host as unknown as Libp2p<{ pubsub: GossipSub }>
 }
 
-export async function startCatalogNode(nickname: string): Promise<CatalogNode> {
+export async function startCatalogNode(
+  nickname: string,
+  limits: Partial<CacheLimits> = {}
+): Promise<CatalogNode> {
   const privateKey = await generateKeyPair('Ed25519')
   const host = await startBareHost(privateKey)
   const id = host.peerId.toString()
@@ -63,6 +67,7 @@ export async function startCatalogNode(nickname: string): Promise<CatalogNode> {
   const exchange = new CatalogExchange({
     host,
     neighbours: () => host.getPeers().map(String),
+    hasLibrary: () => true,
     protocols: openProtocols(host, (_peer, reason) => strikes.push(reason))
   })
   const sync = new CatalogSync({
@@ -75,7 +80,8 @@ export async function startCatalogNode(nickname: string): Promise<CatalogNode> {
     links: exchange,
     topic: new GossipAnnounceTopic(host.services.pubsub),
     clock: { now: () => Date.now() },
-    lastSeq: 0
+    lastSeq: 0,
+    limits
   })
   host.addEventListener('peer:connect', ({ detail }) => sync.onNeighbourJoined(detail.toString()))
   host.addEventListener('peer:disconnect', ({ detail }) => sync.onNeighbourLeft(detail.toString()))
@@ -89,10 +95,7 @@ export async function startCatalogNode(nickname: string): Promise<CatalogNode> {
     exchange,
     store,
     strikes,
-    find: text =>
-      store
-        .search(parseQuery(text, Date.now()), 10_000)
-        .map(({ provider, entry }) => `${provider}/${entry.path}`),
+    find: text => offersOf(store, text).map(({ provider, entry }) => `${provider}/${entry.path}`),
     async [Symbol.asyncDispose]() {
       await sync.stop()
       await exchange.stop()

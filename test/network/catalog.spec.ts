@@ -52,6 +52,29 @@ describe('catalogues of real nodes', () => {
     )
   })
 
+  it('tell a late joiner of a provider that is too large to cache, and pull nothing of it', async () => {
+    await using ana = await startCatalogNode('ana')
+    await using bob = await startCatalogNode('bob', { maxProviderEntries: 10 })
+    await using cleo = await startCatalogNode('cleo')
+    await connect(ana, bob)
+    ana.sync.change(entries(11, 'ana/file'), [])
+    await eventually(() => assert.equal(bob.sync.filesOf(ana.id), 11))
+
+    await connect(cleo, bob)
+    await eventually(() => assert.equal(cleo.sync.census().isJoining, false))
+    assert.deepEqual(
+      cleo.sync
+        .census()
+        .providers.map(({ peer, files, hops, via, cacheStamp }) => [peer, files, hops, via, cacheStamp]),
+      [[ana.id, 11, 2, bob.id, undefined]]
+    )
+    for (const node of [bob, cleo])
+      assert.deepEqual(node.sync.status(), { providers: 0, entries: 0, complete: false, partial: 1 })
+
+    await connect(cleo, ana)
+    await eventually(() => assert.equal(cleo.store.count(ana.id), 11))
+  })
+
   it('can be browsed page by page', async () => {
     await using ana = await startCatalogNode('ana')
     await using bob = await startCatalogNode('bob')
@@ -59,7 +82,7 @@ describe('catalogues of real nodes', () => {
     ana.sync.change(all, [])
     await connect(bob, ana)
     const signal = AbortSignal.timeout(30_000)
-    await eventually(() => ana.sync.stats().published === 1)
+    await eventually(() => bob.sync.filesOf(ana.id) === 600)
     const seen: string[] = []
     for await (const { path } of bob.sync.browse(ana.id, { signal })) seen.push(path)
     assert.deepEqual(seen.sort(), all.map(({ path }) => path).sort())

@@ -11,7 +11,7 @@ import type { Strategy } from '../../src/sim/strategies.ts'
 import { Graph } from '../../src/sim/topology.ts'
 import { MESSAGE_KINDS } from '../../src/sim/virtual-network.ts'
 import { drawQueries, QUERY_CLASSES } from '../../src/sim/workload.ts'
-import { World } from '../../src/sim/world.ts'
+import { nicknameOf, World } from '../../src/sim/world.ts'
 import { encodeSearchMessage, type SearchMessage } from '../../src/wire/search-message.ts'
 import type { Edge } from '../unit/search/flood/virtual-network.ts'
 import { type Searched, TimedNet } from './timed-hosts.ts'
@@ -39,11 +39,27 @@ export async function startNetOf(world: World): Promise<TimedNet> {
   const entriesOf = all.map(node =>
     Array.from(library.filesOf(node), file => names.entryOf(file, library.wordsOf(file)))
   )
-  const net = await TimedNet.start({
+  const net: TimedNet = await TimedNet.start({
     nodes,
     edges: edgesOf(world.graph),
     latencyMs: (a, b) => world.latencyMs(a, b),
     randomOf: (node, asker) => seededRandom(mixed(world.saltedSeed('engines'), node, asker)),
+    censusOf: node => ({
+      own: { files: library.sizeOf(node), listing: 'whole' },
+      providers: world.known.headsAt(node).map(({ provider, isCached, hops, via }) => ({
+        peer: net.node(provider).id,
+        nickname: nicknameOf(provider),
+        seq: 1,
+        files: library.sizeOf(provider),
+        listing: 'whole',
+        isReleased: false,
+        hops,
+        via: net.node(via).id,
+        cacheStamp: isCached ? 1 : undefined
+      })),
+      isJoining: false,
+      hasHorizon: false
+    }),
     has: (node, cid) => (entriesOf[node] ?? []).some(entry => entry.cid === cid)
   })
   for (const [node, { store }] of net.nodes.entries()) {
@@ -75,15 +91,21 @@ export async function compareCosts(
 
 function compare(
   what: string,
-  { events, sent, confirmations }: Searched,
+  { events, sent: all, confirmations, finds }: Searched,
   simulated: ReturnType<QueryRun['run']>
 ): void {
-  const { have, has: _, ...messages } = { ...simulated.costs.messages }
-  assert.deepEqual({ ...countByKind(sent), have: confirmations }, { ...messages, have }, what)
-  // What a confirmation takes is not the links'.
-  if (have === 0) {
+  // Real nodes look at their deadlines now and then, so a report may come just before a ping that the simulator sends.
+  const { have, has: _, ping, pong, ...messages } = simulated.costs.messages
+  const sent = all.filter(({ type }) => type !== 'ping' && type !== 'pong')
+  assert.deepEqual(
+    { ...countByKind(sent), have: confirmations, ask: finds, answer: finds },
+    { ...messages, have },
+    what
+  )
+  // Confirmations and requests do not use the links.
+  if (have + finds === 0) {
     const bytes = sent.reduce((sum, message) => sum + framedBytes(message), 0)
-    assert.equal(bytes, simulated.costs.bytes, what)
+    assert.equal(bytes + (ping + pong) * framedBytes({ type: 'ping', nonce: 0 }), simulated.costs.bytes, what)
   }
   const names = events.flatMap(event => (event.type === 'hit' ? [event.name] : []))
   assert.deepEqual(names.toSorted(), simulated.rows.map(({ name }) => name).toSorted(), what)
@@ -99,9 +121,12 @@ function costOf({ elapsedMs: _, ...cost }: StageReport) {
 
 function countByKind(sent: readonly SearchMessage[]): Record<string, number> {
   const counts: Record<string, number> = Object.fromEntries(
-    MESSAGE_KINDS.filter(kind => kind !== 'have' && kind !== 'has').map(kind => [kind, 0])
+    MESSAGE_KINDS.filter(kind => !['have', 'has', 'ping', 'pong'].includes(kind)).map(kind => [kind, 0])
   )
-  for (const { type } of sent) counts[type] = (counts[type] ?? 0) + 1
+  for (const message of sent) {
+    const kind = message.type === 'hits' && message.hits.length === 0 ? 'receipt' : message.type
+    counts[kind] = (counts[kind] ?? 0) + 1
+  }
   return counts
 }
 

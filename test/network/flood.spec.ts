@@ -69,10 +69,8 @@ describe('a classic flood', () => {
       const traced = await flood(net(), 1, 3, true)
       assert.deepEqual([traced.peersByHop, traced.peersUntold], [[2, 1, 1], undefined])
       assert.equal(traced.droppedHits, undefined)
-      const [neighbours, wide] = (
-        await net().node(0).search({ text: 'flooded', wide: true, ttl: 3, trace: true })
-      ).done.stages.slice(-2)
-      assert.deepEqual([neighbours?.stage, neighbours?.peersByHop], ['neighbours', [1]])
+      const { done } = await net().node(0).search({ text: 'flooded', wide: true, ttl: 3, trace: true })
+      const wide = done.stages.at(-1)
       assert.deepEqual([wide?.stage, wide?.peersByHop, wide?.peersUntold], ['flood', [1, 1, 1], undefined])
     })
 

@@ -161,6 +161,8 @@ export const BAD_PAGES: Array<{
     counts: { 'page-list-malformed': 1, partial: 1 },
     pages: Array.from({ length: 8_000 }, () => PAGE)
   },
+  { name: 'more entries than its head says', counts: { 'page-malformed': 1 }, spoiled: { files: 1 } },
+  { name: 'fewer entries than its head says', counts: { 'page-malformed': 1 }, spoiled: { files: 3 } },
   {
     name: 'a page list of 8,001 pages',
     counts: { 'pull-failed': 1 },
@@ -326,8 +328,12 @@ export const BAD_REQUESTS: Array<{
   {
     name: '101 heads',
     bytes: () => {
-      const heads = Array.from({ length: 101 }, () => ({ envelope: Uint8Array.from([1]), hops: 0 }))
-      return frameOf(pb.CatalogMessage.encode({ heads: { heads } }))
+      const heads = Array.from({ length: 101 }, () => ({
+        envelope: Uint8Array.from([1]),
+        hops: 0,
+        noPages: false
+      }))
+      return frameOf(pb.CatalogMessage.encode({ heads: { heads, last: false } }))
     },
     strikes: 1,
     end: 'reset'
@@ -335,7 +341,11 @@ export const BAD_REQUESTS: Array<{
   {
     name: 'a head from 8 hops away',
     bytes: () =>
-      frameOf(pb.CatalogMessage.encode({ heads: { heads: [{ envelope: Uint8Array.from([1]), hops: 8 }] } })),
+      frameOf(
+        pb.CatalogMessage.encode({
+          heads: { heads: [{ envelope: Uint8Array.from([1]), hops: 8, noPages: true }], last: false }
+        })
+      ),
     strikes: 1,
     end: 'reset'
   },

@@ -22,7 +22,8 @@ export function query(given: Partial<pb.Query> = {}): Uint8Array {
     budget: 0,
     ownOnly: false,
     report: false,
-    trace: false
+    trace: false,
+    waitMs: 0
   }
   return pb.SearchMessage.encode({ query: { ...fields, ...given } })
 }
@@ -55,11 +56,13 @@ export const NO_HELLO: Array<{ name: string; bytes: () => Uint8Array }> = [
   { name: 'a length that never ends', bytes: () => new Uint8Array(100).fill(0xff) },
   {
     name: 'a nickname of 65 bytes',
-    bytes: () => frameOf(pb.SearchMessage.encode({ hello: { nickname: new Uint8Array(65).fill(0x61) } }))
+    bytes: () =>
+      frameOf(pb.SearchMessage.encode({ hello: { nickname: new Uint8Array(65).fill(0x61), library: false } }))
   },
   {
     name: 'a nickname that is not UTF-8',
-    bytes: () => frameOf(pb.SearchMessage.encode({ hello: { nickname: Uint8Array.from([0xc3, 0x28]) } }))
+    bytes: () =>
+      frameOf(pb.SearchMessage.encode({ hello: { nickname: Uint8Array.from([0xc3, 0x28]), library: false } }))
   }
 ]
 

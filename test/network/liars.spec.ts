@@ -95,10 +95,10 @@ describe('a node among liars', () => {
       const asked = await begin(inventions)
       const { hits, done } = await siege.node.search({ text: 'unicorn', strategy, ttl: 1 })
       assert.deepEqual(hits, [])
-      assert.equal(done.stages.find(each => each.stage === stage)?.decoys, 2)
-      assert.deepEqual([new Set(asked).size, asked[0]], [3, 'unicorn'], 'one query and two decoys')
+      assert.equal(done.stages.find(each => each.stage === stage)?.decoys, 1)
+      assert.deepEqual([new Set(asked).size, asked[0]], [2, 'unicorn'], 'one query and one decoy')
       assert.deepEqual((await siege.node.search({ text: 'dragon', strategy, ttl: 1 })).hits, [])
-      assert.equal(asked.length, 3)
+      assert.equal(asked.length, 2)
     })
 
     it(`shows what one ${who} alone has, when it has shown that it has not everything`, async () => {

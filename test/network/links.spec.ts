@@ -54,6 +54,8 @@ describe('Links between nodes that do not know each other', () => {
     })
     assert.equal(found[0]?.cid, cid)
     const want = await bob.addWant(plainLink)
-    assert.deepEqual([want.text, want.count], [`cid:${cid}`, 1])
+    assert.equal(want.text, `cid:${cid}`)
+    // The search may have overtaken the announcement.
+    await eventually(async () => assert.equal((await bob.wants())[0]?.count, 1))
   })
 })

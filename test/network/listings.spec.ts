@@ -110,6 +110,7 @@ describe('Folders of a peer', function () {
     assert.deepEqual([code, out], [(await ben.command('search', 'absent')).code, ''])
     assert.match(err, /these match holiday\*:\n +1 .*holidays\.txt/)
     assert.doesNotMatch((await ben.command('search', 'holiday', '--json')).out, /holidays/)
+    assert.match((await ben.command('search', 'ferr', '--limit', '1')).err, /there may be more matches/)
   })
 
   it('are downloaded as a ZIP without a token, and nothing is kept', async () => {

@@ -4,11 +4,13 @@
 
 import { generateKeyPair } from '@libp2p/crypto/keys'
 import { identify } from '@libp2p/identify'
-import type { Libp2p } from '@libp2p/interface'
+import type { Libp2p, PrivateKey } from '@libp2p/interface'
 import { tcp } from '@libp2p/tcp'
 import { tls } from '@libp2p/tls'
 import { yamux } from '@libp2p/yamux'
 import { createLibp2p } from 'libp2p'
+import { receiptSeal } from '../../src/adapters/libp2p/announce/statement-seal.ts'
+import { LibraryStreams } from '../../src/adapters/libp2p/search/library-streams.ts'
 import { SearchLinks, type SearchLinksOptions } from '../../src/adapters/libp2p/search/search-links.ts'
 import { seededRandom } from '../../src/base/random.ts'
 import type { SearchEvent, SearchRequest } from '../../src/node/api/api.ts'
@@ -30,9 +32,9 @@ export interface SearchNode extends AsyncDisposable {
   search(request: SearchRequest): Promise<SearchEvent[]>
 }
 
-export async function startBareHost(): Promise<Libp2p> {
+export async function startBareHost(privateKey?: PrivateKey): Promise<Libp2p> {
   return createLibp2p({
-    privateKey: await generateKeyPair('Ed25519'),
+    privateKey: privateKey ?? (await generateKeyPair('Ed25519')),
     addresses: { listen: ['/ip4/127.0.0.1/tcp/0'] },
     transports: [tcp()],
     connectionEncrypters: [tls()],
@@ -49,18 +51,30 @@ export async function startSearchNode(
   nickname: string,
   options: Partial<SearchLinksOptions> = {}
 ): Promise<SearchNode> {
-  const host = await startBareHost()
+  const privateKey = await generateKeyPair('Ed25519')
+  const host = await startBareHost(privateKey)
   const id = host.peerId.toString()
   const links = new SearchLinks({ nickname, ...options })
   const store = new MemoryEntryStore()
   const sent: SearchMessage[] = []
+  const protocols = openProtocols(host, (peer, reason) => links.strike(peer, reason))
+  const library = new LibraryStreams({ host, protocols, connect: undefined })
+  const own = () => ({ files: store.count(id), listing: 'whole' as const })
   const searches = new Searches({
     self: id,
     nickname,
     nicknameOf: peer => links.nickname(peer),
     store,
+    catalog: {
+      own,
+      census: () => ({ own: own(), providers: [], isJoining: false, hasHorizon: false }),
+      readPages: () => Promise.reject(new Error('these hosts exchange no catalogs'))
+    },
+    library,
+    seal: receiptSeal(privateKey),
     links: {
       neighbours: () => links.neighbours(),
+      factsOf: peer => links.factsOf(peer),
       send: (peer, message) => {
         sent.push(message)
         return links.send(peer, message)
@@ -74,10 +88,8 @@ export async function startSearchNode(
     random: seededRandom(7)
   })
   await searches.start()
-  await links.start(
-    host,
-    openProtocols(host, (peer, reason) => links.strike(peer, reason))
-  )
+  await library.start()
+  await links.start(host, protocols)
   return {
     host,
     id,

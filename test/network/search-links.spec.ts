@@ -49,7 +49,7 @@ describe('searching over real links', () => {
     })
   }
 
-  it('finds a file of a neighbour by a probe, confirmed and with its nickname', async () => {
+  it('finds a file of a neighbour whose head is unknown, confirmed and with its nickname', async () => {
     await using net = await SearchNet.start(2, line(2))
     net.node(1).share(3)
     const events = await net.node(0).search({ text: 'file 3' })
@@ -57,7 +57,13 @@ describe('searching over real links', () => {
     assert.deepEqual(hit?.providers, [
       { peerId: net.node(1).id, nickname: 'n1', how: 'known', confirmed: true }
     ])
-    assert.equal(hit?.stage, 'neighbours')
+    assert.equal(hit?.stage, 'flood')
+    const done = events.find(event => event.type === 'done')
+    assert.deepEqual(
+      done?.coverage,
+      { providers: 1, covered: 1, files: 1, filesCovered: 1 },
+      'by its signed receipt'
+    )
   })
 
   it('goes round a node that is gone', async () => {

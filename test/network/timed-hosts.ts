@@ -6,18 +6,23 @@
 import { setImmediate as others } from 'node:timers/promises'
 import { generateKeyPair } from '@libp2p/crypto/keys'
 import { identify } from '@libp2p/identify'
-import type { Libp2p } from '@libp2p/interface'
+import type { Libp2p, PrivateKey } from '@libp2p/interface'
 import { memory } from '@libp2p/memory'
 import { noise } from '@libp2p/noise'
 import { yamux } from '@libp2p/yamux'
 import { createLibp2p } from 'libp2p'
+import { receiptSeal } from '../../src/adapters/libp2p/announce/statement-seal.ts'
 import { SearchLinks } from '../../src/adapters/libp2p/search/search-links.ts'
+import { frame } from '../../src/adapters/libp2p/streams.ts'
 import type { Random } from '../../src/base/ports.ts'
 import { seededRandom } from '../../src/base/random.ts'
 import type { SearchEvent, SearchRequest } from '../../src/node/api/api.ts'
+import type { LibraryServer } from '../../src/node/search/ports.ts'
 import { Searches } from '../../src/node/search/searches.ts'
+import type { Census, FindAnswer } from '../../src/search/index.ts'
 import { EventHeap } from '../../src/sim/event-heap.ts'
 import { nicknameOf } from '../../src/sim/world.ts'
+import { encodeLibraryMessage, type FindRequest } from '../../src/wire/library-message.ts'
 import type { SearchMessage } from '../../src/wire/search-message.ts'
 import { MemoryEntryStore } from '../support/memory-entry-store.ts'
 import { openProtocols } from '../support/open-protocols.ts'
@@ -46,6 +51,7 @@ export interface TimedNetOptions {
   latencyMs: (from: number, to: number) => number
   /** Whether a node has a cid. */
   has: (node: number, cid: string) => boolean
+  censusOf: (node: number) => Census
   /** Of a node, for one search of `asker`. */
   randomOf: (node: number, asker: number) => Random
 }
@@ -56,16 +62,20 @@ export interface Searched {
   sent: SearchMessage[]
   /** Providers that were asked whether they have something. */
   confirmations: number
+  /** Requests of the library protocol. */
+  finds: number
 }
 
 export class TimedNet implements AsyncDisposable {
   readonly nodes: TimedNode[] = []
   readonly #options: TimedNetOptions
   readonly #numbers = new Map<string, number>()
+  readonly #servers = new Map<string, LibraryServer | undefined>()
   readonly #heap = new EventHeap<() => void | Promise<void>>()
   #now = 1_700_000_000_000
   #sent: SearchMessage[] = []
   #confirmations = 0
+  #finds = 0
   #asker = 0
   readonly #nonces = seededRandom(1)
   /** By node, for the search that runs. */
@@ -109,10 +119,11 @@ export class TimedNet implements AsyncDisposable {
     await this.#rest()
     await reading
     const sent = this.#sent
-    const confirmations = this.#confirmations
+    const [confirmations, finds] = [this.#confirmations, this.#finds]
     this.#sent = []
     this.#confirmations = 0
-    return { events, sent, confirmations }
+    this.#finds = 0
+    return { events, sent, confirmations, finds }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -140,20 +151,38 @@ export class TimedNet implements AsyncDisposable {
   }
 
   async #startNode(index: number): Promise<TimedNode> {
-    const host = await startMemoryHost(index)
+    const privateKey = await generateKeyPair('Ed25519')
+    const host = await startMemoryHost(index, privateKey)
     const id = host.peerId.toString()
     const nickname = nicknameOf(index)
     const links = new SearchLinks({ nickname })
     const store = new MemoryEntryStore()
-    const { latencyMs, has } = this.#options
+    const { latencyMs, has, censusOf } = this.#options
+    const factsOf = (peer: string) => ({
+      rttMs: 2 * latencyMs(index, this.#numberOf(peer)),
+      hasLibrary: true
+    })
     const searches = new Searches({
       self: id,
       nickname,
       nicknameOf: peer => nicknameOf(this.#numberOf(peer)),
       store,
+      catalog: {
+        own: () => ({ files: store.count(id), listing: 'whole' }),
+        census: () => censusOf(index),
+        readPages: () => Promise.reject(new Error('nobody runs a released version'))
+      },
+      library: {
+        canDial: true,
+        isConnected: peer => links.isNeighbour(peer),
+        serve: server => this.#servers.set(id, server),
+        find: (peer, request, { onSent }) => this.#find(index, peer, request, onSent)
+      },
+      seal: receiptSeal(privateKey),
+      knownNodes: () => this.#options.nodes,
       links: {
-        neighbours: () =>
-          links.neighbours().map(({ peer }) => ({ peer, rttMs: 2 * latencyMs(index, this.#numberOf(peer)) })),
+        neighbours: () => links.neighbours().map(({ peer }) => ({ peer, ...factsOf(peer) })),
+        factsOf,
         send: (peer, message) => {
           this.#carry(index, this.#numberOf(peer), message)
           return true
@@ -208,12 +237,31 @@ export class TimedNet implements AsyncDisposable {
   #carry(from: number, to: number, message: SearchMessage): void {
     this.#sent.push(message)
     this.#after(this.#options.latencyMs(from, to), async () => {
+      // The link would limit its pongs by real time.
+      if (message.type === 'ping') return this.#carry(to, from, { ...message, type: 'pong' })
       const receiver = this.node(to)
       const { promise, resolve } = Promise.withResolvers<void>()
       receiver.onArrival = resolve
       if (!this.node(from).links.send(receiver.id, message)) throw new Error(`no link from ${from} to ${to}`)
       await promise
     })
+  }
+
+  async #find(
+    from: number,
+    peer: string,
+    request: FindRequest,
+    onSent: (bytes: number) => void
+  ): Promise<FindAnswer> {
+    const message = { type: 'find' as const, ...request }
+    this.#finds++
+    onSent(frame(encodeLibraryMessage(message)).length)
+    await new Promise<void>(resolve =>
+      this.#after(4 * this.#options.latencyMs(from, this.#numberOf(peer)), resolve)
+    )
+    const answer = this.#servers.get(peer)?.(this.node(from).id, message)
+    if (answer?.type !== 'found') throw new Error(`${peer} answers with ${answer?.type}`)
+    return { kind: 'found', bytes: frame(encodeLibraryMessage(answer)).length, ...answer }
   }
 
   #every(ms: number, task: () => void): () => void {
@@ -241,9 +289,9 @@ export class TimedNet implements AsyncDisposable {
   }
 }
 
-async function startMemoryHost(index: number): Promise<Libp2p> {
+async function startMemoryHost(index: number, privateKey: PrivateKey): Promise<Libp2p> {
   return createLibp2p({
-    privateKey: await generateKeyPair('Ed25519'),
+    privateKey,
     addresses: { listen: [`/memory/timed-${index}`] },
     transports: [memory()],
     connectionEncrypters: [noise()],

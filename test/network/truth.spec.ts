@@ -48,7 +48,7 @@ async function tell(link: RawStream, provider: string, files: readonly Entry[], 
 describe('a node that is told of what is not there', () => {
   let siege: Siege
   before(async () => {
-    siege = await Siege.start()
+    siege = await Siege.start({ smallNetwork: 0 })
   })
   after(async () => await siege[Symbol.asyncDispose]())
   afterEach(async () => await siege.lift())

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { run } from '../../src/cli/main.ts'
 import { formatEncryptedLink } from '../../src/encryption/index.ts'
-import { readTyped } from '../../src/page/ui/typed.ts'
+import { inAddress, readTyped } from '../../src/page/ui/typed.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { parseTarget } from '../../src/typed/parse-target.ts'
 import { aWorld } from '../support/cli-world.ts'
@@ -109,7 +109,8 @@ describe('typed and pasted targets', () => {
         assert.equal(await readFile(String((await attempt(text)).path), 'utf8'), 'sand')
       for (const text of textsOf('encrypted'))
         assert.partialDeepStrictEqual(await attempt(text), { name: 'cover.txt', decrypted: true }, text)
-      for (const text of textsOf('damaged')) assert.equal((await attempt(text)).code, 'bad-input', text)
+      for (const text of name === 'page' ? textsOf('damaged') : textsOf('damaged', 'doubtful'))
+        assert.equal((await attempt(text)).code, 'bad-input', text)
     })
 
     it(`are recognised as a code through the ${name}`, async () => {
@@ -148,7 +149,7 @@ describe('typed and pasted targets', () => {
   })
 
   it('are refused by link if they are secret, and not repeated', async () => {
-    for (const text of textsOf('code', 'encrypted', 'invitation', 'damaged')) {
+    for (const text of textsOf('code', 'encrypted', 'invitation', 'damaged', 'doubtful')) {
       if (text.startsWith('p2p:')) continue
       for (const error of [await command(['link', '--', text]), await command(['link', '-'], text)]) {
         assert.equal(error.reason, 'misplaced-secret', text)
@@ -224,6 +225,17 @@ describe('typed and pasted targets', () => {
       }
       assert.equal((await ben.request('GET', `/search?text=${encodeURIComponent(text)}`)).status, 400, text)
       assert.deepEqual((await ben.client.ask('GET /lookup', { query: { name: text } })).files, [])
+    }
+    for (const text of textsOf('doubtful')) {
+      const { done } = await ben.client.ask('GET /search', { query: { text } })
+      assert.deepEqual(
+        [done.gaps.at(-1)?.reason, done.stages.map(({ stage }) => stage)],
+        ['withheld', ['catalogue']],
+        text
+      )
+      assert.equal(inAddress(text), '')
+      for (const words of [['dht', 'closest'], ['follow'], ['browse']])
+        assert.equal((await command([...words, '--', text])).code, 'bad-input', `${words} ${text}`)
     }
     for (const text of textsOf('words')) {
       assert.deepEqual(readTyped(text, ben.node.peers()), { action: 'search', text })

@@ -25,7 +25,7 @@ import type {
   ReceiveEvent,
   ReceiveRequest,
   SearchEvent,
-  SearchRequest,
+  SearchQuery,
   SendEvent,
   SendRequest,
   SettingsApi,
@@ -272,7 +272,15 @@ export class FakeNode implements NodeApi {
   async addWant(text: string, options: { get?: boolean | undefined } = {}) {
     this.asked.push(['addWant', { text, ...options }])
     const id = `w${this.wanted.length + 1}`
-    const want: Want = { id, text, get: options.get ?? false, createdAt: 1_000, count: 0, matches: [] }
+    const want: Want = {
+      id,
+      text,
+      get: options.get ?? false,
+      createdAt: 1_000,
+      count: 0,
+      matches: [],
+      gaps: []
+    }
     this.wanted.push(want)
     return want
   }
@@ -284,7 +292,7 @@ export class FakeNode implements NodeApi {
     return want
   }
 
-  async *search(request: SearchRequest, { signal }: { signal: AbortSignal }): AsyncGenerator<SearchEvent> {
+  async *search(request: SearchQuery, { signal }: { signal: AbortSignal }): AsyncGenerator<SearchEvent> {
     this.asked.push(['search', request])
     if (request.text === 'refused')
       throw new NodeError({ code: 'bad-input', field: 'text', message: 'refused' })
@@ -294,7 +302,17 @@ export class FakeNode implements NodeApi {
       { stage: 'catalogue' as const, messages: 0, bytes: 0, hits: this.hits.length, elapsedMs: 1 },
       ...this.asking
     ]
-    yield { type: 'done', hits: this.hits.length, truncated: false, stages, elapsedMs: 4, ...this.said }
+    const coverage = { providers: 23, covered: 23, files: 1_204_511, filesCovered: 1_204_511 }
+    yield {
+      type: 'done',
+      hits: this.hits.length,
+      truncated: false,
+      stages,
+      elapsedMs: 4,
+      coverage,
+      gaps: [],
+      ...this.said
+    }
   }
 
   async *browse(peer: string): AsyncGenerator<Entry> {

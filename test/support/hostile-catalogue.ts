@@ -90,11 +90,12 @@ export class HostileProvider {
       nickname: utf8('mallory'),
       seq: this.#seq,
       ttlS: 600,
-      files: pages.length,
+      files: pages.reduce((sum, page) => sum + entriesIn(page), 0),
       bytes: 1_000,
       pledgeFree: 0,
       pageCount: pages.length,
       pagesRoot: sha256(hashes),
+      listing: 0,
       ...fieldsOf(spoiled)
     }
     const payload = pb.Head.encode(head)
@@ -114,8 +115,8 @@ export class HostileProvider {
   /** Pushes heads to the node; resolves when it has taken or refused them. */
   async push(envelopes: Uint8Array[], hops = 0): Promise<void> {
     const stream = await this.host.open(CATALOG)
-    const heads = envelopes.map(envelope => ({ envelope: Uint8Array.from(envelope), hops }))
-    stream.sendFrame(pb.CatalogMessage.encode({ heads: { heads } }))
+    const heads = envelopes.map(envelope => ({ envelope: Uint8Array.from(envelope), hops, noPages: false }))
+    stream.sendFrame(pb.CatalogMessage.encode({ heads: { heads, last: false } }))
     await stream.close()
     await stream.ended
   }
@@ -145,4 +146,13 @@ export class HostileProvider {
 
 function fieldsOf({ key: _key, domain: _domain, hashes: _hashes, ...fields }: Spoiled): Partial<pb.Head> {
   return fields
+}
+
+/** A spoiled page counts as one entry. */
+function entriesIn(page: Bytes): number {
+  try {
+    return Math.max(1, pb.Page.decode(page).entries.length)
+  } catch {
+    return 1
+  }
 }

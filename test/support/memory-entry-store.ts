@@ -4,20 +4,18 @@
  * An entry gets a number that grows, so a word's list of numbers is sorted by construction and can be searched by
  * halving. Numbers of removed entries stay in the lists until they are half of one; then it is swept.
  */
+
+import { randomBytes } from 'node:crypto'
 import type { PeerKey } from '../../src/base/ports.ts'
-import type { EntryStore, Offer, PageFacts } from '../../src/catalog/ports.ts'
+import type { EntryStore, FoundOffers, Offer, PageFacts, SearchRange } from '../../src/catalog/ports.ts'
 import { beginningOf, matchesFilters, matchesWords, type ParsedQuery } from '../../src/catalog/query-text.ts'
+import { stepSearch } from '../../src/catalog/search-cursor.ts'
 import { queryWordsOf, wordsOf } from '../../src/catalog/words.ts'
 import type { Entry } from '../../src/wire/entry.ts'
 import { pageKey } from '../../src/wire/page.ts'
 
-/**
- * Entries looked at for one query, those learned last first. All of them took 37 to 66 ms on two cores that were more than
- * twice overbooked.
- */
-export const MAX_CANDIDATES = 100_000
-/** The same for queries that must cut the path of each candidate into words. */
-export const MAX_CUT_CANDIDATES = 5_000
+/** Candidates examined in one step of a search, as in the SQLite store. */
+const MAX_CANDIDATES = 2_000
 
 interface Shelf {
   pages: Map<string, readonly Entry[]>
@@ -36,6 +34,8 @@ export class MemoryEntryStore implements EntryStore {
   readonly #words = new Map<string, Posting>()
   readonly #cids = new Map<string, Posting>()
   readonly #all: Posting = { ids: [], dead: 0 }
+  /** Prefix of cursors. */
+  readonly #run = randomBytes(6).toString('hex')
   #nextId = 0
 
   putPage(provider: PeerKey, hash: string, entries: readonly Entry[]): void {
@@ -108,19 +108,25 @@ export class MemoryEntryStore implements EntryStore {
     return run()
   }
 
-  search(query: ParsedQuery, limit: number, provider?: PeerKey, onCut?: () => void): Offer[] {
-    if (provider != null && !this.#shelves.has(provider)) return []
-    const found = new Newest(limit)
-    const cuts = query.phrases.length > 0 || query.excluded.length > 0
-    for (const id of this.#candidates(query, cuts ? MAX_CUT_CANDIDATES : MAX_CANDIDATES, onCut)) {
-      const offer = this.#offers.get(id)
-      if (offer == null || (provider != null && offer.provider !== provider)) continue
-      if (!matchesFilters(query, offer.entry)) continue
-      if (cuts && !matchesWords(query, wordsOf(offer.entry.path))) continue
-      found.add(offer)
-    }
-    if (found.count > limit) onCut?.()
-    return found.take()
+  search(query: ParsedQuery, { limit, provider, cursor }: SearchRange): FoundOffers {
+    if (provider != null && !this.#shelves.has(provider)) return { offers: [] }
+    const needsWords = query.phrases.length > 0 || query.excluded.length > 0
+    const offers: Offer[] = []
+    const next = stepSearch({ run: this.#run, nextId: this.#nextId }, cursor, ({ floor, below }) => {
+      let examined = 0
+      for (const id of this.#candidates(query, below)) {
+        if (id < floor) break
+        const offer = this.#offers.get(id)
+        if (offer == null || (provider != null && offer.provider !== provider)) continue
+        if (examined++ === MAX_CANDIDATES) return id + 1
+        if (!matchesFilters(query, offer.entry)) continue
+        if (needsWords && !matchesWords(query, wordsOf(offer.entry.path))) continue
+        if (offers.length === limit) return id + 1
+        offers.push(offer)
+      }
+      return undefined
+    })
+    return next === undefined ? { offers } : { offers, cursor: next }
   }
 
   byCid(cid: string): Offer[] {
@@ -132,12 +138,11 @@ export class MemoryEntryStore implements EntryStore {
     return provider == null ? this.#offers.size : (this.#shelves.get(provider)?.held.size ?? 0)
   }
 
-  /** Numbers of entries that have all words of the query, the highest first; `most` of the rarest word are tried. */
-  *#candidates(query: ParsedQuery, most: number, onCut?: () => void): Generator<number> {
-    const words = this.#postings(query)
-    const cids = [...new Set(query.cids)].map(cid => this.#cids.get(cid))
-    const starts = cids.length > 0 ? cids : [this.#all]
-    for (const start of starts) yield* common([start, ...words], most, onCut)
+  /** Numbers below `below` of entries that have all words of the query, the highest first. */
+  #candidates(query: ParsedQuery, below: number): Generator<number> {
+    const ofCids = [...new Set(query.cids)].flatMap(cid => this.#cids.get(cid)?.ids ?? [])
+    const start = query.cids.length > 0 ? { ids: ofCids.sort((a, b) => a - b), dead: 0 } : this.#all
+    return common([start, ...this.#postings(query)], below)
   }
 
   #postings(query: ParsedQuery): Array<Posting | undefined> {
@@ -204,34 +209,6 @@ export class MemoryEntryStore implements EntryStore {
   }
 }
 
-/** Keeps the `limit` newest of the offers that it is given. */
-class Newest {
-  readonly #limit: number
-  /** Offers that it was given. */
-  count = 0
-  #offers: Offer[] = []
-  /** Offers that are not newer have lost already. */
-  #floor = -Infinity
-
-  constructor(limit: number) {
-    this.#limit = limit
-  }
-
-  add(offer: Offer): void {
-    this.count++
-    if (offer.entry.modified <= this.#floor) return
-    this.#offers.push(offer)
-    // Room for a thousand more makes a cut cheap for each offer that comes in.
-    if (this.#offers.length <= 2 * this.#limit + 1_000) return
-    this.#offers = this.take()
-    this.#floor = this.#offers.at(-1)?.entry.modified ?? Infinity
-  }
-
-  take(): Offer[] {
-    return this.#offers.sort((a, b) => b.entry.modified - a.entry.modified).slice(0, this.#limit)
-  }
-}
-
 function isEqual(a: Entry, b: Entry): boolean {
   return (
     a.cid === b.cid &&
@@ -248,14 +225,13 @@ function append(index: Map<string, Posting>, key: string, id: number): void {
   else posting.ids.push(id)
 }
 
-/** Numbers that are in every list, the highest first. Tries the `most` highest of the shortest list. */
-function* common(postings: Array<Posting | undefined>, most: number, onCut?: () => void): Generator<number> {
+/** Numbers below `below` that are in every list, the highest first. */
+function* common(postings: Array<Posting | undefined>, below: number): Generator<number> {
   const lists = postings.map(posting => posting?.ids ?? []).sort((a, b) => a.length - b.length)
   const [shortest = [], ...others] = lists
-  if (shortest.length > most) onCut?.()
-  for (let i = shortest.length - 1; i >= Math.max(0, shortest.length - most); i--) {
+  for (let i = shortest.length - 1; i >= 0; i--) {
     const id = shortest[i] as number
-    if (others.every(list => includesSorted(list, id))) yield id
+    if (id < below && others.every(list => includesSorted(list, id))) yield id
   }
 }
 

@@ -13,8 +13,19 @@ export interface Samples {
   peerId: string
 }
 
-/** - `folder`, `file`: they name `Photos`, or its file `2024/beach.txt`, which the peer `Ana` shares */
-export type Meaning = 'folder' | 'file' | 'code' | 'encrypted' | 'invitation' | 'damaged' | 'words'
+/**
+ * - `folder`, `file`: they name `Photos`, or its file `2024/beach.txt`, which the peer `Ana` shares
+ * - `doubtful`: part of a secret, which may as well be a name
+ */
+export type Meaning =
+  | 'folder'
+  | 'file'
+  | 'code'
+  | 'encrypted'
+  | 'invitation'
+  | 'damaged'
+  | 'doubtful'
+  | 'words'
 
 const wrapped = (text: string, gap: string): string => text.replace(/.{64}(?=.)/g, `$&${gap}`)
 
@@ -66,7 +77,7 @@ export function typedInputs(samples: Samples): Array<[Meaning, string]> {
     ],
     encrypted: delivered(encrypted),
     invitation: [...delivered(invitation), `p2pnode group join ${invitation}`, body, wrapped(body, '\n')],
-    damaged: [
+    doubtful: [
       [number, ...words.slice(0, 2)].join('-'),
       words.join('-'),
       words.join(' '),
@@ -74,10 +85,12 @@ export function typedInputs(samples: Samples): Array<[Meaning, string]> {
       [number, ...words.slice(0, 2)].join(' '),
       `${number}-${words[0]}`,
       `try ${number}-${words[0]}-${words[1]}-qqqqq please`,
+      body.slice(40, 200)
+    ],
+    damaged: [
       link.slice(0, 30),
       link.slice(link.indexOf('+')),
       encrypted.slice(encrypted.indexOf('key=')),
-      body.slice(40, 200),
       'http://192.168.1.5:4802/Zm9v'
     ],
     words: [

@@ -6,12 +6,11 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { SqliteEntryStore } from '../../src/adapters/sqlite/index.ts'
-import { parseQuery } from '../../src/catalog/index.ts'
+import { offersOf } from '../contract/entry-store.ts'
 import { SmallDisk, whyNoDisks } from '../network/torture-disk.ts'
 import { entries, peer } from '../unit/catalog/fixtures.ts'
 
 const ANA = peer('ana')
-const NOW = 1_750_000_000_000
 
 describe('The catalogue on a full disk', () => {
   it('finds what it could not write, keeps what was written, and writes the rest when there is room', async function () {
@@ -31,7 +30,7 @@ describe('The catalogue on a full disk', () => {
       for (let page = 0; page < 40; page++) store.putPage(ANA, `page ${page}`, entries(100, `late${page}`))
       assert.match(String(troubles[0]), /full/)
       assert.equal(store.trouble, troubles[0])
-      const found = (text: string): number => store.search(parseQuery(text, NOW), 10_000).length
+      const found = (text: string): number => offersOf(store, text).length
       assert.equal(store.count(), 4_100)
       assert.equal(found('before'), 100)
       assert.equal(found('late39'), 100)

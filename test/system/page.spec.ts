@@ -8,7 +8,7 @@ import { join, sep } from 'node:path'
 import type { Browser, Locator, Page } from 'playwright-core'
 import { createNode } from '../../src/index.ts'
 import { eventually, line, type ProcessNode, ProgramRun, runCli, Testnet } from '../../src/testnet/index.ts'
-import { findChromium, launchChromium } from '../support/chromium.ts'
+import { findChromium, launchChromium, searchFor } from '../support/chromium.ts'
 import { freePort } from '../support/free-port.ts'
 import { perTest } from '../support/per-test.ts'
 
@@ -103,6 +103,28 @@ describe('the page', () => {
 
   const audienceOf = async (name: string): Promise<unknown> =>
     (await sharer.shares()).find(each => each.name === name)?.to
+
+  it('says what a search covered, finds more, and keeps a doubtful text out of the address', async () => {
+    const net = test.use(await Testnet.start({ nodes: 2, isolation: 'process', node: { cachedEntries: 1 } }))
+    const [owner, asker] = net.nodes as [ProcessNode, ProcessNode]
+    const names = ['banana-waffle.txt', ...Array.from({ length: 70 }, (_, i) => `waltz ${i}.txt`)]
+    await share(owner, 'Music', Object.fromEntries(names.map(name => [name, name])))
+    await eventually(
+      async () => assert.equal((await asker.search('size:>1GB')).done.coverage.filesCovered, 71),
+      { within: WITHIN_MS }
+    )
+    const { page, faults } = await open(asker)
+    await searchFor(page, 'waltz')
+    await page.getByText('50 files found.').waitFor()
+    await page.getByRole('button', { name: 'Find more' }).click()
+    await page.getByText('70 files found.').waitFor()
+    await page.getByText('Searched all 71 files of 1 node.').waitFor()
+    await searchFor(page, 'banana-waffle')
+    await page.getByRole('button', { name: 'Send it anyway' }).click()
+    await page.getByText('1 file found.').waitFor()
+    assert.doesNotMatch(page.url(), /waffle/)
+    assert.deepEqual(faults, [])
+  })
 
   it('opens by its code alone, previews a file without keeping or sharing it, and fetches another', async () => {
     await share(sharer, 'Lakes', { 'lake.txt': 'cold and <b>clear</b>', 'shore.txt': 'warm' })

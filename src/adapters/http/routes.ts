@@ -83,9 +83,8 @@ export function nodeHandlers(node: NodeApi, answers: Answers, { contentPath, nod
         ? answers.stream(reply, search)
         : collectSearch(search(answers.signal(reply)))
     },
-    'GET /lookup': async (request, reply) => ({
-      files: await filesNamed(nodeFor(request), request.query.name, answers.signal(reply))
-    }),
+    'GET /lookup': (request, reply) =>
+      filesNamed(nodeFor(request), request.query.name, answers.signal(reply)),
     'GET /browse/:peer': (request, reply) => {
       const signal = answers.signal(reply)
       const entries = nodeFor(request).browse(request.params.peer, { signal, terminal: terminalOf(request) })
@@ -100,7 +99,7 @@ export function nodeHandlers(node: NodeApi, answers: Answers, { contentPath, nod
       return { path: contentPath(request, archives.add(request.body)) }
     },
     'GET /wants': request => ({ wants: nodeFor(request).wants() }),
-    'POST /wants': request => nodeFor(request).addWant(request.body.text, { get: request.body.get }),
+    'POST /wants': request => nodeFor(request).addWant(request.body.text, request.body),
     'DELETE /wants/:id': request => nodeFor(request).removeWant(request.params.id),
 
     'GET /downloads': request => ({ downloads: nodeFor(request).downloads() }),

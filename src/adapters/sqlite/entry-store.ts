@@ -7,17 +7,20 @@
  *   disk trouble ──▶ a copy in memory ──room again──▶ on disk        damaged ──▶ set aside, empty, `onCorrupt`
  */
 
-import { randomUUID } from 'node:crypto'
+import { randomBytes, randomUUID } from 'node:crypto'
 import { rmSync } from 'node:fs'
 import type { DatabaseSync } from 'node:sqlite'
 import type { PeerKey } from '../../base/ports.ts'
 import {
   type EntryStore,
+  type FoundOffers,
   matchesFilters,
   matchesWords,
   type Offer,
   type PageFacts,
   type ParsedQuery,
+  type SearchRange,
+  stepSearch,
   wordsOf
 } from '../../catalog/index.ts'
 import type { Entry } from '../../wire/entry.ts'
@@ -83,6 +86,8 @@ export class SqliteEntryStore implements EntryStore {
   /** When to try the disk again, while there is only a copy in memory. */
   #retryAt: number | undefined
   #trouble: Error | undefined
+  /** Prefix of cursors. It changes whenever row ids may be reused. */
+  #run = ''
 
   /** Opens the database, or makes it. @throws NodeError `disk` when it is neither damaged nor can be opened */
   constructor(path: string, options: SqliteEntryStoreOptions = {}) {
@@ -175,31 +180,33 @@ export class SqliteEntryStore implements EntryStore {
     return hashes
   }
 
-  search(query: ParsedQuery, limit: number, provider?: PeerKey, onCut?: () => void): Offer[] {
+  search(query: ParsedQuery, { limit, provider, cursor }: SearchRange): FoundOffers {
     const number = provider === undefined ? undefined : this.#writer.numbers.get(provider)
-    if (provider !== undefined && (number === undefined || this.count(provider) === 0)) return []
+    if (provider !== undefined && (number === undefined || this.count(provider) === 0)) return { offers: [] }
     // Single words were looked up as they are; only what the index cannot say needs the path in words.
-    const cuts = query.phrases.length > 0 || query.excluded.length > 0 || query.cids.length > 0
-    const looked = this.#read(sql => candidates(sql, query, number, this.#goneEntries))
-    let isCut = looked?.isCut === true
-    const found: Offer[] = []
-    // The newest first: an object is made only of what is given.
-    for (const row of looked?.rows.sort((a, b) => b[6] - a[6]) ?? []) {
-      const page = this.#pages.byId(row[1])
-      if (page === undefined || (provider !== undefined && page.provider !== provider)) continue
-      if (cuts && !matchesWords(query, wordsOf(row[3]))) continue
-      const entry = entryOf(row)
-      if (!matchesFilters(query, entry)) continue
-      isCut ||= found.length === limit
-      if (found.length === limit) break
-      found.push({ provider: page.provider, entry })
-    }
-    if (isCut) onCut?.()
-    return found
+    const needsWords = query.phrases.length > 0 || query.excluded.length > 0 || query.cids.length > 0
+    const offers: Offer[] = []
+    let isFailed = false
+    const next = stepSearch({ run: this.#run, nextId: this.#writer.nextEntry }, cursor, range => {
+      const examined = this.#read(sql => candidates(sql, query, number, range))
+      isFailed ||= examined === undefined
+      for (const row of examined?.rows ?? []) {
+        const page = this.#pages.byId(row[1])
+        if (page === undefined || (provider !== undefined && page.provider !== provider)) continue
+        if (needsWords && !matchesWords(query, wordsOf(row[3]))) continue
+        const entry = entryOf(row)
+        if (!matchesFilters(query, entry)) continue
+        if (offers.length === limit) return row[0] + 1
+        offers.push({ provider: page.provider, entry })
+      }
+      return examined?.last
+    })
+    if (isFailed) return { offers: [], isFailed }
+    return next === undefined ? { offers } : { offers, cursor: next }
   }
 
   byCid(cid: string): Offer[] {
-    return (this.#read(sql => rowsOf(sql, cid)) ?? []).flatMap(row => {
+    return (this.#read(sql => rowsOf(sql, cid, this.#writer.numbers.size)) ?? []).flatMap(row => {
       const provider = this.#pages.byId(row[1])?.provider
       return provider === undefined ? [] : { provider, entry: entryOf(row) }
     })
@@ -343,6 +350,7 @@ export class SqliteEntryStore implements EntryStore {
     this.#writer = new PageWriter(sql, pages, (page, entries) => this.#gone.set(page, entries))
     this.#database = database
     this.#sql = sql
+    this.#run = randomBytes(6).toString('hex')
     this.#pages = pages
     this.#maintenance = undefined
     this.#retryAt = undefined

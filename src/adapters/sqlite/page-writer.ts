@@ -35,6 +35,11 @@ export class PageWriter {
     this.#readProviders()
   }
 
+  /** The id of the next row. */
+  get nextEntry(): number {
+    return this.#nextEntry
+  }
+
   put(provider: PeerKey, hash: string, entries: readonly Entry[]): void {
     const number = this.#numberOf(provider)
     const { id, moved } = this.#move(entries)

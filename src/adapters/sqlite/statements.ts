@@ -13,7 +13,6 @@ export type EntryRow = [number, number, Uint8Array, string, number, string, numb
 export type LocatedRow = [number, number, number, string, number]
 
 const ENTRY = 'e.id, e.page, e.cid, e.path, e.size, e.mime, e.modified'
-const FITS = 'e.size between ? and ? and e.modified >= ?'
 
 export type Statements = ReturnType<typeof prepareStatements>
 
@@ -52,30 +51,26 @@ export function prepareStatements(database: DatabaseSync) {
     entries: rows(`select ${ENTRY} from json_each(?) n cross join entry e on e.id = n.value order by n.key`),
     // `+?`: with a bare parameter as the limit, SQLite would compile the query again for every call.
     byCid: rows(`select ${ENTRY} from entry e where e.cid = ? limit +?`),
+    firstsByCid: rows(
+      `select ${ENTRY} from entry e where e.id in (
+         select min(c.id) from entry c cross join page p on p.id = c.page where c.cid = ? and p.gone = 0 group by p.provider
+       )`
+    ),
     // ?1: the length of each cid, and the path. ?2: the cids, at equal distances. The rows of one key come oldest first.
     withKeys: rows(
       `select n.key, e.page, e.size, e.mime, e.modified from json_each(?1) n cross join entry e
        on e.cid = substr(?2, n.key * ${MAX_CID_BYTES} + 1, n.value ->> 0) and e.path = n.value ->> 1`
     ),
-    // `cross` in this and the next ones, or SQLite goes through all entries by their time.
-    byWords: rows(
-      `select ${ENTRY} from (select rowid as id from entry_words where entry_words match ? order by rowid desc limit ?) c
-       cross join entry e on e.id = c.id where ${FITS} limit ?`
+    ids: rows('select id from entry where id < ? order by id desc limit +?'),
+    idsByCid: rows('select id from entry where cid = ? and +id < ? order by +id desc limit +?'),
+    // Numbers are bound as floats, and FTS5 ignores a bound on the rowid that is not an integer.
+    idsByWords: rows(
+      'select rowid from entry_words where entry_words match ? and rowid < cast(? as integer) order by rowid desc limit +?'
     ),
-    // The largest ones of a size, and the newest ones since a time: 0 of those that are not asked for.
-    bySizeOrTime: rows(
-      `select ${ENTRY} from (
-         select id from (select id from entry where size between ? and ? order by size desc limit ?)
-         union select id from (select id from entry where modified >= ? order by modified desc limit ?)
-       ) c cross join entry e on e.id = c.id where ${FITS} order by e.modified desc limit ?`
-    ),
-    newest: rows(
-      `select ${ENTRY} from (select id from entry order by id desc limit ?) c cross join entry e on e.id = c.id where ${FITS} limit ?`
-    ),
-    // Whether there are more than so many; counted in an index alone.
-    moreWithWords: prepare('select 1 from entry_words where entry_words match ? limit 1 offset ?'),
-    moreOfSize: prepare('select 1 from entry where size between ? and ? limit 1 offset ?'),
-    moreOfTime: prepare('select 1 from entry where modified >= ? limit 1 offset ?')
+    fitting: rows(
+      `select ${ENTRY} from json_each(?) n cross join entry e on e.id = n.value
+       where e.size between ? and ? and e.modified >= ? order by n.key`
+    )
   }
 }
 

@@ -60,7 +60,7 @@ async function status(context: Context) {
 function completeness({ complete, partial }: Status['catalogue']): string {
   if (complete) return t`complete`
   if (partial === 0) return t`still incomplete`
-  return t`incomplete: truncated for ${count(partial, 'peer')}`
+  return t`${count(partial, 'peer')} not cached; searches query them`
 }
 
 function statusText(it: Status, now: number): string {

@@ -10,11 +10,11 @@ import { asPrefixQuery } from '../../base/prefix-query.ts'
 import { nicknames } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
-import type { Hit, SearchEvent, SearchRequest } from '../../node/api/api.ts'
+import type { Hit, SearchEvent, SearchQuery } from '../../node/api/api.ts'
 import { badValue } from '../../node/api/errors.ts'
-import { MAX_SEARCH_LIMIT, MAX_SEARCH_MS } from '../../node/api/limits.ts'
+import { MAX_LISTED_ROWS, MAX_SEARCH_LIMIT, MAX_SEARCH_MS } from '../../node/api/limits.ts'
 import { parseChoice } from '../../node/api/typed-values.ts'
-import { type FolderRow, hitFolderRows } from '../../node/search/folder-rows.ts'
+import { hitFolderRows } from '../../node/search/folder-rows.ts'
 import { confirmedFirst, isDenied } from '../../node/search/hit-order.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { MAX_QUERY_REACH, MAX_TYPED_QUERY_BYTES } from '../../wire/limits.ts'
@@ -23,15 +23,20 @@ import { queryText } from '../input/argv.ts'
 import { typedPath } from '../input/paths.ts'
 import { parseDurationMs, parseWhole } from '../input/values.ts'
 import { t } from '../language/language.ts'
+import { coverageLine } from '../render/coverage.ts'
 import { floodSvg } from '../render/flood-svg.ts'
-import { type LiveRow, LiveRows } from '../render/live-rows.ts'
+import { fitted, type LiveRow, LiveRows } from '../render/live-rows.ts'
 import { safe, shorten } from '../render/safe-text.ts'
-import { isCatalogueCut, stageNotes, stageTable } from '../render/stages.ts'
+import { stageNotes, stageTable } from '../render/stages.ts'
 import { pad } from '../render/table.ts'
 import { count, formatDuration } from '../render/units.ts'
 import type { Screen } from '../world.ts'
 
 export interface SearchFlags {
+  more?: boolean
+  all?: boolean
+  from?: string
+  network?: boolean
   ttl?: string
   strategy?: string
   wide?: boolean
@@ -52,6 +57,7 @@ const LEAST_NAME_COLUMNS = 16
 const OTHER_COLUMNS = 3 + 8 + 18 + 16 + 4 * 2
 /** `holid*`, and not `ext:*.jpg`. */
 const BEGINNING = /[\p{L}\p{N}\p{M}]\*(?:\s|$)/u
+const SHORT_PREFIX = /(?:^|\s)[\p{sc=Latin}\p{sc=Cyrillic}\p{N}]{1,2}\*(?:\s|$)/u
 const HELP = `
   words          all of them must be in the name or path
   "a phrase"     adjacent words; the quotes may also be inside one argument
@@ -65,13 +71,17 @@ const HELP = `
 
 export function addSearchCommands(program: Command, run: Runner): void {
   program
-    .command('search <words...>')
+    .command('search [words...]')
     .description('search the network by file name')
+    .option('--more', 'show the next results of the last search in this terminal')
+    .option('--all', 'show every match; implies --wide')
+    .option('--from <peer>', "search only this peer's files")
+    .option('--network', 'send the words to peers even if they resemble part of a code or key')
     .option('--ttl <n>', `hop limit of a flood, 1 to ${MAX_QUERY_REACH}`)
     .option('--strategy <s>', 'auto, flood or index')
-    .option('--wide', 'flood even when there are results')
-    .option('--limit <n>', 'stop after this many results (default: 50)')
-    .option('--timeout <t>', 'time limit, such as 10s or 2m (default: 10s)')
+    .option('--wide', 'query every reachable node, even in a large network')
+    .option('--limit <n>', 'results per page (default: 50)')
+    .option('--timeout <t>', 'time limit per page, such as 10s or 2m (default: 10s)')
     .option('--explain', 'show what each stage found and cost, how far it reached and what was dropped')
     .option('--trace', 'ask every node that the flood reaches to report, for --explain and --svg')
     .option('--svg <file>', 'draw the flood as a picture; implies --trace')
@@ -80,13 +90,17 @@ export function addSearchCommands(program: Command, run: Runner): void {
 }
 
 /** @throws CliError naming the flag that is wrong */
-export function searchRequest(text: string, flags: SearchFlags): SearchRequest {
-  const { ttl, strategy, wide, limit, timeout } = flags
-  if (text === '') throw badValue('words', text, 'at least one word', 'p2pnode search summer')
+export function searchRequest(text: string, flags: SearchFlags): SearchQuery {
+  const { more, from, ttl, strategy, wide, limit, timeout } = flags
+  if (text === '' && more !== true)
+    throw badValue('words', text, 'at least one word', 'p2pnode search summer')
   if (Buffer.byteLength(text) > MAX_TYPED_QUERY_BYTES) {
     throw badValue('words', text, `at most ${MAX_TYPED_QUERY_BYTES} bytes`, 'summer holiday')
   }
-  const request: SearchRequest = { text }
+  const request: SearchQuery = { ...(text !== '' && { text }), ...(more === true && { after: 'last' }) }
+  if (flags.all === true) request.all = true
+  if (flags.network === true) request.network = true
+  if (from !== undefined) request.from = from
   if (ttl !== undefined) request.ttl = parseWhole('--ttl', ttl, { min: 1, max: MAX_QUERY_REACH })
   if (strategy !== undefined)
     request.strategy = parseChoice('--strategy', strategy, ['auto', 'flood', 'index'])
@@ -99,11 +113,12 @@ export function searchRequest(text: string, flags: SearchFlags): SearchRequest {
 
 async function search(context: Context, words: string[], flags: SearchFlags) {
   const { client, out, world } = context
-  const request = searchRequest(queryText(words), flags)
+  const text = queryText(words)
+  const request = searchRequest(text, flags)
   const svg = flags.svg === undefined ? undefined : typedPath('--svg', flags.svg, world)
   const events = (await client()).events('GET /search', { query: { ...request } })
   const found = new Map<string, string | null>()
-  for await (const event of out.json ? events : shown(events, world.stdout)) {
+  for await (const event of out.json ? events : (request.all ? streamed : shown)(events, world.stdout)) {
     out.event(event)
     if (event.type === 'hit') world.onHit?.(event.row)
     if (event.type === 'hit') for (const { peerId, nickname } of event.providers) found.set(peerId, nickname)
@@ -112,49 +127,68 @@ async function search(context: Context, words: string[], flags: SearchFlags) {
       const notes = stageNotes(event.stages)
       world.stdout.write(`\n${stageTable(event.stages)}${notes === '' ? '' : `\n${notes}`}`)
     }
-    const prefixes = event.hits === 0 && !out.json ? asPrefixQuery(request.text) : undefined
-    const hasSimilar = prefixes !== undefined && (await showSimilar(context, request, prefixes))
-    const isAlone =
-      event.hits === 0 && !out.json && (await (await client()).ask('GET /status')).neighbours === 0
-    if (hasSimilar) out.note(t`download one with: p2pnode get ROW`)
-    else if (isAlone)
-      out.note(t`nothing found here, and this node has no neighbours to ask; see why with: p2pnode status`)
-    else out.note(summary(event))
-    if (isCatalogueCut(event))
-      out.note(t`too many files match to check them all: add a word, size: or newer:`)
-    if (event.wholeWordsOnly && (event.hits === 0 || BEGINNING.test(request.text)))
-      out.note(t`most nodes in this network match whole words only: type the complete words`)
-    if (request.text.includes('\ufffd'))
-      out.note('\ufffd stands for letters that were not UTF-8: type them again')
+    if (!out.json) await explainEnd(context, request, event)
     if (svg !== undefined) {
       const node = await client()
       const { peerId, nickname } = await node.ask('GET /status')
       const names = new Map([...found, ...(await nicknames(node)), [peerId, nickname]])
-      await draw(svg, peerId, names, request.text, event)
+      await draw(svg, peerId, names, text, event)
     }
     return event.hits === 0 ? EXIT.nothingFound : EXIT.done
   }
   throw new CliError('not-running', 'the node stopped during the search')
 }
 
+/** The notes after the hits. The last line says what was searched. */
+async function explainEnd(context: Context, request: SearchQuery, done: SearchDone): Promise<void> {
+  const { client, out } = context
+  const { text = '', after, ttl, strategy = 'auto' } = request
+  const { hits, gaps = [], elapsedMs } = done
+  const isEmpty = hits === 0 && after === undefined
+  // Prefixes of a withheld text would be sent.
+  const prefixes =
+    isEmpty && !gaps.some(({ reason }) => reason === 'withheld') ? asPrefixQuery(text) : undefined
+  const similar = prefixes === undefined ? undefined : await showSimilar(context, request, prefixes)
+  if (similar !== undefined) out.note(t`download one with: p2pnode get ROW`)
+  else if (isEmpty && (await (await client()).ask('GET /status')).neighbours === 0)
+    out.note(t`nothing found here, and this node has no neighbours to ask; see why with: p2pnode status`)
+  else if (hits === 0) out.note(t`nothing found in ${formatDuration(elapsedMs)}`)
+  else out.note(t`${count(hits, 'hit')} in ${formatDuration(elapsedMs)}; download one with: p2pnode get ROW`)
+  if (done.wholeWordsOnly && (hits === 0 || BEGINNING.test(text)))
+    out.note(t`most nodes in this network match whole words only: type the complete words`)
+  if (text.includes('\ufffd')) out.note('\ufffd stands for letters that were not UTF-8: type them again')
+  if (SHORT_PREFIX.test(text))
+    out.note(t`a prefix needs at least three letters, so a shorter one matches only that whole word`)
+  if (ttl !== undefined && strategy === 'auto' && !gaps.some(({ reason }) => reason === 'horizon'))
+    out.note(
+      t`--ttl limits only the flood; announced files are found at any distance. To limit results by hops, add --strategy flood`
+    )
+  // A node of an earlier version reports no coverage.
+  if ('coverage' in done) out.note(coverageLine(similar ?? done, request))
+}
+
 /** Lists the matches for the beginnings of the words, on stderr: scripts that read stdout still see no result. */
 async function showSimilar(
   { client, out, world }: Context,
-  request: SearchRequest,
+  request: SearchQuery,
   text: string
-): Promise<boolean> {
-  if (out.quiet || Buffer.byteLength(text) > MAX_TYPED_QUERY_BYTES) return false
+): Promise<SearchDone | undefined> {
+  if (out.quiet || Buffer.byteLength(text) > MAX_TYPED_QUERY_BYTES) return undefined
   const query = {
     text,
+    strategy: request.strategy,
+    all: request.all,
+    from: request.from,
     limit: request.limit,
     ttl: request.ttl,
     timeoutMs: Math.min(request.timeoutMs ?? SIMILAR_MS, SIMILAR_MS)
   }
   const events = await Array.fromAsync((await client()).events('GET /search', { query }))
-  if (!events.some(({ type }) => type === 'hit')) return false
-  out.note(t`nothing matches ${safe(request.text)}; these match ${safe(text)}:`)
-  for await (const event of shown(events, world.stderr)) if (event.type === 'hit') world.onHit?.(event.row)
-  return true
+  if (!events.some(({ type }) => type === 'hit')) return undefined
+  out.note(t`nothing matches ${safe(request.text ?? '')}; these match ${safe(text)}:`)
+  for await (const event of (request.all ? streamed : shown)(events, world.stderr))
+    if (event.type === 'hit') world.onHit?.(event.row)
+  return events.find(event => event.type === 'done')
 }
 
 /** The same events, while their hits are shown: as they come, where that can be corrected, and at the end as they stay. */
@@ -168,12 +202,7 @@ async function* shown(
   let isSettled = false
   const settle = (isDone = false): void => {
     const grouped = hitFolders(confirmedFirst(hits.values())).flatMap(folder => folder.hits)
-    const folders = isDone ? hitFolderRows(hits.values()) : []
-    if (!isSettled)
-      rows.settle([
-        ...grouped.map(rowOf),
-        ...folders.map(each => ({ row: each.row, text: folderLine(each, grouped, screen) }))
-      ])
+    if (!isSettled) rows.settle([...grouped.map(rowOf), ...(isDone ? folderRows(grouped, screen) : [])])
     isSettled = true
   }
   try {
@@ -188,6 +217,21 @@ async function* shown(
   } finally {
     // What was found before it failed is found.
     settle()
+  }
+}
+
+/** Like `shown`, for any number of hits: each is printed once, as it arrives. */
+async function* streamed(
+  events: AsyncIterable<SearchEvent> | SearchEvent[],
+  screen: Screen
+): AsyncGenerator<SearchEvent> {
+  const numbered = new Map<number, Hit>()
+  const print = (text: string): void => void screen.write(`${fitted(text, screen)}\n`)
+  for await (const event of events) {
+    if (event.type === 'done') for (const { text } of folderRows([...numbered.values()], screen)) print(text)
+    else if (event.row <= MAX_LISTED_ROWS) numbered.set(event.row, event)
+    if (event.type === 'hit') print(hitLine(event, screen))
+    yield event
   }
 }
 
@@ -225,14 +269,13 @@ export function hitLine(hit: Hit, screen: Partial<Screen> = {}): string {
 }
 
 /** In the columns of `hitLine`. The size is left out: only that of the hits is known. */
-function folderLine(
-  { row, name, path, peerId, files }: FolderRow,
-  hits: readonly Hit[],
-  screen: Screen
-): string {
-  const provider = hits.map(hit => placeOf(hit).provider).find(each => each?.peerId === peerId)
-  const who = provider === undefined || provider.how === 'own' ? t`this node` : peerName(provider)
-  return lineOf([row, t`folder`, `${name}/`, count(files, 'hit'), who, path], screen)
+function folderRows(hits: readonly Hit[], screen: Screen): LiveRow[] {
+  const providers = new Map(hits.map(hit => placeOf(hit).provider).map(each => [each?.peerId, each]))
+  return hitFolderRows(hits).map(({ row, name, path, peerId, files }) => {
+    const provider = providers.get(peerId)
+    const who = provider === undefined || provider.how === 'own' ? t`this node` : peerName(provider)
+    return { row, text: lineOf([row, t`folder`, `${name}/`, count(files, 'hit'), who, path], screen) }
+  })
 }
 
 function lineOf(
@@ -257,11 +300,4 @@ function lineOf(
 function nameColumns({ isTTY, columns = 0 }: Partial<Screen>): number {
   if (isTTY !== true || columns === 0) return NAME_COLUMNS
   return Math.min(Math.max(columns - 1 - OTHER_COLUMNS, LEAST_NAME_COLUMNS), NAME_COLUMNS)
-}
-
-function summary(done: SearchDone): string {
-  const { hits, truncated, elapsedMs } = done
-  const cut = truncated && !isCatalogueCut(done) ? t`, only part of the network was asked` : ''
-  if (hits === 0) return t`nothing found in ${formatDuration(elapsedMs)}${cut}`
-  return t`${count(hits, 'hit')} in ${formatDuration(elapsedMs)}${cut}; download one with: p2pnode get ROW`
 }

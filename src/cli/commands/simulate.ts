@@ -30,6 +30,7 @@ interface SimulateFlags {
   queries?: string
   floodQueries?: string
   files?: string
+  together?: string
   droppers?: string
   spammers?: string
   gang?: boolean
@@ -40,6 +41,8 @@ interface SimulateFlags {
 const MAX_NODES = 1_000_000
 const MAX_QUERIES = 1_000_000
 const MAX_SESSION_MS = 365 * 86_400_000
+const MAX_TOGETHER = 100
+const STRATEGY_NAMES = 'auto, wide, exhaustive, index, flood-1 to flood-7, or all'
 const DEFAULT_QUERIES = 100
 /** How long at most until Ctrl-C is heard, ms, a single query aside. */
 const REST_EVERY_MS = 50
@@ -53,13 +56,14 @@ export function addSimulateCommand(program: Command, run: Runner): void {
     .option('--topology <name>', `${TOPOLOGIES.join(', ')} (default ${WORLD_DEFAULTS.topology})`)
     .option('--churn <duration>', 'average time that a node stays online (default: forever)')
     .option('--nat <percent>', 'nodes behind NAT; also reports downloads and the load on public nodes')
-    .option('--strategies <list>', 'auto, index, flood-1 to flood-7, or all', 'auto')
+    .option('--strategies <list>', STRATEGY_NAMES, 'auto')
     .option('--queries <n>', `queries of each class (default ${DEFAULT_QUERIES})`)
     .option('--flood-queries <n>', 'queries of each class for floods, which cost more (default: a few)')
     .option(
       '--files <n>',
-      `average number of files that a node shares (default ${WORLD_DEFAULTS.filesPerNode})`
+      `average number of files that a node shares (default ${WORLD_DEFAULTS.filesPerNode}), or "heavy" for libraries of up to a million`
     )
+    .option('--together <n>', 'concurrent searches, started one second apart (default 1)')
     .option('--droppers <percent>', 'nodes that accept everything and answer nothing')
     .option('--spammers <percent>', 'nodes that answer everything with fake results')
     .option('--gang', 'spammers send the same fakes and vouch for one another')
@@ -107,13 +111,19 @@ function optionsOf(flags: SimulateFlags): SimulationOptions {
     value === undefined ? 0 : parsePercent(field, value)
   const droppers = percent('--droppers', flags.droppers)
   const spammers = percent('--spammers', flags.spammers)
+  if (flags.files === 'heavy' && flags.nat !== undefined)
+    throw badValue('--files', flags.files, 'a number when --nat is given', '1000')
   if (droppers + spammers > 0.9) {
     throw badValue('--spammers', flags.spammers ?? '0', 'at most 90 % droppers and spammers together', '10%')
   }
   return {
     nodes: whole('--nodes', flags.nodes, WORLD_DEFAULTS.nodes, 2, MAX_NODES),
     seed: whole('--seed', flags.seed, WORLD_DEFAULTS.seed, 0, 2 ** 31 - 1),
-    filesPerNode: whole('--files', flags.files, WORLD_DEFAULTS.filesPerNode, 1, 1_000),
+    together: whole('--together', flags.together, 1, 1, MAX_TOGETHER),
+    filesPerNode:
+      flags.files === 'heavy'
+        ? 'heavy'
+        : whole('--files', flags.files, WORLD_DEFAULTS.filesPerNode, 1, 1_000),
     topology: parseChoice('--topology', flags.topology ?? WORLD_DEFAULTS.topology, TOPOLOGIES),
     sessionMs:
       flags.churn === undefined
@@ -136,7 +146,7 @@ function strategiesOf(text: string): readonly Strategy[] {
   return text.split(',').map(name => {
     const strategy = strategyOf(name.trim())
     if (strategy === undefined) {
-      throw badValue('--strategies', text, 'auto, index, flood-1 to flood-7, or all', 'auto,flood-4')
+      throw badValue('--strategies', text, STRATEGY_NAMES, 'auto,flood-4')
     }
     return strategy
   })
@@ -165,7 +175,7 @@ async function runSimulation(
   }
 }
 
-function render({ strategies }: SimReport, screen: Screen): string {
+function render({ strategies, libraries }: SimReport, screen: Screen): string {
   const rows = strategies.flatMap(({ strategy, classes }) =>
     classes.map(report => ({ ...report, strategy: report === classes[0] ? strategy : '' }))
   )
@@ -179,6 +189,12 @@ function render({ strategies }: SimReport, screen: Screen): string {
       right: true,
       spare: true
     },
+    {
+      title: 'TARGET FOUND',
+      of: ({ targetFound }) => percentText(targetFound === null ? null : [targetFound]),
+      right: true,
+      spare: true
+    },
     { title: 'MESSAGES', of: ({ messages }) => messages.toLocaleString('en'), right: true },
     { title: 'BYTES', of: ({ bytes }) => formatBytes(bytes), right: true },
     { title: 'NEW LINKS', of: ({ dials }) => String(dials), right: true, spare: true },
@@ -186,7 +202,8 @@ function render({ strategies }: SimReport, screen: Screen): string {
     { title: 'P99', of: ({ firstHitMs }) => msText(firstHitMs.p99), right: true },
     { title: 'FAKES', of: ({ fakesShown }) => `${Math.round(100 * fakesShown)} %`, right: true }
   ]
-  return table(rows, columns, screen)
+  const [median, largest] = [libraries.median, libraries.largest].map(files => files.toLocaleString('en'))
+  return `${table(rows, columns, screen)}\nfiles per sharing node: median ${median}, largest ${largest}\n`
 }
 
 /** Of parts of a whole: `87.5 %`, `56.5-100.0 %`. */

@@ -8,6 +8,7 @@ import { type ApiClient, nicknames } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import type { Download, GetEvent, GetRequest, TransferRates, Upload } from '../../node/api/api.ts'
+import { INCOMPLETE_SEARCH } from '../../node/api/errors.ts'
 import { MAX_GET_MS } from '../../node/api/limits.ts'
 import { parseChoice } from '../../node/api/typed-values.ts'
 import { peerName } from '../../typed/peer-name.ts'
@@ -25,6 +26,7 @@ import {
   withNode
 } from '../own-node.ts'
 import { noteRelayed } from '../reach-notes.ts'
+import { causeOf } from '../render/coverage.ts'
 import { openProgress, progressText, queuePlace, SILENT, sourceCount } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
 import { savedNotes } from '../render/saved-notes.ts'
@@ -209,6 +211,8 @@ async function download(
     for await (const event of node.events('POST /downloads', { body })) {
       clearTimeout(silence)
       out.event(event)
+      if (event.gaps !== undefined && running === undefined)
+        out.warn(t`other files may have this name: ${event.gaps.map(causeOf).join('; ')}`)
       if (event.type === 'progress') {
         if (event.waiting !== undefined && running?.waiting === undefined) {
           progress.stop()
@@ -238,7 +242,9 @@ async function download(
     progress.stop()
     if (error instanceof CliError && error.code === 'incomplete') throw error
     if (error instanceof CliError && error.reason === 'unknown-name')
-      error.message = t`no file named ${body.target} was found; try: p2pnode search WORDS`
+      error.message = error.message.includes(INCOMPLETE_SEARCH)
+        ? t`no file named ${body.target} was found, but not every node could be searched; try: p2pnode search WORDS`
+        : t`no file named ${body.target} was found; try: p2pnode search WORDS`
     if (owner !== 'user') {
       if (running !== undefined && running.bytesDone > 0 && (owner === 'this-command' || signal.aborted))
         out.note(t`partial download kept; run the same command to resume`)

@@ -6,10 +6,11 @@ import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { nicknames } from '../../client/client.ts'
 import { EXIT } from '../../client/exit-codes.ts'
-import type { Want } from '../../node/api/api.ts'
+import type { Want, WantOptions } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { Context, Runner } from '../context.ts'
 import { queryText } from '../input/argv.ts'
+import { wantGapLine } from '../render/coverage.ts'
 import { safe } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
 import type { Screen } from '../world.ts'
@@ -25,6 +26,7 @@ export function addWantCommands(program: Command, run: Runner): void {
     .command('add <words...>')
     .description('save a search; words and filters as in search')
     .option('--get', 'download what matches, each file once')
+    .option('--network', 'also send the search to peers whose files are not cached')
     .action(run(add))
   want
     .command('ls', { isDefault: true })
@@ -34,12 +36,13 @@ export function addWantCommands(program: Command, run: Runner): void {
   want.command('rm <id>').description('delete a saved search').action(run(remove))
 }
 
-async function add({ client, out, world }: Context, words: string[], flags: { get?: boolean }) {
-  const body = { text: queryText(words), ...(flags.get === true ? { get: true } : {}) }
+async function add({ client, out, world }: Context, words: string[], { get, network }: WantOptions) {
+  const body = { text: queryText(words), ...(get && { get }), ...(network && { network }) }
   const node = await client()
   const want = await node.ask('POST /wants', { body })
   const names = await nicknames(node)
   out.result(want, () => wantLines([want], names, world.stdout))
+  noteGaps(out, [want])
   return EXIT.done
 }
 
@@ -48,6 +51,7 @@ async function list({ client, out, world }: Context) {
   const all = await node.ask('GET /wants')
   const names = await nicknames(node)
   out.result(all, () => wantLines(all.wants, names, world.stdout))
+  noteGaps(out, all.wants)
   if (all.wants.length === 0) out.note('no saved searches; save one with: p2pnode want add WORDS')
   return EXIT.done
 }
@@ -58,16 +62,26 @@ async function remove({ client, out }: Context, id: string) {
   return EXIT.done
 }
 
+function noteGaps(out: Context['out'], wants: readonly Want[]): void {
+  // A node of an earlier version reports no gaps.
+  for (const { id, gaps = [] } of wants) for (const gap of gaps) out.note(`${id}: ${wantGapLine(gap)}`)
+}
+
 function wantLines(
   wants: readonly Want[],
   names: ReadonlyMap<string, string | null>,
   screen: Screen
 ): string {
+  const uncached = new Map(
+    wants.flatMap(({ gaps = [] }) =>
+      gaps.flatMap(({ peers }) => peers.map(({ peerId, nickname }) => [peerId, nickname] as const))
+    )
+  )
   const rows = wants.flatMap(want => [
     { id: want.id, text: want.text, count: String(want.count), get: want.get ? 'get' : '' },
     ...want.matches.slice(-SHOWN).map(({ name, size, peerId }) => ({
       id: '',
-      text: `  ${name}, ${formatBytes(size)}, ${peerName({ peerId, nickname: names.get(peerId) })}`,
+      text: `  ${name}, ${formatBytes(size)}, ${peerName({ peerId, nickname: names.get(peerId) ?? uncached.get(peerId) })}`,
       count: '',
       get: ''
     }))

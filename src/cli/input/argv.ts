@@ -8,6 +8,7 @@ const COMMON_VALUE_FLAGS = new Set(['--data', '--config'])
 const COMMON_FLAGS = new Set([...COMMON_VALUE_FLAGS, '--json', '--quiet', '--verbose'])
 const SEARCH_VALUE_FLAGS = new Set([
   ...COMMON_VALUE_FLAGS,
+  '--from',
   '--ttl',
   '--strategy',
   '--limit',

@@ -191,11 +191,54 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{} of {} rows were not downloaded': 'no se descargaron {} de {} filas',
   'saved; to apply it now: p2pnode restart': 'guardado; para aplicarlo ahora: p2pnode restart',
   'not available': 'ya no disponible',
-  'nothing found in {}{}': 'nada encontrado en {}{}',
-  '{} in {}{}; download one with: p2pnode get ROW': '{} en {}{}; descarga uno con: bajar FILA',
-  ', only part of the network was asked': ', solo en una parte de la red',
-  'too many files match to check them all: add a word, size: or newer:':
-    'coinciden demasiados archivos para verlos todos: añade una palabra, size: o newer:',
+  'nothing found in {}': 'nada encontrado en {}',
+  '{} in {}; download one with: p2pnode get ROW': '{} en {}; descarga uno con: bajar FILA',
+  '--ttl limits only the flood; announced files are found at any distance. To limit results by hops, add --strategy flood':
+    '--ttl solo limita la inundación, y los archivos anunciados se encuentran a cualquier distancia; para buscar por saltos, añade --strategy flood',
+  'searched all files that are shared with you': 'se buscó en todos los archivos compartidos contigo',
+  '{} shares no public files': '{} no comparte archivos públicos',
+  'no known node shares any public files': 'ningún nodo conocido comparte archivos públicos',
+  'searched all {} of {}': 'búsqueda completa: {} de {}',
+  'searched {}': 'se buscó en {}',
+  'a prefix needs at least three letters, so a shorter one matches only that whole word':
+    'un prefijo necesita al menos tres letras; uno más corto solo coincide con esa palabra entera',
+  'searched {} of {}': 'se buscó en {} de {}',
+  '{} known node': '{} nodo conocido',
+  '{} known nodes': '{} nodos conocidos',
+  '{} and {} more': '{} y {} más',
+  'some nodes': 'algunos nodos',
+  'there may be more matches': 'puede haber más resultados',
+  '{} could not answer because of high load': 'sin respuesta por sobrecarga de {}',
+  '{} did not answer in time': 'no llegó a tiempo la respuesta de {}',
+  '{} could not be reached': 'no se pudo contactar con {}',
+  'an older version of p2pnode prevented a full search of {}':
+    'una versión anterior de p2pnode impidió buscar en todos los archivos de {}',
+  'some files of {} are not indexed': 'algunos archivos de {} no están indexados',
+  'this node is still joining the network': 'este nodo aún se está uniendo a la red',
+  'the search did not cover {}': 'la búsqueda no incluyó a {}',
+  'the text may be part of a secret, so it was not sent to peers':
+    'el texto puede ser parte de un secreto, así que no se envió a los pares',
+  'add --all': 'añade --all',
+  'run p2pnode search --more, or add --all': 'escribe buscar --more, o añade --all',
+  'run p2pnode search --more': 'escribe buscar --more',
+  'retry later': 'reintenta más tarde',
+  'increase --timeout': 'aumenta --timeout',
+  'retry later, or now with --wide': 'reintenta más tarde, o ahora con --wide',
+  'upgrade the older node, or use --from PEER': 'actualiza el nodo antiguo, o usa --from PAR',
+  'if a scan is running, retry after it finishes': 'si hay un escaneo en curso, reintenta cuando termine',
+  'retry in a few seconds': 'reintenta en unos segundos',
+  'add --wide': 'añade --wide',
+  'increase --ttl, or use --from PEER': 'aumenta --ttl, o usa --from PAR',
+  'use --from PEER': 'usa --from PAR',
+  'add --network to send it': 'añade --network para enviarlo',
+  'only the latest 1,000 matches are kept: add a word or a filter':
+    'solo se guardan los últimos 1000 resultados: añade una palabra o un filtro',
+  'still checking the files of {}': 'aún se están revisando los archivos de {}',
+  'the files of {} are not cached here: to search them, add this search again with --network':
+    'los archivos de {} no están en la caché: para buscar en ellos, añade esta búsqueda de nuevo con --network',
+  'other files may have this name: {}': 'puede haber otros archivos con este nombre: {}',
+  'no file named {} was found, but not every node could be searched; try: p2pnode search WORDS':
+    'no se encontró ningún archivo llamado {}, pero no se pudo buscar en todos los nodos; prueba: buscar PALABRAS',
   'most nodes in this network match whole words only: type the complete words':
     'casi toda esta red solo encuentra palabras enteras: escríbelas completas',
 
@@ -302,7 +345,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{}, from this node and {}, {}': '{}, de este nodo y de {}, {}',
   complete: 'completo',
   'still incomplete': 'todavía incompleto',
-  'incomplete: truncated for {}': 'incompleto: truncado para {}',
+  '{} not cached; searches query them': '{} fuera de la caché, con consulta en cada búsqueda',
 
   // Groups
   '{} was already removed': '{} ya estaba fuera del grupo',

@@ -48,7 +48,7 @@ function notesOf(report: StageReport): string[] {
       `copies dropped: ${dropsText(droppedCopies)}${truncated ? ', and possibly more at later hops' : ''}`
     )
   } else if (truncated && stage === 'catalogue') {
-    notes.push('too many files match to check them all')
+    notes.push('the page was full before all entries were examined')
   } else if (truncated) {
     notes.push('some copies were dropped at later hops')
   }
@@ -68,9 +68,4 @@ function dropsText(drops: Readonly<Record<string, number>>): string {
   const counts = Object.entries(drops).sort(([, a], [, b]) => b - a)
   const total = counts.reduce((sum, [, times]) => sum + times, 0).toLocaleString('en')
   return `${total} (${counts.map(([reason, times]) => `${reason} ${times.toLocaleString('en')}`).join(', ')})`
-}
-
-/** So many files fit that this node did not look at them all. */
-export function isCatalogueCut({ stages }: { stages: readonly StageReport[] }): boolean {
-  return stages.some(({ stage, truncated }) => stage === 'catalogue' && truncated === true)
 }

@@ -15,6 +15,7 @@ import {
 } from '../../catalog/index.ts'
 import { type Announcement, decodeAnnouncement } from '../../wire/announcement.ts'
 import type { HeadNotice } from '../../wire/catalog-message.ts'
+import type { Entry } from '../../wire/entry.ts'
 import { WireError } from '../../wire/errors.ts'
 import { MAX_ANNOUNCEMENT_BYTES } from '../../wire/limits.ts'
 
@@ -37,8 +38,10 @@ export interface AnnouncementReceiverInit {
   opener: HeadOpener
   clock: Clock
   isBlocked?: ((provider: PeerKey) => boolean) | undefined
-  /** What the catalog made of a head that it did not refuse. `forwarded`: the topic takes it on, complete. */
+  /** What the catalog made of a head that it did not refuse. `forwarded`: the topic takes it on. */
   onVerdict(verdict: Exclude<HeadVerdict, { kind: 'refused' }>, forwarded: boolean): void
+  /** Entries that an announcement adds for an uncached provider. No signature covers them. */
+  onHints?: ((provider: PeerKey, entries: readonly Entry[]) => void) | undefined
 }
 
 export class AnnouncementReceiver {
@@ -59,7 +62,7 @@ export class AnnouncementReceiver {
   async onHeads(from: PeerKey, heads: readonly HeadNotice[]): Promise<void> {
     const { known, opener, clock, onVerdict } = this.#init
     let checks = 0
-    for (const { envelope, hops } of heads) {
+    for (const { envelope, hops, noPages } of heads) {
       if (!opener.knows(envelope)) {
         if (!this.#headRates.of(from, clock.now()).take(1, clock.now())) {
           this.counts.add('head-over-rate')
@@ -73,7 +76,7 @@ export class AnnouncementReceiver {
         return
       }
       if (this.#init.isBlocked?.(opened.signed.head.provider)) continue
-      const verdict = known.onHead(opened.signed, hops, from, clock.now())
+      const verdict = known.onHead(opened.signed, hops, from, clock.now(), noPages)
       if (verdict.kind !== 'refused') onVerdict(verdict, false)
     }
   }
@@ -103,9 +106,11 @@ export class AnnouncementReceiver {
     }
     const forward = this.#budget.take(from, bytes.length, clock.now())
     if (verdict.kind !== 'refused') {
-      const goesOn = forward === 'forward' && verdict.complete
+      const goesOn = forward === 'forward'
       if (goesOn) known.onForwarded(verdict.provider)
       onVerdict(verdict, goesOn)
+      if (!verdict.complete && announcement.added.length > 0)
+        this.#init.onHints?.(verdict.provider, announcement.added)
     }
     if (forward !== 'forward') return this.#count(`announcement-${forward}`, 'ignore')
     this.counts.add('forwarded-bytes', bytes.length)

@@ -4,6 +4,7 @@
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { CatalogLinks, HeadOpener } from '../../catalog/index.ts'
 import type { Entry } from '../../wire/entry.ts'
+import type { Head } from '../../wire/head.ts'
 import { comparePageKeys, decodePage, pageHash, pageKey, pagesRoot } from '../../wire/page.ts'
 import { NodeError } from '../api/errors.ts'
 
@@ -54,6 +55,33 @@ export async function* browse(peer: PeerKey, init: BrowseInit, signal: AbortSign
   }
 }
 
+export interface PageReader {
+  /** The hashes to read, out of all hashes in the peer's newest head. */
+  choose(hashes: readonly string[]): string[]
+  onPage(hash: string, entries: Entry[]): void
+}
+
+/**
+ * Reads some pages of `peer`. @returns its head, if it has one, and whether it still had every chosen page
+ * @throws NodeError as `browse`
+ */
+export async function readPages(
+  peer: PeerKey,
+  reader: PageReader,
+  init: BrowseInit,
+  signal: AbortSignal
+): Promise<{ head: Head | undefined; isWhole: boolean }> {
+  const request = init.links.request.bind(init.links)
+  const list = await pageListOf(peer, request, signal)
+  if (list === undefined) return { head: undefined, isWhole: true }
+  const head = await check(peer, list, init)
+  const chosen = reader.choose(list.hashes)
+  let read = 0
+  for await (const page of pagesOf(peer, chosen, request, signal))
+    reader.onPage(chosen[read++] as string, entriesOf(peer, page))
+  return { head, isWhole: read === chosen.length }
+}
+
 /** The same entries in the order of their paths. */
 export async function* byPath<E extends Entry>(
   entries: AsyncIterable<E>,
@@ -77,7 +105,7 @@ async function check(
   peer: PeerKey,
   list: { envelope: Uint8Array; hashes: string[] },
   { opener }: BrowseInit
-): Promise<void> {
+): Promise<Head> {
   const opened = await opener.open(list.envelope)
   if (opened.kind === 'bad' || opened.signed.head.provider !== peer) {
     throw new NodeError({
@@ -91,6 +119,7 @@ async function check(
       message: `${peer} sent pages that do not belong to its file list`
     })
   }
+  return opened.signed.head
 }
 
 /** Undefined when the peer has said nothing yet, because it offers nothing. */

@@ -37,13 +37,10 @@ const MAX_CHOICE_PAUSE_MS = 50
 /** Pause after tellers failed and the rest did not have all; it doubles each time. */
 const FIRST_PAUSE_MS = 500
 const LONGEST_PAUSE_MS = 60_000
-/** Pause after only a part of a provider could be kept: each of its heads costs a page list and a batch of pages. */
-const PART_PAUSE_MS = 60_000
 /** A whole pull. Each message within has its own limit, and what came in is kept. */
 const PULL_TIMEOUT_MS = 10 * 60_000
 
-/** `unfinished`: a part is kept for now, and a teller that failed or was busy may have the rest. */
-type PullOutcome = 'complete' | 'partial' | 'unfinished' | 'outdated' | 'failed'
+type PullOutcome = 'complete' | 'uncached' | 'outdated' | 'failed'
 
 export interface CatalogPullsInit {
   known: KnownCatalog
@@ -60,11 +57,8 @@ export class CatalogPulls {
   readonly #active = new Map<PeerKey, Promise<void>>()
   /** Pulls for which a peer is being asked. */
   readonly #asked = new Map<PeerKey, number>()
-  /**
-   * Providers that failed, or of which only a part is here: then the pause `outlastsNews` of them. Swept with every pump, so never
-   * more than there are heads.
-   */
-  readonly #pauses = new Map<PeerKey, { tries: number; until: number; outlastsNews: boolean }>()
+  /** Providers whose pull failed. Swept with every pump, so never more than there are heads. */
+  readonly #pauses = new Map<PeerKey, { tries: number; until: number }>()
   /** Running batches, by teller. */
   readonly #batches = new Map<PeerKey, Promise<void>>()
   /** Providers that a batch is fetching (true) or has left for a pull of their own (false). */
@@ -89,7 +83,7 @@ export class CatalogPulls {
   /** Something may be wanted. `provider`: one that can be tried again at once, because of a new head or teller. */
   wake(provider?: PeerKey): void {
     if (this.#signal.aborted) return
-    if (provider != null && this.#pauses.get(provider)?.outlastsNews !== true) this.#pauses.delete(provider)
+    if (provider != null) this.#pauses.delete(provider)
     this.#pump.within(PULL_DELAY_MS)
   }
 
@@ -140,7 +134,7 @@ export class CatalogPulls {
     const small = known
       .wanted(provider => isTaken(provider) || this.#batched.has(provider))
       .take(MAX_EXAMINED)
-      .filter(({ provider, tellers }) => tellers.length > 0 && known.head(provider)?.head.pageCount === 1)
+      .filter(({ provider }) => known.head(provider)?.head.pageCount === 1)
     const queued = new Set<PeerKey>()
     for (const [teller, wants] of Map.groupBy(small, ({ tellers }) => tellers[0] as PeerKey)) {
       if (wants.length < MIN_BATCH) continue
@@ -196,13 +190,10 @@ export class CatalogPulls {
     }
     this.#active.delete(provider)
     this.counts.add(outcome)
-    if (outcome === 'failed' || outcome === 'unfinished') {
+    if (outcome === 'failed') {
       const tries = (this.#pauses.get(provider)?.tries ?? 0) + 1
       const pause = backoffMs(tries - 1, FIRST_PAUSE_MS, LONGEST_PAUSE_MS)
-      const outlastsNews = outcome === 'unfinished'
-      this.#pauses.set(provider, { tries, until: steadyNow(clock) + pause, outlastsNews })
-    } else if (outcome === 'partial') {
-      this.#pauses.set(provider, { tries: 0, until: steadyNow(clock) + PART_PAUSE_MS, outlastsNews: true })
+      this.#pauses.set(provider, { tries, until: steadyNow(clock) + pause })
     } else {
       this.#pauses.delete(provider)
     }
@@ -212,8 +203,6 @@ export class CatalogPulls {
 
   async #pull(want: Wanted): Promise<PullOutcome> {
     using limit = timeLimit(PULL_TIMEOUT_MS, this.#signal)
-    /** Tellers that have given what they keep, and that was not all. */
-    const exhausted: PeerKey[] = []
     for (const teller of want.tellers) {
       if (this.#isOutdated(want)) return 'outdated'
       if (this.#signal.aborted) return 'failed'
@@ -221,8 +210,7 @@ export class CatalogPulls {
       this.#asked.set(teller, (this.#asked.get(teller) ?? 0) + 1)
       try {
         const outcome = await this.#pullFrom(teller, want, limit.signal)
-        if (outcome === 'no-more') exhausted.push(teller)
-        else if (outcome !== 'failed') return outcome
+        if (outcome !== 'failed') return outcome
       } catch {
         // Peers go away, stall and break the protocol every day; the next teller is asked, and this is counted.
       } finally {
@@ -230,13 +218,10 @@ export class CatalogPulls {
       }
       this.counts.add('teller-failed')
     }
-    if (this.#isOutdated(want)) return 'outdated'
-    const part = exhausted.length > 0 ? this.#init.known.keepPart(want.provider, exhausted) : 'none'
-    return part === 'none' ? 'failed' : part
+    return this.#isOutdated(want) ? 'outdated' : 'failed'
   }
 
-  /** `no-more`: the teller has given what it keeps of the provider, and that is not all. */
-  async #pullFrom(teller: PeerKey, want: Wanted, signal: AbortSignal): Promise<PullOutcome | 'no-more'> {
+  async #pullFrom(teller: PeerKey, want: Wanted, signal: AbortSignal): Promise<PullOutcome> {
     const listed = await this.#pullList(teller, want, signal)
     if (listed.kind !== 'pull') return listed.kind
     for (let i = 0; i < listed.missing.length; i += PAGES_PER_REQUEST) {
@@ -250,10 +235,10 @@ export class CatalogPulls {
       if (outcome !== 'some') return outcome
       if (this.#isOutdated(want)) return 'outdated'
     }
-    // A teller that has got a later head meanwhile has dropped pages of this one. If it still lists it, this is all it keeps.
+    // A teller that has got a later head meanwhile has dropped pages of this one.
     const again = await this.#pullList(teller, want, signal)
     if (again.kind !== 'pull') return again.kind
-    return this.#isOutdated(want) ? 'outdated' : 'no-more'
+    return this.#isOutdated(want) ? 'outdated' : 'failed'
   }
 
   async #pullList(
@@ -291,7 +276,7 @@ export class CatalogPulls {
       if (answer.type === 'end') return outcome
       if (answer.type !== 'page') return 'failed'
       const verdict = known.onPage(provider, answer.bytes)
-      if (verdict.kind === 'partial') return 'partial'
+      if (verdict.kind === 'uncached') return 'uncached'
       if (verdict.kind === 'reject') return 'failed'
       if (verdict.complete) return 'complete'
       outcome = 'some'

@@ -10,6 +10,8 @@ import type { Clock, PeerKey, Timers } from '../../base/ports.ts'
 import type { Problem } from '../../base/reasons.ts'
 import {
   type AnnounceTopic,
+  CACHE_LIMITS,
+  type CacheLimits,
   type CatalogLinks,
   type EntryStore,
   HeadOpener,
@@ -20,21 +22,28 @@ import {
   type Published,
   type RefusedEntry
 } from '../../catalog/index.ts'
+import type { Census } from '../../search/index.ts'
 import type { Entry, EntryKey, ListedEntry } from '../../wire/entry.ts'
 import { MAX_CLOCK_AHEAD_MS } from '../../wire/limits.ts'
+import type { ListingState } from '../../wire/listing.ts'
 import type { Status } from '../api/api.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { timersOf } from '../timing/timers.ts'
 import { AnnouncementReceiver } from './announcement-receiver.ts'
-import { browse } from './browse.ts'
+import { browse, type PageReader, readPages } from './browse.ts'
 import { CatalogAnswers } from './catalog-answers.ts'
 import { CatalogPulls } from './catalog-pulls.ts'
+import { FirstExchange } from './first-exchange.ts'
 import { HeadPushes } from './head-pushes.ts'
 
 /** Between two announcements, ms: changes within this time go out together. After a silence they wait only this long. */
 export const ANNOUNCE_DELAY_MS = 500
 const FIRST_DELAY_MS = 150
+/** The same for a provider that is too large to be cached: searches ask it, so its head need not be fresh. */
+const LARGE_ANNOUNCE_DELAY_MS = 10_000
+/** A scan that lasts this long is announced, so that searches know that they may miss files, ms. */
+const SCAN_NOTICE_MS = 300
 /** When so much changed that others must pull many pages, they are told once it has been quiet so long, ms, */
 const QUIET_MS = 1_000
 /** but at last after this, ms. */
@@ -81,12 +90,17 @@ export interface CatalogSyncInit {
   lastSeq: number
   /** More entries are about to come, and belong in the same announcement. */
   isChanging?(): boolean
+  /** Whether the public shares have an entry for each of their files. Default: `whole`. */
+  listing?(): ListingState
+  limits?: Partial<CacheLimits> | undefined
   /** A head was published: its `seq` is the next start's `lastSeq`. */
   onSeq?(seq: number): void
   /** Entries of a provider, or our own, changed; `entries`: how many there are now. */
   onChange?(provider: PeerKey, entries: number): void
   /** Entries of others were learned; most of them may have been known before. */
   onEntries?: (provider: PeerKey, entries: readonly Entry[]) => void
+  /** Entries that an announcement adds for an uncached provider. No signature covers them. */
+  onHints?: (provider: PeerKey, entries: readonly Entry[]) => void
   /** A peer's restricted entries for this node. They are only browsed, never stored. */
   browseRestricted?(peer: PeerKey, signal: AbortSignal): AsyncIterable<ListedEntry> | undefined
   /** What went wrong on the way and was survived. */
@@ -95,6 +109,7 @@ export interface CatalogSyncInit {
 
 export class CatalogSync {
   readonly #init: CatalogSyncInit
+  readonly #limits: CacheLimits
   readonly #timers: Timers
   readonly #opener: HeadOpener
   readonly #own: OwnCatalog
@@ -105,7 +120,10 @@ export class CatalogSync {
   readonly #receiver: AnnouncementReceiver
   readonly #publishing: DelayedTask
   readonly #settling: DelayedTask
+  readonly #checkingListing: DelayedTask
+  readonly #firstExchange = new FirstExchange()
   readonly #counts = new Counters<'published' | 'publish-failed' | 'announced-bytes' | 'refused-entries'>()
+  #startedAt = 0
   #changedAt = 0
   #heldSince: number | undefined
   #publishedAt = 0
@@ -122,16 +140,26 @@ export class CatalogSync {
   #running = AbortSignal.abort()
   #stopExpiry: (() => void) | undefined
   #left = false
+  #isRebuilding = false
+  /** The last head only gave notice of a wide change, which may not be over. */
+  #isMidChange = false
 
   constructor(init: CatalogSyncInit) {
     const { self, nickname, own, others, seal, links, topic, clock, lastSeq } = init
     const now = clock.now()
     const onError = (error: unknown): void => init.onError?.(error)
     this.#init = init
+    this.#limits = { ...CACHE_LIMITS, ...init.limits }
     this.#timers = timersOf(clock)
     this.#opener = new HeadOpener(seal)
     this.#own = new OwnCatalog({ self, nickname, store: own, seal, ttlS: HEAD_TTL_S, lastSeq })
-    this.#known = new KnownCatalog({ self, store: others, now, onEntries: init.onEntries })
+    this.#known = new KnownCatalog({
+      self,
+      store: others,
+      now,
+      limits: this.#limits,
+      onEntries: init.onEntries
+    })
     const parts = {
       self,
       own: this.#own,
@@ -148,10 +176,12 @@ export class CatalogSync {
     this.#receiver = new AnnouncementReceiver({
       ...parts,
       isBlocked: init.isBlocked,
+      onHints: init.onHints,
       onVerdict: (...about) => this.#onVerdict(...about)
     })
     this.#publishing = new DelayedTask(() => this.#publish(), onError, this.#timers)
     this.#settling = new DelayedTask(() => this.#settle(), onError, this.#timers)
+    this.#checkingListing = new DelayedTask(() => this.#checkListing(), onError, this.#timers)
   }
 
   /** Resolves at once: publishing, pushing and pulling go on by themselves until `stop`, or until `signal` aborts. */
@@ -160,7 +190,10 @@ export class CatalogSync {
     this.#stopping = new AbortController()
     this.#running = AbortSignal.any([signal, this.#stopping.signal])
     links.serve({
-      onHeads: (from, heads) => this.#receiver.onHeads(from, heads),
+      onHeads: async (from, heads, isLast) => {
+        await this.#receiver.onHeads(from, heads)
+        if (isLast) this.#firstExchange.onFinished(from)
+      },
       answer: (from, request, signal) => this.#answers.answer(from, request, signal)
     })
     topic.onAnnouncement((bytes, from) => this.#receiver.onAnnouncement(bytes, from))
@@ -169,6 +202,8 @@ export class CatalogSync {
     this.#lookedOn = this.#init.clock.now()
     this.#stopExpiry = this.#timers.every(EXPIRE_MS, () => this.#expire())
     this.#publishing.within(this.#own.dirty ? 0 : START_GRACE_MS)
+    this.#startedAt = this.#timers.uptime()
+    this.onSharesChanged()
   }
 
   /** Safe to call twice. Says no goodbye: `leave` does. */
@@ -180,6 +215,7 @@ export class CatalogSync {
     await Promise.all([
       this.#publishing.cancel(),
       this.#settling.cancel(),
+      this.#checkingListing.cancel(),
       this.#pushes.stop(),
       this.#pulls.stop()
     ])
@@ -196,6 +232,7 @@ export class CatalogSync {
     const refused = this.#own.change(added, gone)
     this.#counts.add('refused-entries', refused.length)
     this.#changedAt = this.#timers.uptime()
+    if (this.#own.wide) this.onSharesChanged()
     if (this.#own.dirty && !this.#running.aborted && !this.#left) {
       // Additions wait for the announcement: each round may rewrite every page.
       if (gone.length > 0) this.#settling.within(SETTLE_PAUSE * this.#settleMs)
@@ -203,6 +240,11 @@ export class CatalogSync {
       this.#publishing.within(Math.max(FIRST_DELAY_MS, earliest))
     }
     return refused
+  }
+
+  /** `listing` may have changed. */
+  onSharesChanged(): void {
+    if (!this.#running.aborted) this.#checkingListing.within(SCAN_NOTICE_MS)
   }
 
   /** Removes entries of an earlier run that are not true any more. Leaves others a turn after each page. */
@@ -217,9 +259,14 @@ export class CatalogSync {
   /** The store of own entries was lost: puts them into it again. */
   async rebuild(entries: readonly Entry[]): Promise<void> {
     this.#own.reset()
-    for (let i = 0; i < entries.length && !this.#running.aborted; i += REBUILD_ENTRIES) {
-      this.change(entries.slice(i, i + REBUILD_ENTRIES), [])
-      await yieldToOthers()
+    this.#isRebuilding = true
+    try {
+      for (let i = 0; i < entries.length && !this.#running.aborted; i += REBUILD_ENTRIES) {
+        this.change(entries.slice(i, i + REBUILD_ENTRIES), [])
+        await yieldToOthers()
+      }
+    } finally {
+      this.#isRebuilding = false
     }
   }
 
@@ -227,7 +274,7 @@ export class CatalogSync {
   async leave(): Promise<void> {
     if (this.#left || this.#running.aborted) return
     this.#left = true
-    await this.#publishing.cancel()
+    await Promise.all([this.#publishing.cancel(), this.#checkingListing.cancel()])
     const { clock } = this.#init
     if (this.#own.current === undefined && !this.#own.needsHead) return
     using limit = timeLimit(GOODBYE_MS)
@@ -242,11 +289,13 @@ export class CatalogSync {
   }
 
   /** A peer became a neighbour: it is told what we know. */
-  onNeighbourJoined(_peer: PeerKey): void {
+  onNeighbourJoined(peer: PeerKey): void {
+    this.#firstExchange.onJoined(peer, this.#init.links.hasLibrary(peer), this.#timers.uptime())
     this.#pushes.now()
   }
 
   onNeighbourLeft(peer: PeerKey): void {
+    this.#firstExchange.onLeft(peer)
     this.#pushes.forget(peer)
     this.#known.onNeighbourLeft(peer)
   }
@@ -266,6 +315,30 @@ export class CatalogSync {
     for await (const entry of browse(peer, { links, opener: this.#opener, clock }, signal))
       if (!isBlocked?.(entry.cid)) yield entry
     if (!publicOnly) yield* this.#init.browseRestricted?.(peer, signal) ?? []
+  }
+
+  /** Reads those of a connected peer's pages that `reader` lacks, without caching them. Throws NodeError. */
+  readPages(peer: PeerKey, reader: PageReader, signal: AbortSignal): ReturnType<typeof readPages> {
+    return readPages(peer, reader, { ...this.#init, opener: this.#opener }, signal)
+  }
+
+  /** What this node says of its own public files in an answer. */
+  own(): Census['own'] {
+    const { self, own } = this.#init
+    const isScanning = this.#isRebuilding || !this.#own.isSearchable
+    return {
+      files: Math.max(0, own.count(self) - this.#own.folders),
+      listing: isScanning ? 'scanning' : this.#listing()
+    }
+  }
+
+  /** Everybody whom a search must cover. */
+  census(): Census {
+    const isJoining = this.#firstExchange.isUnfinished(this.#timers.uptime())
+    const providers = this.#known.census()
+    // A node that drops heads still forwards this many, of which one may be ours.
+    const hasHorizon = providers.length + 1 >= this.#limits.maxUncachedHeads
+    return { own: this.own(), providers, isJoining, hasHorizon }
   }
 
   providers(): PeerKey[] {
@@ -295,6 +368,11 @@ export class CatalogSync {
         await this.#receiver.onHeads(neighbour, [{ envelope: answer.envelope, hops: 1 }])
       return
     }
+  }
+
+  /** Whether an own entry was removed, although the store may still hold it. */
+  isWithdrawn(entry: EntryKey): boolean {
+    return this.#own.isWithdrawn(entry)
   }
 
   /** Own entries. */
@@ -349,8 +427,13 @@ export class CatalogSync {
   async #publish(): Promise<void> {
     if (this.#left || this.#running.aborted) return
     const now = this.#timers.uptime()
-    if (this.#own.wide && now - this.#changedAt < QUIET_MS && now - this.#publishedAt < LONGEST_WAIT_MS) {
+    if (this.#isWide() && now - this.#changedAt < QUIET_MS && now - this.#publishedAt < LONGEST_WAIT_MS) {
       this.#publishing.within(QUIET_MS)
+      return
+    }
+    if (this.#postpones(this.#publishing)) {
+      // Only the head has to wait: searches need the entries now.
+      if (!this.#own.isSearchable) this.#settling.within(0)
       return
     }
     this.#heldSince ??= now
@@ -361,21 +444,69 @@ export class CatalogSync {
     this.#heldSince = undefined
     this.#publishing.within(REFRESH_MS)
     // Whoever offers nothing keeps silent: most of what a network would gossip about is nodes without files.
-    if (!this.#own.needsHead) return
+    if (!this.#own.needsHead && this.#listing() === 'whole' && this.#toldListing() === 'whole') return
     try {
       await this.#settle()
-      this.#publishedAt = this.#timers.uptime()
-      this.#publishedOn = this.#init.clock.now()
-      const published = await this.#own.publish(this.#init.clock.now())
-      // What came meanwhile may still wait for a page.
-      if (this.#own.dirty) this.#publishing.within(ANNOUNCE_DELAY_MS)
-      await this.#spread(published, this.#running)
+      this.#isMidChange = false
+      await this.#publishPages(this.#isRebuilding || this.#own.waiting > 0 ? 'scanning' : this.#listing())
       this.#tellChange(this.#init.self)
     } catch (error) {
       this.#counts.add('publish-failed')
       this.#publishing.within(10 * ANNOUNCE_DELAY_MS)
       throw error
     }
+  }
+
+  /** Announces the entries that are in pages. */
+  async #publishPages(listing: ListingState): Promise<void> {
+    this.#publishedAt = this.#timers.uptime()
+    this.#publishedOn = this.#init.clock.now()
+    const published = await this.#own.publish(this.#init.clock.now(), listing)
+    // What came meanwhile may still wait for a page.
+    if (this.#own.dirty) this.#publishing.within(ANNOUNCE_DELAY_MS)
+    if (listing === 'scanning') this.onSharesChanged()
+    await this.#spread(published, this.#running)
+  }
+
+  /** The entries of a long scan are announced late, so peers are told at once that it has begun. */
+  async #checkListing(): Promise<void> {
+    if (this.#left || this.#running.aborted) return
+    const listing = this.#listing() === 'whole' && this.#isWide() ? 'scanning' : this.#listing()
+    if (listing === 'scanning') this.onSharesChanged()
+    // Entries of an earlier run may be about to be withdrawn.
+    if (
+      this.#own.files > 0 &&
+      this.#own.current === undefined &&
+      this.#timers.uptime() < this.#startedAt + START_GRACE_MS
+    )
+      return
+    if (listing === this.#toldListing()) return
+    if (listing !== 'scanning') this.#publishing.within(0)
+    else if (!this.#postpones(this.#checkingListing)) {
+      this.#isMidChange = this.#own.wide
+      await this.#publishPages(listing)
+    }
+  }
+
+  /** True: it is too early for a large provider's next head, and `task` runs again in time. */
+  #postpones(task: DelayedTask): boolean {
+    const { maxProviderEntries } = this.#limits
+    const waitMs = this.#publishedAt + LARGE_ANNOUNCE_DELAY_MS - this.#timers.uptime()
+    if (waitMs <= 0 || (this.#own.current?.head.files ?? 0) <= maxProviderEntries) return false
+    task.within(waitMs)
+    return true
+  }
+
+  #listing(): ListingState {
+    return this.#init.listing?.() ?? 'whole'
+  }
+
+  #isWide(): boolean {
+    return this.#own.wide || this.#isMidChange
+  }
+
+  #toldListing(): ListingState {
+    return this.#own.current?.head.listing ?? 'whole'
   }
 
   /** Puts what waits now into pages, in steps that leave others a turn. Who comes while that goes on waits for it. */
@@ -419,7 +550,8 @@ export class CatalogSync {
     this.#toldVersion = this.#known.version
     const isNew = verdict.kind === 'learned' && verdict.isNew
     if (forwarded && !isNew) this.#pushes.afterTopic()
-    else this.#pushes.soon()
+    else if (verdict.complete) this.#pushes.soon()
+    else this.#pushes.afterPull()
   }
 
   /** What is complete here can be had from us: neighbours are told. */
@@ -439,6 +571,8 @@ export class CatalogSync {
     if (passedMs > CLOCK_STEP_MS || passedMs < -CLOCK_BACK_MS) this.#known.onClockStep(passedMs - EXPIRE_MS)
     if (Math.abs(passedMs - EXPIRE_MS) > CLOCK_BACK_MS) this.#known.clocks.forget()
     for (const provider of this.#known.expire(now)) this.#tellChange(provider)
+    // Providers that have left make room.
+    if (!this.#known.isComplete()) this.#pulls.wake()
     // Timers stand still while a machine sleeps; what others know of us does not.
     if (this.#publishedOn > 0 && now - this.#publishedOn >= REFRESH_MS) this.#publishing.within(0)
     if (this.#own.seq > now + MAX_CLOCK_AHEAD_MS && this.#known.confirmsClock(now)) {

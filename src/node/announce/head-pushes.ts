@@ -19,6 +19,8 @@ const PUSH_RATE = { burst: 20, perSecond: 1 / 2 }
 const GATHER_MS = 50
 /** What the topic takes on, neighbours outside its mesh are told after this, ms: most have it by then. */
 const TOPIC_MS = 5_000
+/** A head whose pages are not here is told after this, ms: if they are pulled meanwhile, it is told only once. */
+const PULL_MS = 500
 /**
  * How often one peer is told everything, when that is more than one message: a peer that says hello again and again
  * must not make us send it megabytes each time. It is told later all the same.
@@ -42,6 +44,8 @@ export interface HeadPushesInit {
 interface Told {
   ownSeq: number
   version: number
+  /** It was told every head once. */
+  hasAll: boolean
   busy: boolean
 }
 
@@ -73,6 +77,11 @@ export class HeadPushes {
   /** Another node's head changed. */
   soon(): void {
     this.#within(GATHER_MS)
+  }
+
+  /** Another node's head changed, and its pages are not here. */
+  afterPull(): void {
+    this.#within(PULL_MS)
   }
 
   /** Another node's head changed, and the topic takes that on. */
@@ -124,17 +133,19 @@ export class HeadPushes {
   }
 
   async #pushTo(peer: PeerKey): Promise<void> {
-    const told = this.#told.get(peer) ?? { ownSeq: 0, version: 0, busy: false }
+    const told = this.#told.get(peer) ?? { ownSeq: 0, version: 0, hasAll: false, busy: false }
     this.#told.set(peer, told)
     if (told.busy) return
     told.busy = true
     try {
       while (this.#told.get(peer) === told && !this.#signal.aborted) {
-        const { heads, ownSeq, version } = this.#newsFor(peer, told)
-        if (heads.length > 0) await this.#send(peer, heads)
+        const { heads, ownSeq, version, isAll } = this.#newsFor(peer, told)
+        const isLast = isAll && !told.hasAll && this.#init.links.hasLibrary(peer)
+        if (heads.length > 0 || isLast) await this.#send(peer, heads, isLast)
+        told.hasAll ||= isAll
         told.ownSeq = ownSeq
         told.version = version
-        if (heads.length === 0) break
+        if (heads.length === 0 && !isLast) break
       }
     } catch {
       // The neighbour is going away, or too slow just now. While it stays, the same heads are tried again.
@@ -153,26 +164,29 @@ export class HeadPushes {
     return bucket.take(1, now)
   }
 
-  #newsFor(peer: PeerKey, told: Told): { heads: HeadNotice[]; ownSeq: number; version: number } {
-    const { own, known, topic, clock } = this.#init
+  #newsFor(
+    peer: PeerKey,
+    told: Told
+  ): { heads: HeadNotice[]; ownSeq: number; version: number; isAll: boolean } {
+    const { own, known, topic, links, clock } = this.#init
     // A newcomer has missed what the topic brought before.
     const hasForwarded = told.version > 0 && topic.mesh().includes(peer)
-    let { heads, version } = known.notices(peer, told.version, clock.now(), hasForwarded)
-    if (told.version === 0 && heads.length > MAX_HEADS_PER_FRAME && !this.#mayTellAll(peer)) {
-      heads = []
-      version = 0
-    }
+    const about = { hasForwarded, hasLibrary: links.hasLibrary(peer) }
+    const news = known.notices(peer, told.version, clock.now(), about)
+    const isAll = told.version > 0 || news.heads.length <= MAX_HEADS_PER_FRAME || this.#mayTellAll(peer)
+    const { heads, version } = isAll ? news : { heads: [] as HeadNotice[], version: 0 }
     const current = own.current
     const ownSeq = current?.head.seq ?? 0
     if (current != null && ownSeq > told.ownSeq) heads.unshift({ envelope: current.envelope, hops: 0 })
-    return { heads, ownSeq, version }
+    return { heads, ownSeq, version, isAll }
   }
 
-  async #send(peer: PeerKey, heads: HeadNotice[]): Promise<void> {
-    for (let i = 0; i < heads.length; i += MAX_HEADS_PER_FRAME) {
+  async #send(peer: PeerKey, heads: HeadNotice[], isLast: boolean): Promise<void> {
+    for (let i = 0; i === 0 || i < heads.length; i += MAX_HEADS_PER_FRAME) {
       const part = heads.slice(i, i + MAX_HEADS_PER_FRAME)
       using limit = timeLimit(PUSH_TIMEOUT_MS, this.#signal)
-      await this.#init.links.push(peer, { type: 'heads', heads: part }, limit.signal)
+      const last = isLast && i + part.length === heads.length
+      await this.#init.links.push(peer, { type: 'heads', heads: part, ...(last && { last }) }, limit.signal)
       this.counts.add('frames')
       this.counts.add('heads', part.length)
     }

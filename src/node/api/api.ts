@@ -24,8 +24,9 @@ import type {
   GetRequest,
   HandOverRequest,
   PutRequest,
-  SearchRequest,
-  SendRequest
+  SearchQuery,
+  SendRequest,
+  WantOptions
 } from './requests.ts'
 import type { SettingsApi } from './setting-shapes.ts'
 import type {
@@ -55,6 +56,9 @@ import type {
 } from './shapes.ts'
 
 export type {
+  CoverageTotals as Coverage,
+  Gap,
+  GapReason,
   Row as Hit,
   RowProvider as Provider,
   Stage as SearchStage,
@@ -92,9 +96,11 @@ export type {
   HandOverRequest,
   OnExists,
   PutRequest,
+  SearchQuery,
   SearchRequest,
   SearchStrategy,
-  SendRequest
+  SendRequest,
+  WantOptions
 } from './requests.ts'
 export type { SettingValue, SettingView } from './setting-shapes.ts'
 export type {
@@ -195,6 +201,11 @@ export interface AskOptions {
   terminal?: string | undefined
   /** `search` and `browse` leave out restricted shares. */
   publicOnly?: boolean | undefined
+}
+
+export interface SearchOptions extends AskOptions {
+  /** Leaves out entries that match the query and are not wanted. They do not count towards the limit. */
+  accepts?: ((entry: Entry) => boolean) | undefined
 }
 
 /** The DHT as this node sees it. */
@@ -331,7 +342,7 @@ export interface NodeApi {
   /** The latest downloads, updates of followed folders and uploads from browsers, newest first. */
   arrivals(): Arrival[]
 
-  search(request: SearchRequest, options: AskOptions): AsyncIterable<SearchEvent>
+  search(request: SearchQuery, options: SearchOptions): AsyncIterable<SearchEvent>
   /** What a peer offers, sorted by path. `peer` may also be `PEER/PATH`, or any other target that names a folder. */
   browse(peer: string, options: AskOptions): AsyncIterable<ListedEntry>
   /** One page of a folder of a peer, of this node's shares, or of a finished download. */
@@ -351,7 +362,7 @@ export interface NodeApi {
   openContent(request: ContentRequest, options: AskOptions): Promise<Content>
 
   wants(): Want[]
-  addWant(text: string, options?: { get?: boolean | undefined }): Promise<Want>
+  addWant(text: string, options?: WantOptions): Promise<Want>
   removeWant(id: string): Promise<Want>
 
   /** All values of this node, or those under one name. */

@@ -162,3 +162,6 @@ export function listed(paths: readonly string[], total = paths.length): string {
   const shown = paths.slice(0, MAX_LISTED)
   return shown.join(', ') + (total > shown.length ? ` and ${total - shown.length} more` : '')
 }
+
+/** Part of the message for a name that was not found, when the search had gaps. */
+export const INCOMPLETE_SEARCH = ', but not every node could be searched'

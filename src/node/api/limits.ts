@@ -10,6 +10,8 @@ export const MAX_VALUES_BYTES = 1024 * 1024
 export const MAX_PARAM_LENGTH = 4_096
 /** Distinct results that one search may ask for: what a page can show. */
 export const MAX_SEARCH_LIMIT = 1_000
+/** Rows of one list that can be named by their number: about a megabyte where they are saved. */
+export const MAX_LISTED_ROWS = 10_000
 /** Longest search, ms. */
 export const MAX_SEARCH_MS = 10 * 60_000
 /** Longest that a download may look for a source, ms. */

@@ -15,7 +15,13 @@ import { listingQuerySchema, listingSchema, selectionSchema } from './listing-sh
 import { receiveBodySchema, receiveEventSchema } from './receive-shapes.ts'
 import * as replicas from './replica-shapes.ts'
 import * as requests from './requests.ts'
-import { entrySchema, namedFileSchema, searchEventSchema, searchResultSchema } from './search-shapes.ts'
+import {
+  entrySchema,
+  gapSchema,
+  namedFileSchema,
+  searchEventSchema,
+  searchResultSchema
+} from './search-shapes.ts'
 import { loginStateSchema, settingBodySchema, settingParamsSchema, settingSchema } from './setting-shapes.ts'
 import * as shapes from './shapes.ts'
 
@@ -160,7 +166,7 @@ export const OPERATIONS = {
     summary: 'the distinct files with a given name',
     role: 'user',
     query: requests.lookupQuerySchema,
-    output: z.object({ files: z.array(namedFileSchema) })
+    output: z.object({ files: z.array(namedFileSchema), gaps: z.array(gapSchema) })
   },
   'GET /browse/:peer': { summary: 'files that a peer shares', role: 'user', params: peer, ...entries },
   'GET /listing': {

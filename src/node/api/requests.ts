@@ -37,53 +37,89 @@ export const absolutePath = z
 const peerName = z.string().min(1).max(MAX_PARAM_LENGTH)
 const hops = { min: 1, max: MAX_QUERY_REACH }
 
-export const searchQuerySchema = z.object({
-  text: z
-    .string()
-    .min(1)
-    .refine(text => Buffer.byteLength(text) <= MAX_TYPED_QUERY_BYTES, {
-      error: `must be at most ${MAX_TYPED_QUERY_BYTES} bytes of UTF-8`
-    })
-    .meta({
-      description: 'words, prefixes (holid*), "a phrase", -not, mime:, ext:, size:, newer:',
+export const queryText = z
+  .string()
+  .min(1)
+  .refine(text => Buffer.byteLength(text) <= MAX_TYPED_QUERY_BYTES, {
+    error: `must be at most ${MAX_TYPED_QUERY_BYTES} bytes of UTF-8`
+  })
+  .meta({
+    description: 'words, prefixes (holid*), "a phrase", -not, mime:, ext:, size:, newer:',
+    examples: ['summer -winter ext:jpg']
+  })
+
+export const searchQuerySchema = z
+  .object({
+    text: queryText.optional().meta({
+      description: 'the query; required, except with `after`',
       examples: ['summer -winter ext:jpg']
     }),
-  ttl: z.coerce
-    .number()
-    .int()
-    .min(hops.min)
-    .max(hops.max)
-    .optional()
-    .meta({ description: 'hop limit of the flood', examples: [4] }),
-  strategy: z
-    .enum(['auto', 'flood', 'index'])
-    .optional()
-    .meta({ examples: ['auto'] }),
-  wide: z
-    .stringbool()
-    .optional()
-    .meta({ description: 'flood even when there are results', examples: ['true'] }),
-  /** `visits` of the stage `flood`. */
-  trace: z
-    .stringbool()
-    .optional()
-    .meta({ description: 'ask every node that the flood reaches to report', examples: ['true'] }),
-  limit: z.coerce
-    .number()
-    .int()
-    .min(1)
-    .max(MAX_SEARCH_LIMIT)
-    .optional()
-    .meta({ description: 'stop after this many distinct cids', examples: [50] }),
-  timeoutMs: z.coerce
-    .number()
-    .int()
-    .min(1)
-    .max(MAX_SEARCH_MS)
-    .optional()
-    .meta({ examples: [10_000] })
-})
-export type SearchRequest = z.infer<typeof searchQuerySchema>
+    after: z
+      .string()
+      .min(1)
+      .max(MAX_PARAM_LENGTH)
+      .optional()
+      .meta({
+        description:
+          "continue a search: the `next` token from its `done` event, or `last` for this terminal's last search",
+        examples: ['last']
+      }),
+    all: z
+      .stringbool()
+      .optional()
+      .meta({ description: 'continue until there are no more results; implies `wide`', examples: ['true'] }),
+    from: peerName.optional().meta({ description: "search only this peer's files", examples: ['ana'] }),
+    network: z
+      .stringbool()
+      .optional()
+      .meta({
+        description: 'send the text to peers even if it resembles part of a code or key',
+        examples: ['true']
+      }),
+    ttl: z.coerce
+      .number()
+      .int()
+      .min(hops.min)
+      .max(hops.max)
+      .optional()
+      .meta({ description: 'hop limit of the flood', examples: [4] }),
+    strategy: z
+      .enum(['auto', 'flood', 'index'])
+      .optional()
+      .meta({ examples: ['auto'] }),
+    wide: z
+      .stringbool()
+      .optional()
+      .meta({
+        description: 'query every reachable node, even in a large network',
+        examples: ['true']
+      }),
+    /** `visits` of the stage `flood`. */
+    trace: z
+      .stringbool()
+      .optional()
+      .meta({ description: 'ask every node that the flood reaches to report', examples: ['true'] }),
+    limit: z.coerce
+      .number()
+      .int()
+      .min(1)
+      .max(MAX_SEARCH_LIMIT)
+      .optional()
+      .meta({ description: 'distinct cids per page', examples: [50] }),
+    timeoutMs: z.coerce
+      .number()
+      .int()
+      .min(1)
+      .max(MAX_SEARCH_MS)
+      .optional()
+      .meta({ examples: [10_000] })
+  })
+  .refine(({ text, after }) => text !== undefined || after !== undefined, {
+    path: ['text'],
+    error: 'is required'
+  })
+export type SearchQuery = z.infer<typeof searchQuerySchema>
+export type SearchRequest = SearchQuery & { text: string }
 export type SearchStrategy = NonNullable<SearchRequest['strategy']>
 
 export const getBodySchema = z.object({
@@ -315,12 +351,17 @@ export const lookupQuerySchema = z.object({
 })
 
 export const wantBodySchema = z.object({
-  text: searchQuerySchema.shape.text,
+  text: queryText,
   get: z
     .boolean()
     .optional()
-    .meta({ description: 'download matching files', examples: [true] })
+    .meta({ description: 'download matching files', examples: [true] }),
+  network: z
+    .boolean()
+    .optional()
+    .meta({ description: 'send the query to peers whose files are not cached', examples: [true] })
 })
+export type WantOptions = Omit<z.infer<typeof wantBodySchema>, 'text'>
 
 const valueName = z
   .string()

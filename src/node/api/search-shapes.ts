@@ -3,8 +3,9 @@
  * both in step.
  */
 import * as z from 'zod'
+import { GAP_REASONS } from '../../search/gap-reasons.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
-import type { Hit, Provider, SearchEvent, StageReport } from './api.ts'
+import type { Gap, Hit, Provider, SearchEvent, StageReport } from './api.ts'
 
 export const entrySchema = z
   .object({
@@ -98,6 +99,18 @@ const stageReportSchema = z
   })
   .meta({ id: 'StageReport' }) satisfies z.ZodType<StageReport>
 
+export const gapSchema = z
+  .object({
+    reason: z.enum(GAP_REASONS),
+    count: z
+      .number()
+      .meta({ description: 'number of known providers affected; 0 if only unknown providers may be' }),
+    peers: z
+      .array(z.object({ peerId: z.string(), nickname: z.string() }))
+      .meta({ description: 'the first ten of them' })
+  })
+  .meta({ id: 'Gap' }) satisfies z.ZodType<Gap>
+
 const searchDoneSchema = z
   .object({
     type: z.literal('done'),
@@ -105,6 +118,19 @@ const searchDoneSchema = z
     truncated: z.boolean(),
     stages: z.array(stageReportSchema),
     elapsedMs: z.number(),
+    coverage: z
+      .object({ providers: z.number(), covered: z.number(), files: z.number(), filesCovered: z.number() })
+      .meta({
+        description:
+          'known providers (including this node) and their public files: totals, and how many were fully searched'
+      }),
+    gaps: z
+      .array(gapSchema)
+      .meta({ description: 'why matches may be missing; empty if the search is complete' }),
+    next: z
+      .string()
+      .optional()
+      .meta({ description: 'token to pass as `after` for the next page; valid for ten minutes' }),
     wholeWordsOnly: z.literal(true).optional().meta({
       description:
         'most of the network could be searched by whole words only: prefixes, such as holid*, were matched only against known files and nearby nodes'

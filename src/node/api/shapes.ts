@@ -7,6 +7,7 @@ import * as z from 'zod'
 import { followSchema } from './follow-shapes.ts'
 import { groupSchema } from './group-shapes.ts'
 import { reasonSchema } from './reason-shapes.ts'
+import { gapSchema } from './search-shapes.ts'
 
 const peerId = z.string()
 /** ms since the epoch. */
@@ -292,10 +293,15 @@ export type Download = z.infer<typeof downloadSchema>
 export type DownloadState = Download['state']
 export type DownloadSource = Download['sources'][number]
 
+const nameGaps = z
+  .array(gapSchema)
+  .optional()
+  .meta({ description: 'the target was a name, and the search for it was incomplete' })
+
 export const getEventSchema = z.discriminatedUnion('type', [
   /** `waiting`: why the download makes no progress. */
-  downloadSchema.extend({ type: z.literal('progress'), waiting: z.string().optional() }),
-  downloadSchema.extend({ type: z.literal('done') })
+  downloadSchema.extend({ type: z.literal('progress'), waiting: z.string().optional(), gaps: nameGaps }),
+  downloadSchema.extend({ type: z.literal('done'), gaps: nameGaps })
 ])
 export type GetEvent = z.infer<typeof getEventSchema>
 
@@ -426,10 +432,14 @@ export const wantSchema = z
     text: z.string(),
     /** Fetch what matches, each cid once. */
     get: z.boolean(),
+    /** The query is sent to providers that are not cached. */
+    network: z.literal(true).optional(),
     createdAt: time,
     count: z.number(),
     /** The last ones, oldest first. */
-    matches: z.array(wantMatchSchema)
+    matches: z.array(wantMatchSchema),
+    /** Why matches may be missing. `more`: only the last 1,000 are kept. */
+    gaps: z.array(gapSchema)
   })
   .meta({ id: 'Want' })
 export type Want = z.infer<typeof wantSchema>

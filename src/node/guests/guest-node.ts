@@ -20,13 +20,15 @@ import type {
   ListingRequest,
   NumberedEvent,
   SearchEvent,
-  SearchRequest,
+  SearchOptions,
+  SearchQuery,
   SelectedFile,
   Selection,
   Share,
   Status,
   Upload,
-  Want
+  Want,
+  WantOptions
 } from '../api/api.ts'
 import { badInput, NodeError } from '../api/errors.ts'
 import type { ReadRequest } from '../api/requests.ts'
@@ -35,7 +37,7 @@ import type { NodeParts } from '../node-parts.ts'
 import { ListedRows } from '../search/listed-rows.ts'
 import { withoutLink } from '../search/search-request.ts'
 import { isInside } from '../share/share-refusals.ts'
-import { checkedTarget, type ResolveOptions } from '../targets.ts'
+import { checkedTarget, type Resolved, type ResolveOptions } from '../targets.ts'
 import { GuestPolicy, withoutPrivateNames } from './guest-policy.ts'
 
 /** Matches every name that is an ignore file once it is made portable, also on disks that ignore case. */
@@ -45,7 +47,7 @@ const SEPARATE_FOLDER = 'from accounts'
 
 /** A node that can number its results in a list other than the owner's. */
 export interface HostNode extends GuestApi {
-  search(request: SearchRequest, options: AskOptions, rows?: ListedRows): AsyncIterable<SearchEvent>
+  search(request: SearchQuery, options: SearchOptions, rows?: ListedRows): AsyncIterable<SearchEvent>
   browse(target: string, options: AskOptions, rows?: ListedRows): AsyncIterable<Entry>
 }
 
@@ -102,7 +104,7 @@ export class GuestNode implements GuestApi {
     return added
   }
 
-  search(request: SearchRequest, options: AskOptions): AsyncIterable<SearchEvent> {
+  search(request: SearchQuery, options: SearchOptions): AsyncIterable<SearchEvent> {
     return this.#node.search(request, { ...options, publicOnly: true }, this.#rows)
   }
 
@@ -123,7 +125,7 @@ export class GuestNode implements GuestApi {
   async *get(request: GetRequest, options: AskOptions): AsyncGenerator<GetEvent> {
     if (request.update) throw badInput('update', 'only an administrator can update a download')
     refuseRendezvous(request)
-    const { target, name } = await this.#resolve(request.target, options)
+    const { target, name, gaps } = await this.#resolve(request.target, { ...options, findsName: true })
     const output = await this.#outputFor(name)
     const earlier = new Set(this.#node.downloads().map(({ id }) => id))
     for await (const event of this.#node.get({ ...request, target, output }, options)) {
@@ -131,7 +133,7 @@ export class GuestNode implements GuestApi {
       const hasSecret = isSecret(target) && isStarter
       await this.#parts.guestItems.add({ id: event.id, account: this.#account, hasSecret, isStarter })
       if (!this.#policy.maySee(event)) throw unavailable()
-      yield this.#policy.marked(event)
+      yield { ...this.#policy.marked(event), ...(gaps && { gaps }) }
     }
   }
 
@@ -191,7 +193,7 @@ export class GuestNode implements GuestApi {
       .map(withPublicMatches)
   }
 
-  async addWant(text: string, options?: { get?: boolean | undefined }): Promise<Want> {
+  async addWant(text: string, options?: WantOptions): Promise<Want> {
     return withPublicMatches(await this.#parts.wants.add(withoutLink(text), options, this.#account))
   }
 
@@ -208,10 +210,13 @@ export class GuestNode implements GuestApi {
   }
 
   /** Row numbers refer to this account's own lists. `name` is unknown for a code or an encrypted link. */
-  async #resolve(given: string, asked: ResolveOptions): Promise<{ target: string; name?: string }> {
+  async #resolve(
+    given: string,
+    asked: ResolveOptions
+  ): Promise<{ target: string } & Pick<Resolved, 'name' | 'gaps'>> {
     if (isSecret(given)) return { target: given }
     const options = { ...asked, rows: this.#rows, publicOnly: true }
-    const { cid, name = cid, restricted, from } = await this.#parts.targets.resolve(given, options)
+    const { cid, name = cid, restricted, from, gaps } = await this.#parts.targets.resolve(given, options)
     const addresses = from === undefined ? [] : [`/p2p/${from}`]
     // A row or a name would mean something else to the owner.
     const target =
@@ -221,7 +226,7 @@ export class GuestNode implements GuestApi {
     if (await this.#policy.isHidden(cid)) throw unavailable()
     // The node itself may be in the audience of a peer's restricted share. Its accounts are not.
     if (restricted && !(await this.#policy.mayRead(cid))) throw unavailable()
-    return { target, name }
+    return { target, name, gaps }
   }
 
   /** A download may be or contain a `.p2pignore`, so it must not land among the owner's shared files. */

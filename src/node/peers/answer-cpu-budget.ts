@@ -11,38 +11,48 @@ import { TokenBucket } from '../../base/token-bucket.ts'
 export const ANSWER_TIME = { perSecond: 400, burst: 1_000 }
 /** For one of them: eight that ask for the worst can take it all. Some searches at once of a person who types. */
 export const NEIGHBOUR_ANSWER_TIME = { perSecond: 50, burst: 250 }
-/** Most that one answer is charged, ms: what is above is mostly garbage of others that was collected meanwhile. */
-export const MAX_ANSWER_CHARGE_MS = 40
+/** For one peer that asks this node alone, and may page through a large library. */
+const REQUESTER_ANSWER_TIME = { perSecond: 200, burst: 500 }
 /** Neighbours whose time is known, those who left included; the one silent longest makes room. */
 const MAX_NEIGHBOURS = 256
 
+/** `query`: sent to many nodes. `request`: addressed to this one. */
+export type AnswerKind = 'query' | 'request'
+
 export class AnswerCpuBudget {
   readonly #all: TokenBucket
-  readonly #neighbours = new PeerBuckets(NEIGHBOUR_ANSWER_TIME, MAX_NEIGHBOURS)
+  readonly #peers = {
+    query: new PeerBuckets(NEIGHBOUR_ANSWER_TIME, MAX_NEIGHBOURS),
+    request: new PeerBuckets(REQUESTER_ANSWER_TIME, MAX_NEIGHBOURS)
+  }
 
   constructor(now: number) {
     this.#all = new TokenBucket(ANSWER_TIME, now)
   }
 
   /** Whether there is time for a query of this neighbour. How much it takes is known only afterwards. */
-  isLeft(peer: PeerKey, now: number): boolean {
-    return this.#all.available(now) > 0 && this.#neighbours.of(peer, now).available(now) > 0
+  isLeft(peer: PeerKey, now: number, kind: AnswerKind = 'query'): boolean {
+    return this.#all.available(now) > 0 && this.#peers[kind].of(peer, now).available(now) > 0
+  }
+
+  /** Until there is time for a request of this peer, ms. */
+  waitMs(peer: PeerKey, now: number): number {
+    return Math.max(this.#all.waitMs(1, now), this.#peers.request.of(peer, now).waitMs(1, now))
   }
 
   /** Works on an answer for a neighbour, and charges it this thread's processor time: a busy machine is nobody's fault. */
-  charge<Answer>(peer: PeerKey, work: () => Answer, now: () => number): Answer {
+  charge<Answer>(peer: PeerKey, work: () => Answer, now: () => number, kind: AnswerKind = 'query'): Answer {
     const start = process.threadCpuUsage()
     try {
       return work()
     } finally {
       const { user, system } = process.threadCpuUsage(start)
-      this.spent(peer, (user + system) / 1_000, now())
+      this.spent(peer, (user + system) / 1_000, now(), kind)
     }
   }
 
-  spent(peer: PeerKey, ms: number, now: number): void {
-    const charge = Math.min(ms, MAX_ANSWER_CHARGE_MS)
-    this.#all.charge(charge, now)
-    this.#neighbours.of(peer, now).charge(charge, now)
+  spent(peer: PeerKey, ms: number, now: number, kind: AnswerKind = 'query'): void {
+    this.#all.charge(ms, now)
+    this.#peers[kind].of(peer, now).charge(ms, now)
   }
 }

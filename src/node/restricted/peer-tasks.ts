@@ -13,12 +13,15 @@ type Task = (peer: PeerKey, signal: AbortSignal) => Promise<void>
 export class PeerTasks {
   readonly #task: Task
   readonly #onError: (error: unknown) => void
+  readonly #maxPauseMs: number
   readonly #due = new Set<PeerKey>()
+  readonly #working = new Set<PeerKey>()
   readonly #running = new Map<PeerKey, Promise<void>>()
   readonly #stopping = new AbortController()
 
-  constructor(task: Task, onError: (error: unknown) => void) {
+  constructor(task: Task, onError: (error: unknown) => void, maxPauseMs = Number.POSITIVE_INFINITY) {
     this.#task = task
+    this.#maxPauseMs = maxPauseMs
     this.#onError = onError
   }
 
@@ -26,6 +29,11 @@ export class PeerTasks {
     if (this.#stopping.signal.aborted) return
     this.#due.add(peer)
     if (!this.#running.has(peer)) this.#running.set(peer, this.#run(peer))
+  }
+
+  /** The peers whose task is due or in progress. */
+  pending(): Set<PeerKey> {
+    return this.#due.union(this.#working)
   }
 
   async stop(): Promise<void> {
@@ -38,8 +46,13 @@ export class PeerTasks {
     const { signal } = this.#stopping
     while (this.#due.delete(peer)) {
       const start = performance.now()
+      this.#working.add(peer)
       await this.#task(peer, signal).catch(this.#onError)
-      const pauseMs = Math.max(MIN_PAUSE_MS, PAUSE_FACTOR * (performance.now() - start))
+      this.#working.delete(peer)
+      const pauseMs = Math.max(
+        MIN_PAUSE_MS,
+        Math.min(this.#maxPauseMs, PAUSE_FACTOR * (performance.now() - start))
+      )
       // Only `stop` makes it reject, which also ends the loop.
       await wait(pauseMs, undefined, { signal }).catch(() => undefined)
     }

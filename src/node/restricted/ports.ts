@@ -3,14 +3,22 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { Entry } from '../../wire/entry.ts'
+import type { ListingState } from '../../wire/listing.ts'
 import type { ListRequest } from '../../wire/restricted-message.ts'
 
 /** The requester's side of the protocol. */
 export interface ListingClient {
   /** Connected peers that have restricted shares for this node, according to their notices. */
   providers(): PeerKey[]
-  /** Yields pages; none from a peer that lacks the protocol. */
-  list(peer: PeerKey, request: ListRequest, signal: AbortSignal): AsyncIterable<Entry[]>
+  /** Those that had some, and have recently disconnected. */
+  absent(): PeerKey[]
+  /** Yields pages; none from a peer that lacks the protocol. `onListing`: its shares have files without an entry. */
+  list(
+    peer: PeerKey,
+    request: ListRequest,
+    signal: AbortSignal,
+    onListing?: (listing: ListingState) => void
+  ): AsyncIterable<Entry[]>
 }
 
 export interface RestrictedCid {

@@ -3,9 +3,11 @@
  * search engine, which both pass on what they know.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import { matches, type Offer, type ParsedQuery, parseQuery } from '../../catalog/index.ts'
-import type { ListedEntry } from '../../wire/entry.ts'
+import type { FindAnswer } from '../../search/index.ts'
+import type { Entry, ListedEntry } from '../../wire/entry.ts'
+import type { FindRequest } from '../../wire/library-message.ts'
 import { MAX_RESTRICTED_ENTRIES } from '../../wire/limits.ts'
+import type { ListingState } from '../../wire/listing.ts'
 import type { ListRequest } from '../../wire/restricted-message.ts'
 import { NodeError } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
@@ -21,19 +23,6 @@ export interface RestrictedListingsPorts {
   cids: RestrictedCids
   isHidden(offer: { provider: PeerKey; cid: string }): boolean
   onError(error: unknown): void
-}
-
-export interface Matches {
-  offers: Offer[]
-  /** False when a provider failed or was too slow. */
-  isComplete: boolean
-}
-
-export interface MatchOptions {
-  /** Entries per provider. */
-  limit: number
-  timeoutMs: number
-  signal?: AbortSignal
 }
 
 export class RestrictedListings {
@@ -60,56 +49,64 @@ export class RestrictedListings {
     await Promise.all(saving)
   }
 
-  async *pages(
+  async *pages(provider: PeerKey, signal: AbortSignal): AsyncGenerator<ListedEntry[]> {
+    for await (const page of this.#ports.client.list(provider, EVERYTHING, signal))
+      yield this.#visible(provider, page).map(entry => ({ ...entry, restricted: true }))
+  }
+
+  /** Also those that have recently disconnected. */
+  providers(): PeerKey[] {
+    const { client } = this.#ports
+    return [...client.providers(), ...client.absent()]
+  }
+
+  /**
+   * Asks one provider for its matches. The protocol has no cursor, so a continuation repeats the request with twice the limit.
+   * Never rejects.
+   *
+   * @param isPatient - only `signal` limits the wait
+   */
+  async find(
     provider: PeerKey,
+    { text, cursor = '0', limit }: FindRequest,
     signal: AbortSignal,
-    request: ListRequest = EVERYTHING
-  ): AsyncGenerator<ListedEntry[]> {
-    const { client, isHidden } = this.#ports
-    for await (const page of client.list(provider, request, signal))
-      yield page
-        .filter(({ cid }) => !isHidden({ provider, cid }))
-        .map(entry => ({ ...entry, restricted: true }))
-  }
-
-  /** Starts asking the providers. The returned function also asks any that have appeared since, and never rejects. */
-  search(query: ParsedQuery, options: MatchOptions): () => Promise<Matches> {
-    const asked = new Map<PeerKey, Promise<Matches>>()
-    const askNew = (): void => {
-      for (const peer of this.#ports.client.providers())
-        if (!asked.has(peer)) asked.set(peer, this.#ask(peer, query, options))
-    }
-    askNew()
-    return async () => {
-      askNew()
-      const all = await Promise.all(asked.values())
-      return {
-        offers: all.flatMap(({ offers }) => offers),
-        isComplete: all.every(({ isComplete }) => isComplete)
-      }
-    }
-  }
-
-  /** The providers that list a cid. */
-  async locate(cid: string): Promise<Offer[]> {
-    const collect = this.search(parseQuery(`cid:${cid}`, 0), { limit: 1, timeoutMs: SEARCH_MS })
-    return (await collect()).offers
-  }
-
-  async #ask(
-    provider: PeerKey,
-    query: ParsedQuery,
-    { limit, timeoutMs, signal }: MatchOptions
-  ): Promise<Matches> {
-    using deadline = timeLimit(Math.min(timeoutMs, SEARCH_MS), ...(signal ? [signal] : []))
-    const offers: Offer[] = []
+    isPatient = false
+  ): Promise<FindAnswer> {
+    const { client, onError } = this.#ports
+    const request = { text, limit: Math.min(MAX_RESTRICTED_ENTRIES, Math.max(limit, 2 * Number(cursor))) }
+    using deadline = isPatient ? undefined : timeLimit(SEARCH_MS, signal)
+    const entries: Entry[] = []
+    const state: { listing: ListingState } = { listing: 'whole' }
     try {
-      for await (const page of this.pages(provider, deadline.signal, { text: query.text, limit }))
-        for (const entry of page) if (matches(query, entry)) offers.push({ provider, entry })
-      return { offers, isComplete: true }
+      for await (const page of client.list(provider, request, deadline?.signal ?? signal, listing =>
+        Object.assign(state, { listing })
+      ))
+        entries.push(...page)
     } catch (error) {
-      this.#ports.onError(error)
-      return { offers, isComplete: false }
+      onError(error)
+      return { kind: deadline?.signal.aborted ? 'silent' : 'unreachable' }
     }
+    const page = {
+      kind: 'found' as const,
+      entries: this.#visible(provider, entries),
+      files: 0,
+      bytes: 0,
+      ...state
+    }
+    if (entries.length === MAX_RESTRICTED_ENTRIES) return { ...page, listing: 'partial' }
+    return entries.length < request.limit ? page : { ...page, cursor: String(entries.length) }
+  }
+
+  /** The connected providers that list a cid, or that fail to answer and so may have it. */
+  async locate(cid: string): Promise<PeerKey[]> {
+    const asked = this.#ports.client.providers().map(async peer => {
+      const answer = await this.find(peer, { text: `cid:${cid}`, limit: 1 }, new AbortController().signal)
+      return answer.kind !== 'found' || answer.entries.some(entry => entry.cid === cid) ? peer : []
+    })
+    return (await Promise.all(asked)).flat()
+  }
+
+  #visible(provider: PeerKey, entries: readonly Entry[]): Entry[] {
+    return entries.filter(({ cid }) => !this.#ports.isHidden({ provider, cid }))
   }
 }

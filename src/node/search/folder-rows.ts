@@ -6,6 +6,7 @@ import { compareNames, folderTarget, placeOf } from '../../base/hit-folders.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Hit } from '../api/api.ts'
+import { MAX_LISTED_ROWS } from '../api/limits.ts'
 import type { SavedRow } from '../node-ports.ts'
 
 export interface FolderRow extends SavedRow {
@@ -24,6 +25,8 @@ type Listed = Pick<Entry, 'path' | 'size' | 'mime'>
 /** The folders above hits, except those that are hits themselves, and whole shares with a single hit. */
 export function hitFolderRows(hits: Iterable<Hit>): FolderRow[] {
   const all = [...hits]
+  const last = all.reduce((most, { row }) => Math.max(most, row), 0)
+  if (last >= MAX_LISTED_ROWS) return []
   const rows = Map.groupBy(all, hit => placeOf(hit).provider?.peerId ?? '')
     .entries()
     .flatMap(([peerId, own]) =>
@@ -34,7 +37,6 @@ export function hitFolderRows(hits: Iterable<Hit>): FolderRow[] {
     )
     .filter(({ path, files }) => path.includes('/') || files > 1)
     .toArray()
-  const last = Math.max(0, ...all.map(({ row }) => row))
   return rows
     .sort((a, b) => compareNames(a.path, b.path) || compareNames(a.peerId, b.peerId))
     .map((folder, i) => ({ ...folder, row: last + i + 1 }))

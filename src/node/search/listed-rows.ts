@@ -4,14 +4,13 @@
 import type { PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
-import { NodeError } from '../api/errors.ts'
+import { badInput, NodeError } from '../api/errors.ts'
+import { MAX_LISTED_ROWS } from '../api/limits.ts'
 import type { RowStore, SavedRow } from '../node-ports.ts'
 import { subfolderRows } from './folder-rows.ts'
 
 /** Terminals whose rows are remembered; who rested longest has to search again. */
 const MAX_TERMINALS = 64
-/** Rows of one list: about a megabyte where they are saved. */
-export const MAX_LISTED_ROWS = 10_000
 
 /** In place of a terminal: a list that nobody sees, and that replaces no other. No header can contain it. */
 export const UNLISTED = '\0'
@@ -20,6 +19,11 @@ export class ListedRows {
   readonly #store: RowStore
   readonly #onError: (error: unknown) => void
   readonly #ofTerminals = new Map<string, SavedRow[]>()
+  /** The last search of each terminal, and under '' the last of all. */
+  readonly #searches = new Map<
+    string,
+    { rows: SavedRow[]; next?: string | undefined; isOver: boolean; hasGaps: boolean }
+  >()
   /** Read from disk when they are first asked for. */
   #last: SavedRow[] | undefined
   #saving: Promise<void> = Promise.resolve()
@@ -35,12 +39,24 @@ export class ListedRows {
    * leaves that as it is.
    *
    * @param terminal - empty for none
+   * @param after - the token of a search that is continued, whose rows keep their numbers
    */
-  begin(terminal = ''): { set(row: number, item: SavedRow): void; saveSoon(): void } {
-    const rows: SavedRow[] = []
+  begin(
+    terminal = '',
+    after?: string
+  ): {
+    set(row: number, item: SavedRow): void
+    /** The list is that of a search, which is still running or has reached `end`. */
+    noteSearch(end?: { next?: string | undefined; truncated?: boolean }): void
+    saveSoon(): void
+  } {
+    const earlier = this.#searches.get(terminal)
+    const rows = after !== undefined && after === earlier?.next ? [...earlier.rows] : []
+    let isShown = false
     const set = (row: number, { cid, name, size, restricted, from }: SavedRow): void => {
       if (row > MAX_LISTED_ROWS || terminal === UNLISTED) return
-      if (rows.length === 0) this.#show(rows, terminal)
+      if (!isShown) this.#show(rows, terminal)
+      isShown = true
       rows[row - 1] = {
         cid,
         name,
@@ -50,7 +66,34 @@ export class ListedRows {
         ...(terminal === '' ? {} : { terminal })
       }
     }
-    return { set, saveSoon: () => this.#saveSoon(rows) }
+    const noteSearch = (end?: { next?: string | undefined; truncated?: boolean }): void => {
+      // An interrupted later page can be requested again.
+      if (terminal === UNLISTED || (end === undefined && after !== undefined)) return
+      const search = { rows, next: end?.next, isOver: end !== undefined, hasGaps: end?.truncated === true }
+      for (const key of [terminal, '']) setMostRecent(this.#searches, key, search, MAX_TERMINALS)
+    }
+    return { set, noteSearch, saveSoon: () => this.#saveSoon(rows) }
+  }
+
+  /** The token that continues a terminal's last search. @throws NodeError when there is none */
+  nextOf(terminal = ''): string {
+    const search = this.#searches.get(terminal)
+    if (search === undefined)
+      throw badInput(
+        'after',
+        'there is no search to continue; start one with: p2pnode search WORDS',
+        'search-expired'
+      )
+    if (!search.isOver)
+      throw badInput('after', 'the last search was interrupted; run it again', 'search-expired')
+    if (search.next !== undefined) return search.next
+    throw new NodeError({
+      code: 'not-found',
+      reason: 'no-more-results',
+      message: search.hasGaps
+        ? 'the last search was incomplete and cannot be continued; run it again'
+        : 'the last search has no more results'
+    })
   }
 
   /** Numbers the entries of a peer as they pass, and then its subfolders. */
@@ -85,10 +128,10 @@ export class ListedRows {
     throw new NodeError({ code: 'bad-input', field: 'target', message: refusal(number, rows) })
   }
 
-  /** A search must not wait for a disk that a download keeps busy. A list that is replaced before its turn is skipped. */
+  /** A search must not wait for a disk that a download keeps busy. A list that is replaced before its turn is skipped, and one that lacks its first page is not kept. */
   #saveSoon(rows: SavedRow[]): void {
     this.#saving = this.#saving
-      .then(() => (rows === this.#last ? this.#store.save(rows) : undefined))
+      .then(() => (rows === this.#last ? this.#store.save(rows[0] === undefined ? [] : rows) : undefined))
       .catch(this.#onError)
   }
 
@@ -110,6 +153,7 @@ export class ListedRows {
 function refusal(number: number, rows: readonly SavedRow[] | undefined): string {
   if (rows === undefined) return 'this terminal has no search results yet: search here first, or give a cid'
   if (rows.length === 0) return `there is no row ${number}: search first, or give a cid`
-  if (rows.length === MAX_LISTED_ROWS) return `only the first ${rows.length} rows have a number: give the cid`
+  if (rows.length === MAX_LISTED_ROWS)
+    return `only the first ${rows.length} rows have a number that get accepts: narrow the search, or give PEER/PATH or a cid`
   return `there is no row ${number}: the last list has ${rows.length}`
 }

@@ -7,11 +7,11 @@ import { ContentError, readPasted } from '../../content/index.ts'
 import { askedText, DEFAULT_LIMIT, DEFAULT_TIMEOUT_MS, type SessionOptions } from '../../search/index.ts'
 import type { WordFrequency } from '../../search/word-index/index.ts'
 import { parseText } from '../../typed/parse-target.ts'
-import { MAX_QUERY_REACH } from '../../wire/limits.ts'
-import type { SearchRequest } from '../api/api.ts'
+import { MAX_QUERY_REACH, MAX_TYPED_QUERY_BYTES } from '../../wire/limits.ts'
+import type { SearchQuery } from '../api/api.ts'
 import { badInput } from '../api/errors.ts'
 import { MAX_SEARCH_LIMIT, MAX_SEARCH_MS } from '../api/limits.ts'
-import { refuseSecrets } from '../secrets.ts'
+import { checkQueryText } from '../secrets.ts'
 
 const STRATEGIES = ['auto', 'flood', 'index'] as const
 
@@ -19,33 +19,67 @@ export interface CheckedSearch {
   query: ParsedQuery
   /** The text was a link to a restricted share. */
   isRestrictedLink: boolean
-  options: Omit<SessionOptions, 'self' | 'reputation'>
+  options: Omit<SessionOptions, 'self' | 'nickname' | 'reputation' | 'absences'>
 }
 
-/** @throws NodeError `bad-input` that names the field, the value and one that would do */
-export function checkSearch(request: SearchRequest, now: number, frequency: WordFrequency): CheckedSearch {
-  const strategy = request.strategy ?? 'auto'
+/**
+ * @param request - its `from` is a PeerId
+ * @throws NodeError `bad-input` that names the field, the value and one that would do
+ */
+export function checkSearch(request: SearchQuery, now: number, frequency: WordFrequency): CheckedSearch {
+  const { strategy = 'auto', text, from, trace } = request
   if (!STRATEGIES.includes(strategy)) {
     throw badInput('strategy', `strategy must be one of ${STRATEGIES.join(', ')}; got "${strategy}"`)
   }
-  const query = checkText(request.text, now)
+  if (from !== undefined && strategy !== 'auto')
+    throw badInput('from', 'a search of one peer requires the strategy auto')
+  if (typeof text !== 'string')
+    throw badInput('text', 'text must be words to search for, such as: holiday ext:jpg')
+  const { query, isDoubtful } = checkText(text, now)
   return {
     query,
-    isRestrictedLink: /[+?&]restricted=1/.test(parseText(request.text).text),
+    isRestrictedLink: /[+?&]restricted=1/.test(parseText(text).text),
     options: {
       isByCid: query.cids.length > 0,
+      isWithheld: isDoubtful && request.network !== true,
       text: askedText(query, frequency),
+      wholeText: Buffer.byteLength(query.text) <= MAX_TYPED_QUERY_BYTES ? query.text : text,
       strategy,
-      wide: request.wide ?? false,
-      trace: request.trace,
+      from,
+      wide: request.wide === true || request.all === true,
+      trace,
       ttl: whole('ttl', request.ttl, { from: 1, to: MAX_QUERY_REACH, usual: MAX_QUERY_REACH }),
-      limit: whole('limit', request.limit, { from: 1, to: MAX_SEARCH_LIMIT, usual: DEFAULT_LIMIT }),
-      timeoutMs: whole('timeoutMs', request.timeoutMs, {
-        from: 1,
-        to: MAX_SEARCH_MS,
-        usual: DEFAULT_TIMEOUT_MS
-      })
+      ...checkPage(request, { limit: DEFAULT_LIMIT, timeoutMs: DEFAULT_TIMEOUT_MS })
     }
+  }
+}
+
+/** The next page of a search. Only its size and time limit may differ. @throws as `checkSearch` */
+export function checkContinuation(request: SearchQuery, earlier: CheckedSearch, now: number): CheckedSearch {
+  if (request.text !== undefined && checkText(request.text, now).query.text !== earlier.query.text)
+    throw badInput(
+      'text',
+      'the words differ from those of the search being continued; omit them, or start a new search'
+    )
+  for (const field of ['from', 'strategy', 'ttl'] as const)
+    if (request[field] !== undefined && request[field] !== earlier.options[field])
+      throw badInput(
+        field,
+        `"${field}" cannot change when a search is continued; omit it, or start a new search`
+      )
+  return { ...earlier, options: { ...earlier.options, ...checkPage(request, earlier.options) } }
+}
+
+type PageOptions = Pick<SessionOptions, 'limit' | 'timeoutMs'>
+
+function checkPage({ limit, timeoutMs, all }: SearchQuery, usual: PageOptions): PageOptions {
+  return {
+    limit: whole('limit', limit, {
+      from: 1,
+      to: MAX_SEARCH_LIMIT,
+      usual: all ? MAX_SEARCH_LIMIT : usual.limit
+    }),
+    timeoutMs: whole('timeoutMs', timeoutMs, { from: 1, to: MAX_SEARCH_MS, usual: usual.timeoutMs })
   }
 }
 
@@ -65,15 +99,13 @@ export function withoutLink(typed: string): string {
   }
 }
 
-function checkText(text: string, now: number): ParsedQuery {
-  if (typeof text !== 'string')
-    throw badInput('text', 'text must be words to search for, such as: holiday ext:jpg')
+function checkText(text: string, now: number): { query: ParsedQuery; isDoubtful: boolean } {
   if (!text.isWellFormed())
     throw badInput('text', 'text must be valid Unicode, and it contains half a surrogate pair')
   const words = withoutLink(text)
-  refuseSecrets('text', words)
+  const isDoubtful = checkQueryText('text', words)
   try {
-    return parseQuery(words, now)
+    return { query: parseQuery(words, now), isDoubtful }
   } catch (err) {
     if (!(err instanceof QueryError)) throw err
     throw badInput('text', err.message, err)

@@ -3,43 +3,57 @@
  */
 
 import { EventEmitter, on } from 'node:events'
+import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import { Counters } from '../../base/counters.ts'
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
-import { type EntryStore, type ParsedQuery, parseQuery } from '../../catalog/index.ts'
+import { TokenBucket } from '../../base/token-bucket.ts'
+import type { EntryStore } from '../../catalog/index.ts'
 import {
-  Decoys,
+  addStages,
+  type Census,
+  type FindAnswer,
+  OwnAnswers,
   type PreparedQuery,
   Reputation,
   type SearchAction,
+  type SearchDone,
   SearchEngine,
   type SearchIndex,
   type SearchPorts,
+  SearchProgress,
   SearchRun,
   StoreSearch
 } from '../../search/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { encodeSearchMessage, type SearchMessage, type WireHit } from '../../wire/search-message.ts'
-import type { NodeEvent, SearchEvent, SearchRequest } from '../api/api.ts'
-import { NodeError } from '../api/errors.ts'
+import type { CatalogSync } from '../announce/catalog-sync.ts'
+import type { Hit, NodeEvent, SearchEvent, SearchOptions, SearchQuery } from '../api/api.ts'
+import { badInput, NodeError } from '../api/errors.ts'
 import { AnswerCpuBudget } from '../peers/answer-cpu-budget.ts'
 import type { RestrictedListings } from '../restricted/restricted-listings.ts'
+import { HIDDEN } from '../secrets.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { StallAwareClock } from '../timing/stall-aware-clock.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { steadyNow } from '../timing/timers.ts'
 import { type IndexSearch, wordFrequency } from '../word-index/index-search.ts'
-import type { ProviderCheck, SearchLinks } from './ports.ts'
-import { withRestrictedHits } from './restricted-hits.ts'
-import { type CheckedSearch, checkSearch } from './search-request.ts'
+import { Continuations } from './continuations.ts'
+import type { LibraryLinks, ProviderCheck, ReceiptSeal, SearchLinks } from './ports.ts'
+import { ProviderFinds } from './provider-finds.ts'
+import { RecentOffers } from './recent-offers.ts'
+import { SearchAnswers } from './search-answers.ts'
+import { type CheckedSearch, checkContinuation, checkSearch } from './search-request.ts'
 
 /** Searches at the same time. */
 export const MAX_RUNNING_SEARCHES = 64
 /** Polling interval for deadlines. A search may overrun by this much, ms. */
 const TICK_MS = 25
-/** Known entries whose names decoys are made of. */
-const DECOY_NAMES = 256
-/** Confines a search with the strategy `auto` to the local catalog. */
-const NOBODY_TO_ASK: Partial<SearchPorts> = { neighbours: () => [], index: undefined }
+/** How long one read of the catalog may block the event loop, ms. */
+const SLICE_MS = 25
+/** How often absent providers and continuations are checked, ms. */
+const UPKEEP_MS = 1_000
+/** Floods of all searches that nobody waits for. */
+const BACKGROUND_FLOODS = { perSecond: 1 / 5, burst: 1 }
 
 export interface SearchesOptions {
   self: PeerKey
@@ -47,8 +61,15 @@ export interface SearchesOptions {
   nickname: string
   /** Nickname of a peer, when it is known. */
   nicknameOf(peer: PeerKey): string | undefined
-  store: Pick<EntryStore, 'search' | 'count'>
+  store: Pick<EntryStore, 'search' | 'count' | 'byCid'>
+  catalog: Pick<CatalogSync, 'own' | 'census' | 'readPages'>
   links: SearchLinks
+  library: LibraryLinks
+  seal: ReceiptSeal
+  /** A public folder that has this cid and no entry. */
+  subfolder?: ((cid: string) => Entry | undefined) | undefined
+  /** Nodes that this one has heard of by other means than their heads. */
+  knownNodes?: (() => number) | undefined
   /** @param id - a PeerId or a cid */
   isBlocked?: ((id: string) => boolean) | undefined
   /** How much longer the node's first neighbour is worth waiting for, ms. Default: 0. */
@@ -72,66 +93,108 @@ export interface SearchesOptions {
   every?: (ms: number, task: () => void) => () => void
 }
 
+export interface RunOptions extends Omit<SearchOptions, 'terminal'> {
+  /** Nobody waits for it, so it floods only now and then. */
+  isBackground?: boolean | undefined
+  /** The text must not leave this node. */
+  isLocal?: boolean | undefined
+}
+
+/** A search, over all its pages. */
+interface Search extends Omit<RunOptions, 'signal'> {
+  checked: CheckedSearch
+  progress: SearchProgress
+  /** It is for a restricted cid, which only the providers of restricted shares may see. */
+  isPrivate: boolean
+}
+
 export class Searches {
+  readonly finds: ProviderFinds
+  /** The catalog, with what this node's searches have found. Never told to others: it shows what was searched for. */
+  readonly found: RecentOffers
+  /** The catalog, with the hits that this node has passed on. */
+  readonly relayed: RecentOffers
   readonly #options: SearchesOptions
   /** For all deadlines: others have their time though this node stood still. */
   readonly #clock: StallAwareClock
   readonly #store: StoreSearch
+  readonly #answers: SearchAnswers
   readonly #engine: SearchEngine<PeerKey>
   readonly #running = new Set<SearchRun>()
+  readonly #continuations: Continuations<Search>
   readonly #counts = new Counters()
-  readonly #answerBudget: AnswerCpuBudget
   readonly #reputation: Reputation
-  readonly #decoys: Decoys
-  readonly #ports: Omit<SearchPorts, 'onEvent'>
+  readonly #backgroundFloods: TokenBucket
   readonly #joins = new ChangeSignal()
   #stopTicking: (() => void) | undefined
+  #upkeep: NodeJS.Timeout | undefined
   #ended = new AbortController()
 
   constructor(options: SearchesOptions) {
-    const { store, links, random } = options
-    const now = steadyNow(options.clock)
+    const { self, store, catalog, links, seal, clock, random } = options
+    const now = steadyNow(clock)
     this.#options = options
-    this.#clock = new StallAwareClock({ now: () => steadyNow(options.clock) })
-    this.#answerBudget = options.answerBudget ?? new AnswerCpuBudget(options.clock.now())
+    this.#clock = new StallAwareClock({ now: () => steadyNow(clock) })
     this.#reputation = new Reputation(now)
+    this.#backgroundFloods = new TokenBucket(BACKGROUND_FLOODS, now)
+    this.#continuations = new Continuations(random)
+    this.finds = new ProviderFinds(options)
+    this.found = new RecentOffers(store)
+    this.relayed = new RecentOffers(store)
     this.#store = new StoreSearch({
       ...options,
-      livePeers: () => new Set(links.neighbours().map(({ peer }) => peer))
+      livePeers: () =>
+        new Set(links.neighbours().flatMap(({ peer }) => (this.#engine.isFrozen(peer) ? [] : peer))),
+      beginSlice
     })
+    const own = new OwnAnswers({
+      ...options,
+      store: this.#store,
+      own: () => catalog.own(),
+      hasEntries: () => store.count(self) > 0,
+      sign: payload => seal.sign(payload)
+    })
+    const budget = options.answerBudget ?? new AnswerCpuBudget(clock.now())
+    this.#answers = new SearchAnswers({ ...options, store: this.#store, own, budget, counts: this.#counts })
     this.#engine = new SearchEngine(
       {
-        self: options.self,
-        answer: (...query) => this.#answer(...query),
+        self,
+        answer: (...query) => this.#answers.toQuery(...query),
+        answerWithReceipt: (...query) => this.#answers.withReceipt(...query),
+        linkOf: peer => links.factsOf(peer),
         sizeOf,
         random
       },
       now
     )
-    const names = (): string[] =>
-      store.search(parseQuery('size:>=0', now), DECOY_NAMES).map(({ entry }) => entry.name)
-    this.#decoys = new Decoys(
-      { names: () => [...new Set(names())], isKnown: decoy => store.search(decoy, 1).length > 0, random },
-      now
-    )
-    this.#ports = this.#createPorts()
   }
 
   async start(_signal?: AbortSignal): Promise<void> {
     this.#ended = new AbortController()
-    const { links } = this.#options
+    const { links, library } = this.#options
     for (const { peer } of links.neighbours()) this.#engine.addNeighbour(peer, this.#now())
     links.onJoin(peer => {
       this.#engine.addNeighbour(peer, this.#now())
+      this.finds.absences.forgetAll()
       this.#joins.notify()
     })
     links.onLeave(peer => this.#perform(this.#engine.removeNeighbour(peer, this.#now())))
-    links.onMessage((peer, message) => this.#perform(this.#engine.onMessage(peer, message, this.#now())))
+    links.onMessage((peer, message) => {
+      if (this.#engine.isFrozen(peer)) this.finds.absences.forgetAll()
+      this.#perform(this.#engine.onMessage(peer, message, this.#now()))
+    })
+    library.serve((...request) => this.#answers.toRequest(...request))
+    this.#upkeep = setInterval(() => {
+      this.#continuations.expire(this.#options.clock.now())
+      this.finds.retryAbsent(this.#now(), this.#ended.signal).catch(error => this.#options.onError?.(error))
+    }, UPKEEP_MS).unref()
   }
 
   /** Ends the running searches; those who wait for them get an error. */
   async stop(): Promise<void> {
     this.#ended.abort(new Error('the node is stopping'))
+    this.#options.library.serve(undefined)
+    clearInterval(this.#upkeep)
     this.#stopTicking?.()
     this.#stopTicking = undefined
   }
@@ -145,65 +208,141 @@ export class Searches {
    * Hits while they come, then `done`. Begins when it is first asked for an event; ends early when `signal` aborts
    * (rejects with its reason) or nobody asks any more.
    *
-   * @param options.publicOnly - leaves out the restricted shares of other nodes
+   * @param request - its `from` is a PeerId, and its `after` a token
    * @throws NodeError at once: `bad-input`, or `conflict` when too many searches run
    */
-  search(
-    request: SearchRequest,
-    options: { signal: AbortSignal; publicOnly?: boolean | undefined }
-  ): AsyncIterable<SearchEvent> {
-    const { store, clock, restricted, nicknameOf } = this.#options
-    const checked = checkSearch(request, clock.now(), wordFrequency(store, clock))
+  search(request: SearchQuery, { signal, ...options }: RunOptions): AsyncIterable<SearchEvent> {
+    const search =
+      request.after === undefined
+        ? this.#begin(request, options)
+        : this.#continue(request.after, request, options)
     this.#checkRoom()
-    const signal = AbortSignal.any([options.signal, this.#ended.signal])
-    const isPrivate = checked.isRestrictedLink || checked.query.cids.some(cid => restricted?.cids.get(cid))
-    if (isPrivate) checked.options.strategy = 'auto'
-    const events = this.#run(checked, isPrivate ? NOBODY_TO_ASK : {}, signal)
-    if (restricted === undefined || options.publicOnly || checked.options.strategy !== 'auto') return events
-    return withRestrictedHits(events, checked, { restricted, nicknameOf }, signal)
+    return this.#pages(search, request.all === true, AbortSignal.any([signal, this.#ended.signal]))
   }
 
-  async *#run(
-    { query, options }: CheckedSearch,
-    overrides: Partial<SearchPorts>,
-    signal: AbortSignal
-  ): AsyncGenerator<SearchEvent> {
-    const isAlone = this.#options.links.neighbours().length === 0
-    const timeoutMs = isAlone ? await this.#waitToJoin(options.timeoutMs, signal) : options.timeoutMs
+  /** The caller has numbered `count` more rows after a page. The next page leaves their numbers free. */
+  skipRows(token: string, count: number): void {
+    this.#continuations.get(token, this.#options.clock.now()).progress.nextRow += count
+  }
+
+  #begin(
+    request: SearchQuery,
+    { publicOnly, isBackground, isLocal, accepts }: Omit<RunOptions, 'signal'>
+  ): Search {
+    const { store, clock, restricted } = this.#options
+    const checked = checkSearch(request, clock.now(), wordFrequency(store, clock))
+    const isPrivate = checked.isRestrictedLink || checked.query.cids.some(cid => restricted?.cids.get(cid))
+    if (isLocal) checked.options.isWithheld = true
+    if (isPrivate) Object.assign(checked.options, { strategy: 'auto', from: undefined })
+    return { checked, progress: new SearchProgress(), isPrivate, publicOnly, isBackground, accepts }
+  }
+
+  #continue(token: string, request: SearchQuery, { publicOnly }: Omit<RunOptions, 'signal'>): Search {
+    const now = this.#options.clock.now()
+    const earlier = this.#continuations.get(token, now)
+    if (publicOnly && !earlier.publicOnly) throw badInput('after', 'another account started this search')
+    const checked = checkContinuation(request, earlier.checked, now)
+    const progress = earlier.progress.copy()
+    const isBlocked = (id: string): boolean => this.#options.isBlocked?.(id) === true
+    for (const pool of [progress.pool, progress.restrictedPool])
+      for (const { entry, providers } of [...pool.values()])
+        if (isBlocked(entry.cid) || providers.every(({ peerId }) => isBlocked(peerId))) pool.delete(entry.cid)
+    return { ...earlier, checked, progress }
+  }
+
+  /** One page, or with `isAll` every page; either way one `done`. */
+  async *#pages(search: Search, isAll: boolean, signal: AbortSignal): AsyncGenerator<SearchEvent> {
+    const { links, emit, clock } = this.#options
+    const { checked, progress } = search
+    const { timeoutMs, isWithheld } = checked.options
+    let pageMs = links.neighbours().length === 0 ? await this.#waitToJoin(timeoutMs, signal) : timeoutMs
+    const text = isWithheld ? HIDDEN : checked.query.text
+    const total: Pick<SearchDone, 'hits' | 'stages' | 'elapsedMs'> = { hits: 0, stages: [], elapsedMs: 0 }
+    signal.throwIfAborted()
+    emit?.({ type: 'search:started', text })
+    try {
+      for (;;) {
+        const { done, hasMore } = yield* this.#page(search, pageMs, signal, hit => {
+          if (hit.type === 'hit') total.hits++
+          return { ...hit, elapsedMs: total.elapsedMs + hit.elapsedMs }
+        })
+        total.stages = addStages(total.stages, done.stages)
+        total.elapsedMs += done.elapsedMs
+        if (!isAll || !hasMore || progress.isStuck) {
+          const next = hasMore ? this.#continuations.add(search, clock.now()) : undefined
+          return yield { ...done, ...total, ...(next !== undefined && { next }) }
+        }
+        pageMs = timeoutMs
+        await yieldToOthers()
+      }
+    } finally {
+      emit?.({ type: 'search:ended', text, hits: total.hits })
+    }
+  }
+
+  async *#page(
+    search: Search,
+    timeoutMs: number,
+    signal: AbortSignal,
+    onHit: (hit: Exclude<SearchEvent, SearchDone>) => SearchEvent
+  ): AsyncGenerator<SearchEvent, { done: SearchDone; hasMore: boolean }> {
     signal.throwIfAborted()
     this.#checkRoom()
-    const { self, nicknameOf, emit } = this.#options
+    const { self, nickname, nicknameOf, isBlocked } = this.#options
+    const { checked, progress, accepts } = search
     const emitter = new EventEmitter()
-    const events = on(emitter, 'event', { signal }) as AsyncIterable<[SearchEvent]>
-    const search = new SearchRun({
-      query,
-      session: { self, reputation: this.#reputation, ...options, timeoutMs },
+    const events = on(emitter, 'event', { signal }) as AsyncIterable<[SearchEvent, Promise<void> | undefined]>
+    const onEvent = (event: SearchEvent): void =>
+      void emitter.emit('event', event, event.type === 'done' ? undefined : this.#remember(event))
+    const run = new SearchRun({
+      query: checked.query,
+      session: {
+        self,
+        nickname,
+        reputation: this.#reputation,
+        absences: this.finds.absences,
+        ...checked.options,
+        timeoutMs
+      },
+      progress,
+      accepts,
       store: this.#store,
       nicknameOf,
-      isBlocked: this.#options.isBlocked,
+      isBlocked,
       counts: this.#counts,
-      ports: { ...this.#ports, ...overrides, onEvent: event => void emitter.emit('event', event) }
+      ports: { ...this.#portsOf(search), onEvent }
     })
-    this.#running.add(search)
-    emit?.({ type: 'search:started', text: query.text })
-    let hits = 0
+    this.#running.add(run)
     try {
-      search.start()
+      run.start()
       this.#keepTicking()
-      for await (const [event] of events) {
-        if (event.type === 'hit') hits++
-        yield event
-        if (event.type === 'done') return
+      for await (const [event, saving] of events) {
+        if (event.type === 'done') return { done: event, hasMore: run.hasMore }
+        await saving
+        yield onHit(event)
       }
+      throw new Error('the search ended without a result')
     } catch (error) {
       signal.throwIfAborted()
       throw error
     } finally {
-      this.#running.delete(search)
-      search.stop()
+      this.#running.delete(run)
+      run.stop()
       this.#keepTicking()
-      emit?.({ type: 'search:ended', text: query.text, hits })
     }
+  }
+
+  /** A restricted cid is saved as such before anybody sees it, so that it is never flooded. */
+  #remember({ cid, name, path, size, mime, providers, restricted }: Hit): Promise<void> | undefined {
+    if (restricted)
+      return this.#options.restricted?.cids.add(
+        providers.map(({ peerId }) => peerId),
+        [{ cid, name }]
+      )
+    for (const { peerId, how, denied } of providers)
+      if (how !== 'own' && !denied)
+        this.found.add({ provider: peerId, entry: { cid, name, path, size, mime, modified: 0 } })
+    return undefined
   }
 
   /** Waits for the first neighbour of a node that is still joining. @returns what is left of `timeoutMs` */
@@ -215,7 +354,7 @@ export class Searches {
       await this.#joins.after(0, limit.signal)
     }
     // A search that asks nobody does no I/O, so a caller that repeats it would block the event loop.
-    await new Promise(resolve => setImmediate(resolve))
+    await yieldToOthers()
     return Math.max(1, Math.ceil(deadline - performance.now()))
   }
 
@@ -225,22 +364,59 @@ export class Searches {
     throw new NodeError({ code: 'conflict', message })
   }
 
-  #createPorts(): Omit<SearchPorts, 'onEvent'> {
-    const { links, index, providers } = this.#options
+  #portsOf(search: Search): Omit<SearchPorts, 'onEvent'> {
+    const { links, library, catalog, seal, index, providers, restricted, random, knownNodes } = this.#options
+    const { isPrivate, publicOnly, isBackground } = search
     return {
       now: () => this.#now(),
-      neighbours: () => links.neighbours(),
+      random,
+      census: () =>
+        isPrivate
+          ? { own: catalog.own(), providers: [], isJoining: false, hasHorizon: false }
+          : this.#census(),
+      knownNodes: () => knownNodes?.() ?? 0,
+      neighbours: () => (isPrivate ? [] : links.neighbours()),
+      restrictedProviders: () => (publicOnly ? [] : (restricted?.providers() ?? [])),
+      isConnected: peer => library.isConnected(peer),
+      canDial: library.canDial,
+      mayFlood: () => !isBackground || this.#backgroundFloods.take(1, this.#now()),
       ask: (...query) => this.#ask(...query),
       cancel: id => this.#perform(this.#engine.cancel(id, this.#now())),
-      index,
+      find: (...request) =>
+        void this.#request(
+          () => this.#find(search, ...request),
+          answer => request[2].onAnswered(answer ?? { kind: 'unreachable' })
+        ),
+      verify: (...signed) => seal.verify(...signed),
+      index: isPrivate ? undefined : index,
       askServer: (peer, decoy, { onAnswered, ...options }) =>
         void this.#request(async () => index?.ask(peer, decoy, options), onAnswered),
-      drawDecoy: (...context) => this.#drawDecoy(...context),
       confirm:
         providers &&
         (({ peer, cid }, signal, onAnswered) =>
           void this.#request(() => providers.has(peer, cid, signal), onAnswered))
     }
+  }
+
+  #census(): Census {
+    const { catalog, links, joiningMs } = this.#options
+    const census = catalog.census()
+    return links.neighbours().length === 0 && (joiningMs?.() ?? 0) > 0
+      ? { ...census, isJoining: true }
+      : census
+  }
+
+  async #find(
+    { checked }: Search,
+    ...[{ peer, isRestricted }, request, handlers]: Parameters<SearchPorts['find']>
+  ): Promise<FindAnswer | undefined> {
+    const { wide, from } = checked.options
+    if (this.#engine.isFrozen(peer) && !wide && from === undefined) return { kind: 'silent' }
+    if (isRestricted)
+      return await this.#options.restricted?.find(peer, request, handlers.signal, wide || from !== undefined)
+    const answer = await this.finds.find(peer, request, handlers, from !== undefined)
+    if (answer.kind === 'silent') this.#perform(this.#engine.onFrozen(peer, this.#now()))
+    return answer
   }
 
   #ask(...[ask, isAsked]: Parameters<SearchPorts['ask']>): PreparedQuery {
@@ -254,17 +430,8 @@ export class Searches {
     request: () => Promise<T | null | undefined>,
     onAnswered: (answer: T | null) => void
   ): Promise<void> {
-    const answer = await request().catch(() => null)
+    const answer = await request().catch(() => void this.#counts.add('request-failed'))
     this.#guard(() => onAnswered(answer ?? null))
-  }
-
-  #drawDecoy(peer: PeerKey, query: ParsedQuery, found: Iterable<Entry>): ParsedQuery | undefined {
-    try {
-      return this.#decoys.draw(peer, query, found, steadyNow(this.#options.clock))
-    } catch (error) {
-      this.#options.onError?.(error)
-      return undefined
-    }
   }
 
   /** Carries out what the engine decided. */
@@ -272,25 +439,21 @@ export class Searches {
     for (const action of actions) {
       if (action.kind === 'send') this.#send(action.to, action.message)
       else if (action.kind === 'strike') this.#options.links.strike(action.peer, action.reason)
-      else for (const search of this.#running) if (search.onNews(action)) break
+      else if (!this.#running.values().some(run => run.onNews(action)) && action.kind === 'ended')
+        // This flood has outlasted its search.
+        this.#perform(this.#engine.cancel(action.id, this.#now()))
     }
     this.#keepTicking()
   }
 
   #send(to: PeerKey, message: SearchMessage): void {
-    if (this.#options.links.send(to, message)) return
+    const { self, links } = this.#options
+    if (message.type === 'hits')
+      for (const { entry, providers } of message.hits)
+        for (const { peer, how } of providers)
+          if (how === 'own' && peer !== self) this.relayed.add({ provider: peer, entry })
+    if (links.send(to, message)) return
     this.#perform(this.#engine.onSendFailed(to, message, this.#now()))
-  }
-
-  #answer(text: string, ownOnly: boolean, limit: number, from: PeerKey): WireHit[] | undefined {
-    const { clock, sent } = this.#options
-    const hit = sent?.(text)
-    if (hit !== undefined) return [hit]
-    if (!this.#answerBudget.isLeft(from, clock.now())) return undefined
-    const work = () => this.#store.answer(text, ownOnly, limit)
-    const hits = this.#answerBudget.charge(from, work, () => clock.now())
-    this.#counts.add(hits === undefined ? 'query-unreadable' : 'query-answered')
-    return hits ?? []
   }
 
   /** One timer, and only while something waits for the time. */
@@ -323,6 +486,11 @@ export class Searches {
   #now(): number {
     return this.#clock.now()
   }
+}
+
+function beginSlice(): () => boolean {
+  const endsAt = performance.now() + SLICE_MS
+  return () => performance.now() < endsAt
 }
 
 /** Bytes of a message with the varint that says its length. */

@@ -10,8 +10,8 @@ import { steadyNow } from '../timing/timers.ts'
 
 /** Open at once. Whoever invents files that match may make us look for no more. A guess. */
 export const MAX_FETCHES = 16
-/** Those that wait; the oldest goes. As many as the matches of one want. */
-export const MAX_WAITING = 1_000
+/** From this many waiting, those that no want lists any more are dropped. */
+const PRUNE_FROM = 2_000
 /** One that failed is tried again after so long, ms, or when somebody else offers it. */
 export const RETRY_MS = 60 * 60_000
 /** A wanted file is looked for so long, ms, before it is the turn of the next: somebody has just offered it. */
@@ -31,6 +31,7 @@ export class WantFetches {
   readonly #open = new Set<string>()
   /** When they may begin, by cid; ms since the epoch. */
   readonly #waiting = new Map<string, number>()
+  #pruneAt = PRUNE_FROM
   #timer: NodeJS.Timeout | undefined
   #isStopped = false
 
@@ -52,8 +53,9 @@ export class WantFetches {
 
   #wait(cid: string, beginAt: number): void {
     this.#waiting.set(cid, beginAt)
-    const [oldest] = this.#waiting.size > MAX_WAITING ? this.#waiting.keys() : []
-    if (oldest !== undefined) this.#waiting.delete(oldest)
+    if (this.#waiting.size < this.#pruneAt) return
+    for (const each of this.#waiting.keys()) if (!this.#ports.isWanted(each)) this.#waiting.delete(each)
+    this.#pruneAt = Math.max(PRUNE_FROM, 2 * this.#waiting.size)
   }
 
   #begin(): void {

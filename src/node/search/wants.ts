@@ -1,6 +1,6 @@
 /**
- * The want list: saved queries, matched against everything that the catalog learns of others, as it is learned, and
- * against listings of restricted shares. The queries never leave this node.
+ * The want list: saved queries, matched against the entries of others as this node learns of them. A query leaves this node
+ * only if its want has `network`.
  */
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import {
@@ -13,9 +13,9 @@ import {
   wordsOf
 } from '../../catalog/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
-import type { NodeEvent, Want, WantMatch } from '../api/api.ts'
+import type { Gap, NodeEvent, Want, WantMatch, WantOptions } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
-import { refuseSecrets, withoutSecrets } from '../secrets.ts'
+import { checkQueryText, withoutSecrets } from '../secrets.ts'
 import { FOLDER_MIME } from '../share/entries/share-entries.ts'
 import type { SavedWant, WantStore } from './ports.ts'
 import { WantFetches } from './want-fetches.ts'
@@ -29,15 +29,17 @@ const SAVE_MS = 1_000
 
 export interface WantPorts {
   store: WantStore
-  /** What is known already when a want is added. */
-  search(query: ParsedQuery, limit: number): Offer[]
+  /** The known matches of other providers, when a want is added. */
+  search(query: ParsedQuery, limit: number): Promise<Offer[]>
+  /** Providers whose entries a want may not have seen. */
+  gapsOf?(want: SavedWant): Gap[]
   self: PeerKey
   clock: Clock
   random: Random
   emit(event: NodeEvent): void
   /** Downloads, with the rights of `account` if given. Resolves when it is there, or was cancelled; rejects when it is to be tried again. */
   fetch(cid: string, account?: string): Promise<void>
-  onAdded?(): void
+  onAdded?(want: SavedWant): Promise<void> | void
   /** Called for a match from a restricted share, before it is fetched. */
   onRestricted?(match: WantMatch): void
   onError?(error: unknown): void
@@ -98,16 +100,22 @@ export class Wants {
   }
 
   list(): Want[] {
-    return [...this.#items.values()].map(({ saved }) => view(saved))
+    return [...this.#items.values()].map(({ saved }) => this.#view(saved))
+  }
+
+  saved(): SavedWant[] {
+    return [...this.#items.values()].map(({ saved }) => saved)
   }
 
   /** @throws NodeError `bad-input` for a query that makes no sense, `conflict` for one too many, `disk` */
-  async add(text: string, options: { get?: boolean | undefined } = {}, account?: string): Promise<Want> {
-    refuseSecrets('text', text)
+  async add(text: string, options: WantOptions = {}, account?: string): Promise<Want> {
+    checkQueryText('text', text)
     const query = this.#parse(text)
     const same = [...this.#items.values()].find(
       ({ saved }) => saved.text === text && saved.account === account
     )
+    if (same !== undefined && options.network && !same.saved.network)
+      return await this.#allowNetwork(same.saved)
     if (same !== undefined) throw conflict(`this search is already saved, as ${same.saved.id}: ${text}`)
     if (this.#items.size >= MAX_WANTS)
       throw conflict(`the limit of ${MAX_WANTS} saved searches is reached; remove one first`)
@@ -117,6 +125,7 @@ export class Wants {
       id,
       text,
       get: options.get ?? false,
+      ...(options.network && { network: true as const }),
       createdAt,
       matches: [],
       fetched: [],
@@ -129,11 +138,22 @@ export class Wants {
       this.#drop(item)
       throw error
     }
-    for (const { provider, entry } of this.#ports.search(query, MAX_MATCHES)) {
+    for (const { provider, entry } of await this.#ports.search(query, MAX_MATCHES))
       if (provider !== this.#ports.self) this.#match(item, provider, entry)
+    await this.#ports.onAdded?.(saved)
+    return this.#view(saved)
+  }
+
+  async #allowNetwork(saved: SavedWant): Promise<Want> {
+    saved.network = true
+    try {
+      await this.#save()
+    } catch (error) {
+      delete saved.network
+      throw error
     }
-    this.#ports.onAdded?.()
-    return view(item.saved)
+    await this.#ports.onAdded?.(saved)
+    return this.#view(saved)
   }
 
   /** @throws NodeError `not-found`, `disk` */
@@ -148,28 +168,43 @@ export class Wants {
       this.#add(item.saved, item.query)
       throw error
     }
-    return view(item.saved)
+    return this.#view(item.saved)
   }
 
   /** The catalog has learned that `provider` offers these; some of them it may have told before. */
   onEntries(provider: PeerKey, entries: readonly ListedEntry[]): void {
     if (this.#items.size === 0 || provider === this.#ports.self) return
-    for (const entry of entries) {
-      for (const word of new Set(['', ...wordsOf(entry.path)])) {
-        for (const item of this.#byWord.get(word) ?? []) this.#compare(item, provider, entry)
-      }
-    }
+    for (const entry of entries)
+      for (const item of this.#newlyMatching(provider, entry)) this.#match(item, provider, entry)
   }
 
-  #compare(item: Item, provider: PeerKey, entry: ListedEntry): void {
-    if (item.known.has(pair(provider, entry.cid))) return
-    // `newer:` counts from now, not from when it was written.
-    const { newerThan } = item.query
-    const query = Number.isFinite(newerThan) ? this.#parse(item.saved.text) : item.query
-    if (matches(query, entry)) this.#match(item, provider, entry)
+  /** Whether `onEntries` would make it a new match of some want. */
+  isNewMatch(provider: PeerKey, entry: ListedEntry): boolean {
+    return this.#items.size > 0 && this.#newlyMatching(provider, entry).length > 0
   }
 
-  #match(item: Item, provider: PeerKey, { cid, name, path, size, mime, restricted }: ListedEntry): void {
+  /** The search of one want has found a file. */
+  onFound(id: string, provider: PeerKey, entry: Omit<ListedEntry, 'modified'>): void {
+    const item = this.#items.get(id)
+    if (item !== undefined && provider !== this.#ports.self) this.#match(item, provider, entry)
+  }
+
+  #newlyMatching(provider: PeerKey, entry: ListedEntry): Item[] {
+    const candidates = [...new Set(['', ...wordsOf(entry.path)])].flatMap(word => [
+      ...(this.#byWord.get(word) ?? [])
+    ])
+    return candidates.filter(({ known, query, saved }) => {
+      if (known.has(pair(provider, entry.cid))) return false
+      // `newer:` counts from now, not from when it was written.
+      return matches(Number.isFinite(query.newerThan) ? this.#parse(saved.text) : query, entry)
+    })
+  }
+
+  #match(
+    item: Item,
+    provider: PeerKey,
+    { cid, name, path, size, mime, restricted }: Omit<ListedEntry, 'modified'>
+  ): void {
     const key = pair(provider, cid)
     if (item.known.has(key)) return
     const { saved } = item
@@ -245,13 +280,16 @@ export class Wants {
   }
 
   async #save(): Promise<void> {
-    await this.#ports.store.save([...[...this.#items.values()].map(({ saved }) => saved), ...this.#unread])
+    await this.#ports.store.save([...this.saved(), ...this.#unread])
   }
-}
 
-function view({ fetched: _, account: _account, ...want }: SavedWant): Want {
-  // Earlier releases saved codes and keys as searches.
-  return { ...want, text: withoutSecrets(want.text), matches: [...want.matches], count: want.matches.length }
+  #view(saved: SavedWant): Want {
+    const { fetched: _, account: _account, text, matches, ...rest } = saved
+    const atLimit: Gap[] = matches.length < MAX_MATCHES ? [] : [{ reason: 'more', count: 0, peers: [] }]
+    const gaps = [...atLimit, ...(this.#ports.gapsOf?.(saved) ?? [])]
+    // Earlier releases saved codes and keys as searches.
+    return { ...rest, text: withoutSecrets(text), matches: [...matches], count: matches.length, gaps }
+  }
 }
 
 /**

@@ -77,6 +77,7 @@ export class ShareFiles {
   readonly #errorFolders = new Set<string>()
   readonly #pending = new Set<KnownFile>()
   readonly #failed = new Set<KnownFile>()
+  readonly #refused = new Set<KnownFile>()
   readonly #late = new Map<string, Lateness>()
   #errorCount = 0
   #newest = { modified: 0, isStale: false }
@@ -108,6 +109,11 @@ export class ShareFiles {
   /** All pending files, if any, are being written. */
   get isOnlyBusyLeft(): boolean {
     return this.pending === this.#late.size && this.#late.values().every(why => why === 'busy')
+  }
+
+  /** The catalog has refused the entry of some file. */
+  get hasRefused(): boolean {
+    return this.#refused.size > 0
   }
 
   withoutEntry(): KnownFile[] {
@@ -199,6 +205,7 @@ export class ShareFiles {
     if (!this.#known.delete(known.path)) return
     this.#links.delete(known.path)
     this.#failed.delete(known)
+    this.#refused.delete(known)
     this.#bytes -= known.file.size
     if (known.entry != null) {
       this.#hashed--
@@ -221,6 +228,7 @@ export class ShareFiles {
       checkEntry(entry)
     } catch (error) {
       this.onFailed(known, error)
+      this.#refused.add(known)
       return undefined
     }
     known.entry = entry
@@ -252,6 +260,7 @@ export class ShareFiles {
   onRefused(known: KnownFile, reason: RefusedEntry['reason']): void {
     if (!this.isCurrent(known)) return
     known.refused = REFUSALS[reason]
+    this.#refused.add(known)
     this.addError({ path: known.path, message: known.refused })
   }
 

@@ -4,6 +4,7 @@
  *   scanning ──all hashed──▶ ready ──change──▶ scanning
  *       └────────root missing──┴──▶ paused ──root back──▶ scanning
  */
+import type { ListingState } from '../../wire/listing.ts'
 import type { Share, WaitingFile } from '../api/api.ts'
 import type { PlacedIndex } from '../placed/placed-index.ts'
 import { type EntriesPorts, ShareEntries } from './entries/share-entries.ts'
@@ -153,6 +154,13 @@ export class ShareSync {
     return (
       this.entries.folder.cid === undefined && this.#scan.root.kind !== 'file' && this.#state() === 'scanning'
     )
+  }
+
+  /** Whether each of its files has an entry. A rescan that has found nothing new does not count as scanning. */
+  get listing(): ListingState {
+    const isScanning = !this.#scan.hasRun || !this.#files.isOnlyBusyLeft || this.isFirstScan
+    if (isScanning && !this.#scan.root.isMissing) return 'scanning'
+    return this.#files.hasRefused ? 'partial' : 'whole'
   }
 
   /** At any depth. Computed at most once per version, because peers can ask for it. */

@@ -9,6 +9,7 @@ import type { Problem } from '../../base/reasons.ts'
 import type { Manifest } from '../../content/index.ts'
 import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import type { FolderId, NamedFolder } from '../../wire/follow-message.ts'
+import type { ListingState } from '../../wire/listing.ts'
 import type { Audience, Share, SharePreview } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
 import type { HoldTerms } from '../holdings/holdings.ts'
@@ -31,7 +32,7 @@ import {
   sharesAround,
   withheldFrom
 } from './share-lookup.ts'
-import { shareName } from './share-name.ts'
+import { announcedName, shareName } from './share-name.ts'
 import type { FoundFile, RootFacts, SavedShare, SharePorts } from './share-ports.ts'
 import { previewOf } from './share-preview.ts'
 import { containsReal, isInside, pathInside, refusal, refuseOverlap, shareable } from './share-refusals.ts'
@@ -229,6 +230,38 @@ export class Shares {
       totals.bytes += bytes
     }
     return totals
+  }
+
+  /** Of the public shares, or of those that are restricted to `peer`. */
+  listing(peer?: PeerKey): ListingState {
+    const isMeant = ({ to }: SavedShare): boolean =>
+      peer === undefined ? to === 'all' : to !== 'all' && this.#ports.allows(to, peer)
+    const states = new Set(
+      this.#syncs
+        .values()
+        .filter(({ saved }) => isMeant(saved))
+        .map(({ listing }) => listing)
+    )
+    return states.has('scanning') ? 'scanning' : states.has('partial') ? 'partial' : 'whole'
+  }
+
+  /** The entry that a folder inside a public share would have. Its size is that of its blocks, and its date is unknown. */
+  publicSubfolder(cid: string): Entry | undefined {
+    for (const { saved, entries } of this.#syncs.values()) {
+      const inside = saved.to === 'all' ? entries.folder.tree.pathOf(cid) : undefined
+      const folder = inside ? entries.folder.tree.find(cid) : undefined
+      if (folder === undefined) continue
+      const path = `${announcedName(saved)}/${inside}`
+      return {
+        cid,
+        name: path.slice(path.lastIndexOf('/') + 1),
+        path,
+        size: folder.size,
+        mime: FOLDER_MIME,
+        modified: 0
+      }
+    }
+    return undefined
   }
 
   /** Whether a share has an entry with this cid, served yet or not. */

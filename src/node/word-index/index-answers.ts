@@ -3,7 +3,14 @@
  */
 import { Counters } from '../../base/counters.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
-import { matches, type ParsedQuery, parseQuery, QueryError, wordCount } from '../../catalog/index.ts'
+import {
+  type FoundOffers,
+  matches,
+  type ParsedQuery,
+  parseQuery,
+  QueryError,
+  wordCount
+} from '../../catalog/index.ts'
 import {
   IndexHolder,
   indexWords,
@@ -38,8 +45,10 @@ export interface IndexAnswersOptions {
   answerBudget: AnswerCpuBudget
   /** A peer asks so much more than it may that it is no carelessness. */
   onFlood?: ((peer: PeerKey) => void) | undefined
-  /** Own entries that fit, best first: who is asked for a word answers for itself, too. */
-  ownEntries(query: ParsedQuery, limit: number): Entry[]
+  /** This network is large enough for providers to publish their words. */
+  isPublished(): boolean
+  /** Own entries that fit: who is asked for a word answers for itself, too. */
+  ownEntries(query: ParsedQuery, limit: number): FoundOffers
 }
 
 export class IndexAnswers implements IndexServer {
@@ -125,11 +134,13 @@ export class IndexAnswers implements IndexServer {
     const found = this.#holder.find({ from, key, query }, now)
     if (found === 'over-rate') return OVER_RATE
     this.counts.add('finds')
-    const own = query === undefined ? [] : this.#options.ownEntries(query, MAX_FOUND)
-    const ours = own.map(entry => ({ entry, providers: [{ peer: self, nickname }] }))
+    const own = query === undefined ? [] : this.#options.ownEntries(query, MAX_FOUND).offers
+    const ours = own.map(({ entry }) => ({ entry, providers: [{ peer: self, nickname }] }))
     const hits = [...ours, ...found.hits.map(hit => this.#told(hit))]
     const closer = this.#closer(key, from)
-    return packFound({ hits, full: found.full, closer }, peer => links.contactOf(peer, from))
+    // A released node would take an empty answer as proof, and skip its flood.
+    const full = found.full || (query !== undefined && !this.#options.isPublished())
+    return packFound({ hits, full, closer }, peer => links.contactOf(peer, from))
   }
 
   #put(from: PeerKey, store: Request<'store'>): IndexMessage {

@@ -111,5 +111,5 @@ export class IndexSearch implements SearchIndex {
 
 /** How many of the known entries have a word: up to a number from which on it is just frequent. */
 export function wordFrequency(store: Pick<EntryStore, 'search'>, clock: Clock): WordFrequency {
-  return word => store.search(parseQuery(word, clock.now()), MAX_COUNTED_FREQUENCY).length
+  return word => store.search(parseQuery(word, clock.now()), { limit: MAX_COUNTED_FREQUENCY }).offers.length
 }

@@ -3,7 +3,7 @@
  * asks. Drives the rules of search/word-index with real time.
  */
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
-import { type EntryStore, type ParsedQuery, parseQuery } from '../../catalog/index.ts'
+import { type EntryStore, matchingOffers, parseQuery } from '../../catalog/index.ts'
 import {
   askTimeoutMs,
   HOLDERS_PER_KEY,
@@ -12,7 +12,9 @@ import {
   indexWords,
   isIndexed,
   MAX_PUBLISHED_ITEMS,
+  MAX_PUBLISHING_ENTRIES,
   MAX_WALK_CANDIDATES,
+  PROVIDER_RECORD_PEERS,
   refreshMs,
   ServerTable,
   SessionMedian,
@@ -57,7 +59,7 @@ export interface WordIndexOptions {
     onJoin(handler: (peer: PeerKey) => void): void
     onLeave(handler: (peer: PeerKey) => void): void
   }
-  /** How much of the network this node's catalog has. */
+  /** Whether every known provider is cached, and how many are known. */
   catalog(): { complete: boolean; providers: number }
   /** Peers that are not spoken to at present. */
   isBlocked?(peer: PeerKey): boolean
@@ -109,7 +111,8 @@ export class WordIndex {
       clock,
       answerBudget: options.answerBudget ?? new AnswerCpuBudget(clock.now()),
       onFlood: peer => options.onFlood?.(peer),
-      ownEntries: (query, limit) => this.#ownEntries(query, limit)
+      isPublished: () => this.isNeeded,
+      ownEntries: (query, limit) => options.store.search(query, { limit, provider: self })
     })
     this.#publisher = new IndexPublisher(
       {
@@ -207,10 +210,11 @@ export class WordIndex {
 
   #tick(): void {
     const now = this.#now()
-    const { isNeeded } = this
-    if (isNeeded && !this.#hasEntries) this.#readEntries()
+    const { self, store } = this.#options
+    const publishes = this.isNeeded && store.count(self) <= MAX_PUBLISHING_ENTRIES
+    if (publishes && !this.#hasEntries) this.#readEntries()
     this.#publishing.publish({
-      isIndexed: isNeeded && this.#table.size > 0,
+      isIndexed: publishes && this.#table.size > 0,
       refreshMs: refreshMs(this.#medianSessionMs())
     })
     if (now >= this.#expireAt) {
@@ -243,32 +247,39 @@ export class WordIndex {
     return () => clearInterval(timer)
   }
 
-  /** Not while everybody knows everything anyway. */
+  /** Providers or servers of the index, whichever are more. */
+  get peersKnown(): number {
+    return Math.max(this.#options.catalog().providers, this.#table.size)
+  }
+
+  /** Not while every provider can be known and asked. */
   get isNeeded(): boolean {
-    const { complete, providers } = this.#options.catalog()
+    return isIndexed(this.peersKnown, this.#options.smallNetwork)
+  }
+
+  /** Whether shares are announced in the DHT: others may not have them in their caches. */
+  get needsProviderRecords(): boolean {
     const now = this.#now()
-    if (complete) this.#incompleteSince = undefined
+    if (this.#options.catalog().complete) this.#incompleteSince = undefined
     else this.#incompleteSince ??= now
-    // Pages come a moment after the head that tells of them: that alone makes no large network.
-    const isComplete = complete || now - (this.#incompleteSince ?? now) < PULLING_MS
-    const peersKnown = Math.max(providers, this.#table.size)
-    return isIndexed({ complete: isComplete, peersKnown, smallNetwork: this.#options.smallNetwork })
+    // Pages come a moment after the head that tells of them.
+    const isIncomplete = now - (this.#incompleteSince ?? now) >= PULLING_MS
+    return isIncomplete || this.isNeeded || this.peersKnown >= PROVIDER_RECORD_PEERS
   }
 
   /** The newest entries: what a provider may have in the index. */
   #readEntries(): void {
+    const { self, store } = this.#options
+    const { offers } = matchingOffers(store, parseQuery('size:>=0', this.#now()), {
+      limit: MAX_PUBLISHED_ITEMS,
+      provider: self
+    })
     this.#hasEntries = true
     this.#publisher.change(
-      this.#ownEntries(parseQuery('size:>=0', this.#now()), MAX_PUBLISHED_ITEMS),
+      offers.map(({ entry }) => entry),
       [],
       this.#now()
     )
-  }
-
-  #ownEntries(query: ParsedQuery, limit: number): Entry[] {
-    const { self, store } = this.#options
-    if (store.count(self) === 0) return []
-    return store.search(query, limit, self).map(({ entry }) => entry)
   }
 
   #nearest(key: WordKey): PeerKey[] {

@@ -10,9 +10,10 @@ import { divertInvitation } from '../ui/invitation.ts'
 import { kindOf } from '../ui/kinds.ts'
 import { Wave } from '../ui/parts.tsx'
 import { go, parameters, place } from '../ui/places.ts'
-import { readTyped } from '../ui/typed.ts'
+import { inAddress, readTyped } from '../ui/typed.ts'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
+import { Coverage } from './coverage.tsx'
 import { FirstPage } from './first-page.tsx'
 import { Preview } from './preview.tsx'
 import { Results } from './results.tsx'
@@ -27,14 +28,15 @@ addEventListener('keydown', event => {
   if (key !== '/' || ctrlKey || metaKey || isTyping || isViewer.value) return
   if (document.querySelector('dialog[open]') !== null) return
   event.preventDefault()
-  if (place.value !== 'find') go('find', { q: search.text.value })
+  if (place.value !== 'find') go('find', { q: inAddress(search.text.value) })
   isSearchWanted.value = true
 })
 
 export function Find() {
   const asked = isViewer.value ? '' : (parameters.value.q ?? '')
   useLayoutEffect(() => {
-    if (asked === search.text.peek()) return
+    // A doubtful text is searched without being in the address.
+    if (asked === inAddress(search.text.peek())) return
     // Anyone can type a secret into the address bar.
     if (readTyped(asked).action !== 'search') search.clear()
     else void search.search(asked)
@@ -60,7 +62,7 @@ function Field({ isLarge = false }: { isLarge?: boolean }) {
     if (divertInvitation(input.current?.value ?? '')) return
     const typed = readTyped(input.current?.value ?? '', peers.value)
     // A code or a link is a secret, and stays out of the history.
-    go('find', { q: typed.action === 'search' ? typed.text : '' })
+    go('find', { q: typed.action === 'search' ? inAddress(typed.text) : '' })
     if (typed.action === 'search') await search.search(typed.text)
     else if (typed.action !== 'fetch') search.clear()
     else if (await search.fetchTarget(typed)) go('transfers')
@@ -150,15 +152,11 @@ function Life() {
             {w.stop}
           </button>
         )}
-        {!isAsking && search.hasMore.value && (
-          <button type="button" class="link" onClick={() => void search.search(search.text.value, true)}>
-            {w.findMore}
-          </button>
-        )}
       </p>
       {!isAsking && count === 0 && search.failure.value === '' && !search.isStopped.value && (
         <WantLine text={search.text.value} />
       )}
+      <Coverage />
     </div>
   )
 }

@@ -4,7 +4,7 @@
 
 import { signal } from '@preact/signals'
 import { asPrefixQuery } from '../../base/prefix-query.ts'
-import type { Hit } from '../../node/api/api.ts'
+import type { Hit, SearchEvent, SearchQuery } from '../../node/api/api.ts'
 import { ApiError, ask, stream } from '../api/client.ts'
 import { download } from '../api/live.ts'
 import { FAR, isWatched, keepFlood } from '../network/map/floods.ts'
@@ -13,8 +13,8 @@ import { report } from '../ui/toast.tsx'
 import type { Fetch } from '../ui/typed.ts'
 import { byFolder, NO_FILTER } from './hits.ts'
 
-/** What one search may find when somebody asks for more than the usual. */
-const MOST = 1_000
+/** Hits of each further page. */
+const MORE = 200
 /** Hits that come together are drawn together, ms. */
 const TOGETHER_MS = 100
 
@@ -32,8 +32,8 @@ export const similar = signal('')
 export const isStopped = signal(false)
 /** They stand in the order of the end, or there is none yet. */
 export const isSorted = signal(true)
-/** The search ended because it had found as many as were asked for. */
-export const hasMore = signal(false)
+/** How the last page ended. */
+export const done = signal<Extract<SearchEvent, { type: 'done' }> | undefined>(undefined)
 /** Somebody reads or points at the list: nothing in it may move. */
 export const isRead = signal(false)
 
@@ -41,6 +41,8 @@ export const isRead = signal(false)
 export const pastedLinks = new Map<string, string>()
 
 let running: AbortController | undefined
+/** Of the pages that have ended. */
+let lastRow = 0
 
 export function stop(): void {
   isStopped.value = phase.value === 'asking'
@@ -53,6 +55,7 @@ export function clear(): void {
   stop()
   isStopped.value = false
   similar.value = ''
+  done.value = undefined
   text.value = ''
   hits.value = []
   chosen.value = undefined
@@ -60,32 +63,57 @@ export function clear(): void {
   phase.value = 'none'
 }
 
-export async function search(words: string, wantsMore = false): Promise<void> {
+export async function search(
+  words: string,
+  options: Pick<SearchQuery, 'wide' | 'network'> = {}
+): Promise<void> {
   clear()
   const { signal } = begin('asking')
   text.value = words
   filter.value = NO_FILTER
-  hasMore.value = false
   isSorted.value = true
   // The list that the pointer or the focus was in is gone.
   isRead.value = false
-  try {
-    await collect(words, wantsMore, signal)
+  await finish(signal, async () => {
+    await collect(words, options, signal)
     const prefixes = asPrefixQuery(words)
-    if (hits.value.length === 0 && prefixes !== undefined) {
-      signal.throwIfAborted()
-      similar.value = prefixes
-      await collect(prefixes, wantsMore, signal)
-    }
+    // Prefixes of a withheld text would be sent.
+    if (
+      hits.value.length > 0 ||
+      prefixes === undefined ||
+      done.value?.gaps.some(({ reason }) => reason === 'withheld')
+    )
+      return
+    signal.throwIfAborted()
+    similar.value = prefixes
+    await collect(prefixes, options, signal)
+  })
+}
+
+/** Adds the next page to the hits. */
+export async function more(): Promise<void> {
+  const after = done.value?.next
+  if (after === undefined || phase.value !== 'over') return
+  const { signal } = begin('asking')
+  failure.value = ''
+  isStopped.value = false
+  await finish(signal, () => collect(similar.value || text.value, { after, limit: MORE }, signal))
+}
+
+async function finish(signal: AbortSignal, work: () => Promise<void>): Promise<void> {
+  try {
+    await work()
   } catch (error) {
     if (!signal.aborted) failure.value = explain(error)
   }
   if (!signal.aborted) phase.value = 'over'
 }
 
-/** Shows the hits of one query as they arrive. @throws when it fails or ends early */
-async function collect(words: string, wantsMore: boolean, signal: AbortSignal): Promise<void> {
-  const byRow = new Map<number, Hit>()
+/** Shows the hits of one page as they arrive. @throws when it fails or ends early */
+async function collect(words: string, options: SearchQuery, signal: AbortSignal): Promise<void> {
+  // A page that was stopped is requested again, and may number its hits differently.
+  const earlier = hits.value.filter(({ row }) => options.after !== undefined && row <= lastRow)
+  const byRow = new Map(earlier.map(hit => [hit.row, hit]))
   let timer: ReturnType<typeof setTimeout> | undefined
   const draw = (): void => {
     clearTimeout(timer)
@@ -93,20 +121,22 @@ async function collect(words: string, wantsMore: boolean, signal: AbortSignal): 
     if (signal.aborted) return
     const sorted = byFolder([...byRow.values()])
     const rows = isRead.value ? new Set([...hits.value, ...sorted].map(({ row }) => row)) : undefined
-    hits.value = rows === undefined ? sorted : [...rows].map(row => byRow.get(row) as Hit)
+    hits.value = rows === undefined ? sorted : [...rows].flatMap(row => byRow.get(row) ?? [])
     isSorted.value = hits.value.every((hit, i) => hit === sorted[i])
   }
   const query = {
     text: words,
     ttl: FAR,
     trace: isWatched.value || undefined,
-    ...(wantsMore ? { limit: MOST, wide: true } : {})
+    ...options
   }
   try {
     for await (const { data } of stream('GET /search', { query, signal })) {
       if (data.type === 'done') {
-        hasMore.value = data.truncated && !wantsMore
-        return keepFlood({ text: words, ttl: FAR }, byRow.values(), data)
+        done.value = data
+        lastRow = [...byRow.keys()].reduce((last, row) => Math.max(last, row), 0)
+        if (options.after === undefined) keepFlood({ text: words, ttl: FAR }, byRow.values(), data)
+        return
       }
       byRow.set(data.row, data)
       timer ??= setTimeout(draw, TOGETHER_MS)

@@ -448,6 +448,25 @@ export const en = {
   asking: 'Searching the network…',
   stop: 'Stop',
   findMore: 'Find more',
+  coverage: {
+    all: (n: number, nodes: number) =>
+      `Searched all ${files(n)} of ${nodes === 1 ? '1 node' : `${f.number(nodes)} nodes`}.`,
+    nodes: (names: readonly string[], others: number) =>
+      names.length === 0 ? 'some nodes' : f.list(others > 0 ? [...names, `${f.number(others)} more`] : names),
+    gaps: {
+      more: (_: string) => 'There may be more matches.',
+      busy: (who: string) => `High load prevented a full search of ${who}.`,
+      timeout: (who: string) => `Timed out waiting for ${who}.`,
+      unreachable: (who: string) => `Could not reach ${who}.`,
+      'old-version': (who: string) => `An older version of p2pnode prevented a full search of ${who}.`,
+      unlisted: (who: string) => `Some files of ${who} are not indexed.`,
+      joining: (_: string) => 'This node is still joining the network.',
+      horizon: (who: string) => `The search did not cover ${who}.`,
+      withheld: (_: string) => 'This text may be part of a secret, so it was not sent to other nodes.'
+    },
+    askPeers: 'Send it anyway',
+    wider: 'Widen the search'
+  },
   over: (counted: string) => `${counted} found.`,
   none: (text: string) => `No results for “${text}”.`,
   noneHelp: 'Get a notification when it becomes available.',

@@ -18,6 +18,8 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'invalid-invitation': 'Esto no es una invitación a un grupo',
   'misplaced-secret':
     'Esto parece un código, una clave o una invitación, y aquí quedaría a la vista de otros',
+  'search-expired': 'La búsqueda ha caducado; repítela',
+  'no-more-results': 'No hay más resultados',
   'unknown-name': 'No se encontró nada con ese nombre',
   'ambiguous-name': 'Hay varias cosas con ese nombre: elige una',
   'switching-networks': 'El nodo está cambiando de red: inténtalo de nuevo en unos segundos',

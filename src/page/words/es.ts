@@ -450,6 +450,27 @@ export const es: Words = {
   asking: 'Buscando en la red…',
   stop: 'Parar',
   findMore: 'Buscar más',
+  coverage: {
+    all: (n, nodes) =>
+      `Búsqueda completa: ${files(n)} de ${nodes === 1 ? '1 nodo' : `${f.number(nodes)} nodos`}.`,
+    nodes: (names, others) =>
+      names.length === 0
+        ? 'algunos nodos'
+        : f.list(others > 0 ? [...names, `${f.number(others)} más`] : names),
+    gaps: {
+      more: () => 'Puede haber más resultados.',
+      busy: who => `Una sobrecarga impidió buscar en todos los archivos de ${who}.`,
+      timeout: who => `No llegó a tiempo la respuesta de ${who}.`,
+      unreachable: who => `No se pudo contactar con ${who}.`,
+      'old-version': who => `Una versión anterior de p2pnode impidió buscar en todos los archivos de ${who}.`,
+      unlisted: who => `Algunos archivos de ${who} no están indexados.`,
+      joining: () => 'Este nodo aún se está uniendo a la red.',
+      horizon: who => `La búsqueda no incluyó a ${who}.`,
+      withheld: () => 'Este texto puede ser parte de un secreto, así que no se envió a otros nodos.'
+    },
+    askPeers: 'Enviarlo de todos modos',
+    wider: 'Ampliar la búsqueda'
+  },
   over: counted => `Resultado: ${counted}.`,
   none: text => `No hay resultados para «${text}».`,
   noneHelp: '¿Quieres saber cuándo aparece?',

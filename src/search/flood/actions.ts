@@ -2,7 +2,9 @@
  * What the engine is given, what it tells its shell to do, and what it counts.
  */
 import type { PeerKey, Random } from '../../base/ports.ts'
+import type { Receipt, ReceiptRequest } from '../../wire/receipt.ts'
 import type { FloodReport, SearchMessage, WireHit } from '../../wire/search-message.ts'
+import type { LinkFacts } from '../silence.ts'
 import type { CopyDrop, EngineHitDrop } from './drops.ts'
 import type { FloodLimits } from './rules.ts'
 
@@ -11,7 +13,7 @@ export type StrikeReason = 'malformed' | 'flooding'
 export type SearchAction<Peer> =
   | { kind: 'send'; to: Peer; message: SearchMessage }
   /** Hits for a query of ours. `bytes`: of the frame they came in. */
-  | { kind: 'hits'; id: string; from: Peer; hits: WireHit[]; bytes: number }
+  | { kind: 'hits'; id: string; from: Peer; hits: WireHit[]; bytes: number; receipt?: Receipt }
   /** Of a query of ours: hits that came and are not handed over, or copies that went nowhere. */
   | { kind: 'hits-dropped'; id: string; reason: EngineHitDrop; count: number }
   | { kind: 'copies-dropped'; id: string; reason: CopyDrop; count: number }
@@ -35,6 +37,7 @@ export type SearchDrop =
   | 'cancelled'
   | 'hit-repeated'
   | 'hit-limit'
+  | 'receipt-limit'
   | 'no-way-back'
   | 'no-budget'
   | 'send-rate'
@@ -43,14 +46,30 @@ export type SearchDrop =
   | 'no-time'
   | 'no-report'
 
+export interface NeighbourFacts extends LinkFacts {
+  /** It serves the library protocol, and so also obeys `waitMs` and relays receipts. */
+  hasLibrary: boolean
+}
+
 export interface EngineOptions<Peer> {
   /** This node, in traces. Undefined: it does not show in them. */
   self?: PeerKey | undefined
   answer: AnswerQuery<Peer>
+  /** Answers a query that asks for receipts. Undefined: such a query is answered like any other. */
+  answerWithReceipt?:
+    | ((query: ReceiptQuery, from: Peer) => { hits: WireHit[]; receipt?: Receipt })
+    | undefined
+  /** Default: unmeasured links to nodes of this version. */
+  linkOf?: ((neighbour: Peer) => NeighbourFacts | undefined) | undefined
   /** Bytes that a message takes on the link, framing included. */
   sizeOf: (message: SearchMessage) => number
   random: Random
   limits?: FloodLimits
+}
+
+export interface ReceiptQuery extends ReceiptRequest {
+  id: string
+  text: string
 }
 
 export interface Ask<Peer> {
@@ -65,8 +84,9 @@ export interface Ask<Peer> {
   report: boolean
   /** Have the report name every copy. */
   trace?: boolean | undefined
-  /** Id of an earlier query of ours with the same text, to go on with it further. */
-  again?: string | undefined
+  /** How long reports are waited for. Undefined: a fixed time for each hop, as released nodes do. */
+  waitMs?: number | undefined
+  receipts?: ReceiptRequest | undefined
   /** Neighbours that are not asked. */
   exclude?: readonly Peer[]
 }
@@ -80,12 +100,13 @@ export interface Asked<Peer> {
 }
 
 /**
- * Answers a query of a neighbour from what this node knows; `ownOnly`: from its own shares. At most `limit` hits.
- * Undefined: there is no time for it.
+ * Answers a query of a neighbour from what this node knows; `ownOnly`: from its own shares. At most `limit` hits;
+ * `onCut` is called if there may be more. Undefined: there is no time for it.
  */
 export type AnswerQuery<Peer> = (
   text: string,
   ownOnly: boolean,
   limit: number,
-  from: Peer
+  from: Peer,
+  onCut: () => void
 ) => WireHit[] | undefined

@@ -4,22 +4,24 @@
 import type { Random } from '../../base/ports.ts'
 import { sample } from '../../base/random.ts'
 import type { Query, SearchMessage } from '../../wire/search-message.ts'
-import type { LinkRates } from '../neighbour-rates.ts'
 import { budgetShare } from './budget.ts'
+import type { Neighbours } from './neighbours.ts'
 import type { FloodRound, QueryState } from './query-state.ts'
+import { passedWaitMs } from './rules.ts'
 
 /** What the copies of one round have in common; `budget` is that of all together. */
 export type Copy = Pick<Query, 'ttl' | 'hops' | 'budget'>
 
 export interface CopySenderOptions<Peer> {
   onDropped: (query: QueryState<Peer>, reason: 'send-rate' | 'no-budget', count: number) => void
-  /** What it may pass on is lost. */
-  isSilent: (peer: Peer) => boolean
+  neighbours: Neighbours<Peer>
   random: Random
-  rates: ReadonlyMap<Peer, LinkRates>
   /** Returns the bytes of what it sends. */
   send: (to: Peer, message: SearchMessage) => number
 }
+
+/** A link that affords less budget than this is short because of recent floods: an idle one affords 1,300. */
+const RATE_LIMITED_BELOW = 1_024
 
 export class CopySender<Peer> {
   readonly #options: CopySenderOptions<Peer>
@@ -30,7 +32,8 @@ export class CopySender<Peer> {
 
   /** With fewer budget than targets a random part of them is chosen, and the round is marked as truncated. */
   spread(round: FloodRound<Peer>, copy: Copy, targets: readonly Peer[], now: number): void {
-    const { onDropped, isSilent, random, rates } = this.#options
+    const { onDropped, neighbours, random } = this.#options
+    const { rates } = neighbours
     const open: Peer[] = []
     for (const peer of targets) {
       if ((rates.get(peer)?.sendable(round.query.ours, now) ?? 0) > 0) open.push(peer)
@@ -39,23 +42,30 @@ export class CopySender<Peer> {
     if (open.length < targets.length) onDropped(round.query, 'send-rate', targets.length - open.length)
     if (chosen.length < open.length) onDropped(round.query, 'no-budget', open.length - chosen.length)
     if (chosen.length < targets.length) round.totals.truncated = true
+    if (open.length < targets.length) round.totals.busy = true
 
     const { silent = [], others = [] } = Object.groupBy(chosen, peer =>
-      isSilent(peer) ? 'silent' : 'others'
+      neighbours.isSilent(peer) ? 'silent' : 'others'
     )
     // They may answer for themselves.
     for (const peer of silent) this.#sendOne(round, peer, copy, 0, now)
+    let isShort = false
     for (const [i, peer] of others.entries()) {
       const affordable = (rates.get(peer)?.sendable(round.query.ours, now) ?? 1) - 1
       const share = budgetShare(copy.budget - silent.length, others.length, i)
+      isShort ||= copy.ttl > 1 && affordable < Math.min(share, RATE_LIMITED_BELOW)
       this.#sendOne(round, peer, copy, copy.ttl === 1 ? 0 : Math.min(share, affordable), now)
     }
+    round.isRateLimited = isShort
   }
 
   #sendOne(round: FloodRound<Peer>, to: Peer, { ttl, hops }: Copy, budget: number, now: number): void {
-    const { query, totals, wantsReport: report, isTraced: trace } = round
-    const { id, nonce, text, ownOnly } = query
-    this.#options.rates.get(to)?.spend(1 + budget, now)
+    const { query, totals, wantsReport: report, isTraced: trace, waitMs } = round
+    const { id, nonce, text, ownOnly, receipts } = query
+    const { neighbours } = this.#options
+    const { rttMs, hasLibrary } = neighbours.link(to)
+    neighbours.get(to)?.spend(1 + budget, now)
+    if (receipts !== undefined && !hasLibrary) totals.released = true
     const link = query.link(to)
     link.sentTtl = Math.max(link.sentTtl, ttl)
     link.given += budget
@@ -72,7 +82,9 @@ export class CopySender<Peer> {
       budget,
       ownOnly,
       report,
-      ...(trace && { trace })
+      ...(trace && { trace }),
+      ...(waitMs !== undefined && { waitMs: passedWaitMs(waitMs, rttMs) }),
+      ...(receipts && { receipts })
     })
   }
 }

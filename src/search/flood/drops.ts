@@ -18,9 +18,9 @@ export type HitDrop =
   | 'repeated'
   /** Its row has as many providers as a row may. */
   | 'row-full'
-  /** There were as many rows as were asked for. */
+  /** The page was full. It is kept for the next one. */
   | 'limit'
-  /** Its sender was not tested yet, and as much as is held of one is held already. */
+  /** Never counted; programs written for released versions may name it. */
   | 'per-deliverer'
   /** Its sender answers decoys. */
   | 'liar'

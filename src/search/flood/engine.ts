@@ -8,7 +8,7 @@
 import { Counters } from '../../base/counters.ts'
 import { SeenTable } from '../../base/seen-table.ts'
 import { wordCount } from '../../catalog/index.ts'
-import { MAX_QUERY_HITS, MAX_QUERY_WORDS, QUERY_ID_BYTES } from '../../wire/limits.ts'
+import { MAX_QUERY_HITS, MAX_QUERY_WAIT_MS, MAX_QUERY_WORDS, QUERY_ID_BYTES } from '../../wire/limits.ts'
 import { type FloodReport, queryId, type SearchMessage, type Visit } from '../../wire/search-message.ts'
 import { MAX_CARRIED_COPIES, MAX_OWN_QUERIES, SEEN_QUERIES, SEEN_QUERY_MS } from '../constants.ts'
 import type { Ask, Asked, EngineOptions, SearchAction, SearchDrop, StrikeReason } from './actions.ts'
@@ -19,10 +19,12 @@ import { Neighbours } from './neighbours.ts'
 import { type FloodRound, type QueryLink, QueryState, takeHits } from './query-state.ts'
 import { addReport, emptyReport, type ReportMessage, sealReport } from './report.ts'
 import { Rounds } from './rounds.ts'
-import { FLOOD_LIMITS, type FloodLimits, isWellFormed, maxBudget, waitMs } from './rules.ts'
+import { FLOOD_LIMITS, type FloodLimits, fixedWaitMs, isWellFormed, maxBudget } from './rules.ts'
 
 type QueryMessage = Extract<SearchMessage, { type: 'query' }>
 type HitsMessage = Extract<SearchMessage, { type: 'hits' }>
+
+const BUSY = { truncated: true, busy: true } as const
 
 /** @typeParam Peer - PeerKey in the daemon, array index in the simulator */
 export class SearchEngine<Peer extends string | number> {
@@ -42,7 +44,7 @@ export class SearchEngine<Peer extends string | number> {
   constructor(options: EngineOptions<Peer>, now: number) {
     this.#options = options
     this.#limits = options.limits ?? FLOOD_LIMITS
-    this.#neighbours = new Neighbours(this.#limits.rate, now)
+    this.#neighbours = new Neighbours(this.#limits.rate, now, options.linkOf)
     const send = (to: Peer, message: SearchMessage): number => this.#send(to, message)
     const { drops } = this
     this.#copies = new CopySender({
@@ -50,9 +52,8 @@ export class SearchEngine<Peer extends string | number> {
         drops.add(reason, count)
         this.#tellCopies(query, reason, count)
       },
-      isSilent: peer => this.#neighbours.isSilent(peer),
+      neighbours: this.#neighbours,
       random: options.random,
-      rates: this.#neighbours.rates,
       send
     })
     const isNeighbour = (peer: Peer): boolean => this.#neighbours.has(peer)
@@ -91,16 +92,30 @@ export class SearchEngine<Peer extends string | number> {
     return this.#take()
   }
 
+  /** It has not answered a ping, and nothing has arrived since. No flood waits for it. */
+  isFrozen(peer: Peer): boolean {
+    return this.#neighbours.frozen.has(peer)
+  }
+
+  /** A neighbour was found silent in another protocol. The ping lets it disprove that. */
+  onFrozen(peer: Peer, now: number): SearchAction<Peer>[] {
+    if (!this.#neighbours.has(peer) || this.isFrozen(peer)) return []
+    this.#neighbours.frozen.add(peer)
+    this.#rounds.onLeft(peer, now)
+    this.#send(peer, { type: 'ping', nonce: 0 })
+    return this.#take()
+  }
+
   /** Sends a query of ours to the neighbours. Call `cancel` when its hits are not wanted any more, in any case. */
   ask(ask: Ask<Peer>, now: number): Asked<Peer> {
-    const query = this.#own.get(ask.again ?? '') ?? this.#newOwnQuery(ask, now)
-    query.ttl = Math.max(query.ttl, ask.ttl)
+    const query = this.#newOwnQuery(ask, now)
+    query.ttl = ask.ttl
     const round = query.openRound({
       parent: undefined,
       wantsReport: ask.report,
       isTraced: ask.report && ask.trace === true,
       budget: ask.budget,
-      endsAt: now + waitMs(ask.ttl + 1)
+      ...deadlines(ask.ttl + 1, ask.waitMs && Math.min(ask.waitMs, MAX_QUERY_WAIT_MS), now)
     })
     const excluded = new Set(ask.exclude)
     const targets = this.#neighbours.all().filter(peer => !excluded.has(peer))
@@ -124,6 +139,7 @@ export class SearchEngine<Peer extends string | number> {
   }
 
   onMessage(from: Peer, message: SearchMessage, now: number): SearchAction<Peer>[] {
+    this.#rounds.onHeard(from, now)
     if (!this.#neighbours.has(from)) this.drops.add('not-neighbour')
     else if (message.type === 'query') this.#onQuery(from, message, now)
     else if (message.type === 'hits') this.#onHits(from, message, now)
@@ -135,6 +151,8 @@ export class SearchEngine<Peer extends string | number> {
   /** The link could not take a message that an action told to send. */
   onSendFailed(to: Peer, message: SearchMessage, now: number): SearchAction<Peer>[] {
     this.drops.add('send-failed')
+    if (message.type === 'hits')
+      for (const { totals } of this.#query(message.id)?.rounds ?? []) Object.assign(totals, BUSY)
     const query = message.type === 'query' ? this.#query(message.id) : undefined
     if (query !== undefined) this.#tellCopies(query, 'send-failed', 1)
     const round = query?.rounds.findLast(open => open.waiting.has(to))
@@ -143,7 +161,7 @@ export class SearchEngine<Peer extends string | number> {
       round.waiting.delete(to)
       round.totals.queries--
       round.totals.bytes -= this.#options.sizeOf(message)
-      round.totals.truncated = true
+      Object.assign(round.totals, BUSY)
       this.#rounds.closeIfDone(round, now)
     }
     return this.#take()
@@ -164,8 +182,15 @@ export class SearchEngine<Peer extends string | number> {
     const oldest = this.#own.size >= MAX_OWN_QUERIES ? this.#own.values().next().value : undefined
     if (oldest !== undefined) this.#cancelQuery(oldest)
     const nonce = this.#options.random.bytes(QUERY_ID_BYTES)
-    const { text, ownOnly } = ask
-    const query = new QueryState<Peer>({ id: queryId(nonce, text), nonce, text, ownOnly, ours: true })
+    const { text, ownOnly, receipts } = ask
+    const query = new QueryState<Peer>({
+      id: queryId(nonce, text),
+      nonce,
+      text,
+      ownOnly,
+      receipts,
+      ours: true
+    })
     this.#own.set(query.id, query)
     this.#queries.set(query.id, query, now)
     return query
@@ -181,6 +206,7 @@ export class SearchEngine<Peer extends string | number> {
     if (verdict !== 'carry') {
       this.drops.add('over-rate')
       if (verdict === 'strike') this.#strike(from, 'flooding')
+      else this.#reportDropped(from, query, BUSY)
       return
     }
     const known = this.#query(query.id) ?? this.#newQuery(from, query, now)
@@ -194,16 +220,23 @@ export class SearchEngine<Peer extends string | number> {
 
   /** Undefined: it has more words than a query may have. */
   #newQuery(from: Peer, query: QueryMessage, now: number): QueryState<Peer> | undefined {
-    const { id, nonce, text, ownOnly } = query
+    const { id, nonce, text, ownOnly, receipts } = query
     if (wordCount(text) > MAX_QUERY_WORDS) {
       this.drops.add('too-many-words')
       // Who passes it on may cut words by another version of Unicode, and must not pay for what the asker wrote.
       if (query.hops === 0) this.#strike(from, 'malformed')
+      else this.#reportDropped(from, query, { truncated: true })
       return undefined
     }
-    const state = new QueryState<Peer>({ id, nonce, text, ownOnly, ours: false })
+    const state = new QueryState<Peer>({ id, nonce, text, ownOnly, receipts, ours: false })
     this.#queries.set(id, state, now)
     return state
+  }
+
+  /** A sender with `waitMs` would otherwise wait for all of it. */
+  #reportDropped(from: Peer, { id, report, waitMs }: QueryMessage, why: Partial<FloodReport>): void {
+    if (report && waitMs !== undefined)
+      this.#send(from, sealReport(id, { ...emptyReport(), ...why }, this.#options.sizeOf))
   }
 
   /** The first copy is answered; a later one that reaches further is only passed on. */
@@ -216,9 +249,11 @@ export class SearchEngine<Peer extends string | number> {
       wantsReport: copy.report,
       isTraced: copy.report && copy.trace === true,
       budget: copy.budget,
-      endsAt: now + waitMs(copy.ttl)
+      ...deadlines(copy.ttl, copy.report ? copy.waitMs : undefined, now)
     })
-    if (copy.ttl > 1) this.#passOn(round, from, copy, now)
+    const only = query.receipts?.only
+    if (copy.ttl > 1 && (only === undefined || only !== this.#options.self))
+      this.#passOn(round, from, copy, now)
     if (isFirst) {
       this.#answer(round, from, copy)
     } else {
@@ -236,15 +271,22 @@ export class SearchEngine<Peer extends string | number> {
   }
 
   #answer(round: FloodRound<Peer>, from: Peer, copy: QueryMessage): void {
-    const { text, ownOnly } = copy
-    const hits = this.#options.answer(text, ownOnly, MAX_QUERY_HITS, from)
+    const { id, text, ownOnly, receipts } = copy
+    const { answer, answerWithReceipt } = this.#options
+    const onCut = (): void => {
+      round.totals.truncated = true
+    }
+    const { hits, receipt } =
+      receipts === undefined || answerWithReceipt === undefined
+        ? { hits: answer(text, ownOnly, MAX_QUERY_HITS, from, onCut), receipt: undefined }
+        : answerWithReceipt({ id, text, ...receipts }, from)
     if (hits === undefined) {
       this.drops.add('no-time')
-      round.totals.truncated = true
+      Object.assign(round.totals, BUSY)
     } else {
       round.totals.nodes = 1
       this.#trace(round.totals, from, copy, { hits: hits.length, again: false })
-      this.#hits.pass(round.query, undefined, hits, round)
+      this.#hits.pass(round.query, undefined, hits, round, receipt)
     }
   }
 
@@ -287,24 +329,44 @@ export class SearchEngine<Peer extends string | number> {
     link: QueryLink,
     now: number
   ): void {
-    const bytes = this.#options.sizeOf(message)
-    const hits = takeHits(link, message.hits, bytes)
+    const { sizeOf } = this.#options
+    const bytes = sizeOf(message)
+    const receipt = this.#takeReceipt(from, message, query, link, now)
+    const hitBytes =
+      message.receipt === undefined || message.hits.length === 0
+        ? bytes
+        : sizeOf({ ...message, receipt: undefined })
+    const hits = takeHits(link, message.hits, hitBytes)
     const over = message.hits.length - hits.length
     if (over > 0) {
       // Who sends them knows the limit.
       this.#dropUnasked(from, 'hit-limit', over, now)
       this.#tellHits(query, 'hit-limit', over)
     }
-    if (hits.length === 0) return
+    if (hits.length === 0 && receipt === undefined) return
     if (query.cancelled) {
       // They were on their way when the Cancel was.
       this.drops.add('cancelled', hits.length)
       this.#tellHits(query, 'cancelled', hits.length)
     } else if (query.ours) {
-      this.#actions.push({ kind: 'hits', id: query.id, from, hits, bytes })
+      this.#actions.push({ kind: 'hits', id: query.id, from, hits, bytes, ...(receipt && { receipt }) })
     } else {
-      this.#hits.pass(query, from, hits, query.roundOf(from))
+      this.#hits.pass(query, from, hits, query.roundOf(from), receipt)
     }
+  }
+
+  /** A link brings at most one receipt for each node that its budget can reach. */
+  #takeReceipt(
+    from: Peer,
+    { receipt }: HitsMessage,
+    query: QueryState<Peer>,
+    link: QueryLink,
+    now: number
+  ): HitsMessage['receipt'] {
+    if (receipt === undefined) return undefined
+    if (query.receipts !== undefined && link.receipts++ <= link.given) return receipt
+    this.#dropUnasked(from, 'receipt-limit', 1, now)
+    return undefined
   }
 
   #onReport(from: Peer, message: ReportMessage, now: number): void {
@@ -376,4 +438,13 @@ export class SearchEngine<Peer extends string | number> {
     this.#actions = []
     return actions
   }
+}
+
+function deadlines(
+  ttl: number,
+  waitMs: number | undefined,
+  now: number
+): Pick<FloodRound<unknown>, 'waitMs' | 'endsAt' | 'fixedEndsAt'> {
+  const fixedEndsAt = now + fixedWaitMs(ttl)
+  return { waitMs, endsAt: waitMs === undefined ? fixedEndsAt : now + waitMs, fixedEndsAt }
 }

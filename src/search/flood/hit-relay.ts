@@ -32,8 +32,14 @@ export class HitRelay<Source> {
   readonly #held = new Map<Source, SizedHit[]>()
   readonly #known = new Set<string>()
 
-  /** @param released - nothing is held back, since all sources have had their time */
-  constructor(released = false) {
+  readonly #merges: boolean
+
+  /**
+   * @param released - nothing is held back, since all sources have had their time
+   * @param merges - false for hits that a receipt covers, which must arrive as they were sent
+   */
+  constructor(released = false, merges = true) {
+    this.#merges = merges
     this.#released = released
   }
 
@@ -60,7 +66,7 @@ export class HitRelay<Source> {
     let room = roomBytes
     const parts = this.#released ? 1 : sources
     for (const given of hits) {
-      const hit = this.#news(given)
+      const hit = this.#merges ? this.#news(given) : given
       if (hit === undefined) {
         result.repeated++
         continue

@@ -3,6 +3,7 @@
  */
 import type { Counters } from '../../base/counters.ts'
 import { MAX_HITS_PER_FRAME } from '../../wire/limits.ts'
+import type { Receipt } from '../../wire/receipt.ts'
 import type { SearchMessage, WireHit } from '../../wire/search-message.ts'
 import { MAX_ALL_HELD_BYTES } from '../constants.ts'
 import type { SearchDrop } from './actions.ts'
@@ -18,6 +19,8 @@ export interface HitReturnOptions<Peer> {
   isNeighbour: (peer: Peer) => boolean
 }
 
+const NOTHING: Relayed = { pass: [], repeated: 0, dropped: 0 }
+
 export class HitReturn<Peer> {
   readonly #options: HitReturnOptions<Peer>
   /** Bytes of the hits held back, of all queries. */
@@ -32,20 +35,24 @@ export class HitReturn<Peer> {
     return query.parents.find(this.#options.isNeighbour)
   }
 
-  /** Passes on what one source gave, as far as it may now. `source` undefined: this node. */
+  /** Passes on what one source gave, as far as it may now. `source` undefined: this node. A receipt is never held back. */
   pass(
     query: QueryState<Peer>,
     source: Peer | undefined,
     hits: readonly WireHit[],
-    round: FloodRound<Peer> | undefined
+    round: FloodRound<Peer> | undefined,
+    receipt?: Receipt
   ): void {
-    if (hits.length === 0) return
+    if (hits.length === 0) {
+      this.#send(query, NOTHING, round, receipt)
+      return
+    }
     const sizeOf = (hit: WireHit): number => this.#options.sizeOf({ type: 'hits', id: query.id, hits: [hit] })
     const heldBefore = query.relay.heldBytes
     const room = MAX_ALL_HELD_BYTES - this.#heldBytes
     const relayed = query.relay.take(source, hits, query.sources, room, sizeOf)
     this.#heldBytes += query.relay.heldBytes - heldBefore
-    this.#send(query, relayed, round)
+    this.#send(query, relayed, round, receipt)
   }
 
   /** All sources are done: sends what was held back. */
@@ -62,19 +69,28 @@ export class HitReturn<Peer> {
   }
 
   /** `round`: in whose report the messages are counted. */
-  #send(query: QueryState<Peer>, relayed: Relayed, round: FloodRound<Peer> | undefined): void {
+  #send(
+    query: QueryState<Peer>,
+    relayed: Relayed,
+    round: FloodRound<Peer> | undefined,
+    receipt?: Receipt
+  ): void {
     const { drops, send } = this.#options
     if (relayed.repeated > 0) drops.add('hit-repeated', relayed.repeated)
     if (relayed.dropped > 0) drops.add('hit-limit', relayed.dropped)
-    if (relayed.pass.length === 0) return
+    // With receipts, the asker sees for itself whose hits are missing.
+    if (relayed.dropped > 0 && round !== undefined && query.receipts === undefined)
+      round.totals.truncated = true
+    if (relayed.pass.length === 0 && receipt === undefined) return
     const to = this.wayBack(query)
     if (to === undefined) {
       drops.add('no-way-back', relayed.pass.length)
       return
     }
-    for (let i = 0; i < relayed.pass.length; i += MAX_HITS_PER_FRAME) {
+    for (let i = 0; i === 0 || i < relayed.pass.length; i += MAX_HITS_PER_FRAME) {
       const hits = relayed.pass.slice(i, i + MAX_HITS_PER_FRAME).map(({ hit }) => hit)
-      const bytes = send(to, { type: 'hits', id: query.id, hits })
+      const isLast = i + hits.length === relayed.pass.length
+      const bytes = send(to, { type: 'hits', id: query.id, hits, ...(isLast && receipt && { receipt }) })
       if (round !== undefined) addReport(round.totals, { ...emptyReport(), answers: 1, bytes })
     }
   }

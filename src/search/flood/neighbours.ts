@@ -6,6 +6,9 @@ import { SeenTable } from '../../base/seen-table.ts'
 import type { BucketRate } from '../../base/token-bucket.ts'
 import { REMEMBER_LEAVER_MS, REMEMBERED_LEAVERS, SILENT_COPIES } from '../constants.ts'
 import { FREE_LINK, type LinkRates, NeighbourRates } from '../neighbour-rates.ts'
+import type { EngineOptions, NeighbourFacts } from './actions.ts'
+
+const UNMEASURED: NeighbourFacts = { rttMs: null, hasLibrary: true }
 
 export class Neighbours<Peer> {
   /** In the order in which they came. */
@@ -14,10 +17,14 @@ export class Neighbours<Peer> {
   readonly #leavers: SeenTable<Peer, LinkRates>
   /** Copies in a row of which a neighbour reported nothing in its time. */
   readonly #unreported = new Map<Peer, number>()
+  /** Those that did not answer a ping, until anything arrives from them. */
+  readonly frozen = new Set<Peer>()
+  readonly #linkOf: EngineOptions<Peer>['linkOf']
 
   /** @param rate - of each link; undefined: nothing is bounded */
-  constructor(rate: BucketRate | undefined, now: number) {
+  constructor(rate: BucketRate | undefined, now: number, linkOf?: EngineOptions<Peer>['linkOf']) {
     this.#rate = rate
+    this.#linkOf = linkOf
     this.#leavers = new SeenTable({ lifetimeMs: REMEMBER_LEAVER_MS, capacity: REMEMBERED_LEAVERS }, now)
   }
 
@@ -27,6 +34,10 @@ export class Neighbours<Peer> {
 
   get(peer: Peer): LinkRates | undefined {
     return this.rates.get(peer)
+  }
+
+  link(peer: Peer): NeighbourFacts {
+    return this.#linkOf?.(peer) ?? UNMEASURED
   }
 
   all(): Peer[] {
@@ -46,6 +57,7 @@ export class Neighbours<Peer> {
     if (rates === undefined) return false
     this.rates.delete(peer)
     this.#unreported.delete(peer)
+    this.frozen.delete(peer)
     this.#leavers.set(peer, rates, now)
     return true
   }
@@ -58,6 +70,6 @@ export class Neighbours<Peer> {
 
   /** It swallows what is sent to it: what it may spend of a budget is lost. */
   isSilent(peer: Peer): boolean {
-    return (this.#unreported.get(peer) ?? 0) >= SILENT_COPIES
+    return this.frozen.has(peer) || (this.#unreported.get(peer) ?? 0) >= SILENT_COPIES
   }
 }

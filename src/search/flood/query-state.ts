@@ -2,6 +2,7 @@
  * What a node remembers of one query: how far it reaches, who sent it, whom it was sent to.
  */
 import { MAX_QUERY_HIT_BYTES, MAX_QUERY_HITS } from '../../wire/limits.ts'
+import type { ReceiptRequest } from '../../wire/receipt.ts'
 import type { FloodReport, WireHit } from '../../wire/search-message.ts'
 import { HitRelay, type Relayed } from './hit-relay.ts'
 import { emptyReport } from './report.ts'
@@ -18,6 +19,7 @@ export interface QueryLink {
   hits: number
   frames: number
   bytes: number
+  receipts: number
 }
 
 /** One carried copy, from its coming until all whom it was sent to have reported. */
@@ -30,7 +32,13 @@ export interface FloodRound<Peer> {
   readonly isTraced: boolean
   /** Budget the copy came with. */
   readonly budget: number
+  /** The time that the copy allows; undefined: it has the fixed deadline of released nodes. */
+  readonly waitMs: number | undefined
   readonly endsAt: number
+  /** That fixed deadline: released children have reported by then. Infinity once it has passed. */
+  fixedEndsAt: number
+  /** Some copy got less budget than its share, because of the link's rate. */
+  isRateLimited?: boolean
   /** Children that have not reported, with the budget that each got. */
   readonly waiting: Map<Peer, number>
   readonly totals: FloodReport
@@ -41,6 +49,7 @@ export interface QueryIdentity {
   nonce: Uint8Array
   text: string
   ownOnly: boolean
+  receipts?: ReceiptRequest | undefined
   /** This node asks. */
   ours: boolean
 }
@@ -53,6 +62,7 @@ export class QueryState<Peer> {
   readonly nonce: Uint8Array
   readonly text: string
   readonly ownOnly: boolean
+  readonly receipts: ReceiptRequest | undefined
   readonly ours: boolean
   /** Highest ttl of a copy that was answered or carried. */
   ttl = 0
@@ -66,19 +76,22 @@ export class QueryState<Peer> {
   /** Rounds still waiting, oldest first. */
   rounds: FloodRound<Peer>[] = []
   #relay: HitRelay<Peer | undefined> | undefined
-  #isReleased = false
+  #isReleased: boolean
 
   constructor(identity: QueryIdentity) {
     this.id = identity.id
     this.nonce = identity.nonce
     this.text = identity.text
     this.ownOnly = identity.ownOnly
+    this.receipts = identity.receipts
     this.ours = identity.ours
+    // A single provider shares the limit with nobody.
+    this.#isReleased = identity.receipts?.only !== undefined
   }
 
   /** Hits on their way back. This node as a source is `undefined`. Made late: most nodes never have a hit to pass on. */
   get relay(): HitRelay<Peer | undefined> {
-    this.#relay ??= new HitRelay(this.#isReleased)
+    this.#relay ??= new HitRelay(this.#isReleased, this.receipts === undefined)
     return this.#relay
   }
 
@@ -96,7 +109,7 @@ export class QueryState<Peer> {
   link(peer: Peer): QueryLink {
     let link = this.links.get(peer)
     if (link === undefined) {
-      link = { gotTtl: 0, sentTtl: 0, given: 0, hits: 0, frames: 0, bytes: 0 }
+      link = { gotTtl: 0, sentTtl: 0, given: 0, hits: 0, frames: 0, bytes: 0, receipts: 0 }
       this.links.set(peer, link)
     }
     return link

@@ -26,6 +26,8 @@ export function addReport(total: FloodReport, part: FloodReport): void {
   total.bytes += part.bytes
   total.duplicates += part.duplicates
   total.truncated ||= part.truncated
+  if (part.busy) total.busy = true
+  if (part.released) total.released = true
   if (part.visits === undefined) return
   total.visits ??= []
   total.visits.push(...part.visits.slice(0, MAX_VISITS - total.visits.length))
@@ -37,12 +39,12 @@ export function addReport(total: FloodReport, part: FloodReport): void {
  */
 export function believable(report: FloodReport, budget: number): FloodReport {
   return {
+    ...report,
     nodes: Math.min(report.nodes, budget + 1),
     queries: Math.min(report.queries, budget),
     answers: Math.min(report.answers, (budget + 1) * MAX_LINK_ANSWERS),
     bytes: Math.min(report.bytes, (budget + 1) * MAX_LINK_BYTES),
     duplicates: Math.min(report.duplicates, budget + 1),
-    truncated: report.truncated,
     visits: report.visits?.slice(0, budget + 1)
   }
 }
@@ -50,7 +52,7 @@ export function believable(report: FloodReport, budget: number): FloodReport {
 /** The message for the parent. It counts itself, its bytes included. */
 export function sealReport(
   id: string,
-  { nodes, queries, answers, bytes, duplicates, truncated, visits }: FloodReport,
+  { nodes, queries, answers, bytes, duplicates, truncated, busy, released, visits }: FloodReport,
   sizeOf: (message: SearchMessage) => number
 ): ReportMessage {
   const message: ReportMessage = {
@@ -62,6 +64,8 @@ export function sealReport(
     bytes,
     duplicates,
     truncated,
+    ...(busy && { busy }),
+    ...(released && { released }),
     ...(visits === undefined ? {} : { visits })
   }
   // The number of bytes takes bytes itself; the second round is right unless its own length just grew.

@@ -4,6 +4,7 @@
 import type { Counters } from '../../base/counters.ts'
 import type { FloodReport, SearchMessage } from '../../wire/search-message.ts'
 import { MAX_OPEN_ROUNDS } from '../constants.ts'
+import { Silence } from '../silence.ts'
 import type { SearchDrop } from './actions.ts'
 import type { HitReturn } from './hit-return.ts'
 import type { Neighbours } from './neighbours.ts'
@@ -26,6 +27,8 @@ export class Rounds<Peer> {
   readonly #options: RoundsOptions<Peer>
   /** Oldest first. */
   readonly #open = new Set<FloodRound<Peer>>()
+  /** Of each child that a round with `waitMs` has waited for. */
+  readonly #silences = new Map<Peer, Silence>()
 
   constructor(options: RoundsOptions<Peer>) {
     this.#options = options
@@ -38,7 +41,9 @@ export class Rounds<Peer> {
   /** When the time of the next one is over; undefined: none is open. */
   get nextDeadline(): number | undefined {
     let next: number | undefined
-    for (const { endsAt } of this.#open) next = Math.min(next ?? endsAt, endsAt)
+    for (const { endsAt, fixedEndsAt } of this.#open) next = Math.min(next ?? endsAt, endsAt, fixedEndsAt)
+    for (const [child, silence] of this.#watched())
+      next = Math.min(next ?? Infinity, silence.dueAt(this.#options.neighbours.link(child)))
     return next
   }
 
@@ -49,6 +54,7 @@ export class Rounds<Peer> {
 
   /** Waits for the reports of a round whose copies were sent. The oldest is closed when there are too many. */
   add(round: FloodRound<Peer>, now: number): void {
+    if (round.waitMs !== undefined) this.#watch(round, now)
     this.#open.add(round)
     this.closeIfDone(round, now)
     if (this.#open.size <= MAX_OPEN_ROUNDS) return
@@ -77,8 +83,15 @@ export class Rounds<Peer> {
     this.closeIfDone(round, now)
   }
 
-  /** A neighbour has left: it will report nothing. */
+  /** Anything arrived from a neighbour. */
+  onHeard(peer: Peer, now: number): void {
+    this.#silences.get(peer)?.reset(now)
+    this.#options.neighbours.frozen.delete(peer)
+  }
+
+  /** A neighbour has left, or does not answer pings: it will report nothing. */
   onLeft(peer: Peer, now: number): void {
+    this.#silences.delete(peer)
     for (const round of [...this.#open]) {
       if (!round.waiting.has(peer)) continue
       this.#giveUp(round, peer)
@@ -86,19 +99,66 @@ export class Rounds<Peer> {
     }
   }
 
-  /** Ends those whose time is over. */
+  /** Ends those whose time is over, and pings or abandons silent children. */
   tick(now: number): void {
-    for (const round of [...this.#open]) if (now >= round.endsAt) this.#close(round, now)
+    const { neighbours, send } = this.#options
+    for (const round of [...this.#open]) {
+      if (now >= round.endsAt) this.#close(round, now)
+      else if (now >= round.fixedEndsAt) this.#onFixedDeadline(round, now)
+    }
+    for (const [child, silence] of this.#watched()) {
+      const verdict = silence.check(neighbours.link(child), now)
+      if (verdict === 'ping') send(child, { type: 'ping', nonce: 0 })
+      if (verdict !== 'silent') continue
+      neighbours.frozen.add(child)
+      this.onLeft(child, now)
+    }
+  }
+
+  #watched(): Array<[Peer, Silence]> {
+    if (this.#open.size === 0) return []
+    return [...this.#silences].filter(([child]) => this.#isWatched(child))
+  }
+
+  #isWatched(child: Peer): boolean {
+    for (const { waitMs, waiting } of this.#open) if (waitMs !== undefined && waiting.has(child)) return true
+    return false
+  }
+
+  /** Call it before the round is open. */
+  #watch(round: FloodRound<Peer>, now: number): void {
+    for (const child of [...round.waiting.keys()]) {
+      const silence = this.#silences.get(child)
+      if (this.#options.neighbours.frozen.has(child)) this.#giveUp(round, child)
+      else if (silence === undefined) this.#silences.set(child, new Silence(now))
+      else if (!this.#isWatched(child)) silence.reset(now)
+    }
+  }
+
+  /** Only children that obey `waitMs`, and that usually report, are waited for any longer. Hits are no longer held back for them. */
+  #onFixedDeadline(round: FloodRound<Peer>, now: number): void {
+    const { neighbours, hits } = this.#options
+    round.fixedEndsAt = Number.POSITIVE_INFINITY
+    for (const child of [...round.waiting.keys()]) {
+      if (neighbours.link(child).hasLibrary && !neighbours.isSilent(child)) continue
+      neighbours.noteReport(child, false)
+      this.#giveUp(round, child)
+    }
+    if (!round.query.ours) hits.release(round.query, round)
+    this.closeIfDone(round, now)
   }
 
   #close(round: FloodRound<Peer>, now: number): void {
     const { neighbours, hits, sizeOf, send, onEnded } = this.#options
     const { query, parent, totals } = round
+    const hadTime = round.waitMs === undefined || round.fixedEndsAt === Number.POSITIVE_INFINITY
     for (const child of [...round.waiting.keys()]) {
-      if (now >= round.endsAt) neighbours.noteReport(child, false)
+      // A short `waitMs` is not the child's fault.
+      if (now >= round.endsAt && hadTime) neighbours.noteReport(child, false)
       this.#giveUp(round, child)
     }
     this.remove(round)
+    if (totals.truncated && round.isRateLimited) totals.busy = true
     if (query.ours) {
       onEnded(query, totals)
       return

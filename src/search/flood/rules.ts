@@ -4,7 +4,8 @@
 import type { BucketRate } from '../../base/token-bucket.ts'
 import { MAX_QUERY_BUDGET, MAX_QUERY_REACH, QUERY_BUDGET } from '../../wire/limits.ts'
 import type { Query } from '../../wire/search-message.ts'
-import { QUERY_RATE, REPORT_HOP_MS, REPORT_SLACK_MS } from '../constants.ts'
+import { HOP_RTTS, HOP_SLACK_MS, QUERY_RATE, REPORT_HOP_MS, REPORT_SLACK_MS } from '../constants.ts'
+import { UNMEASURED_RTT_MS } from '../silence.ts'
 
 /** What one flood may cost. The simulator lifts it, to show what a flood costs that only its ttl holds back. */
 export interface FloodLimits {
@@ -22,9 +23,14 @@ export const FLOOD_LIMITS: Readonly<FloodLimits> = {
   rate: QUERY_RATE
 }
 
-/** How long the sender of a copy with `ttl` hops left waits for what is behind it. */
-export function waitMs(ttl: number): number {
+/** How long a released node waits for what is behind a copy with `ttl` hops left. */
+export function fixedWaitMs(ttl: number): number {
   return REPORT_HOP_MS * ttl + REPORT_SLACK_MS
+}
+
+/** What is left of `waitMs` for a neighbour, so that its report still arrives in time. */
+export function passedWaitMs(waitMs: number, rttMs: number | null): number {
+  return Math.max(1, Math.floor(waitMs - HOP_RTTS * (rttMs ?? UNMEASURED_RTT_MS) - HOP_SLACK_MS))
 }
 
 /** Budget that one query may take in all at one node. */

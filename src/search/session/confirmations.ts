@@ -3,7 +3,7 @@
  *
  * What came from others is a claim: several providers are asked at once, and their answers are waited for. What the catalog
  * says was signed by its provider and is kept fresh, so a look at one provider mostly settles it: they are asked one after the
- * other until one has it, whoever is connected first, and nobody waits for them. Records of the index that this node keeps itself are claims, too.
+ * other until one has it, whoever is connected first, and they are waited for only briefly. Records of the index that this node keeps itself are claims, too.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { CONFIRMED_PROVIDERS, CONFIRMED_ROWS } from '../constants.ts'
@@ -32,14 +32,18 @@ export class Confirmations {
     return this.#waiting > 0
   }
 
+  /** Somebody was asked, and has not answered. */
+  get isAsking(): boolean {
+    return this.#asked.values().some(({ open }) => open.size > 0)
+  }
+
   /**
    * A row is new or has changed, or somebody has answered: whom to ask about it now.
    *
-   * @param when - `start`: the search may be over at once, so that nobody of the catalog is asked; `end`: whoever is asked
-   *   is waited for
+   * @param when - `start`: the search may be over at once, so that nobody of the catalog is asked
    */
-  onRow({ row, cid, stage, providers }: Row, when: 'start' | 'open' | 'end'): ConfirmAsk[] {
-    if (row > CONFIRMED_ROWS) return []
+  onRow({ row, cid, stage, providers, restricted }: Row, when: 'start' | 'open'): ConfirmAsk[] {
+    if (row > CONFIRMED_ROWS || restricted) return []
     const isSigned = stage === 'catalogue' && providers.some(({ how }) => how !== 'index')
     if (isSigned && (when === 'start' || providers.some(({ how }) => how === 'own'))) return []
     const asked = this.#asked.get(cid) ?? { peers: new Set(), open: new Map(), isConfirmed: false }
@@ -51,7 +55,7 @@ export class Confirmations {
       ({ peerId, confirmed, denied }) => (isSigned || !confirmed) && !denied && !asked.peers.has(peerId)
     )
     const asks = unsure.slice(0, Math.max(0, room))
-    const isWaitedFor = !isSigned || when === 'end'
+    const isWaitedFor = !isSigned
     for (const { peerId } of asks) {
       asked.peers.add(peerId)
       asked.open.set(peerId, isWaitedFor)

@@ -1,15 +1,13 @@
 /**
- * What a flood cost, as far as reports tell it, and how far it went.
+ * How far a flood went, as far as reports tell it.
  */
 import type { FloodReport, Visit } from '../../wire/search-message.ts'
 import { withDrops } from '../flood/drops.ts'
 import type { StageReport } from './stages.ts'
 
-/** @param wasProbed - the neighbours had the query before, and so did not answer the flood for themselves */
-export function chargeFlood(flood: StageReport, report: FloodReport, wasProbed: boolean): void {
-  const { nodes, queries, answers, bytes, duplicates, truncated, visits } = report
-  flood.messages = queries + answers
-  flood.bytes = bytes
+/** Records how far a flood to everybody went. */
+export function noteReach(flood: StageReport, report: FloodReport): void {
+  const { nodes, queries, duplicates, truncated, visits } = report
   flood.nodes = nodes
   flood.duplicates = duplicates
   if (truncated) flood.truncated = true
@@ -17,7 +15,7 @@ export function chargeFlood(flood: StageReport, report: FloodReport, wasProbed: 
   const silent = queries - nodes - duplicates - (flood.droppedCopies?.['no-report'] ?? 0)
   if (silent > 0) flood.droppedCopies = withDrops(flood.droppedCopies, 'no-report', silent)
 
-  let placed = wasProbed ? 0 : (flood.peersByHop?.[0] ?? 0)
+  let placed = flood.peersByHop?.[0] ?? 0
   if (visits !== undefined) {
     flood.visits = visits
     flood.peersByHop = peersByHop(visits)

@@ -1,29 +1,20 @@
 /**
  * Which hits a search believes. A file that two peers name, or one that passed a test, is shown at once. A file that one
  * peer alone names is held back until that peer was sent a decoy: a query that nothing can match. A peer that invents hits
- * for every query answers the decoy, too. It gets a second one to be sure, since by chance somebody has what was made up.
+ * for every query answers the decoy, too.
  * A node that met a liar lately does not believe two strangers either, who may be accomplices.
  *
  *   unknown ──has sent hits for a while──▶ tested ──no hits──▶ passed: its hits are shown
- *      ▲                                     │ │ └─no answer──▶ silent: its hits are shown last
- *      └─────────hits for the first time─────┘ └─hits again──▶ liar: its hits are never shown
+ *                                            │ └─no answer──▶ silent: its hits are shown last
+ *                                            └─hits──▶ liar: its hits are never shown
  *
- * A neighbour that has nothing stays silent by protocol, so its silence is an answer; a server of the index always answers.
- * Hits of the catalog are signed, and those of a flood come from peers whom we cannot ask: both are shown at once.
+ * A probed neighbour that has nothing stays silent by protocol, so its silence is an answer; everybody else always answers.
+ * The hits of a flood are held against their provider, never against a relay.
  *
  * Pure. The caller sends the decoys.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import type { Entry } from '../../wire/entry.ts'
-import {
-  CONFIRMED_ROWS,
-  DECOY_DELAY_MS,
-  DECOY_MS,
-  MAX_DECOYS,
-  MAX_SEEN_ENTRIES,
-  MIN_PROBE_MS
-} from '../constants.ts'
-import type { HitDrop } from '../flood/drops.ts'
+import { CONFIRMED_ROWS, DECOY_DELAY_MS, DECOY_MS, MAX_DECOYS, MIN_PROBE_MS } from '../constants.ts'
 import type { Reputation } from './reputation.ts'
 import type { Hit, Stage } from './results.ts'
 
@@ -31,22 +22,23 @@ export interface StageHit extends Hit {
   stage: Stage
 }
 
-/** The stages whose hits come from peers that can be sent a decoy. */
-export type TestedStage = Extract<Stage, 'neighbours' | 'index'>
+/** How a sender is asked: as a neighbour, as a server of the index, or as a provider. */
+export type DecoyWay = 'probe' | 'index' | 'find'
 
-/** Ask this peer alone, in the way of the stage, for what cannot exist. */
+/** Ask this peer alone for what cannot exist. `stage` is charged for it. */
 export interface DecoyAsk {
   peer: PeerKey
-  stage: TestedStage
+  way: DecoyWay
+  stage: Stage
 }
 
 interface Sender {
   state: 'unknown' | 'tested' | 'passed' | 'liar' | 'silent'
-  readonly stage: TestedStage
+  readonly way: DecoyWay
+  readonly stage: Stage
   /** When its first hit came, and how long after the question, ms. */
   readonly firstHitAt: number
   readonly answerMs: number
-  answeredDecoy: boolean
   /** While tested: when its time is over. */
   endsAt: number
   /** Its hits that are held back, by cid. */
@@ -55,10 +47,8 @@ interface Sender {
 
 export interface HitTrustOptions {
   reputation: Reputation
-  /** Hits that are held of one sender: more than are shown need not be. */
-  limit: number
-  /** A hit of this stage is never shown. */
-  onDropped?: (stage: Stage, reason: HitDrop) => void
+  /** A liar's hit of this stage is never shown. */
+  onLie?: (stage: Stage) => void
 }
 
 export class HitTrust {
@@ -67,10 +57,8 @@ export class HitTrust {
   /** Senders of each cid that is held, first one first. */
   readonly #sendersOf = new Map<string, Set<Sender>>()
   readonly #shown = new Set<string>()
-  readonly #seen = new Map<string, Entry>()
   #decoys = 0
   #lies = 0
-  #overflowed = false
 
   constructor(options: HitTrustOptions) {
     this.#options = options
@@ -81,9 +69,16 @@ export class HitTrust {
     return this.#inState('tested').length > 0
   }
 
-  /** Hits are held back. */
-  get isHolding(): boolean {
-    return this.#sendersOf.size > 0
+  /** Files that are held back. The protocols limit what one sender can add. */
+  get held(): number {
+    return this.#sendersOf.size
+  }
+
+  /** Senders whose hits are held back, and that may still pass. */
+  get undecided(): PeerKey[] {
+    return [...this.#senders].flatMap(([peer, { state, held }]) =>
+      held.size > 0 && state !== 'silent' ? peer : []
+    )
   }
 
   /** Hits of liars that were not shown. */
@@ -91,54 +86,52 @@ export class HitTrust {
     return this.#lies
   }
 
-  /** Entries of all hits so far, which a decoy must not fit. Can be read again for each that is drawn. */
-  get seen(): Iterable<Entry> {
-    return { [Symbol.iterator]: () => this.#seen.values() }
-  }
-
-  /** There was no room to hold everything. */
-  get overflowed(): boolean {
-    return this.#overflowed
-  }
-
-  /** @param askedAt - when its sender was asked
-   *  @returns what is to be shown now */
-  onHit(hit: StageHit, askedAt: number, now: number): StageHit[] {
-    const { stage, from } = hit
+  /**
+   * @param way - how its sender can be tested; undefined: it cannot, or need not
+   * @param askedAt - when its sender was asked
+   * @returns what is to be shown now
+   */
+  onHit(hit: StageHit, way: DecoyWay | undefined, askedAt: number, now: number): StageHit[] {
     const { cid } = hit.entry
-    if (this.#seen.size < MAX_SEEN_ENTRIES) this.#seen.set(cid, hit.entry)
-    if (stage === 'catalogue' || stage === 'flood') return [...this.#release([cid]), hit]
-    const sender = this.#senderOf(from, stage, askedAt, now)
+    if (way === undefined) return [...this.#release([cid]), hit]
+    const sender = this.#senderOf(hit, way, askedAt, now)
     if (sender.state === 'liar') {
-      this.#drop(hit, 'liar')
+      this.#drop(hit)
       return []
     }
     if (this.#shown.has(cid)) return [hit]
     if (sender.state === 'passed') return [...this.#release([cid]), hit]
     this.#hold(sender, hit)
-    const unsuspected = [...(this.#sendersOf.get(cid) ?? [])].filter(each => !each.answeredDecoy)
-    return unsuspected.length > 1 && !this.#isWary(now) ? this.#release([cid]) : []
+    return (this.#sendersOf.get(cid)?.size ?? 0) > 1 && !this.#isWary(now) ? this.#release([cid]) : []
   }
 
-  /** Whom to send a decoy now. `isFinalRound`: no more hits will come. */
-  due(now: number, isFinalRound: boolean): DecoyAsk[] {
+  /**
+   * Whom to send a decoy now.
+   *
+   * @param isFinalRound - no more hits will come
+   * @param takeTurns - each of the first rows may come from another provider, however many hits one has
+   */
+  due(now: number, isFinalRound: boolean, takeTurns = false): DecoyAsk[] {
     const asks: DecoyAsk[] = []
+    if (this.held === 0) return asks
     const isWary = this.#isWary(now)
     const expected = new Set([
       ...this.#shown,
       ...this.#inState('tested').flatMap(({ held }) => [...held.keys()])
     ])
     for (const [peer, sender] of this.#senders) {
-      const { state, stage, firstHitAt, held } = sender
-      if (expected.size >= CONFIRMED_ROWS || this.#decoys >= MAX_DECOYS) break
-      const hasWaited = isFinalRound || isWary || now >= firstHitAt + DECOY_DELAY_MS
+      const { state, way, stage, firstHitAt, held } = sender
+      const hasTurn = takeTurns && this.#decoys < CONFIRMED_ROWS
+      if ((expected.size >= CONFIRMED_ROWS && !hasTurn) || this.#decoys >= MAX_DECOYS) break
+      // Only a provider itself names its files, so no second sender is worth waiting for.
+      const hasWaited = way === 'find' || isFinalRound || isWary || now >= firstHitAt + DECOY_DELAY_MS
       const news = [...held.keys()].filter(cid => !expected.has(cid))
       if (state !== 'unknown' || news.length === 0 || !hasWaited) continue
       this.#decoys++
       sender.state = 'tested'
       sender.endsAt = now + patienceMs(sender)
       for (const cid of news) expected.add(cid)
-      asks.push({ peer, stage })
+      asks.push({ peer, way, stage })
     }
     return asks
   }
@@ -173,7 +166,7 @@ export class HitTrust {
     const shown: StageHit[] = []
     for (const [peer, sender] of this.#senders) {
       if (sender.state !== 'tested' || now < sender.endsAt) continue
-      if (sender.stage === 'neighbours') shown.push(...this.#pass(peer, sender, now))
+      if (sender.way === 'probe') shown.push(...this.#pass(peer, sender, now))
       else sender.state = 'silent'
     }
     return shown
@@ -188,16 +181,16 @@ export class HitTrust {
     return [...this.#senders.values()].filter(sender => sender.state === state)
   }
 
-  #senderOf(peer: PeerKey, stage: TestedStage, askedAt: number, now: number): Sender {
+  #senderOf({ from: peer, stage }: StageHit, way: DecoyWay, askedAt: number, now: number): Sender {
     let sender = this.#senders.get(peer)
     if (sender === undefined) {
       sender = {
         state: this.#options.reputation.of(peer, now) ?? 'unknown',
+        way,
         stage,
         firstHitAt: now,
         answerMs: now - askedAt,
         endsAt: Number.POSITIVE_INFINITY,
-        answeredDecoy: false,
         held: new Map()
       }
       this.#senders.set(peer, sender)
@@ -207,19 +200,14 @@ export class HitTrust {
 
   #hold(sender: Sender, hit: StageHit): void {
     const { cid } = hit.entry
-    if (sender.held.size >= this.#options.limit) {
-      this.#overflowed = true
-      this.#drop(hit, 'per-deliverer')
-      return
-    }
     const senders = this.#sendersOf.get(cid) ?? new Set()
-    sender.held.set(cid, hit)
+    if (!sender.held.has(cid)) sender.held.set(cid, hit)
     this.#sendersOf.set(cid, senders.add(sender))
   }
 
-  #drop({ stage }: StageHit, reason: Extract<HitDrop, 'liar' | 'per-deliverer'>): void {
-    if (reason === 'liar') this.#lies++
-    this.#options.onDropped?.(stage, reason)
+  #drop({ stage }: StageHit): void {
+    this.#lies++
+    this.#options.onLie?.(stage)
   }
 
   /** These cids are shown from now on. Returns their hits so far. */
@@ -248,14 +236,10 @@ export class HitTrust {
   }
 
   #onDecoyAnswered(peer: PeerKey, sender: Sender, now: number): void {
-    sender.answeredDecoy = true
-    if (!this.#options.reputation.onDecoyAnswered(peer, now)) {
-      sender.state = 'unknown'
-      return
-    }
+    this.#options.reputation.note(peer, 'liar', now)
     sender.state = 'liar'
     for (const [cid, hit] of sender.held) {
-      this.#drop(hit, 'liar')
+      this.#drop(hit)
       const senders = this.#sendersOf.get(cid)
       senders?.delete(sender)
       if (senders?.size === 0) this.#sendersOf.delete(cid)
@@ -265,7 +249,7 @@ export class HitTrust {
 }
 
 /** A neighbour has twice the time that it took for the true query: silence for so long is an answer. */
-function patienceMs({ stage, answerMs }: Sender): number {
-  if (stage === 'index') return DECOY_MS
+function patienceMs({ way, answerMs }: Sender): number {
+  if (way !== 'probe') return DECOY_MS
   return Math.min(DECOY_MS, Math.max(MIN_PROBE_MS, 2 * answerMs))
 }

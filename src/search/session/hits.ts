@@ -13,6 +13,8 @@ export interface HitContext {
   query: ParsedQuery
   /** The peer that sent the hits. It may be a provider itself. */
   from: PeerKey
+  /** They came by a flood. */
+  isRelayed?: boolean
   /** Nickname of a peer, when it is known better than from the hit. */
   nicknameOf(peer: PeerKey): string | undefined
 }
@@ -30,14 +32,16 @@ export interface CheckedHits {
 
 export function checkHits(
   sent: ReadonlyArray<{ entry: Entry; providers: readonly Provider[] }>,
-  { self, query, from, nicknameOf }: HitContext
+  { self, query, from, nicknameOf, isRelayed = false }: HitContext
 ): CheckedHits {
   const fitting = sent.filter(({ entry }) => matches(query, entry))
   const hits = fitting.flatMap(({ entry, providers }) => {
     const others = providers
       .filter(({ peer }) => peer !== self)
       .map(provider => toRowProvider(provider, from, nicknameOf))
-    return others.length === 0 ? [] : [{ entry, providers: others, from }]
+    // A relay only carries what a provider says of itself.
+    const [author] = isRelayed && providers.length === 1 && providers[0]?.how === 'own' ? others : []
+    return others.length === 0 ? [] : [{ entry, providers: others, from: author?.peerId ?? from }]
   })
   return { hits, misfits: sent.length - fitting.length, own: fitting.length - hits.length }
 }

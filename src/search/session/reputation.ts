@@ -9,8 +9,6 @@ import { LIAR_MS, PASSED_MS, REMEMBERED_VERDICTS } from '../constants.ts'
 export type Verdict = 'passed' | 'liar'
 
 export class Reputation {
-  /** When each peer answered a decoy last. */
-  readonly #answeredDecoys: SeenTable<PeerKey, number>
   /** When somebody was found lying last. */
   #lastLieAt = Number.NEGATIVE_INFINITY
   readonly #verdicts: Record<Verdict, SeenTable<PeerKey, number>>
@@ -20,33 +18,22 @@ export class Reputation {
       new SeenTable({ lifetimeMs, capacity: REMEMBERED_VERDICTS }, now)
     // Apart: those who pass must not push out those who lied.
     this.#verdicts = { passed: table(PASSED_MS), liar: table(LIAR_MS) }
-    this.#answeredDecoys = table(LIAR_MS)
   }
 
   /** Peers remembered. */
   get size(): number {
-    return this.#answeredDecoys.size + this.#verdicts.passed.size + this.#verdicts.liar.size
+    return this.#verdicts.passed.size + this.#verdicts.liar.size
   }
 
-  /** Undefined: not tested, or too long ago, or not since it became suspect. A liar stays one although it passed since. */
+  /** Undefined: not tested, or too long ago. A liar stays one although it passed since. */
   of(peer: PeerKey, now: number): Verdict | undefined {
     if (this.isLiar(peer, now)) return 'liar'
     const at = this.#verdicts.passed.get(peer) ?? Number.NEGATIVE_INFINITY
-    const suspectAt = this.#answeredDecoys.get(peer) ?? Number.NEGATIVE_INFINITY
-    return now - at < PASSED_MS && suspectAt <= at ? 'passed' : undefined
+    return now - at < PASSED_MS ? 'passed' : undefined
   }
 
   isLiar(peer: PeerKey, now: number): boolean {
     return now - (this.#verdicts.liar.get(peer) ?? Number.NEGATIVE_INFINITY) < LIAR_MS
-  }
-
-  /** A peer sent hits for a decoy. True: not for the first time lately, and so it is a liar from now on. */
-  onDecoyAnswered(peer: PeerKey, now: number): boolean {
-    const at = this.#answeredDecoys.get(peer)
-    this.#answeredDecoys.set(peer, now, now)
-    if (at === undefined || now - at >= LIAR_MS) return false
-    this.note(peer, 'liar', now)
-    return true
   }
 
   /** Somebody was found lying lately. */

@@ -1,5 +1,5 @@
 /**
- * The rows of one search: distinct cids in the order they were found, each with its providers.
+ * The rows of one page of a search: distinct cids in the order they were found, each with its providers.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { Entry } from '../../wire/entry.ts'
@@ -26,6 +26,8 @@ export interface Hit {
   providers: RowProvider[]
   /** The peer that sent it; for the catalog the provider, who signed it. */
   from: PeerKey
+  /** From a restricted share. */
+  restricted?: true | undefined
 }
 
 export interface Row {
@@ -46,18 +48,19 @@ export interface Row {
 /** `row`: a copy. */
 export type Added =
   | { kind: 'new' | 'changed'; row: Row }
-  | { kind: 'dropped'; reason: Extract<HitDrop, 'limit' | 'repeated' | 'row-full'> }
+  | { kind: 'dropped'; reason: Extract<HitDrop, 'repeated' | 'row-full'> }
 
 export class SearchResults {
   readonly #self: PeerKey
   readonly #limit: number
+  readonly #firstRow: number
   readonly #rows = new Map<string, Row>()
   /** Rows that count towards enough, by cid, and how many each peer contributed. */
   readonly #counted = new Set<string>()
   readonly #contributed = new Map<PeerKey, number>()
-  #overflowed = false
 
-  constructor(options: { self: PeerKey; limit: number }) {
+  constructor(options: { self: PeerKey; limit: number; firstRow: number }) {
+    this.#firstRow = options.firstRow
     this.#self = options.self
     this.#limit = options.limit
   }
@@ -66,13 +69,13 @@ export class SearchResults {
     return this.#rows.size
   }
 
-  get isFull(): boolean {
-    return this.#rows.size >= this.#limit
+  /** Rows that still fit. */
+  get room(): number {
+    return this.#limit - this.#rows.size
   }
 
-  /** There was a further cid, for which there was no row. */
-  get overflowed(): boolean {
-    return this.#overflowed
+  has(cid: string): boolean {
+    return this.#rows.has(cid)
   }
 
   /** Results that count: our own, and a few of every peer, since the others are only claims so far. */
@@ -85,12 +88,19 @@ export class SearchResults {
     let row = this.#rows.get(entry.cid)
     const isNew = row === undefined
     if (row === undefined) {
-      if (this.isFull) {
-        this.#overflowed = true
-        return { kind: 'dropped', reason: 'limit' }
-      }
       const { cid, name, path, size, mime } = entry
-      row = { row: this.#rows.size + 1, cid, name, path, size, mime, providers: [], stage, elapsedMs }
+      row = {
+        row: this.#firstRow + this.#rows.size,
+        cid,
+        name,
+        path,
+        size,
+        mime,
+        providers: [],
+        stage,
+        elapsedMs
+      }
+      if (hit.restricted) row.restricted = true
       this.#rows.set(cid, row)
     }
     this.#count(hit)
@@ -146,7 +156,7 @@ function copyOf(row: Row): Row {
 }
 
 /** `known` itself when `news` adds nothing. Who denies takes no room. */
-function mergeProviders(known: RowProvider[], news: readonly RowProvider[]): RowProvider[] {
+export function mergeProviders(known: RowProvider[], news: readonly RowProvider[]): RowProvider[] {
   const merged = new Map(known.map(provider => [provider.peerId, provider]))
   let changed = false
   for (const provider of news) {

@@ -1,44 +1,59 @@
 /**
- * One search under way: carries out what its session decides, and hands back the answers.
+ * One page of a search under way: carries out what its session decides, and hands back the answers.
  *
  * The node and the simulator drive this same class. They differ in the functions by which it reaches other peers.
  */
 import type { Counters } from '../../base/counters.ts'
-import type { PeerKey } from '../../base/ports.ts'
-import { matches, type ParsedQuery } from '../../catalog/index.ts'
+import type { PeerKey, Random } from '../../base/ports.ts'
+import { matches, type ParsedQuery, rank } from '../../catalog/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { IndexHit } from '../../wire/index-message.ts'
+import type { FindRequest } from '../../wire/library-message.ts'
 import { QUERY_BUDGET } from '../../wire/limits.ts'
+import { type Receipt, receiptPayload } from '../../wire/receipt.ts'
+import { MIN_FIND_LIMIT } from '../constants.ts'
 import type { Ask, Asked, SearchAction } from '../flood/actions.ts'
 import { Agreement } from '../word-index/index.ts'
 import type { ConfirmAsk } from './confirmations.ts'
+import { drawDecoy } from './decoy.ts'
 import type { DecoyAsk } from './hit-trust.ts'
 import { checkHits, type HitContext } from './hits.ts'
-import type { Hit } from './results.ts'
+import type { SearchProgress } from './progress.ts'
+import { ReceiptMatcher } from './receipts.ts'
+import type { Hit, Stage } from './results.ts'
 import { SearchSession } from './session.ts'
-import type { SessionEvent, SessionOptions, Step } from './session-steps.ts'
+import type {
+  FindAnswer,
+  FindAsk,
+  OpenQuery,
+  SessionEvent,
+  SessionOptions,
+  Step,
+  Surroundings
+} from './session-steps.ts'
 import type { StoreSearch } from './store-search.ts'
 
-export interface NeighbourView {
-  peer: PeerKey
-  /** Null until it was measured. */
-  rttMs: number | null
-}
-
 /** Reaches the neighbours, the word index and the providers, and shows the results. */
-export interface SearchPorts {
+export interface SearchPorts
+  extends Pick<
+    Surroundings,
+    'census' | 'neighbours' | 'restrictedProviders' | 'isConnected' | 'mayFlood' | 'canDial'
+  > {
   /** ms, of the clock by which answers are waited for. */
   now(): number
-  neighbours(): NeighbourView[]
+  random: Random
+  /** Nodes that this one has heard of by other means than their heads. */
+  knownNodes(): number
   /** Prepares a query to those neighbours that `isAsked` names; `send` lets it go. */
   ask(ask: Omit<Ask<PeerKey>, 'exclude'>, isAsked: (peer: PeerKey) => boolean): PreparedQuery
   cancel(id: string): void
+  /** Asks one provider for its public or its restricted matches, dialling if necessary. */
+  find(provider: { peer: PeerKey; isRestricted: boolean }, request: FindRequest, handlers: FindHandlers): void
+  verify(provider: PeerKey, payload: Uint8Array, signature: Uint8Array): boolean
   /** The word index. Undefined: there is none. */
   index: SearchIndex | undefined
   /** Asks one server of the index for a decoy. */
   askServer(peer: PeerKey, decoy: ParsedQuery, handlers: ServerHandlers): void
-  /** Undefined: too little is known to make one up. `found`: by this search so far. */
-  drawDecoy(peer: PeerKey, query: ParsedQuery, found: Iterable<Entry>): ParsedQuery | undefined
   /** Asks a provider whether it has a cid now; null: it does not say. Undefined: providers cannot be asked. */
   confirm:
     | ((ask: ConfirmAsk, signal: AbortSignal, onAnswered: (has: boolean | null) => void) => void)
@@ -46,12 +61,19 @@ export interface SearchPorts {
   onEvent(event: SessionEvent): void
 }
 
+export interface FindHandlers {
+  signal: AbortSignal
+  onSent(bytes: number): void
+  /** Never called before `find` has returned. */
+  onAnswered(answer: FindAnswer): void
+}
+
 export interface PreparedQuery extends Pick<Asked<PeerKey>, 'id' | 'queries' | 'bytes'> {
   send(): void
 }
 
 export interface SearchIndex {
-  /** This network is too large for everybody to know everything. */
+  /** This network is too large for every provider to be known and asked. */
   readonly isNeeded: boolean
   /** Whether there is a word to look up and somebody to ask. `always`: also where the network needs no index. */
   canLookUp(query: ParsedQuery, always: boolean): boolean
@@ -85,6 +107,10 @@ export interface ServerHandlers {
 export interface SearchRunOptions extends Pick<HitContext, 'nicknameOf'> {
   query: ParsedQuery
   session: SessionOptions
+  /** Of the earlier pages. This page adds to it. */
+  progress: SearchProgress
+  /** Leaves out entries that match the query and are not wanted. */
+  accepts?: ((entry: Entry) => boolean) | undefined
   /** Entries that this node knows. */
   store: Pick<StoreSearch, 'find'>
   /** Counts answers that were dropped, by reason, and those to decoys and confirmations. */
@@ -94,50 +120,55 @@ export interface SearchRunOptions extends Pick<HitContext, 'nicknameOf'> {
   ports: SearchPorts
 }
 
+type News = Exclude<SearchAction<PeerKey>, { kind: 'send' | 'strike' }>
+
+interface Sent {
+  query: OpenQuery
+  receipts: ReceiptMatcher
+  /** As the hits name their providers. */
+  nicknames: Map<PeerKey, string>
+  hasEnded: boolean
+}
+
 export class SearchRun {
   readonly #options: SearchRunOptions
   readonly #session: SearchSession
-  /** Id of the query to the neighbours. */
-  #id: string | undefined
+  /** Queries to the neighbours, by id. */
+  readonly #sent = new Map<string, Sent>()
   /** Decoys to neighbours, by the id of their query. */
   readonly #decoys = new Map<string, { ask: DecoyAsk; decoy: ParsedQuery }>()
   #lookup: { tick(): void } | undefined
-  /** Ends the lookup in the index. */
+  /** Ends the requests for results. */
   readonly #closing = new AbortController()
   /** Ends all other requests. */
   readonly #ended = new AbortController()
 
   constructor(options: SearchRunOptions) {
+    const { query, session, progress, ports, nicknameOf } = options
+    const index = session.strategy === 'flood' ? undefined : ports.index
+    const around: Surroundings = {
+      ...ports,
+      nicknameOf: peer => nicknameOf(peer) ?? '',
+      canConfirm: ports.confirm !== undefined,
+      knownNodes: Math.max(ports.knownNodes(), ports.neighbours().length),
+      isLarge: index?.isNeeded === true,
+      hasIndex: index?.canLookUp(query, session.strategy === 'index') === true
+    }
     this.#options = options
-    this.#session = new SearchSession(options.session)
+    this.#session = new SearchSession(session, around, progress, ports.now())
   }
 
   get isDone(): boolean {
     return this.#session.isDone
   }
 
+  /** Once it is done: another page may bring more. */
+  get hasMore(): boolean {
+    return this.#session.hasMore
+  }
+
   start(): void {
-    const { query, session, store, ports } = this.#options
-    const { strategy } = session
-    const isFlood = strategy === 'flood'
-    const index = isFlood ? undefined : ports.index
-    const neighbours = ports.neighbours().filter(({ peer }) => isFlood || !this.#isLiar(peer))
-    const measured = neighbours.flatMap(({ rttMs }) => (rttMs === null ? [] : [rttMs]))
-    let isCut = false
-    const known = store.find(query, isFlood, () => {
-      isCut = true
-    })
-    const held = this.#check('index', session.self, index?.known(query) ?? [])
-    const facts = {
-      hits: [...known, ...held],
-      isCut,
-      neighbours: neighbours.length,
-      slowestRttMs: measured.length < neighbours.length ? null : Math.max(0, ...measured),
-      canConfirm: ports.confirm !== undefined,
-      isLarge: index?.isNeeded === true,
-      hasIndex: index?.canLookUp(query, strategy === 'index') === true
-    }
-    this.#do(this.#session.start(facts, ports.now()))
+    this.#do(this.#session.start(this.#options.ports.now()))
   }
 
   /** Call it now and then: some waits end without an event. */
@@ -148,23 +179,31 @@ export class SearchRun {
 
   /** Nobody listens any more. Safe to call when the search is over. */
   stop(): void {
-    this.#do(this.#session.stop(this.#options.ports.now()))
+    const isInterrupted = !this.isDone
+    this.#session.stop()
+    this.#end(isInterrupted)
     this.#options.counts.add('liar', this.#session.lies)
   }
 
   /** The neighbours' part in a query. False: it is none of this search. */
-  onNews(news: Exclude<SearchAction<PeerKey>, { kind: 'send' | 'strike' }>): boolean {
+  onNews(news: News): boolean {
     const decoy = this.#decoys.get(news.id)
     if (decoy !== undefined && news.kind === 'hits') {
       this.#onDecoyAnswered(decoy.ask, countFitting(decoy.decoy, news.hits), news.bytes)
     }
-    if (news.id !== this.#id) return decoy !== undefined
-    const session = this.#session
-    const now = this.#options.ports.now()
-    if (news.kind === 'hits-dropped') session.onHitsDropped('asked', news.reason, news.count)
-    else if (news.kind === 'copies-dropped') session.onCopiesDropped(news.reason, news.count)
-    else if (news.kind === 'ended') this.#do(session.onEnded(news.report, now))
-    else this.#do(session.onHits(this.#check('asked', news.from, news.hits), news.bytes, now))
+    const sent = this.#sent.get(news.id)
+    if (sent === undefined) return decoy !== undefined
+    const { stages } = this.#session
+    const { stage, only } = sent.query
+    if (news.kind === 'hits') this.#onHits(sent, news)
+    else if (news.kind === 'hits-dropped') stages.dropHits(stage, news.reason, news.count)
+    else if (news.kind === 'ended') {
+      sent.hasEnded = true
+      this.#do(this.#session.onEnded(sent.query, news.report, this.#options.ports.now()))
+    } else if (only === undefined) {
+      stages.dropCopies(stage, news.reason, news.count)
+      if (news.reason === 'send-failed' || news.reason === 'no-report') stages.reach(stage, -news.count)
+    }
     return true
   }
 
@@ -172,26 +211,80 @@ export class SearchRun {
     const { ports } = this.#options
     for (const event of step.events) ports.onEvent(event)
     if (this.#session.isClosing) this.#closing.abort()
-    if (this.#session.isDone) this.#end()
+    if (this.#session.isDone) this.#end(false)
     for (const command of step.commands) {
-      if (command.kind === 'cancel') this.#cancel()
+      if (this.isDone) return
+      if (command.kind === 'read') this.#read(command.cursor)
+      else if (command.kind === 'ask') this.#ask(command.query)
+      else if (command.kind === 'find') this.#find(command.ask)
       else if (command.kind === 'lookup') this.#lookUp()
       else if (command.kind === 'confirm') this.#confirm(command)
-      else if (command.kind === 'decoy') this.#sendDecoy(command)
-      else this.#ask({ ...command.ask, again: command.isAgain ? this.#id : undefined })
+      else this.#sendDecoy(command)
     }
   }
 
-  #ask(ask: Omit<Ask<PeerKey>, 'exclude'>): void {
-    // A classic flood goes to everybody.
+  #read(cursor: string | undefined): void {
+    const { query, session, store, accepts, ports } = this.#options
+    const { readsOwnOnly } = this.#session
+    const found = store.find(query, readsOwnOnly, cursor, accepts)
+    const records = readsOwnOnly || cursor !== undefined ? [] : (ports.index?.known(query) ?? [])
+    const hits = [...found.hits, ...this.#check('catalogue', session.self, records)]
+    this.#do(this.#session.onRead({ ...found, hits }, ports.now()))
+  }
+
+  #ask(query: OpenQuery): void {
+    const { ask } = query
+    // A flood that asks only for own files goes to everybody: a liar may still relay it.
     const asked = this.#options.ports.ask(ask, peer => ask.ownOnly || !this.#isLiar(peer))
-    this.#id = asked.id
-    this.#session.onAsked(asked)
+    this.#sent.set(asked.id, { query, receipts: new ReceiptMatcher(), nicknames: new Map(), hasEnded: false })
+    this.#session.onAsked(query, asked)
     asked.send()
   }
 
-  #cancel(): void {
-    if (this.#id !== undefined) this.#options.ports.cancel(this.#id)
+  #onHits(sent: Sent, { id, from, hits, bytes, receipt: given }: Extract<News, { kind: 'hits' }>): void {
+    const { ports, nicknameOf } = this.#options
+    const { query, nicknames } = sent
+    const receipt = given !== undefined && this.#isValid(id, query, given) ? given : undefined
+    const whole = query.ask.receipts === undefined ? [] : sent.receipts.onFrame(hits, receipt)
+    for (const { peer, nickname } of hits.flatMap(({ providers }) => providers)) nicknames.set(peer, nickname)
+    const receipts = [...new Set([...whole, ...(receipt ? [receipt] : [])])].map(each => ({
+      receipt: each,
+      isWhole: whole.includes(each),
+      nickname: nicknameOf(each.provider) ?? nicknames.get(each.provider) ?? ''
+    }))
+    const fitting = rank(this.#options.query, this.#check(query.stage, from, hits))
+    this.#do(this.#session.onHits(query, { hits: fitting, bytes, receipts }, ports.now()))
+  }
+
+  #isValid(id: string, query: OpenQuery, receipt: Receipt): boolean {
+    const { ports, counts, isBlocked } = this.#options
+    const { provider, signature } = receipt
+    if (isBlocked?.(provider) || !this.#session.wantsReceipt(query, provider, ports.now())) return false
+    const isSigned = ports.verify(provider, receiptPayload(id, query.ask.receipts ?? {}, receipt), signature)
+    if (!isSigned) counts.add('bad-receipt')
+    return isSigned
+  }
+
+  #find(ask: FindAsk): void {
+    const { query, ports } = this.#options
+    const { source, ...request } = ask
+    const { peer, nickname, isRestricted } = source
+    const session = this.#session
+    ports.find(source, request, {
+      signal: this.#closing.signal,
+      onSent: bytes => session.stages.charge('neighbours', 1, bytes),
+      onAnswered: answer => {
+        const sent = answer.kind === 'found' ? answer.entries : []
+        const providers = [{ peer, nickname, how: 'own' as const }]
+        const hits = this.#check(
+          'neighbours',
+          peer,
+          sent.map(entry => ({ entry, providers }))
+        )
+        const marked = isRestricted ? hits.map(hit => ({ ...hit, restricted: true as const })) : hits
+        this.#do(session.onFound(ask, answer, rank(query, marked), ports.now()))
+      }
+    })
   }
 
   #lookUp(): void {
@@ -202,7 +295,7 @@ export class SearchRun {
       now: () => ports.now(),
       hasEnough: () => session.hasEnough,
       isLiar: peer => this.#isLiar(peer),
-      onSent: bytes => session.onIndexAsked(bytes),
+      onSent: bytes => session.stages.charge('index', 1, bytes),
       onHits: (from, hits, bytes) => {
         const fitting = this.#check('index', from, hits)
         this.#do(session.onIndexHits(fitting, bytes, ports.now()))
@@ -227,18 +320,32 @@ export class SearchRun {
   }
 
   #sendDecoy(ask: DecoyAsk): void {
-    const { query, ports } = this.#options
-    const decoy = ports.drawDecoy(ask.peer, query, this.#session.seen)
-    if (decoy === undefined) this.#onDecoyAnswered(ask, null, 0)
-    else if (ask.stage === 'neighbours') this.#askNeighbour(ask, decoy)
-    else {
+    const { ports } = this.#options
+    const decoy = drawDecoy(ports.random)
+    const common = { signal: this.#ended.signal, onSent: (bytes: number) => this.#onDecoySent(ask, bytes) }
+    if (ask.way === 'probe') this.#askNeighbour(ask, decoy)
+    else if (ask.way === 'index')
       ports.askServer(ask.peer, decoy, {
-        signal: this.#ended.signal,
-        onSent: bytes => this.#session.onDecoySent(ask, bytes),
+        ...common,
         onAnswered: answer =>
           this.#onDecoyAnswered(ask, answer && countFitting(decoy, answer.hits), answer?.bytes ?? 0)
       })
-    }
+    else
+      ports.find(
+        { peer: ask.peer, isRestricted: false },
+        { text: decoy.text, limit: MIN_FIND_LIMIT },
+        {
+          ...common,
+          onAnswered: answer =>
+            answer.kind === 'found'
+              ? this.#onDecoyAnswered(
+                  ask,
+                  answer.entries.filter(entry => matches(decoy, entry)).length,
+                  answer.bytes
+                )
+              : this.#onDecoyAnswered(ask, null, 0)
+        }
+      )
   }
 
   /** The decoy must look like any query to the neighbours. */
@@ -251,31 +358,57 @@ export class SearchRun {
       this.#onDecoyAnswered(ask, null, 0)
       return
     }
-    this.#session.onDecoySent(ask, asked.bytes)
+    this.#onDecoySent(ask, asked.bytes)
     asked.send()
+  }
+
+  #onDecoySent({ stage }: DecoyAsk, bytes: number): void {
+    const { stages } = this.#session
+    const cost = stages.cost(stage)
+    stages.charge(stage, 1, bytes)
+    if (cost !== undefined) cost.decoys = (cost.decoys ?? 0) + 1
   }
 
   /** `hits`: that fit the decoy; null: the peer was not asked, or did not answer. */
   #onDecoyAnswered(ask: DecoyAsk, hits: number | null, bytes: number): void {
     const { ports, counts } = this.#options
     counts.add(hits === null ? 'decoy-unanswered' : hits > 0 ? 'decoy-bitten' : 'decoy-passed')
-    this.#do(this.#session.onDecoyAnswered(ask, hits, bytes, ports.now()))
+    if (hits !== null) this.#session.stages.charge(ask.stage, 1, bytes)
+    this.#do(this.#session.onDecoyAnswered(ask, hits, ports.now()))
   }
 
-  #end(): void {
+  /** A flood is left to finish, unless the user interrupts it: only its report refunds the budget that it did not use. */
+  #end(isInterrupted: boolean): void {
+    const { ports } = this.#options
+    this.#closing.abort()
     this.#ended.abort()
-    for (const id of this.#decoys.keys()) this.#options.ports.cancel(id)
+    const sent = [...this.#sent].filter(
+      ([, { query, hasEnded }]) => isInterrupted || hasEnded || !query.ask.report
+    )
+    const ids = [...this.#decoys.keys(), ...sent.map(([id]) => id)]
     this.#decoys.clear()
+    this.#sent.clear()
+    for (const id of ids) ports.cancel(id)
   }
 
   /** The hits of one answer that fit the query; counts the others. */
-  #check(way: 'asked' | 'index', from: PeerKey, sent: Parameters<typeof checkHits>[0]): Hit[] {
-    const { query, session, nicknameOf, counts } = this.#options
-    const { hits, misfits, own } = checkHits(sent, { self: session.self, query, from, nicknameOf })
-    if (misfits > 0) counts.add(way === 'index' ? 'index-hit-not-matching' : 'hit-not-matching', misfits)
-    this.#session.onHitsDropped(way, 'not-matching', misfits)
-    this.#session.onHitsDropped(way, 'own', own)
-    const { isBlocked } = this.#options
+  #check(stage: Stage, from: PeerKey, sent: Parameters<typeof checkHits>[0]): Hit[] {
+    const { query, session, nicknameOf, counts, accepts, isBlocked } = this.#options
+    const checked = checkHits(sent, {
+      self: session.self,
+      query,
+      from,
+      nicknameOf,
+      isRelayed: stage === 'flood'
+    })
+    const isOfIndex = stage === 'index' || stage === 'catalogue'
+    if (checked.misfits > 0)
+      counts.add(isOfIndex ? 'index-hit-not-matching' : 'hit-not-matching', checked.misfits)
+    this.#session.stages.dropHits(stage, 'not-matching', checked.misfits)
+    this.#session.stages.dropHits(stage, 'own', checked.own)
+    const hits = checked.hits.filter(
+      ({ entry, from: sender }) => accepts?.(entry) !== false && (session.from ?? sender) === sender
+    )
     if (isBlocked === undefined) return hits
     return hits
       .map(hit => ({ ...hit, providers: hit.providers.filter(({ peerId }) => !isBlocked(peerId)) }))

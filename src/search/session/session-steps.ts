@@ -1,72 +1,121 @@
 /**
- * What a search of this node is given, and what it decides: for the person who searches, and for its shell.
+ * What one page of a search is given, and what it decides: for the person who searches, and for its shell.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import type { Ask } from '../flood/actions.ts'
+import type { FindRequest, FoundPage } from '../../wire/library-message.ts'
+import type { Ask, NeighbourFacts } from '../flood/actions.ts'
+import type { Absences } from './absences.ts'
 import type { ConfirmAsk } from './confirmations.ts'
+import type { Census, CoverageTotals, Gap, Source } from './coverage.ts'
 import type { DecoyAsk } from './hit-trust.ts'
 import type { Reputation } from './reputation.ts'
-import type { Hit, Row } from './results.ts'
+import type { Row } from './results.ts'
 import type { StageReport } from './stages.ts'
 
 export interface SessionOptions {
   self: PeerKey
+  nickname: string
+  /** As much of the query as a flood carries, and all of it. */
   text: string
+  wholeText: string
   strategy: 'auto' | 'flood' | 'index'
   /** Hops of the flood. */
   ttl: number
   wide: boolean
+  /** Rows of one page. */
   limit: number
   timeoutMs: number
   /** Have every node that the flood comes to report itself. */
   trace?: boolean | undefined
-  /** What earlier searches found out about other peers. */
-  reputation: Reputation
+  /** Only this provider is asked. */
+  from?: PeerKey | undefined
+  /** The text must not leave this node. */
+  isWithheld?: boolean | undefined
   /** A cid is looked for: what is fetched shows whether it was true, so that no decoys are needed. */
   isByCid?: boolean | undefined
+  /** What earlier searches found out about other peers. */
+  reputation: Reputation
+  absences: Absences
 }
 
-export type SessionEvent =
-  | ({ type: 'hit' } & Row)
-  | ({ type: 'hit-updated' } & Row)
-  | {
-      type: 'done'
-      hits: number
-      truncated: boolean
-      stages: StageReport[]
-      elapsedMs: number
-      /** Most of this network could be searched by whole words only: parts of words were found among known files and near nodes. */
-      wholeWordsOnly?: true
-    }
+export interface NeighbourView extends Omit<NeighbourFacts, 'bytesRead'> {
+  peer: PeerKey
+}
+
+/** The network as this node sees it now. */
+export interface Surroundings {
+  census(): Census
+  neighbours(): NeighbourView[]
+  /** Peers that have restricted shares for this node. */
+  restrictedProviders(): PeerKey[]
+  nicknameOf(peer: PeerKey): string
+  isConnected(peer: PeerKey): boolean
+  /** Takes the permission for one flood. False: a search in the background has to wait. */
+  mayFlood(): boolean
+  canDial: boolean
+  /** Providers can be asked whether they have what they are said to have. */
+  canConfirm: boolean
+  /** Nodes that this one has heard of, whether or not they share anything. */
+  knownNodes: number
+  /** The network is too large for every provider to be known and asked. */
+  isLarge: boolean
+  /** There is a word to look up and somebody to ask, in a network that needs it. */
+  hasIndex: boolean
+}
+
+export interface SearchDone {
+  type: 'done'
+  hits: number
+  truncated: boolean
+  stages: StageReport[]
+  elapsedMs: number
+  coverage: CoverageTotals
+  gaps: Gap[]
+  /** Continues the search, as `after`. */
+  next?: string | undefined
+  /** Most of this network could be searched by whole words only: parts of words were found among known files and near nodes. */
+  wholeWordsOnly?: true
+}
+
+export type SessionEvent = ({ type: 'hit' } & Row) | ({ type: 'hit-updated' } & Row) | SearchDone
+
+/** A query to the neighbours. */
+export interface OpenQuery {
+  stage: 'neighbours' | 'flood'
+  ask: Omit<Ask<PeerKey>, 'exclude'>
+  /** The provider that alone is asked. */
+  only?: Source | undefined
+  /** That provider's answer has arrived whole. */
+  isAnswered?: boolean
+  /** What it has been charged so far; its report replaces that. */
+  charged: { messages: number; bytes: number }
+}
+
+export interface FindAsk extends FindRequest {
+  source: Source
+}
+
+/** `silent`: it is connected and does not respond. */
+export type FindAnswer =
+  | ({ kind: 'found'; bytes: number } & FoundPage)
+  | { kind: 'busy'; retryMs: number }
+  | { kind: 'unreachable' | 'silent' | 'old-version' }
 
 export type SessionCommand =
-  /** `isAgain`: with the id of the ask before. Answer with `onAsked`. */
-  | { kind: 'ask'; ask: Omit<Ask<PeerKey>, 'again'>; isAgain: boolean }
-  | { kind: 'cancel' }
-  /** Look the words up in the index. Answer with `onIndexAsked`, `onIndexHits` and at last `onIndexEnded`. */
+  /** Read the local catalog. Answer with `onRead`. */
+  | { kind: 'read'; cursor: string | undefined }
+  /** Answer with `onAsked`, `onHits` and, if it asks for a report, `onEnded`. */
+  | { kind: 'ask'; query: OpenQuery }
+  /** Ask one provider. Answer with `onFound`. */
+  | { kind: 'find'; ask: FindAsk }
+  /** Look the words up in the index. Answer with `onIndexHits` and at last `onIndexEnded`. */
   | { kind: 'lookup' }
   /** Ask a provider whether it has the cid now. Answer with `onConfirmed`. */
   | ({ kind: 'confirm' } & ConfirmAsk)
-  /** Send a decoy to a peer. Answer with `onDecoySent` and `onDecoyAnswered`; a neighbour may stay silent. */
+  /** Send a decoy to a peer. Answer with `onDecoyAnswered`; a neighbour may stay silent. */
   | ({ kind: 'decoy' } & DecoyAsk)
 
 export interface Step {
   events: SessionEvent[]
   commands: SessionCommand[]
-}
-
-export interface SessionFacts {
-  /** Best first; own entries only for the strategy `flood`. */
-  hits: readonly Hit[]
-  /** There may be more in the catalog: so many fit that not all were looked at. */
-  isCut?: boolean
-  neighbours: number
-  /** The network is too large for everybody to know everything: the rest is in the word index, which has whole words. */
-  isLarge?: boolean
-  /** Of the neighbours; null: not measured. */
-  slowestRttMs: number | null
-  /** There is a word to look up and somebody to ask, in a network that needs it. */
-  hasIndex?: boolean
-  /** Providers can be asked whether they have what they are said to have. */
-  canConfirm?: boolean
 }

@@ -1,61 +1,100 @@
 /**
- * One search of this node, through its stages: catalog, neighbours, word index, flood. Decides what to ask when, and
- * what to show the person who searches.
+ * One page of a search of this node. Decides what to ask when, and when the page is finished.
  *
- *   catalog ─┬─▶ neighbours ─┬─▶ flood ──▶ done
- *      │     └─▶   index    ─┘             ▲
- *      └────────── enough, limit ──────────┘     from anywhere: time is over
+ *   catalog ─┬─ usual network ─▶ uncovered providers, by find and flood ───────────────────▶ done
+ *            └─ large network ─▶ neighbours and word index ─▶ largest providers ─▶ flood ──▶ done
  *
- * Pure. The shell sends what `commands` say through the engine and hands back what comes of it.
+ * It ends early when the page is full or the time is over; `progress` then holds what the next page continues from.
+ *
+ * Pure. The shell carries out `commands` and hands back what comes of them.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import type { Entry } from '../../wire/entry.ts'
-import { MAX_QUERY_BUDGET, MAX_QUERY_REACH, QUERY_BUDGET } from '../../wire/limits.ts'
+import type { KnownProvider } from '../../catalog/index.ts'
+import { QUERY_BUDGET } from '../../wire/limits.ts'
+import type { Receipt } from '../../wire/receipt.ts'
 import type { FloodReport } from '../../wire/search-message.ts'
-import { CONFIRM_MS, CONFIRMED_ROWS, DEFAULT_LIMIT, ENOUGH_RESULTS, INDEX_DELAY_MS } from '../constants.ts'
-import type { Ask } from '../flood/actions.ts'
-import type { CopyDrop, HitDrop } from '../flood/drops.ts'
+import {
+  CONFIRM_MS,
+  CONFIRMED_ROWS,
+  DEFAULT_LIMIT,
+  ENOUGH_RESULTS,
+  ENOUGH_SOURCES,
+  INDEX_DELAY_MS,
+  JOIN_WAIT_MS,
+  REPORT_GRACE_MS
+} from '../constants.ts'
+import type { GapReason } from '../gap-reasons.ts'
 import { type ConfirmAsk, Confirmations } from './confirmations.ts'
-import { chargeFlood } from './flood-cost.ts'
-import { type DecoyAsk, HitTrust, type StageHit } from './hit-trust.ts'
-import { type Hit, type Row, SearchResults, type Stage } from './results.ts'
-import type { SessionFacts, SessionOptions, Step } from './session-steps.ts'
+import type { Census } from './coverage.ts'
+import { noteReach } from './flood-cost.ts'
+import { type DecoyAsk, type DecoyWay, HitTrust, type StageHit } from './hit-trust.ts'
+import { Page } from './page.ts'
+import type { SearchProgress } from './progress.ts'
+import { ProviderRequests } from './provider-requests.ts'
+import type { Hit, Row, Stage } from './results.ts'
+import type { FindAnswer, FindAsk, OpenQuery, SessionOptions, Step, Surroundings } from './session-steps.ts'
 import { probeMs, Stages } from './stages.ts'
+import type { LocalHits } from './store-search.ts'
 
 /** Holders that must have answered for their having nothing to be believed. */
 const MIN_HOLDERS = 2
+/** Pages in a row without any answer, after which busy or slow providers are no reason to continue. */
+const MAX_IDLE_PAGES = 2
+/** Among more providers, bare receipts are acted on at the next tick: each decision looks at all of them. */
+const MANY_PROVIDERS = 64
+/** Gaps that a classic flood has by design, and that do not make it `truncated`. */
+const BEYOND_A_FLOOD: readonly GapReason[] = ['horizon', 'old-version', 'joining']
 
 export class SearchSession {
+  readonly stages = new Stages()
   readonly #options: SessionOptions
-  readonly #results: SearchResults
+  readonly #around: Surroundings
+  readonly #progress: SearchProgress
+  readonly #startedAt: number
+  readonly #page: Page
   readonly #trust: HitTrust
-  readonly #stages = new Stages()
-  #startedAt = 0
-  #neighbours = 0
+  readonly #requests: ProviderRequests
+  readonly #confirmations = new Confirmations()
+  /** Providers that have answered for a cid themselves. */
+  readonly #sources = new Set<PeerKey>()
+  /** Floods whose report has not come. */
+  readonly #floods = new Set<OpenQuery>()
+  #isJoining = false
+  #isReading = false
+  /** What was known at first is shown, and others may be asked. */
+  #hasBegun = false
+  #probeEndsAt: number | undefined
   /** When to ask the index. */
   #indexAt = Number.POSITIVE_INFINITY
   #holders = 0
-  #hasAsked = false
-  readonly #confirmations = new Confirmations()
-  #canConfirm = false
-  #isLarge = false
-  /** What was known at first is shown, and others are asked. */
-  #hasBegun = false
+  #graceEndsAt: number | undefined
+  #isTimeout = false
   /** Nobody else is asked for results; the time until which confirmations are waited for. */
   #closesAt: number | undefined
   #isDone = false
-  #isTruncated = false
+  #hasMore = false
   #step: Step = { events: [], commands: [] }
 
-  constructor(options: SessionOptions) {
+  constructor(options: SessionOptions, around: Surroundings, progress: SearchProgress, now: number) {
     this.#options = options
-    this.#results = new SearchResults(options)
-    const onDropped = (stage: Stage, reason: HitDrop): void => this.#stages.dropHits(stage, reason, 1)
-    this.#trust = new HitTrust({ ...options, onDropped })
+    this.#around = around
+    this.#progress = progress
+    this.#startedAt = now
+    this.#page = new Page(options, progress, this.stages, (type, row) => {
+      this.#step.events.push({ type, ...row })
+      this.#askProviders(row)
+    })
+    this.#trust = new HitTrust({ ...options, onLie: stage => this.stages.dropHits(stage, 'liar', 1) })
+    this.#requests = new ProviderRequests(options, around, progress, now)
   }
 
   get isDone(): boolean {
     return this.#isDone
+  }
+
+  /** Once it is done: another page may bring more. */
+  get hasMore(): boolean {
+    return this.#hasMore
   }
 
   /** Nobody is to be asked for results any more. */
@@ -63,11 +102,19 @@ export class SearchSession {
     return this.#isDone || this.#closesAt !== undefined
   }
 
-  /** There are so many results that nobody else need be asked. */
+  /** In a large network: there are so many results that nobody else need be asked. */
   get hasEnough(): boolean {
     const { limit } = this.#options
     // Whoever asks for more than usual has not enough with the usual.
-    return this.#results.counted >= (limit > DEFAULT_LIMIT ? limit : ENOUGH_RESULTS)
+    return (
+      !this.#requests.asksAll &&
+      this.#page.results.counted >= (limit > DEFAULT_LIMIT ? limit : ENOUGH_RESULTS)
+    )
+  }
+
+  /** The cached entries of other providers are left out. */
+  get readsOwnOnly(): boolean {
+    return this.#options.strategy === 'flood' || this.#options.from !== undefined
   }
 
   /** Hits of liars, which are not shown. */
@@ -75,303 +122,490 @@ export class SearchSession {
     return this.#trust.lies
   }
 
-  /** Entries of all hits so far, which a decoy must not fit. */
-  get seen(): Iterable<Entry> {
-    return this.#trust.seen
+  start(now: number): Step {
+    const progress = this.#progress
+    const { self, from = self } = this.#options
+    if (progress.pages++ === 0 && from !== self) progress.local = undefined
+    this.#takeCensus(progress.pages === 1, now)
+    this.stages.begin('catalogue', now)
+    this.#page.fill([], 0)
+    this.#read()
+    return this.#advance(now)
   }
 
-  /** Begins with what is known without asking. */
-  start(facts: SessionFacts, now: number): Step {
-    const { strategy, wide } = this.#options
-    this.#startedAt = now
-    this.#neighbours = facts.neighbours
-    this.#isLarge = facts.isLarge === true
-    this.#canConfirm = facts.canConfirm === true && strategy !== 'flood'
-    this.#stages.begin('catalogue', Number.POSITIVE_INFINITY, now)
-    this.#onStageHits('catalogue', facts.hits, now)
-    this.#stages.end('catalogue', now)
-    if (facts.isCut === true) this.#onCut()
-    if (this.#results.isFull) this.#finish(now)
-    else if (strategy === 'flood') this.#beginFlood(now)
-    else if (this.hasEnough && !wide) this.#finish(now)
-    else this.#askAround(facts, now)
-    this.#hasBegun = true
-    if (!this.isClosing) for (const row of this.#results.first(CONFIRMED_ROWS)) this.#askProviders(row)
-    return this.#take()
+  onRead({ hits, cursor, isFailed }: LocalHits, now: number): Step {
+    const progress = this.#progress
+    this.#isReading = false
+    this.#believe(hits, 'catalogue', () => undefined, now)
+    // The first read finds what was known when the search began.
+    this.#page.fill([], this.#hasBegun ? now - this.#startedAt : 0)
+    progress.local = cursor === undefined || isFailed ? undefined : { cursor }
+    if (progress.local === undefined) {
+      const providers = this.#searchable(this.#around.census())
+      progress.coverage.onCacheRead(
+        isFailed ? providers.map(each => ({ ...each, cacheStamp: undefined })) : providers
+      )
+      this.#requests.update(now)
+    }
+    return this.#advance(now)
   }
 
   /** What an `ask` cost here. */
-  onAsked(cost: { queries: number; bytes: number }): void {
-    this.#stages.charge(this.#askedStage, cost.queries, cost.bytes)
-    this.#stages.reach(this.#askedStage, cost.queries)
+  onAsked(query: OpenQuery, cost: { queries: number; bytes: number }): void {
+    this.#charge(query, cost.queries, cost.bytes)
+    if (query.only === undefined) this.stages.reach(query.stage, cost.queries)
   }
 
-  /** Hits came that are not handed over. `way`: as `onHits` or as `onIndexHits` would get them. */
-  onHitsDropped(way: 'asked' | 'index', reason: HitDrop, count: number): void {
-    this.#stages.dropHits(way === 'index' ? way : this.#lastAskedStage, reason, count)
+  wantsReceipt(query: OpenQuery, provider: PeerKey, now: number): boolean {
+    return !this.isClosing && this.#requests.wantsReceipt(query, provider, now)
   }
 
-  /** Copies did not go out, or nothing was heard of them. */
-  onCopiesDropped(reason: CopyDrop, count: number): void {
-    const stage = this.#lastAskedStage
-    this.#stages.dropCopies(stage, reason, count)
-    if (reason === 'send-failed' || reason === 'no-report') this.#stages.reach(stage, -count)
+  /**
+   * A frame of hits came. Neighbours that took longer than the probe are heard as long as something else is waited for.
+   *
+   * @param frame.hits - those that fit the query
+   * @param frame.receipts - valid ones that it carried or completed
+   */
+  onHits(
+    query: OpenQuery,
+    frame: {
+      hits: readonly Hit[]
+      bytes: number
+      receipts: ReadonlyArray<{ receipt: Receipt; isWhole: boolean; nickname: string }>
+    },
+    now: number
+  ): Step {
+    const { stage } = query
+    if (this.isClosing) return this.#dropLate(stage, frame.hits)
+    this.#charge(query, 1, frame.bytes)
+    if (query.ask.ownOnly) for (const { from } of frame.hits) this.#sources.add(from)
+    this.#believe(
+      frame.hits,
+      stage,
+      hit => (stage === 'neighbours' ? 'probe' : this.#wayToTest(hit, now)),
+      now
+    )
+    for (const { receipt, isWhole, nickname } of frame.receipts)
+      if (this.wantsReceipt(query, receipt.provider, now))
+        this.#requests.onReceipt(query, receipt, isWhole, nickname, now)
+    const isOneOfMany =
+      query.only === undefined && frame.hits.length === 0 && this.#progress.coverage.size > MANY_PROVIDERS
+    return isOneOfMany ? this.#take() : this.#advance(now)
   }
 
-  /** A frame of hits came. `hits`: those that fit the query. */
-  onHits(hits: readonly Hit[], bytes: number, now: number): Step {
-    // Neighbours that took longer than the probe are heard as long as something else is waited for.
-    if (!this.isClosing) return this.#onAnswer(this.#askedStage ?? 'neighbours', hits, bytes, now)
-    this.onHitsDropped('asked', 'late', hits.length)
-    return this.#take()
+  /** A flood is over. */
+  onEnded(query: OpenQuery, report: FloodReport, now: number): Step {
+    const cost = this.stages.cost('flood')
+    if (this.#isDone || cost === undefined || !this.#floods.delete(query)) return this.#take()
+    this.#charge(
+      query,
+      report.queries + report.answers - query.charged.messages,
+      report.bytes - query.charged.bytes
+    )
+    if (query.only === undefined) noteReach(cost, report)
+    if (this.#floods.size === 0) this.stages.end('flood', now)
+    if (this.isClosing || this.#isOver(now)) return this.#advance(now)
+    this.#requests.onFloodEnded(query, report, now)
+    return this.#advance(now)
   }
 
-  /** A request to the index was sent. */
-  onIndexAsked(bytes: number): void {
-    this.#stages.charge('index', 1, bytes)
+  /** A provider has answered `find`, or will not. `hits`: the entries of its answer that fit the query. */
+  onFound({ source }: FindAsk, answer: FindAnswer, hits: readonly Hit[], now: number): Step {
+    if (this.isClosing) return this.#dropLate('neighbours', hits)
+    if (answer.kind === 'found') this.stages.charge('neighbours', 1, answer.bytes)
+    if (hits.length > 0) this.#sources.add(source.peer)
+    source.hasMatches ||= hits.length > 0
+    this.#believe(hits, 'neighbours', hit => this.#wayToTest(hit, now), now)
+    this.#requests.onFound(source, answer, now)
+    return this.#advance(now)
   }
 
   /** A holder answered. `hits`: those that fit the query. */
   onIndexHits(hits: readonly Hit[], bytes: number, now: number): Step {
-    if (this.#stages.isOpen('index')) return this.#onAnswer('index', hits, bytes, now)
-    this.onHitsDropped('index', 'late', hits.length)
-    return this.#take()
+    if (!this.stages.isOpen('index')) return this.#dropLate('index', hits)
+    this.stages.charge('index', 1, bytes)
+    this.#believe(hits, 'index', () => 'index', now)
+    return this.#advance(now)
   }
 
   /** Nobody else is asked. `holders`: of the nearest servers, those that answered and left nothing out. */
   onIndexEnded(holders: number, now: number): Step {
-    if (!this.#stages.isOpen('index')) return this.#take()
+    if (!this.stages.isOpen('index')) return this.#take()
     this.#holders = holders
-    this.#stages.end('index', now)
-    this.#goOn(now)
-    return this.#take()
-  }
-
-  /** The flood is over. */
-  onEnded(report: FloodReport, now: number): Step {
-    const flood = this.#stages.cost('flood')
-    if (flood === undefined || !this.#stages.isOpen('flood')) return this.#take()
-    chargeFlood(flood, report, this.#stages.cost('neighbours') !== undefined)
-    this.#isTruncated ||= report.truncated
-    this.#finish(now)
-    return this.#take()
+    this.stages.end('index', now)
+    return this.#advance(now)
   }
 
   /** A provider has the cid, has not, or did not say: `null`. */
   onConfirmed(ask: ConfirmAsk, has: boolean | null, now: number): Step {
-    if (has !== null) this.#onConfirmation(ask, has)
     if (this.#isDone) return this.#take()
+    const { results } = this.#page
+    const changed = has === null ? undefined : results.confirm(ask.cid, ask.peer, has)
+    if (changed !== undefined) this.#step.events.push({ type: 'hit-updated', ...changed })
+    if (changed !== undefined && !has) this.stages.dropHits(changed.stage, 'denied', 1)
     this.#confirmations.onAnswer(ask, has)
-    const row = has === true || this.isClosing ? undefined : this.#results.row(ask.cid)
-    if (row !== undefined) this.#askProviders(row)
-    if (this.#closesAt !== undefined && !this.#confirmations.isWaiting) this.#sayDone(now)
-    return this.#take()
+    const row = has === true ? undefined : results.row(ask.cid)
+    if (row !== undefined && (!this.isClosing || row.stage === 'catalogue')) this.#askProviders(row)
+    return this.#advance(now)
   }
 
-  /** A decoy was sent. */
-  onDecoySent({ stage }: DecoyAsk, bytes: number): void {
-    this.#stages.charge(stage, 1, bytes)
-    const cost = this.#stages.cost(stage)
-    if (cost !== undefined) cost.decoys = (cost.decoys ?? 0) + 1
-  }
-
-  /**
-   * A decoy was answered with so many hits; null: it could not be sent, or got no answer.
-   *
-   * @param bytes - of the answer, if there was one
-   */
-  onDecoyAnswered({ peer, stage }: DecoyAsk, hits: number | null, bytes: number, now: number): Step {
-    if (hits !== null) this.#stages.charge(stage, 1, bytes)
-    this.#showMore(this.#trust.onAnswer(peer, hits, now), now)
-    this.#goOn(now)
-    return this.#take()
+  /** A decoy was answered with so many hits; null: it could not be sent, or got no answer. */
+  onDecoyAnswered({ peer }: DecoyAsk, hits: number | null, now: number): Step {
+    const believed = this.#trust.onAnswer(peer, hits, now)
+    if (!this.isClosing) this.#page.add(believed, now - this.#startedAt)
+    return this.#advance(now)
   }
 
   tick(now: number): Step {
-    if (this.#isDone) return this.#take()
-    if (now >= this.#startedAt + this.#options.timeoutMs) {
-      this.#isTruncated ||= this.#closesAt === undefined
-      this.#finish(now)
-      this.#sayDone(now)
-      return this.#take()
+    if (!this.isClosing) {
+      this.#page.add(this.#trust.expire(now), now - this.#startedAt)
+      this.#read()
     }
-    if (this.#closesAt !== undefined) {
-      if (now >= this.#closesAt) this.#sayDone(now)
-      return this.#take()
+    return this.#advance(now)
+  }
+
+  /** Nobody listens any more. */
+  stop(): void {
+    this.#isDone = true
+    this.#take()
+  }
+
+  /** Rows that the page lacks, if everything that was found is shown. */
+  get #wanted(): number {
+    if (this.#options.isByCid && this.#sources.size >= ENOUGH_SOURCES) return 0
+    return this.#page.results.room - this.#progress.pool.size - this.#trust.held
+  }
+
+  /** Providers have sent more than the page takes, so each must be tested to get its turn. */
+  get #isContested(): boolean {
+    return this.#requests.asksAll && this.#wanted < 0
+  }
+
+  get #hasFound(): boolean {
+    return this.#progress.shown.size + this.#progress.pool.size + this.#trust.held > 0
+  }
+
+  get #isLookingUp(): boolean {
+    return (
+      this.#probeEndsAt !== undefined ||
+      this.#indexAt < Number.POSITIVE_INFINITY ||
+      this.stages.isOpen('index')
+    )
+  }
+
+  #isOver(now: number): boolean {
+    return now >= this.#startedAt + this.#options.timeoutMs
+  }
+
+  /** Does whatever has become possible. */
+  #advance(now: number): Step {
+    if (!this.isClosing && !(this.#isReading && !this.#hasBegun)) this.#ask(now)
+    if (this.#closesAt !== undefined && !this.#isDone) {
+      const isConfirming =
+        (this.#confirmations.isWaiting && now < this.#closesAt) ||
+        (this.#confirmations.isAsking && now < this.#startedAt + this.#probeMs)
+      if (!isConfirming || this.#isOver(now)) this.#sayDone(now)
     }
-    if (now >= this.#indexAt) this.#beginIndex(now)
-    if (now >= this.#stages.endsAt('neighbours')) this.#stages.end('neighbours', now)
-    this.#showMore(this.#trust.expire(now), now)
-    this.#sendDecoys(false, now)
-    this.#goOn(now)
     return this.#take()
   }
 
-  /** Nobody listens any more: no events, only what others must know. */
-  stop(now: number): Step {
-    this.#finish(now)
-    this.#sayDone(now)
-    const { commands } = this.#take()
-    return { events: [], commands }
-  }
-
-  /** The stage whose hits come through the engine. */
-  get #askedStage(): Stage | undefined {
-    if (this.#stages.isOpen('flood')) return 'flood'
-    return this.#stages.isOpen('neighbours') ? 'neighbours' : undefined
-  }
-
-  /** The same, or the last that was. */
-  get #lastAskedStage(): Stage {
-    return this.#stages.cost('flood') === undefined ? 'neighbours' : 'flood'
-  }
-
-  #onCut(): void {
-    const cost = this.#stages.cost('catalogue')
-    if (cost !== undefined) cost.truncated = true
-    this.#isTruncated = true
-  }
-
-  #onAnswer(stage: Stage, hits: readonly Hit[], bytes: number, now: number): Step {
-    this.#stages.charge(stage, 1, bytes)
-    this.#onStageHits(stage, hits, now)
-    this.#endWhenEnough(now)
+  #ask(now: number): void {
+    const awaited = this.#requests.unanswered.flatMap(({ peer, isRestricted }) => (isRestricted ? [] : peer))
+    if (this.#isContested) awaited.push(...this.#trust.undecided)
+    this.#page.fill(awaited, now - this.#startedAt)
+    this.#isTimeout = this.#hasBegun && this.#isOver(now)
+    if (this.#isTimeout || this.#page.results.room === 0 || this.hasEnough) {
+      this.#finish(now)
+      return
+    }
+    if (!this.#hasBegun) this.#begin(now)
+    this.#continueLookup(now)
+    const isLookupOver = !this.#isLookingUp && !this.#trust.isWaiting
+    if (isLookupOver && !this.#hasFound) this.#requests.distrustIndex(now)
+    // Slow dials must not take the time of the flood.
+    const isLate = now >= this.#startedAt + this.#options.timeoutMs / 2
+    if (isLate && isLookupOver && !this.#requests.asksAll) this.#floodAsLastResort(now)
+    this.#askProvidersForHits(now)
     this.#sendDecoys(false, now)
+    if (this.#isWaiting(now)) return
+    // Heads that came meanwhile may name further providers.
+    if (this.#hasAsked) this.#takeCensus(false, now)
+    this.#askProvidersForHits(now)
+    if (this.#isWaiting(now)) return
+    this.#sendDecoys(true, now)
+    if (!this.#trust.isWaiting && !this.#floodAsLastResort(now)) this.#finish(now)
+  }
+
+  #begin(now: number): void {
+    const { strategy, from, isWithheld } = this.#options
+    this.#hasBegun = true
+    if (this.#progress.local === undefined) this.stages.end('catalogue', now)
+    const hasNeighbours = this.#around.neighbours().length > 0
+    if (hasNeighbours && strategy === 'auto')
+      for (const row of this.#page.results.first(CONFIRMED_ROWS)) this.#askProviders(row)
+    if (this.#progress.hasLookedUp || strategy === 'flood' || from !== undefined || isWithheld) return
+    // The index is asked at once when nothing is known yet, else when the neighbours had a moment to be enough.
+    if (this.#around.hasIndex)
+      this.#indexAt = now + (strategy === 'index' || !this.#hasFound ? 0 : INDEX_DELAY_MS)
+    if (!this.#around.isLarge || !hasNeighbours || strategy === 'index') return
+    this.#probeEndsAt = now + this.#probeMs
+    const ask = { text: this.#options.text, ttl: 1, budget: QUERY_BUDGET, ownOnly: false, report: false }
+    this.#send({ stage: 'neighbours', ask, charged: { messages: 0, bytes: 0 } }, now)
+  }
+
+  #continueLookup(now: number): void {
+    if (now >= (this.#probeEndsAt ?? Number.POSITIVE_INFINITY)) this.#probeEndsAt = undefined
+    if (this.#probeEndsAt === undefined && !this.#requests.isAsking) this.stages.end('neighbours', now)
+    const isIndexDue =
+      now >= this.#indexAt || (this.#indexAt < Number.POSITIVE_INFINITY && this.#probeEndsAt === undefined)
+    if (isIndexDue) {
+      this.#indexAt = Number.POSITIVE_INFINITY
+      this.stages.begin('index', now)
+      this.#step.commands.push({ kind: 'lookup' })
+    }
+    if (!this.#isLookingUp) this.#progress.hasLookedUp = true
+  }
+
+  #askProvidersForHits(now: number): void {
+    const { wide, strategy, isByCid } = this.#options
+    const requests = this.#requests
+    const wanted = this.#wanted
+    if (wanted <= 0) return
+    // A cid may also be that of a subfolder or of a code, which no catalog lists.
+    const isAsked = wide || strategy === 'flood' || isByCid === true
+    if (requests.asksAll && (isAsked || this.#isJoining || requests.needsFlood))
+      this.#send(requests.floodAll(now), now)
+    const hasRestricted = this.#progress.restrictedPool.size >= wanted
+    for (const command of requests.next(
+      { wanted, hasRestricted, isProbing: this.#probeEndsAt !== undefined },
+      now
+    )) {
+      if (command.kind === 'ask') this.#send(command.query, now)
+      else {
+        this.stages.begin('neighbours', now)
+        this.#step.commands.push(command)
+      }
+    }
+  }
+
+  /** A provider may be unknown, or missing from the index. @returns whether a flood has begun */
+  #floodAsLastResort(now: number): boolean {
+    const hasFailed = !this.#hasFound && (this.#requests.asksAll || this.#holders < MIN_HOLDERS)
+    const isNeeded = this.#wanted > 0 && (hasFailed || this.#options.isByCid === true)
+    const flood = isNeeded ? this.#requests.floodAll(now) : undefined
+    this.#send(flood, now)
+    return flood !== undefined
+  }
+
+  #isWaiting(now: number): boolean {
+    const { wide, strategy, trace, isByCid } = this.#options
+    const requests = this.#requests
+    const needsMore = this.#wanted > 0
+    if (this.#isReading || this.#isLookingUp || requests.isAsking) return true
+    if (needsMore && (this.#progress.local !== undefined || requests.willRetry)) return true
+    if (
+      this.#isJoining &&
+      needsMore &&
+      now < this.#startedAt + JOIN_WAIT_MS &&
+      this.#around.census().isJoining
+    )
+      return true
+    if (this.#floods.size === 0 || (isByCid && !needsMore)) return false
+    const isOpenEnded =
+      wide ||
+      strategy === 'flood' ||
+      trace ||
+      isByCid ||
+      this.#isJoining ||
+      !this.#hasFound ||
+      !requests.asksAll
+    if (requests.isFlooding && (isOpenEnded || requests.unanswered.length > 0)) return true
+    // Everybody has answered; the reports only say what it cost.
+    this.#graceEndsAt ??= now + REPORT_GRACE_MS
+    return now < this.#graceEndsAt
+  }
+
+  #read(): void {
+    const { local } = this.#progress
+    if (local === undefined || this.#isReading || this.#wanted <= 0) return
+    this.#isReading = true
+    this.#step.commands.push({ kind: 'read', cursor: local.cursor })
+  }
+
+  /** Brings the coverage up to date. `isFirst`: the catalog is about to be read from its start. */
+  #takeCensus(isFirst: boolean, now: number): void {
+    const { self, from, isWithheld, strategy } = this.#options
+    const progress = this.#progress
+    const { coverage } = progress
+    const census = this.#around.census()
+    this.#isJoining = census.isJoining && from === undefined
+    if (from === undefined) {
+      const searchable = this.#searchable(census)
+      if (isFirst) coverage.add(searchable, true)
+      else if (progress.local === undefined && coverage.beginRescan(searchable)) progress.local = {}
+      coverage.add(census.providers)
+    } else if (from === self) {
+      coverage.add(this.#searchable(census), isFirst)
+    } else {
+      coverage.add(census.providers.filter(({ peer }) => peer === from))
+      coverage.addUnknown(from, this.#around.nicknameOf(from))
+    }
+    if (strategy === 'auto' && !isWithheld)
+      for (const peer of this.#around.restrictedProviders())
+        if ((from ?? peer) === peer) coverage.addUnknown(peer, this.#around.nicknameOf(peer), true)
+    this.#requests.update(now)
+  }
+
+  /** The providers whose entries a read of the local catalog may see. */
+  #searchable({ own, providers }: Census): KnownProvider[] {
+    const { self, nickname } = this.#options
+    const listing = own.listing === 'whole' ? 'whole' : 'partial'
+    const common = { peer: self, nickname, seq: 0, isReleased: false, hops: 0, via: self, cacheStamp: 0 }
+    const shared: KnownProvider[] =
+      own.files === 0 && listing === 'whole' ? [] : [{ ...common, files: own.files, listing }]
+    return this.readsOwnOnly ? shared : [...shared, ...providers]
+  }
+
+  #send(query: OpenQuery | undefined, now: number): void {
+    if (query === undefined) return
+    this.#graceEndsAt = undefined
+    if (query.stage === 'flood') this.#floods.add(query)
+    this.stages.begin(query.stage, now)
+    this.#step.commands.push({ kind: 'ask', query })
+  }
+
+  get #hasAsked(): boolean {
+    return this.#isJoining || this.stages.all.length > 1
+  }
+
+  #charge(query: OpenQuery, messages: number, bytes: number): void {
+    query.charged.messages += messages
+    query.charged.bytes += bytes
+    this.stages.charge(query.stage, messages, bytes)
+  }
+
+  #dropLate(stage: Stage, hits: readonly Hit[]): Step {
+    this.stages.dropHits(stage, 'late', hits.length)
     return this.#take()
   }
 
-  #onStageHits(stage: Stage, hits: readonly Hit[], now: number): void {
-    const askedAt = this.#stages.startedAt(stage)
-    for (const each of hits) {
-      const hit = { ...each, stage }
-      this.#show(this.#options.isByCid ? [hit] : this.#trust.onHit(hit, askedAt, now), now)
-    }
+  #believe(hits: readonly Hit[], stage: Stage, wayOf: (hit: Hit) => DecoyWay | undefined, now: number): void {
+    const askedAt = this.stages.startedAt(stage)
+    const believed = hits.flatMap(hit =>
+      this.#options.isByCid || hit.restricted
+        ? { ...hit, stage }
+        : this.#trust.onHit({ ...hit, stage }, wayOf(hit), askedAt, now)
+    )
+    this.#page.add(believed, now - this.#startedAt)
   }
 
-  /** Rows that were held back can be shown. */
-  #showMore(hits: readonly StageHit[], now: number): void {
-    if (hits.length === 0 || this.isClosing) return
-    this.#show(hits, now)
-    this.#endWhenEnough(now)
-  }
-
-  #endWhenEnough(now: number): void {
-    const { wide, strategy } = this.#options
-    if (this.#results.isFull) {
-      this.#isTruncated ||= !this.isClosing
-      this.#finish(now)
-    } else if (this.hasEnough && !wide && strategy !== 'flood') {
-      this.#finish(now)
-    }
+  /** A provider is tested if it named the file itself, and can be asked directly. */
+  #wayToTest({ from, providers }: Hit, now: number): DecoyWay | undefined {
+    const { strategy, absences, reputation } = this.#options
+    if (
+      strategy !== 'auto' ||
+      this.#options.from !== undefined ||
+      !providers.some(({ peerId }) => peerId === from)
+    )
+      return undefined
+    if (reputation.isLiar(from, now)) return 'find'
+    if (this.#progress.coverage.get(from)?.isReleased === true) return undefined
+    const canDial = this.#around.canDial && !absences.hasFailedDial(from, now)
+    return canDial || this.#around.isConnected(from) ? 'find' : undefined
   }
 
   /** `isFinalRound`: no more hits will come, so nobody else will name the same files. */
   #sendDecoys(isFinalRound: boolean, now: number): void {
-    if (this.isClosing) return
-    for (const ask of this.#trust.due(now, isFinalRound)) this.#step.commands.push({ kind: 'decoy', ...ask })
-  }
-
-  /** The neighbours, and the index at once when nothing is known yet, else when they had a moment to be enough. */
-  #askAround({ slowestRttMs, hasIndex }: SessionFacts, now: number): void {
-    const onlyIndex = this.#options.strategy === 'index'
-    if (hasIndex === true) this.#indexAt = now + (onlyIndex || this.#results.size === 0 ? 0 : INDEX_DELAY_MS)
-    if (this.#neighbours > 0 && !onlyIndex) this.#beginProbe(now + probeMs(slowestRttMs), now)
-    if (now >= this.#indexAt) this.#beginIndex(now)
-    this.#goOn(now)
-  }
-
-  /** What comes when the neighbours and the index have said what they had. */
-  #goOn(now: number): void {
-    if (this.isClosing || this.#stages.isAnyOpen) return
-    if (this.#indexAt < Number.POSITIVE_INFINITY) {
-      // The neighbours were quicker than the delay.
-      this.#beginIndex(now)
-      return
-    }
-    this.#sendDecoys(true, now)
-    if (this.#trust.isWaiting) return
-    const { strategy, wide, ttl } = this.#options
-    const hasNothing = this.#results.size === 0 && !this.#trust.isHolding
-    const hasFailed = hasNothing && this.#holders < MIN_HOLDERS
-    // With ttl 1 the flood would be the probe over again.
-    const isWanted = strategy === 'auto' && (wide || hasFailed) && ttl > 1
-    if (isWanted && this.#neighbours > 0) this.#beginFlood(now)
-    else this.#finish(now)
-  }
-
-  #beginProbe(endsAt: number, now: number): void {
-    this.#stages.begin('neighbours', endsAt, now)
-    this.#ask({ ttl: 1, budget: QUERY_BUDGET, ownOnly: false, report: false })
-  }
-
-  #beginIndex(now: number): void {
-    this.#indexAt = Number.POSITIVE_INFINITY
-    this.#stages.begin('index', Number.POSITIVE_INFINITY, now)
-    this.#step.commands.push({ kind: 'lookup' })
-  }
-
-  #beginFlood(now: number): void {
-    const isClassic = this.#options.strategy === 'flood'
-    const budget = isClassic ? MAX_QUERY_BUDGET : QUERY_BUDGET
-    this.#stages.begin('flood', Number.POSITIVE_INFINITY, now)
-    const { ttl, trace } = this.#options
-    this.#ask({ ttl, budget, ownOnly: isClassic, report: true, trace })
-  }
-
-  #ask(ask: Pick<Ask<PeerKey>, 'ttl' | 'budget' | 'ownOnly' | 'report' | 'trace'>): void {
-    const command = { text: this.#options.text, ...ask, ttl: Math.min(ask.ttl, MAX_QUERY_REACH) }
-    this.#step.commands.push({ kind: 'ask', ask: command, isAgain: this.#hasAsked })
-    this.#hasAsked = true
-  }
-
-  #show(hits: readonly StageHit[], now: number): void {
-    for (const hit of hits) {
-      const { stage } = hit
-      const added = this.#results.add(hit, stage, now - this.#startedAt)
-      if (added.kind === 'dropped') {
-        this.#stages.dropHits(stage, added.reason, 1)
-        continue
-      }
-      const cost = this.#stages.cost(stage)
-      if (added.kind === 'new' && cost !== undefined) cost.hits++
-      this.#step.events.push({ type: added.kind === 'new' ? 'hit' : 'hit-updated', ...added.row })
-      this.#askProviders(added.row)
-    }
-  }
-
-  #onConfirmation(ask: ConfirmAsk, has: boolean): void {
-    const row = this.#isDone ? undefined : this.#results.confirm(ask.cid, ask.peer, has)
-    if (row === undefined) return
-    this.#step.events.push({ type: 'hit-updated', ...row })
-    if (!has) this.#stages.dropHits(row.stage, 'denied', 1)
+    for (const ask of this.#trust.due(now, isFinalRound, this.#isContested))
+      this.#step.commands.push({ kind: 'decoy', ...ask })
   }
 
   #askProviders(row: Row): void {
-    if (!this.#canConfirm) return
-    const when = !this.#hasBegun ? 'start' : this.isClosing ? 'end' : 'open'
-    for (const ask of this.#confirmations.onRow(row, when))
+    const { strategy, isWithheld } = this.#options
+    if (!this.#around.canConfirm || strategy === 'flood' || isWithheld) return
+    for (const ask of this.#confirmations.onRow(row, this.#hasBegun ? 'open' : 'start'))
       this.#step.commands.push({ kind: 'confirm', ...ask })
+  }
+
+  get #probeMs(): number {
+    const rtts = this.#around.neighbours().map(({ rttMs }) => rttMs)
+    return probeMs(rtts.includes(null) ? null : Math.max(0, ...(rtts as number[])))
   }
 
   /** Ends all stages. What is still to be confirmed has a moment. */
   #finish(now: number): void {
-    if (this.isClosing) return
-    this.#stages.endAll(now)
+    this.#isTimeout &&= this.#isLookingUp || this.#requests.isFlooding || this.#requests.unanswered.length > 0
     this.#closesAt = now + CONFIRM_MS
-    this.#show(this.#trust.rest(), now)
-    if (this.#hasAsked) this.#step.commands.push({ kind: 'cancel' })
-    if (!this.#confirmations.isWaiting) this.#sayDone(now)
+    this.#page.close(this.#untestedToShow(), now - this.#startedAt)
+    this.#requests.close(this.#isTimeout, this.#page.results.room === 0)
+    this.stages.endAll(now)
+    const catalogue = this.stages.cost('catalogue')
+    if (catalogue !== undefined && this.#progress.local !== undefined) catalogue.truncated = true
+  }
+
+  /** Where there are liars, an untested flood hit is shown only if the coverage depends on its sender's own answer. */
+  #untestedToShow(): StageHit[] {
+    const untested = this.#trust.rest()
+    if (this.#trust.lies === 0 || !this.#requests.asksAll) return untested
+    const shown = untested.filter(({ stage, from }) => {
+      const source = this.#progress.coverage.get(from)
+      return stage !== 'flood' || (source !== undefined && (source.state !== 'covered' || source.answers > 0))
+    })
+    this.stages.dropHits('flood', 'per-deliverer', untested.length - shown.length)
+    return shown
   }
 
   #sayDone(now: number): void {
-    if (this.#isDone) return
+    const { strategy } = this.#options
+    const progress = this.#progress
+    const hits = this.#page.results.size
+    const pending = [...progress.pool.senders, ...progress.restrictedPool.senders]
+    const { coverage, gaps } = progress.coverage.report(pending, this.#unknownGaps())
+    const has = (reason: GapReason): boolean => gaps.some(gap => gap.reason === reason)
+    progress.idlePages = hits + this.#requests.answered.size > 0 ? 0 : progress.idlePages + 1
+    this.#hasMore = has('more') || ((has('busy') || has('timeout')) && progress.idlePages < MAX_IDLE_PAGES)
     this.#isDone = true
-    const { size: hits, overflowed } = this.#results
-    const truncated = this.#isTruncated || overflowed || this.#trust.overflowed
+    const truncated =
+      strategy === 'flood'
+        ? progress.flood?.truncated === true || gaps.some(({ reason }) => !BEYOND_A_FLOOD.includes(reason))
+        : gaps.length > 0
+    const stages = this.stages.all
+    const wholeWordsOnly =
+      !this.#requests.asksAll && stages.length > 1 ? { wholeWordsOnly: true as const } : {}
     const elapsedMs = now - this.#startedAt
-    const stages = this.#stages.all
-    const wholeWordsOnly = this.#isLarge && stages.length > 1 ? { wholeWordsOnly: true as const } : {}
-    this.#step.events.push({ type: 'done', hits, truncated, stages, elapsedMs, ...wholeWordsOnly })
+    this.#step.events.push({
+      type: 'done',
+      hits,
+      truncated,
+      stages,
+      elapsedMs,
+      coverage,
+      gaps,
+      ...wholeWordsOnly
+    })
+  }
+
+  /** Gaps that concern providers of which this node may not know. */
+  #unknownGaps(): GapReason[] {
+    const { from, isWithheld, strategy, wide } = this.#options
+    if (from !== undefined) return []
+    const { isJoining, hasHorizon } = this.#around.census()
+    const wasNeeded =
+      !this.#progress.hasLookedUp ||
+      (this.#requests.isFlooding && (wide || strategy === 'flood' || !this.#hasFound))
+    const reasons: Array<GapReason | false> = [
+      this.#isTimeout && wasNeeded && 'timeout',
+      !this.#isTimeout &&
+        !this.#progress.hasLookedUp &&
+        this.#around.isLarge &&
+        strategy !== 'flood' &&
+        !isWithheld &&
+        'more',
+      isJoining && 'joining',
+      hasHorizon && 'horizon',
+      isWithheld === true && 'withheld'
+    ]
+    return reasons.filter(reason => reason !== false)
   }
 
   #take(): Step {

@@ -19,7 +19,7 @@ export interface StageReport {
   nodes?: number
   duplicates?: number
   /**
-   * Of the catalog: so many fit that not all were looked at. Of a flood: some node did not send all its copies, left the
+   * Of the catalog: the page ended before all entries were examined. Of a flood: some node did not send all its copies, left the
    * query unanswered or did not report; reports tell no more.
    */
   truncated?: true
@@ -44,12 +44,7 @@ export class Stages {
   /** Of all that began. */
   readonly #costs = new Map<Stage, StageReport>()
   readonly #startedAt = new Map<Stage, number>()
-  /** When the time of each is over. Neighbours and index are open at the same time, the others alone. */
-  readonly #open = new Map<Stage, number>()
-
-  get isAnyOpen(): boolean {
-    return this.#open.size > 0
-  }
+  readonly #open = new Set<Stage>()
 
   get all(): StageReport[] {
     return STAGES.flatMap(stage => this.#costs.get(stage) ?? [])
@@ -69,14 +64,11 @@ export class Stages {
     return this.#startedAt.get(stage) ?? 0
   }
 
-  /** When the time of an open stage is over. */
-  endsAt(stage: Stage): number {
-    return this.#open.get(stage) ?? Number.POSITIVE_INFINITY
-  }
-
-  begin(stage: Stage, endsAt: number, now: number): void {
+  /** A stage that began before keeps its start and its costs. */
+  begin(stage: Stage, now: number): void {
+    this.#open.add(stage)
+    if (this.#costs.has(stage)) return
     this.#costs.set(stage, { stage, messages: 0, bytes: 0, hits: 0, elapsedMs: 0 })
-    this.#open.set(stage, endsAt)
     this.#startedAt.set(stage, now)
   }
 
@@ -109,8 +101,19 @@ export class Stages {
   }
 
   endAll(now: number): void {
-    for (const stage of [...this.#open.keys()]) this.end(stage, now)
+    for (const stage of [...this.#open]) this.end(stage, now)
   }
+}
+
+/** The reports of two pages of one search, as one. */
+export function addStages(earlier: readonly StageReport[], later: readonly StageReport[]): StageReport[] {
+  return STAGES.flatMap(stage => {
+    const [a, b] = [earlier, later].map(reports => reports.find(each => each.stage === stage))
+    if (a === undefined || b === undefined) return a ?? b ?? []
+    const sum = { ...b, ...a }
+    for (const field of ['messages', 'bytes', 'hits', 'elapsedMs'] as const) sum[field] = a[field] + b[field]
+    return sum
+  })
 }
 
 /** How long the neighbours have for their answer. */

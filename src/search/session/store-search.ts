@@ -4,18 +4,21 @@
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import {
   type EntryStore,
+  type FoundOffers,
+  matchingOffers,
   type Offer,
   type ParsedQuery,
   parseQuery,
   QueryError,
-  rank
+  rank,
+  type SearchRange
 } from '../../catalog/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { MAX_HIT_PROVIDERS } from '../../wire/limits.ts'
 import type { WireHit } from '../../wire/search-message.ts'
 import type { Hit, RowProvider } from './results.ts'
 
-/** Offers looked at for one query: a file that many have is one offer for each of them. */
+/** Offers that are ranked together: a file that many have is one offer for each of them. */
 const MAX_OFFERS = 1_000
 
 export interface StoreSearchOptions {
@@ -27,7 +30,14 @@ export interface StoreSearchOptions {
   nicknameOf(peer: PeerKey): string | undefined
   /** Peers with a live link: what they announce reaches us at once, so they still have it. */
   livePeers(): ReadonlySet<PeerKey>
+  /** Begins one read of the store, and returns a test for whether it may continue. Default: it always may. */
+  beginSlice?: (() => () => boolean) | undefined
   clock: Clock
+}
+
+export interface LocalHits extends Omit<FoundOffers, 'offers'> {
+  /** Distinct cids, best first. */
+  hits: Hit[]
 }
 
 export class StoreSearch {
@@ -37,31 +47,46 @@ export class StoreSearch {
     this.#options = options
   }
 
-  /** Distinct cids, best first. `onCut`: as that of `EntryStore.search`. */
-  find(query: ParsedQuery, ownOnly: boolean, onCut?: () => void): Hit[] {
-    const { self, store } = this.#options
-    if (ownOnly && store.count(self) === 0) return []
-    const offers = store.search(query, MAX_OFFERS, ownOnly ? self : undefined, onCut)
-    return rank(query, this.#group(offers))
+  /** @param accepts - leaves out entries before those of one cid are merged */
+  find(
+    query: ParsedQuery,
+    ownOnly: boolean,
+    cursor?: string,
+    accepts: (entry: Entry) => boolean = () => true
+  ): LocalHits {
+    const provider = ownOnly ? this.#options.self : undefined
+    const { offers, ...rest } = this.read(query, { limit: MAX_OFFERS, provider, cursor })
+    const newestFirst = offers
+      .filter(({ entry }) => accepts(entry))
+      .sort((a, b) => b.entry.modified - a.entry.modified)
+    return { hits: rank(query, this.#group(newestFirst)), ...rest }
   }
 
-  /** The answer to a peer. Undefined: the text cannot be read. */
-  answer(text: string, ownOnly: boolean, limit: number): WireHit[] | undefined {
-    const query = this.#parse(text)
+  /** The matches that one slice of time finds. */
+  read(query: ParsedQuery, range: SearchRange): FoundOffers {
+    const { store, beginSlice } = this.#options
+    if (range.provider !== undefined && store.count(range.provider) === 0) return { offers: [] }
+    return matchingOffers(store, query, range, beginSlice?.())
+  }
+
+  /** The answer to a query without receipts. Undefined: the text cannot be read. `onCut`: there may be more. */
+  answer(text: string, ownOnly: boolean, limit: number, onCut?: () => void): WireHit[] | undefined {
+    const query = this.parse(text)
     if (query === undefined) return undefined
-    return this.find(query, ownOnly)
-      .slice(0, limit)
-      .map(({ entry, providers }) => ({
-        entry,
-        providers: providers.slice(0, MAX_HIT_PROVIDERS).map(({ peerId, nickname }) => ({
-          peer: peerId,
-          nickname,
-          how: peerId === this.#options.self ? 'own' : 'known'
-        }))
+    const { hits, cursor, isFailed } = this.find(query, ownOnly)
+    if (hits.length > limit || cursor !== undefined || isFailed) onCut?.()
+    return hits.slice(0, limit).map(({ entry, providers }) => ({
+      entry,
+      providers: providers.slice(0, MAX_HIT_PROVIDERS).map(({ peerId, nickname }) => ({
+        peer: peerId,
+        nickname,
+        how: peerId === this.#options.self ? 'own' : 'known'
       }))
+    }))
   }
 
-  #parse(text: string): ParsedQuery | undefined {
+  /** Undefined: the text cannot be read. */
+  parse(text: string): ParsedQuery | undefined {
     try {
       return parseQuery(text, this.#options.clock.now())
     } catch (err) {

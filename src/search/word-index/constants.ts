@@ -8,8 +8,12 @@ import { SENDER_SHARE } from '../constants.ts'
 export const HOLDERS_PER_KEY = 5
 /** Words of a file that are published, rarest first: more cost as much and are hardly asked for. */
 export const MAX_WORDS_PER_ENTRY = 12
-/** Below this many known peers a complete catalog answers everything by itself. */
-export const SMALL_NETWORK_PEERS = 200
+/** Below this many known peers every provider is known and can be asked, so that no index is needed. */
+export const SMALL_NETWORK_PEERS = 512
+/** From this many known peers, or with an incomplete cache, shares are also announced in the DHT. */
+export const PROVIDER_RECORD_PEERS = 200
+/** A provider with more entries publishes no words: the index would hold a small part of them. */
+export const MAX_PUBLISHING_ENTRIES = 30_000
 
 /** Queries of one walk that are pending, slow ones not counted. */
 export const ALPHA = 3

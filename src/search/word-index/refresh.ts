@@ -9,22 +9,9 @@ import {
   USUAL_SESSION_MS
 } from './constants.ts'
 
-export interface NetworkFacts {
-  /** This node's catalog has all pages of every provider that it heard of. */
-  complete: boolean
-  /** Others that it heard of. */
-  peersKnown: number
-  /** Peers below which a network is small. Tests of few nodes lower it. */
-  smallNetwork?: number | undefined
-}
-
-/** Whether words are published and looked up: not while everybody knows everything anyway. */
-export function isIndexed({
-  complete,
-  peersKnown,
-  smallNetwork = SMALL_NETWORK_PEERS
-}: NetworkFacts): boolean {
-  return !complete || peersKnown >= smallNetwork
+/** Whether words are published and looked up. @param smallNetwork - tests of few nodes lower it */
+export function isIndexed(peersKnown: number, smallNetwork = SMALL_NETWORK_PEERS): boolean {
+  return peersKnown >= smallNetwork
 }
 
 /** Time between two publications of a word: records must be said again before half of their holders have left. */

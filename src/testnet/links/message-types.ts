@@ -8,6 +8,7 @@ import { decodeCatalogMessage } from '../../wire/catalog-message.ts'
 import { decodeFileMessage, type FileMessage } from '../../wire/file-message.ts'
 import { decodeFollowMessage } from '../../wire/follow-message.ts'
 import { decodeIndexMessage } from '../../wire/index-message.ts'
+import { decodeLibraryMessage } from '../../wire/library-message.ts'
 import { decodeReplicaMessage } from '../../wire/replica-message.ts'
 import { decodeRestrictedMessage } from '../../wire/restricted-message.ts'
 import { decodeSearchMessage } from '../../wire/search-message.ts'
@@ -29,6 +30,7 @@ const DECODERS: Record<string, (payload: Uint8Array) => { type: string; rawBytes
   '/p2pnode/follow': decodeFollowMessage,
   '/p2pnode/have': decodeFileMessage,
   '/p2pnode/index': decodeIndexMessage,
+  '/p2pnode/library': decodeLibraryMessage,
   '/p2pnode/replicas': decodeReplicaMessage,
   '/p2pnode/restricted': decodeRestrictedMessage,
   '/p2pnode/search': decodeSearchMessage,

@@ -10,6 +10,8 @@ export interface Head {
     pledgeFree: number;
     pageCount: number;
     pagesRoot: Uint8Array<ArrayBuffer>;
+    listing: number;
+    folders?: number;
 }
 export declare namespace Head {
     const codec: () => Codec<Head>;
@@ -49,9 +51,17 @@ export declare namespace Head {
         field: '$.pagesRoot';
         value: Uint8Array<ArrayBuffer>;
     }
+    interface HeadListingFieldEvent {
+        field: '$.listing';
+        value: number;
+    }
+    interface HeadFoldersFieldEvent {
+        field: '$.folders';
+        value: number;
+    }
     function encode(obj: Partial<Head>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Head>): Head;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Head>): Generator<HeadProviderFieldEvent | HeadNicknameFieldEvent | HeadSeqFieldEvent | HeadTtlSFieldEvent | HeadFilesFieldEvent | HeadBytesFieldEvent | HeadPledgeFreeFieldEvent | HeadPageCountFieldEvent | HeadPagesRootFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Head>): Generator<HeadProviderFieldEvent | HeadNicknameFieldEvent | HeadSeqFieldEvent | HeadTtlSFieldEvent | HeadFilesFieldEvent | HeadBytesFieldEvent | HeadPledgeFreeFieldEvent | HeadPageCountFieldEvent | HeadPagesRootFieldEvent | HeadListingFieldEvent | HeadFoldersFieldEvent>;
 }
 export interface Page {
     entries: Entry[];
@@ -163,6 +173,15 @@ export declare namespace CatalogMessage {
         value: number;
         index: number;
     }
+    interface CatalogMessageHeadsHeadsNoPagesFieldEvent {
+        field: '$.heads.heads[].noPages';
+        value: boolean;
+        index: number;
+    }
+    interface CatalogMessageHeadsLastFieldEvent {
+        field: '$.heads.last';
+        value: boolean;
+    }
     interface CatalogMessageGetPageListProviderFieldEvent {
         field: '$.getPageList.provider';
         value: Uint8Array<ArrayBuffer>;
@@ -194,11 +213,12 @@ export declare namespace CatalogMessage {
     }
     function encode(obj: Partial<CatalogMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<CatalogMessage>): CatalogMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<CatalogMessage>): Generator<CatalogMessageHeadsHeadsEnvelopeFieldEvent | CatalogMessageHeadsHeadsHopsFieldEvent | CatalogMessageGetPageListProviderFieldEvent | CatalogMessagePageListEnvelopeFieldEvent | CatalogMessagePageListHashesFieldEvent | CatalogMessageGetPagesProviderFieldEvent | CatalogMessageGetPagesHashesFieldEvent | CatalogMessageGetPagesSingleFieldEvent | CatalogMessagePageEncodedFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<CatalogMessage>): Generator<CatalogMessageHeadsHeadsEnvelopeFieldEvent | CatalogMessageHeadsHeadsHopsFieldEvent | CatalogMessageHeadsHeadsNoPagesFieldEvent | CatalogMessageHeadsLastFieldEvent | CatalogMessageGetPageListProviderFieldEvent | CatalogMessagePageListEnvelopeFieldEvent | CatalogMessagePageListHashesFieldEvent | CatalogMessageGetPagesProviderFieldEvent | CatalogMessageGetPagesHashesFieldEvent | CatalogMessageGetPagesSingleFieldEvent | CatalogMessagePageEncodedFieldEvent>;
 }
 export interface HeadNotice {
     envelope: Uint8Array<ArrayBuffer>;
     hops: number;
+    noPages: boolean;
 }
 export declare namespace HeadNotice {
     const codec: () => Codec<HeadNotice>;
@@ -210,12 +230,17 @@ export declare namespace HeadNotice {
         field: '$.hops';
         value: number;
     }
+    interface HeadNoticeNoPagesFieldEvent {
+        field: '$.noPages';
+        value: boolean;
+    }
     function encode(obj: Partial<HeadNotice>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<HeadNotice>): HeadNotice;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<HeadNotice>): Generator<HeadNoticeEnvelopeFieldEvent | HeadNoticeHopsFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<HeadNotice>): Generator<HeadNoticeEnvelopeFieldEvent | HeadNoticeHopsFieldEvent | HeadNoticeNoPagesFieldEvent>;
 }
 export interface Heads {
     heads: HeadNotice[];
+    last: boolean;
 }
 export declare namespace Heads {
     const codec: () => Codec<Heads>;
@@ -229,9 +254,18 @@ export declare namespace Heads {
         value: number;
         index: number;
     }
+    interface HeadsHeadsNoPagesFieldEvent {
+        field: '$.heads[].noPages';
+        value: boolean;
+        index: number;
+    }
+    interface HeadsLastFieldEvent {
+        field: '$.last';
+        value: boolean;
+    }
     function encode(obj: Partial<Heads>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Heads>): Heads;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Heads>): Generator<HeadsHeadsEnvelopeFieldEvent | HeadsHeadsHopsFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Heads>): Generator<HeadsHeadsEnvelopeFieldEvent | HeadsHeadsHopsFieldEvent | HeadsHeadsNoPagesFieldEvent | HeadsLastFieldEvent>;
 }
 export interface GetPageList {
     provider: Uint8Array<ArrayBuffer>;

@@ -46,6 +46,14 @@ export var Head;
                     w.uint32(74);
                     w.bytes(obj.pagesRoot);
                 }
+                if ((obj.listing != null && obj.listing !== 0)) {
+                    w.uint32(80);
+                    w.uint32(obj.listing);
+                }
+                if (obj.folders != null) {
+                    w.uint32(88);
+                    w.uint64Number(obj.folders);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -59,7 +67,8 @@ export var Head;
                     bytes: 0,
                     pledgeFree: 0,
                     pageCount: 0,
-                    pagesRoot: uint8ArrayAlloc(0)
+                    pagesRoot: uint8ArrayAlloc(0),
+                    listing: 0
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -99,6 +108,14 @@ export var Head;
                         }
                         case 9: {
                             obj.pagesRoot = reader.bytes();
+                            break;
+                        }
+                        case 10: {
+                            obj.listing = reader.uint32();
+                            break;
+                        }
+                        case 11: {
+                            obj.folders = reader.uint64Number();
                             break;
                         }
                         default: {
@@ -173,6 +190,20 @@ export var Head;
                             yield {
                                 field: `${prefix}.pagesRoot`,
                                 value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 10: {
+                            yield {
+                                field: `${prefix}.listing`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 11: {
+                            yield {
+                                field: `${prefix}.folders`,
+                                value: reader.uint64Number()
                             };
                             break;
                         }
@@ -734,13 +765,18 @@ export var HeadNotice;
                     w.uint32(16);
                     w.uint32(obj.hops);
                 }
+                if ((obj.noPages != null && obj.noPages !== false)) {
+                    w.uint32(24);
+                    w.bool(obj.noPages);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
             }, (reader, length, opts = {}) => {
                 const obj = {
                     envelope: uint8ArrayAlloc(0),
-                    hops: 0
+                    hops: 0,
+                    noPages: false
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -752,6 +788,10 @@ export var HeadNotice;
                         }
                         case 2: {
                             obj.hops = reader.uint32();
+                            break;
+                        }
+                        case 3: {
+                            obj.noPages = reader.bool();
                             break;
                         }
                         default: {
@@ -777,6 +817,13 @@ export var HeadNotice;
                             yield {
                                 field: `${prefix}.hops`,
                                 value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.noPages`,
+                                value: reader.bool()
                             };
                             break;
                         }
@@ -818,12 +865,17 @@ export var Heads;
                         HeadNotice.codec().encode(value, w);
                     }
                 }
+                if ((obj.last != null && obj.last !== false)) {
+                    w.uint32(16);
+                    w.bool(obj.last);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
             }, (reader, length, opts = {}) => {
                 const obj = {
-                    heads: []
+                    heads: [],
+                    last: false
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -836,6 +888,10 @@ export var Heads;
                             obj.heads.push(HeadNotice.codec().decode(reader, reader.uint32(), {
                                 limits: opts.limits?.heads$
                             }));
+                            break;
+                        }
+                        case 2: {
+                            obj.last = reader.bool();
                             break;
                         }
                         default: {
@@ -866,6 +922,13 @@ export var Heads;
                                 };
                             }
                             obj.heads++;
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.last`,
+                                value: reader.bool()
+                            };
                             break;
                         }
                         default: {

@@ -285,13 +285,18 @@ export var Listed;
                     w.uint32(16);
                     w.bool(obj.last);
                 }
+                if ((obj.listing != null && obj.listing !== 0)) {
+                    w.uint32(24);
+                    w.uint32(obj.listing);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
             }, (reader, length, opts = {}) => {
                 const obj = {
                     entries: [],
-                    last: false
+                    last: false,
+                    listing: 0
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -308,6 +313,10 @@ export var Listed;
                         }
                         case 2: {
                             obj.last = reader.bool();
+                            break;
+                        }
+                        case 3: {
+                            obj.listing = reader.uint32();
                             break;
                         }
                         default: {
@@ -344,6 +353,13 @@ export var Listed;
                             yield {
                                 field: `${prefix}.last`,
                                 value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.listing`,
+                                value: reader.uint32()
                             };
                             break;
                         }

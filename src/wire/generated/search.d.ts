@@ -17,9 +17,17 @@ export declare namespace SearchMessage {
         field: '$.hello.nickname';
         value: Uint8Array<ArrayBuffer>;
     }
+    interface SearchMessageHelloLibraryFieldEvent {
+        field: '$.hello.library';
+        value: boolean;
+    }
     interface SearchMessageWelcomeNicknameFieldEvent {
         field: '$.welcome.nickname';
         value: Uint8Array<ArrayBuffer>;
+    }
+    interface SearchMessageWelcomeLibraryFieldEvent {
+        field: '$.welcome.library';
+        value: boolean;
     }
     interface SearchMessageRefusedReasonFieldEvent {
         field: '$.refused.reason';
@@ -66,6 +74,22 @@ export declare namespace SearchMessage {
         field: '$.query.trace';
         value: boolean;
     }
+    interface SearchMessageQueryWaitMsFieldEvent {
+        field: '$.query.waitMs';
+        value: number;
+    }
+    interface SearchMessageQueryReceiptsWholeTextFieldEvent {
+        field: '$.query.receipts.wholeText';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface SearchMessageQueryReceiptsOnlyFieldEvent {
+        field: '$.query.receipts.only';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface SearchMessageQueryReceiptsCursorFieldEvent {
+        field: '$.query.receipts.cursor';
+        value: Uint8Array<ArrayBuffer>;
+    }
     interface SearchMessageHitsIdFieldEvent {
         field: '$.hits.id';
         value: Uint8Array<ArrayBuffer>;
@@ -109,6 +133,38 @@ export declare namespace SearchMessage {
         field: '$.hits.hits[].providers[].how';
         value: number;
         index: number;
+    }
+    interface SearchMessageHitsReceiptProviderFieldEvent {
+        field: '$.hits.receipt.provider';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface SearchMessageHitsReceiptCountFieldEvent {
+        field: '$.hits.receipt.count';
+        value: number;
+    }
+    interface SearchMessageHitsReceiptDigestFieldEvent {
+        field: '$.hits.receipt.digest';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface SearchMessageHitsReceiptBusyFieldEvent {
+        field: '$.hits.receipt.busy';
+        value: boolean;
+    }
+    interface SearchMessageHitsReceiptListingFieldEvent {
+        field: '$.hits.receipt.listing';
+        value: number;
+    }
+    interface SearchMessageHitsReceiptFilesFieldEvent {
+        field: '$.hits.receipt.files';
+        value: number;
+    }
+    interface SearchMessageHitsReceiptCursorFieldEvent {
+        field: '$.hits.receipt.cursor';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface SearchMessageHitsReceiptSignatureFieldEvent {
+        field: '$.hits.receipt.signature';
+        value: Uint8Array<ArrayBuffer>;
     }
     interface SearchMessageReportIdFieldEvent {
         field: '$.report.id';
@@ -163,6 +219,14 @@ export declare namespace SearchMessage {
         value: boolean;
         index: number;
     }
+    interface SearchMessageReportBusyFieldEvent {
+        field: '$.report.busy';
+        value: boolean;
+    }
+    interface SearchMessageReportReleasedFieldEvent {
+        field: '$.report.released';
+        value: boolean;
+    }
     interface SearchMessageCancelIdFieldEvent {
         field: '$.cancel.id';
         value: Uint8Array<ArrayBuffer>;
@@ -177,10 +241,11 @@ export declare namespace SearchMessage {
     }
     function encode(obj: Partial<SearchMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SearchMessage>): SearchMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SearchMessage>): Generator<SearchMessageHelloNicknameFieldEvent | SearchMessageWelcomeNicknameFieldEvent | SearchMessageRefusedReasonFieldEvent | SearchMessageRefusedAddressesFieldEvent | SearchMessageRefusedRetryAfterSFieldEvent | SearchMessageQueryNonceFieldEvent | SearchMessageQueryTextFieldEvent | SearchMessageQueryTtlFieldEvent | SearchMessageQueryHopsFieldEvent | SearchMessageQueryBudgetFieldEvent | SearchMessageQueryOwnOnlyFieldEvent | SearchMessageQueryReportFieldEvent | SearchMessageQueryTraceFieldEvent | SearchMessageHitsIdFieldEvent | SearchMessageHitsHitsEntryCidFieldEvent | SearchMessageHitsHitsEntryPathFieldEvent | SearchMessageHitsHitsEntrySizeFieldEvent | SearchMessageHitsHitsEntryMimeFieldEvent | SearchMessageHitsHitsEntryModifiedFieldEvent | SearchMessageHitsHitsProvidersPeerFieldEvent | SearchMessageHitsHitsProvidersNicknameFieldEvent | SearchMessageHitsHitsProvidersHowFieldEvent | SearchMessageReportIdFieldEvent | SearchMessageReportNodesFieldEvent | SearchMessageReportQueriesFieldEvent | SearchMessageReportAnswersFieldEvent | SearchMessageReportBytesFieldEvent | SearchMessageReportDuplicatesFieldEvent | SearchMessageReportTruncatedFieldEvent | SearchMessageReportVisitsPeerFieldEvent | SearchMessageReportVisitsFromFieldEvent | SearchMessageReportVisitsHopsFieldEvent | SearchMessageReportVisitsHitsFieldEvent | SearchMessageReportVisitsAgainFieldEvent | SearchMessageCancelIdFieldEvent | SearchMessagePingNonceFieldEvent | SearchMessagePongNonceFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SearchMessage>): Generator<SearchMessageHelloNicknameFieldEvent | SearchMessageHelloLibraryFieldEvent | SearchMessageWelcomeNicknameFieldEvent | SearchMessageWelcomeLibraryFieldEvent | SearchMessageRefusedReasonFieldEvent | SearchMessageRefusedAddressesFieldEvent | SearchMessageRefusedRetryAfterSFieldEvent | SearchMessageQueryNonceFieldEvent | SearchMessageQueryTextFieldEvent | SearchMessageQueryTtlFieldEvent | SearchMessageQueryHopsFieldEvent | SearchMessageQueryBudgetFieldEvent | SearchMessageQueryOwnOnlyFieldEvent | SearchMessageQueryReportFieldEvent | SearchMessageQueryTraceFieldEvent | SearchMessageQueryWaitMsFieldEvent | SearchMessageQueryReceiptsWholeTextFieldEvent | SearchMessageQueryReceiptsOnlyFieldEvent | SearchMessageQueryReceiptsCursorFieldEvent | SearchMessageHitsIdFieldEvent | SearchMessageHitsHitsEntryCidFieldEvent | SearchMessageHitsHitsEntryPathFieldEvent | SearchMessageHitsHitsEntrySizeFieldEvent | SearchMessageHitsHitsEntryMimeFieldEvent | SearchMessageHitsHitsEntryModifiedFieldEvent | SearchMessageHitsHitsProvidersPeerFieldEvent | SearchMessageHitsHitsProvidersNicknameFieldEvent | SearchMessageHitsHitsProvidersHowFieldEvent | SearchMessageHitsReceiptProviderFieldEvent | SearchMessageHitsReceiptCountFieldEvent | SearchMessageHitsReceiptDigestFieldEvent | SearchMessageHitsReceiptBusyFieldEvent | SearchMessageHitsReceiptListingFieldEvent | SearchMessageHitsReceiptFilesFieldEvent | SearchMessageHitsReceiptCursorFieldEvent | SearchMessageHitsReceiptSignatureFieldEvent | SearchMessageReportIdFieldEvent | SearchMessageReportNodesFieldEvent | SearchMessageReportQueriesFieldEvent | SearchMessageReportAnswersFieldEvent | SearchMessageReportBytesFieldEvent | SearchMessageReportDuplicatesFieldEvent | SearchMessageReportTruncatedFieldEvent | SearchMessageReportVisitsPeerFieldEvent | SearchMessageReportVisitsFromFieldEvent | SearchMessageReportVisitsHopsFieldEvent | SearchMessageReportVisitsHitsFieldEvent | SearchMessageReportVisitsAgainFieldEvent | SearchMessageReportBusyFieldEvent | SearchMessageReportReleasedFieldEvent | SearchMessageCancelIdFieldEvent | SearchMessagePingNonceFieldEvent | SearchMessagePongNonceFieldEvent>;
 }
 export interface Hello {
     nickname: Uint8Array<ArrayBuffer>;
+    library: boolean;
 }
 export declare namespace Hello {
     const codec: () => Codec<Hello>;
@@ -188,12 +253,17 @@ export declare namespace Hello {
         field: '$.nickname';
         value: Uint8Array<ArrayBuffer>;
     }
+    interface HelloLibraryFieldEvent {
+        field: '$.library';
+        value: boolean;
+    }
     function encode(obj: Partial<Hello>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hello>): Hello;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hello>): Generator<HelloNicknameFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hello>): Generator<HelloNicknameFieldEvent | HelloLibraryFieldEvent>;
 }
 export interface Welcome {
     nickname: Uint8Array<ArrayBuffer>;
+    library: boolean;
 }
 export declare namespace Welcome {
     const codec: () => Codec<Welcome>;
@@ -201,9 +271,13 @@ export declare namespace Welcome {
         field: '$.nickname';
         value: Uint8Array<ArrayBuffer>;
     }
+    interface WelcomeLibraryFieldEvent {
+        field: '$.library';
+        value: boolean;
+    }
     function encode(obj: Partial<Welcome>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Welcome>): Welcome;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Welcome>): Generator<WelcomeNicknameFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Welcome>): Generator<WelcomeNicknameFieldEvent | WelcomeLibraryFieldEvent>;
 }
 export interface Refused {
     reason: number;
@@ -238,6 +312,8 @@ export interface Query {
     ownOnly: boolean;
     report: boolean;
     trace: boolean;
+    waitMs: number;
+    receipts?: Receipts;
 }
 export declare namespace Query {
     const codec: () => Codec<Query>;
@@ -273,13 +349,101 @@ export declare namespace Query {
         field: '$.trace';
         value: boolean;
     }
+    interface QueryWaitMsFieldEvent {
+        field: '$.waitMs';
+        value: number;
+    }
+    interface QueryReceiptsWholeTextFieldEvent {
+        field: '$.receipts.wholeText';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface QueryReceiptsOnlyFieldEvent {
+        field: '$.receipts.only';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface QueryReceiptsCursorFieldEvent {
+        field: '$.receipts.cursor';
+        value: Uint8Array<ArrayBuffer>;
+    }
     function encode(obj: Partial<Query>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Query>): Query;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Query>): Generator<QueryNonceFieldEvent | QueryTextFieldEvent | QueryTtlFieldEvent | QueryHopsFieldEvent | QueryBudgetFieldEvent | QueryOwnOnlyFieldEvent | QueryReportFieldEvent | QueryTraceFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Query>): Generator<QueryNonceFieldEvent | QueryTextFieldEvent | QueryTtlFieldEvent | QueryHopsFieldEvent | QueryBudgetFieldEvent | QueryOwnOnlyFieldEvent | QueryReportFieldEvent | QueryTraceFieldEvent | QueryWaitMsFieldEvent | QueryReceiptsWholeTextFieldEvent | QueryReceiptsOnlyFieldEvent | QueryReceiptsCursorFieldEvent>;
+}
+export interface Receipts {
+    wholeText: Uint8Array<ArrayBuffer>;
+    only: Uint8Array<ArrayBuffer>;
+    cursor: Uint8Array<ArrayBuffer>;
+}
+export declare namespace Receipts {
+    const codec: () => Codec<Receipts>;
+    interface ReceiptsWholeTextFieldEvent {
+        field: '$.wholeText';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ReceiptsOnlyFieldEvent {
+        field: '$.only';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ReceiptsCursorFieldEvent {
+        field: '$.cursor';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<Receipts>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Receipts>): Receipts;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Receipts>): Generator<ReceiptsWholeTextFieldEvent | ReceiptsOnlyFieldEvent | ReceiptsCursorFieldEvent>;
+}
+export interface Receipt {
+    provider: Uint8Array<ArrayBuffer>;
+    count: number;
+    digest: Uint8Array<ArrayBuffer>;
+    busy: boolean;
+    listing: number;
+    files: number;
+    cursor: Uint8Array<ArrayBuffer>;
+    signature: Uint8Array<ArrayBuffer>;
+}
+export declare namespace Receipt {
+    const codec: () => Codec<Receipt>;
+    interface ReceiptProviderFieldEvent {
+        field: '$.provider';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ReceiptCountFieldEvent {
+        field: '$.count';
+        value: number;
+    }
+    interface ReceiptDigestFieldEvent {
+        field: '$.digest';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ReceiptBusyFieldEvent {
+        field: '$.busy';
+        value: boolean;
+    }
+    interface ReceiptListingFieldEvent {
+        field: '$.listing';
+        value: number;
+    }
+    interface ReceiptFilesFieldEvent {
+        field: '$.files';
+        value: number;
+    }
+    interface ReceiptCursorFieldEvent {
+        field: '$.cursor';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ReceiptSignatureFieldEvent {
+        field: '$.signature';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<Receipt>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Receipt>): Receipt;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Receipt>): Generator<ReceiptProviderFieldEvent | ReceiptCountFieldEvent | ReceiptDigestFieldEvent | ReceiptBusyFieldEvent | ReceiptListingFieldEvent | ReceiptFilesFieldEvent | ReceiptCursorFieldEvent | ReceiptSignatureFieldEvent>;
 }
 export interface Hits {
     id: Uint8Array<ArrayBuffer>;
     hits: Hit[];
+    receipt?: Receipt;
 }
 export declare namespace Hits {
     const codec: () => Codec<Hits>;
@@ -327,9 +491,41 @@ export declare namespace Hits {
         value: number;
         index: number;
     }
+    interface HitsReceiptProviderFieldEvent {
+        field: '$.receipt.provider';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface HitsReceiptCountFieldEvent {
+        field: '$.receipt.count';
+        value: number;
+    }
+    interface HitsReceiptDigestFieldEvent {
+        field: '$.receipt.digest';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface HitsReceiptBusyFieldEvent {
+        field: '$.receipt.busy';
+        value: boolean;
+    }
+    interface HitsReceiptListingFieldEvent {
+        field: '$.receipt.listing';
+        value: number;
+    }
+    interface HitsReceiptFilesFieldEvent {
+        field: '$.receipt.files';
+        value: number;
+    }
+    interface HitsReceiptCursorFieldEvent {
+        field: '$.receipt.cursor';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface HitsReceiptSignatureFieldEvent {
+        field: '$.receipt.signature';
+        value: Uint8Array<ArrayBuffer>;
+    }
     function encode(obj: Partial<Hits>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hits>): Hits;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hits>): Generator<HitsIdFieldEvent | HitsHitsEntryCidFieldEvent | HitsHitsEntryPathFieldEvent | HitsHitsEntrySizeFieldEvent | HitsHitsEntryMimeFieldEvent | HitsHitsEntryModifiedFieldEvent | HitsHitsProvidersPeerFieldEvent | HitsHitsProvidersNicknameFieldEvent | HitsHitsProvidersHowFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hits>): Generator<HitsIdFieldEvent | HitsHitsEntryCidFieldEvent | HitsHitsEntryPathFieldEvent | HitsHitsEntrySizeFieldEvent | HitsHitsEntryMimeFieldEvent | HitsHitsEntryModifiedFieldEvent | HitsHitsProvidersPeerFieldEvent | HitsHitsProvidersNicknameFieldEvent | HitsHitsProvidersHowFieldEvent | HitsReceiptProviderFieldEvent | HitsReceiptCountFieldEvent | HitsReceiptDigestFieldEvent | HitsReceiptBusyFieldEvent | HitsReceiptListingFieldEvent | HitsReceiptFilesFieldEvent | HitsReceiptCursorFieldEvent | HitsReceiptSignatureFieldEvent>;
 }
 export interface Hit {
     entry?: Entry;
@@ -408,6 +604,8 @@ export interface Report {
     duplicates: number;
     truncated: boolean;
     visits: Visit[];
+    busy: boolean;
+    released: boolean;
 }
 export declare namespace Report {
     const codec: () => Codec<Report>;
@@ -464,9 +662,17 @@ export declare namespace Report {
         value: boolean;
         index: number;
     }
+    interface ReportBusyFieldEvent {
+        field: '$.busy';
+        value: boolean;
+    }
+    interface ReportReleasedFieldEvent {
+        field: '$.released';
+        value: boolean;
+    }
     function encode(obj: Partial<Report>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Report>): Report;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Report>): Generator<ReportIdFieldEvent | ReportNodesFieldEvent | ReportQueriesFieldEvent | ReportAnswersFieldEvent | ReportBytesFieldEvent | ReportDuplicatesFieldEvent | ReportTruncatedFieldEvent | ReportVisitsPeerFieldEvent | ReportVisitsFromFieldEvent | ReportVisitsHopsFieldEvent | ReportVisitsHitsFieldEvent | ReportVisitsAgainFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Report>): Generator<ReportIdFieldEvent | ReportNodesFieldEvent | ReportQueriesFieldEvent | ReportAnswersFieldEvent | ReportBytesFieldEvent | ReportDuplicatesFieldEvent | ReportTruncatedFieldEvent | ReportVisitsPeerFieldEvent | ReportVisitsFromFieldEvent | ReportVisitsHopsFieldEvent | ReportVisitsHitsFieldEvent | ReportVisitsAgainFieldEvent | ReportBusyFieldEvent | ReportReleasedFieldEvent>;
 }
 export interface Visit {
     peer: Uint8Array<ArrayBuffer>;

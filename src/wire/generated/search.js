@@ -391,12 +391,17 @@ export var Hello;
                     w.uint32(10);
                     w.bytes(obj.nickname);
                 }
+                if ((obj.library != null && obj.library !== false)) {
+                    w.uint32(16);
+                    w.bool(obj.library);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
             }, (reader, length, opts = {}) => {
                 const obj = {
-                    nickname: uint8ArrayAlloc(0)
+                    nickname: uint8ArrayAlloc(0),
+                    library: false
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -404,6 +409,10 @@ export var Hello;
                     switch (tag >>> 3) {
                         case 1: {
                             obj.nickname = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.library = reader.bool();
                             break;
                         }
                         default: {
@@ -422,6 +431,13 @@ export var Hello;
                             yield {
                                 field: `${prefix}.nickname`,
                                 value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.library`,
+                                value: reader.bool()
                             };
                             break;
                         }
@@ -461,12 +477,17 @@ export var Welcome;
                     w.uint32(10);
                     w.bytes(obj.nickname);
                 }
+                if ((obj.library != null && obj.library !== false)) {
+                    w.uint32(16);
+                    w.bool(obj.library);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
             }, (reader, length, opts = {}) => {
                 const obj = {
-                    nickname: uint8ArrayAlloc(0)
+                    nickname: uint8ArrayAlloc(0),
+                    library: false
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -474,6 +495,10 @@ export var Welcome;
                     switch (tag >>> 3) {
                         case 1: {
                             obj.nickname = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.library = reader.bool();
                             break;
                         }
                         default: {
@@ -492,6 +517,13 @@ export var Welcome;
                             yield {
                                 field: `${prefix}.nickname`,
                                 value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.library`,
+                                value: reader.bool()
                             };
                             break;
                         }
@@ -673,6 +705,14 @@ export var Query;
                     w.uint32(64);
                     w.bool(obj.trace);
                 }
+                if ((obj.waitMs != null && obj.waitMs !== 0)) {
+                    w.uint32(72);
+                    w.uint32(obj.waitMs);
+                }
+                if (obj.receipts != null) {
+                    w.uint32(82);
+                    Receipts.codec().encode(obj.receipts, w);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -685,7 +725,8 @@ export var Query;
                     budget: 0,
                     ownOnly: false,
                     report: false,
-                    trace: false
+                    trace: false,
+                    waitMs: 0
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -721,6 +762,16 @@ export var Query;
                         }
                         case 8: {
                             obj.trace = reader.bool();
+                            break;
+                        }
+                        case 9: {
+                            obj.waitMs = reader.uint32();
+                            break;
+                        }
+                        case 10: {
+                            obj.receipts = Receipts.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.receipts
+                            });
                             break;
                         }
                         default: {
@@ -791,6 +842,19 @@ export var Query;
                             };
                             break;
                         }
+                        case 9: {
+                            yield {
+                                field: `${prefix}.waitMs`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 10: {
+                            yield* Receipts.codec().stream(reader, reader.uint32(), `${prefix}.receipts`, {
+                                limits: opts.limits?.receipts
+                            });
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -814,6 +878,290 @@ export var Query;
     }
     Query.stream = stream;
 })(Query || (Query = {}));
+export var Receipts;
+(function (Receipts) {
+    let _codec;
+    Receipts.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.wholeText != null && obj.wholeText.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.wholeText);
+                }
+                if ((obj.only != null && obj.only.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.only);
+                }
+                if ((obj.cursor != null && obj.cursor.byteLength > 0)) {
+                    w.uint32(26);
+                    w.bytes(obj.cursor);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    wholeText: uint8ArrayAlloc(0),
+                    only: uint8ArrayAlloc(0),
+                    cursor: uint8ArrayAlloc(0)
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.wholeText = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.only = reader.bytes();
+                            break;
+                        }
+                        case 3: {
+                            obj.cursor = reader.bytes();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.wholeText`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.only`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.cursor`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Receipts.codec());
+    }
+    Receipts.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Receipts.codec(), opts);
+    }
+    Receipts.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Receipts.codec(), opts);
+    }
+    Receipts.stream = stream;
+})(Receipts || (Receipts = {}));
+export var Receipt;
+(function (Receipt) {
+    let _codec;
+    Receipt.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.provider != null && obj.provider.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.provider);
+                }
+                if ((obj.count != null && obj.count !== 0)) {
+                    w.uint32(16);
+                    w.uint32(obj.count);
+                }
+                if ((obj.digest != null && obj.digest.byteLength > 0)) {
+                    w.uint32(26);
+                    w.bytes(obj.digest);
+                }
+                if ((obj.busy != null && obj.busy !== false)) {
+                    w.uint32(32);
+                    w.bool(obj.busy);
+                }
+                if ((obj.listing != null && obj.listing !== 0)) {
+                    w.uint32(40);
+                    w.uint32(obj.listing);
+                }
+                if ((obj.files != null && obj.files !== 0)) {
+                    w.uint32(48);
+                    w.uint64Number(obj.files);
+                }
+                if ((obj.cursor != null && obj.cursor.byteLength > 0)) {
+                    w.uint32(58);
+                    w.bytes(obj.cursor);
+                }
+                if ((obj.signature != null && obj.signature.byteLength > 0)) {
+                    w.uint32(66);
+                    w.bytes(obj.signature);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    provider: uint8ArrayAlloc(0),
+                    count: 0,
+                    digest: uint8ArrayAlloc(0),
+                    busy: false,
+                    listing: 0,
+                    files: 0,
+                    cursor: uint8ArrayAlloc(0),
+                    signature: uint8ArrayAlloc(0)
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.provider = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.count = reader.uint32();
+                            break;
+                        }
+                        case 3: {
+                            obj.digest = reader.bytes();
+                            break;
+                        }
+                        case 4: {
+                            obj.busy = reader.bool();
+                            break;
+                        }
+                        case 5: {
+                            obj.listing = reader.uint32();
+                            break;
+                        }
+                        case 6: {
+                            obj.files = reader.uint64Number();
+                            break;
+                        }
+                        case 7: {
+                            obj.cursor = reader.bytes();
+                            break;
+                        }
+                        case 8: {
+                            obj.signature = reader.bytes();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.provider`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.count`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.digest`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.busy`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 5: {
+                            yield {
+                                field: `${prefix}.listing`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 6: {
+                            yield {
+                                field: `${prefix}.files`,
+                                value: reader.uint64Number()
+                            };
+                            break;
+                        }
+                        case 7: {
+                            yield {
+                                field: `${prefix}.cursor`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 8: {
+                            yield {
+                                field: `${prefix}.signature`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Receipt.codec());
+    }
+    Receipt.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Receipt.codec(), opts);
+    }
+    Receipt.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Receipt.codec(), opts);
+    }
+    Receipt.stream = stream;
+})(Receipt || (Receipt = {}));
 export var Hits;
 (function (Hits) {
     let _codec;
@@ -832,6 +1180,10 @@ export var Hits;
                         w.uint32(18);
                         Hit.codec().encode(value, w);
                     }
+                }
+                if (obj.receipt != null) {
+                    w.uint32(26);
+                    Receipt.codec().encode(obj.receipt, w);
                 }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
@@ -856,6 +1208,12 @@ export var Hits;
                             obj.hits.push(Hit.codec().decode(reader, reader.uint32(), {
                                 limits: opts.limits?.hits$
                             }));
+                            break;
+                        }
+                        case 3: {
+                            obj.receipt = Receipt.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.receipt
+                            });
                             break;
                         }
                         default: {
@@ -893,6 +1251,12 @@ export var Hits;
                                 };
                             }
                             obj.hits++;
+                            break;
+                        }
+                        case 3: {
+                            yield* Receipt.codec().stream(reader, reader.uint32(), `${prefix}.receipt`, {
+                                limits: opts.limits?.receipt
+                            });
                             break;
                         }
                         default: {
@@ -1167,6 +1531,14 @@ export var Report;
                         Visit.codec().encode(value, w);
                     }
                 }
+                if ((obj.busy != null && obj.busy !== false)) {
+                    w.uint32(72);
+                    w.bool(obj.busy);
+                }
+                if ((obj.released != null && obj.released !== false)) {
+                    w.uint32(80);
+                    w.bool(obj.released);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -1179,7 +1551,9 @@ export var Report;
                     bytes: 0,
                     duplicates: 0,
                     truncated: false,
-                    visits: []
+                    visits: [],
+                    busy: false,
+                    released: false
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -1220,6 +1594,14 @@ export var Report;
                             obj.visits.push(Visit.codec().decode(reader, reader.uint32(), {
                                 limits: opts.limits?.visits$
                             }));
+                            break;
+                        }
+                        case 9: {
+                            obj.busy = reader.bool();
+                            break;
+                        }
+                        case 10: {
+                            obj.released = reader.bool();
                             break;
                         }
                         default: {
@@ -1299,6 +1681,20 @@ export var Report;
                                 };
                             }
                             obj.visits++;
+                            break;
+                        }
+                        case 9: {
+                            yield {
+                                field: `${prefix}.busy`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 10: {
+                            yield {
+                                field: `${prefix}.released`,
+                                value: reader.bool()
+                            };
                             break;
                         }
                         default: {

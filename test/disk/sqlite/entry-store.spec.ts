@@ -20,9 +20,10 @@ import { openDatabase } from '../../../src/adapters/sqlite/database.ts'
 import { SqliteEntryStore, type SqliteEntryStoreOptions } from '../../../src/adapters/sqlite/index.ts'
 import { Maintenance } from '../../../src/adapters/sqlite/maintenance.ts'
 import { prepareStatements } from '../../../src/adapters/sqlite/statements.ts'
-import { parseQuery } from '../../../src/catalog/query-text.ts'
+import { AllEntries, matchingOffers, parseQuery } from '../../../src/catalog/index.ts'
 import { eventually } from '../../../src/testnet/eventually.ts'
-import { cutOf, manyOf } from '../../contract/entry-store.ts'
+import { manyOf, offersOf, stepsOf } from '../../contract/entry-store.ts'
+import { MemoryEntryStore } from '../../support/memory-entry-store.ts'
 import { entries, entry } from '../../unit/catalog/fixtures.ts'
 
 const NOW = 1_750_000_000_000
@@ -51,7 +52,7 @@ describe('SqliteEntryStore', () => {
   }
 
   const find = (store: SqliteEntryStore, text: string): string[] =>
-    store.search(parseQuery(text, NOW), 9_000).map(offer => offer.entry.path)
+    offersOf(store, text).map(offer => offer.entry.path)
 
   const rows = (sql: string): number => {
     using database = new DatabaseSync(path)
@@ -78,7 +79,7 @@ describe('SqliteEntryStore', () => {
     await first.close()
     const database = new DatabaseSync(path)
     database.exec(
-      'drop index entry_by_entry; drop index entry_by_size; drop index entry_by_time; drop index page_by_provider; create index entry_by_cid on entry (cid); pragma user_version = 1; delete from entry_words'
+      'drop index entry_by_entry; drop index page_by_provider; create index entry_by_cid on entry (cid); pragma user_version = 1; delete from entry_words'
     )
     database.close()
     const again = open()
@@ -86,7 +87,46 @@ describe('SqliteEntryStore', () => {
     assert.equal(again.byCid(entry('green pear').cid).length, 1)
     assert.equal(rows("select count(*) as n from sqlite_schema where name = 'entry_by_entry'"), 1)
     assert.deepEqual(find(again, 'pear'), ['green pear'])
-    assert.equal(rows('select user_version as n from pragma_user_version'), 4)
+    assert.equal(rows('select user_version as n from pragma_user_version'), 5)
+  })
+
+  it('drops the indexes by size and time from a database of version 4, and still filters by both', async () => {
+    const first = open()
+    first.putPage('ana', '01', [entry('large', { size: 2_000_000 }), entry('new', { modified: NOW })])
+    await first.close()
+    const database = new DatabaseSync(path)
+    database.exec(
+      'create index entry_by_size on entry (size); create index entry_by_time on entry (modified); pragma user_version = 4'
+    )
+    database.close()
+    const again = open()
+    assert.deepEqual([find(again, 'size:>1MB'), find(again, 'newer:1d')], [['large'], ['new']])
+    assert.equal(
+      rows("select count(*) n from sqlite_schema where name in ('entry_by_size', 'entry_by_time')"),
+      0
+    )
+  })
+
+  it('ignores a cursor of an earlier run', async () => {
+    const first = open()
+    first.putPage('ana', '01', entries(3, 'apple'))
+    const { cursor } = first.search(parseQuery('apple', NOW), { limit: 2 })
+    await first.close()
+    assert.equal([...stepsOf(open(), 'apple', { limit: 9, cursor })].flat().length, 3)
+  })
+
+  it('reports a search that cannot read the disk as failed, also among other stores', async () => {
+    const first = open()
+    first.putPage('ana', '01', entries(250, 'apple'))
+    await first.close()
+    const [own, others] = [open(), new MemoryEntryStore()]
+    others.putPage('bob', '01', [entry('apple')])
+    damageRows()
+    const all = new AllEntries({ self: 'ana', own, others })
+    assert.deepEqual(matchingOffers(all, parseQuery('apple', NOW), { limit: 9 }), {
+      offers: [{ provider: 'bob', entry: entry('apple') }],
+      isFailed: true
+    })
   })
 
   it('finds each of many entries with the same content', () => {
@@ -220,26 +260,34 @@ describe('SqliteEntryStore', () => {
     assert.equal(store.count('ana'), 3)
   })
 
-  it('tells when it cannot look at all that have the words, the size and the time @slow', () => {
+  it('finds all of thousands that have both the words and the size @slow', () => {
     const store = open({ durable: false })
     store.batch(() => {
       for (let page = 0; page < 50; page++)
         store.putPage('ana', `${page}`, manyOf('img', page, { size: page < 8 ? 2_000_000 : 10 }))
     })
-    const { found, isCut } = cutOf(store, 'img size:>1MB', 9_000)
-    assert.deepEqual([found.length, isCut], [1_500, true])
-    assert.deepEqual(cutOf(store, 'img 49 7'), { found: ['img 49 7', 'img 7 49'], isCut: false })
+    assert.equal(find(store, 'img size:>1MB').length, 8 * 256)
+    assert.deepEqual(find(store, 'img 49 7'), ['img 49 7', 'img 7 49'])
   })
 
   it('looks at the candidates of a query one by one, never at all entries', () => {
     open()
     const database = openDatabase(path, { durable: true })
-    const { byWords, bySizeOrTime, newest } = prepareStatements(database)
-    for (const { sourceSQL } of [byWords, bySizeOrTime, newest]) {
-      const plan = database.prepare(`explain query plan ${sourceSQL}`).all()
-      const looks = plan.map(({ detail }) => detail as string).filter(detail => / e( |$)/.test(detail))
-      assert.deepEqual(looks, ['SEARCH e USING INTEGER PRIMARY KEY (rowid=?)'])
-    }
+    const { ids, idsByCid, idsByWords, fitting } = prepareStatements(database)
+    const lookups = [ids, idsByCid, idsByWords, fitting].map(({ sourceSQL }) =>
+      database
+        .prepare(`explain query plan ${sourceSQL}`)
+        .all()
+        .map(({ detail }) => detail as string)
+        .find(detail => / (e|entry|entry_words)( |$)/.test(detail))
+    )
+    assert.deepEqual(lookups.slice(0, 2), [
+      'SEARCH entry USING INTEGER PRIMARY KEY (rowid<?)',
+      'SEARCH entry USING COVERING INDEX entry_by_entry (cid=?)'
+    ])
+    // The full-text index applies both the words and the bound.
+    assert.match(lookups[2] ?? '', /INDEX \d+:M1<$/)
+    assert.equal(lookups[3], 'SEARCH e USING INTEGER PRIMARY KEY (rowid=?)')
     database.close()
   })
 

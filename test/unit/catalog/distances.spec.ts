@@ -25,6 +25,7 @@ interface Node {
 
 class Neighbourhood {
   readonly #links: ReadonlyArray<readonly [number, number]>
+  readonly #hasLibrary: boolean
   readonly #ana = ownCatalog('ana')
   readonly #heads = new Map<string, SignedHead>()
   readonly #nodes = new Map<number, Node>()
@@ -33,7 +34,8 @@ class Neighbourhood {
   #onTopic: Array<{ from: number; to: number; published: Published }> = []
   #published = 0
 
-  constructor(links: ReadonlyArray<readonly [number, number]>) {
+  constructor(links: ReadonlyArray<readonly [number, number]>, hasLibrary: boolean) {
+    this.#hasLibrary = hasLibrary
     this.#links = links
     for (const node of new Set(links.flat())) {
       if (node === ANA) continue
@@ -48,6 +50,10 @@ class Neighbourhood {
 
   hops(): Map<number, number | undefined> {
     return new Map([...this.#nodes].map(([node, { catalogue }]) => [node, catalogue.hops(PROVIDER)]))
+  }
+
+  get isCachedByAll(): boolean {
+    return this.#nodes.values().every(({ catalogue }) => catalogue.hasAllOf(PROVIDER))
   }
 
   async publish(): Promise<void> {
@@ -70,7 +76,7 @@ class Neighbourhood {
     const announcement = decodeAnnouncement(published.announcement)
     const verdict = catalogue.onAnnouncement(published.signed, announcement, this.#key(from), NOW)
     if (verdict.kind === 'refused') return
-    if (verdict.complete) catalogue.onForwarded(PROVIDER)
+    catalogue.onForwarded(PROVIDER)
     this.#spread(to, published)
   }
 
@@ -87,11 +93,14 @@ class Neighbourhood {
     }
     const { catalogue, told } = this.#nodes.get(from) as Node
     const before = told.get(to) ?? 0
-    const { heads, version } = catalogue.notices(this.#key(to), before, NOW, before > 0)
+    const { heads, version } = catalogue.notices(this.#key(to), before, NOW, {
+      hasForwarded: before > 0,
+      hasLibrary: this.#hasLibrary
+    })
     told.set(to, version)
-    for (const { envelope, hops } of heads) {
+    for (const { envelope, hops, noPages } of heads) {
       const signed = this.#heads.get(Buffer.from(envelope).toString('hex')) as SignedHead
-      receiver.onHead(signed, hops, this.#key(from), NOW)
+      receiver.onHead(signed, hops, this.#key(from), NOW, noPages)
     }
     return heads.length > 0
   }
@@ -163,8 +172,8 @@ describe('the distance of a provider', () => {
 
   it('is known to all in the end, in whatever order heads, distances and pages come @slow', async () => {
     await fc.assert(
-      fc.asyncProperty(topologies, events, async (links, order) => {
-        const net = new Neighbourhood(links)
+      fc.asyncProperty(topologies, events, fc.boolean(), async (links, order, hasLibrary) => {
+        const net = new Neighbourhood(links, hasLibrary)
         await net.publish()
         for (const { kind, which } of order) {
           const [a, b] = links[which % links.length] as readonly [number, number]
@@ -175,6 +184,7 @@ describe('the distance of a provider', () => {
         }
         net.rest()
         assert.deepEqual(new Map([...net.hops()].sort()), new Map([...distances(net)].sort()))
+        assert.ok(net.isCachedByAll)
       }),
       { numRuns: 500 }
     )

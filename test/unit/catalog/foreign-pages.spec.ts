@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
-import { CACHE_LIMITS, type CacheLimits } from '../../../src/catalog/cache-size.ts'
+import { bytesOf, CACHE_LIMITS, type CacheLimits, PAGE_BYTES } from '../../../src/catalog/cache-size.ts'
 import { ForeignPages } from '../../../src/catalog/foreign-pages.ts'
 import type { Entry } from '../../../src/wire/entry.ts'
+import type { Head } from '../../../src/wire/head.ts'
 import { MAX_PAGES } from '../../../src/wire/limits.ts'
 import { encodePage, pageHash } from '../../../src/wire/page.ts'
 import { MemoryEntryStore } from '../../support/memory-entry-store.ts'
@@ -11,61 +12,110 @@ const ANA = peer('ana')
 
 function foreign(limits: Partial<CacheLimits> = {}) {
   const store = new MemoryEntryStore()
-  return { store, pages: new ForeignPages(peer('self'), store, { ...CACHE_LIMITS, ...limits }, () => 1) }
+  const pages = new ForeignPages({
+    store,
+    limits: { ...CACHE_LIMITS, ...limits },
+    distanceOf: () => 1,
+    onUncached: () => {}
+  })
+  return { store, pages }
 }
 
 const hashesOf = (sets: Entry[][]): string[] => sets.map(set => pageHash(encodePage(set)))
 
-/** A head of ana over pages with these entries, its list, and the pages that `come`. */
-function tell(pages: ForeignPages, seq: number, sets: Entry[][], come = sets): void {
-  const hashes = hashesOf(sets)
-  pages.onHead(headOver('ana', hashes, seq))
-  pages.onPageList(ANA, seq, hashes)
-  for (const set of come) pages.onPage(ANA, encodePage(set))
+/** A head over pages with these entries. */
+function headOf(name: string, seq: number, sets: Entry[][], claims: Partial<Head> = {}): Head {
+  return { ...headOver(name, hashesOf(sets), seq), files: sets.flat().length, ...claims }
+}
+
+/** A head, its list, and the pages that `come`. @returns the last verdict that is no rejection */
+function tell(pages: ForeignPages, head: Head, sets: Entry[][], come = sets) {
+  pages.onHead(head)
+  return [
+    pages.onPageList(head.provider, head.seq, hashesOf(sets)),
+    ...come.map(set => pages.onPage(head.provider, encodePage(set)))
+  ].findLast(({ kind }) => kind !== 'reject')
 }
 
 describe('ForeignPages', () => {
+  const MALFORMED = { kind: 'uncached', reason: 'malformed' }
+  const NO_ROOM = { kind: 'uncached', reason: 'no-room' }
+
   it('gives up a list that names a page twice, and keeps nothing of it', () => {
     const { pages } = foreign()
     const [hash = ''] = hashesOf([entries(1)])
     const hashes = Array.from({ length: MAX_PAGES }, () => hash)
     pages.onHead(headOver('ana', hashes, 1))
-    assert.deepEqual(pages.onPageList(ANA, 1, hashes), { kind: 'partial', reason: 'malformed' })
+    assert.deepEqual(pages.onPageList(ANA, 1, hashes), MALFORMED)
     assert.deepEqual(pages.onPage(ANA, encodePage(entries(1))), { kind: 'reject', reason: 'unasked' })
-    assert.deepEqual([pages.bytes, pages.isComplete(ANA)], [0, false])
+    assert.deepEqual([pages.wanted(), pages.isComplete(ANA)], [[], false])
   })
 
-  it('keeps the last complete set beside a part of the next one, until nobody else can be asked', () => {
+  it('keeps the last complete set until the next one is complete, and serves neither meanwhile', () => {
     const { store, pages } = foreign()
     const [old, first, second] = [entries(1, 'old'), entries(2, 'first'), entries(3, 'second')]
-    tell(pages, 1, [old])
-    tell(pages, 2, [first, second], [first])
-    assert.equal(pages.keepPart(ANA, false), true)
-    assert.deepEqual([store.count(), pages.listOf(ANA)?.length, pages.wanted.has(ANA)], [3, 2, true])
-    assert.equal(pages.keepPart(ANA, true), true)
-    assert.deepEqual([store.count(), pages.listOf(ANA)?.length, pages.wanted.has(ANA)], [2, 2, false])
+    tell(pages, headOf('ana', 1, [old]), [old])
+    tell(pages, headOf('ana', 2, [first, second]), [first, second], [first])
+    assert.deepEqual([store.count(), pages.listOf(ANA), pages.wanted()], [3, undefined, [ANA]])
+    pages.onPage(ANA, encodePage(second))
+    assert.deepEqual([store.count(), pages.listOf(ANA)?.length, pages.wanted()], [5, 2, []])
   })
 
   it('counts what a page takes beside its entries', () => {
-    const [many, few] = [foreign().pages, foreign().pages]
-    const all = entries(200)
-    tell(
-      many,
-      1,
-      all.map(one => [one])
-    )
-    tell(few, 1, [all])
-    assert.deepEqual([many.isComplete(ANA), many.entries, few.entries], [true, 200, 200])
-    assert.ok(many.bytes - few.bytes > 199 * 300)
+    const all = entries(20)
+    const isCached = (sets: Entry[][]): boolean => {
+      const { pages } = foreign({ maxBytes: bytesOf(all) + 10 * PAGE_BYTES })
+      tell(pages, headOf('ana', 1, sets), sets)
+      return pages.isComplete(ANA)
+    }
+    assert.deepEqual([isCached([all]), isCached(all.map(one => [one]))], [true, false])
   })
 
-  it('pulls again what it dropped to make room when its provider goes back to it', () => {
-    const { store, pages } = foreign({ maxEntries: 800 })
-    const [before, after] = [[entries(150, 'before')], [entries(100, 'after'), entries(40, 'later')]]
-    tell(pages, 1, before)
-    tell(pages, 2, after, after.slice(0, 1))
-    assert.deepEqual([store.count(), pages.isComplete(ANA)], [100, false])
-    tell(pages, 3, before, [])
-    assert.deepEqual([pages.isComplete(ANA), pages.missingOf(ANA)], [false, hashesOf(before)])
+  it('drops a provider whose entries turn out to be too long, and does not want its next head', () => {
+    const { store, pages } = foreign({ maxBytes: 10_000 })
+    const sets = [entries(10), entries(10, `${'a'.repeat(100)}/`.repeat(20))]
+    assert.deepEqual(tell(pages, headOf('ana', 1, sets), sets), NO_ROOM)
+    pages.onHead(headOf('ana', 2, sets))
+    assert.deepEqual([store.count(), pages.wanted()], [0, []])
+  })
+
+  it('drops a provider that outgrows its limit, and pulls it again when it shrinks', () => {
+    const { store, pages } = foreign({ maxProviderEntries: 10 })
+    const [few, more] = [entries(10), entries(1, 'more')]
+    tell(pages, headOf('ana', 1, [few]), [few])
+    assert.deepEqual(pages.onHead(headOf('ana', 2, [few, more])), { changed: true })
+    assert.deepEqual([store.count(), pages.wanted()], [0, []])
+    tell(pages, headOf('ana', 3, [few]), [few], [])
+    assert.deepEqual([pages.isComplete(ANA), pages.missingOf(ANA)], [false, hashesOf([few])])
+  })
+
+  describe('with a head that lies', () => {
+    const sets = [entries(5, 'first'), entries(5, 'second')]
+
+    for (const files of [1, 9, 11]) {
+      it(`keeps nothing of ten entries that are called ${files}`, () => {
+        const { store, pages } = foreign()
+        assert.deepEqual(tell(pages, headOf('ana', 1, sets, { files }), sets), MALFORMED)
+        assert.deepEqual([store.count(), pages.wanted()], [0, []])
+      })
+    }
+
+    it('drops cached pages when a later head understates them', () => {
+      const { store, pages } = foreign()
+      tell(pages, headOf('ana', 1, sets), sets)
+      assert.deepEqual(pages.onHead(headOf('ana', 2, sets, { files: 2 })), { changed: true })
+      assert.deepEqual([store.count(), pages.isComplete(ANA)], [0, false])
+    })
+
+    it('counts old pages until the pages of a smaller head have replaced them', () => {
+      const { store, pages } = foreign({ maxEntries: 15 })
+      const one = [entries(1)]
+      tell(pages, headOf('ana', 1, sets), sets)
+      for (const seq of [2, 3]) tell(pages, headOf('ana', seq, one), one, [])
+      assert.deepEqual(tell(pages, headOf('bob', 1, sets), sets), NO_ROOM)
+      pages.onPage(ANA, encodePage(entries(1)))
+      tell(pages, headOf('bob', 2, sets), sets)
+      assert.equal(store.count(), 11)
+    })
   })
 })

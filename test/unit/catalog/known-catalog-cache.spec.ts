@@ -5,63 +5,55 @@ import type { OwnCatalog, Published } from '../../../src/catalog/own-catalog.ts'
 import type { SignedHead } from '../../../src/wire/head.ts'
 import { MAX_PAGES } from '../../../src/wire/limits.ts'
 import { entries, headOver, peer, publishAll } from './fixtures.ts'
-import { announce, known, NEIGHBOUR, NOW, offered, provider, pull } from './known-providers.ts'
+import {
+  ANA_AGAIN,
+  announce,
+  known,
+  NEIGHBOUR,
+  NOW,
+  offered,
+  provider,
+  pull,
+  wantedOf
+} from './known-providers.ts'
 
 describe('KnownCatalog', () => {
   describe('with a full cache', () => {
-    it('keeps a quarter of the cache of one provider and calls it incomplete', async () => {
-      const { store, catalogue } = known({ maxEntries: 2_000 })
-      const ana = await offered('ana', 900)
-      catalogue.onHead(ana.current as Published['signed'], 0, peer('ana'), NOW)
-      pull(catalogue, ana)
-      assert.ok(store.count() <= 500 && store.count() > 0)
-      assert.equal(catalogue.isComplete(), false)
-      assert.deepEqual([...catalogue.wanted()], [])
-    })
-
-    it('wants far providers only while it is less than half full @slow', async () => {
-      const { catalogue } = known({ maxEntries: 1_600 })
-      for (const name of ['a', 'b']) {
-        const own = await offered(name, 400)
-        catalogue.onHead(own.current as Published['signed'], 0, peer(name), NOW)
-        pull(catalogue, own)
-      }
-      const tell = async (name: string, hops: number) =>
-        catalogue.onHead(
-          (await offered(name, 1)).current as Published['signed'],
-          hops,
-          peer(`t ${name}`),
-          NOW
-        )
-      await tell('near', 1)
-      await tell('far', 2)
-      assert.deepEqual(
-        [...catalogue.wanted()].map(({ provider }) => provider),
-        [peer('near')]
-      )
-    })
-
-    it('tells of a provider of which it has a part, once, and not of one of which it has nothing @slow', async () => {
-      const { catalogue } = known({ maxEntries: 2_000 })
-      const [ana, eve] = [await offered('ana', 600), await offered('eve', 600)]
+    it('wants nothing of a provider that is too large, and counts it as uncached', async () => {
+      const { store, catalogue } = known({ maxProviderEntries: 50 })
+      const [ana, eve] = [await offered('ana', 51), await offered('eve', 50)]
       for (const { current } of [ana, eve]) catalogue.onHead(current as SignedHead, 1, NEIGHBOUR, NOW)
-      catalogue.onPageList(peer('ana'), NOW, ana.pageList()?.hashes ?? [])
-      catalogue.onPageList(peer('eve'), NOW, eve.pageList()?.hashes ?? [])
-      const [first = ''] = ana.pageList()?.hashes ?? []
-      catalogue.onPage(peer('ana'), ana.pageBytes(first) as Uint8Array)
+      assert.deepEqual(wantedOf(catalogue), [peer('eve')])
+      for (const own of [ana, eve]) pull(catalogue, own)
+      assert.deepEqual([store.count(peer('ana')), store.count(peer('eve'))], [0, 50])
+      assert.deepEqual([catalogue.isComplete(), catalogue.stats().partial], [false, 1])
+    })
 
-      const keepPart = (name: string) => catalogue.keepPart(peer(name), [NEIGHBOUR])
-      assert.deepEqual([keepPart('ana'), keepPart('eve')], ['partial', 'none'])
-      const { heads, version } = catalogue.notices(peer('bob'), 0, NOW)
-      assert.deepEqual(
-        heads.map(({ envelope }) => envelope),
-        [ana.current?.envelope]
-      )
-      catalogue.onHead(ana.current as SignedHead, 1, peer('cleo'), NOW)
-      assert.ok([...catalogue.wanted()].some(({ provider }) => provider === peer('ana')))
-      assert.equal(keepPart('ana'), 'unfinished')
-      assert.equal(catalogue.keepPart(peer('ana'), [NEIGHBOUR, peer('cleo')]), 'partial')
-      assert.deepEqual(catalogue.notices(peer('bob'), version, NOW).heads, [])
+    it('wants a provider only if it fits or is nearer than a cached one, and again when there is room', async () => {
+      const { catalogue } = known({ maxEntries: 100 })
+      const tell = async (name: string, count: number, hops: number) => {
+        const own = await offered(name, count)
+        catalogue.onHead(own.current as SignedHead, hops, NEIGHBOUR, NOW)
+        return own
+      }
+      pull(catalogue, await tell('cached', 80, 2))
+      await tell('near', 30, 1)
+      await tell('equal', 30, 2)
+      await tell('small', 20, 3)
+      assert.deepEqual(wantedOf(catalogue), ['near', 'small'].map(peer))
+      catalogue.drop(peer('cached'), NOW)
+      assert.deepEqual(wantedOf(catalogue), ['near', 'equal', 'small'].map(peer))
+    })
+
+    it('drops a provider whose delta does not fit, and reports the change', async () => {
+      const { store, catalogue } = known({ maxBytes: 800 })
+      const ana = await offered('ana', 3)
+      catalogue.onHead(ana.current as SignedHead, 0, peer('ana'), NOW)
+      pull(catalogue, ana)
+      ana.change(entries(1, `${'a'.repeat(100)}/`.repeat(5)), [])
+      const verdict = announce(catalogue, await publishAll(ana, NOW + 1))
+      assert.deepEqual(verdict, { ...ANA_AGAIN, changed: true, complete: false })
+      assert.equal(store.count(), 0)
     })
 
     it('lets the farthest make room, and stops at a provider that is the farthest itself', async () => {
@@ -86,7 +78,7 @@ describe('KnownCatalog', () => {
     })
 
     it('has no room for lists whose pages never come, and takes pages in their place @slow', async () => {
-      const { store, catalogue } = known({ maxBytes: 4_000_000 })
+      const { store, catalogue } = known({ maxBytes: 4_100_000 })
       const list = (name: string) => {
         const hashes = Array.from({ length: MAX_PAGES }, (_, i) =>
           createHash('sha256').update(`${name} ${i}`).digest('hex')
@@ -128,8 +120,10 @@ describe('KnownCatalog', () => {
             if (how === 'page list only') catalogue.onPageList(peer(who), now, own.pageList()?.hashes ?? [])
             if (how === 'drop') catalogue.drop(peer(who), now)
 
-            assert.ok(store.count() <= 700)
-            assert.equal(catalogue.stats().entries, store.count())
+            // Old pages stay until their replacements are complete.
+            assert.ok(store.count() <= (catalogue.isComplete() ? 700 : 1_400))
+            for (const { peer, files, cacheStamp } of catalogue.census())
+              if (cacheStamp !== undefined) assert.equal(store.count(peer), files)
             const list = catalogue.pageList(peer(who))
             if (list != null) assert.deepEqual(list, own.pageList())
             if (catalogue.hasAllOf(peer(who))) {

@@ -1,8 +1,22 @@
 import assert from 'node:assert/strict'
-import type { SignedHead } from '../../../src/wire/head.ts'
+import type { KnownCatalog } from '../../../src/catalog/known-catalog.ts'
+import { decodeHead, type SignedHead } from '../../../src/wire/head.ts'
 import { MAX_HEAD_HOPS } from '../../../src/wire/limits.ts'
 import { entries, entry, peer, publishAll } from './fixtures.ts'
-import { announce, known, NEIGHBOUR, NOW, offered, provider, pull, TTL_S } from './known-providers.ts'
+import {
+  announce,
+  known,
+  NEIGHBOUR,
+  NOW,
+  offered,
+  provider,
+  pull,
+  TTL_S,
+  wantedOf
+} from './known-providers.ts'
+
+const IN_MESH = { hasForwarded: true }
+const WITH_LIBRARY = { hasLibrary: true }
 
 describe('KnownCatalog', () => {
   describe('notices', () => {
@@ -36,14 +50,14 @@ describe('KnownCatalog', () => {
       ])
     })
 
-    it('tells a head only when its pages can be had here, and asks nobody who merely passed it on', async () => {
+    it('tells a released neighbour a head only when its pages can be had here, and asks nobody who merely passed it on', async () => {
       const { catalogue } = known()
       const ana = provider('ana')
       ana.change(entries(3, 'ana'), [])
       const version = catalogue.notices(peer('bob'), 0, NOW).version
       const published = await publishAll(ana, NOW + 1)
       announce(catalogue, published)
-      assert.deepEqual([...catalogue.wanted()][0]?.tellers, [])
+      assert.deepEqual(wantedOf(catalogue), [])
       catalogue.onHead(published.signed, 1, NEIGHBOUR, NOW + 1)
       assert.deepEqual([...catalogue.wanted()][0]?.tellers, [NEIGHBOUR])
       const before = catalogue.notices(peer('bob'), version, NOW + 1)
@@ -65,13 +79,13 @@ describe('KnownCatalog', () => {
       const { catalogue } = known()
       const ana = provider('ana')
       catalogue.onHead((await publishAll(ana, NOW)).signed, 1, NEIGHBOUR, NOW)
-      const { version } = catalogue.notices(peer('bob'), 0, NOW, true)
+      const { version } = catalogue.notices(peer('bob'), 0, NOW, IN_MESH)
       catalogue.onHead((await publishAll(ana, NOW + 1)).signed, 1, NEIGHBOUR, NOW)
       catalogue.onForwarded(peer('ana'))
-      assert.deepEqual(catalogue.notices(peer('bob'), version, NOW, true).heads, [])
-      assert.equal(catalogue.notices(peer('bob'), version, NOW, false).heads.length, 1)
+      assert.deepEqual(catalogue.notices(peer('bob'), version, NOW, IN_MESH).heads, [])
+      assert.equal(catalogue.notices(peer('bob'), version, NOW).heads.length, 1)
       catalogue.onHead((await publishAll(ana, NOW + 2)).signed, 1, NEIGHBOUR, NOW)
-      assert.equal(catalogue.notices(peer('bob'), version, NOW, true).heads.length, 1)
+      assert.equal(catalogue.notices(peer('bob'), version, NOW, IN_MESH).heads.length, 1)
     })
 
     it('tells once how far away a provider is, and again when it is nearer, also when the topic took it on', async () => {
@@ -81,7 +95,7 @@ describe('KnownCatalog', () => {
       const told = async (hops: number): Promise<number[]> => {
         catalogue.onHead((await publishAll(ana, NOW)).signed, hops, NEIGHBOUR, NOW)
         catalogue.onForwarded(peer('ana'))
-        const notices = catalogue.notices(peer('bob'), version, NOW, true)
+        const notices = catalogue.notices(peer('bob'), version, NOW, IN_MESH)
         version = notices.version
         return notices.heads.map(head => head.hops)
       }
@@ -95,14 +109,14 @@ describe('KnownCatalog', () => {
       const { catalogue } = known()
       const ana = await offered('ana', 3)
       catalogue.onHead(ana.current as SignedHead, 0, peer('ana'), NOW)
-      const { heads, version } = catalogue.notices(peer('bob'), 0, NOW, true)
+      const { heads, version } = catalogue.notices(peer('bob'), 0, NOW, IN_MESH)
       assert.deepEqual(heads, [])
       pull(catalogue, ana)
       ana.change([entry('late')], [])
       const published = await publishAll(ana, NOW + 1)
       announce(catalogue, published)
       catalogue.onForwarded(peer('ana'))
-      assert.deepEqual(catalogue.notices(peer('bob'), version, NOW, true).heads, [
+      assert.deepEqual(catalogue.notices(peer('bob'), version, NOW, IN_MESH).heads, [
         { envelope: published.signed.envelope, hops: 1 }
       ])
     })
@@ -145,6 +159,117 @@ describe('KnownCatalog', () => {
       catalogue.onHead(published.signed, 0, peer('ana'), NOW)
       assert.equal(catalogue.notices(peer('bob'), 0, NOW).heads.length, 1)
       assert.deepEqual(catalogue.notices(peer('bob'), 0, NOW + (TTL_S * 1_000) / 2).heads, [])
+    })
+  })
+
+  describe('heads without pages', () => {
+    /** Nicknames of the providers whose heads a new neighbour is told after `version`. */
+    const toldOf = (catalogue: KnownCatalog, version = 0): string[] =>
+      catalogue
+        .notices(peer('bob'), version, NOW, WITH_LIBRARY)
+        .heads.map(({ envelope }) => decodeHead(envelope.subarray(2 + (envelope[1] as number))).nickname)
+
+    it('go only to neighbours with the library protocol, which are told again when the pages are here', async () => {
+      const { catalogue } = known()
+      const ana = await offered('ana', 3)
+      const { envelope } = ana.current as SignedHead
+      catalogue.onHead(ana.current as SignedHead, 1, NEIGHBOUR, NOW)
+      assert.deepEqual(catalogue.notices(peer('old'), 0, NOW).heads, [])
+      const { heads, version } = catalogue.notices(peer('bob'), 0, NOW, WITH_LIBRARY)
+      assert.deepEqual(heads, [{ envelope, hops: 2, noPages: true }])
+      pull(catalogue, ana)
+      assert.deepEqual(catalogue.notices(peer('bob'), version, NOW, WITH_LIBRARY).heads, [
+        { envelope, hops: 2 }
+      ])
+    })
+
+    it('are not pulled from their teller, which is offered the pages later', async () => {
+      const { catalogue } = known()
+      const ana = await offered('ana', 3)
+      catalogue.onHead(ana.current as SignedHead, 1, NEIGHBOUR, NOW, true)
+      assert.deepEqual([wantedOf(catalogue), catalogue.stats().partial], [[], 1])
+      assert.deepEqual(catalogue.notices(NEIGHBOUR, 0, NOW, WITH_LIBRARY).heads, [])
+      catalogue.onHead(ana.current as SignedHead, 1, peer('cleo'), NOW)
+      assert.deepEqual([...catalogue.wanted()][0]?.tellers, [peer('cleo')])
+      pull(catalogue, ana)
+      assert.equal(catalogue.notices(NEIGHBOUR, 0, NOW, WITH_LIBRARY).heads.length, 1)
+    })
+
+    it('do not follow from an announcement without a delta, if its forwarder has offered the pages', async () => {
+      const { catalogue } = known()
+      const ana = provider('ana')
+      ana.change(entries(3), [])
+      const published = await publishAll(ana, NOW)
+      catalogue.onHead(published.signed, 1, NEIGHBOUR, NOW)
+      announce(catalogue, published)
+      assert.deepEqual(wantedOf(catalogue), [peer('ana')])
+    })
+
+    it('travel any distance', async () => {
+      const { catalogue } = known()
+      const { envelope, head } = (await offered('ana', 3)).current as SignedHead
+      catalogue.onHead({ envelope, head }, MAX_HEAD_HOPS, NEIGHBOUR, NOW, true)
+      assert.deepEqual(catalogue.notices(peer('bob'), 0, NOW, WITH_LIBRARY).heads, [
+        { envelope, hops: MAX_HEAD_HOPS, noPages: true }
+      ])
+    })
+
+    it('are told for a provider that was evicted', async () => {
+      const { catalogue } = known({ maxEntries: 5 })
+      const [far, near] = [await offered('far', 3), await offered('near', 3)]
+      catalogue.onHead(far.current as SignedHead, 2, NEIGHBOUR, NOW)
+      pull(catalogue, far)
+      catalogue.onHead(near.current as SignedHead, 1, NEIGHBOUR, NOW)
+      const { version } = catalogue
+      pull(catalogue, near)
+      const { heads } = catalogue.notices(peer('bob'), version, NOW, WITH_LIBRARY)
+      assert.deepEqual(
+        heads.map(({ hops, noPages }) => [hops, noPages]),
+        [
+          [3, true],
+          [2, undefined]
+        ]
+      )
+    })
+
+    it('are told to a neighbour that comes back, even if it once offered the pages', async () => {
+      const { catalogue } = known({ maxProviderEntries: 2 })
+      catalogue.onHead((await offered('ana', 3)).current as SignedHead, 1, peer('bob'), NOW)
+      assert.deepEqual(toldOf(catalogue), [])
+      catalogue.onNeighbourLeft(peer('bob'))
+      assert.deepEqual(toldOf(catalogue), ['ana'])
+    })
+
+    it('are those of the largest providers, with tellers taking turns, and the next one when a slot is free', async () => {
+      const { catalogue } = known({ maxUncachedHeads: 3 })
+      for (const [name, files, teller] of [
+        ['a', 7, 'liar'],
+        ['b', 8, 'liar'],
+        ['c', 9, 'liar'],
+        ['d', 1, 'honest']
+      ] as const)
+        catalogue.onHead((await offered(name, files)).current as SignedHead, 1, peer(teller), NOW, true)
+      assert.deepEqual(toldOf(catalogue), ['b', 'c', 'd'])
+      const { version } = catalogue
+      catalogue.drop(peer('c'), NOW)
+      assert.deepEqual(toldOf(catalogue, version), ['a'])
+    })
+
+    it('include goodbyes only if no provider is left out for them', async () => {
+      const { catalogue } = known({ maxUncachedHeads: 2 })
+      const tell = async (name: string, files: number, teller: string) =>
+        catalogue.onHead(
+          (await offered(name, files)).current as SignedHead,
+          MAX_HEAD_HOPS,
+          peer(teller),
+          NOW,
+          true
+        )
+      await tell('gone', 0, 'one')
+      await tell('a', 2, 'other')
+      assert.deepEqual(toldOf(catalogue), ['gone', 'a'])
+      await tell('b', 1, 'other')
+      assert.deepEqual(toldOf(catalogue), ['a', 'b'])
     })
   })
 })

@@ -30,6 +30,9 @@ export function pull(to: KnownCatalog, of: OwnCatalog): number {
   return verdict.missing.length
 }
 
+export const wantedOf = (catalogue: KnownCatalog): string[] =>
+  Array.from(catalogue.wanted(), ({ provider }) => provider)
+
 export async function offered(name: string, count: number): Promise<OwnCatalog> {
   const own = provider(name)
   own.change(entries(count, name), [])

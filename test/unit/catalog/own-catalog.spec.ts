@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict'
+import { AllEntries } from '../../../src/catalog/all-entries.ts'
 import { OwnCatalog } from '../../../src/catalog/own-catalog.ts'
 import { parseQuery } from '../../../src/catalog/query-text.ts'
 import { RETIRED_PAGE_MS } from '../../../src/catalog/retired-pages.ts'
 import { decodeAnnouncement } from '../../../src/wire/announcement.ts'
+import type { Entry } from '../../../src/wire/entry.ts'
 import { MAX_ANNOUNCEMENT_BYTES } from '../../../src/wire/limits.ts'
 import { decodePage, pageHash, pagesRoot } from '../../../src/wire/page.ts'
 import { MemoryEntryStore } from '../../support/memory-entry-store.ts'
@@ -28,7 +30,7 @@ describe('OwnCatalog', () => {
   it('finds an entry before anything is published', () => {
     const { store, catalogue } = own()
     catalogue.change([entry('red apple')], [])
-    assert.equal(store.search(parseQuery('apple', NOW), 9).length, 1)
+    assert.equal(store.search(parseQuery('apple', NOW), { limit: 9 }).offers.length, 1)
     assert.equal(catalogue.dirty, true)
     assert.equal(catalogue.pageList(), undefined)
   })
@@ -38,9 +40,56 @@ describe('OwnCatalog', () => {
     const all = entries(10_200)
     for (let at = 0; at < all.length; at += 100) catalogue.change(all.slice(at, at + 100), [])
     catalogue.change([entry('red apple')], [])
-    assert.equal(store.count(self), 10_001)
+    assert.deepEqual([store.count(self), catalogue.isSearchable], [10_001, false])
     while (catalogue.settle());
     assert.deepEqual([store.count(self), catalogue.files], [10_201, 10_201])
+    catalogue.change(entries(20, 'late'), [])
+    assert.equal(catalogue.isSearchable, true)
+  })
+
+  it('hides removed entries at once, whether they were in pages or still waiting', () => {
+    const { store, self, catalogue } = own()
+    const all = new AllEntries({
+      self,
+      own: store,
+      others: new MemoryEntryStore(),
+      isWithdrawn: entry => catalogue.isWithdrawn(entry)
+    })
+    const files = entries(600)
+    catalogue.change(files.slice(0, 300), [])
+    while (catalogue.settle());
+    catalogue.change(files.slice(300), [])
+    catalogue.change([], files)
+    catalogue.change(files.slice(0, 1), [])
+    do
+      assert.deepEqual(
+        all.search(parseQuery('file', NOW), { limit: 999 }).offers.map(({ entry }) => entry),
+        [files[0]]
+      )
+    while (catalogue.settle())
+    assert.equal(catalogue.isWithdrawn(files[1]!), false)
+  })
+
+  it('counts its folders, without one that only waited in an earlier run', async () => {
+    const { store, self, catalogue } = own()
+    const [kept, gone] = ['kept', 'gone'].map(path => entry(path, { mime: 'inode/directory' })) as [
+      Entry,
+      Entry
+    ]
+    catalogue.change([kept, entry('kept/a')], [])
+    assert.equal((await catalogue.publish(NOW)).signed.head.folders, 1)
+    catalogue.change([gone, ...entries(20)], [])
+    assert.equal(catalogue.folders, 2)
+    const again = new OwnCatalog({
+      self,
+      nickname: 'ana',
+      store,
+      seal: fakeSeal(self),
+      ttlS: 60,
+      lastSeq: NOW
+    })
+    assert.equal(again.folders, 2)
+    assert.equal((await publishAll(again, NOW)).signed.head.folders, 1)
   })
 
   it('has a few entries in pages at once, wherever in the order they are @slow', () => {

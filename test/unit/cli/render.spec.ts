@@ -202,9 +202,9 @@ describe('rendering', () => {
       expect: ['flood       some copies were dropped at later hops']
     },
     {
-      name: 'that too many may fit',
+      name: 'that the page was full',
       report: { ...bare, stage: 'catalogue', truncated: true },
-      expect: ['catalogue   too many files match to check them all']
+      expect: ['catalogue   the page was full before all entries were examined']
     }
   ]
   for (const { name, report, expect } of notes) {

@@ -113,10 +113,57 @@ describe('the command', () => {
     assert.doesNotMatch((await command('search holid*')).err, note)
   })
 
-  it('search says when too many may fit to look at them all, and what to do', async () => {
-    node.asking = [{ stage: 'catalogue', messages: 0, bytes: 0, hits: 1, elapsedMs: 1, truncated: true }]
-    const { err } = await command('search img')
-    assert.match(err, /^too many files match to check them all: add a word, size: or newer:$/m)
-    assert.doesNotMatch(err, /network/)
+  it('search ends with one line that says what it searched', async () => {
+    const lastLine = async (line: string) => (await command(line)).err.trimEnd().split('\n').at(-1)
+    assert.equal(await lastLine('search img'), 'searched all 1,204,511 files of 23 nodes')
+    const peers = ['ben', 'eve', 'joe', 'kim'].map(nickname => ({ peerId: `12D3${nickname}1`, nickname }))
+    node.said = {
+      coverage: { providers: 23, covered: 11, files: 61_000, filesCovered: 1_000 },
+      gaps: [{ reason: 'unreachable', count: 12, peers }]
+    }
+    assert.equal(
+      await lastLine('search img'),
+      'searched 1,000 of 61,000 files; ben~ben1, eve~eve1, joe~joe1 and 9 more could not be reached: retry later, or now with --wide'
+    )
+    assert.equal((await command('search img')).code, 0)
+    node.said = { gaps: [{ reason: 'more', count: 1, peers }], next: 'token' }
+    assert.equal(
+      await lastLine('search img'),
+      'there may be more matches: run p2pnode search --more, or add --all'
+    )
+  })
+
+  it('search says when it covered only restricted files, or a peer without files', async () => {
+    node.said = { coverage: { providers: 1, covered: 1, files: 0, filesCovered: 0 } }
+    assert.match((await command('search img')).err, /searched all files that are shared with you\n$/)
+    node.said = { coverage: { providers: 0, covered: 0, files: 0, filesCovered: 0 } }
+    assert.match((await command('search img --from ana')).err, /ana shares no public files\n$/)
+  })
+
+  it('search passes on --more without words, --all and --from', async () => {
+    await command('search --more')
+    assert.match((await command('search img --from ana --all')).out, /^ {2}1 /)
+    assert.deepEqual(node.asked, [
+      ['search', { after: 'last' }],
+      ['search', { text: 'img', all: true, from: 'ana' }]
+    ])
+    assert.equal((await command('search')).code, 2)
+  })
+
+  it('search says that --ttl limits only a flood', async () => {
+    assert.match((await command('search img --ttl 1')).err, /any distance.*--strategy flood/)
+    assert.doesNotMatch((await command('search img --ttl 1 --strategy flood')).err, /any distance/)
+  })
+
+  it('search says that a prefix is too short', async () => {
+    assert.match((await command('search tr*')).err, /at least three letters/)
+    assert.doesNotMatch((await command('search tra* ext:*.c')).err, /at least three letters/)
+  })
+
+  it('search does not send the prefixes of a withheld text', async () => {
+    node.hits = []
+    node.said = { gaps: [{ reason: 'withheld', count: 0, peers: [] }] }
+    assert.match((await command('search banana-waffle')).err, /not sent to peers: add --network/)
+    assert.equal(node.asked.length, 1)
   })
 })

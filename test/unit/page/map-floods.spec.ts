@@ -7,6 +7,8 @@ describe('the floods that the map can show', () => {
     type: 'done' as const,
     hits: 0,
     truncated: false,
+    coverage: { providers: 0, covered: 0, files: 0, filesCovered: 0 },
+    gaps: [],
     elapsedMs: 1,
     stages: [{ stage: 'flood' as const, messages: 4, bytes: 9, hits: 0, elapsedMs: 1, nodes: 1, visits }]
   })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { QUERY_RATE } from '../../../src/search/constants.ts'
-import { waitMs } from '../../../src/search/flood/rules.ts'
+import { fixedWaitMs } from '../../../src/search/flood/rules.ts'
 import { NeighbourRates } from '../../../src/search/neighbour-rates.ts'
 
 const rates = (): NeighbourRates => new NeighbourRates(QUERY_RATE, 0)
@@ -107,8 +107,8 @@ describe('NeighbourRates: what comes', () => {
   })
 })
 
-describe('waitMs', () => {
+describe('fixedWaitMs', () => {
   it('leaves each hop 300 ms more than the next, and 200 ms for what is slow', () => {
-    assert.deepEqual([1, 2, 7].map(waitMs), [500, 800, 2_300])
+    assert.deepEqual([1, 2, 7].map(fixedWaitMs), [500, 800, 2_300])
   })
 })

@@ -2,7 +2,7 @@
  * Compares the constructed steady state of the catalogues with the one that real catalogues come to.
  */
 import assert from 'node:assert/strict'
-import { bytesOf } from '../../../src/catalog/index.ts'
+import { bytesOf, CACHE_LIMITS } from '../../../src/catalog/index.ts'
 import { KnownProviders } from '../../../src/sim/known-providers.ts'
 import type { TopologyName } from '../../../src/sim/options.ts'
 import type { Graph } from '../../../src/sim/topology.ts'
@@ -12,8 +12,8 @@ import { EvolvedCatalogues } from './evolved-catalogues.ts'
 const FILES_PER_NODE = 6
 
 /**
- * Of the farthest hop a cache takes only a part, and which one depends on whose head comes first: there the number of
- * entries must agree, and everywhere nearer the providers themselves.
+ * From the first hop that does not fit, a cache takes only some providers, depending on whose head comes first: there the
+ * number of entries must agree, and everywhere nearer the providers themselves.
  */
 export function compareCatalogues(options: {
   nodes: number
@@ -22,7 +22,7 @@ export function compareCatalogues(options: {
 }): void {
   const { nodes, topology, maxEntries } = options
   const world = new World({ nodes, topology, seed: 11, filesPerNode: FILES_PER_NODE })
-  const limits = { maxEntries, maxBytes: Number.MAX_SAFE_INTEGER }
+  const limits = { ...CACHE_LIMITS, maxEntries, maxBytes: Number.MAX_SAFE_INTEGER }
   const sizeOf = (node: number): number => world.library.filesOf(node).length
   const entry = (file: number) => world.names.entryOf(file, world.library.wordsOf(file))
   const constructed = new KnownProviders({
@@ -44,13 +44,24 @@ export function compareCatalogues(options: {
     const hops = hopsFrom(world.graph, node)
     const expected = new Set(constructed.knownTo(node).filter(provider => sizeOf(provider) > 0))
     const actual = evolved.knownTo(node)
-    const farthest = Math.max(...[...expected, ...actual].map(provider => hops[provider] as number))
-    const near = (provider: number): boolean => (hops[provider] as number) < farthest
+    const isLeftOut = (provider: number): boolean =>
+      provider !== node && sizeOf(provider) > 0 && !expected.has(provider)
+    const firstCut = Math.min(...hops.filter((_, provider) => isLeftOut(provider)))
+    const near = (provider: number): boolean => (hops[provider] as number) < firstCut
     assert.deepEqual([...actual].filter(near).sort(), [...expected].filter(near).sort(), `node ${node}`)
     const entries = (of: Set<number>): number => [...of].reduce((sum, provider) => sum + sizeOf(provider), 0)
     const largest = Math.max(...[...expected, ...actual].map(sizeOf))
-    // Each stops with the provider that fills half of the cache.
+    // Each stops when no further provider fits.
     assert.ok(Math.abs(entries(actual) - entries(expected)) < largest, `node ${node}`)
+    // Beyond the limit for heads without pages, which ones arrive depends on the neighbours that take turns.
+    const heads = constructed.headsAt(node).map(({ provider }) => provider)
+    if (nodes <= limits.maxUncachedHeads)
+      assert.deepEqual(evolved.censusOf(node).sort(), heads.sort(), `node ${node}`)
+    else
+      assert.ok(
+        evolved.censusOf(node).length >= Math.min(heads.length, limits.maxUncachedHeads),
+        `node ${node}`
+      )
     if (actual.size < nodes - 1) cut++
   }
   // A test in which everybody knows everything would say little.

@@ -4,6 +4,7 @@
 import {
   type CacheLimits,
   type EntryStore,
+  type FoundOffers,
   KnownCatalog,
   type PageFacts
 } from '../../../src/catalog/index.ts'
@@ -49,12 +50,17 @@ export class EvolvedCatalogues {
         for (const neighbour of this.#graph.neighboursOf(node))
           hasNews = this.#tell(node, neighbour) || hasNews
       }
-      for (const node of this.#nodes) this.#pull(node)
+      for (const node of this.#nodes) hasNews = this.#pull(node) || hasNews
     }
   }
 
   knownTo(node: number): Set<number> {
     return new Set((this.#nodes[node] as Node).store.providers())
+  }
+
+  /** The providers that a node knows of, cached or not. */
+  censusOf(node: number): number[] {
+    return (this.#nodes[node] as Node).catalogue.census().map(({ peer }) => Number(peer))
   }
 
   #tell(from: number, to: number): boolean {
@@ -63,24 +69,22 @@ export class EvolvedCatalogues {
     const own = this.#heads[from] as SignedHead
     const isFirst = !told.has(to)
     if (isFirst) receiver.onHead(own, 0, String(from), NOW)
-    const { heads, version } = catalogue.notices(String(to), told.get(to) ?? 0, NOW)
+    const { heads, version } = catalogue.notices(String(to), told.get(to) ?? 0, NOW, { hasLibrary: true })
     told.set(to, version)
-    for (const { envelope, hops } of heads) receiver.onHead(this.#signed(envelope), hops, String(from), NOW)
+    for (const { envelope, hops, noPages } of heads)
+      receiver.onHead(this.#signed(envelope), hops, String(from), NOW, noPages)
     return isFirst || heads.length > 0
   }
 
-  /** One provider after the other, as each may be the last one there is room for. */
-  #pull({ catalogue }: Node): void {
-    const failed = new Set<string>()
-    for (;;) {
-      const [wanted] = catalogue.wanted(provider => failed.has(provider))
-      if (wanted === undefined) return
-      const provider = Number(wanted.provider)
-      const hash = pageHash(this.#pages[provider] as Uint8Array)
-      const verdict = catalogue.onPageList(wanted.provider, wanted.seq, [hash])
-      if (verdict.kind === 'pull') catalogue.onPage(wanted.provider, this.#pages[provider] as Uint8Array)
-      else failed.add(wanted.provider)
+  /** Says whether there is news for the neighbours. */
+  #pull({ catalogue }: Node): boolean {
+    const { version } = catalogue
+    for (const { provider, seq } of catalogue.wanted()) {
+      const page = this.#pages[Number(provider)] as Uint8Array
+      if (catalogue.onPageList(provider, seq, [pageHash(page)]).kind === 'pull')
+        catalogue.onPage(provider, page)
     }
+    return catalogue.version > version
   }
 
   /** Envelopes of this test are the numbers of their providers. */
@@ -153,8 +157,8 @@ class PageStore implements EntryStore {
     return []
   }
 
-  search(): [] {
-    return []
+  search(): FoundOffers {
+    return { offers: [] }
   }
 
   byCid(): [] {

@@ -5,7 +5,7 @@ describe('the steady state of the catalogues', () => {
     compareCatalogues({ nodes: 100, topology: 'random', maxEntries: 800 })
   })
 
-  it('is so on a ring, too, where heads end after seven hops @slow', () => {
+  it('is so on a ring, too, where pages end after seven hops @slow', () => {
     compareCatalogues({ nodes: 60, topology: 'ring', maxEntries: 400 })
   })
 })

@@ -3,9 +3,17 @@
  */
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { ADDRESSES, findBytes, foundBytes, searchMessageBytes } from '../../../src/sim/message-bytes.ts'
+import {
+  ADDRESSES,
+  findBytes,
+  foundBytes,
+  libraryFindBytes,
+  libraryFoundBytes,
+  searchMessageBytes
+} from '../../../src/sim/message-bytes.ts'
 import { Names } from '../../../src/sim/names.ts'
 import { encodeIndexMessage, type IndexHit } from '../../../src/wire/index-message.ts'
+import { encodeLibraryMessage } from '../../../src/wire/library-message.ts'
 import { MAX_QUERY_BUDGET } from '../../../src/wire/limits.ts'
 import {
   encodeSearchMessage,
@@ -71,6 +79,45 @@ describe('counted sizes', () => {
     fc.assert(
       fc.property(message, one => assert.equal(searchMessageBytes(one), framed(encodeSearchMessage(one))))
     )
+  })
+
+  it('of receipts, deadlines, pings and the library protocol are what the codec writes', () => {
+    const page = {
+      entries: [names.entryOf(1, [1, 2, 3])],
+      cursor: '50',
+      files: 70_000,
+      listing: 'whole' as const
+    }
+    const receipt = {
+      ...page,
+      provider: names.peerOf(1),
+      count: 1,
+      digest: id,
+      busy: false,
+      signature: new Uint8Array(64)
+    }
+    const query = {
+      type: 'query' as const,
+      id,
+      nonce,
+      text: 'words',
+      ttl: 7,
+      hops: 0,
+      budget: 9,
+      ownOnly: true,
+      report: true
+    }
+    const messages: SearchMessage[] = [
+      { ...query, waitMs: 9_000, receipts: {} },
+      { ...query, receipts: { only: names.peerOf(1), cursor: '50' } },
+      { type: 'hits', id, hits: [], receipt },
+      { type: 'ping', nonce: 0 }
+    ]
+    for (const one of messages)
+      assert.equal(searchMessageBytes(one), framed(encodeSearchMessage(one)), one.type)
+    const request = { text: 'words', cursor: '50', limit: 200 }
+    assert.equal(libraryFindBytes(request), framed(encodeLibraryMessage({ type: 'find', ...request })))
+    assert.equal(libraryFoundBytes(page), framed(encodeLibraryMessage({ type: 'found', ...page })))
   })
 
   it('of messages of the index are what the codec writes @slow', () => {

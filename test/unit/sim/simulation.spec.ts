@@ -3,7 +3,7 @@ import { plot } from '../../../src/sim/plot.ts'
 import { QueryRun } from '../../../src/sim/query-run.ts'
 import { quantiles, type SimReport, wilson } from '../../../src/sim/report.ts'
 import { type SimulationOptions, simulate } from '../../../src/sim/simulation.ts'
-import { AUTO, floodStrategy, INDEX_ONLY, strategyOf } from '../../../src/sim/strategies.ts'
+import { AUTO, EXHAUSTIVE, floodStrategy, INDEX_ONLY, strategyOf } from '../../../src/sim/strategies.ts'
 import { drawQueries, type SimQuery } from '../../../src/sim/workload.ts'
 import { World } from '../../../src/sim/world.ts'
 
@@ -73,6 +73,30 @@ describe('a simulation', () => {
   })
 })
 
+describe('virtual nodes with heavy-tailed libraries', () => {
+  it('find every match among 300, with ten searches at once on links with rate limits @slow', function () {
+    this.timeout(60_000)
+    const report = reportOf({
+      nodes: 300,
+      filesPerNode: 'heavy',
+      together: 10,
+      strategies: [EXHAUSTIVE],
+      queries: 10
+    })
+    assert.equal(report.libraries.largest, 1_000_000)
+    for (const { allFound, truncated } of report.strategies[0]!.classes)
+      assert.deepEqual([allFound, truncated], [1, 0])
+  })
+
+  it('have as many matches as their unstored files should give', () => {
+    const { library } = new World({ nodes: 300, filesPerNode: 'heavy' })
+    const files = Array.from({ length: 300 }, (_, node) => library.sizeOf(node)).reduce((a, b) => a + b)
+    assert.ok(library.files < files / 100)
+    const ratio = library.filesWithAll([500]).length / (files * library.chanceOf(500))
+    assert.ok(Math.abs(ratio - 1) < 0.05, String(ratio))
+  })
+})
+
 describe('a virtual flood', () => {
   const world = new World({ nodes: 40, seed: 3, topology: 'line' })
 
@@ -80,16 +104,8 @@ describe('a virtual flood', () => {
     const holder = sharerFrom(world, 10)
     const near = new QueryRun(world, queryFor(world, holder - 3, holder), floodStrategy(3)).run()
     // Both ways: three links on each side of the asker. The one file comes back over three of them.
-    assert.deepEqual(near.costs.messages, {
-      query: 6,
-      hits: 3,
-      report: 6,
-      cancel: 0,
-      find: 0,
-      found: 0,
-      have: 0,
-      has: 0
-    })
+    const { query, hits, report, cancel } = near.costs.messages
+    assert.deepEqual({ query, hits, report, cancel }, { query: 6, hits: 3, report: 6, cancel: 0 })
     assert.equal(near.nodesReached, 7)
     const wayMs = [3, 2, 1].reduce((sum, i) => sum + 2 * world.latencyMs(holder - i, holder - i + 1), 0)
     assert.ok(Math.abs((near.targetMs ?? 0) - wayMs) < 1e-6)

@@ -11,6 +11,7 @@ import type { CatalogMessage } from '../../../src/wire/catalog-message.ts'
 import type { Entry } from '../../../src/wire/entry.ts'
 import type { FileMessage } from '../../../src/wire/file-message.ts'
 import type { Head } from '../../../src/wire/head.ts'
+import type { LibraryMessage } from '../../../src/wire/library-message.ts'
 import { HAVE_WINDOW_BLOCKS, MAX_FILE_BLOCKS, MAX_QUERY_REACH } from '../../../src/wire/limits.ts'
 import { queryId, type SearchMessage } from '../../../src/wire/search-message.ts'
 import { cidOf, peerOf } from './samples.ts'
@@ -39,21 +40,38 @@ const uint32 = fc.nat({ max: 0xffff_ffff })
 const blockIndexes = fc.nat({ max: MAX_FILE_BLOCKS - 1 })
 const windows = fc.nat({ max: 63 }).map(i => i * HAVE_WINDOW_BLOCKS)
 
+const flag = fc.constant(true as const)
+const cursor = text(16, 1)
+const listing = fc.constantFrom('whole' as const, 'scanning' as const, 'partial' as const)
+
+/** `base` with any of the `optional` fields. */
+function withSome<Base extends object, Optional>(
+  base: fc.Arbitrary<Base>,
+  optional: { [Key in keyof Optional]: fc.Arbitrary<Optional[Key]> }
+): fc.Arbitrary<Base & Partial<Optional>> {
+  return fc
+    .tuple(base, fc.record(optional, { requiredKeys: [] }))
+    .map(([required, some]) => ({ ...required, ...(some as Partial<Optional>) }))
+}
+
 export const anyEntry: fc.Arbitrary<Entry> = fc
   .record({ cid, path, size: counts, mime: fc.constantFrom('', 'video/mp4'), modified: counts })
   .map(entry => ({ ...entry, name: entry.path.split('/').at(-1) as string }))
 
-export const anyHead: fc.Arbitrary<Head> = fc.record({
-  provider: peer,
-  nickname: text(16),
-  seq: fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }),
-  ttlS: fc.nat({ max: 86_400 }),
-  files: counts,
-  bytes: counts,
-  pledgeFree: counts,
-  pageCount: fc.nat({ max: 8_000 }),
-  pagesRoot: bytes(32)
-})
+export const anyHead: fc.Arbitrary<Head> = withSome(
+  fc.record({
+    provider: peer,
+    nickname: text(16),
+    seq: fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }),
+    ttlS: fc.nat({ max: 86_400 }),
+    files: counts,
+    bytes: counts,
+    pledgeFree: counts,
+    pageCount: fc.nat({ max: 8_000 }),
+    pagesRoot: bytes(32)
+  }),
+  { listing: listing.filter(state => state !== 'whole'), folders: counts }
+)
 
 export const anyAnnouncement: fc.Arbitrary<Announcement> = fc.record({
   head: envelope,
@@ -63,10 +81,15 @@ export const anyAnnouncement: fc.Arbitrary<Announcement> = fc.record({
 })
 
 export const anyCatalogMessage: fc.Arbitrary<CatalogMessage> = fc.oneof(
-  fc.record({
-    type: fc.constant('heads' as const),
-    heads: fc.array(fc.record({ envelope, hops: fc.nat({ max: 7 }) }), { maxLength: 4 })
-  }),
+  withSome(
+    fc.record({
+      type: fc.constant('heads' as const),
+      heads: fc.array(withSome(fc.record({ envelope, hops: fc.nat({ max: 7 }) }), { noPages: flag }), {
+        maxLength: 4
+      })
+    }),
+    { last: flag }
+  ),
   fc.record({ type: fc.constant('get-page-list' as const), provider: peer }),
   fc.record({ type: fc.constant('page-list' as const), envelope, hashes }),
   fc.record({ type: fc.constant('get-pages' as const), provider: peer, hashes }),
@@ -94,29 +117,56 @@ const anyQuery = fc
   .chain(query => fc.nat({ max: MAX_QUERY_REACH - query.ttl }).map(hops => ({ ...query, hops })))
   .map(query => ({ type: 'query' as const, id: queryId(query.nonce, query.text), ...query }))
 
+const anyReceipt = withSome(
+  fc.record({
+    provider: peer,
+    count: fc.nat(200),
+    digest: queryIds,
+    busy: fc.boolean(),
+    listing,
+    files: counts,
+    signature: bytes(64)
+  }),
+  { cursor }
+)
+
 export const anySearchMessage: fc.Arbitrary<SearchMessage> = fc.oneof(
-  fc.record({ type: fc.constantFrom('hello' as const, 'welcome' as const), nickname: text(16) }),
+  withSome(fc.record({ type: fc.constantFrom('hello' as const, 'welcome' as const), nickname: text(16) }), {
+    library: flag
+  }),
   fc.record({
     type: fc.constant('refused' as const),
     reason: fc.constantFrom('full' as const, 'blocked' as const, 'unwilling' as const),
     addresses: addresses(3)
   }),
-  anyQuery,
-  fc.record({
-    type: fc.constant('hits' as const),
-    id: queryIds,
-    hits: fc.array(anyHit, { maxLength: 4 })
-  }),
-  fc.record({
-    type: fc.constant('report' as const),
-    id: queryIds,
-    nodes: uint32,
-    queries: uint32,
-    answers: uint32,
-    bytes: uint32,
-    duplicates: uint32,
-    truncated: fc.boolean()
-  }),
+  withSome(anyQuery, { waitMs: fc.integer({ min: 1, max: 30_000 }) }),
+  withSome(
+    anyQuery.map(query => ({ ...query, ownOnly: true })),
+    {
+      receipts: fc.record({ wholeText: text(64, 1), only: peer, cursor }, { requiredKeys: [] })
+    }
+  ),
+  withSome(
+    fc.record({
+      type: fc.constant('hits' as const),
+      id: queryIds,
+      hits: fc.array(anyHit, { maxLength: 4 })
+    }),
+    { receipt: anyReceipt }
+  ),
+  withSome(
+    fc.record({
+      type: fc.constant('report' as const),
+      id: queryIds,
+      nodes: uint32,
+      queries: uint32,
+      answers: uint32,
+      bytes: uint32,
+      duplicates: uint32,
+      truncated: fc.boolean()
+    }),
+    { busy: flag, released: flag }
+  ),
   fc.record({
     type: fc.constant('report' as const),
     id: queryIds,
@@ -140,6 +190,28 @@ export const anySearchMessage: fc.Arbitrary<SearchMessage> = fc.oneof(
   anyQuery.map(query => ({ ...query, trace: true })),
   fc.record({ type: fc.constant('cancel' as const), id: queryIds }),
   fc.record({ type: fc.constantFrom('ping' as const, 'pong' as const), nonce: counts })
+)
+
+export const anyLibraryMessage: fc.Arbitrary<LibraryMessage> = fc.oneof(
+  withSome(
+    fc.record({
+      type: fc.constant('find' as const),
+      text: text(64),
+      limit: fc.integer({ min: 1, max: 1_000 })
+    }),
+    { cursor }
+  ),
+  withSome(
+    fc.record({
+      type: fc.constant('found' as const),
+      entries: fc.array(anyEntry, { maxLength: 4 }),
+      listing,
+      files: counts
+    }),
+    { cursor }
+  ),
+  fc.record({ type: fc.constant('busy' as const), retryMs: uint32 }),
+  fc.constant({ type: 'unsupported' as const })
 )
 
 export const anyFileMessage: fc.Arbitrary<FileMessage> = fc.oneof(

@@ -9,6 +9,7 @@ import type { Entry } from '../../../src/wire/entry.ts'
 import { decodeFileMessage, encodeFileMessage } from '../../../src/wire/file-message.ts'
 import { decodeHead, encodeHead } from '../../../src/wire/head.ts'
 import { decodeIndexMessage, encodeIndexMessage } from '../../../src/wire/index-message.ts'
+import { decodeLibraryMessage, encodeLibraryMessage } from '../../../src/wire/library-message.ts'
 import { comparePageKeys, decodePage, encodePage, pageKey } from '../../../src/wire/page.ts'
 import { decodeReplicaMessage, encodeReplicaMessage } from '../../../src/wire/replica-message.ts'
 import { decodeSearchMessage, encodeSearchMessage } from '../../../src/wire/search-message.ts'
@@ -20,6 +21,7 @@ import {
   anyEntry,
   anyFileMessage,
   anyHead,
+  anyLibraryMessage,
   anySearchMessage
 } from './arbitraries.ts'
 import { anyIndexMessage } from './index-samples.ts'
@@ -49,6 +51,7 @@ export const CODECS: AnyCodec[] = [
   codec('an announcement', anyAnnouncement, encodeAnnouncement, decodeAnnouncement),
   codec('a catalogue message', anyCatalogMessage, encodeCatalogMessage, decodeCatalogMessage),
   codec('a search message', anySearchMessage, encodeSearchMessage, decodeSearchMessage),
+  codec('a library message', anyLibraryMessage, encodeLibraryMessage, decodeLibraryMessage),
   codec('a file message', anyFileMessage, encodeFileMessage, decodeFileMessage),
   codec('an aggregate message', anyAggregateMessage, encodeAggregateMessage, decodeAggregateMessage),
   codec('an index message', anyIndexMessage, encodeIndexMessage, decodeIndexMessage),

@@ -14,6 +14,7 @@ import { checkEntry, type Entry } from '../../../src/wire/entry.ts'
 import type { WireFault } from '../../../src/wire/errors.ts'
 import { encodeFileMessage } from '../../../src/wire/file-message.ts'
 import { encodeHead } from '../../../src/wire/head.ts'
+import { encodeLibraryMessage } from '../../../src/wire/library-message.ts'
 import { MAX_NODE_VALUES, MAX_SUM_DIGITS, MAX_VISITS } from '../../../src/wire/limits.ts'
 import {
   decodeSearchMessage,
@@ -90,6 +91,19 @@ const UNSENT: Case[] = [
     'frame',
     () => encodeSearchMessage({ type: 'hits', id: ID, hits: longHits(50) })
   ],
+  ['a wait of over 30 s', 'out-of-range', 'waitMs', () => encodeSearchMessage({ ...QUERY, waitMs: 30_001 })],
+  [
+    'found entries that are too long together',
+    'too-long',
+    'frame',
+    () =>
+      encodeLibraryMessage({
+        type: 'found',
+        entries: longHits(70).map(({ entry }) => entry),
+        listing: 'whole',
+        files: 70
+      })
+  ],
   [
     'the same block twice',
     'malformed',
@@ -112,7 +126,11 @@ describe('encoders', () => {
   it('fit the largest lists into their frames', () => {
     const envelope = zeros(2_048)
     const address = `/${'a'.repeat(511)}`
-    encodeCatalogMessage({ type: 'heads', heads: Array(100).fill({ envelope, hops: 7 }) })
+    encodeCatalogMessage({
+      type: 'heads',
+      heads: Array(100).fill({ envelope, hops: 7, noPages: true }),
+      last: true
+    })
     encodeCatalogMessage({ type: 'page-list', envelope, hashes: Array(8_000).fill(HASH) })
     encodeCatalogMessage({ type: 'page', bytes: zeros(255 * 1024) })
     const source = { peer: PEER, addresses: Array(6).fill(address) }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { hash } from 'node:crypto'
 import {
   bytesToSign,
   decodeAggregateMessage,
@@ -6,12 +7,38 @@ import {
   questionId
 } from '../../../src/wire/aggregate-message.ts'
 import { decodeAnnouncement, encodeAnnouncement } from '../../../src/wire/announcement.ts'
-import { decodeCatalogMessage, encodeCatalogMessage } from '../../../src/wire/catalog-message.ts'
+import {
+  type CatalogMessage,
+  decodeCatalogMessage,
+  encodeCatalogMessage
+} from '../../../src/wire/catalog-message.ts'
 import { decodeFileMessage, encodeFileMessage } from '../../../src/wire/file-message.ts'
-import { decodeHead, encodeHead } from '../../../src/wire/head.ts'
+import { decodeHead, encodeHead, type Head } from '../../../src/wire/head.ts'
+import { decodeLibraryMessage, encodeLibraryMessage } from '../../../src/wire/library-message.ts'
 import { decodePage, encodePage, pageHash } from '../../../src/wire/page.ts'
-import { decodeSearchMessage, encodeSearchMessage, queryId } from '../../../src/wire/search-message.ts'
-import { AGGREGATE, ANNOUNCEMENT, CATALOG, CID_TEXT, ENTRY, FILE, HEAD, NONCE, SEARCH } from './samples.ts'
+import { entriesDigest, receiptPayload } from '../../../src/wire/receipt.ts'
+import {
+  decodeSearchMessage,
+  encodeSearchMessage,
+  queryId,
+  type SearchMessage
+} from '../../../src/wire/search-message.ts'
+import {
+  AGGREGATE,
+  ANNOUNCEMENT,
+  CATALOG,
+  CID_TEXT,
+  ENTRY,
+  FILE,
+  HEAD,
+  ID,
+  LIBRARY,
+  NONCE,
+  PEER,
+  QUERY,
+  RECEIPT,
+  SEARCH
+} from './samples.ts'
 
 // A change here is a change of the wire format: SPEC.md, "Versions".
 
@@ -49,6 +76,31 @@ const SEARCH_HEX: Record<string, string> = {
   pong: '4a020807'
 }
 
+const COUNTS = { nodes: 0, queries: 0, answers: 0, bytes: 0, duplicates: 0, truncated: false }
+
+/** Messages with the optional fields that released nodes do not know. */
+const EXTENDED_SEARCH: Array<[SearchMessage, string]> = [
+  [{ type: 'hello', nickname: 'ana', library: true }, '0a070a03616e611001'],
+  [{ type: 'welcome', nickname: 'bob', library: true }, '12070a03626f621001'],
+  [
+    { ...QUERY, ownOnly: true, waitMs: 300, receipts: { wholeText: 'blue', only: PEER, cursor: 'a:7' } },
+    `22610a10${'09'.repeat(16)}120a626c7565207768616c651806200128800430013801` +
+      `48ac0252330a04626c75651226${PEER_HEX}1a03613a37`
+  ],
+  [
+    { type: 'hits', id: ID, hits: [], receipt: RECEIPT },
+    `2a9f010a10${ID_HEX}1a8a010a26${PEER_HEX}10011a10${'55'.repeat(16)}2001280130ac023a03613a374240${'44'.repeat(64)}`
+  ],
+  [{ type: 'report', id: ID, ...COUNTS, busy: true, released: true }, `32160a10${ID_HEX}48015001`]
+]
+
+const LIBRARY_HEX: Record<string, string> = {
+  find: '0a0e0a04626c75651203613a3718c801',
+  found: `12560a4a${ENTRY_HEX}1203613a37180220ac02`,
+  busy: '1a020832',
+  unsupported: '2200'
+}
+
 const FILE_HEX: Record<string, string> = {
   'get-manifest': `0a2808011224${CID_HEX}`,
   'get-have': `122c08021224${CID_HEX}18808010`,
@@ -83,6 +135,26 @@ describe('the wire format', () => {
   }
   for (const message of SEARCH) {
     golden(message.type, message, SEARCH_HEX[message.type], encodeSearchMessage, decodeSearchMessage)
+  }
+  const scanning: Head = { ...HEAD, listing: 'scanning', folders: 0 }
+  golden('a head with a listing state', scanning, `${HEAD_HEX}50015800`, encodeHead, decodeHead)
+  const heads: CatalogMessage = {
+    type: 'heads',
+    heads: [{ envelope: Uint8Array.of(1, 2, 3), hops: 1, noPages: true }],
+    last: true
+  }
+  golden(
+    'last heads without pages',
+    heads,
+    '0a0d0a090a03010203100118011001',
+    encodeCatalogMessage,
+    decodeCatalogMessage
+  )
+  for (const [message, hex] of EXTENDED_SEARCH) {
+    golden(`extended ${message.type}`, message, hex, encodeSearchMessage, decodeSearchMessage)
+  }
+  for (const message of LIBRARY) {
+    golden(message.type, message, LIBRARY_HEX[message.type], encodeLibraryMessage, decodeLibraryMessage)
   }
   for (const message of FILE) {
     golden(message.type, message, FILE_HEX[message.type], encodeFileMessage, decodeFileMessage)
@@ -131,6 +203,22 @@ describe('the wire format', () => {
 
   it('derives the id of a query from nonce and text', () => {
     assert.equal(queryId(NONCE, 'blue whale'), ID_HEX)
+  })
+
+  it('signs a receipt with the question and the length of each part', () => {
+    assert.equal(
+      Buffer.from(receiptPayload(ID, { wholeText: 'ñ', cursor: 'a:9' }, RECEIPT)).toString(),
+      `/p2pnode/receipt/1\n32:${ID_HEX}2:ñ3:a:91:132:${'55'.repeat(16)}1:11:13:3003:a:7`
+    )
+  })
+
+  it('digests the entries of a receipt in any order', () => {
+    const other = { ...ENTRY, size: 1 }
+    const lines = [1, 300].map(size =>
+      [CID_TEXT, 'music/ñ.txt', size, 'text/plain', '1700000000000\0'].join('\0')
+    )
+    const digest = hash('sha256', lines.join('')).slice(0, 32)
+    assert.deepEqual([entriesDigest([ENTRY, other]), entriesDigest([other, ENTRY])], [digest, digest])
   })
 
   it('hashes a page', () => {

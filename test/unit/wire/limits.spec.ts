@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import type { WireError } from '../../../src/wire/errors.ts'
+import { decodeLibraryMessage } from '../../../src/wire/library-message.ts'
 import { decodeSearchMessage, encodeSearchMessage } from '../../../src/wire/search-message.ts'
 import { fault } from './faults.ts'
 import { REFUSED } from './refused.ts'
-import { id, inPath, inSearch, wireHit } from './spoiled.ts'
+import { id, inFound, inHead, inPath, inQuery, inSearch, wireHit, zeros } from './spoiled.ts'
 
 describe('decoders', () => {
   for (const [name, code, field, decode] of REFUSED) {
@@ -25,5 +26,19 @@ describe('decoders', () => {
   it('skip fields that they do not know', () => {
     const ping = encodeSearchMessage({ type: 'ping', nonce: 7 })
     assert.deepEqual(decodeSearchMessage(Uint8Array.of(...ping, 122, 1, 0)), { type: 'ping', nonce: 7 })
+  })
+
+  it('take a library message of an unknown kind for unsupported', () => {
+    assert.deepEqual(decodeLibraryMessage(Uint8Array.of(122, 0)), { type: 'unsupported' })
+  })
+
+  it('take an unknown listing state for partial', () => {
+    assert.equal(inHead({ listing: 9 }).listing, 'partial')
+    assert.deepEqual(inFound({ listing: 9 }), { type: 'found', entries: [], listing: 'partial', files: 0 })
+  })
+
+  it('cap the waiting time of a query, and ignore a request for receipts without ownOnly', () => {
+    const receipts = { wholeText: zeros(0), only: zeros(0), cursor: zeros(0) }
+    assert.deepEqual(inQuery({ waitMs: 30_001, receipts }), { ...inQuery({}), waitMs: 30_000 })
   })
 })

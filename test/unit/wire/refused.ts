@@ -4,6 +4,7 @@ import { decodeCatalogMessage } from '../../../src/wire/catalog-message.ts'
 import type { WireFault } from '../../../src/wire/errors.ts'
 import { decodeFileMessage } from '../../../src/wire/file-message.ts'
 import { decodeHead } from '../../../src/wire/head.ts'
+import { decodeLibraryMessage } from '../../../src/wire/library-message.ts'
 import { decodeSearchMessage } from '../../../src/wire/search-message.ts'
 import {
   cid,
@@ -15,11 +16,15 @@ import {
   inEntry,
   inFigure,
   inFile,
+  inFind,
+  inFound,
   inHead,
   inPath,
   inProvider,
   inQuery,
   inQuestion,
+  inReceipt,
+  inReceipts,
   inSearch,
   inSubtotal,
   inSubtotalWith,
@@ -115,13 +120,13 @@ export const REFUSED: Case[] = [
     'over 100 heads',
     'too-many',
     'heads',
-    () => inCatalog({ heads: { heads: Array(101).fill({ envelope: zeros(9), hops: 0 }) } })
+    () => inCatalog({ heads: { heads: Array(101).fill({ envelope: zeros(9), hops: 0 }), last: false } })
   ],
   [
     'a head over 7 hops away',
     'out-of-range',
     'hops',
-    () => inCatalog({ heads: { heads: [{ envelope: zeros(9), hops: 8 }] } })
+    () => inCatalog({ heads: { heads: [{ envelope: zeros(9), hops: 8, noPages: true }], last: false } })
   ],
   [
     'an empty envelope',
@@ -201,6 +206,38 @@ export const REFUSED: Case[] = [
     'addresses',
     () => inSearch({ refused: { reason: 1, addresses: [utf8('a')] } })
   ],
+
+  [
+    'a whole query of over 1,024 bytes',
+    'too-long',
+    'wholeText',
+    () => inReceipts({ wholeText: zeros(1_025) })
+  ],
+  ['a query for one provider that is no peer', 'malformed', 'only', () => inReceipts({ only: zeros(2) })],
+  ['a cursor of over 64 bytes in a query', 'too-long', 'cursor', () => inReceipts({ cursor: zeros(65) })],
+  ['a receipt without provider', 'malformed', 'provider', () => inReceipt({ provider: zeros(0) })],
+  ['a receipt for over 200 hits', 'out-of-range', 'count', () => inReceipt({ count: 201 })],
+  ['a receipt with a short digest', 'malformed', 'digest', () => inReceipt({ digest: zeros(15) })],
+  ['a receipt with a short signature', 'malformed', 'signature', () => inReceipt({ signature: zeros(63) })],
+  ['a cursor that is not UTF-8', 'malformed', 'cursor', () => inReceipt({ cursor: Uint8Array.of(255) })],
+
+  ['a library frame of over 256 KiB', 'too-long', 'frame', () => decodeLibraryMessage(zeros(262_145))],
+  ['a find of over 1,024 bytes', 'too-long', 'text', () => inFind({ text: zeros(1_025) })],
+  ['a find for no entries', 'out-of-range', 'limit', () => inFind({ limit: 0 })],
+  ['a find for over 1,000 entries', 'out-of-range', 'limit', () => inFind({ limit: 1_001 })],
+  [
+    'over 1,000 found entries',
+    'too-many',
+    'entries',
+    () => inFound({ entries: Array(1_001).fill(wireEntry) })
+  ],
+  [
+    'a found entry with a part `..`',
+    'malformed',
+    'path',
+    () => inFound({ entries: [{ ...wireEntry, path: utf8('../a') }] })
+  ],
+  ['a cursor of over 64 bytes in an answer', 'too-long', 'cursor', () => inFound({ cursor: zeros(65) })],
 
   [
     'a window that starts inside another',

@@ -13,7 +13,8 @@ import { fault } from './faults.ts'
 const GOLDEN: Array<[RestrictedMessage, string]> = [
   [{ type: 'notice' }, '0a00'],
   [{ type: 'list', text: 'a', limit: 5 }, '12050a01611005'],
-  [{ type: 'listed', entries: [], last: true }, '1a021001']
+  [{ type: 'listed', entries: [], last: true }, '1a021001'],
+  [{ type: 'listed', entries: [], last: true, listing: 'scanning' }, '1a0410011801']
 ]
 
 const REFUSED: Array<[name: string, code: WireFault['code'], field: string, message: pb.RestrictedMessage]> =
@@ -22,18 +23,23 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, mess
     ['a frame over 512 KiB', 'too-long', 'frame', { list: { text: new Uint8Array(512 * 1024), limit: 1 } }],
     ['a query over 1,024 bytes', 'too-long', 'text', { list: { text: new Uint8Array(1_025), limit: 1 } }],
     ['a limit of 0', 'out-of-range', 'limit', { list: { text: new Uint8Array(), limit: 0 } }],
-    ['a short page before the last', 'malformed', 'entries', { listed: { entries: [], last: false } }],
+    [
+      'a short page before the last',
+      'malformed',
+      'entries',
+      { listed: { entries: [], last: false, listing: 0 } }
+    ],
     [
       '101 entries',
       'too-many',
       'entries',
-      { listed: { entries: Array(101).fill(entryToWire(entry('a'))), last: true } }
+      { listed: { entries: Array(101).fill(entryToWire(entry('a'))), last: true, listing: 0 } }
     ]
   ]
 
 describe('messages of the restricted protocol', () => {
   for (const [message, golden] of GOLDEN)
-    it(`have a stable form: ${message.type}`, () => {
+    it(`have a stable form: ${message.type}${'listing' in message ? ' with a listing state' : ''}`, () => {
       assert.equal(Buffer.from(encodeRestrictedMessage(message)).toString('hex'), golden)
       assert.deepEqual(decodeRestrictedMessage(Buffer.from(golden, 'hex')), message)
     })

@@ -16,7 +16,9 @@ import type { CatalogMessage } from '../../../src/wire/catalog-message.ts'
 import type { Entry } from '../../../src/wire/entry.ts'
 import type { FileMessage } from '../../../src/wire/file-message.ts'
 import type { Head } from '../../../src/wire/head.ts'
+import type { LibraryMessage } from '../../../src/wire/library-message.ts'
 import { HAVE_WINDOW_BLOCKS } from '../../../src/wire/limits.ts'
+import type { Receipt } from '../../../src/wire/receipt.ts'
 import { queryId, type SearchMessage, type WireHit } from '../../../src/wire/search-message.ts'
 
 /** The cid of the empty file. */
@@ -125,6 +127,24 @@ export const SEARCH: SearchMessage[] = [
   { type: 'cancel', id: ID },
   { type: 'ping', nonce: 7 },
   { type: 'pong', nonce: 7 }
+]
+
+export const RECEIPT: Receipt = {
+  provider: PEER,
+  count: 1,
+  digest: '55'.repeat(16),
+  busy: true,
+  listing: 'scanning',
+  files: 300,
+  cursor: 'a:7',
+  signature: new Uint8Array(64).fill(0x44)
+}
+
+export const LIBRARY: LibraryMessage[] = [
+  { type: 'find', text: 'blue', cursor: 'a:7', limit: 200 },
+  { type: 'found', entries: [ENTRY], cursor: 'a:7', listing: 'partial', files: 300 },
+  { type: 'busy', retryMs: 50 },
+  { type: 'unsupported' }
 ]
 
 export const FILE: FileMessage[] = [

@@ -6,11 +6,14 @@ import { decodeFileMessage } from '../../../src/wire/file-message.ts'
 import * as aggregate from '../../../src/wire/generated/aggregate.js'
 import * as catalog from '../../../src/wire/generated/catalog.js'
 import * as file from '../../../src/wire/generated/file.js'
+import * as library from '../../../src/wire/generated/library.js'
 import * as search from '../../../src/wire/generated/search.js'
 import { decodeHead } from '../../../src/wire/head.ts'
 import { cidToBytes, peerToBytes } from '../../../src/wire/ids.ts'
+import { decodeLibraryMessage } from '../../../src/wire/library-message.ts'
+import { receiptToWire } from '../../../src/wire/receipt.ts'
 import { decodeSearchMessage } from '../../../src/wire/search-message.ts'
-import { CID_TEXT, ENTRY, HEAD, ID, NONCE, PEER } from './samples.ts'
+import { CID_TEXT, ENTRY, HEAD, ID, NONCE, PEER, RECEIPT } from './samples.ts'
 
 export const utf8 = (text: string) => new TextEncoder().encode(text)
 export const zeros = (length: number) => new Uint8Array(length)
@@ -27,7 +30,8 @@ const wireQuery: search.Query = {
   budget: 512,
   ownOnly: false,
   report: true,
-  trace: false
+  trace: false,
+  waitMs: 0
 }
 
 export const inEntry = (fields: Partial<catalog.Entry>) =>
@@ -37,7 +41,14 @@ export const inEntry = (fields: Partial<catalog.Entry>) =>
 export const inPath = (path: string) => inEntry({ path: utf8(path) })
 export const inHead = (fields: Partial<catalog.Head>) =>
   decodeHead(catalog.Head.encode({ ...wireHead(), ...fields }))
-const wireHead = () => ({ ...HEAD, provider: peer, nickname: utf8('ana'), pagesRoot: zeros(32) })
+const wireHead = () => ({
+  ...HEAD,
+  provider: peer,
+  nickname: utf8('ana'),
+  pagesRoot: zeros(32),
+  listing: 0,
+  folders: 0
+})
 export const inAnnouncement = (fields: Partial<catalog.Announcement>) =>
   decodeAnnouncement(catalog.Announcement.encode({ head: zeros(9), baseSeq: 1, ...fields }))
 export const inCatalog = (message: catalog.CatalogMessage) =>
@@ -45,6 +56,16 @@ export const inCatalog = (message: catalog.CatalogMessage) =>
 export const inSearch = (message: search.SearchMessage) =>
   decodeSearchMessage(search.SearchMessage.encode(message))
 export const inQuery = (fields: Partial<search.Query>) => inSearch({ query: { ...wireQuery, ...fields } })
+export const inReceipts = (fields: Partial<search.Receipts>) =>
+  inQuery({ ownOnly: true, receipts: { wholeText: zeros(0), only: zeros(0), cursor: zeros(0), ...fields } })
+export const inReceipt = (fields: Partial<search.Receipt>) =>
+  inSearch({ hits: { id, hits: [], receipt: { ...receiptToWire(RECEIPT), ...fields } } })
+const inLibrary = (message: library.LibraryMessage) =>
+  decodeLibraryMessage(library.LibraryMessage.encode(message))
+export const inFind = (fields: Partial<library.Find>) =>
+  inLibrary({ find: { text: utf8('blue'), cursor: zeros(0), limit: 1, ...fields } })
+export const inFound = (fields: Partial<library.Found>) =>
+  inLibrary({ found: { entries: [], cursor: zeros(0), listing: 0, files: 0, ...fields } })
 export const inProvider = (fields: Partial<search.Provider>) => {
   const provider = { ...(wireHit.providers[0] as search.Provider), ...fields }
   return inSearch({ hits: { id, hits: [{ entry: wireEntry, providers: [provider] }] } })

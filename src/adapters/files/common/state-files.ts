@@ -174,6 +174,7 @@ const WANT = z.object({
   id: z.string(),
   text: z.string(),
   get: z.boolean(),
+  network: z.literal(true).optional(),
   createdAt: z.number(),
   matches: z.array(
     z.object({

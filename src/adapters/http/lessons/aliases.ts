@@ -16,7 +16,7 @@ import {
   connectBodySchema,
   getBodySchema,
   homeConfirmation,
-  searchQuerySchema,
+  queryText,
   shareBodySchema
 } from '../../../node/api/requests.ts'
 import type { NamedFile } from '../../../node/api/search-shapes.ts'
@@ -61,7 +61,7 @@ interface AliasOptions {
 }
 
 const nothing = z.object({})
-const query = z.object({ query: searchQuerySchema.shape.text })
+const query = z.object({ query: queryText })
 const file = z.object({
   file: getBodySchema.shape.target.meta({ description: 'a cid, a link or a name', examples: ['lake.txt'] })
 })
@@ -304,7 +304,7 @@ async function targetOf(
   signal: AbortSignal
 ): Promise<{ target: string; first?: NamedFile; more?: { sameName: string[] } }> {
   if (['link', 'encrypted', 'peer'].includes(parseText(wanted).kind)) return { target: wanted }
-  const [first, ...others] = await filesNamed(node, wanted, signal)
+  const [first, ...others] = (await filesNamed(node, wanted, signal)).files
   if (first === undefined)
     throw new NodeError({
       code: 'not-found',

@@ -36,6 +36,7 @@ export interface CatalogExchangeInit {
   host: Libp2p
   /** Peers that heads go to. */
   neighbours(): PeerKey[]
+  hasLibrary(neighbour: PeerKey): boolean
   protocols: Protocols
 }
 
@@ -60,6 +61,10 @@ export class CatalogExchange implements CatalogLinks {
 
   neighbours(): PeerKey[] {
     return this.#init.neighbours()
+  }
+
+  hasLibrary(neighbour: PeerKey): boolean {
+    return this.#init.hasLibrary(neighbour)
   }
 
   serve(server: CatalogServer | undefined): void {
@@ -130,7 +135,7 @@ export class CatalogExchange implements CatalogLinks {
   ): Promise<void> {
     if (this.#server == null) return
     if (message.type === 'heads') {
-      await this.#server.onHeads(from, message.heads)
+      await this.#server.onHeads(from, message.heads, message.last === true)
       return
     }
     for await (const answer of this.#server.answer(from, message, signal)) {

@@ -1,11 +1,12 @@
 /**
- * Signatures of statements, with the node's Ed25519 key. They are checked beside the event loop: 256 of them take 50 ms.
+ * Signatures with the node's Ed25519 key. Those of statements are checked beside the event loop: 256 of them take 50 ms.
  */
 import { createPublicKey, type KeyObject, verify } from 'node:crypto'
 import { promisify } from 'node:util'
 import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { PeerKey } from '../../../base/ports.ts'
+import type { ReceiptSeal } from '../../../node/search/ports.ts'
 import type { StatementSeal } from '../../../node/values/ports.ts'
 
 const verifyAside = promisify(
@@ -37,6 +38,18 @@ export class Ed25519Seal implements StatementSeal {
     } catch {
       // What is no key, or no signature, throws errors of many kinds; they all mean the same here.
       return false
+    }
+  }
+}
+
+/** Signs and checks receipts, at once: each belongs to a frame that is handled in order. */
+export function receiptSeal(privateKey: PrivateKey): ReceiptSeal {
+  const seal = new Ed25519Seal(privateKey)
+  return {
+    sign: bytes => (privateKey.type === 'Ed25519' ? seal.sign(bytes) : undefined),
+    verify: (peer, bytes, signature) => {
+      const key = publicKeyOf(peer)
+      return key !== undefined && verify(null, bytes, key, signature)
     }
   }
 }

@@ -98,10 +98,15 @@ export class PeerDialer {
 
   /** For one short question: peers grant few direct paths a minute, and those are for files. */
   readonly dialBriefly: Libp2p['dialProtocol'] = async (id, protocols, options = {}): Promise<Stream> => {
-    const peer = String(id)
-    const signal = options.signal ?? AbortSignal.timeout(CONNECT_MS)
-    const connection = directConnection(this.#options.host, peer) ?? (await this.#dial(peer, signal))
+    const connection = await this.connectBriefly(
+      String(id),
+      options.signal ?? AbortSignal.timeout(CONNECT_MS)
+    )
     return await connection.newStream(protocols, { ...options, runOnLimitedConnection: true })
+  }
+
+  async connectBriefly(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
+    return directConnection(this.#options.host, peer) ?? (await this.#dial(peer, signal))
   }
 
   /** Our public address may have changed: replaces the direct paths that have died of it. Never rejects. */

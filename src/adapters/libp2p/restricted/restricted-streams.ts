@@ -3,10 +3,12 @@
  */
 import type { Libp2p, PeerId } from '@libp2p/interface'
 import type { PeerKey } from '../../../base/ports.ts'
+import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { ListingClient } from '../../../node/restricted/ports.ts'
 import type { Entry } from '../../../wire/entry.ts'
 import { WireError } from '../../../wire/errors.ts'
 import { MAX_RESTRICTED_FRAME_BYTES, MAX_RESTRICTED_PAGE_ENTRIES } from '../../../wire/limits.ts'
+import type { ListingState } from '../../../wire/listing.ts'
 import {
   decodeRestrictedMessage,
   encodeRestrictedMessage,
@@ -23,6 +25,9 @@ export const RESTRICTED: Protocol = {
   maxFrameBytes: MAX_RESTRICTED_FRAME_BYTES
 }
 const SILENCE_MS = 30_000
+/** A provider that has disconnected is remembered as long as the head of a public one lives, ms. */
+const ABSENT_MS = 90 * 60_000
+const MAX_ABSENT = 256
 
 type Answer = (peer: PeerKey, request: ListRequest, signal: AbortSignal) => AsyncIterable<Entry>
 
@@ -30,7 +35,10 @@ export class RestrictedStreams implements ListingClient {
   readonly #host: Libp2p
   readonly #protocols: Protocols
   readonly #providers = new Set<PeerKey>()
+  /** When each disconnected. */
+  readonly #absent = new Map<PeerKey, number>()
   #answer: Answer | undefined
+  #listingFor: ((peer: PeerKey) => ListingState) | undefined
   #onNotice: ((peer: PeerKey) => void) | undefined
 
   constructor(host: Libp2p, protocols: Protocols) {
@@ -39,11 +47,12 @@ export class RestrictedStreams implements ListingClient {
   }
 
   async start(signal: AbortSignal): Promise<void> {
-    this.#host.addEventListener(
-      'peer:disconnect',
-      ({ detail }) => this.#providers.delete(detail.toString()),
-      { signal }
-    )
+    this.#host.addEventListener('peer:disconnect', ({ detail }) => this.#onDisconnect(String(detail)), {
+      signal
+    })
+    this.#host.addEventListener('peer:connect', ({ detail }) => this.#absent.delete(String(detail)), {
+      signal
+    })
     await this.#protocols.handle(RESTRICTED, (frames, inbound) => this.#onStream(frames, inbound))
   }
 
@@ -52,8 +61,9 @@ export class RestrictedStreams implements ListingClient {
   }
 
   /** Until this is called, every listing is empty. */
-  serve(answer: Answer): void {
+  serve(answer: Answer, listingFor?: (peer: PeerKey) => ListingState): void {
     this.#answer = answer
+    this.#listingFor = listingFor
   }
 
   onNotice(listener: (peer: PeerKey) => void): void {
@@ -73,6 +83,10 @@ export class RestrictedStreams implements ListingClient {
     return [...this.#providers]
   }
 
+  absent(): PeerKey[] {
+    return [...this.#absent].flatMap(([peer, since]) => (performance.now() - since < ABSENT_MS ? peer : []))
+  }
+
   async notify(peer: PeerKey, signal: AbortSignal): Promise<void> {
     const frames = await this.#open(peer, signal)
     try {
@@ -84,13 +98,19 @@ export class RestrictedStreams implements ListingClient {
     }
   }
 
-  async *list(peer: PeerKey, request: ListRequest, signal: AbortSignal): AsyncGenerator<Entry[]> {
+  async *list(
+    peer: PeerKey,
+    request: ListRequest,
+    signal: AbortSignal,
+    onListing?: (listing: ListingState) => void
+  ): AsyncGenerator<Entry[]> {
     let frames: FrameStream | undefined
     try {
       frames = await this.#open(peer, signal)
       await write(frames, { type: 'list', ...request }, signal)
       await frames.close({ signal })
-      yield* readPages(frames, request.limit, signal)
+      const listing = yield* readPages(frames, request.limit, signal)
+      if (listing !== undefined) onListing?.(listing)
     } catch (error) {
       if ((error as Error).name === 'UnsupportedProtocolError') return
       this.#protocols.report(RESTRICTED, peer, error)
@@ -98,6 +118,10 @@ export class RestrictedStreams implements ListingClient {
     } finally {
       frames?.abort('the listing has ended')
     }
+  }
+
+  #onDisconnect(peer: PeerKey): void {
+    if (this.#providers.delete(peer)) setMostRecent(this.#absent, peer, performance.now(), MAX_ABSENT)
   }
 
   /** Prefers the newest connection: after a peer has restarted, an older one can look open for a while. */
@@ -112,7 +136,12 @@ export class RestrictedStreams implements ListingClient {
     const message = await read(frames, signal)
     if (message.type === 'listed') throw new WireError({ code: 'unknown-message', field: 'frame' })
     if (message.type === 'list')
-      await writePages(frames, this.#answer?.(peer, message, gone.signal) ?? [], signal)
+      await writePages(
+        frames,
+        this.#answer?.(peer, message, gone.signal) ?? [],
+        this.#listingFor?.(peer) ?? 'whole',
+        signal
+      )
     else if (connection.status === 'open') {
       this.#providers.add(peer)
       this.#onNotice?.(peer)
@@ -121,20 +150,25 @@ export class RestrictedStreams implements ListingClient {
   }
 }
 
-async function* readPages(frames: FrameStream, limit: number, signal: AbortSignal): AsyncGenerator<Entry[]> {
+async function* readPages(
+  frames: FrameStream,
+  limit: number,
+  signal: AbortSignal
+): AsyncGenerator<Entry[], ListingState | undefined> {
   for (let count = 0; ; ) {
     const page = await read(frames, signal)
     if (page.type !== 'listed') throw new WireError({ code: 'unknown-message', field: 'frame' })
     count += page.entries.length
     if (count > limit) throw new WireError({ code: 'too-many', field: 'entries', limit })
     yield page.entries
-    if (page.last) return
+    if (page.last) return page.listing
   }
 }
 
 async function writePages(
   frames: FrameStream,
   all: AsyncIterable<Entry> | Entry[],
+  listing: ListingState,
   signal: AbortSignal
 ): Promise<void> {
   const entries: Entry[] = []
@@ -143,7 +177,7 @@ async function writePages(
     if (entries.length === MAX_RESTRICTED_PAGE_ENTRIES)
       await write(frames, { type: 'listed', entries: entries.splice(0), last: false }, signal)
   }
-  await write(frames, { type: 'listed', entries, last: true }, signal)
+  await write(frames, { type: 'listed', entries, last: true, listing }, signal)
 }
 
 async function read(frames: FrameStream, signal: AbortSignal): Promise<RestrictedMessage> {

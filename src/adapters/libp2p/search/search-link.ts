@@ -6,9 +6,10 @@ import type { PeerKey } from '../../../base/ports.ts'
 import { TokenBucket } from '../../../base/token-bucket.ts'
 import { WireError } from '../../../wire/errors.ts'
 import { decodeSearchMessage, encodeSearchMessage, type SearchMessage } from '../../../wire/search-message.ts'
+import { lineOf } from '../line/line.ts'
 import { type FrameStream, frame, isMalformed } from '../streams.ts'
 
-/** Frames and bytes that may wait for the stream; beyond them forwarded queries are dropped, newest first. */
+/** Frames and bytes that may wait for the stream; beyond them forwarded queries and bare receipts are dropped, newest first. */
 export const MAX_QUEUED_FRAMES = 256
 export const MAX_QUEUED_BYTES = 1024 * 1024
 /** A neighbour that leaves this many times as much unread is not listening. */
@@ -26,12 +27,14 @@ export type SendVerdict = 'queued' | 'queue-full' | 'gone'
 export interface SearchLinkOptions {
   peer: PeerKey
   nickname: string
+  /** The peer serves the library protocol. */
+  hasLibrary?: boolean
   /** Whether this node opened the stream. */
   isOurs: boolean
   frames: FrameStream
   /** ms, monotonic. */
   now: () => number
-  /** A message that is not for the link itself. */
+  /** Every message except pings. A pong shows that the peer is alive. */
   onMessage: (message: SearchMessage) => void
   /** Once. */
   onEnd: (reason: LinkEnd) => void
@@ -40,6 +43,7 @@ export interface SearchLinkOptions {
 export class SearchLink {
   readonly peer: PeerKey
   readonly nickname: string
+  readonly hasLibrary: boolean
   readonly isOurs: boolean
   readonly since: number
   /** Smoothed; null until the first pong. */
@@ -57,11 +61,17 @@ export class SearchLink {
   constructor(options: SearchLinkOptions) {
     this.peer = options.peer
     this.nickname = options.nickname
+    this.hasLibrary = options.hasLibrary === true
     this.isOurs = options.isOurs
     this.#options = options
     this.since = options.now()
     this.#heardAt = this.since
     this.#pongs = new TokenBucket(PONG_RATE, this.since)
+  }
+
+  /** Of the whole connection. */
+  get bytesRead(): number | undefined {
+    return lineOf(this.#options.frames.stream)?.bytesRead
   }
 
   /** Reads until the link ends. Never rejects. */
@@ -82,7 +92,11 @@ export class SearchLink {
   send(message: SearchMessage): SendVerdict {
     if (this.#hasEnded) return 'gone'
     const isFull = this.#queue.length >= MAX_QUEUED_FRAMES || this.#queuedBytes >= MAX_QUEUED_BYTES
-    if (isFull && message.type === 'query' && message.hops > 0) return 'queue-full'
+    const isExpendable =
+      message.type === 'query'
+        ? message.hops > 0
+        : message.type === 'hits' && message.receipt !== undefined && message.hits.length === 0
+    if (isFull && isExpendable) return 'queue-full'
     const isStalled =
       this.#queue.length >= STALLED_FACTOR * MAX_QUEUED_FRAMES ||
       this.#queuedBytes >= STALLED_FACTOR * MAX_QUEUED_BYTES
@@ -124,6 +138,7 @@ export class SearchLink {
     if (message.type === 'ping') {
       if (this.#pongs.take(1, now)) this.send({ type: 'pong', nonce: message.nonce })
     } else if (message.type === 'pong') {
+      this.#options.onMessage(message)
       if (message.nonce !== this.#ping?.nonce) return
       const rttMs = now - this.#ping.sentAt
       this.rttMs = this.rttMs === null ? rttMs : this.rttMs + RTT_WEIGHT * (rttMs - this.rttMs)

@@ -11,7 +11,7 @@ import { StrikeList } from '../../../node/peers/strike-list.ts'
 import type { SearchLinks as SearchLinksPort } from '../../../node/search/ports.ts'
 import { fairRoom } from '../../../reach/fair-share.ts'
 import { RETRY_AFTER_S } from '../../../reach/limits.ts'
-import type { NeighbourView } from '../../../search/index.ts'
+import type { NeighbourFacts, NeighbourView } from '../../../search/index.ts'
 import { MAX_CONTROL_FRAME_BYTES, MAX_REFERRALS } from '../../../wire/limits.ts'
 import { decodeSearchMessage, encodeSearchMessage, type SearchMessage } from '../../../wire/search-message.ts'
 import { directConnection } from '../connected.ts'
@@ -58,6 +58,8 @@ export interface SearchLinksOptions {
   now?: () => number
   log?: (message: string) => void
 }
+
+type Greeting = Extract<SearchMessage, { type: 'hello' | 'welcome' }>
 
 interface Opening {
   answer: Promise<LinkAnswer>
@@ -161,7 +163,11 @@ export class SearchLinks implements SearchLinksPort {
   }
 
   neighbours(): NeighbourView[] {
-    return [...this.#links.values()].map(({ peer, rttMs }) => ({ peer, rttMs }))
+    return [...this.#links.values()].map(({ peer, rttMs, hasLibrary }) => ({ peer, rttMs, hasLibrary }))
+  }
+
+  factsOf(peer: PeerKey): NeighbourFacts | undefined {
+    return this.#links.get(peer)
   }
 
   /** As the neighbour calls itself. */
@@ -232,7 +238,10 @@ export class SearchLinks implements SearchLinksPort {
 
   async #sayHello(peer: PeerKey, frames: FrameStream, signal: AbortSignal): Promise<LinkAnswer> {
     const wait = { signal, timeoutMs: HELLO_TIMEOUT_MS }
-    await frames.write(encodeSearchMessage({ type: 'hello', nickname: this.#options.nickname }), wait)
+    await frames.write(
+      encodeSearchMessage({ type: 'hello', nickname: this.#options.nickname, library: true }),
+      wait
+    )
     const bytes = await frames.read(wait)
     if (bytes === undefined) {
       frames.abort('declined')
@@ -249,7 +258,7 @@ export class SearchLinks implements SearchLinksPort {
       throw new Error(`${peer} answered hello with ${answer.type}`)
     }
     if (this.#host === undefined) throw new Error('the search links are stopped')
-    this.#add(peer, answer.nickname, frames, true).ping()
+    this.#add(peer, answer, frames, true).ping()
     return 'neighbour'
   }
 
@@ -263,7 +272,7 @@ export class SearchLinks implements SearchLinksPort {
         this.strike(peer, 'malformed')
         return frames.abort('no hello')
       }
-      await this.#onHello(frames, peer, hello.nickname)
+      await this.#onHello(frames, peer, hello)
     } catch (err) {
       frames.abort('no hello')
       this.#protocols?.report(SEARCH, peer, err)
@@ -272,7 +281,7 @@ export class SearchLinks implements SearchLinksPort {
     }
   }
 
-  async #onHello(frames: FrameStream, peer: PeerKey, nickname: string): Promise<void> {
+  async #onHello(frames: FrameStream, peer: PeerKey, hello: Greeting): Promise<void> {
     if (this.#host === undefined) return frames.abort('stopping')
     if (this.#oursStays(peer)) {
       this.drops.add('crossed')
@@ -299,8 +308,8 @@ export class SearchLinks implements SearchLinksPort {
     }
     // The peer opens a link although there is one: it has lost the old one.
     this.#links.get(peer)?.end('replaced')
-    const link = this.#add(peer, nickname, frames, false)
-    link.send({ type: 'welcome', nickname: this.#options.nickname })
+    const link = this.#add(peer, hello, frames, false)
+    link.send({ type: 'welcome', nickname: this.#options.nickname, library: true })
     link.ping()
     this.#opening.get(peer)?.frames?.abort('the other stream stays')
   }
@@ -336,10 +345,11 @@ export class SearchLinks implements SearchLinksPort {
     return this.#host?.peerId.toString() ?? ''
   }
 
-  #add(peer: PeerKey, nickname: string, frames: FrameStream, isOurs: boolean): SearchLink {
+  #add(peer: PeerKey, { nickname, library }: Greeting, frames: FrameStream, isOurs: boolean): SearchLink {
     const link: SearchLink = new SearchLink({
       peer,
       nickname,
+      hasLibrary: library === true,
       isOurs,
       frames,
       now: this.#options.now,

@@ -30,6 +30,8 @@ export class ProviderFinder implements FindProviders {
   readonly #searches: Pick<Searches, 'search'>
   readonly #routing: Pick<ContentRouting, 'find' | 'isReady'> | undefined
   readonly #named = new Map<string, readonly PeerKey[]>()
+  /** Cids that were searched for: a retry floods only now and then. */
+  readonly #sought = new Map<string, true>()
 
   constructor(options: {
     self: PeerKey
@@ -64,8 +66,10 @@ export class ProviderFinder implements FindProviders {
 
   async *find(cid: string, signal: AbortSignal, name = ''): AsyncGenerator<PeerKey> {
     if (this.restricted?.cids.get(cid) !== undefined) return
+    const isRetry = this.#sought.has(cid)
+    setMostRecent(this.#sought, cid, true, MAX_NAMED)
     const told = new Set<PeerKey>([this.#self])
-    const byCid = this.#searched({ text: `cid:${cid}` }, signal)
+    const byCid = this.#searched({ text: `cid:${cid}` }, signal, isRetry)
     // The index knows words only; who keeps them looks at the cid, too.
     const text = nameQuery(name, cid)
     const byName = text === undefined ? [] : [this.#searched({ text, strategy: 'index' }, signal)]
@@ -76,10 +80,11 @@ export class ProviderFinder implements FindProviders {
 
   async *#searched(
     request: Pick<SearchRequest, 'text' | 'strategy'>,
-    signal: AbortSignal
+    signal: AbortSignal,
+    isBackground = false
   ): AsyncGenerator<PeerKey[]> {
     const bounded = { ...request, timeoutMs: SEARCH_TIMEOUT_MS }
-    for await (const event of this.#searches.search(bounded, { signal, publicOnly: true })) {
+    for await (const event of this.#searches.search(bounded, { signal, publicOnly: true, isBackground })) {
       if (event.type === 'done') return
       yield event.providers.flatMap(({ peerId, denied }) => (denied ? [] : [peerId]))
     }

@@ -32,7 +32,7 @@ export interface ProviderProbeOptions {
 export class ProviderProbe implements ProviderCheck {
   readonly #options: ProviderProbeOptions
   readonly #located: SeenTable<PeerKey, number>
-  #locating = 0
+  readonly #locating = new Map<PeerKey, Promise<void>>()
 
   constructor(options: ProviderProbeOptions) {
     this.#options = options
@@ -40,12 +40,11 @@ export class ProviderProbe implements ProviderCheck {
   }
 
   async has(peer: PeerKey, cid: string, ended: AbortSignal): Promise<boolean | null> {
-    const { client, canReach, reach, clock } = this.#options
+    const { client, clock } = this.#options
     using limit = timeLimitOn(timersOf(clock), TIMEOUT_MS, ended)
     const { signal } = limit
     try {
-      if (!canReach(peer)) await this.#locate(peer, signal)
-      await reach(peer, signal)
+      await this.reach(peer, signal, MAX_LOCATING)
       const session = await client.open(peer, { signal })
       try {
         return meaningOf(await session.have(cid, 0, { signal }))
@@ -58,20 +57,24 @@ export class ProviderProbe implements ProviderCheck {
     }
   }
 
-  /** Not again soon, and not for many at once. */
-  async #locate(peer: PeerKey, signal: AbortSignal): Promise<void> {
+  /** Connects to a peer, first looking up its address if necessary. @param maxLocating - look-ups at a time */
+  async reach(peer: PeerKey, signal: AbortSignal, maxLocating = Number.POSITIVE_INFINITY): Promise<void> {
+    const { canReach, reach } = this.#options
+    if (!canReach(peer)) await (this.#locating.get(peer) ?? this.#locate(peer, signal, maxLocating))
+    await reach(peer, signal)
+  }
+
+  /** Not again soon. */
+  async #locate(peer: PeerKey, signal: AbortSignal, maxLocating: number): Promise<void> {
     const { locate, clock } = this.#options
     const now = steadyNow(clock)
     const at = this.#located.get(peer) ?? Number.NEGATIVE_INFINITY
-    if (locate === undefined || this.#locating >= MAX_LOCATING || now - at < LOCATED_MS) return
+    if (locate === undefined || this.#locating.size >= maxLocating || now - at < LOCATED_MS) return
     this.#located.set(peer, now, now)
-    this.#locating++
     using limit = timeLimitOn(timersOf(clock), LOCATE_MS, signal)
-    try {
-      await locate(peer, limit.signal)
-    } finally {
-      this.#locating--
-    }
+    const locating = locate(peer, limit.signal).finally(() => this.#locating.delete(peer))
+    this.#locating.set(peer, locating)
+    await locating
   }
 }
 

@@ -13,15 +13,18 @@ function receiver() {
   const clock = { now: () => now }
   const known = new KnownCatalog({ self: SELF, store: new MemoryEntryStore(), now: NOW })
   const verdicts: string[] = []
+  const hints: string[] = []
   const heads = new AnnouncementReceiver({
     known,
     opener: new HeadOpener(fakeSeal(SELF)),
     clock,
-    onVerdict: verdict => verdicts.push(verdict.kind)
+    onVerdict: verdict => verdicts.push(verdict.kind),
+    onHints: (_provider, added) => hints.push(...added.map(({ path }) => path))
   })
   return {
     known,
     verdicts,
+    hints,
     heads,
     later(ms: number) {
       now += ms
@@ -35,6 +38,18 @@ describe('AnnouncementReceiver', () => {
     const { announcement } = await publishAll(ownCatalog('ana'), NOW)
     assert.equal(await heads.onAnnouncement(announcement, BOB), 'accept')
     assert.deepEqual(verdicts, ['learned'])
+  })
+
+  it('passes on the delta of an uncached provider, and reports it as a hint', async () => {
+    const { known, heads, hints } = receiver()
+    const [ana, cleo] = [ownCatalog('ana'), ownCatalog('cleo')]
+    ana.change(entries(3), [])
+    for (const own of [ana, cleo]) {
+      await heads.onAnnouncement((await publishAll(own, NOW)).announcement, BOB)
+      own.change(entries(1, own === ana ? 'uncached' : 'cached'), [])
+      assert.equal(await heads.onAnnouncement((await publishAll(own, NOW + 1)).announcement, BOB), 'accept')
+    }
+    assert.deepEqual([hints, known.stats().entries], [['uncached 0.txt'], 1])
   })
 
   it('learns what is over the budget, too, but does not pass it on @slow', async () => {

@@ -5,10 +5,10 @@ import {
   KnownCatalog,
   type OwnCatalog
 } from '../../../../src/catalog/index.ts'
-import { browse, byPath } from '../../../../src/node/announce/browse.ts'
+import { browse, byPath, type PageReader, readPages } from '../../../../src/node/announce/browse.ts'
 import { CatalogAnswers } from '../../../../src/node/announce/catalog-answers.ts'
 import type { CatalogMessage } from '../../../../src/wire/catalog-message.ts'
-import { pageHash } from '../../../../src/wire/page.ts'
+import { encodePage, pageHash } from '../../../../src/wire/page.ts'
 import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'
 import { entries, entry, fakeSeal, ownCatalog, peer, publishAll } from '../../catalog/fixtures.ts'
 
@@ -26,6 +26,7 @@ async function offering(count: number) {
   const requests: CatalogMessage['type'][] = []
   const links: CatalogLinks = {
     neighbours: () => [ANA],
+    hasLibrary: () => true,
     push: async () => {},
     request: (_to, message, signal) => {
       requests.push(message.type)
@@ -112,5 +113,36 @@ describe('browse', () => {
     }
     assert.deepEqual(await paths(), ['B', 'a', 'b/1', 'b/2', 'c'])
     assert.deepEqual(await paths(3), ['a', 'b/1', 'b/2', 'B', 'c'])
+  })
+})
+
+describe('readPages', () => {
+  const read = (links: CatalogLinks, reader: PageReader) =>
+    readPages(
+      ANA,
+      reader,
+      { links, opener: new HeadOpener(fakeSeal(SELF)), clock: { now: () => NOW } },
+      AbortSignal.timeout(30_000)
+    )
+
+  it('reads only the chosen pages', async () => {
+    const { links, own } = await offering(600)
+    const chosen = own.pageList()?.hashes.slice(1) ?? []
+    const pages: string[][] = []
+    const result = await read(links, {
+      choose: hashes => hashes.slice(1),
+      onPage: (hash, entries) => pages.push([hash, pageHash(encodePage(entries))])
+    })
+    assert.deepEqual([result.head?.files, result.isWhole], [600, true])
+    assert.deepEqual(
+      pages,
+      chosen.map(hash => [hash, hash])
+    )
+  })
+
+  it('reports a chosen page that the peer no longer has', async () => {
+    const { links } = await offering(3)
+    const { isWhole } = await read(links, { choose: () => ['00'.repeat(32)], onPage: () => assert.fail() })
+    assert.equal(isWhole, false)
   })
 })

@@ -5,15 +5,13 @@ import {
   type CatalogServer,
   HeadOpener,
   KnownCatalog,
-  type OwnCatalog,
-  type PageList
+  type OwnCatalog
 } from '../../../../src/catalog/index.ts'
 import type { KnownCatalogInit } from '../../../../src/catalog/known-catalog.ts'
 import { CatalogAnswers } from '../../../../src/node/announce/catalog-answers.ts'
 import { CatalogPulls } from '../../../../src/node/announce/catalog-pulls.ts'
 import { eventually } from '../../../../src/testnet/eventually.ts'
 import type { CatalogMessage } from '../../../../src/wire/catalog-message.ts'
-import type { SignedHead } from '../../../../src/wire/head.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'
 import { entries, fakeSeal, ownCatalog, peer, publishAll } from '../../catalog/fixtures.ts'
@@ -43,6 +41,7 @@ async function puller(
   const tellers = answering(request => answers.answer(SELF, request, new AbortController().signal), own)
   const links: CatalogLinks = {
     neighbours: () => Object.keys(tellers),
+    hasLibrary: () => true,
     push: async () => {},
     request: (to, message) => (tellers[to] as Answering)(message),
     serve: (_server: CatalogServer | undefined) => {}
@@ -80,18 +79,6 @@ async function puller(
 
 async function* give(...messages: CatalogMessage[]): AsyncGenerator<CatalogMessage> {
   yield* messages
-}
-
-/** Bob has room for a quarter of 2,000 entries of ana, and answers for what he has. */
-function bobWithPart(of: OwnCatalog): { known: KnownCatalog; answers: Answering } {
-  const limits = { maxEntries: 2_000 }
-  const known = new KnownCatalog({ self: BOB, store: new MemoryEntryStore(), now: NOW, limits })
-  const { envelope, hashes } = of.pageList() as PageList
-  known.onHead({ ...(of.current as SignedHead), envelope }, 0, ANA, NOW)
-  known.onPageList(ANA, NOW, hashes)
-  for (const hash of hashes) known.onPage(ANA, of.pageBytes(hash) as Uint8Array)
-  const answers = new CatalogAnswers({ self: BOB, own: ownCatalog('bob'), known, clock })
-  return { known, answers: request => answers.answer(SELF, request, new AbortController().signal) }
 }
 
 /** Breaks before its first answer. */
@@ -156,65 +143,46 @@ describe('CatalogPulls', () => {
     assert.equal(node.pulls.counts.get('failed'), 2)
   })
 
-  it('does not try again at each head of a provider that has too much @slow', async () => {
-    await using node = await puller(900, honest => ({ [ANA]: honest }), { maxEntries: 2_000 })
+  it('stops at the first page of a provider that is too large, and does not try its next head', async () => {
+    let requests = 0
+    await using node = await puller(
+      600,
+      honest => ({
+        [ANA]: request => {
+          requests++
+          return honest(request)
+        }
+      }),
+      { maxBytes: 20_000 }
+    )
     await node.pull()
-    assert.equal(node.pulls.counts.get('partial'), 1)
+    assert.deepEqual([node.pulls.counts.get('uncached'), node.store.count(), requests], [1, 0, 2])
     node.own.change(entries(1, 'new'), [])
-    const { signed } = await publishAll(node.own, NOW + 1)
-    node.known.onHead(signed, 0, ANA, NOW)
+    node.known.onHead((await publishAll(node.own, NOW + 1)).signed, 0, ANA, NOW)
     node.pulls.wake(ANA)
-    await node.pull()
-    assert.equal(node.pulls.counts.get('partial'), 1)
     await node.clock.advance(60_000)
-    await node.pull()
-    assert.equal(node.pulls.counts.get('partial'), 2)
+    assert.equal(requests, 2)
   })
 
-  it('keeps the part of a provider that its teller keeps, tells of it, and takes the rest from who has it @slow', async () => {
-    let part = 0
-    let isAnaHere = false
-    await using node = await puller(900, (honest, own) => {
-      const bob = bobWithPart(own)
-      part = bob.known.stats().entries
-      assert.equal(bob.known.notices(SELF, 0, NOW).heads.length, 1)
-      return { [BOB]: bob.answers, [ANA]: request => (isAnaHere ? honest : bob.answers)(request) }
-    })
-    await node.pull()
-    assert.equal(node.pulls.counts.get('partial'), 1)
-    assert.deepEqual([part > 0 && part <= 500, node.store.count(ANA)], [true, part])
-    assert.equal(node.known.isComplete(), false)
-    assert.equal(node.known.notices(peer('cleo'), 0, NOW).heads.length, 1)
-    assert.equal(node.known.pageList(ANA)?.hashes.length, node.own.pageList()?.hashes.length)
-    assert.deepEqual([...node.known.wanted()], [])
-
-    isAnaHere = true
-    await node.clock.advance(60_000)
-    node.known.onHead(node.own.current as SignedHead, 0, ANA, NOW)
-    node.pulls.wake(ANA)
-    await node.pull()
-    assert.ok(node.known.isComplete())
-    assert.equal(node.store.count(ANA), 900)
-  })
-
-  it('keeps a part while the teller that has the rest fails, and asks it again @slow', async () => {
-    let part = 0
+  it('offers nothing of a provider while a released teller has only a part, and takes the rest later', async () => {
     let isAnaUp = false
-    await using node = await puller(600, (honest, own) => {
-      const bob = bobWithPart(own)
-      part = bob.known.stats().entries
-      return { [ANA]: request => (isAnaUp ? honest(request) : broken()), [BOB]: bob.answers }
-    })
+    await using node = await puller(600, (honest, own) => ({
+      [ANA]: request => (isAnaUp ? honest(request) : broken()),
+      [BOB]: request => {
+        if (request.type !== 'get-pages') return honest(request)
+        return honest({
+          ...request,
+          hashes: request.hashes.filter(hash => hash === own.pageList()?.hashes[0])
+        })
+      }
+    }))
     await node.pull()
-    assert.deepEqual(node.changed, [ANA])
-    assert.equal(node.store.count(ANA), part)
-    assert.equal(node.known.notices(peer('cleo'), 0, NOW).heads.length, 1)
+    assert.deepEqual([node.changed, node.known.pageList(ANA)], [[], undefined])
+    assert.deepEqual(node.known.notices(peer('cleo'), 0, NOW).heads, [])
 
     isAnaUp = true
     await node.clock.advance(60_000)
-    await node.pull()
-    assert.ok(node.known.isComplete())
-    assert.equal(node.store.count(ANA), 600)
+    assert.deepEqual([node.changed, node.store.count(ANA)], [[ANA], 600])
   })
 
   it('takes a later head that a teller has, with its pages', async () => {
@@ -253,7 +221,13 @@ describe('CatalogPulls', () => {
           signal
         )
       }
-      const links = { neighbours: () => [BOB], push: async () => {}, request, serve: () => {} }
+      const links = {
+        neighbours: () => [BOB],
+        hasLibrary: () => true,
+        push: async () => {},
+        request,
+        serve: () => {}
+      }
       const opener = new HeadOpener(fakeSeal(SELF))
       const pulls = new CatalogPulls({
         known,
@@ -302,6 +276,7 @@ describe('CatalogPulls of many providers', () => {
       opener: new HeadOpener(fakeSeal(SELF)),
       links: {
         neighbours: () => neighbours,
+        hasLibrary: () => true,
         push: async () => {},
         request: async function* silent(to, message, signal) {
           asked.push({ to, provider: 'provider' in message ? message.provider : '' })

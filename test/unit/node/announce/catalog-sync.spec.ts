@@ -1,9 +1,15 @@
 import assert from 'node:assert/strict'
 import { setImmediate as turn } from 'node:timers/promises'
 import type { CatalogServer, Published } from '../../../../src/catalog/index.ts'
-import { CatalogSync, HEAD_TTL_S, REFRESH_MS } from '../../../../src/node/announce/catalog-sync.ts'
+import {
+  CatalogSync,
+  type CatalogSyncInit,
+  HEAD_TTL_S,
+  REFRESH_MS
+} from '../../../../src/node/announce/catalog-sync.ts'
 import { decodeAnnouncement } from '../../../../src/wire/announcement.ts'
 import { decodeHead } from '../../../../src/wire/head.ts'
+import type { ListingState } from '../../../../src/wire/listing.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'
 import { entries, entry, fakeSeal, ownCatalog, peer, publishAll } from '../../catalog/fixtures.ts'
@@ -14,7 +20,7 @@ const NOW = 1_750_000_000_000
 const DAY_MS = 86_400_000
 
 /** A node whose neighbours are a test; looks after its heads at each `tick`. */
-async function alone(options: { lastSeq?: number; isChanging?: () => boolean } = {}) {
+async function alone(options: Partial<CatalogSyncInit> = {}) {
   const clock = new ManualClock(NOW)
   const published: Uint8Array[] = []
   let server: CatalogServer | undefined
@@ -29,6 +35,7 @@ async function alone(options: { lastSeq?: number; isChanging?: () => boolean } =
     seal: fakeSeal(SELF),
     links: {
       neighbours: () => NEIGHBOURS.map(peer),
+      hasLibrary: () => true,
       push: async () => {},
       request: async function* () {},
       serve: given => {
@@ -46,23 +53,26 @@ async function alone(options: { lastSeq?: number; isChanging?: () => boolean } =
       }
     },
     clock,
-    isChanging: () => options.isChanging?.() === true,
-    lastSeq: options.lastSeq ?? 0
+    lastSeq: 0,
+    ...options
   })
   await sync.start(new AbortController().signal)
+  const heads = () =>
+    Promise.all(
+      published.map(async bytes => {
+        const opened = await fakeSeal(SELF).open(decodeAnnouncement(bytes).head)
+        return decodeHead(opened?.payload as Uint8Array)
+      })
+    )
   return {
     clock,
     sync,
     onHeads: async (...heads: Parameters<CatalogServer['onHeads']>) => await server?.onHeads(...heads),
     store,
     /** `seq` of each head that was published. */
-    seqs: async () =>
-      await Promise.all(
-        published.map(async bytes => {
-          const opened = await fakeSeal(SELF).open(decodeAnnouncement(bytes).head)
-          return decodeHead(opened?.payload as Uint8Array).seq
-        })
-      ),
+    seqs: async () => (await heads()).map(({ seq }) => seq),
+    /** The files and the listing state of each. */
+    listings: async () => (await heads()).map(({ files, listing = 'whole' }) => `${files} ${listing}`),
     /** Its provider itself brings it by the topic. */
     hear: async ({ signed, announcement }: Published) =>
       await onAnnouncement?.(announcement, signed.head.provider),
@@ -107,7 +117,7 @@ describe('CatalogSync', () => {
     // Few timers lie before that of the head, so it is due long before the last step.
     const passing = node.clock.advance(5_000)
     let most = 0
-    for (let before = 0; (await node.seqs()).length === 0; before = steps) {
+    for (let before = 0; !(await node.listings()).includes('3000 whole'); before = steps) {
       await turn()
       most = Math.max(most, steps - before)
     }
@@ -170,7 +180,7 @@ describe('CatalogSync', () => {
     await using node = await alone()
     const tell = async (from: string, provider: string, seq: number) => {
       const { signed } = await ownCatalog(provider).publish(seq)
-      await node.onHeads(peer(from), [{ envelope: signed.envelope, hops: 1 }])
+      await node.onHeads(peer(from), [{ envelope: signed.envelope, hops: 1 }], false)
     }
     for (const from of ['bob', 'cleo']) await tell(from, `known to ${from}`, NOW - 60_000)
     for (const invented of ['x', 'y', 'z']) await tell('ana', invented, NOW + 180 * 60_000)
@@ -186,5 +196,92 @@ describe('CatalogSync', () => {
     for (const head of await headsOfAna()) await node.hear(head)
     await node.tick(30_000)
     assert.deepEqual((await node.seqs()).slice(1), [NOW + 60_000])
+  })
+
+  it('announces at most every ten seconds while it is too large to be cached', async () => {
+    await using node = await alone({ limits: { maxProviderEntries: 2 } })
+    for (let i = 0; i < 12; i++) {
+      node.sync.change(entries(1, 'share/file', i), [])
+      await node.clock.advance(1_000)
+    }
+    assert.deepEqual(await node.listings(), ['1 whole', '2 whole', '3 whole'])
+    await node.clock.advance(1_000)
+    assert.deepEqual((await node.listings()).slice(3), ['12 whole'])
+  })
+
+  it('is joining until a neighbour has told its last heads', async () => {
+    await using node = await alone()
+    const { signed } = (await headsOfAna())[1] as Published
+    node.sync.onNeighbourJoined(ANA)
+    await node.onHeads(ANA, [], false)
+    assert.equal(node.sync.census().isJoining, true)
+    await node.onHeads(ANA, [{ envelope: signed.envelope, hops: 0 }], true)
+    const { isJoining, providers } = node.sync.census()
+    assert.deepEqual([isJoining, providers.length], [false, 1])
+  })
+
+  it('has a horizon once it knows as many providers as a neighbour would forward', async () => {
+    await using node = await alone({ limits: { maxUncachedHeads: 2 } })
+    assert.equal(node.sync.census().hasHorizon, false)
+    for (const head of await headsOfAna()) await node.hear(head)
+    assert.equal(node.sync.census().hasHorizon, true)
+  })
+
+  describe('listing state', () => {
+    async function withShares(first: ListingState, options: Partial<CatalogSyncInit> = {}) {
+      let listing = first
+      const node = await alone({ listing: () => listing, ...options })
+      return Object.assign(node, {
+        async become(next: ListingState, ms: number) {
+          listing = next
+          node.sync.onSharesChanged()
+          await node.clock.advance(ms)
+        }
+      })
+    }
+
+    it('announces a long scan once, and its end, but not a short scan', async () => {
+      await using node = await withShares('whole')
+      await node.become('scanning', 100)
+      await node.become('whole', 5_000)
+      assert.deepEqual(await node.listings(), [])
+      await node.become('scanning', 5_000)
+      assert.deepEqual(node.sync.own(), { files: 0, listing: 'scanning' })
+      await node.become('whole', 5_000)
+      assert.deepEqual(await node.listings(), ['0 scanning', '0 whole'])
+    })
+
+    it('announces that files were left out, although no entry changed', async () => {
+      await using node = await withShares('whole')
+      node.sync.change([entry('share', { mime: 'inode/directory' }), entry('share/a')], [])
+      await node.clock.advance(5_000)
+      await node.become('partial', 5_000)
+      assert.deepEqual((await node.listings()).slice(-2), ['2 whole', '2 partial'])
+      assert.deepEqual(node.sync.own(), { files: 1, listing: 'partial' })
+    })
+
+    it('renews a head without entries while its listing is unfinished', async () => {
+      await using node = await withShares('partial')
+      await node.clock.advance(5_000)
+      const before = (await node.listings()).length
+      await node.tick(REFRESH_MS + 30_000)
+      assert.deepEqual((await node.listings()).slice(before), ['0 partial'])
+    })
+
+    it('announces a change that keeps touching many pages only at its start and its end', async () => {
+      const counts: number[] = []
+      await using node = await withShares('whole', { onChange: (_provider, count) => counts.push(count) })
+      const all = entries(40)
+      node.sync.change(all.slice(0, 1), [])
+      await node.clock.advance(5_000)
+      const before = (await node.listings()).length
+      for (let round = 0; round < 10; round++) {
+        for (const each of all) node.sync.change([{ ...each, modified: round }], [])
+        await node.clock.advance(200)
+      }
+      await node.clock.advance(5_000)
+      assert.deepEqual((await node.listings()).slice(before), ['40 scanning', '40 whole'])
+      assert.equal(counts.at(-1), 40)
+    })
   })
 })

@@ -7,26 +7,30 @@ import { ManualClock } from '../../../support/manual-clock.ts'
 const HEADS = 250
 
 /** A node with many heads of others, and one neighbour that can leave and come back. `mesh`: peers that the topic reaches. */
-function pusher(mesh: string[] = []) {
+function pusher(mesh: string[] = [], { hasLibrary = false, count = HEADS } = {}) {
   const clock = new ManualClock()
   let isThere = true
   let version = 1
   const pushed: number[] = []
+  /** Numbers of the messages that were marked `last`, from 1. */
+  const lasts: number[] = []
   const asked: boolean[] = []
-  const heads = Array.from({ length: HEADS }, () => ({ envelope: Uint8Array.of(1), hops: 1 }))
+  const heads = Array.from({ length: count }, () => ({ envelope: Uint8Array.of(1), hops: 1 }))
   const own = { current: { head: { seq: 7 }, envelope: Uint8Array.of(2) } }
   const pushes = new HeadPushes({
     own: own as unknown as OwnCatalog,
     known: {
-      notices: (_peer: string, told: number, _now: number, hasForwarded: boolean) => {
+      notices: (_peer: string, told: number, _now: number, { hasForwarded }: { hasForwarded: boolean }) => {
         asked.push(hasForwarded)
         return { heads: told === 0 ? [...heads] : heads.slice(0, Math.min(1, version - told)), version }
       }
     } as unknown as KnownCatalog,
     links: {
       neighbours: () => (isThere ? ['ann'] : []),
+      hasLibrary: () => hasLibrary,
       push: async (_peer: string, message: CatalogMessage) => {
         pushed.push(message.type === 'heads' ? message.heads.length : 0)
+        if (message.type === 'heads' && message.last) lasts.push(pushed.length)
       },
       request: () => assert.fail('nothing is pulled here'),
       serve: () => {}
@@ -40,6 +44,7 @@ function pusher(mesh: string[] = []) {
     clock,
     pushes,
     pushed,
+    lasts,
     asked,
     own,
     stopping,
@@ -69,6 +74,24 @@ describe('HeadPushes', () => {
     stopping.abort()
     await pushes.stop()
   })
+
+  for (const { name, options, messages } of [
+    { name: 'marks the end of the first exchange once', options: { hasLibrary: true }, messages: [3] },
+    { name: 'ends a first exchange without heads', options: { hasLibrary: true, count: 0 }, messages: [1] },
+    { name: 'marks no end for a released neighbour', options: {}, messages: [] }
+  ]) {
+    it(name, async () => {
+      const { clock, pushes, lasts, own, stopping, change } = pusher([], options)
+      Object.assign(own, { current: undefined })
+      pushes.start(stopping.signal)
+      await clock.advance(0)
+      change()
+      await clock.advance(50)
+      assert.deepEqual(lasts, messages)
+      stopping.abort()
+      await pushes.stop()
+    })
+  }
 
   it('tells what changes now and then at once, and what changes all the time every two seconds', async () => {
     const { clock, pushes, pushed, stopping, change } = pusher()
@@ -129,17 +152,18 @@ describe('HeadPushes', () => {
   })
 
   it('tells one that comes back again and again its own head only, and the rest when time has passed', async () => {
-    const { clock, pushes, pushed, stopping, comeBack } = pusher()
+    const { clock, pushes, pushed, lasts, stopping, comeBack } = pusher([], { hasLibrary: true })
     pushes.start(stopping.signal)
     await clock.advance(0)
     for (let i = 0; i < 3; i++) {
       await comeBack()
       assert.equal(pushed.length, 3)
     }
+    lasts.length = 0
     await comeBack()
-    assert.deepEqual(pushed, [1])
+    assert.deepEqual([pushed, lasts], [[1], []])
     await clock.advance(15_000)
-    assert.deepEqual(pushed, [1, 100, 100, HEADS - 200])
+    assert.deepEqual([pushed, lasts], [[1, 100, 100, HEADS - 200], [4]])
     stopping.abort()
     await pushes.stop()
   })

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict'
 import {
   ANSWER_TIME,
   AnswerCpuBudget,
-  MAX_ANSWER_CHARGE_MS,
   NEIGHBOUR_ANSWER_TIME
 } from '../../../../src/node/peers/answer-cpu-budget.ts'
 
@@ -26,21 +25,30 @@ describe('AnswerCpuBudget', () => {
     assert.equal(useUp(time, 'ann', 1_000, 10), perSecond / 10)
   })
 
-  it('makes it wait until a debt is paid off', () => {
+  it('charges a long answer in full, and makes the neighbour wait until that is paid off', () => {
     const time = new AnswerCpuBudget(0)
-    for (let left = burst; left > 1; left -= MAX_ANSWER_CHARGE_MS) {
-      time.spent('ann', Math.min(left - 1, MAX_ANSWER_CHARGE_MS), 0)
-    }
-    time.spent('ann', MAX_ANSWER_CHARGE_MS, 0)
-    const paidMs = ((MAX_ANSWER_CHARGE_MS - 1) / perSecond) * 1_000
-    assert.equal(time.isLeft('ann', paidMs - 1), false)
-    assert.equal(time.isLeft('ann', paidMs + 1), true)
+    time.spent('ann', burst + 4 * perSecond, 0)
+    assert.equal(time.isLeft('ann', 3_999), false)
+    assert.equal(time.isLeft('ann', 4_001), true)
   })
 
-  it('does not take a pause of the whole machine for work', () => {
+  it('does not charge time in which the thread did not run', () => {
     const time = new AnswerCpuBudget(0)
-    time.spent('ann', 60_000, 0)
+    time.spent('ann', burst - 20, 0)
+    time.charge(
+      'ann',
+      () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 40),
+      () => 0
+    )
     assert.equal(time.isLeft('ann', 0), true)
+  })
+
+  it('gives requests to this node their own time, and says when more is left', () => {
+    const time = new AnswerCpuBudget(0)
+    useUp(time, 'ann', 0, 10)
+    assert.equal(time.waitMs('ann', 0), 0)
+    time.spent('ann', 699, 0, 'request')
+    assert.deepEqual([time.waitMs('ann', 0), time.waitMs('bob', 0)], [1_000, 0])
   })
 
   it('leaves time for others when one has used up its own', () => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
+import { MAX_LISTED_ROWS } from '../../../../src/node/api/limits.ts'
 import type { RowStore, SavedRow } from '../../../../src/node/node-ports.ts'
-import { ListedRows, MAX_LISTED_ROWS } from '../../../../src/node/search/listed-rows.ts'
+import { ListedRows } from '../../../../src/node/search/listed-rows.ts'
 
 const row = (name: string): SavedRow => ({ cid: `cid of ${name}`, name, size: 1 })
 
@@ -27,6 +28,17 @@ describe('ListedRows', () => {
   }
   const nameOf = async (number: number, terminal?: string): Promise<string> =>
     (await rows.get(number, terminal)).name
+
+  it('does not continue an earlier search in place of one that was interrupted', () => {
+    const listed = new ListedRows({ load: async () => [], save: async () => {} }, assert.ifError)
+    listed.begin('one').noteSearch({ next: 'token' })
+    listed.begin('one', 'token').noteSearch()
+    assert.equal(listed.nextOf('one'), 'token')
+    listed.begin('one').noteSearch({ truncated: true })
+    assert.throws(() => listed.nextOf('one'), /was incomplete/)
+    listed.begin('one').noteSearch()
+    assert.throws(() => listed.nextOf('one'), /was interrupted/)
+  })
 
   it('keeps the rows of the last list when a search is refused or finds nothing', async () => {
     await list('one', 'a', 'b')

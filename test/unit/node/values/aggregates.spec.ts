@@ -101,7 +101,7 @@ class TestLinks implements AggregateLinks {
   }
 
   neighbours() {
-    return [...this.#others.keys()].map(peer => ({ peer, rttMs: 1 }))
+    return [...this.#others.keys()].map(peer => ({ peer, rttMs: 1, hasLibrary: true }))
   }
 
   send(peer: string, message: AggregateMessage): boolean {

@@ -36,7 +36,7 @@ export class Village {
   readonly asked: string[] = []
   /** Stores under way at once, and the most there ever were. */
   readonly storing = { now: 0, most: 0 }
-  readonly facts = { complete: true, providers: 200 }
+  readonly facts = { complete: true, providers: 512 }
   readonly #tasks = new Map<() => void, number>()
 
   static async of(count: number): Promise<Village> {

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { parseQuery } from '../../../../src/catalog/index.ts'
 import type { WordIndex } from '../../../../src/node/word-index/word-index.ts'
+import { wordKey } from '../../../../src/search/word-index/index.ts'
+import { cidOf } from '../../catalog/fixtures.ts'
 import { peerId } from '../../search/flood/virtual-network.ts'
 import { entry, Village, type VillageLinks } from './village.ts'
 
@@ -26,24 +28,60 @@ describe('WordIndex', () => {
     const query = parseQuery('whale', 0)
     assert.equal(node.search.canLookUp(query, false), false)
     assert.equal(node.search.canLookUp(query, true), true)
-    village.facts.providers = 200
+    village.facts.providers = 512
     await village.pass(5_000)
     assert.ok(village.sum() > 0)
     assert.equal(node.search.canLookUp(query, false), true)
   })
 
-  it('publishes when the catalogue stays incomplete, not while pages are on their way', async () => {
+  it('needs provider records, and no index, from 200 peers or when the cache stays incomplete', async () => {
     const village = await Village.of(4)
-    Object.assign(village.facts, { providers: 3, complete: false })
+    const [node] = village.nodes as [WordIndex]
+    const needs = async (facts: Village['facts'], afterMs: number): Promise<boolean> => {
+      Object.assign(village.facts, facts)
+      void node.needsProviderRecords
+      await village.pass(afterMs)
+      return node.needsProviderRecords
+    }
     village.share(0, entry('blue whale.txt'))
-    await village.pass(20_000)
-    village.facts.complete = true
-    await village.pass(5_000)
-    village.facts.complete = false
-    await village.pass(20_000)
+    assert.equal(await needs({ providers: 3, complete: false }, 20_000), false, 'pages are on their way')
+    assert.equal(await needs({ providers: 199, complete: true }, 5_000), false)
+    assert.equal(await needs({ providers: 3, complete: false }, 20_000), false)
+    assert.equal(await needs({ providers: 3, complete: false }, 20_000), true)
+    assert.equal(await needs({ providers: 200, complete: true }, 5_000), true)
     assert.equal(village.sum(), 0)
-    await village.pass(20_000)
-    assert.ok(village.sum() > 0)
+  })
+
+  it('marks its answers as full in a small network, so that a released node still floods', async () => {
+    const village = await Village.of(2)
+    const isFull = (providers: number): boolean => {
+      village.facts.providers = providers
+      const request = { type: 'find' as const, key: wordKey(['whale']), text: 'whale' }
+      const answer = village.links[1]?.server?.answer(peerId(0), request)
+      return answer?.type === 'found' && answer.full
+    }
+    assert.deepEqual([isFull(511), isFull(512)], [true, false])
+  })
+
+  it('publishes 2,000 files of a library of 30,000, and none of a larger one @slow', async () => {
+    const published: boolean[] = []
+    for (const count of [30_000, 30_001]) {
+      const village = await Village.of(2)
+      const old = entry('the.txt')
+      const newest = Array.from({ length: 2_000 }, (_, i) => ({
+        ...entry(i === 0 ? 'whale.txt' : 'the.txt'),
+        cid: cidOf(`${i}`)
+      }))
+      village.stores[0]?.putPage(peerId(0), 'page', [
+        ...Array.from({ length: count - 2_000 }, () => ({ ...old })),
+        ...newest
+      ])
+      await village.pass(60_000)
+      const whale = wordKey(['whale'])
+      const answer = village.links[1]?.server?.answer(peerId(5), { type: 'find', key: whale, text: 'whale' })
+      published.push(answer?.type === 'found' && answer.hits.length > 0)
+    }
+    assert.deepEqual(published, [true, false])
   })
 
   it('has nothing to look up for stop words, and nobody to ask when it is alone', async () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { chargeFlood, peersByHop } from '../../../../src/search/session/flood-cost.ts'
+import { noteReach, peersByHop } from '../../../../src/search/session/flood-cost.ts'
 import type { StageReport } from '../../../../src/search/session/stages.ts'
 import type { FloodReport, Visit } from '../../../../src/wire/search-message.ts'
 
@@ -12,7 +12,7 @@ const visit = (peer: string, hops: number, again = false): Visit => ({
 })
 
 /** What a flood to `asked` neighbours cost. */
-function charged(given: Partial<FloodReport>, asked: number, wasProbed = false): StageReport {
+function charged(given: Partial<FloodReport>, asked: number): StageReport {
   const flood: StageReport = {
     stage: 'flood',
     messages: 0,
@@ -22,7 +22,7 @@ function charged(given: Partial<FloodReport>, asked: number, wasProbed = false):
     peersByHop: [asked]
   }
   const report = { nodes: 0, queries: 0, answers: 0, bytes: 0, duplicates: 0, truncated: false, ...given }
-  chargeFlood(flood, report, wasProbed)
+  noteReach(flood, report)
   return flood
 }
 
@@ -48,15 +48,10 @@ describe('the cost of a flood', () => {
     assert.deepEqual([peersByHop, peersUntold], [[8], 53])
   })
 
-  it('does not take the answers of others for those of neighbours that had answered a probe', () => {
-    assert.equal(charged({ nodes: 61 }, 8, true).peersUntold, 61)
-    assert.equal(charged({ nodes: 0 }, 8, true).peersUntold, undefined)
-  })
-
   it('places with a trace whoever reported, and says how many did not', () => {
-    const visits = [visit('a', 1, true), visit('b', 2), visit('c', 2), visit('c', 3, true)]
-    const { peersByHop, peersUntold } = charged({ nodes: 5, visits }, 1, true)
-    assert.deepEqual([peersByHop, peersUntold], [[1, 2], 3])
+    const visits = [visit('a', 1), visit('b', 2), visit('c', 2), visit('c', 3, true)]
+    const { peersByHop, peersUntold } = charged({ nodes: 5, visits }, 1)
+    assert.deepEqual([peersByHop, peersUntold], [[1, 2], 2])
   })
 
   const copies = [

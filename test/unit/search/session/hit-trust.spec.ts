@@ -5,7 +5,7 @@ import { HitTrust, type StageHit } from '../../../../src/search/session/hit-trus
 import { Reputation } from '../../../../src/search/session/reputation.ts'
 import type { Stage } from '../../../../src/search/session/results.ts'
 
-function hit(cid: string, from: string, stage: Stage = 'index'): StageHit {
+function hit(cid: string, from: string, stage: Stage): StageHit {
   const entry = { cid, name: cid, path: cid, size: 1, mime: '', modified: 0 }
   const providers = [{ peerId: 'p', nickname: '', how: 'known' as const, confirmed: false }]
   return { stage, entry, providers, from }
@@ -13,33 +13,34 @@ function hit(cid: string, from: string, stage: Stage = 'index'): StageHit {
 
 const cids = (shown: readonly StageHit[]): string[] => shown.map(({ entry }) => entry.cid)
 
+const WAYS = { catalogue: undefined, neighbours: 'probe', index: 'index', flood: 'find' } as const
+
 /** A search that began at 0. */
-function search(reputation = new Reputation(0), limit = 50) {
-  const trust = new HitTrust({ reputation, limit })
+function search(reputation = new Reputation(0)) {
+  const trust = new HitTrust({ reputation })
   return {
     trust,
     reputation,
-    send: (cid: string, from: string, now = 100, stage?: Stage) =>
-      cids(trust.onHit(hit(cid, from, stage), 0, now)),
+    send: (cid: string, from: string, now = 100, stage: Stage = 'index') =>
+      cids(trust.onHit(hit(cid, from, stage), WAYS[stage], 0, now)),
     due: (now: number, isFinalRound = false) => trust.due(now, isFinalRound).map(({ peer }) => peer),
     answer: (peer: string, hits: number | null, now = 500) => cids(trust.onAnswer(peer, hits, now)),
-    /** Answers both of its decoys with hits. */
-    lies: (peer: string, now = 1_000) => {
-      assert.deepEqual(cids(trust.onAnswer(peer, 5, now)), [])
-      assert.deepEqual(trust.due(now, true), [{ peer, stage: 'index' }])
-      assert.deepEqual(cids(trust.onAnswer(peer, 5, now)), [])
-    }
+    lies: (peer: string, now = 1_000) => assert.deepEqual(trust.onAnswer(peer, 1, now), [])
   }
 }
 
 describe('HitTrust', () => {
-  for (const stage of ['catalogue', 'flood'] as const) {
-    it(`shows hits of the ${stage} at once, without a decoy`, () => {
-      const { send, due } = search()
-      assert.deepEqual(send('a', 'ann', 0, stage), ['a'])
-      assert.deepEqual(due(10_000, true), [])
-    })
-  }
+  it('shows the hits of a sender that cannot be tested at once', () => {
+    const { send, due } = search()
+    assert.deepEqual(send('a', 'ann', 0, 'catalogue'), ['a'])
+    assert.deepEqual(due(10_000, true), [])
+  })
+
+  it('tests the provider of a flood hit at once', () => {
+    const { trust, send } = search()
+    assert.deepEqual(send('a', 'ann', 100, 'flood'), [])
+    assert.deepEqual(trust.due(100, false), [{ peer: 'ann', way: 'find', stage: 'flood' }])
+  })
 
   it('shows a file when a second peer names it, with the hits of both, without a decoy', () => {
     const { send, due } = search()
@@ -88,8 +89,8 @@ describe('HitTrust', () => {
       tried.push(...asks)
       for (const peer of asks) assert.deepEqual(answer(peer, 5), [])
     }
-    assert.deepEqual(tried, ['x', 'x', 'y', 'y', 'z', 'z'])
-    assert.equal(trust.isHolding, false)
+    assert.deepEqual(tried, ['x', 'y', 'z'])
+    assert.equal(trust.held, 0)
     assert.deepEqual(trust.rest(), [])
   })
 
@@ -173,17 +174,14 @@ describe('HitTrust', () => {
     }
   })
 
-  it('sends a second decoy to a neighbour whose answer came after its time', () => {
+  it('takes a neighbour for a liar whose answer came after its time', () => {
     const { trust, send, due, answer, reputation } = search()
     send('a', 'late', 10, 'neighbours')
     due(1_000)
     trust.expire(1_200)
     answer('late', 5, 1_300)
-    assert.equal(reputation.of('late', 1_300), undefined)
+    assert.equal(reputation.of('late', 1_300), 'liar')
     assert.deepEqual(send('b', 'late', 1_400), [])
-    assert.deepEqual(due(1_400), ['late'])
-    answer('late', 5, 1_500)
-    assert.equal(reputation.of('late', 1_500), 'liar')
   })
 
   it('accepts the answer of a holder after its time', () => {
@@ -197,67 +195,24 @@ describe('HitTrust', () => {
     assert.equal(reputation.of('liar', 2_500), 'liar')
   })
 
-  it('condemns nobody for one hit that cannot exist: it may exist', () => {
-    const { send, due, answer, reputation } = search()
-    send('a', 'ann')
-    due(1_000)
-    assert.deepEqual(answer('ann', 1), [])
-    assert.deepEqual(due(1_001), ['ann'])
-    assert.deepEqual(answer('ann', 0), ['a'])
-    assert.equal(reputation.of('ann', 1_001), 'passed')
-  })
-
-  it('remembers that one hit for an hour', () => {
-    const reputation = new Reputation(0)
-    for (const { at, verdict } of [
-      { at: 0, verdict: undefined },
-      { at: LIAR_MS, verdict: undefined },
-      { at: 2 * LIAR_MS - 1, verdict: 'liar' }
-    ]) {
-      const { send, due, answer } = search(reputation)
-      send('a', 'ann', at)
-      due(at + DECOY_DELAY_MS)
-      answer('ann', 1, at)
-      assert.equal(reputation.of('ann', at), verdict)
-    }
-  })
-
-  it('does not count a suspect as the second peer', () => {
-    const { send, due, answer } = search()
-    send('x', 'mallory')
-    due(1_000)
-    answer('mallory', 5)
-    send('a', 'mallory', 1_001)
-    assert.deepEqual(send('a', 'ann', 1_002), [])
-  })
-
-  it('remembers the entries of all hits, within bounds', () => {
-    const { trust, send } = search()
-    for (let i = 0; i < 2_000; i++) send(`a${i}`, `${i}`)
-    assert.equal([...trust.seen].length, 1_000)
-  })
-
   it('sends no more decoys than the first ten rows take, unless some of them were lies', () => {
     const { send, due, answer } = search()
     for (const from of ['ann', 'bob', 'cid']) for (let i = 0; i < 5; i++) send(`${from} ${i}`, from)
     assert.deepEqual(due(1_000), ['ann', 'bob'])
     answer('ann', 5)
-    assert.deepEqual(due(1_000), ['ann'])
-    answer('ann', 5)
     assert.deepEqual(due(1_000), ['cid'])
   })
 
-  it('sends a bounded number of decoys, and holds a bounded number of hits of each peer', () => {
-    const { trust, send, due, answer } = search(new Reputation(0), 10)
+  it('sends a bounded number of decoys', () => {
+    const { trust, send, due, answer } = search()
     for (let i = 0; i < 40; i++) for (let j = 0; j < 40; j++) send(`${i} ${j}`, `liar${i}`)
-    assert.equal(trust.overflowed, true)
     let tried = 0
     for (let asks = due(1_000); asks.length > 0; asks = due(1_000)) {
       tried += asks.length
       for (const peer of asks) answer(peer, 1)
     }
     assert.equal(tried, MAX_DECOYS)
-    assert.equal(trust.rest().length, (40 - MAX_DECOYS / 2) * 10)
+    assert.equal(trust.rest().length, (40 - MAX_DECOYS) * 40)
   })
 
   it('shows every cid of honest peers in the end, and none that only a liar named', () => {

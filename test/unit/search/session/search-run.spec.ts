@@ -8,17 +8,17 @@ import {
   type SearchAction,
   SearchEngine,
   type SearchPorts,
+  SearchProgress,
   SearchRun,
-  type SessionEvent
+  type SessionEvent,
+  type SessionOptions
 } from '../../../../src/search/index.ts'
 import type { Entry } from '../../../../src/wire/entry.ts'
 import type { IndexHit } from '../../../../src/wire/index-message.ts'
 import type { SearchMessage } from '../../../../src/wire/search-message.ts'
-import { hitOf, SELF } from './session-fixture.ts'
+import { hitOf, optionsOf, report, SURROUNDINGS } from './session-fixture.ts'
 
 type QueryMessage = Extract<SearchMessage, { type: 'query' }>
-
-const DECOY = parseQuery('holiday quantum', 0)
 
 const entry = (name: string): Entry => ({ ...hitOf(name).entry, name, path: name })
 const indexHit = (name: string, peer = 'ann') => ({
@@ -27,7 +27,12 @@ const indexHit = (name: string, peer = 'ann') => ({
 })
 
 /** A search for `kernel` by a node with two neighbours; servers of the index answer decoys with `answer`. */
-function searchOf({ answer = null as IndexHit[] | null, hasIndex = false, hasLeft = false } = {}) {
+function searchOf({
+  answer = (_decoy: string): IndexHit[] | null => null,
+  hasIndex = false,
+  hasLeft = false,
+  strategy = 'auto' as SessionOptions['strategy']
+} = {}) {
   let now = 1_000
   const engine = new SearchEngine<string>(
     { answer: () => [], sizeOf: () => 50, random: seededRandom(1) },
@@ -46,45 +51,40 @@ function searchOf({ answer = null as IndexHit[] | null, hasIndex = false, hasLef
     }
   }
   const ports: SearchPorts = {
+    ...SURROUNDINGS,
     now: () => now,
-    neighbours: () => ['ann', 'bob'].map(peer => ({ peer, rttMs: 300 })),
+    random: seededRandom(2),
+    knownNodes: () => 1_000,
+    find: () => assert.fail('no provider is known'),
+    verify: () => false,
+    neighbours: () => ['ann', 'bob'].map(peer => ({ peer, rttMs: 300, hasLibrary: true })),
     ask: (ask, isAsked) => {
-      const exclude = ['ann', 'bob'].filter(peer => !isAsked(peer) || (hasLeft && ask.text === DECOY.text))
+      const exclude = ['ann', 'bob'].filter(peer => !isAsked(peer) || (hasLeft && ask.text !== 'kernel'))
       const { actions, ...asked } = engine.ask({ ...ask, exclude }, now)
       return { ...asked, send: () => perform(actions) }
     },
     cancel: id => void cancelled.push(id),
-    index: hasIndex
-      ? {
-          isNeeded: true,
-          canLookUp: () => true,
-          known: () => [],
-          lookUp: (_query, { onHits }) => ({
-            tick: () => void onHits('carl', [indexHit('kernel.iso', 'dora')], 90)
-          })
-        }
-      : undefined,
-    askServer: (_peer, _decoy, { onSent, onAnswered }) => {
-      onSent(70)
-      onAnswered(answer && { hits: answer, bytes: 90 })
+    index: {
+      isNeeded: true,
+      canLookUp: () => hasIndex,
+      known: () => [],
+      lookUp: (_query, { onHits }) => ({
+        tick: () => void onHits('carl', [indexHit('kernel.iso', 'dora')], 90)
+      })
     },
-    drawDecoy: () => DECOY,
+    askServer: (_peer, decoy, { onSent, onAnswered }) => {
+      const hits = answer(decoy.text)
+      onSent(70)
+      onAnswered(hits && { hits, bytes: 90 })
+    },
     confirm: undefined,
     onEvent: event => void events.push(event)
   }
   const search = new SearchRun({
     query: parseQuery('kernel', 0),
-    session: {
-      self: SELF,
-      text: 'kernel',
-      strategy: 'auto',
-      ttl: 7,
-      wide: false,
-      limit: 50,
-      timeoutMs: 10_000,
-      reputation: new Reputation(now)
-    },
-    store: { find: () => [] },
+    session: optionsOf({ text: 'kernel', wholeText: 'kernel', strategy, reputation: new Reputation(now) }),
+    progress: new SearchProgress(),
+    store: { find: () => ({ hits: [] }) },
     nicknameOf: () => undefined,
     counts,
     ports
@@ -106,12 +106,18 @@ function searchOf({ answer = null as IndexHit[] | null, hasIndex = false, hasLef
   return { search, sent, events, cancelled, counts, pass, answerAsAnn }
 }
 
+function stageOf(events: SessionEvent[], name: string) {
+  const done = events.find(event => event.type === 'done')
+  return done?.stages.find(({ stage }) => stage === name) ?? assert.fail(`no stage ${name}`)
+}
+
 describe('SearchRun', () => {
   it('sends a decoy to one neighbour alone, in the way of any other query', () => {
     const { sent, answerAsAnn } = searchOf()
     answerAsAnn()
     const [first, , decoy] = sent
-    assert.deepEqual([sent.length, decoy?.to, decoy?.message.text], [3, 'ann', DECOY.text])
+    assert.deepEqual([sent.length, decoy?.to], [3, 'ann'])
+    assert.match(decoy?.message.text ?? '', /^[a-z]{8,10} [a-z]{8,10}$/)
     const looksOf = (message?: QueryMessage) =>
       message && [message.ttl, message.hops, message.ownOnly, message.report, message.trace]
     assert.deepEqual(looksOf(decoy?.message), looksOf(first?.message))
@@ -125,7 +131,7 @@ describe('SearchRun', () => {
     const news = { kind: 'hits' as const, id, from: 'ann', bytes: 80 }
     assert.equal(search.onNews({ ...news, hits: [answer('casino.exe')] }), true)
     assert.deepEqual([counts.get('decoy-passed'), counts.get('decoy-bitten')], [1, 0])
-    assert.equal(search.onNews({ ...news, hits: [answer('quantum holiday.exe')] }), true)
+    assert.equal(search.onNews({ ...news, hits: [answer(`${sent[2]?.message.text}.exe`)] }), true)
     assert.equal(counts.get('decoy-bitten'), 1)
     assert.equal(search.onNews({ ...news, id: 'of another search', hits: [] }), false)
   })
@@ -139,16 +145,42 @@ describe('SearchRun', () => {
     assert.equal(search.onNews({ kind: 'hits', id, from: 'ann', hits: [], bytes: 80 }), false)
   })
 
+  it('charges a decoy and its answer to the stage of the tested hits', () => {
+    const { search, sent, events, pass, answerAsAnn } = searchOf()
+    answerAsAnn()
+    search.onNews({ kind: 'hits', id: sent[2]?.message.id ?? '', from: 'ann', hits: [], bytes: 30 })
+    pass(1_000)
+    const { messages, bytes, decoys } = stageOf(events, 'neighbours')
+    assert.deepEqual([messages, bytes, decoys], [2 + 1 + 2, 2 * 50 + 80 + 50 + 30, 1])
+  })
+
+  it('counts copies that went nowhere, and peers that got one', () => {
+    const { search, sent, events } = searchOf({ strategy: 'flood' })
+    const id = sent[0]?.message.id ?? ''
+    search.onNews({ kind: 'copies-dropped', id, reason: 'no-budget', count: 2 })
+    search.onNews({ kind: 'copies-dropped', id, reason: 'no-report', count: 1 })
+    search.onNews({ kind: 'ended', id, report: { ...report, nodes: 9, queries: 12, truncated: true } })
+    const flood = stageOf(events, 'flood')
+    assert.deepEqual(flood.droppedCopies, { 'no-budget': 2, 'no-report': 1 })
+    assert.deepEqual([flood.peersByHop, flood.peersUntold, flood.truncated], [[1], 8, true])
+  })
+
+  it('cancels its queries when nobody listens any more', () => {
+    const { search, sent, cancelled } = searchOf({ strategy: 'flood' })
+    search.stop()
+    assert.deepEqual(cancelled, [sent[0]?.message.id])
+  })
+
   it('takes a decoy as unanswered when its neighbour has left', () => {
     const { sent, counts, answerAsAnn } = searchOf({ hasLeft: true })
     answerAsAnn()
     assert.deepEqual([sent.length, counts.get('decoy-unanswered')], [2, 1])
   })
 
-  const servers: Array<{ name: string; answer: IndexHit[] | null; counted: string }> = [
-    { name: 'is honest', answer: [indexHit('casino.exe')], counted: 'decoy-passed' },
-    { name: 'answers everything', answer: [indexHit('holiday quantum.exe')], counted: 'decoy-bitten' },
-    { name: 'does not answer', answer: null, counted: 'decoy-unanswered' }
+  const servers: Array<{ name: string; answer: (decoy: string) => IndexHit[] | null; counted: string }> = [
+    { name: 'is honest', answer: () => [indexHit('casino.exe')], counted: 'decoy-passed' },
+    { name: 'answers everything', answer: decoy => [indexHit(`${decoy}.exe`)], counted: 'decoy-bitten' },
+    { name: 'does not answer', answer: () => null, counted: 'decoy-unanswered' }
   ]
   for (const { name, answer, counted } of servers) {
     it(`tries a server of the index that ${name}`, () => {

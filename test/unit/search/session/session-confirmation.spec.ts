@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import type { Hit, Step } from '../../../../src/search/index.ts'
-import { done, facts, hitOf, SELF, session, some } from './session-fixture.ts'
+import type { Hit } from '../../../../src/search/index.ts'
+import { done, facts, hitOf, SELF, type Step, session, some } from './session-fixture.ts'
 
 describe('SearchSession: confirmation', () => {
   const canConfirm = (neighbours = 3) => ({ ...facts([], neighbours), canConfirm: true })
@@ -19,30 +19,30 @@ describe('SearchSession: confirmation', () => {
 
   it('asks three providers of each of the first ten rows that others told of', () => {
     const search = session()
-    search.start(canConfirm(), 0)
+    search.begin(canConfirm())
     const rows = Array.from({ length: 12 }, (_, i) => claims(`c${i}`, 'p1', 'p2', 'p3', 'p4'))
-    const confirms = confirmsOf(search.onHits(rows, 10, 5))
+    const confirms = confirmsOf(search.hits(rows, 10, 5))
     assert.equal(confirms.length, 30)
     assert.deepEqual(confirms.slice(0, 3), [
       { cid: 'c0', peer: 'p1' },
       { cid: 'c0', peer: 'p2' },
       { cid: 'c0', peer: 'p3' }
     ])
-    assert.deepEqual(confirmsOf(search.onHits([claims('c1', 'p9')], 10, 6)), [])
+    assert.deepEqual(confirmsOf(search.hits([claims('c1', 'p9')], 10, 6)), [])
   })
 
   it('asks nobody about own files, about providers that said so just now, in a classic flood, or when it cannot', () => {
     const known = session()
     const own = hitOf('a', SELF)
     own.providers.push(...hitOf('a', 'ann').providers)
-    assert.deepEqual(confirmsOf(known.start({ ...canConfirm(), hits: [own] }, 0)), [])
-    assert.deepEqual(confirmsOf(known.onHits([hitOf('b', 'bob', { confirmed: true })], 10, 5)), [])
+    assert.deepEqual(confirmsOf(known.begin({ ...canConfirm(), hits: [own] })), [])
+    assert.deepEqual(confirmsOf(known.hits([hitOf('b', 'bob', { confirmed: true })], 10, 5)), [])
     const flood = session({ strategy: 'flood' })
-    flood.start(canConfirm(), 0)
-    assert.deepEqual(confirmsOf(flood.onHits([claims('a', 'p1')], 10, 5)), [])
+    flood.begin(canConfirm())
+    assert.deepEqual(confirmsOf(flood.hits([claims('a', 'p1')], 10, 5)), [])
     const unable = session()
-    unable.start(facts(), 0)
-    assert.deepEqual(confirmsOf(unable.onHits([claims('a', 'p1')], 10, 5)), [])
+    unable.begin(facts())
+    assert.deepEqual(confirmsOf(unable.hits([claims('a', 'p1')], 10, 5)), [])
   })
 
   const known = (cid: string, ...providers: Array<[peer: string, isLive?: true]>): Hit => {
@@ -53,7 +53,7 @@ describe('SearchSession: confirmation', () => {
   it('asks the providers of the first rows of the catalogue one after the other, until one has it', () => {
     const search = session()
     const rows = Array.from({ length: 12 }, (_, i) => known(`c${i}`, ['p1'], ['p2'], ['p3'], ['p4']))
-    const asked = confirmsOf(search.start({ ...canConfirm(), hits: rows }, 0))
+    const asked = confirmsOf(search.begin({ ...canConfirm(), hits: rows }))
     assert.deepEqual(
       asked,
       rows.slice(0, 10).map(({ entry }) => ({ cid: entry.cid, peer: 'p1' }))
@@ -61,12 +61,12 @@ describe('SearchSession: confirmation', () => {
     const next = (cid: string, peer: string, has: boolean | null) =>
       confirmsOf(search.onConfirmed({ cid, peer }, has, 10)).map(ask => ask.peer)
     assert.deepEqual(next('c0', 'p1', true), [])
-    assert.deepEqual(confirmsOf(search.onHits([claims('c0', 'p9')], 10, 20)), [], 'somebody has it')
+    assert.deepEqual(confirmsOf(search.hits([claims('c0', 'p9')], 10, 20)), [], 'somebody has it')
     assert.deepEqual(next('c1', 'p1', false), ['p2'])
     assert.deepEqual(next('c1', 'p2', null), ['p3'])
     assert.deepEqual(next('c1', 'p3', false), [], 'three of them are enough')
     assert.deepEqual(
-      confirmsOf(search.onHits([claims('c2', 'p9')], 10, 20)),
+      confirmsOf(search.hits([claims('c2', 'p9')], 10, 20)),
       [],
       'the first one may still answer'
     )
@@ -75,7 +75,7 @@ describe('SearchSession: confirmation', () => {
   it('asks those of the catalogue first that are connected, and believes what they say more than that', () => {
     const search = session()
     const hits = [known('a', ['p1'], ['p2'], ['live', true])]
-    assert.deepEqual(confirmsOf(search.start({ ...canConfirm(), hits }, 0)), [{ cid: 'a', peer: 'live' }])
+    assert.deepEqual(confirmsOf(search.begin({ ...canConfirm(), hits })), [{ cid: 'a', peer: 'live' }])
     const [updated] = search.onConfirmed({ cid: 'a', peer: 'live' }, false, 10).events
     assert.deepEqual(updated?.type === 'hit-updated' && updated.providers.at(-1), {
       peerId: 'live',
@@ -86,32 +86,32 @@ describe('SearchSession: confirmation', () => {
     })
   })
 
-  it('waits for nobody of the catalogue, and asks nobody when that is enough', () => {
+  it('waits for the providers of the catalog only as long as for the probe, and asks nobody when it is enough', () => {
     const search = session()
-    search.start({ ...canConfirm(), hits: [known('a', ['p1'])] }, 0)
+    search.begin({ ...canConfirm(), hits: [known('a', ['p1'])] })
     assert.equal(done(search.tick(200))?.elapsedMs, 200)
     const enough = [...some(29, SELF), known('a', ['p1'])]
-    const step = session().start({ ...canConfirm(), hits: enough }, 0)
+    const step = session().begin({ ...canConfirm(), hits: enough })
     assert.deepEqual([confirmsOf(step), done(step)?.elapsedMs], [[], 0])
-    const alone = session().start({ ...canConfirm(0), hits: [known('a', ['p1'])] }, 0)
+    const alone = session().begin({ ...canConfirm(0), hits: [known('a', ['p1'])] })
     assert.deepEqual([confirmsOf(alone), done(alone)?.elapsedMs], [[], 0])
   })
 
   it('asks all at once about records of the index that this node keeps for others, unless somebody announced the file', () => {
     const record = claims('a', 'p1', 'p2')
     for (const provider of record.providers) provider.how = 'index'
-    assert.deepEqual(confirmsOf(session().start({ ...canConfirm(), hits: [record] }, 0)), [
+    assert.deepEqual(confirmsOf(session().begin({ ...canConfirm(), hits: [record] })), [
       { cid: 'a', peer: 'p1' },
       { cid: 'a', peer: 'p2' }
     ])
     const hits = [hitOf('a'), record]
-    assert.deepEqual(confirmsOf(session().start({ ...canConfirm(), hits }, 0)), [{ cid: 'a', peer: 'ann' }])
+    assert.deepEqual(confirmsOf(session().begin({ ...canConfirm(), hits })), [{ cid: 'a', peer: 'ann' }])
   })
 
   it('shows who has it first, and who has not last', () => {
     const search = session()
-    search.start(canConfirm(), 0)
-    search.onHits([claims('a', 'p1', 'p2', 'p3')], 10, 5)
+    search.begin(canConfirm())
+    search.hits([claims('a', 'p1', 'p2', 'p3')], 10, 5)
     const shown = (step: Step) =>
       step.events.flatMap(event =>
         event.type === 'hit-updated' ? event.providers.map(p => `${p.peerId}${p.confirmed ? '!' : ''}`) : []
@@ -123,24 +123,23 @@ describe('SearchSession: confirmation', () => {
 
   it('keeps the only provider that is known, and says that it denies', () => {
     const search = session()
-    search.start(canConfirm(), 0)
-    search.onHits([claims('a', 'p1')], 10, 5)
+    search.begin(canConfirm())
+    search.hits([claims('a', 'p1')], 10, 5)
     const [updated] = search.onConfirmed({ cid: 'a', peer: 'p1' }, false, 10).events
     assert.deepEqual(updated?.type === 'hit-updated' && updated.providers, [
       { peerId: 'p1', nickname: 'p1', how: 'known', confirmed: false, denied: true }
     ])
     const again = [claims('a', 'p1'), hitOf('a', 'p1', { confirmed: true })]
-    assert.deepEqual(search.onHits(again, 10, 20).events, [], 'whoever says so now')
+    assert.deepEqual(search.hits(again, 10, 20).events, [], 'whoever says so now')
   })
 
   it('gives the answers a moment at the end, in which nobody else is asked for results', () => {
     const search = session()
-    search.start(canConfirm(), 0)
-    search.onHits([claims('a', 'p1', 'p2')], 10, 5)
+    search.begin(canConfirm())
+    search.hits([claims('a', 'p1', 'p2')], 10, 5)
     const closing = search.tick(200)
     assert.deepEqual([done(closing), search.isClosing], [undefined, true])
-    assert.deepEqual(closing.commands, [{ kind: 'cancel' }])
-    assert.deepEqual(search.onHits([hitOf('late')], 10, 210).events, [])
+    assert.deepEqual(search.hits([hitOf('late')], 10, 210).events, [])
     search.onConfirmed({ cid: 'a', peer: 'p1' }, true, 220)
     const end = done(search.onConfirmed({ cid: 'a', peer: 'p2' }, null, 230))
     assert.deepEqual([end?.hits, end?.elapsedMs, end?.truncated], [1, 230, false])
@@ -154,8 +153,8 @@ describe('SearchSession: confirmation', () => {
       { timeoutMs: 600, at: 600 }
     ]) {
       const search = session({ timeoutMs })
-      search.start(canConfirm(), 0)
-      search.onHits([claims('a', 'p1')], 10, 5)
+      search.begin(canConfirm())
+      search.hits([claims('a', 'p1')], 10, 5)
       search.tick(200)
       assert.equal(done(search.tick(at - 1)), undefined)
       assert.equal(done(search.tick(at))?.truncated, false)
@@ -164,9 +163,9 @@ describe('SearchSession: confirmation', () => {
 
   it('waits for nobody when nobody listens any more', () => {
     const search = session()
-    search.start(canConfirm(), 0)
-    search.onHits([claims('a', 'p1')], 10, 5)
-    search.stop(10)
+    search.begin(canConfirm())
+    search.hits([claims('a', 'p1')], 10, 5)
+    search.stop()
     assert.equal(search.isDone, true)
   })
 })

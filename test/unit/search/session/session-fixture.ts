@@ -1,13 +1,18 @@
 /**
- * A search in virtual time, and what it is told and tells.
+ * The session of a search in a large network, and what it is told and tells. Small networks: node/search/search-coverage.spec.ts.
  */
 import {
+  Absences,
   type Hit,
   Reputation,
-  SearchSession,
-  type SessionOptions,
-  type Step
+  SearchProgress,
+  type SessionOptions
 } from '../../../../src/search/index.ts'
+import { SearchSession } from '../../../../src/search/session/session.ts'
+import type { OpenQuery, Step, Surroundings } from '../../../../src/search/session/session-steps.ts'
+import type { FloodReport } from '../../../../src/wire/search-message.ts'
+
+export type { Step }
 
 export const SELF = 'me'
 
@@ -36,35 +41,80 @@ export const some = (count: number, from: string): Hit[] =>
 /** Deliverers that were tried a moment ago, and are believed. What becomes of the others: hit-trust.spec.ts. */
 const TRIED = ['ann', 'bob', 'teller', 'holder', 'a', 'b', 'c', 'd', 'e']
 
-export function session(given: Partial<SessionOptions> = {}): SearchSession {
+export function optionsOf(given: Partial<SessionOptions> = {}): SessionOptions {
   const reputation = new Reputation(0)
   for (const peer of TRIED) reputation.note(peer, 'passed', 0)
-  const usual = {
-    reputation,
-    text: 'x',
-    strategy: 'auto' as const,
-    ttl: 7,
-    wide: false,
-    limit: 50,
-    timeoutMs: 10_000
-  }
-  return new SearchSession({ self: SELF, ...usual, ...given })
+  const query = { text: 'x', wholeText: 'x', strategy: 'auto' as const, ttl: 7, wide: false }
+  const page = { limit: 50, timeoutMs: 10_000 }
+  return { self: SELF, nickname: SELF, reputation, absences: new Absences(), ...query, ...page, ...given }
 }
 
-export const facts = (hits: Hit[] = [], neighbours = 3, slowestRttMs: number | null = 10) => ({
-  hits,
-  neighbours,
-  slowestRttMs,
+/** No head is known. */
+export const SURROUNDINGS: Surroundings = {
+  census: () => ({ own: { files: 0, listing: 'whole' }, providers: [], isJoining: false, hasHorizon: false }),
+  neighbours: () => [],
+  restrictedProviders: () => [],
+  nicknameOf: peer => peer,
+  isConnected: () => false,
+  mayFlood: () => true,
+  canDial: false,
+  canConfirm: false,
+  knownNodes: 1_000,
+  isLarge: true,
   hasIndex: false
+}
+
+/** What the catalog holds, and the surroundings. */
+export const facts = (hits: Hit[] = [], neighbours = 3, rttMs: number | null = 10) => ({
+  hits,
+  neighbours: () => Array.from({ length: neighbours }, (_, i) => ({ peer: `n${i}`, rttMs, hasLibrary: true }))
 })
 
-export function asks(
-  step: Step
-): Array<{ ttl: number; budget: number; report: boolean; ownOnly: boolean; isAgain: boolean }> {
+/** Reads the catalog at once, and takes hits and reports as those of the latest query. */
+class DrivenSession extends SearchSession {
+  readonly #around: Surroundings
+  #query!: OpenQuery
+
+  constructor(options: SessionOptions, around = { ...SURROUNDINGS }) {
+    super(options, around, new SearchProgress(), 0)
+    this.#around = around
+  }
+
+  begin({ hits, cursor, ...around }: Partial<Surroundings> & { hits: Hit[]; cursor?: string }): Step {
+    Object.assign(this.#around, around)
+    this.start(0)
+    return this.#noted(this.onRead({ hits, cursor }, 0))
+  }
+
+  override tick(now: number): Step {
+    return this.#noted(super.tick(now))
+  }
+
+  asked(cost: { queries: number; bytes: number }): void {
+    this.onAsked(this.#query, cost)
+  }
+
+  hits(hits: Hit[], bytes: number, now: number): Step {
+    return this.onHits(this.#query, { hits, bytes, receipts: [] }, now)
+  }
+
+  ended(report: FloodReport, now: number): Step {
+    return this.onEnded(this.#query, report, now)
+  }
+
+  #noted(step: Step): Step {
+    this.#query = step.commands.findLast(command => command.kind === 'ask')?.query ?? this.#query
+    return step
+  }
+}
+
+export const session = (given?: Partial<SessionOptions>): DrivenSession => new DrivenSession(optionsOf(given))
+
+export function asks(step: Step): Array<{ ttl: number; budget: number; report: boolean; ownOnly: boolean }> {
   return step.commands.flatMap(command => {
     if (command.kind !== 'ask') return []
-    const { ttl, budget, report, ownOnly } = command.ask
-    return [{ ttl, budget, report, ownOnly, isAgain: command.isAgain }]
+    const { ttl, budget, report, ownOnly } = command.query.ask
+    return [{ ttl, budget, report, ownOnly }]
   })
 }
 

@@ -47,7 +47,7 @@ describe('StoreSearch', () => {
         livePeers: () => new Set(),
         clock: { now: () => NOW }
       })
-      const [found, ...others] = lookup.find(parseQuery('holiday', NOW), false)
+      const [found, ...others] = lookup.find(parseQuery('holiday', NOW), false).hits
       assert.equal(others.length, 0)
       assert.equal(found?.entry.name, expected)
       const providers = found?.providers.map(({ peerId }) => peerId) ?? []

@@ -121,15 +121,9 @@ describe('keys of the index', () => {
 })
 
 describe('the need of an index', () => {
-  const cases = [
-    { complete: true, peersKnown: 199, is: false },
-    { complete: true, peersKnown: 200, is: true },
-    { complete: false, peersKnown: 3, is: true },
-    { complete: true, peersKnown: 3, smallNetwork: 3, is: true }
-  ]
-  for (const { is, ...facts } of cases) {
-    it(`is ${is} for ${JSON.stringify(facts)}`, () => assert.equal(isIndexed(facts), is))
-  }
+  it('begins at 512 known peers, unless a test lowers that', () => {
+    assert.deepEqual([isIndexed(511), isIndexed(512), isIndexed(3, 3)], [false, true, true])
+  })
 })
 
 describe('the time between two publications', () => {

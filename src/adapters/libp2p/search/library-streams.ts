@@ -1,0 +1,174 @@
+/**
+ * `/p2pnode/library/1.0.0` over libp2p: one request and its answer for each stream.
+ */
+import type { Connection, Libp2p } from '@libp2p/interface'
+import { Counters } from '../../../base/counters.ts'
+import type { PeerKey } from '../../../base/ports.ts'
+import type { LibraryLinks, LibraryServer } from '../../../node/search/ports.ts'
+import { timeLimit } from '../../../node/timing/time-limit.ts'
+import { type FindAnswer, type FindHandlers, Silence } from '../../../search/index.ts'
+import {
+  decodeLibraryMessage,
+  encodeLibraryMessage,
+  type FindRequest,
+  type LibraryMessage
+} from '../../../wire/library-message.ts'
+import { MAX_LIBRARY_FRAME_BYTES } from '../../../wire/limits.ts'
+import { directConnection } from '../connected.ts'
+import { lineOf } from '../line/line.ts'
+import type { Inbound, Protocols, RequestProtocol } from '../protocols.ts'
+import { type FrameStream, frame } from '../streams.ts'
+
+export const LIBRARY: RequestProtocol<LibraryMessage> = {
+  id: '/p2pnode/library/1.0.0',
+  // Enough for all the searches that a node runs at once. Only MAX_OPEN_ANSWERS of them are answered at a time.
+  maxStreams: 128,
+  maxFrameBytes: MAX_LIBRARY_FRAME_BYTES,
+  encode: encodeLibraryMessage,
+  decode: decodeLibraryMessage,
+  timeoutMs: 10_000
+}
+
+/** Answers on their way to one requester. Beyond them it is told to retry after RETRY_MS. */
+const MAX_OPEN_ANSWERS = 4
+const RETRY_MS = 50
+
+export interface LibraryStreamsInit {
+  host: Libp2p
+  protocols: Protocols
+  /** Undefined: only connected peers can be asked. */
+  connect: ((peer: PeerKey, signal: AbortSignal) => Promise<Connection>) | undefined
+}
+
+export class LibraryStreams implements LibraryLinks {
+  readonly counts = new Counters<'requests-in' | 'requests-out' | 'bytes-in' | 'bytes-out' | 'dials'>()
+  readonly #init: LibraryStreamsInit
+  readonly #answering = new Set<{ peer: PeerKey }>()
+  #server: LibraryServer | undefined
+
+  constructor(init: LibraryStreamsInit) {
+    this.#init = init
+  }
+
+  async start(): Promise<void> {
+    await this.#init.protocols.handle(LIBRARY, (frames, inbound) => this.#onStream(frames, inbound))
+  }
+
+  async stop(): Promise<void> {
+    await this.#init.protocols.unhandle(LIBRARY)
+  }
+
+  serve(server: LibraryServer | undefined): void {
+    this.#server = server
+  }
+
+  get canDial(): boolean {
+    return this.#init.connect !== undefined
+  }
+
+  isConnected(peer: PeerKey): boolean {
+    return directConnection(this.#init.host, peer) !== undefined
+  }
+
+  async find(
+    peer: PeerKey,
+    request: FindRequest,
+    { signal, onSent, dialMs }: Omit<FindHandlers, 'onAnswered'> & { dialMs: number }
+  ): Promise<FindAnswer> {
+    const connection = directConnection(this.#init.host, peer) ?? (await this.#dial(peer, dialMs, signal))
+    if (connection === undefined) return { kind: 'unreachable' }
+    const message = { type: 'find' as const, ...request }
+    let bytes = 0
+    const decode = (received: Uint8Array): LibraryMessage => {
+      bytes = frame(received).length
+      return decodeLibraryMessage(received)
+    }
+    using silence = watchSilence(connection)
+    try {
+      this.counts.add('requests-out')
+      onSent(frame(encodeLibraryMessage(message)).length)
+      const answer = await this.#init.protocols.request(
+        connection,
+        { ...LIBRARY, decode },
+        message,
+        AbortSignal.any([signal, silence.signal])
+      )
+      this.counts.add('bytes-in', bytes)
+      if (answer.type === 'busy') return { kind: 'busy', retryMs: answer.retryMs }
+      if (answer.type !== 'found') return { kind: 'old-version' }
+      const { type: _, ...page } = answer
+      return { kind: 'found', bytes, ...page }
+    } catch (error) {
+      // `request` has logged it.
+      if (silence.signal.aborted) return { kind: 'silent' }
+      return { kind: (error as Error).name === 'UnsupportedProtocolError' ? 'old-version' : 'unreachable' }
+    }
+  }
+
+  async #dial(peer: PeerKey, dialMs: number, signal: AbortSignal): Promise<Connection | undefined> {
+    const { connect, protocols } = this.#init
+    if (connect === undefined) return undefined
+    this.counts.add('dials')
+    using limit = timeLimit(dialMs, signal)
+    try {
+      return await connect(peer, limit.signal)
+    } catch (error) {
+      protocols.report(LIBRARY, peer, error)
+      return undefined
+    }
+  }
+
+  async #onStream(frames: FrameStream, { peer, signal }: Inbound): Promise<void> {
+    const limit = { signal, timeoutMs: LIBRARY.timeoutMs }
+    const received = await frames.read(limit)
+    if (received === undefined) return await frames.close(limit)
+    this.counts.add('requests-in')
+    const request = decodeLibraryMessage(received)
+    const hasRoom = [...this.#answering].filter(each => each.peer === peer).length < MAX_OPEN_ANSWERS
+    const answer = (hasRoom ? this.#server?.(peer, request) : undefined) ?? {
+      type: 'busy',
+      retryMs: RETRY_MS
+    }
+    const open = { peer }
+    if (answer.type === 'found') this.#answering.add(open)
+    try {
+      const bytes = encodeLibraryMessage(answer)
+      this.counts.add('bytes-out', bytes.length)
+      await frames.write(bytes, limit)
+      using closing = timeLimit(6 * LIBRARY.timeoutMs, signal)
+      await frames.close({ signal: closing.signal })
+    } finally {
+      this.#answering.delete(open)
+    }
+  }
+}
+
+/** The signal aborts when the peer has not answered a ping, and nothing else has arrived on the connection. */
+function watchSilence(connection: Connection): { signal: AbortSignal } & Disposable {
+  const silent = new AbortController()
+  const line = lineOf(connection)
+  const silence = new Silence(performance.now())
+  const facts = () => ({ rttMs: line?.rttMs ?? null, bytesRead: line?.bytesRead })
+  let timer: NodeJS.Timeout | undefined
+  let immediate: NodeJS.Immediate | undefined
+  const check = (): void => {
+    const verdict = silence.check(facts(), performance.now())
+    if (verdict === 'ping') line?.ping()
+    if (verdict === 'silent') silent.abort(new Error('the peer does not respond'))
+    else schedule()
+  }
+  // The check follows the poll for I/O, so that what arrived while this node was busy counts.
+  const schedule = (): void => {
+    timer = setTimeout(() => {
+      immediate = setImmediate(check)
+    }, silence.dueAt(facts()) - performance.now())
+  }
+  if (line !== undefined) schedule()
+  return {
+    signal: silent.signal,
+    [Symbol.dispose]: () => {
+      clearTimeout(timer)
+      clearImmediate(immediate)
+    }
+  }
+}

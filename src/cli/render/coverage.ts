@@ -1,0 +1,90 @@
+/**
+ * What a search has covered, what it has not, and what to do about that.
+ */
+import type { Gap, GapReason, SearchEvent, SearchQuery } from '../../node/api/api.ts'
+import { peerName } from '../../typed/peer-name.ts'
+import { number, t } from '../language/language.ts'
+import { safe } from './safe-text.ts'
+import { count } from './units.ts'
+
+type SearchDone = Extract<SearchEvent, { type: 'done' }>
+
+const NAMED_PEERS = 3
+
+/** One line. */
+export function coverageLine(done: SearchDone, request: SearchQuery): string {
+  const { coverage, gaps } = done
+  const { providers, covered, files, filesCovered } = coverage
+  if (gaps.length === 0) {
+    if (files > 0) return t`searched all ${count(files, 'file')} of ${count(providers, 'node')}`
+    // Restricted files are searched, but not counted.
+    if (providers > 0) return t`searched all files that are shared with you`
+    return request.from === undefined
+      ? t`no known node shares any public files`
+      : t`${safe(request.from)} shares no public files`
+  }
+  const clauses = gaps.map(gap => `${causeOf(gap)}: ${remedyOf(gap.reason, done, request)}`)
+  // A provider with further matches counts as not searched, which would mislead here.
+  if (gaps.some(({ reason }) => reason === 'more')) return clauses.join('; ')
+  const searched =
+    covered === providers
+      ? t`searched ${count(files, 'file')} of ${count(providers, 'known node')}`
+      : filesCovered === files
+        ? t`searched ${count(files, 'file')}`
+        : t`searched ${number(filesCovered)} of ${count(files, 'file')}`
+  return [searched, ...clauses].join('; ')
+}
+
+/** Why a saved search may lack matches. */
+export function wantGapLine(gap: Gap): string {
+  if (gap.reason === 'more') return t`only the latest 1,000 matches are kept: add a word or a filter`
+  if (gap.reason === 'busy') return t`still checking the files of ${namesOf(gap)}`
+  if (gap.reason !== 'withheld') return causeOf(gap)
+  return t`the files of ${namesOf(gap)} are not cached here: to search them, add this search again with --network`
+}
+
+export function causeOf(gap: Gap): string {
+  const names = namesOf(gap)
+  const causes: Record<GapReason, string> = {
+    more: t`there may be more matches`,
+    busy: t`${names} could not answer because of high load`,
+    timeout: t`${names} did not answer in time`,
+    unreachable: t`${names} could not be reached`,
+    'old-version': t`an older version of p2pnode prevented a full search of ${names}`,
+    unlisted: t`some files of ${names} are not indexed`,
+    joining: t`this node is still joining the network`,
+    horizon: t`the search did not cover ${names}`,
+    withheld: t`the text may be part of a secret, so it was not sent to peers`
+  }
+  return causes[gap.reason]
+}
+
+function remedyOf(
+  reason: GapReason,
+  { next, wholeWordsOnly }: SearchDone,
+  { ttl, strategy, wide, all }: SearchQuery
+): string {
+  const isFlood = strategy === 'flood'
+  const remedies: Record<GapReason, string> = {
+    more: next === undefined ? t`add --all` : t`run p2pnode search --more, or add --all`,
+    busy: next === undefined ? t`retry later` : t`run p2pnode search --more`,
+    timeout: t`increase --timeout`,
+    unreachable: isFlood || wide || all ? t`retry later` : t`retry later, or now with --wide`,
+    'old-version': t`upgrade the older node, or use --from PEER`,
+    unlisted: t`if a scan is running, retry after it finishes`,
+    joining: t`retry in a few seconds`,
+    horizon: wholeWordsOnly
+      ? t`add --wide`
+      : isFlood || ttl !== undefined
+        ? t`increase --ttl, or use --from PEER`
+        : t`use --from PEER`,
+    withheld: t`add --network to send it`
+  }
+  return remedies[reason]
+}
+
+function namesOf({ count: all, peers }: Gap): string {
+  const names = peers.slice(0, NAMED_PEERS).map(peer => safe(peerName(peer)))
+  if (names.length === 0) return t`some nodes`
+  return all > names.length ? t`${names.join(', ')} and ${number(all - names.length)} more` : names.join(', ')
+}

@@ -1,0 +1,122 @@
+/**
+ * Asks one provider for its matches, and retries in the background those that searches have given up.
+ */
+import type { Clock, PeerKey, Random } from '../../base/ports.ts'
+import { bytesOf, matches, parseQuery } from '../../catalog/index.ts'
+import { Absences, dialMs, drawDecoy, type FindAnswer, type FindHandlers } from '../../search/index.ts'
+import type { Entry } from '../../wire/entry.ts'
+import type { FindRequest } from '../../wire/library-message.ts'
+import type { CatalogSync } from '../announce/catalog-sync.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+import type { LibraryLinks, SearchLinks } from './ports.ts'
+
+/** For a request that nobody waits for, ms. */
+const BACKGROUND_MS = 30_000
+/** A node that does not dial has no way to retry, so after this time its next search does, ms. */
+const UNDIALLED_ABSENCE_MS = 60_000
+/** How long the list of a released provider is read before what was found is handed over, ms. */
+const READ_SLICE_MS = 2_000
+
+export interface ProviderFindsPorts {
+  library: LibraryLinks
+  links: Pick<SearchLinks, 'neighbours'>
+  catalog: Pick<CatalogSync, 'census' | 'readPages'>
+  clock: Clock
+  random: Random
+  onError?: ((error: unknown) => void) | undefined
+}
+
+export class ProviderFinds {
+  readonly absences = new Absences()
+  readonly #ports: ProviderFindsPorts
+
+  constructor(ports: ProviderFindsPorts) {
+    this.#ports = ports
+  }
+
+  /** Never rejects. @param readsOldList - the whole list of a released provider is read, and matched here */
+  async find(
+    peer: PeerKey,
+    request: FindRequest,
+    options: Omit<FindHandlers, 'onAnswered'>,
+    readsOldList = false
+  ): Promise<FindAnswer> {
+    const { library, links } = this.#ports
+    const answer = await library.find(peer, request, { ...options, dialMs: dialMs(links.neighbours()) })
+    return answer.kind === 'old-version' && readsOldList
+      ? await this.#readList(peer, request, options.signal)
+      : answer
+  }
+
+  /** Like `find`, with time for a slow dial. */
+  async findInBackground(peer: PeerKey, request: FindRequest, signal: AbortSignal): Promise<FindAnswer> {
+    using limit = timeLimit(BACKGROUND_MS, signal)
+    return await this.#ports.library.find(peer, request, {
+      signal: limit.signal,
+      onSent: () => {},
+      dialMs: BACKGROUND_MS
+    })
+  }
+
+  /** Retries one absent provider, if any is due. It never floods, and the query reveals nothing. */
+  async retryAbsent(now: number, signal: AbortSignal): Promise<void> {
+    const { catalog, library, random } = this.#ports
+    const due = this.absences.takeDue(now)
+    if (due === undefined) return
+    const isCurrent = library.canDial || now < due.since + UNDIALLED_ABSENCE_MS
+    if (
+      isCurrent &&
+      catalog.census().providers.some(({ peer, seq }) => peer === due.peer && seq === due.seq)
+    ) {
+      const { kind } = await this.findInBackground(
+        due.peer,
+        { text: drawDecoy(random).text, limit: 1 },
+        signal
+      )
+      if (kind === 'unreachable' || kind === 'silent') return
+    }
+    this.absences.forget(due.peer)
+  }
+
+  /** The cursor is the hash of the last page read. If that page has changed, reading starts again. */
+  async #readList(
+    peer: PeerKey,
+    { text, cursor, limit }: FindRequest,
+    signal: AbortSignal
+  ): Promise<FindAnswer> {
+    const { catalog, clock, onError } = this.#ports
+    const query = parseQuery(text, clock.now())
+    const enough = new AbortController()
+    const endsAt = performance.now() + READ_SLICE_MS
+    const page = {
+      kind: 'found' as const,
+      entries: [] as Entry[],
+      cursor,
+      bytes: 0,
+      files: 0,
+      listing: 'whole' as const
+    }
+    const reader = {
+      choose: (hashes: readonly string[]) => hashes.slice(hashes.indexOf(cursor ?? '') + 1),
+      onPage: (hash: string, entries: Entry[]) => {
+        page.entries.push(...entries.filter(entry => matches(query, entry)))
+        page.bytes += bytesOf(entries)
+        page.cursor = hash
+        if (page.entries.length >= limit || performance.now() >= endsAt) enough.abort()
+      }
+    }
+    try {
+      const { head, isWhole } = await catalog.readPages(
+        peer,
+        reader,
+        AbortSignal.any([signal, enough.signal])
+      )
+      return { ...page, files: head?.files ?? 0, cursor: isWhole ? undefined : (page.cursor ?? 'start') }
+    } catch (error) {
+      if (enough.signal.aborted)
+        return { ...page, files: catalog.census().providers.find(each => each.peer === peer)?.files ?? 0 }
+      onError?.(error)
+      return { kind: 'old-version' }
+    }
+  }
+}

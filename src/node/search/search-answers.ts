@@ -1,0 +1,97 @@
+/**
+ * Answers the queries and requests of other nodes, within the processor time and the rates that each may use.
+ */
+import type { Counters } from '../../base/counters.ts'
+import { PeerRates } from '../../base/peer-buckets.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
+import { type BucketRate, TokenBucket } from '../../base/token-bucket.ts'
+import { bytesOf } from '../../catalog/index.ts'
+import { BUSY_RETRY_MS, type OwnAnswers, type ReceiptQuery, type StoreSearch } from '../../search/index.ts'
+import type { LibraryMessage } from '../../wire/library-message.ts'
+import type { WireHit } from '../../wire/search-message.ts'
+import type { AnswerCpuBudget } from '../peers/answer-cpu-budget.ts'
+
+/** Of one requester. The burst covers all the searches that a node runs at once. */
+const REQUEST_RATE: BucketRate = { perSecond: 20, burst: 64 }
+const BYTE_RATE: BucketRate = { perSecond: 1024 * 1024, burst: 2 * 1024 * 1024 }
+const MAX_REQUESTERS = 512
+
+export interface SearchAnswersPorts {
+  self: PeerKey
+  store: Pick<StoreSearch, 'answer'>
+  own: OwnAnswers
+  /** The answer to a query for something that is sent with a code: it stands in no catalog. */
+  sent?: ((text: string) => WireHit | undefined) | undefined
+  budget: AnswerCpuBudget
+  counts: Counters
+  clock: Clock
+}
+
+export class SearchAnswers {
+  readonly #ports: SearchAnswersPorts
+  readonly #rates = new PeerRates(
+    now => ({ requests: new TokenBucket(REQUEST_RATE, now), bytes: new TokenBucket(BYTE_RATE, now) }),
+    MAX_REQUESTERS
+  )
+
+  constructor(ports: SearchAnswersPorts) {
+    this.#ports = ports
+  }
+
+  /** Undefined: there is no time for it. */
+  toQuery(
+    text: string,
+    ownOnly: boolean,
+    limit: number,
+    from: PeerKey,
+    onCut: () => void
+  ): WireHit[] | undefined {
+    const { store, sent, budget, counts, clock } = this.#ports
+    const hit = sent?.(text)
+    if (hit !== undefined) return [hit]
+    if (!budget.isLeft(from, clock.now())) return undefined
+    const hits = budget.charge(
+      from,
+      () => store.answer(text, ownOnly, limit, onCut),
+      () => clock.now()
+    )
+    counts.add(hits === undefined ? 'query-unreadable' : 'query-answered')
+    return hits ?? []
+  }
+
+  withReceipt(query: ReceiptQuery, from: PeerKey): ReturnType<OwnAnswers['flooded']> {
+    const { self, own, sent, budget, counts, clock } = this.#ports
+    const hit = query.only === undefined ? sent?.(query.text) : undefined
+    if (hit !== undefined) return { hits: [hit] }
+    const kind = query.only === self ? 'request' : 'query'
+    const isBusy = !budget.isLeft(from, clock.now(), kind)
+    counts.add(isBusy ? 'query-busy' : 'query-answered')
+    return budget.charge(
+      from,
+      () => own.flooded(query, isBusy),
+      () => clock.now(),
+      kind
+    )
+  }
+
+  toRequest(from: PeerKey, request: LibraryMessage): LibraryMessage {
+    if (request.type !== 'find') return { type: 'unsupported' }
+    const { own, budget, counts, clock } = this.#ports
+    const now = clock.now()
+    const { requests, bytes } = this.#rates.of(from, now)
+    const retryMs = Math.max(requests.waitMs(1, now), bytes.waitMs(1, now), budget.waitMs(from, now))
+    counts.add(retryMs > 0 ? 'find-busy' : 'find-answered')
+    if (retryMs > 0) return { type: 'busy', retryMs }
+    requests.charge(1, now)
+    const page = budget.charge(
+      from,
+      () => own.find(request),
+      () => clock.now(),
+      'request'
+    )
+    if (page === 'unreadable') return { type: 'unsupported' }
+    if (page === 'failed') return { type: 'busy', retryMs: BUSY_RETRY_MS }
+    bytes.charge(bytesOf(page.entries), now)
+    return { type: 'found', ...page }
+  }
+}

@@ -1,0 +1,81 @@
+/**
+ * Keeps wants up to date with the providers that the cache does not cover, and says which of them a want has not seen.
+ */
+import type { PeerKey } from '../../base/ports.ts'
+import type { KnownProvider } from '../../catalog/index.ts'
+import { type Census, type Gap, type GapReason, gapsOf } from '../../search/index.ts'
+import type { SavedWant } from './ports.ts'
+import type { WantPages } from './want-pages.ts'
+import type { WantSearches } from './want-searches.ts'
+
+const CHECK_MS = 1_000
+
+export interface WantCoveragePorts {
+  wants(): SavedWant[]
+  census(): Census
+  /** Nicknames of the peers whose restricted shares are still to be matched. */
+  unmatched(): Map<PeerKey, string>
+  pages: WantPages
+  searches: WantSearches
+}
+
+export class WantCoverage {
+  readonly #ports: WantCoveragePorts
+  /** At the last check. One that was uncached only once is probably being pulled. */
+  #uncached = new Set<PeerKey>()
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(ports: WantCoveragePorts) {
+    this.#ports = ports
+  }
+
+  start(): void {
+    this.#timer = setInterval(() => this.#check(), CHECK_MS).unref()
+  }
+
+  async stop(): Promise<void> {
+    clearInterval(this.#timer)
+    await Promise.all([this.#ports.pages.stop(), this.#ports.searches.stop()])
+  }
+
+  async onAdded(want: SavedWant): Promise<void> {
+    const { pages, searches } = this.#ports
+    if (want.network) await searches.searchNow(want)
+    else pages.startOver()
+  }
+
+  gapsOf(want: SavedWant): Gap[] {
+    const { providers, isJoining, hasHorizon } = this.#ports.census()
+    const byReason = new Map<GapReason, Map<PeerKey, string>>()
+    const unmatched = this.#ports.unmatched()
+    if (unmatched.size > 0 && want.account === undefined) byReason.set('busy', unmatched)
+    if (isJoining) byReason.set('joining', new Map())
+    if (hasHorizon) byReason.set('horizon', new Map())
+    for (const provider of providers) {
+      const reason = this.#gapOf(want, provider) ?? (provider.listing === 'whole' ? undefined : 'unlisted')
+      if (reason !== undefined)
+        byReason.set(reason, (byReason.get(reason) ?? new Map()).set(provider.peer, provider.nickname))
+    }
+    return gapsOf(byReason)
+  }
+
+  #gapOf(want: SavedWant, provider: KnownProvider): GapReason | undefined {
+    const { pages, searches } = this.#ports
+    if (provider.cacheStamp !== undefined) return undefined
+    if (want.network) return searches.gapOf(want, provider)
+    return pages.hasRead(provider) ? undefined : pages.canRead(provider) ? 'busy' : 'withheld'
+  }
+
+  #check(): void {
+    const { wants, census, pages, searches } = this.#ports
+    const { local = [], network = [] } = Object.groupBy(wants(), want => (want.network ? 'network' : 'local'))
+    const current =
+      local.length + network.length === 0
+        ? []
+        : census().providers.filter(({ cacheStamp }) => cacheStamp === undefined)
+    const uncached = current.filter(({ peer }) => this.#uncached.has(peer))
+    this.#uncached = new Set(current.map(({ peer }) => peer))
+    pages.update(local.length === 0 ? [] : uncached)
+    searches.update(network, uncached)
+  }
+}

@@ -1,0 +1,115 @@
+/**
+ * Matches wants against providers that are not cached, without revealing the queries: it reads the pages of such neighbours,
+ * keeping only their hashes, and has the others confirm the entries that their announcements hint at.
+ */
+import type { PeerKey } from '../../base/ports.ts'
+import type { KnownProvider } from '../../catalog/index.ts'
+import type { FindAnswer } from '../../search/index.ts'
+import type { Entry } from '../../wire/entry.ts'
+import type { CatalogSync } from '../announce/catalog-sync.ts'
+import { PeerTasks } from '../restricted/peer-tasks.ts'
+import type { ProviderFinds } from './provider-finds.ts'
+
+/** Between two reads of one provider, ms: a large one announces no more often. */
+const MAX_PAUSE_MS = 10_000
+/** Unconfirmed cids, of all providers together. Further hints are ignored; the wants report a gap for these providers anyway. */
+const MAX_HINTS = 1_000
+
+export interface WantPagesPorts {
+  catalog: Pick<CatalogSync, 'readPages'>
+  finds: Pick<ProviderFinds, 'findInBackground'>
+  isNeighbour(peer: PeerKey): boolean
+  onEntries(provider: PeerKey, entries: readonly Entry[]): void
+  onError(error: unknown): void
+}
+
+export class WantPages {
+  readonly #ports: WantPagesPorts
+  /** `seq`: of the last head whose pages were all read. */
+  #read = new Map<PeerKey, { hashes: Set<string>; seq?: number }>()
+  readonly #hints = new Map<string, { provider: PeerKey; cid: string }>()
+  readonly #reading: PeerTasks
+  readonly #confirming: PeerTasks
+
+  constructor(ports: WantPagesPorts) {
+    this.#ports = ports
+    this.#reading = new PeerTasks(
+      (peer, signal) => this.#readPages(peer, signal),
+      ports.onError,
+      MAX_PAUSE_MS
+    )
+    this.#confirming = new PeerTasks(
+      (peer, signal) => this.#confirm(peer, signal),
+      ports.onError,
+      MAX_PAUSE_MS
+    )
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([this.#reading.stop(), this.#confirming.stop()])
+  }
+
+  canRead({ peer }: KnownProvider): boolean {
+    return this.#ports.isNeighbour(peer)
+  }
+
+  hasRead({ peer, seq }: KnownProvider): boolean {
+    return (this.#read.get(peer)?.seq ?? -1) >= seq
+  }
+
+  /** @param uncached - all providers that need reading; the others are forgotten */
+  update(uncached: readonly KnownProvider[]): void {
+    const peers = new Set(uncached.map(({ peer }) => peer))
+    for (const peer of this.#read.keys()) if (!peers.has(peer)) this.#read.delete(peer)
+    for (const provider of uncached)
+      if (this.canRead(provider) && !this.hasRead(provider)) this.#reading.request(provider.peer)
+  }
+
+  /** A new want has seen none of the pages. */
+  startOver(): void {
+    this.#read = new Map()
+  }
+
+  /** Anybody may have made these up. */
+  onHints(provider: PeerKey, entries: readonly Entry[]): void {
+    if (this.#ports.isNeighbour(provider) && this.#read.has(provider)) return
+    for (const { cid } of entries) {
+      if (this.#hints.size === MAX_HINTS) return
+      this.#hints.set(`${provider} ${cid}`, { provider, cid })
+      this.#confirming.request(provider)
+    }
+  }
+
+  async #readPages(peer: PeerKey, signal: AbortSignal): Promise<void> {
+    const { catalog, onEntries } = this.#ports
+    const read = this.#read.get(peer) ?? { hashes: new Set<string>() }
+    this.#read.set(peer, read)
+    const reader = {
+      choose: (hashes: readonly string[]) => {
+        read.hashes = read.hashes.intersection(new Set(hashes))
+        return hashes.filter(hash => !read.hashes.has(hash))
+      },
+      onPage: (hash: string, entries: Entry[]) => {
+        onEntries(peer, entries)
+        read.hashes.add(hash)
+      }
+    }
+    const { head, isWhole } = await catalog.readPages(peer, reader, signal)
+    if (isWhole && head !== undefined) read.seq = head.seq
+  }
+
+  async #confirm(peer: PeerKey, signal: AbortSignal): Promise<void> {
+    const { finds, onEntries } = this.#ports
+    let isReachable = true
+    for (const [key, { provider, cid }] of this.#hints) {
+      if (provider !== peer) continue
+      const answer: FindAnswer | undefined = isReachable
+        ? await finds.findInBackground(peer, { text: `cid:${cid}`, limit: 10 }, signal)
+        : undefined
+      if (answer?.kind === 'busy') return this.#confirming.request(peer)
+      this.#hints.delete(key)
+      isReachable = answer?.kind === 'found'
+      if (answer?.kind === 'found') onEntries(peer, answer.entries)
+    }
+  }
+}

@@ -1,0 +1,45 @@
+/**
+ * What the search has covered, what it has not, and the button that helps.
+ */
+
+import type { Gap } from '../../node/api/api.ts'
+import { shownName } from '../api/live.ts'
+import { words } from '../words/words.ts'
+import * as search from './search.ts'
+
+const NAMED_PEERS = 3
+
+export function Coverage() {
+  const w = words.value
+  const done = search.done.value
+  if (done === undefined || search.phase.value !== 'over') return null
+  const { coverage, gaps, next } = done
+  const namesOf = ({ peers, count }: Gap): string => {
+    const names = peers.slice(0, NAMED_PEERS).map(shownName)
+    return w.coverage.nodes(names, count - names.length)
+  }
+  const has = (...reasons: Gap['reason'][]): boolean => gaps.some(({ reason }) => reasons.includes(reason))
+  const again = (label: string, options: Parameters<typeof search.search>[1]) => (
+    <button type="button" class="link" onClick={() => void search.search(search.text.value, options)}>
+      {label}
+    </button>
+  )
+  return (
+    <p>
+      {gaps.length === 0 && w.coverage.all(coverage.files, coverage.providers)}
+      {gaps.map(gap => (
+        <bdi key={gap.reason}>{w.coverage.gaps[gap.reason](namesOf(gap))} </bdi>
+      ))}
+      {next !== undefined && (
+        <button type="button" class="link" onClick={() => void search.more()}>
+          {w.findMore}
+        </button>
+      )}{' '}
+      {has('withheld')
+        ? again(w.coverage.askPeers, { network: true })
+        : next === undefined &&
+          gaps.length > 0 &&
+          again(has('horizon') ? w.coverage.wider : w.retry, { wide: true, network: true })}
+    </p>
+  )
+}

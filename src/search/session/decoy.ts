@@ -1,0 +1,16 @@
+/**
+ * Queries that nothing matches. The words are invented: any combination of real ones occurs in some large library.
+ */
+import type { Random } from '../../base/ports.ts'
+import { type ParsedQuery, parseQuery } from '../../catalog/index.ts'
+
+const CONSONANTS = 'bcdfghjklmnprstvwz'
+const VOWELS = 'aeiou'
+
+/** Two words of four or five syllables: more than 50 bits. */
+export function drawDecoy(random: Random): ParsedQuery {
+  const pick = (letters: string): string => letters.charAt(Math.floor(random.next() * letters.length))
+  const word = (): string =>
+    Array.from({ length: random.next() < 0.5 ? 4 : 5 }, () => pick(CONSONANTS) + pick(VOWELS)).join('')
+  return parseQuery(`${word()} ${word()}`, 0)
+}

@@ -1,0 +1,742 @@
+/* eslint-disable require-yield */
+import { decodeMessage, encodeMessage, MaxLengthError, message, streamMessage } from 'protons-runtime';
+import { alloc as uint8ArrayAlloc } from 'uint8arrays/alloc';
+export var LibraryMessage;
+(function (LibraryMessage) {
+    let _codec;
+    LibraryMessage.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                obj = { ...obj };
+                if (obj.unsupported != null) {
+                    obj.busy = undefined;
+                    obj.found = undefined;
+                    obj.find = undefined;
+                }
+                if (obj.busy != null) {
+                    obj.unsupported = undefined;
+                    obj.found = undefined;
+                    obj.find = undefined;
+                }
+                if (obj.found != null) {
+                    obj.unsupported = undefined;
+                    obj.busy = undefined;
+                    obj.find = undefined;
+                }
+                if (obj.find != null) {
+                    obj.unsupported = undefined;
+                    obj.busy = undefined;
+                    obj.found = undefined;
+                }
+                if (obj.find != null) {
+                    w.uint32(10);
+                    Find.codec().encode(obj.find, w);
+                }
+                if (obj.found != null) {
+                    w.uint32(18);
+                    Found.codec().encode(obj.found, w);
+                }
+                if (obj.busy != null) {
+                    w.uint32(26);
+                    Busy.codec().encode(obj.busy, w);
+                }
+                if (obj.unsupported != null) {
+                    w.uint32(34);
+                    Unsupported.codec().encode(obj.unsupported, w);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {};
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.find = Find.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.find
+                            });
+                            break;
+                        }
+                        case 2: {
+                            obj.found = Found.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.found
+                            });
+                            break;
+                        }
+                        case 3: {
+                            obj.busy = Busy.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.busy
+                            });
+                            break;
+                        }
+                        case 4: {
+                            obj.unsupported = Unsupported.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.unsupported
+                            });
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                if (obj.unsupported != null) {
+                    delete obj.busy;
+                    delete obj.found;
+                    delete obj.find;
+                }
+                if (obj.busy != null) {
+                    delete obj.unsupported;
+                    delete obj.found;
+                    delete obj.find;
+                }
+                if (obj.found != null) {
+                    delete obj.unsupported;
+                    delete obj.busy;
+                    delete obj.find;
+                }
+                if (obj.find != null) {
+                    delete obj.unsupported;
+                    delete obj.busy;
+                    delete obj.found;
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield* Find.codec().stream(reader, reader.uint32(), `${prefix}.find`, {
+                                limits: opts.limits?.find
+                            });
+                            break;
+                        }
+                        case 2: {
+                            yield* Found.codec().stream(reader, reader.uint32(), `${prefix}.found`, {
+                                limits: opts.limits?.found
+                            });
+                            break;
+                        }
+                        case 3: {
+                            yield* Busy.codec().stream(reader, reader.uint32(), `${prefix}.busy`, {
+                                limits: opts.limits?.busy
+                            });
+                            break;
+                        }
+                        case 4: {
+                            yield* Unsupported.codec().stream(reader, reader.uint32(), `${prefix}.unsupported`, {
+                                limits: opts.limits?.unsupported
+                            });
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, LibraryMessage.codec());
+    }
+    LibraryMessage.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, LibraryMessage.codec(), opts);
+    }
+    LibraryMessage.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, LibraryMessage.codec(), opts);
+    }
+    LibraryMessage.stream = stream;
+})(LibraryMessage || (LibraryMessage = {}));
+export var Find;
+(function (Find) {
+    let _codec;
+    Find.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.text != null && obj.text.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.text);
+                }
+                if ((obj.cursor != null && obj.cursor.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.cursor);
+                }
+                if ((obj.limit != null && obj.limit !== 0)) {
+                    w.uint32(24);
+                    w.uint32(obj.limit);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    text: uint8ArrayAlloc(0),
+                    cursor: uint8ArrayAlloc(0),
+                    limit: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.text = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.cursor = reader.bytes();
+                            break;
+                        }
+                        case 3: {
+                            obj.limit = reader.uint32();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.text`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.cursor`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.limit`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Find.codec());
+    }
+    Find.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Find.codec(), opts);
+    }
+    Find.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Find.codec(), opts);
+    }
+    Find.stream = stream;
+})(Find || (Find = {}));
+export var Found;
+(function (Found) {
+    let _codec;
+    Found.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if (obj.entries != null && obj.entries.length > 0) {
+                    for (const value of obj.entries) {
+                        w.uint32(10);
+                        Entry.codec().encode(value, w);
+                    }
+                }
+                if ((obj.cursor != null && obj.cursor.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.cursor);
+                }
+                if ((obj.listing != null && obj.listing !== 0)) {
+                    w.uint32(24);
+                    w.uint32(obj.listing);
+                }
+                if ((obj.files != null && obj.files !== 0)) {
+                    w.uint32(32);
+                    w.uint64Number(obj.files);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    entries: [],
+                    cursor: uint8ArrayAlloc(0),
+                    listing: 0,
+                    files: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            if (opts.limits?.entries != null && obj.entries.length === opts.limits.entries) {
+                                throw new MaxLengthError('Decode error - repeated field "entries" had too many elements');
+                            }
+                            obj.entries.push(Entry.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.entries$
+                            }));
+                            break;
+                        }
+                        case 2: {
+                            obj.cursor = reader.bytes();
+                            break;
+                        }
+                        case 3: {
+                            obj.listing = reader.uint32();
+                            break;
+                        }
+                        case 4: {
+                            obj.files = reader.uint64Number();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const obj = {
+                    entries: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            if (opts.limits?.entries != null && obj.entries === opts.limits.entries) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "entries" had too many elements');
+                            }
+                            for (const evt of Entry.codec().stream(reader, reader.uint32(), `${prefix}.entries[]`, {
+                                limits: opts.limits?.entries$
+                            })) {
+                                yield {
+                                    ...evt,
+                                    index: obj.entries
+                                };
+                            }
+                            obj.entries++;
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.cursor`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.listing`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.files`,
+                                value: reader.uint64Number()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Found.codec());
+    }
+    Found.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Found.codec(), opts);
+    }
+    Found.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Found.codec(), opts);
+    }
+    Found.stream = stream;
+})(Found || (Found = {}));
+export var Busy;
+(function (Busy) {
+    let _codec;
+    Busy.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.retryMs != null && obj.retryMs !== 0)) {
+                    w.uint32(8);
+                    w.uint32(obj.retryMs);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    retryMs: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.retryMs = reader.uint32();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.retryMs`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Busy.codec());
+    }
+    Busy.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Busy.codec(), opts);
+    }
+    Busy.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Busy.codec(), opts);
+    }
+    Busy.stream = stream;
+})(Busy || (Busy = {}));
+export var Unsupported;
+(function (Unsupported) {
+    let _codec;
+    Unsupported.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {};
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Unsupported.codec());
+    }
+    Unsupported.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Unsupported.codec(), opts);
+    }
+    Unsupported.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Unsupported.codec(), opts);
+    }
+    Unsupported.stream = stream;
+})(Unsupported || (Unsupported = {}));
+export var Entry;
+(function (Entry) {
+    let _codec;
+    Entry.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.cid != null && obj.cid.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.cid);
+                }
+                if ((obj.path != null && obj.path.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.path);
+                }
+                if ((obj.size != null && obj.size !== 0)) {
+                    w.uint32(24);
+                    w.uint64Number(obj.size);
+                }
+                if ((obj.mime != null && obj.mime.byteLength > 0)) {
+                    w.uint32(34);
+                    w.bytes(obj.mime);
+                }
+                if ((obj.modified != null && obj.modified !== 0)) {
+                    w.uint32(40);
+                    w.uint64Number(obj.modified);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    cid: uint8ArrayAlloc(0),
+                    path: uint8ArrayAlloc(0),
+                    size: 0,
+                    mime: uint8ArrayAlloc(0),
+                    modified: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.cid = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.path = reader.bytes();
+                            break;
+                        }
+                        case 3: {
+                            obj.size = reader.uint64Number();
+                            break;
+                        }
+                        case 4: {
+                            obj.mime = reader.bytes();
+                            break;
+                        }
+                        case 5: {
+                            obj.modified = reader.uint64Number();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.cid`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.path`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.size`,
+                                value: reader.uint64Number()
+                            };
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.mime`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 5: {
+                            yield {
+                                field: `${prefix}.modified`,
+                                value: reader.uint64Number()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Entry.codec());
+    }
+    Entry.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Entry.codec(), opts);
+    }
+    Entry.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Entry.codec(), opts);
+    }
+    Entry.stream = stream;
+})(Entry || (Entry = {}));
+export var EntryKey;
+(function (EntryKey) {
+    let _codec;
+    EntryKey.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.cid != null && obj.cid.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.cid);
+                }
+                if ((obj.path != null && obj.path.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.path);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    cid: uint8ArrayAlloc(0),
+                    path: uint8ArrayAlloc(0)
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.cid = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.path = reader.bytes();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.cid`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.path`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, EntryKey.codec());
+    }
+    EntryKey.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, EntryKey.codec(), opts);
+    }
+    EntryKey.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, EntryKey.codec(), opts);
+    }
+    EntryKey.stream = stream;
+})(EntryKey || (EntryKey = {}));

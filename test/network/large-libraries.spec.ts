@@ -1,0 +1,269 @@
+import assert from 'node:assert/strict'
+import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { seededRandom } from '../../src/base/random.ts'
+import type { Audience, Gap } from '../../src/node/api/api.ts'
+import {
+  eventually,
+  line,
+  random,
+  type TestNode,
+  Testnet,
+  type TestnetOptions
+} from '../../src/testnet/index.ts'
+
+/** A library with more entries is not cached, as a real one of 30,000 is not. */
+const CACHED = 20
+const SOON = { within: 30_000 }
+
+const start = (options: TestnetOptions) =>
+  Testnet.start({ topology: line, ...options, node: { cachedEntries: CACHED, ...options.node } })
+const names = (count: number, word: string) => Array.from({ length: count }, (_, i) => `${word} ${i}.txt`)
+const reasonsOf = ({ gaps }: { gaps: Gap[] }) =>
+  gaps.map(({ reason, peers }) => [reason, ...peers.map(({ nickname }) => nickname)])
+
+async function write(node: TestNode, path: string): Promise<void> {
+  await mkdir(dirname(join(node.folder, path)), { recursive: true })
+  await writeFile(join(node.folder, path), `${path} of ${node.index}`)
+}
+
+async function share(
+  node: TestNode,
+  paths: readonly string[],
+  folder = 'music',
+  to: Audience = 'all'
+): Promise<void> {
+  for (const path of paths) await write(node, `${folder}/${path}`)
+  const { id } = await node.share(join(node.folder, folder), { to })
+  await eventually(
+    async () => (await node.shares()).some(each => each.id === id && each.state === 'ready'),
+    SOON
+  )
+}
+
+/** Waits until a node knows of so many public files, without asking anybody. */
+async function heardOf(node: TestNode, files: number): Promise<void> {
+  await eventually(async () => {
+    const { coverage, gaps } = (await node.search({ text: 'size:>1GB', strategy: 'index' })).done
+    assert.deepEqual([coverage.files, gaps.filter(({ reason }) => reason !== 'horizon')], [files, []])
+  }, SOON)
+}
+
+describe('A library that is too large to cache', function () {
+  this.timeout(90_000)
+
+  describe('three hops away, without dialling,', () => {
+    const FILES = 325
+    let net: Testnet
+    let asker: TestNode
+    let owner: TestNode
+
+    before(async () => {
+      net = await start({ nodes: 4 })
+      asker = net.node(0)
+      owner = net.node(3)
+      const others = [
+        'nocturne.txt',
+        'live/encore.txt',
+        'live/cover.jpg',
+        'studio/cover.jpg',
+        'banana-waffle.txt'
+      ]
+      await share(owner, [...others, ...names(FILES - others.length, 'waltz')])
+      await share(owner, names(3, 'waltz secret'), 'private', [net.node(2).peerId])
+      await heardOf(asker, FILES)
+    })
+    after(() => net[Symbol.asyncDispose]())
+
+    it('is searched whole, and counted without its restricted files', async () => {
+      const { hits, done } = await asker.search('nocturne')
+      assert.deepEqual(
+        hits.map(({ path }) => path),
+        ['music/nocturne.txt']
+      )
+      assert.deepEqual(
+        [done.truncated, done.coverage],
+        [false, { providers: 1, covered: 1, files: FILES, filesCovered: FILES }]
+      )
+      assert.equal((await asker.status()).catalogue.partial, 1)
+      assert.deepEqual((await asker.search('secret')).hits, [])
+    })
+
+    it('gives every match once, page by page or all at once', async () => {
+      const expected = names(FILES - 5, 'waltz').sort()
+      let page = await asker.search({ text: 'waltz', limit: 100 })
+      assert.deepEqual(
+        [page.hits.length, page.done.truncated, reasonsOf(page.done)],
+        [100, true, [['more', 'node3']]]
+      )
+      const hits = [...page.hits]
+      while (page.done.next !== undefined) {
+        page = await asker.search({ after: 'last' })
+        hits.push(...page.hits)
+      }
+      assert.deepEqual([hits.map(({ name }) => name).sort(), page.done.gaps], [expected, []])
+      assert.equal(new Set(hits.map(({ row }) => row)).size, hits.length)
+      await assert.rejects(asker.search({ after: 'last' }), /no more results/)
+      const all = await asker.search({ text: 'waltz', all: true, from: 'node3' })
+      assert.deepEqual(
+        [all.hits.map(({ name }) => name).sort(), all.done.hits, all.done.gaps],
+        [expected, expected.length, []]
+      )
+    })
+
+    it('shows restricted matches to their audience, after the public ones', async () => {
+      const { hits, done } = await net.node(2).search({ text: 'waltz', all: true, limit: 90 })
+      assert.deepEqual(
+        [hits.length, hits.findIndex(({ restricted }) => restricted), done.gaps],
+        [FILES - 2, FILES - 5, []]
+      )
+    })
+
+    it('is not sent a text that resembles a secret, unless the user allows it', async () => {
+      const since = performance.now()
+      const { hits, done } = await asker.search('banana-waffle')
+      assert.deepEqual([hits, reasonsOf(done)], [[], [['withheld', 'node3']]])
+      assert.deepEqual(
+        net.trace({ since }).filter(({ type }) => type === 'query' || type === 'find'),
+        []
+      )
+      assert.equal((await asker.search({ text: 'banana-waffle', network: true })).hits.length, 1)
+      await assert.rejects(
+        asker.search({ text: '4821-banana-waffle-tiger', network: true }),
+        /looks like a code/
+      )
+    })
+
+    it('resolves names and cids, and keeps the rows of earlier pages', async () => {
+      const neighbour = net.node(2)
+      await assert.rejects(neighbour.get({ target: 'cover.jpg' }), /2 different files are named/)
+      const { cid } = await owner.link(join(owner.folder, 'music', 'nocturne.txt'))
+      assert.equal((await neighbour.get({ target: cid })).name, 'nocturne.txt')
+      const named = await neighbour.get({ target: 'encore.txt' })
+      assert.equal(await readFile(named.path, 'utf8'), 'music/live/encore.txt of 3')
+      const first = await neighbour.search({ text: 'waltz', limit: 5 })
+      const second = await neighbour.search({ after: 'last' })
+      for (const { row, cid } of [first.hits[0]!, second.hits[0]!])
+        assert.equal((await neighbour.get({ target: String(row) })).cid, cid)
+    })
+
+    it('answers for the cid of a public subfolder', async () => {
+      const { cid } = await owner.link(join(owner.folder, 'music', 'studio'))
+      assert.deepEqual(
+        (await asker.search(`cid:${cid}`)).hits.map(({ path }) => path),
+        ['music/studio']
+      )
+    })
+  })
+
+  it('matches the saved searches of its neighbours, and of others only with the network option', async () => {
+    await using net = await start({ nodes: 3 })
+    const [far, near, owner] = net.nodes as [TestNode, TestNode, TestNode]
+    await share(owner, ['old sonata.txt', ...names(CACHED, 'waltz')])
+    await heardOf(far, CACHED + 1)
+    const since = performance.now()
+    assert.deepEqual(reasonsOf(await far.addWant('sonata')), [['withheld', 'node2']])
+    await near.addWant('sonata')
+    const stateOf = async (node: TestNode) => (await node.wants()).map(({ count, gaps }) => [count, gaps])
+    await eventually(async () => assert.deepEqual(await stateOf(near), [[1, []]]), SOON)
+    await write(owner, 'music/new sonata.txt')
+    await eventually(async () => assert.deepEqual(await stateOf(near), [[2, []]]), SOON)
+    assert.deepEqual(
+      net.trace({ since }).filter(({ type }) => type === 'query'),
+      []
+    )
+    await far.addWant('sonata', { network: true })
+    assert.equal((await far.wants())[0]?.count, 2)
+    assert.equal((await (await net.restart(0)).wants())[0]?.network, true)
+  })
+
+  it('is a gap of a saved search until its restricted files are matched', async () => {
+    await using net = await start({ nodes: 2 })
+    await share(net.node(1), names(3, 'secret'), 'private', [net.node(0).peerId])
+    await eventually(async () => (await net.node(0).search('secret')).hits.length === 3, SOON)
+    const want = await net.node(0).addWant('secret')
+    assert.deepEqual(
+      reasonsOf(want).filter(([reason]) => reason === 'busy'),
+      [['busy', 'node1']]
+    )
+    await eventually(
+      async () =>
+        assert.deepEqual(
+          (await net.node(0).wants()).map(({ count, gaps }) => [count, gaps]),
+          [[3, []]]
+        ),
+      SOON
+    )
+  })
+
+  it('is named as a gap while its neighbour is frozen, and searched again when that recovers', async () => {
+    await using net = await start({ nodes: 3 })
+    const asker = net.node(0)
+    await net.shareFile(0, 'own waltz.txt')
+    await share(net.node(2), names(CACHED + 1, 'waltz'))
+    await heardOf(asker, CACHED + 2)
+    net.cut(0, 1)
+    const { hits, done } = await asker.search({ text: 'waltz', timeoutMs: 60_000 })
+    assert.deepEqual([hits.length, done.truncated, reasonsOf(done)], [1, true, [['unreachable', 'node2']]])
+    net.restore(0, 1)
+    await eventually(async () => assert.equal((await asker.search('waltz')).hits.length, CACHED + 2), SOON)
+  })
+
+  it('is continued after its owner restarts, while a token of the asker does not outlive a restart', async () => {
+    await using net = await start({ nodes: 2 })
+    await share(net.node(1), names(300, 'waltz'))
+    await heardOf(net.node(0), 300)
+    const first = await net.node(0).search('waltz')
+    await net.restart(1)
+    await net.linked()
+    await eventually(async () => {
+      const rest = await net.node(0).search({ after: first.done.next, all: true })
+      assert.equal(new Set([...first.hits, ...rest.hits].map(({ cid }) => cid)).size, 300)
+      assert.equal(rest.hits.length, 250)
+    }, SOON)
+    await assert.rejects((await net.restart(0)).search({ after: first.done.next }), /expired/)
+  })
+
+  it('keeps the files that move to another share between two pages, and drops the hits of a blocked peer', async () => {
+    await using net = await start({ nodes: 2 })
+    const [asker, owner] = net.nodes as [TestNode, TestNode]
+    await share(owner, names(500, 'old/waltz'))
+    await share(owner, ['readme.txt'], 'other')
+    await heardOf(asker, 501)
+    const first = await asker.search('waltz')
+    await rename(join(owner.folder, 'music', 'old'), join(owner.folder, 'other', 'new'))
+    const isMoved = async (text: string, hits: number) =>
+      (await owner.search({ text, all: true })).done.hits === hits
+    await eventually(async () => (await isMoved('new waltz', 500)) && (await isMoved('old waltz', 0)), SOON)
+    const rest = await asker.search({ after: first.done.next, all: true })
+    assert.equal(new Set([...first.hits, ...rest.hits].map(({ cid }) => cid)).size, 500)
+    await asker.block(owner.peerId)
+    assert.deepEqual((await asker.search({ after: first.done.next })).hits, [])
+  })
+
+  it('is reached by a flood over five slow links', async () => {
+    await using net = await start({ nodes: 6 })
+    await net.shareFile(5, 'distant.txt')
+    for (let i = 0; i < 5; i++) net.setLink(i, i + 1, { delayMs: 200 })
+    assert.equal((await net.node(0).search({ text: 'distant', strategy: 'flood' })).hits.length, 1)
+  })
+
+  for (const seed of [1, 2, 3])
+    it(`gives each match once in a random network (seed ${seed})`, async () => {
+      const chance = seededRandom(seed)
+      const upTo = (most: number) => Math.floor(chance.next() * (most + 1))
+      await using net = await start({ nodes: 5, seed, topology: random(2), link: { delayMs: upTo(20) } })
+      const sizes = net.nodes.map(() => [0, 5, 15, 120][upTo(3)]!)
+      for (const node of net.nodes)
+        if (sizes[node.index]! > 0) await share(node, names(sizes[node.index]!, 'waltz'))
+      const files = sizes.reduce((a, b) => a + b)
+      for (const node of net.nodes.slice(0, 2)) {
+        await heardOf(node, files)
+        const { hits, done } = await node.search({ text: 'waltz', all: true, limit: 1 + upTo(80) })
+        assert.deepEqual(
+          [hits.length, done.hits, done.gaps, done.coverage.filesCovered],
+          [files, files, [], files]
+        )
+      }
+    })
+})

@@ -1,0 +1,72 @@
+import assert from 'node:assert/strict'
+import type { SignedHead } from '../../../src/wire/head.ts'
+import { entry, headOver, peer, publishAll } from './fixtures.ts'
+import { announce, known, NEIGHBOUR, NOW, offered, provider, pull } from './known-providers.ts'
+
+describe('KnownCatalog', () => {
+  describe('census', () => {
+    it('lists a provider with its files, without its folders', async () => {
+      const { catalogue } = known()
+      const ana = await offered('ana', 3)
+      ana.change([entry('ana', { mime: 'inode/directory' })], [])
+      catalogue.onHead((await ana.publish(NOW + 1, 'partial')).signed, 2, NEIGHBOUR, NOW, true)
+      assert.deepEqual(catalogue.census(), [
+        {
+          peer: peer('ana'),
+          nickname: 'ana',
+          seq: NOW + 1,
+          files: 3,
+          listing: 'partial',
+          isReleased: false,
+          hops: 3,
+          via: NEIGHBOUR,
+          cacheStamp: undefined
+        }
+      ])
+    })
+
+    it('takes a head without a count of folders for that of a released node', () => {
+      const { catalogue } = known()
+      const head = headOver('ana', ['00'.repeat(32)], NOW)
+      catalogue.onHead({ head, envelope: Uint8Array.of(1) }, 0, peer('ana'), NOW)
+      assert.deepEqual(
+        catalogue.census().map(({ isReleased, listing }) => [isReleased, listing]),
+        [[true, 'whole']]
+      )
+    })
+
+    it('lists a provider without files only while it is scanning', async () => {
+      const { catalogue } = known()
+      const ana = provider('ana')
+      announce(catalogue, await ana.publish(NOW, 'scanning'))
+      assert.equal(catalogue.census()[0]?.listing, 'scanning')
+      announce(catalogue, await ana.publish(NOW + 1))
+      assert.deepEqual(catalogue.census(), [])
+    })
+
+    it('stamps a provider only while it is wholly cached, and anew whenever its entries are replaced', async () => {
+      const { catalogue } = known()
+      const ana = await offered('ana', 3)
+      const stamp = () => catalogue.census()[0]?.cacheStamp
+      catalogue.onHead(ana.current as SignedHead, 0, peer('ana'), NOW)
+      assert.equal(stamp(), undefined)
+      pull(catalogue, ana)
+      const stamps = [stamp()]
+      announce(catalogue, await ana.publish(NOW + 1))
+      assert.equal(stamp(), stamps[0])
+
+      ana.change([entry('by delta')], [])
+      announce(catalogue, await publishAll(ana, NOW + 2))
+      stamps.push(stamp())
+      ana.change([entry('by pull')], [])
+      catalogue.onHead((await publishAll(ana, NOW + 3)).signed, 0, peer('ana'), NOW)
+      assert.equal(stamp(), undefined)
+      pull(catalogue, ana)
+      stamps.push(stamp())
+      catalogue.reset()
+      pull(catalogue, ana)
+      stamps.push(stamp())
+      assert.equal(new Set(stamps.filter(each => each !== undefined)).size, 4)
+    })
+  })
+})

@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict'
+import { FirstExchange } from '../../../../src/node/announce/first-exchange.ts'
+
+describe('FirstExchange', () => {
+  it('waits for the last heads of the first neighbour, for at most 30 seconds', () => {
+    const exchange = new FirstExchange()
+    assert.equal(exchange.isUnfinished(0), false)
+    exchange.onJoined('ana', true, 0)
+    exchange.onFinished('stranger')
+    assert.deepEqual([exchange.isUnfinished(29_999), exchange.isUnfinished(30_000)], [true, false])
+    exchange.onFinished('ana')
+    assert.equal(exchange.isUnfinished(0), false)
+  })
+
+  it('waits two seconds for a further neighbour, unless that is a released node', () => {
+    const exchange = new FirstExchange()
+    exchange.onJoined('ana', true, 0)
+    exchange.onFinished('ana')
+    exchange.onJoined('old', false, 0)
+    assert.equal(exchange.isUnfinished(0), false)
+    exchange.onJoined('bob', true, 0)
+    assert.deepEqual([exchange.isUnfinished(1_999), exchange.isUnfinished(2_000)], [true, false])
+  })
+
+  it('gives a released first neighbour one second', () => {
+    const exchange = new FirstExchange()
+    exchange.onJoined('old', false, 0)
+    assert.deepEqual([exchange.isUnfinished(999), exchange.isUnfinished(1_000)], [true, false])
+  })
+
+  it('counts heads that arrive before their link, but not those of an earlier link', () => {
+    const exchange = new FirstExchange()
+    exchange.onFinished('ana')
+    exchange.onJoined('ana', true, 0)
+    assert.equal(exchange.isUnfinished(0), false)
+    exchange.onLeft('ana')
+    exchange.onJoined('ana', true, 0)
+    assert.equal(exchange.isUnfinished(0), true)
+  })
+
+  it('forgets strangers when there are many, and remembers neighbours', () => {
+    const exchange = new FirstExchange()
+    exchange.onJoined('ana', true, 0)
+    exchange.onFinished('ana')
+    for (let i = 0; i < 100; i++) exchange.onFinished(`stranger ${i}`)
+    assert.equal(exchange.isUnfinished(0), false)
+    exchange.onJoined('stranger 0', true, 0)
+    assert.equal(exchange.isUnfinished(0), true)
+  })
+})

@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict'
+import { seededRandom } from '../../../../src/base/random.ts'
+import { Continuations } from '../../../../src/node/search/continuations.ts'
+import { SearchProgress } from '../../../../src/search/index.ts'
+
+/** About 12 MB for each 100,000 rows. */
+function searchOf(rows: number): { progress: SearchProgress } {
+  const progress = new SearchProgress()
+  for (let row = 0; row < rows; row++) progress.shown.add(`${row}`)
+  return { progress }
+}
+
+describe('Continuations', () => {
+  it('keeps 32 MiB: the oldest search makes room, and a larger one gets no token @slow', () => {
+    const continuations = new Continuations(seededRandom(1))
+    const search = searchOf(100_000)
+    const [first = '', ...later] = [1, 2, 3].map(now => continuations.add(search, now))
+    assert.equal(continuations.add(searchOf(300_000), 4), undefined)
+    assert.throws(() => continuations.get(first, 5), /has expired/)
+    for (const token of later) assert.equal(continuations.get(token ?? '', 5), search)
+  })
+})
