@@ -4,12 +4,12 @@
 
 import { setTimeout as wait } from 'node:timers/promises'
 import { Bitset } from '../../base/bitset.ts'
-import type { Clock } from '../../base/ports.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
 import { asReason, type Problem, type Reason, withReason } from '../../base/reasons.ts'
 import { blockCount, isFolderFault } from '../../content/index.ts'
 import type { ServedFile } from '../../swarm/index.ts'
 import type { Download, DownloadSource, GetEvent } from '../api/api.ts'
-import { NodeError, onlyFiles } from '../api/errors.ts'
+import { NodeError, noSource, onlyFiles } from '../api/errors.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { steadyNow } from '../timing/timers.ts'
@@ -53,6 +53,16 @@ export class DownloadItem {
   work: Promise<void> = Promise.resolve()
   /** From when a run begins until what it came to is told. */
   isRunning = false
+  /** When its last run began, by `steadyNow`. */
+  startedAt = -Infinity
+  /** Since when it waits only for peers at which other downloads have found no source. */
+  strandedAt: number | undefined
+  /** No connected peer is expected to have it. */
+  lacksSource = false
+  /** The peers that may have it. `key` is equal for equal peers. */
+  candidates: { peers: readonly PeerKey[]; key: string } = { peers: [], key: '' }
+  /** Callers that wait for its end. */
+  watchers = 0
   /** Set while it waits for the disk. */
   diskPause: DiskPause | undefined
   /** Runs that the disk has ended since somebody resumed it last. */
@@ -81,18 +91,44 @@ export class DownloadItem {
   #running: Promise<unknown> = Promise.resolve()
   readonly changes = new ChangeSignal()
   #ended = Promise.withResolvers<void>()
+  #lastFedAt = -Infinity
   #toldAt = 0
   #shownSources = 0
 
   constructor(record: DownloadRecord, flags: Uint8Array | undefined) {
     this.record = record
     this.#flags = flags
+    this.setCandidates([])
     if (record.finish === 'keep-private') this.#secret.abort()
     if (record.state === 'done') this.#ended.resolve()
     // A run that was cut short left its flags, which are newer than its record.
     else if (flags !== undefined && record.size !== null && !record.isFolder) {
       record.bytesDone = savedBytes(flags, record.size)
     }
+  }
+
+  /** @param known - peers that offer it now, in addition to those of its record */
+  setCandidates(known: readonly PeerKey[]): void {
+    const { sourcePolicy: policy, peers: saved = [], sources } = this.record
+    const useful = sources.flatMap(({ peerId, bytes }) => (bytes > 0 ? peerId : []))
+    const peers =
+      policy && 'only' in policy ? [policy.only] : [...new Set([...known, ...saved, ...useful])].sort()
+    this.candidates = { peers, key: peers.join() }
+  }
+
+  /** When its run last had a source, or began. */
+  get fedAt(): number {
+    return this.job?.fedAt ?? Math.max(this.startedAt, this.#lastFedAt)
+  }
+
+  get isAwaited(): boolean {
+    return this.watchers > 0 || this.isRead
+  }
+
+  /** Every source that its run has tried has left. */
+  get hasLostSources(): boolean {
+    const tried = this.job?.sources ?? []
+    return tried.length > 0 && tried.every(({ state }) => state.startsWith('left'))
   }
 
   get isHalted(): boolean {
@@ -130,9 +166,7 @@ export class DownloadItem {
     record.copy = request.copy ?? record.copy
     if (target.restricted) this.restrict()
     // A new run retries its sources at once, instead of after their backoff.
-    const tried = this.job?.sources ?? []
-    const hasLostAll = tried.length > 0 && tried.every(({ state }) => state.startsWith('left'))
-    if (hasLostAll || becomesUpdate || (sources ?? record.sourcePolicy) !== undefined) {
+    if (this.hasLostSources || becomesUpdate || (sources ?? record.sourcePolicy) !== undefined) {
       record.sourcePolicy = sources
       await this.halt('its sources have changed')
       await this.work
@@ -295,6 +329,7 @@ export class DownloadItem {
       this.record.bytesDone = job.bytesDone
       this.record.sources = this.#sources().map(({ position: _, ...source }) => ({ ...source, rate: 0 }))
       this.#flags = job.flags
+      this.#lastFedAt = job.fedAt
       this.job = undefined
     }
   }
@@ -344,7 +379,7 @@ export class DownloadItem {
     const { state } = this.record
     if (state !== 'unfinished') return state
     if (this.diskPause !== undefined) return 'paused'
-    return this.job?.state ?? 'queued'
+    return this.job?.state ?? (this.lacksSource && !this.isAwaited ? 'finding' : 'queued')
   }
 
   /** Those of earlier runs, too: who gave what, and who was banned for what. */
@@ -422,7 +457,10 @@ export async function* waitFor(
     }
     if (timeoutMs === undefined) continue
     const patience = item.job?.isCutOff === true ? Math.min(timeoutMs, CUT_OFF_MS) : timeoutMs
-    const stuck = whyStuck(item, Math.max(since, item.job?.fedAt ?? 0) + patience <= steadyNow(clock))
+    const stuck = whyStuck(
+      item,
+      Math.max(since, item.job?.fedAt ?? item.strandedAt ?? Infinity) + patience <= steadyNow(clock)
+    )
     if (stuck !== undefined) throw stuck
   }
   yield { type: 'done', ...item.view() }
@@ -430,10 +468,10 @@ export async function* waitFor(
 
 /** Before the first byte a person hears at once that the disk takes nothing; later there may be room again. */
 function whyStuck(
-  { job, diskPause, record, diskFault, isDiskAway }: DownloadItem,
+  { job, diskPause, record, diskFault, isDiskAway, isQueued }: DownloadItem,
   isLate: boolean
 ): NodeError | undefined {
   if (diskPause !== undefined) return record.bytesDone === 0 && !isDiskAway ? diskFault : undefined
-  // Without a job it waits for its turn.
-  return isLate ? job?.trouble : undefined
+  if (!isLate) return undefined
+  return isQueued ? noSource(record.name, 'unreachable', undefined) : job?.trouble
 }

@@ -23,7 +23,7 @@ import { destinationOf, fileToSkip } from './destination.ts'
 import { DISK_CHECK_MS, DiskPause } from './disk-pause.ts'
 import { DownloadItem, type Finished, waitFor } from './download-item.ts'
 import type { DownloadResult, DownloadsOptions, JobPorts } from './download-ports.ts'
-import { beginning } from './download-queue.ts'
+import { DownloadQueue } from './download-queue.ts'
 import { DownloadReading } from './download-reading.ts'
 import {
   answers,
@@ -51,6 +51,8 @@ const MAX_FINISHED = 1_000
 const MAX_PEERS = 16
 /** Queue polling interval, ms. */
 const LOOK_MS = 1_000
+/** Downloads without a source that are looked up in the catalog at each poll. */
+const LOOKUPS_PER_POLL = 100
 const PRUNE_TRASH_MS = 24 * 60 * 60_000
 /** How long a `get` waits for a source when it does not say, ms. */
 const DEFAULT_TIMEOUT_MS = 30_000
@@ -58,6 +60,9 @@ const DEFAULT_TIMEOUT_MS = 30_000
 export class Downloads implements BlockSource, FollowedDownloads {
   readonly #options: DownloadsOptions
   readonly #items = new Map<string, DownloadItem>()
+  readonly #queue: DownloadQueue
+  /** Downloads without a source that this round of lookups has not reached yet. */
+  #toLookUp: DownloadItem[] = []
   readonly #idleReaders: IdleReaderTimeout
   /** Identical requests take turns, so that they share one download. */
   readonly #requests = new TaskLanes(1)
@@ -69,6 +74,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
 
   constructor(options: DownloadsOptions) {
     this.#options = options
+    this.#queue = new DownloadQueue(peer => (peer === options.self ? 0 : options.connectedAt?.(peer)))
     this.#idleReaders = new IdleReaderTimeout(options.idleReaderMs, item => {
       // Whatever cannot be ended now ends with the node.
       void this.#endUnread(item).catch(() => undefined)
@@ -101,6 +107,10 @@ export class Downloads implements BlockSource, FollowedDownloads {
     this.#timers = [
       // Also starts the next download when one has lost its sources.
       setInterval(() => this.#track(this.#retryMounts()), LOOK_MS).unref(),
+      setInterval(
+        () => this.#track(this.#lookUpSources().catch(error => this.#options.onError?.(error))),
+        LOOK_MS
+      ).unref(),
       setInterval(() => this.#track(this.#retryDisks()), diskRetryMs).unref(),
       setInterval(() => this.#track(this.#pruneTrash()), PRUNE_TRASH_MS).unref()
     ]
@@ -117,11 +127,9 @@ export class Downloads implements BlockSource, FollowedDownloads {
 
   async *get(request: DownloadRequest, options: { signal: AbortSignal }): AsyncGenerator<GetEvent> {
     const item = await this.#itemFor(request)
-    const signal = this.#untilStopped(options.signal)
-    this.#startWaiting()
     const { timeoutMs = DEFAULT_TIMEOUT_MS } = request
     try {
-      yield* waitFor(item, { timeoutMs, clock: this.#options.clock, signal })
+      yield* this.#waitFor(item, options.signal, timeoutMs)
     } catch (error) {
       // The link may be an old one. Left waiting, it would roll the folder back whenever a source appears.
       const isUnstarted =
@@ -140,7 +148,17 @@ export class Downloads implements BlockSource, FollowedDownloads {
 
   /** Follows a download until it is done, however long it lacks a source. @throws NodeError when it fails or is cancelled */
   async *watch(id: string, signal: AbortSignal): AsyncGenerator<GetEvent> {
-    yield* waitFor(this.#item(id), { clock: this.#options.clock, signal: this.#untilStopped(signal) })
+    yield* this.#waitFor(this.#item(id), signal)
+  }
+
+  async *#waitFor(item: DownloadItem, signal: AbortSignal, timeoutMs?: number): AsyncGenerator<GetEvent> {
+    item.watchers++
+    try {
+      this.#startWaiting()
+      yield* waitFor(item, { timeoutMs, clock: this.#options.clock, signal: this.#untilStopped(signal) })
+    } finally {
+      item.watchers--
+    }
   }
 
   /** What a replica's download wrote, if it finished in this run. */
@@ -493,9 +511,11 @@ export class Downloads implements BlockSource, FollowedDownloads {
   }
 
   /** Whoever is told of a download can rely on it: it goes on also when this process is killed now. */
-  async #keep({ record }: DownloadItem): Promise<void> {
+  async #keep(item: DownloadItem): Promise<void> {
+    const { record } = item
     const known = await this.#options.finder.known(record.cid)
     record.peers = [...new Set([...known, ...(record.peers ?? [])])].slice(0, MAX_PEERS)
+    item.setCandidates(known)
     await this.#options.store.save(record)
   }
 
@@ -561,9 +581,21 @@ export class Downloads implements BlockSource, FollowedDownloads {
       await files.trash.prune(dirname(trash), clock.now(), clock.now() - PRUNE_TRASH_MS).catch(onError)
   }
 
+  /** Notices new providers of downloads that are not searching. */
+  async #lookUpSources(): Promise<void> {
+    if (this.#toLookUp.length === 0)
+      this.#toLookUp = [...this.#items.values()].filter(item => item.lacksSource && item.isQueued)
+    for (const item of this.#toLookUp.splice(-LOOKUPS_PER_POLL))
+      item.setCandidates(await this.#options.finder.known(item.record.cid))
+  }
+
   #startWaiting(): void {
     if (this.#stopped === undefined || this.#stopped.signal.aborted) return
-    for (const item of beginning([...this.#items.values()], steadyNow(this.#options.clock))) {
+    const now = steadyNow(this.#options.clock)
+    const { start, suspend } = this.#queue.next([...this.#items.values()], now)
+    for (const item of suspend) if (!item.isHalted) this.#track(item.halt('it has no source'))
+    for (const item of start) {
+      item.startedAt = now
       item.isRunning = true
       item.work = this.#run(item)
       this.#track(item.work)
@@ -659,6 +691,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
       finishedAt: clock.now(),
       mtimeMs: facts?.mtimeMs ?? 0
     })
+    this.#queue.onFinished(item)
     this.#pruneFinished(record)
     if (reshared !== undefined) this.#hold(item, result, reshared)
     this.#track(this.#retryDisks(result.path))
