@@ -301,7 +301,9 @@ export class P2pNode implements NodeApi {
     if (kind === 'encrypted') return yield* this.#encrypted.get({ ...request, target: text }, options.signal)
     if (kind === 'code') return yield* receiving.get({ ...request, target: text }, options)
     const { gaps, ...target } = await this.#targets.resolve(request.target, { ...options, findsName: true })
-    for await (const event of downloads.get({ ...request, target }, options))
+    const entriesOf = (peer: string): AsyncIterable<ListedEntry> =>
+      this.#parts.entriesOfPeer(peer, { signal: options.signal })
+    for await (const event of downloads.get({ ...request, target, entriesOf }, options))
       yield gaps ? { ...event, gaps } : event
   }
 

@@ -37,6 +37,8 @@ import { isInside } from './share/share-refusals.ts'
 import type { Shares } from './share/shares.ts'
 
 const NAME_SEARCH_MS = 3_000
+/** Places of one cid that are saved with its download. */
+const MAX_PLACES = 16
 
 interface Nicknames {
   nickname(peer: PeerKey): string | undefined
@@ -151,6 +153,9 @@ export class Targets {
     if (options.findsName && target.name === undefined && !target.restricted)
       target.name = await this.#searchName(target.cid, options)
     const { cid, name = cid, from, folder } = target
+    const places =
+      from !== undefined && listed !== undefined ? [{ peer: from, path: listed }] : this.#placesOf(target)
+    if (places.length > 0) target.places = places
     if (
       folder !== undefined ||
       from === undefined ||
@@ -159,6 +164,13 @@ export class Targets {
     )
       return target
     return { ...target, folder: await options.identify(from, { cid, name, listed }) }
+  }
+
+  #placesOf({ cid, name }: Target): NonNullable<Target['places']> {
+    return this.#ports.store
+      .byCid(cid)
+      .flatMap(({ provider, entry }) => (entry.name === name ? { peer: provider, path: entry.path } : []))
+      .slice(0, MAX_PLACES)
   }
 
   async #resolve(text: string, options: ResolveOptions): Promise<Resolved & Pick<NamedFolder, 'listed'>> {

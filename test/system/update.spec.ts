@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { chmod, mkdir, readFile, rename, rm, stat, symlink } from 'node:fs/promises'
+import { chmod, mkdir, readdir, readFile, rename, rm, stat, symlink } from 'node:fs/promises'
 import { eventually } from '../../src/testnet/index.ts'
 import { type BackupNode, BackupNodes, WITHIN } from '../network/backup-nodes.ts'
 import { perTest } from '../support/per-test.ts'
@@ -17,7 +17,6 @@ describe('a new version of a download', () => {
   let net: BackupNodes
   let ana: BackupNode
   let ben: BackupNode
-  let versions = 0
 
   /** Without resharing, blocks can only come from the earlier version. */
   beforeEach(async () => {
@@ -28,12 +27,16 @@ describe('a new version of a download', () => {
 
   type Files = Record<string, string | Uint8Array>
 
-  /** Shares a file or folder called `name`. @returns its link */
+  /** Shares a file or folder called `name`, in place of its previous version. @returns its link */
   async function publish(name: string, content: Files | Uint8Array | string, by = ana, to?: string[]) {
-    const root = `v${++versions}/${name}`
+    const root = `${by.peerId}/${to ? 'restricted' : 'public'}/${name}`
+    for (const old of await readdir(net.path(root)).catch(() => []))
+      await rm(net.path(`${root}/${old}`), { recursive: true })
     if (typeof content === 'string' || content instanceof Uint8Array) await net.write(root, content)
     else for (const [path, bytes] of Object.entries(content)) await net.write(`${root}/${path}`, bytes)
-    await by.share(net.path(root), to && { to })
+    if (!(await by.shares()).some(({ path }) => path === net.path(root)))
+      await by.share(net.path(root), to && { to })
+    await by.api.scan(undefined, { signal: AbortSignal.timeout(30_000) })
     return await eventually(async () => (await by.link(net.path(root))).link, WITHIN)
   }
 
@@ -150,8 +153,7 @@ describe('a new version of a download', () => {
   })
 
   it('returns to an older version of the same size when that is requested again', async () => {
-    const [first, second] = [await publish('a.txt', 'one'), await publish('a.txt', 'two')]
-    for (const target of [first, second, first]) await update(target)
+    for (const text of ['one', 'two', 'one']) await update(await publish('a.txt', text))
     assert.deepEqual(await saved(''), { files: { 'a.txt': 'one' }, trash: ['one', 'two'] })
   })
 
@@ -202,15 +204,15 @@ describe('a new version of a download', () => {
 
   for (const ending of ['a restart', 'cancel'])
     it(`takes over from an interrupted update after ${ending}`, async () => {
-      await ben.get({ target: await publish('album', { a: 'a1' }) })
       const slow = await net.start('cem', { rates: { upload: 100_000 } })
+      await ben.get({ target: await publish('album', { a: 'a1' }, slow) })
       const stuck = await publish('album', { a: 'a2', extra: 'x', large: randomBytes(3 * MIB) }, slow)
       const interrupted = assert.rejects(ben.get({ target: stuck, update: true }))
       await eventually(async () => (await saved()).files.a === 'a2', WITHIN)
       await (ending === 'cancel' ? ben.cancel((await ben.downloads())[1]!.id) : ben.kill())
       await interrupted
       if (ending !== 'cancel') ben = await net.start('ben', { reshare: false })
-      const { err } = await update(await publish('album', { a: 'a3' }))
+      const { err } = await update(await publish('album', { a: 'a3' }, slow))
       assert.deepEqual((await saved()).files, { a: 'a3' }, err)
     })
 

@@ -62,7 +62,10 @@ export function addTransferCommands(program: Command, run: Runner): void {
       '--update',
       'update an earlier download to this version; your edits are kept, and old files go to .p2pnode-trash'
     )
-    .option('--yes', 'confirm an update that removes more than half of the files or exceeds the trash limit')
+    .option(
+      '--yes',
+      'confirm an update that removes most files, exceeds the trash limit, or matches only by name'
+    )
     .option('--only <pattern>', 'only matching files of a folder: *.jpg, docs/** (repeatable)', collect)
     .option('--sequential', 'download the blocks in order')
     .option(

@@ -4,6 +4,7 @@
 
 import type { PeerKey } from '../../base/ports.ts'
 import type { Reason } from '../../base/reasons.ts'
+import type { Entry } from '../../wire/entry.ts'
 import type { DownloadSource, GetRequest, OnExists, RenamedFile, UpdateReport } from '../api/api.ts'
 
 /** A parsed link. Its addresses go to the provider finder. */
@@ -17,6 +18,8 @@ export interface Target {
   from?: PeerKey | undefined
   /** Of a folder that `from` shares: the id of the share, and the path inside it. */
   folder?: { share: string; path: string } | undefined
+  /** Where peers list it. */
+  places?: Array<{ peer: PeerKey; path: string }> | undefined
 }
 
 /**
@@ -44,6 +47,8 @@ export interface DownloadRequest extends Omit<GetRequest, 'target'> {
   key?: Uint8Array | undefined
   /** The copy of the follow that asks. */
   copy?: string | undefined
+  /** Lists a peer, so that an update can tell downloads of the same name apart. */
+  entriesOf?(peer: PeerKey): AsyncIterable<Pick<Entry, 'path' | 'cid'>>
 }
 
 /** One file to fetch: a whole download, or a file of a folder. */
@@ -81,6 +86,9 @@ export interface DownloadRecord extends FileTask {
   copy?: string | undefined
   /** Of a folder whose link names its author, share and path. */
   identity?: string | undefined
+  places?: Target['places']
+  /** Of an update: the copies that hold earlier versions. */
+  replaces?: string[] | undefined
   /** Patterns that select files of a folder. */
   only?: string[]
   /** `only` excludes something. */
@@ -126,6 +134,7 @@ export function newRecord(
     id,
     copy: request.copy ?? id,
     identity: identityOf(target),
+    places: target.places,
     cid: target.cid,
     ...destination,
     owner,
@@ -150,6 +159,10 @@ export function newRecord(
     mtimeMs: null,
     sources: []
   }
+}
+
+export function copyOf({ copy, id }: DownloadRecord): string {
+  return copy ?? id
 }
 
 export function identityOf({ from, folder }: Pick<Target, 'from' | 'folder'>): string | undefined {

@@ -27,6 +27,7 @@ import { DownloadQueue } from './download-queue.ts'
 import { DownloadReading } from './download-reading.ts'
 import {
   answers,
+  copyOf,
   type Destination,
   type DownloadRecord,
   type DownloadRequest,
@@ -34,11 +35,12 @@ import {
   newRecord,
   type Target
 } from './download-record.ts'
+import { earlierVersions } from './earlier-versions.ts'
 import { deviationsOf, filesOf, resharedOf } from './finished-result.ts'
 import { IdleReaderTimeout } from './idle-reader-timeout.ts'
 import { localPorts } from './job-ports.ts'
 import { FolderJob } from './jobs/folder-job.ts'
-import { continuedBy, followed, freeDestination, predecessorsOf } from './owners.ts'
+import { followed, freeDestination } from './owners.ts'
 import { dropUnused, SINGLE_FILE } from './placing/copies.ts'
 import { isUnchanged } from './placing/local-changes.ts'
 import { migrate } from './placing/migration.ts'
@@ -403,6 +405,8 @@ export class Downloads implements BlockSource, FollowedDownloads {
       await item.notEnding()
       if (!answers(item.record, request)) continue
       if (item.record.state !== 'done') {
+        if (request.update)
+          item.record.replaces ??= (await this.#earlierVersions(request, destination))?.map(copyOf)
         await item.askedAgain(request)
         await this.#keep(item)
         return item
@@ -424,9 +428,20 @@ export class Downloads implements BlockSource, FollowedDownloads {
   }
 
   /** Unfinished downloads of other versions would write over an update. The index keeps the files that they delivered. */
-  async #supersede({ target }: DownloadRecord): Promise<void> {
-    for (const { record, isListed } of [...this.#items.values()])
-      if (isListed && record.target === target && record.state !== 'done') await this.#cancel(record.id)
+  async #supersede({ target, replaces }: DownloadRecord): Promise<void> {
+    for (const record of this.recordsAt(target))
+      if (record.state !== 'done' && replaces?.includes(copyOf(record)) !== false)
+        await this.#cancel(record.id)
+  }
+
+  /** Undefined for a follow, which owns its destination. */
+  async #earlierVersions(
+    request: DownloadRequest,
+    { target }: Destination
+  ): Promise<DownloadRecord[] | undefined> {
+    if (request.copy !== undefined) return undefined
+    const records = this.recordsAt(target).filter(({ finish }) => finish !== 'decrypt')
+    return await earlierVersions(request, records, this.#options)
   }
 
   #records(): DownloadRecord[] {
@@ -490,8 +505,10 @@ export class Downloads implements BlockSource, FollowedDownloads {
       return item
     }
     if (record.update !== undefined) {
-      record.peers = [...(await this.#options.finder.known(record.cid))]
-      record.copy = request.copy ?? continuedBy(record, this.#records())?.copy ?? id
+      const earlier = await this.#earlierVersions(request, destination)
+      record.replaces = earlier?.map(copyOf)
+      record.copy = request.copy ?? earlier?.[0]?.copy ?? id
+      record.places ??= earlier?.[0]?.places
       // The folder of an ended follow is the user's to update.
       if (request.copy === undefined && this.#options.placed.copy(record.copy)?.follow !== undefined)
         this.#options.placed.write(record.copy, { copy: { follow: undefined } })
@@ -639,8 +656,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     const local = await localContentFor(item.record, this.#options)
     if (local.isPrivate) this.#onRestricted(item)
     await this.#withhold(item)
-    const earlier = item.record.update === undefined ? [] : predecessorsOf(item.record, this.#records())
-    const replaceable = new Set(earlier.map(({ copy, id }) => copy ?? id))
+    const replaceable = new Set(item.record.update && item.record.replaces)
     return {
       ...this.#options,
       ...(await localPorts(item.record, local, { ...this.#options, replaceable }, item.halted)),

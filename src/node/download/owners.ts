@@ -57,33 +57,6 @@ export function replacedBy(
   )
 }
 
-/** The other downloads at an update's destination that it may replace: those from the same peer, or all if there are none. */
-export function predecessorsOf(update: DownloadRecord, records: readonly DownloadRecord[]): DownloadRecord[] {
-  const all = records.filter(record => record.target === update.target && record !== update)
-  const related = all.filter(
-    record => isSameFolder(record, update) || update.peers?.some(peer => cameFrom(record, peer))
-  )
-  return related.length > 0 ? related : all
-}
-
-/** The predecessor whose copy an update continues: preferably one that is known to be the same folder. */
-export function continuedBy(
-  update: DownloadRecord,
-  records: readonly DownloadRecord[]
-): DownloadRecord | undefined {
-  const earlier = predecessorsOf(update, records)
-  return (
-    replacedBy(
-      update,
-      earlier.filter(record => isSameFolder(record, update))
-    ) ?? replacedBy(update, earlier)
-  )
-}
-
-function isSameFolder(a: DownloadRecord, b: DownloadRecord): boolean {
-  return a.identity !== undefined && a.identity === b.identity
-}
-
 export function cameFrom({ peers = [], sources }: DownloadRecord, peer: PeerKey): boolean {
   return peers.includes(peer) || sources.some(({ peerId }) => peerId === peer)
 }

@@ -18,6 +18,8 @@ const SCHEMA = z.looseObject({
   isFolder: z.boolean().optional(),
   copy: z.string().optional(),
   identity: z.string().optional(),
+  places: z.array(z.object({ peer: z.string(), path: z.string() })).optional(),
+  replaces: z.array(z.string()).optional(),
   sequential: z.boolean(),
   forReaders: z.boolean().optional(),
   isTemporary: z.boolean().optional(),

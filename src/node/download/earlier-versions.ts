@@ -1,0 +1,197 @@
+/**
+ * Finds the downloads that `get --update` replaces. Unrelated downloads can have the same name and destination, so it takes
+ * evidence: the same share and path, the same content, or the same place in the author's list.
+ */
+import { setTimeout as wait } from 'node:timers/promises'
+import type { PeerKey } from '../../base/ports.ts'
+import { isInternetCode } from '../../typed/code-text.ts'
+import { listed, NodeError } from '../api/errors.ts'
+import { isFolderRow, type PlacedIndex } from '../placed/placed-index.ts'
+import type { DownloadsOptions } from './download-ports.ts'
+import {
+  copyOf,
+  type DownloadRecord,
+  type DownloadRequest,
+  identityOf,
+  type Target
+} from './download-record.ts'
+import { cameFrom, replacedBy } from './owners.ts'
+
+/** A link can be newer than the list of its author. */
+const RELIST_MS = [250, 750, 2_000]
+
+type Ports = Pick<DownloadsOptions, 'placed' | 'finder' | 'onError'>
+type Verdict = 'same' | 'other' | 'unknown'
+
+/** A file or folder of the author's that has the name of the update. */
+interface Namesake {
+  path: string
+  /** None for a subfolder; several if equally named shares have the path. */
+  cids: Set<string>
+  /** The cids of the files below it, by relative path. */
+  files: Map<string, string>
+}
+
+interface AuthorList {
+  author: PeerKey
+  namesakes: Namesake[]
+  /** Those that the update may be. */
+  meant: Namesake[]
+}
+
+/**
+ * @param records - the downloads at the destination of the update, oldest first
+ * @returns the last download of each copy that holds an earlier version; first the one to continue
+ * @throws NodeError `conflict` when only the name suggests one, and the user has not confirmed it
+ */
+export async function earlierVersions(
+  request: DownloadRequest,
+  records: readonly DownloadRecord[],
+  ports: Ports
+): Promise<DownloadRecord[]> {
+  const { target, code, yes } = request
+  const peers = await authorsOf(request, ports)
+  const copies = [...Map.groupBy(records, copyOf).values()]
+  const verdicts = new Map(
+    copies.map(history => [history.at(-1) as DownloadRecord, byRecords(history, request, peers)])
+  )
+  const judged = (verdict: Verdict): DownloadRecord[] =>
+    [...verdicts].flatMap(([record, each]) => (each === verdict ? record : []))
+
+  const [proven, open] = [judged('same'), judged('unknown')]
+  const author = peers.find(peer => open.some(record => cameFrom(record, peer)))
+  if (author !== undefined && code === undefined) {
+    const isOnly = open.length === 1 && proven.length === 0
+    const list = await listOf(author, request).catch(error => {
+      if (proven.length === 0 && !yes) throw error
+      ports.onError?.(error)
+    })
+    if (list)
+      for (const record of open) verdicts.set(record, byList(record, list, { target, isOnly }, ports.placed))
+  }
+
+  const [same, unknown] = [judged('same'), judged('unknown')]
+  const lastOf = (some: DownloadRecord[]): DownloadRecord[] => {
+    const history = records.filter(record => some.some(each => copyOf(each) === copyOf(record)))
+    const last = history[0] && replacedBy(history[0], history)
+    return some.filter(each => last !== undefined && copyOf(each) === copyOf(last))
+  }
+  if (same.length > 0 || unknown.length === 0)
+    return [...new Set([...lastOf(proven), ...lastOf(same), ...same])]
+  // A send has no lasting identity, so `--update` with its code is the confirmation.
+  if (unknown.length === 1 && (yes || code !== undefined)) return unknown
+  throw uncertain(target, unknown)
+}
+
+async function authorsOf(
+  { target, sources }: DownloadRequest,
+  { finder }: Ports
+): Promise<readonly PeerKey[]> {
+  if (sources !== undefined && 'only' in sources) return [sources.only]
+  return target.from === undefined ? await finder.known(target.cid) : [target.from]
+}
+
+/** @param history - the downloads that wrote one copy */
+function byRecords(
+  history: readonly DownloadRecord[],
+  { target, code = '' }: DownloadRequest,
+  authors: readonly PeerKey[]
+): Verdict {
+  const identity = history.findLast(record => record.identity !== undefined)?.identity
+  if (identity !== undefined && identity === identityOf(target)) return 'same'
+  if (history.at(-1)?.cid === target.cid) return 'same'
+  // The sender of an Internet code has a new PeerId each time.
+  if (isInternetCode(code)) return history.some(({ sourcePolicy }) => sourcePolicy) ? 'unknown' : 'other'
+  const isRelated = history.some(record => authors.some(peer => cameFrom(record, peer)))
+  return isRelated || authors.length === 0 ? 'unknown' : 'other'
+}
+
+/** @param update.isOnly - no other download can be the earlier version */
+function byList(
+  record: DownloadRecord,
+  list: AuthorList,
+  { target, isOnly }: { target: Target; isOnly: boolean },
+  placed: PlacedIndex
+): Verdict {
+  const { namesakes, meant } = list
+  if (meant.length === 0) return 'unknown'
+  const paths = pathsOf(record, list, placed)
+  // Equal identities were matched earlier, so these are two shares.
+  const isCertain = isUnique(meant) && (record.identity === undefined || identityOf(target) === undefined)
+  if (paths === undefined) return isOnly && namesakes.length === 1 && isCertain ? 'same' : 'unknown'
+  if (!meant.some(({ path }) => paths.includes(path))) return 'other'
+  return isCertain && paths.length === 1 ? 'same' : 'unknown'
+}
+
+function isUnique([first, second]: readonly Namesake[]): boolean {
+  return first !== undefined && second === undefined && first.cids.size <= 1
+}
+
+/** Where an earlier download may be in the author's list: as recorded, or else wherever most of its content is. */
+function pathsOf(
+  record: DownloadRecord,
+  { author, namesakes }: AuthorList,
+  placed: PlacedIndex
+): string[] | undefined {
+  const recorded = pathsAt(author, record)
+  if (recorded.length > 0) return recorded
+  const [owner, , inShare]: string[] = JSON.parse(record.identity ?? '[]')
+  const possible = namesakes.filter(({ path }) => owner !== author || insideShare(path) === inShare)
+  if (possible.length === 0) return []
+  const rows = [...placed.rows(copyOf(record))].filter(row => !isFolderRow(row) && row.wanted !== null)
+  const scores = possible.map(({ cids, files }) =>
+    cids.has(record.cid) ? Infinity : rows.filter(row => files.get(row.source) === row.wanted?.cid).length
+  )
+  const best = scores.reduce((a, b) => Math.max(a, b))
+  if (best === 0 || 2 * best < rows.length) return undefined
+  return possible.flatMap(({ path }, i) => (scores[i] === best ? path : []))
+}
+
+async function listOf(author: PeerKey, request: DownloadRequest): Promise<AuthorList> {
+  const { target } = request
+  const named = pathsAt(author, target)
+  const isMeant = ({ path, cids }: Namesake): boolean => {
+    if (named.length > 0) return named.includes(path)
+    return cids.size > 0 ? cids.has(target.cid) : insideShare(path) === target.folder?.path
+  }
+  for (let attempt = 0; ; attempt++) {
+    const namesakes = await namesakesAt(author, request)
+    const meant = namesakes.filter(isMeant)
+    if (meant.length > 0 || attempt === RELIST_MS.length) return { author, namesakes, meant }
+    await wait(RELIST_MS[attempt])
+  }
+}
+
+async function namesakesAt(author: PeerKey, { target, entriesOf }: DownloadRequest): Promise<Namesake[]> {
+  const found = new Map<string, Namesake>()
+  for await (const entry of entriesOf?.(author) ?? []) {
+    const parts = entry.path.split('/')
+    for (const [i, part] of parts.entries()) {
+      if (part !== target.name && !(i === parts.length - 1 && entry.cid === target.cid)) continue
+      const path = parts.slice(0, i + 1).join('/')
+      const namesake: Namesake = found.get(path) ?? { path, cids: new Set(), files: new Map() }
+      found.set(path, namesake)
+      if (path === entry.path) namesake.cids.add(entry.cid)
+      else namesake.files.set(entry.path.slice(path.length + 1), entry.cid)
+    }
+  }
+  return [...found.values()]
+}
+
+function pathsAt(author: PeerKey, { places = [] }: Pick<Target, 'places'>): string[] {
+  return places.flatMap(({ peer, path }) => (peer === author ? path : []))
+}
+
+function insideShare(path: string): string {
+  return path.split('/').slice(1).join('/')
+}
+
+function uncertain({ cid, name = cid }: Target, candidates: readonly DownloadRecord[]): NodeError {
+  const ids = listed(candidates.map(({ id }) => id))
+  const advice =
+    candidates.length === 1
+      ? `the earlier download ${ids} may only have the same name. To replace it, add --yes`
+      : `it could be any of ${ids}. Remove the others from the list with p2pnode cancel ID (their files stay), then add --yes`
+  const message = `cannot tell which download ${name} updates: ${advice}; to keep both, choose another folder with -o`
+  return new NodeError({ code: 'conflict', reason: 'ambiguous-name', message })
+}

@@ -1,0 +1,103 @@
+import assert from 'node:assert/strict'
+import { readdir, readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { RunningNode } from '../../src/daemon.ts'
+import type { GetRequest } from '../../src/node/api/api.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { writeTree } from '../support/file-tree.ts'
+import { SendNodes } from './send-nodes.ts'
+
+const { signal } = new AbortController()
+const [ALPHA, BETA] = ['Music/Alpha/Disc', 'Music/Beta/Disc']
+
+describe('The download that an update replaces', function () {
+  this.timeout(90_000)
+  let nodes: SendNodes
+  let ana: RunningNode
+  let ben: RunningNode
+  const at = (path: string): string => join(nodes.folder, 'own', path)
+  const get = (target: string, more: Partial<GetRequest> = {}) =>
+    Array.fromAsync(ben.node.get({ target, ...more }, { signal }))
+  const link = async (path: string, by = ana): Promise<string> => (await by.node.link(at(path))).link
+  const cid = async (path: string): Promise<string> => (await ana.node.link(at(path))).cid
+  const peerPath = async (path: string): Promise<string> => `${ana.peerId}/${path}`
+  async function row(path: string): Promise<string> {
+    const entries = await Array.fromAsync(ben.node.browse(ana.peerId, { signal, terminal: '' }))
+    return String(entries.findIndex(entry => entry.path === path) + 1)
+  }
+  async function publish(files: Record<string, string>, share?: string, { node } = ana): Promise<void> {
+    await writeTree(at(''), files)
+    if (share !== undefined) await node.share(at(share))
+    await node.scan(undefined, { signal })
+    for (const path of Object.keys(files))
+      await eventually(async () => ben.node.entriesOf((await node.link(at(path))).cid).length > 0)
+  }
+  async function texts(folder = 'Disc'): Promise<string[]> {
+    const root = join(nodes.folder, 'ben/downloads', folder)
+    const names = (await readdir(root)).filter(name => !name.startsWith('.'))
+    return (await Promise.all(names.map(name => readFile(join(root, name), 'utf8')))).sort()
+  }
+
+  beforeEach(async () => {
+    nodes = await SendNodes.create()
+    ana = await nodes.start('ana')
+    ben = await nodes.start('ben', [ana])
+    await publish(
+      { [`${ALPHA}/a`]: 'a', [`${ALPHA}/list`]: 'a1', [`${BETA}/b`]: 'b', [`${BETA}/list`]: 'b1' },
+      'Music'
+    )
+  })
+  afterEach(() => nodes[Symbol.asyncDispose]())
+
+  for (const [first, second] of [
+    [peerPath, peerPath],
+    [peerPath, link],
+    [link, peerPath]
+  ] as const)
+    it(`is the same folder, fetched by ${first.name} and updated by ${second.name}`, async () => {
+      for (const path of [ALPHA, BETA]) await get(await first(path))
+      await publish({ [`${ALPHA}/list`]: 'a2' })
+      await get(await second(ALPHA), { update: true })
+      assert.deepEqual(await texts(), ['a', 'a2', 'b', 'b1'])
+    })
+
+  for (const target of [peerPath, link, cid, row])
+    it(`is the same file, by ${target.name}`, async () => {
+      for (const path of [ALPHA, BETA]) await get(await target(`${path}/list`))
+      await publish({ [`${ALPHA}/list`]: 'a2' })
+      await get(await target(`${ALPHA}/list`), { update: true })
+      assert.deepEqual(await texts(''), ['a2', 'b1'])
+    })
+
+  it('is found by its files if its record has no path, as in released versions', async () => {
+    for (const path of [ALPHA, BETA]) await get(await peerPath(path))
+    await ben.stop()
+    const records = join(nodes.folder, 'ben/data/downloads')
+    for (const name of (await readdir(records)).filter(name => name.endsWith('.json'))) {
+      const { places: _, ...record } = JSON.parse(await readFile(join(records, name), 'utf8'))
+      await writeFile(join(records, name), JSON.stringify(record))
+    }
+    ben = await nodes.start('ben', [ana])
+    await publish({ [`${ALPHA}/list`]: 'a2' })
+    await get(await peerPath(ALPHA), { update: true })
+    assert.deepEqual(await texts(), ['a', 'a2', 'b', 'b1'])
+  })
+
+  it('is never that of another path or author, even if there is no other', async () => {
+    const cy = await nodes.start('cy', [ben])
+    await publish({ 'Disc/c': 'c' }, 'Disc', cy)
+    await get(await link(BETA))
+    for (const target of [await link(ALPHA), await link('Disc', cy)])
+      await get(target, { update: true, yes: true })
+    assert.deepEqual(await texts(), ['a', 'a1', 'b', 'b1', 'c'])
+  })
+
+  it('is that of an equally named share only after confirmation', async () => {
+    for (const name of ['x', 'y']) await publish({ [`${name}/Disc/${name}`]: name }, `${name}/Disc`)
+    await get(await link('x/Disc'))
+    await assert.rejects(get(await link('y/Disc'), { update: true }), /same name.*--yes/)
+    assert.deepEqual(await texts(), ['x'])
+    await get(await link('y/Disc'), { update: true, yes: true })
+    assert.deepEqual(await texts(), ['y'])
+  })
+})
