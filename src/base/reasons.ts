@@ -69,6 +69,8 @@ export const REASONS = [
   'possible-secret',
   'received-privately',
   'private-list-damaged',
+  'not-in-backup',
+  'share-of-other-network',
   'contains-downloads',
   // Group folders
   'not-in-group',

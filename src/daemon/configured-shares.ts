@@ -96,6 +96,11 @@ export class ConfiguredShares {
       return this.#warn(
         `${path} stays restricted. To make it public, first run: p2pnode unshare ${around.id}`
       )
+    // `status` explains these.
+    if (
+      this.#shares.ofOtherNetworks().some(share => isInside(share.path, real) || isInside(real, share.path))
+    )
+      return
     if (await this.#isWithheld(path, real))
       return this.#warn(
         `${path} is not shared, because this node has left a group since it was last shared. To share it in this network: p2pnode share ${path}`

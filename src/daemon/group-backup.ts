@@ -17,7 +17,8 @@ import { GroupFolderFile } from '../adapters/files/common/group-folder-file.ts'
 import { makeFolder } from '../adapters/files/common/sync-folder.ts'
 import {
   BlockFile,
-  JsonPrivateFileStore,
+  isOnNetworkDisk,
+  JsonLedgerStore,
   JsonReplicaStore,
   JsonShareStore,
   PutKeyFiles,
@@ -27,6 +28,7 @@ import { GROUP_SEALS } from '../adapters/libp2p/group/group-seals.ts'
 import { hasZone } from '../adapters/libp2p/host/addresses.ts'
 import { isGroupIdentity, loadIdentity } from '../adapters/libp2p/host/identity.ts'
 import { writeAtomically } from '../adapters/os/atomic-write.ts'
+import { SqlitePublishedStore } from '../adapters/sqlite/index.ts'
 import type { PeerKey } from '../base/ports.ts'
 import { badInput, listed, NodeError } from '../node/api/errors.ts'
 import type { GroupBackup, RestoredGroup, RestoreOptions } from '../node/api/group-shapes.ts'
@@ -34,8 +36,9 @@ import type { GroupState } from '../node/group/group-ports.ts'
 import { supersedes } from '../node/group/internet-option.ts'
 import { Membership } from '../node/group/membership.ts'
 import { Statements } from '../node/group/statements.ts'
+import { listingPaths, pathsListedIn } from '../node/share/privacy/released-records.ts'
 import { futureRealPath } from '../node/share/share-lookup.ts'
-import type { SavedShare } from '../node/share/share-ports.ts'
+import type { PublishedStore, SavedShare } from '../node/share/share-ports.ts'
 import { isInside } from '../node/share/share-refusals.ts'
 import { inData, type StateName, withCompanions } from '../node/stored-state.ts'
 import { GroupFolder } from './group-folder.ts'
@@ -68,9 +71,18 @@ export class GroupBackups {
     this.#folder = new GroupFolder(data)
   }
 
-  /** Also while the node runs. @throws NodeError */
-  async write(path: string, group: Membership, peers: PeerStore, replace: boolean): Promise<GroupBackup> {
-    const shares = (await this.#shareStore().load()).filter(({ kind }) => kind === 'share')
+  /** @param live - of the running node, which may have locked its database @throws NodeError */
+  async write(
+    path: string,
+    group: Membership,
+    peers: PeerStore,
+    replace: boolean,
+    live?: PublishedStore
+  ): Promise<GroupBackup> {
+    const { id } = group.state
+    const shares = (await this.#shareStore().load()).filter(
+      ({ kind, network = id }) => kind === 'share' && network === id
+    )
     const real = await this.#realPath(path)
     if (isInside(await this.#realPath(this.#data), real))
       throw badInput('path', `${path} is inside the data folder; save the backup on another disk`)
@@ -78,12 +90,16 @@ export class GroupBackups {
     const key = await loadIdentity(this.#in('key'))
     const self = peerIdFromPrivateKey(key).toString()
     const addresses = [...new Set([...group.state.addresses, ...(await memberAddresses(group, self, peers))])]
+    const ledger = this.#ledger()
+    const paths = [...shares.flatMap(pathsListedIn), ...(await ledger.paths.load())]
+    using stored = this.#published()
     const backup: Backup = {
       createdAt: Date.now(),
       key: privateKeyToProtobuf(key),
       group: { ...group.state, addresses, format: 1 },
-      shares: shares.map(share => ({ ...share, kind: 'share' })),
-      privateFiles: (await this.#privateStore().load()).map(file => ({ ...file })),
+      shares: shares.map(share => ({ ...listingPaths(share, paths), kind: 'share' })),
+      published: Object.fromEntries(shares.map(({ id }) => [id, [...(live ?? stored).load(id)]])),
+      privateFiles: (await ledger.files.load()).map(file => ({ ...file })),
       blocks: await new BlockFile(this.#in('blocks.json')).load(),
       versionSeq: await this.#seqFile().load(),
       groupFolders: (await this.#folderFile().load()).filter(
@@ -114,12 +130,14 @@ export class GroupBackups {
     if (!isHome && options.force !== true) await this.#refuseStranding()
     const existing = await this.#shareStore().load()
     // The node's own list is newer than the backup, which would bring withdrawn shares back.
-    const addsShares = options.shares !== false && !(isHome && existsSync(this.#in('shares.json')))
+    const hasNewerState = isHome && existsSync(this.#in('shares.json'))
+    const addsShares = options.shares !== false && !hasNewerState
     const { shares, skipped } = await this.#sharesAfter(existing, backup, addsShares, options.moved ?? [])
     await this.#refuseShared(path, shares, 'move it')
     const apply = async (): Promise<RestoredGroup> => {
       const replaced = !isSelf || current === undefined ? await this.#archive(isSelf) : undefined
       await this.#addRecords(backup)
+      if (!hasNewerState) this.#limitToPublished(backup, shares, existing)
       const state = await this.#merged(
         group,
         self,
@@ -221,7 +239,13 @@ export class GroupBackups {
       else {
         // A path of another system stays as it is, so that `moved` can name it.
         const place = move || resolve(saved.path) === saved.path ? path : saved.path
-        shares.set(saved.id, { ...(known ?? saved), path: place, given: undefined, missingSince: undefined })
+        shares.set(saved.id, {
+          ...(known ?? saved),
+          network: backup.group.id,
+          path: place,
+          given: undefined,
+          missingSince: undefined
+        })
       }
     }
     return { shares: [...shares.values()], skipped }
@@ -271,10 +295,25 @@ export class GroupBackups {
     const blockFile = new BlockFile(this.#in('blocks.json'))
     const blocked = [...blocks, ...(await blockFile.load())]
     await blockFile.save([...new Map(blocked.map(block => [block.target, block])).values()])
-    const store = this.#privateStore()
-    await store.load()
-    await store.update(privateFiles)
+    const { files } = this.#ledger()
+    await files.load()
+    await files.change(privateFiles, [])
     await this.#seqFile().save(Math.max(versionSeq, await this.#seqFile().load()))
+  }
+
+  /** Files may have been received privately since the backup. Until the owner confirms, shares publish only what they did before. */
+  #limitToPublished(
+    { published = {} }: Backup,
+    shares: readonly SavedShare[],
+    existing: readonly SavedShare[]
+  ): void {
+    const ledger = this.#ledger()
+    ledger.setDoubt(ledger.doubt() ?? 'restored')
+    using store = this.#published()
+    for (const { id, path } of shares) {
+      const here = store.load(existing.find(share => share.path === path)?.id ?? id)
+      store.update(id, new Map([...(published[id] ?? []), ...here]))
+    }
   }
 
   /** Only those whose directory is here. */
@@ -328,8 +367,15 @@ export class GroupBackups {
     return new JsonShareStore(this.#in('shares.json'), this.#files)
   }
 
-  #privateStore(): JsonPrivateFileStore {
-    return new JsonPrivateFileStore(this.#in('private-files.json'), this.#files)
+  #ledger(): JsonLedgerStore {
+    return new JsonLedgerStore(this.#data, this.#files)
+  }
+
+  #published(): SqlitePublishedStore {
+    return new SqlitePublishedStore(this.#in('published.db'), {
+      ...this.#files,
+      onNetwork: isOnNetworkDisk(this.#data)
+    })
   }
 
   #seqFile(): VersionSeqFile {

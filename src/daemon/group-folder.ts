@@ -23,6 +23,7 @@ import type { DataFolder } from '../adapters/system/data-folder.ts'
 import type { PeerKey } from '../base/ports.ts'
 import { NodeError } from '../node/api/errors.ts'
 import type { GroupState } from '../node/group/group-ports.ts'
+import { OPEN_NETWORK } from '../node/share/share-ports.ts'
 import { inData, type NameIn, namesIn, type StateName, withCompanions } from '../node/stored-state.ts'
 import type { Log } from './options.ts'
 
@@ -113,6 +114,7 @@ export class GroupFolder {
     await data.useStoreOf('group')
     if (isEntering || wasOpen) {
       await this.#forgetNetwork(data.datastore, 'enter', files)
+      await this.#moveShares(state.id, files)
       await this.file.save(state)
     }
     return state
@@ -138,6 +140,14 @@ export class GroupFolder {
     }
     for (const edit of new Set(Object.values(edits))) await edit()
     for (const name of namesIn('learned')) await this.#delete(name)
+  }
+
+  /** Shares of another group stay where they are. */
+  async #moveShares(group: PeerKey, files: StateFileOptions): Promise<void> {
+    const store = new JsonShareStore(this.#in('shares.json'), files)
+    const open = (await store.load()).filter(({ network = OPEN_NETWORK }) => network === OPEN_NETWORK)
+    await store.update(open.map(share => ({ ...share, network: group })))
+    await store.compact()
   }
 
   async #pauseDownloads(move: 'enter' | 'leave', files: Required<StateFileOptions>): Promise<void> {

@@ -136,7 +136,7 @@ export async function restoreFolder(
 export function createGroup(
   context: NodeContext,
   network: Network,
-  { api: { holdings, targets } }: Transfer,
+  { published, api: { holdings, targets } }: Transfer,
   members: Members | undefined,
   lasting: Pick<NodeParts, 'restart'> & {
     node(): NodeApi
@@ -227,7 +227,7 @@ export function createGroup(
       })
       events.emit({ type: 'group:changed', group: node().group.current() })
     },
-    backup: (path, group, replace) => backups.write(path, group, host.peerStore, replace),
+    backup: (path, group, replace) => backups.write(path, group, host.peerStore, replace, published),
     planRestore: async (path, restoring) => {
       await backups.plan(path, restoring)
       return async () => {

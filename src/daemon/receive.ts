@@ -13,7 +13,7 @@ import type { Transfer } from './transfer.ts'
 export function createReceive(
   { self, dataFolder, nickname, clock, log, options, inData, onCorrupt }: NodeContext,
   { view }: Network,
-  { disks, api: { shares } }: Transfer
+  { disks, ledger, api: { shares } }: Transfer
 ): Feature<'receives'> {
   const onError = (err: unknown): void => log.debug({ err }, 'receive')
   const receives = new Receives({
@@ -24,6 +24,7 @@ export function createReceive(
     files: new DiskReceivedFiles(inData('receiving.json'), { self, disks, onCorrupt, onError }),
     scanner: new Scanner(),
     shares,
+    ledger,
     clock,
     onError
   })

@@ -92,6 +92,7 @@ export function createReplicas(
     self,
     own,
     shares,
+    ledger: transfer.ledger,
     scanner,
     readFolder: path =>
       readdir(path, { withFileTypes: true }).then(

@@ -13,7 +13,7 @@ import {
   isOnNetworkDisk,
   JsonFolderStore,
   JsonGuestItemStore,
-  JsonPrivateFileStore,
+  JsonLedgerStore,
   JsonShareStore,
   MountedDisks,
   mimeType,
@@ -35,6 +35,7 @@ import { Previews } from '../node/previews.ts'
 import { withoutReplicas } from '../node/replicas/replica-entries.ts'
 import { AddedFiles } from '../node/share/added-files.ts'
 import { Drops } from '../node/share/drops.ts'
+import { PrivateLedger } from '../node/share/privacy/private-ledger.ts'
 import type { EntrySink } from '../node/share/share-ports.ts'
 import { sumsOf, troublesOf } from '../node/share/share-summary.ts'
 import { Shares } from '../node/share/shares.ts'
@@ -69,6 +70,8 @@ export interface Transfer extends Feature<TransferApi> {
   disks: MountedDisks
   /** Later features set these. */
   hooks: Pick<DownloadsOptions, 'isFollowed' | 'isFollowedPlace'> & { isGroupFolder?(path: string): boolean }
+  ledger: PrivateLedger
+  published: SqlitePublishedStore
   placed: SqlitePlacedIndex
   folders: JsonFolderStore
   hashCache: SqliteHashCache
@@ -116,6 +119,23 @@ export function createTransfer(
   const holdings = new Holdings(self, reader, () => server.recheck())
   const folders = new JsonFolderStore(inData('folders'))
   const placed = new SqlitePlacedIndex(inData('placed.db'), onCorrupt)
+  const published = new SqlitePublishedStore(inData('published.db'), {
+    onNetwork: isOnNetworkDisk(dataFolder),
+    onCorrupt,
+    onError: err => log.debug({ err }, 'index of published content')
+  })
+  // Nothing serves or announces the shares of a temporary node.
+  const shared = temporary ? new Holdings(self, reader) : holdings
+  const ledger = new PrivateLedger({
+    store: new JsonLedgerStore(dataFolder, { onCorrupt }),
+    scanner: new Scanner(),
+    cache: hashCache,
+    holdings: shared,
+    placed,
+    clock,
+    isFollowed: path => hooks.isFollowed?.(path) === true,
+    onError: err => log.error({ err }, 'private downloads')
+  })
   const shares = new Shares(
     {
       scanner: new Scanner(),
@@ -123,14 +143,9 @@ export function createTransfer(
       cache: hashCache,
       watcher: new Watcher(),
       store: new JsonShareStore(inData('shares.json'), { onCorrupt }),
-      published: new SqlitePublishedStore(inData('published.db'), {
-        onNetwork: isOnNetworkDisk(dataFolder),
-        onCorrupt,
-        onError: err => log.debug({ err }, 'index of published content')
-      }),
-      privateFiles: new JsonPrivateFileStore(inData('private-files.json'), { onCorrupt }),
-      // The shares of a temporary node only keep track of private downloads. Nothing serves or announces them.
-      holdings: temporary ? new Holdings(self, reader) : holdings,
+      published,
+      ledger,
+      holdings: shared,
       folders,
       placed,
       sink: temporary ? { changed: () => [] } : withoutReplicas(entries),
@@ -140,7 +155,6 @@ export function createTransfer(
       allows: (audience, peer) => access.allows(audience, peer),
       nicknameOf: peer => network.links.nickname(peer) ?? catalog.sync.nickname(peer),
       useLan: async () => (temporary ? undefined : await access.lan.use()),
-      isFollowed: path => hooks.isFollowed?.(path) === true,
       isGroupFolder: path => hooks.isGroupFolder?.(path) === true,
       isUpdating: path => downloads.isUpdating(path),
       emit: event => {
@@ -150,7 +164,13 @@ export function createTransfer(
       onCacheError: err => log.warn({ err }, 'the cache of hashes'),
       onError: err => log.error({ err }, 'shares')
     },
-    { dataFolder, downloadsFolder: options.downloads, reshare, offline: temporary }
+    {
+      dataFolder,
+      downloadsFolder: options.downloads,
+      reshare,
+      offline: temporary,
+      group: context.group?.view().id
+    }
   )
 
   const rates = { ...NO_LIMITS, ...options.rates }
@@ -173,12 +193,12 @@ export function createTransfer(
     placed,
     finder,
     holdings,
-    withhold: (...download) => shares.withhold(...download),
+    ledger,
     isBlocked,
     isFollowed: path => hooks.isFollowed?.(path) === true,
     isFollowedPlace: async path => (await hooks.isFollowedPlace?.(path)) === true,
     hasShare: id => shares.hasId(id),
-    isPrivate: (path, cid) => shares.isPrivate(path, cid),
+    isPrivate: (path, cid) => ledger.isPrivate(path, cid),
     overlapsShare: path => shares.overlaps(path),
     reshare,
     temporary,
@@ -281,6 +301,8 @@ export function createTransfer(
   return {
     disks,
     hooks,
+    ledger,
+    published,
     placed,
     folders,
     hashCache,
@@ -316,6 +338,7 @@ export function createTransfer(
         hashPool,
         digests,
         reader,
+        ledger,
         shares,
         partFiles,
         migration,
@@ -330,6 +353,11 @@ export function createTransfer(
       hashing: { bytes: hashPool.bytesHashed },
       files: server.drops.toJSON()
     }),
-    warnings: () => [...downloads.warnings(), ...shares.warnings(), ...troublesOf(shares.list())]
+    warnings: () => [
+      ...downloads.warnings(),
+      ...ledger.warnings(),
+      ...shares.warnings(),
+      ...troublesOf(shares.list())
+    ]
   }
 }

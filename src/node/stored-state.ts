@@ -18,6 +18,8 @@ interface Entry {
   scope: Scope
   /** A confirmed change survives a power cut. */
   durable: boolean
+  /** Without it, peers would get more, so its loss is treated as damage. */
+  restricts?: true
 }
 
 export const STATE = {
@@ -25,9 +27,10 @@ export const STATE = {
   key: { scope: 'own', durable: true },
   'accounts.json': { scope: 'own', durable: true },
   'account-items.json': { scope: 'own', durable: false },
-  'blocks.json': { scope: 'own', durable: true },
-  'networks.json': { scope: 'own', durable: true },
-  'settings.json': { scope: 'own', durable: true },
+  'blocks.json': { scope: 'own', durable: true, restricts: true },
+  'networks.json': { scope: 'own', durable: true, restricts: true },
+  'settings.json': { scope: 'own', durable: true, restricts: true },
+  witnesses: { scope: 'own', durable: false },
   'api.json': { scope: 'own', durable: false },
   'sessions.json': { scope: 'own', durable: false },
   'open.html': { scope: 'own', durable: false },
@@ -39,13 +42,14 @@ export const STATE = {
   'group-datastore': { scope: 'edited', durable: false },
   'group-leaving.json': { scope: 'own', durable: true },
   'left-groups': { scope: 'own', durable: true },
-  'withheld-shares.json': { scope: 'own', durable: true },
+  'withheld-shares.json': { scope: 'own', durable: true, restricts: true },
   outside: { scope: 'own', durable: true },
 
   'shares.json': { scope: 'served', durable: true },
   'configured-shares.json': { scope: 'own', durable: true },
   'published.db': { scope: 'own', durable: true },
-  'private-files.json': { scope: 'own', durable: true },
+  'private-files.json': { scope: 'own', durable: true, restricts: true },
+  'private-paths.json': { scope: 'own', durable: true, restricts: true },
   'private-files.damaged': { scope: 'own', durable: true },
   'restricted.json': { scope: 'learned', durable: true },
   'values.json': { scope: 'served', durable: true },
@@ -101,5 +105,13 @@ export function namesIn<Of extends Scope>(scope: Of): Array<NameIn<Of>> {
 
 /** A file is durable unless its entry says otherwise. */
 export function isDurable(path: string): boolean {
-  return (STATE as Partial<Record<string, Entry>>)[basename(path)]?.durable ?? true
+  return entryAt(path)?.durable ?? true
+}
+
+export function isRestricting(path: string): boolean {
+  return entryAt(path)?.restricts === true
+}
+
+function entryAt(path: string): Entry | undefined {
+  return (STATE as Partial<Record<string, Entry>>)[basename(path)]
 }

@@ -7,7 +7,7 @@ import {
   DiskReader,
   HashPool,
   JsonFolderStore,
-  JsonPrivateFileStore,
+  JsonLedgerStore,
   JsonShareStore,
   mimeType,
   Scanner,
@@ -19,6 +19,7 @@ import { cidText, sha256 } from '../../src/content/index.ts'
 import type { NodeEvent, Share } from '../../src/node/api/api.ts'
 import { Holdings } from '../../src/node/holdings/holdings.ts'
 import { allows } from '../../src/node/peers/access.ts'
+import { PrivateLedger } from '../../src/node/share/privacy/private-ledger.ts'
 import type { SharePorts } from '../../src/node/share/share-ports.ts'
 import { Shares } from '../../src/node/share/shares.ts'
 import type { Entry } from '../../src/wire/entry.ts'
@@ -34,6 +35,7 @@ interface FixtureOptions {
 export class ShareFixture implements AsyncDisposable {
   readonly folder: TemporaryFolder
   readonly shares: Shares
+  readonly ledger: PrivateLedger
   readonly #reader = new DiskReader(file => this.#cache.digests(file))
   readonly served = new Holdings('me', this.#reader)
   readonly pool = new HashPool({ threads: 2 })
@@ -67,7 +69,6 @@ export class ShareFixture implements AsyncDisposable {
       watcher: new Watcher(),
       store: new JsonShareStore(folder.join('data/shares.json')),
       published: new SqlitePublishedStore(folder.join('data/published.db')),
-      privateFiles: new JsonPrivateFileStore(folder.join('data/private-files.json')),
       holdings: this.served,
       folders: new JsonFolderStore(folder.join('data/folders')),
       sink: { changed: (added, removed) => this.#onChanged(added, removed) },
@@ -81,17 +82,27 @@ export class ShareFixture implements AsyncDisposable {
       emit: event => this.#onEvent(event),
       ...options.ports
     }
-    this.shares = new Shares(ports, {
-      dataFolder: folder.join('data'),
-      downloadsFolder: folder.join('home/downloads'),
-      reshare: options.reshare ?? true,
-      ...(options.checkMs === undefined ? {} : { checkMs: options.checkMs })
+    this.ledger = new PrivateLedger({
+      ...ports,
+      store: new JsonLedgerStore(folder.join('data')),
+      isFollowed: path => path.endsWith('followed'),
+      onError: error => ports.onError?.(error)
     })
+    this.shares = new Shares(
+      { ...ports, ledger: this.ledger },
+      {
+        dataFolder: folder.join('data'),
+        downloadsFolder: folder.join('home/downloads'),
+        reshare: options.reshare ?? true,
+        ...(options.checkMs === undefined ? {} : { checkMs: options.checkMs })
+      }
+    )
   }
 
   /** Shares are started. `folder`: that of an earlier fixture, for a restart. */
   static async start(options: FixtureOptions & { folder?: TemporaryFolder } = {}): Promise<ShareFixture> {
     const fixture = new ShareFixture(options.folder ?? (await temporaryFolder()), options)
+    await fixture.ledger.start()
     await fixture.shares.start(fixture.#abort.signal)
     return fixture
   }
@@ -113,6 +124,7 @@ export class ShareFixture implements AsyncDisposable {
   /** Stops all, and leaves the folder to a later one. */
   async stop(): Promise<void> {
     await this.shares.stop()
+    await this.ledger.stop()
     await this.pool.stop()
     await this.#reader.stop()
     this.#cache.close()

@@ -124,7 +124,7 @@ describe('Published paths that are absent', () => {
     failFor('locked', 'unknown')
     for (const name of ['plan', 'letter']) {
       await writeFile(net.folder.join(name), `received ${name}`)
-      await net.shares.keepPrivate(net.folder.join(name), cidOf(`received ${name}`))
+      await net.ledger.keep(net.folder.join(name), cidOf(`received ${name}`))
       await rename(net.folder.join(name), join(root, name))
     }
     await writeTree(root, { 'sub/locked': 'changed', unknown: 'f', '.p2pignore': 'ignored\n' })

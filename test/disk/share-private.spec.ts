@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict'
-import { copyFile, readFile, rename, rm, stat, truncate, writeFile } from 'node:fs/promises'
+import { appendFile, copyFile, readFile, rename, rm, stat, truncate, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { JsonShareStore, Scanner } from '../../src/adapters/files/index.ts'
-import { buildManifest, sha256 } from '../../src/content/index.ts'
+import { JsonLedgerStore, JsonShareStore, Scanner } from '../../src/adapters/files/index.ts'
 import type { ShareOptions } from '../../src/node/share/shares.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { cidOf, only, ShareFixture } from './share-fixture.ts'
@@ -10,7 +9,6 @@ import { cidOf, only, ShareFixture } from './share-fixture.ts'
 describe('Private downloads in a share', () => {
   let net: ShareFixture
   let root: string
-  const ports = { isFollowed: (path: string) => path.endsWith('followed') }
   const stored = async (name: string) => JSON.parse(await readFile(net.folder.join('data', name), 'utf8'))
   /** Version 0.2.0 withholds everything at or below the path of an unfinished download. */
   const stopsOldVersion = async (): Promise<boolean> =>
@@ -28,19 +26,18 @@ describe('Private downloads in a share', () => {
     return id
   }
   async function receive(path: string, text: string, target = path): Promise<void> {
-    const manifest = buildManifest(sha256(Buffer.from(text)), text.length)
-    await net.shares.withhold(text, target)
+    await net.ledger.begin({ id: text, target })
     await writeTree(net.folder.path, { [path.slice(net.folder.path.length + 1)]: text })
-    await net.shares.withhold(text, target, [{ placed: path, manifest }])
+    await net.ledger.finish({ id: text, target }, [{ path, cid: cidOf(text) }])
   }
   async function restart(meanwhile?: () => Promise<unknown>, more = {}): Promise<void> {
     await net.stop()
     await meanwhile?.()
-    net = await ShareFixture.start({ folder: net.folder, ports: { ...ports, ...more } })
+    net = await ShareFixture.start({ folder: net.folder, ports: more })
   }
 
   beforeEach(async () => {
-    net = await ShareFixture.start({ ports })
+    net = await ShareFixture.start()
     root = net.folder.join('album')
     await writeTree(root, { own: 'own' })
   })
@@ -55,7 +52,7 @@ describe('Private downloads in a share', () => {
     await restart(() => rename(join(root, 'own'), join(root, 'renamed')))
     assert.deepEqual(await shared(), ['album/renamed'])
     await writeFile(net.folder.join('unhashed'), 'secret')
-    assert.equal(await net.shares.isPrivate(net.folder.join('unhashed'), cidOf('secret')), true)
+    assert.equal(await net.ledger.isPrivate(net.folder.join('unhashed'), cidOf('secret')), true)
   })
 
   it('do not withhold a file that was shared before them, but not yet hashed', async () => {
@@ -109,24 +106,85 @@ describe('Private downloads in a share', () => {
   it('stay withheld when their list is damaged, with all that is new, until the owner confirms', async () => {
     await share()
     await writeFile(join(root, 'upload.part'), 'passport')
-    await net.shares.keepPrivate(join(root, 'upload.part'), cidOf('passport'))
+    await net.ledger.keep(join(root, 'upload.part'), cidOf('passport'))
     await rename(join(root, 'upload.part'), join(root, 'passport'))
     const list = net.folder.join('data/private-files.json')
     await restart(async () => truncate(list, (await stat(list)).size - 3))
     await writeTree(root, { fresh: 'fresh' })
     await restart(async () => assert.ok(await stopsOldVersion()))
-    assert.deepEqual([await shared(), net.shares.warnings().length], [['album/own'], 1])
+    assert.deepEqual([await shared(), net.ledger.warnings().length], [['album/own'], 1])
     await rm(join(root, 'passport'))
     await net.shares.confirm()
     assert.deepEqual(await shared(), ['album/fresh', 'album/own'])
     await restart(async () => assert.ok(!(await stopsOldVersion())))
-    assert.deepEqual(net.shares.warnings(), [])
+    assert.deepEqual(net.ledger.warnings(), [])
+  })
+
+  it('are recognised when they are moved out of an unfinished or cancelled download', async () => {
+    const download = { id: 'unfinished', target: net.folder.join('got') }
+    await share()
+    await net.ledger.begin(download, [cidOf('early'), cidOf('late')])
+    await restart(() => writeFile(join(root, 'moved'), 'early'))
+    assert.deepEqual(await shared(), ['album/own'])
+    await net.ledger.finish(download, [])
+    await writeFile(join(root, 'moved later'), 'late')
+    assert.deepEqual(await shared(), ['album/own'])
+  })
+
+  it('are recognised after an edit and a move on a disk without creation times', async () => {
+    const scanner = new (class extends Scanner {
+      override async facts(path: string) {
+        return { ...(await super.facts(path))!, birthtimeNs: 0n }
+      }
+    })()
+    await restart(undefined, { scanner })
+    await writeFile(net.folder.join('got'), 'secret')
+    await net.ledger.keep(net.folder.join('got'), cidOf('secret'))
+    await appendFile(net.folder.join('got'), ' and a note')
+    await rename(net.folder.join('got'), join(root, 'moved'))
+    await restart(undefined, { scanner })
+    const edited = {
+      file: await scanner.facts(join(root, 'moved')),
+      cid: cidOf('secret and a note'),
+      wasPublished: () => false
+    }
+    assert.equal(net.ledger.judge({ id: 'album' }, edited), 'private')
+    await net.ledger.release('album', [edited])
+    assert.equal(net.ledger.judge({ id: 'album' }, edited), 'released')
+    // The next download gets the same inode number.
+    await net.ledger.keep(join(root, 'moved'), cidOf('next'))
+    assert.equal(net.ledger.judge({ id: 'album' }, { ...edited, cid: cidOf('next, edited') }), 'private')
+  })
+
+  for (const [how, lose] of Object.entries({ lost: rm, truncated: (path: string) => truncate(path, 5) }))
+    it(`are in doubt when their journal is ${how}`, async () => {
+      const { files } = new JsonLedgerStore(net.folder.join('other'))
+      await files.change(
+        Array.from({ length: 1_000 }, (_, i) => ({ inode: String(i), born: '1', at: 1 })),
+        []
+      )
+      await files.change([{ inode: 'last', born: '1', at: 1 }], [])
+      const again = new JsonLedgerStore(net.folder.join('other'))
+      assert.deepEqual([(await again.files.load()).length, again.doubt()], [1_001, undefined])
+      await lose(net.folder.join('other/private-files.json.journal'))
+      assert.deepEqual([(await again.files.load()).length, again.doubt()], [1_000, 'damaged'])
+    })
+
+  it('pass to and from earlier versions in the record of their share', async () => {
+    await share()
+    await receive(join(root, 'note'), 'received')
+    await restart(async () => {
+      assert.deepEqual((await stored('shares.json'))[0].withheld, ['note'])
+      for (const name of ['private-files.json', 'private-paths.json', 'witnesses'])
+        await rm(net.folder.join('data', name), { recursive: true })
+    })
+    assert.deepEqual([await shared(), net.ledger.doubt], [['album/own'], undefined])
   })
 
   it('leave no record of a path at which nothing is left', async () => {
     await share()
     await receive(join(root, 'note'), 'received')
-    await net.shares.withhold('cancelled', join(root, 'never'))
+    await net.ledger.begin({ id: 'cancelled', target: join(root, 'never') })
     await rm(join(root, 'note'))
     await restart()
     await net.scan()

@@ -65,6 +65,7 @@ describe('a founder on a new machine', function () {
     ])
     const restored = await start('new')
     assert.equal(restored.peerId, ana.peerId)
+    await restored.node.confirmShares()
     await eventually(() => readFile(join(path, 'b.txt')), SOON)
     const cy = await start('cy')
     await cy.node.group.join(link)

@@ -99,6 +99,10 @@ export class SqlitePublishedStore implements PublishedStore {
     this.#database = undefined
   }
 
+  [Symbol.dispose](): void {
+    this.close()
+  }
+
   #write(run: () => void): void {
     this.#try(() => inTransaction(this.#open(), run))
   }

@@ -369,6 +369,9 @@ async function restore(context: Context, typed: string, flags: RestoreFlags): Pr
     () => `${t`restored the group ${safe(restored.name)}; this node is ${restored.peerId}`}\n`
   )
   noteShares(context, restored.shares)
+  out.note(
+    t`files that are newer than the backup may be withheld; check them with p2pnode shares, then run: p2pnode shares --confirm`
+  )
   for (const share of restored.shares.filter(({ isMissing }) => isMissing))
     out.warn(
       t`${safe(share.path)} is not on this machine; copy it there, or repeat this command with --moved OLD=NEW`

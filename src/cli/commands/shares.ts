@@ -86,7 +86,10 @@ export function addShareCommands(program: Command, run: Runner): void {
     .command('shares')
     .description('list what this node shares')
     .option('--forget-disk <path>', 'stop waiting for a disk inside a share; followers delete its files')
-    .option('--confirm', 'publish what is withheld because the list of private downloads was damaged')
+    .option(
+      '--confirm',
+      'publish what is withheld after a restore, or damage to the list of private downloads'
+    )
     .action(run(shares))
   program
     .command('scan [share]')

@@ -310,7 +310,7 @@ export interface NodeApi {
   setAudience(target: string, to: Audience): Promise<Share>
   /** Declares the disk that was mounted at `path`, inside a share, gone for good: followers delete its files. */
   forgetDisk(path: string): Promise<Share>
-  /** After the list of private downloads was damaged: publishes the files that were withheld for that reason. */
+  /** After a restore, or damage to the list of private downloads: publishes the files that were withheld for that reason. */
   confirmShares(): Promise<Share[]>
   /** What this node serves besides its shares. */
   served(): Promise<Served>

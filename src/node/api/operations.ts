@@ -141,7 +141,7 @@ export const OPERATIONS = {
     output: share
   },
   'POST /shares/confirm': {
-    summary: 'publishes what is withheld because the list of private downloads was damaged',
+    summary: 'publishes what is withheld after a restore, or damage to the list of private downloads',
     output: shareList
   },
   'POST /shares/pause': { summary: 'pauses hashing', output: shareList },

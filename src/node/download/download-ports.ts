@@ -11,7 +11,8 @@ import type { NodeError } from '../api/errors.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import type { FolderNodes } from '../holdings/ports.ts'
 import type { PlacedIndex } from '../placed/placed-index.ts'
-import type { PlacedFile, Reshared } from '../share/finished-downloads.ts'
+import type { Reshared } from '../share/finished-downloads.ts'
+import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
 import type { FolderFile } from '../share/share-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
 import type { Listing } from './jobs/folder-listing.ts'
@@ -381,8 +382,7 @@ export interface DownloadsOptions extends TransferPorts {
   hasShare?(id: string): boolean
   /** Whether a file is a private download, or a copy of one. */
   isPrivate?(path: string, cid: string): Promise<boolean>
-  /** Keeps a private download out of such a share. Called before it writes, and with its files when it is done. */
-  withhold?(id: string, target: string, written?: readonly PlacedFile[]): Promise<void>
+  ledger?: Pick<PrivateLedger, 'begin' | 'finish'>
   /** Serve the user's downloads while they run. Default: true. */
   reshare?: boolean
   limit?: DownloadLimit | undefined

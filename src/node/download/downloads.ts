@@ -36,7 +36,7 @@ import {
   type Target
 } from './download-record.ts'
 import { earlierVersions } from './earlier-versions.ts'
-import { deviationsOf, filesOf, resharedOf } from './finished-result.ts'
+import { deviationsOf, filesOf, placedSoFar, resharedOf } from './finished-result.ts'
 import { IdleReaderTimeout } from './idle-reader-timeout.ts'
 import { localPorts } from './job-ports.ts'
 import { FolderJob } from './jobs/folder-job.ts'
@@ -313,6 +313,10 @@ export class Downloads implements BlockSource, FollowedDownloads {
       item.fail(new NodeError({ code: 'conflict', message: `download ${id} was cancelled` }))
       const { target, path, isFolder } = item.record
       const { files, placed } = this.#options
+      if (item.record.finish !== 'hold')
+        await this.#options.ledger
+          ?.finish(item.record, placedSoFar(item.record, placed))
+          .catch(error => this.#options.onError?.(error))
       if (isFolder) await files.removeIn({ id, folder: path ?? target })
       else {
         const beside = placed.row(item.record.copy ?? id, SINGLE_FILE)?.savedAs
@@ -677,16 +681,16 @@ export class Downloads implements BlockSource, FollowedDownloads {
     this.#track(this.#withhold(item).catch(error => this.#options.onError?.(error)))
   }
 
-  async #withhold({ record }: DownloadItem, result?: DownloadResult): Promise<void> {
-    if (record.finish !== 'hold')
-      await this.#options.withhold?.(record.id, record.target, result && filesOf(result))
+  async #withhold({ record }: DownloadItem): Promise<void> {
+    if (record.finish !== 'hold') await this.#options.ledger?.begin(record)
   }
 
   async #finish(item: DownloadItem, { result, placement }: Finished): Promise<void> {
     const { files, placed, clock } = this.#options
     const { record } = item
     // In this order: a file that the index has settled is not part of a later result.
-    await this.#withhold(item, result)
+    if (record.finish !== 'hold')
+      await this.#options.ledger?.finish(record, await filesOf(record, result, files, item.halted))
     await placement.record()
     // A file that was already there may be private.
     const isFetched = 'files' in result || result.outcome === 'written'

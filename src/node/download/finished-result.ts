@@ -5,8 +5,8 @@
 import { basename, dirname, join } from 'node:path'
 import type { RenamedFile } from '../api/api.ts'
 import { type Copy, type PlacedIndex, placeOf } from '../placed/placed-index.ts'
-import type { PlacedFile, Reshared } from '../share/finished-downloads.ts'
-import type { DownloadResult } from './download-ports.ts'
+import type { Reshared } from '../share/finished-downloads.ts'
+import type { DownloadResult, PartFiles } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
 import { shownPath } from './jobs/folder-listing.ts'
 import type { Placement } from './placing/placement.ts'
@@ -33,9 +33,30 @@ export function deviationsOf(
   }
 }
 
-export function filesOf(result: DownloadResult): PlacedFile[] {
-  if ('files' in result) return result.files
-  return result.outcome === 'skipped' ? [] : [{ placed: result.path, manifest: result.manifest }]
+type Saved = Array<{ path: string; cid: string }>
+
+/** With the cid of what is on disk. A decrypted file is hashed for that. */
+export async function filesOf(
+  record: DownloadRecord,
+  result: DownloadResult,
+  files: Pick<PartFiles, 'manifestOf'>,
+  signal: AbortSignal
+): Promise<Saved> {
+  if ('files' in result)
+    return result.files.map(({ placed, manifest }) => ({ path: placed, cid: manifest.root }))
+  const { path, manifest, outcome } = result
+  if (outcome === 'skipped') return []
+  const plain = record.finish === 'decrypt' ? await files.manifestOf(path, manifest.size, signal) : undefined
+  return [{ path, cid: (plain ?? manifest).root }]
+}
+
+/** The files that an unfinished download may have placed. */
+export function placedSoFar({ id, copy: copyId = id }: DownloadRecord, placed: PlacedIndex): Saved {
+  const copy = placed.copy(copyId)
+  if (copy === undefined) return []
+  return placed
+    .withState(copyId, ['pending'])
+    .flatMap(row => (row.placing === null ? [] : { path: join(copy.root, placeOf(row)), cid: row.placing }))
 }
 
 /** Entries that got a portable name. What is inside a renamed folder is not listed again. */

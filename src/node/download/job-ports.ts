@@ -35,6 +35,11 @@ export async function localPorts(
     }
     const placement = new Placement(record, opened, ports, signal)
     await placement.begin(changesOf(record, opened, listing, placed), isNew)
+    if (record.finish !== 'hold')
+      await options.ledger?.begin(
+        record,
+        placement.missing().flatMap(({ row: { wanted } }) => (wanted?.size ? wanted.cid : []))
+      )
     return placement
   }
   return {

@@ -118,6 +118,16 @@ export class Holdings implements BlockSource {
     return this.isPublic(cid) || newestFirst(this.#private.get(cid)).some(({ terms }) => terms.isShare)
   }
 
+  /** Whether a share serves this content from this path. */
+  isSharedAt(cid: string, absolute: string): boolean {
+    const isThere = ({ terms, content }: Holding): boolean =>
+      terms.isShare === true && 'file' in content && content.file.absolute === absolute
+    return (
+      this.hasPath(absolute) &&
+      [this.#public, this.#private].some(index => newestFirst(index.get(cid)).some(isThere))
+    )
+  }
+
   hasPath(absolute: string): boolean {
     return this.#paths.has(absolute)
   }

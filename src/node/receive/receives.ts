@@ -9,6 +9,7 @@ import { problemOf } from '../../base/reasons.ts'
 import type { ReceiveEvent, ReceiveRequest } from '../api/api.ts'
 import { badInput, NodeError, nodeStops } from '../api/errors.ts'
 import { receiveBodySchema } from '../api/receive-shapes.ts'
+import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
 import { futureRealPath } from '../share/share-lookup.ts'
 import type { ShareScanner } from '../share/share-ports.ts'
 import { isInside } from '../share/share-refusals.ts'
@@ -47,7 +48,8 @@ export interface ReceivesPorts {
   listener: InboxListener
   files: ReceivedFiles
   scanner: Pick<ShareScanner, 'inspect'>
-  shares: Pick<Shares, 'keepPrivate' | 'paths'>
+  shares: Pick<Shares, 'paths'>
+  ledger: Pick<PrivateLedger, 'keep' | 'finish'>
   clock: Clock
   onError(error: unknown): void
 }
@@ -232,7 +234,7 @@ class Inbox {
   }
 
   async #write(file: UploadedFile, source: UploadBytes, number: number): Promise<SavedUpload> {
-    const { files, shares, clock } = this.#ports
+    const { files, shares, ledger, clock } = this.#ports
     const { size, modified } = file
     const subfolders = file.folder.map(text => files.nameOf(text))
     const fileName = files.nameOf(file.name)
@@ -251,6 +253,7 @@ class Inbox {
         const message = `one upload page accepts at most ${MAX_UPLOADS} files; open a new one`
         throw new NodeError({ code: 'forbidden', message })
       }
+      let content = ''
       const saved = await files.write({
         folder: this.#folder,
         subfolders,
@@ -260,13 +263,16 @@ class Inbox {
         bytes: counted(chunks, clock, bytes => report({ ...progress, bytes })),
         signal: this.#signal,
         beforePlacing: async (part, cid) => {
-          await shares.keepPrivate(part, cid)
+          content = cid
+          await ledger.keep(part, cid)
           // A share of a single file serves whatever is at its path, even after the file was deleted.
           return shares.paths()
         }
       })
-      report({ type: 'received', name, ...saved })
       const { path, duplicate } = saved
+      if (!duplicate)
+        await ledger.finish({ target: path }, [{ path, cid: content }]).catch(this.#ports.onError)
+      report({ type: 'received', name, ...saved })
       return { name: relative(this.#folder, path).replaceAll(sep, '/'), ...(duplicate && { duplicate }) }
     } catch (error) {
       report({ type: 'refused', name, ...problemOf(this.#signal.aborted ? 'receiving was stopped' : error) })

@@ -10,7 +10,8 @@ import type { BlockSource } from '../../swarm/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { LeftOut } from '../api/api.ts'
 import { badInput, NodeError } from '../api/errors.ts'
-import { RECEIVED_PRIVATELY } from '../share/private-files.ts'
+import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
+import { RECEIVED_PRIVATELY } from '../share/privacy/verdicts.ts'
 import type { ShareScanner } from '../share/share-ports.ts'
 import { isInside } from '../share/share-refusals.ts'
 import type { Shares } from '../share/shares.ts'
@@ -29,7 +30,8 @@ export interface Coverage {
 export interface OriginalsPorts {
   self: PeerKey
   own: BlockSource
-  shares: Pick<Shares, 'share' | 'settled' | 'locate' | 'list' | 'around' | 'isPrivate'>
+  shares: Pick<Shares, 'share' | 'settled' | 'locate' | 'list' | 'around'>
+  ledger: Pick<PrivateLedger, 'isPrivate'>
   scanner: Pick<ShareScanner, 'inspect' | 'preview' | 'facts'>
   /** Undefined when it cannot be read. Symlinks do not count as folders. */
   readFolder(path: string): Promise<Array<{ name: string; isFolder: boolean }> | undefined>
@@ -87,9 +89,9 @@ export class Originals {
 
   /** What a put publishes that its author may not expect. */
   async warnings({ path }: Original, isEncrypted: boolean): Promise<string[]> {
-    const { shares } = this.#ports
+    const { shares, ledger } = this.#ports
     if (!isEncrypted)
-      return (await shares.isPrivate(path)) ? [`${path}: ${RECEIVED_PRIVATELY}, and is now public`] : []
+      return (await ledger.isPrivate(path)) ? [`${path}: ${RECEIVED_PRIVATELY}, and is now public`] : []
     const share = await shares.around(path)
     return share === undefined
       ? []

@@ -67,10 +67,9 @@ export class FinishedDownloads {
   /**
    * Moves the lists that released versions kept in a share into the index. With the empty lists that remain, those versions offer nothing.
    *
-   * @returns whether `saved` has changed
    * @throws NodeError `disk`
    */
-  migrate(saved: readonly SavedShare[]): boolean {
+  migrate(saved: readonly SavedShare[]): void {
     const old = saved.filter(({ kind, cids }) => kind === 'download' && cids?.length !== 0)
     for (const share of old) {
       const { id, path, only, cids } = share
@@ -82,7 +81,6 @@ export class FinishedDownloads {
       this.#record(id, only ? path : dirname(path), files)
       Object.assign(share, { cids: [], only: only && [] })
     }
-    return old.length > 0
   }
 
   /** @throws ContentError `vanished` or `changed` */

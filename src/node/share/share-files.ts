@@ -9,8 +9,7 @@ import type { Share, ShareError } from '../api/api.ts'
 import type { PlacedIndex } from '../placed/placed-index.ts'
 import { FinishedFiles } from './finished-files.ts'
 import { shareError } from './left-out.ts'
-import { PrivateDownloads } from './private-downloads.ts'
-import type { HashedAs } from './private-files.ts'
+import type { HashedAs } from './privacy/private-files.ts'
 import { foldersAbove, type PublishedPaths, type WaitReason } from './published-paths.ts'
 import { announcedName } from './share-name.ts'
 import type { FileFacts, FoundError, SavedShare } from './share-ports.ts'
@@ -40,8 +39,8 @@ export interface KnownFile {
   refused?: string
   /** Its state when it was found again while it was being hashed. */
   seen?: FileFacts
-  /** Cids of private downloads of its size that arrived while it waited to be hashed. It is no copy of those. */
-  predates?: string[]
+  /** The ledger's `arrivals` when it was found. It is no copy of what arrived later. */
+  foundAfter: number
 }
 
 /** What each stage knows of the share that it works for. */
@@ -67,7 +66,6 @@ export class ShareFiles {
   readonly #mimeOf: (name: string) => string
   /** Of a download: what it may offer. */
   readonly finished: FinishedFiles | undefined
-  readonly private: PrivateDownloads
   readonly #known = new Map<string, KnownFile>()
   /** Of those that lie elsewhere in the share: path, and where that is. */
   readonly #links = new Map<string, string>()
@@ -88,7 +86,6 @@ export class ShareFiles {
   constructor(saved: SavedShare, mimeOf: (name: string) => string, placed: PlacedIndex) {
     this.#saved = saved
     this.#mimeOf = mimeOf
-    this.private = new PrivateDownloads(saved)
     this.finished = saved.kind === 'download' ? new FinishedFiles(saved, placed) : undefined
   }
 
@@ -192,8 +189,8 @@ export class ShareFiles {
    *
    * @param place - path inside at which it lies; another one than `path` when that is, or leads through, a symlink
    */
-  add(path: string, place: string, file: FileFacts, scan: number): KnownFile {
-    const known: KnownFile = { path, file, entry: undefined, scan, failed: false }
+  add(path: string, place: string, file: FileFacts, scan: number, foundAfter: number): KnownFile {
+    const known: KnownFile = { path, file, entry: undefined, scan, failed: false, foundAfter }
     this.#known.set(path, known)
     this.#pending.add(known)
     if (place !== path) this.#links.set(path, place)
@@ -282,6 +279,15 @@ export class ShareFiles {
     const scope = new Set([path.normalize('NFC')])
     for (const { path, withheld } of this.#allErrors())
       if (withheld !== undefined && isUnderAny(path, scope)) yield { ...withheld, path }
+  }
+
+  hasError(path: string): boolean {
+    return this.#errors.has(path)
+  }
+
+  /** Some file waits for `shares --confirm` after a restore. */
+  get awaitsConfirmation(): boolean {
+    return this.#allErrors().some(({ reason }) => reason === 'not-in-backup')
   }
 
   #keepError(error: KnownError): void {

@@ -6,7 +6,7 @@ import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import type { Entry } from '../../wire/entry.ts'
 import type { FolderId } from '../../wire/follow-message.ts'
 import { NodeError } from '../api/errors.ts'
-import { WITHHELD } from './private-files.ts'
+import { WITHHELD } from './privacy/verdicts.ts'
 import type { ShareScanner } from './share-ports.ts'
 import { containsReal, isInside, pathInside } from './share-refusals.ts'
 import type { ShareSync } from './share-sync.ts'
@@ -92,7 +92,7 @@ export async function entryAt(
 }
 
 export function withheldFrom(path: string, { saved }: ShareSync): string {
-  return `${path} is left out of the share ${saved.path} because ${WITHHELD.message}`
+  return `${path} is left out of the share ${saved.path} because ${WITHHELD.private.message}`
 }
 
 /** Shares that a path lies in, each with the path inside it. */

@@ -155,6 +155,8 @@ export interface ShareWatch {
   close(): Promise<void>
 }
 
+export const OPEN_NETWORK = 'open'
+
 /** What survives a restart of a share. */
 export interface SavedShare {
   id: string
@@ -169,13 +171,15 @@ export interface SavedShare {
   /** `download`: a file or folder that this node fetched, shared from where it was written. */
   kind: 'share' | 'download'
   to: Audience
+  /** The only network in which it is offered: a group's id, or `OPEN_NETWORK`. Earlier versions recorded none. */
+  network?: string | undefined
   /** Of a download: the paths and cids that released versions offer. Empty once they are in the index; a single file has no `only`. */
   only?: string[] | undefined
   cids?: Array<string | null> | undefined
-  /** Private downloads in it, finished and unfinished. See private-downloads.ts. */
+  /** Private downloads in it, for earlier versions and backups. See privacy/released-records.ts. */
   withheld?: string[] | undefined
   incoming?: Array<{ id: string; path: string; shared: string[] }> | undefined
-  /** Private downloads that were recorded up to this time, ms, are shared on purpose. See private-files.ts. */
+  /** Private downloads that were recorded up to this time, ms, are shared on purpose. */
   privateUntil?: number | undefined
   /** It publishes the files that are received while this is set. */
   includeReceived?: true | undefined
@@ -217,30 +221,6 @@ export interface ShareStore {
   compact(): Promise<void>
 }
 
-/** A file that was received privately. */
-export interface PrivateFile {
-  inode: string
-  /** Creation time, or modification time where the file system has none; ns since the epoch. */
-  born: string
-  /** Absent for content that was empty or already public. */
-  cid?: string | undefined
-  /** When it was recorded, ms since the epoch. */
-  at: number
-  /** Ids of the shares in which the owner has released it, or which included received files when it arrived. */
-  allowedIn?: string[] | undefined
-}
-
-export interface PrivateFileStore {
-  load(): Promise<PrivateFile[]>
-  /** Durable when it resolves. */
-  change(added: readonly PrivateFile[], removed: readonly PrivateFile[]): Promise<void>
-  /** Whether this or an earlier `load` found the list damaged, with no `confirm` since. */
-  isDamaged(): Promise<boolean>
-  confirm(): Promise<void>
-  /** Merges the journal into the list. */
-  compact(): Promise<void>
-}
-
 /** The catalog. Only entries for all: those of a share for some are never announced. */
 export interface EntrySink {
   /** `removed` is applied first. Gives back those of `added` that peers would not take. */
@@ -252,8 +232,6 @@ export interface EntrySink {
 export interface SharePorts {
   /** Whether an update is writing at or around a path. */
   isUpdating?(path: string): boolean
-  /** Whether a path is the folder of a follow. */
-  isFollowed?(path: string): boolean
   /** Whether a real path is the directory of a group folder. */
   isGroupFolder?(path: string): boolean
   scanner: ShareScanner
@@ -262,7 +240,6 @@ export interface SharePorts {
   watcher: ShareWatcher
   store: ShareStore
   published: PublishedStore
-  privateFiles: PrivateFileStore
   holdings: Holdings
   folders: FolderStore
   placed: PlacedIndex

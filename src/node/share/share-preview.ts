@@ -5,7 +5,7 @@
 import { basename } from 'node:path'
 import { withReason } from '../../base/reasons.ts'
 import type { SharePreview } from '../api/api.ts'
-import { WITHHELD } from './private-files.ts'
+import { isWithheld, type Verdict, WITHHELD } from './privacy/verdicts.ts'
 import type { FoundFile, ScanOptions, ShareScanner } from './share-ports.ts'
 
 /** @param real - path of it, without symlinks */
@@ -13,13 +13,14 @@ export async function* previewOf(
   real: string,
   scanner: Pick<ShareScanner, 'preview'>,
   options: ScanOptions,
-  isWithheld: (found: FoundFile) => boolean
+  judge: (found: FoundFile) => Verdict
 ): AsyncGenerator<SharePreview> {
   const sum = { files: 0, bytes: 0, ignored: 0, refused: 0 }
   for await (const seen of scanner.preview(real, options)) {
+    const verdict = seen.kind === 'file' ? judge(seen) : 'own'
     const found =
-      seen.kind === 'file' && isWithheld(seen)
-        ? { kind: 'error' as const, path: seen.path, ...WITHHELD }
+      seen.kind === 'file' && isWithheld(verdict)
+        ? { kind: 'error' as const, path: seen.path, ...WITHHELD[verdict] }
         : seen
     switch (found.kind) {
       case 'file':

@@ -10,8 +10,8 @@ import type { PlacedIndex } from '../placed/placed-index.ts'
 import { type EntriesPorts, ShareEntries } from './entries/share-entries.ts'
 import type { FinishedFiles } from './finished-files.ts'
 import { type HashingPorts, ShareHashing } from './hashing/share-hashing.ts'
-import { followId } from './private-downloads.ts'
-import { type HashedAs, RECEIVED_PRIVATELY } from './private-files.ts'
+import { setGuard } from './privacy/released-records.ts'
+import { RECEIVED_PRIVATELY } from './privacy/verdicts.ts'
 import { foldersAbove, PublishedPaths, type WaitReason } from './published-paths.ts'
 import { type ScanPorts, ShareScan } from './scan/share-scan.ts'
 import { ShareFiles } from './share-files.ts'
@@ -71,37 +71,15 @@ export class ShareSync {
     return this.#files.finished
   }
 
-  /** A private download is about to write at a path inside, or has written the files in `written`. */
-  withhold(id: string, inside: string, written?: ReadonlyArray<{ path: string; cid: string }>): void {
-    if (written === undefined) this.#files.private.begin(id, inside, this.#files.values())
-    else {
-      // A file that was shared before the download found it there stays shared.
-      this.#files.private.finish(
-        id,
-        written.flatMap(({ path, cid }) => (this.entries.has(path, cid) ? [] : path))
-      )
-      this.changed()
-    }
+  /** Asks the ledger again about the withheld files. */
+  reconsider(): void {
+    if (this.#files.withheldAt('').some(() => true)) this.changed()
   }
 
-  /** Private content has arrived for the first time. The files that wait to be hashed were shared before that. */
-  onReceived(bySize: ReadonlyMap<number, readonly HashedAs[]>): void {
-    for (const known of this.#files.withoutEntry()) {
-      const cids = bySize.get(known.file.size)?.map(({ cid }) => cid)
-      if (cids !== undefined) known.predates = [...(known.predates ?? []), ...cids]
-    }
-  }
-
-  /** A restricted follow writes in a folder inside. @returns whether `saved` changed */
-  withholdFollowed(inside: string): boolean {
-    return this.#files.private.begin(followId(inside), inside, this.#files.values())
-  }
-
-  /** Allows the files that are withheld at and below a path inside. Save the share afterwards. @throws NodeError `disk` */
+  /** Allows the files that are withheld at and below a path inside. @throws NodeError `disk` */
   async release(inside: string): Promise<void> {
     const files = [...this.#files.withheldAt(inside)]
-    await this.#ports.privateFiles.add(files, [this.saved.id])
-    this.#files.private.drop(files.map(({ path }) => path))
+    await this.#ports.ledger.release(this.saved.id, files)
     if (files.length > 0) this.changed()
   }
 
@@ -110,8 +88,8 @@ export class ShareSync {
     const hasUnknownMarks = this.published.marks
       .values()
       .some(({ why }) => why === 'withheld' || why === 'disk-missing')
-    const isNeeded = this.#ports.privateFiles.isDamaged || this.entries.hasReleased || hasUnknownMarks
-    return this.#ports.published !== undefined && this.#files.private.setGuard(isNeeded)
+    const isNeeded = this.#ports.ledger.doubt !== undefined || this.entries.hasReleased || hasUnknownMarks
+    return this.#ports.published !== undefined && setGuard(this.saved, isNeeded)
   }
 
   /** Whether a path inside is left out entirely because it was received privately. */
@@ -127,9 +105,9 @@ export class ShareSync {
     const view = { ...this.#files.view(this.#state()), ...this.#scan.notes, ...this.#waiting() }
     view.cid ??= this.entries.root?.cid ?? this.entries.folder.cid ?? null
     if (this.saved.includeReceived) view.includeReceived = true
-    const { privateFiles, holdings } = this.#ports
+    const { ledger, holdings } = this.#ports
     const single = this.saved.kind === 'share' ? this.#files.get('') : undefined
-    if (single !== undefined && privateFiles.has(single.file, single.entry?.cid))
+    if (single !== undefined && ledger.has(single.file, single.entry?.cid ?? ''))
       view.remarks = [...view.remarks, RECEIVED_PRIVATELY]
     if (view.to !== 'all' && view.bytes > 0 && view.cid !== null && holdings.isPublic(view.cid))
       view.remarks = [...view.remarks, ALSO_PUBLIC]
@@ -142,7 +120,9 @@ export class ShareSync {
   folderAt(path: string): { root: string | undefined; unreadable: string[] } {
     const { folder } = this.entries
     const isBlocked = ['', ...foldersAbove(path), path].some(each => this.#whyUnavailable(each) !== undefined)
-    const isWhole = this.#isSettled() && folder.isCurrent && this.#files.hashed > 0
+    // Followers may have files that are newer than the backup, and must not take them for deleted.
+    const isUnconfirmed = this.#ports.ledger.doubt === 'restored' && this.#files.awaitsConfirmation
+    const isWhole = !isUnconfirmed && this.#isSettled() && folder.isCurrent && this.#files.hashed > 0
     return {
       root: isWhole && !isBlocked ? folder.tree.cidAt(path) : undefined,
       unreadable: this.marksIn(path)

@@ -21,7 +21,10 @@ import { FOLDER_MIME } from './entries/share-entries.ts'
 import { type Download, FinishedDownloads, type PlacedFile } from './finished-downloads.ts'
 import { findFolder, foldersWith } from './folder-lookup.ts'
 import { HashQueue } from './hashing/hash-queue.ts'
-import { type HashedAs, PrivateFiles, RECEIVED_PRIVATELY, UNCONFIRMED } from './private-files.ts'
+import type { PrivateLedger } from './privacy/private-ledger.ts'
+import { listingPaths } from './privacy/released-records.ts'
+import { RECEIVED_PRIVATELY, type Verdict } from './privacy/verdicts.ts'
+import { ShareFiles } from './share-files.ts'
 import { ShareList } from './share-list.ts'
 import {
   entryAt,
@@ -33,7 +36,13 @@ import {
   withheldFrom
 } from './share-lookup.ts'
 import { announcedName, shareName } from './share-name.ts'
-import type { FoundFile, RootFacts, SavedShare, SharePorts } from './share-ports.ts'
+import {
+  type FoundFile,
+  OPEN_NETWORK,
+  type RootFacts,
+  type SavedShare,
+  type SharePorts
+} from './share-ports.ts'
 import { previewOf } from './share-preview.ts'
 import { containsReal, isInside, pathInside, refusal, refuseOverlap, shareable } from './share-refusals.ts'
 import { ShareSync } from './share-sync.ts'
@@ -51,6 +60,8 @@ export interface SharesOptions {
   dataFolder: string
   /** No share that contains it includes received files. */
   downloadsFolder?: string | undefined
+  /** The id of this node's group. */
+  group?: string | undefined
   /** Share what was downloaded. */
   reshare: boolean
   /** Of a temporary node: shares are tracked, but not served or added. */
@@ -87,24 +98,30 @@ export class Shares {
   readonly #batches: EntryBatches
   readonly #syncs = new Map<string, ShareSync>()
   readonly #byName = new SharesByName()
-  /** Downloads of earlier runs that are not shared in this one. */
-  readonly #dormant: SavedShare[] = []
+  /** Not offered in this run: shares of another network, and downloads while resharing is off. */
+  #dormant: SavedShare[] = []
   /** Shares of which entries of an earlier run may be announced that are no more. */
   #unsure = new Set<ShareSync>()
   readonly #list: ShareList
   readonly #audienceChanges = new TaskLanes(1)
   readonly #finished: FinishedDownloads
-  readonly #private: PrivateFiles
+  readonly #ledger: PrivateLedger
+  readonly #network: string
   #timer: NodeJS.Timeout | undefined
   #signal: AbortSignal | undefined
   #onAbort = (): void => this.#inBackground(this.stop())
 
-  constructor(ports: SharePorts, options: SharesOptions) {
+  constructor(ports: SharePorts & { ledger: PrivateLedger }, options: SharesOptions) {
     this.#ports = ports
     this.#options = options
     this.#queue = new HashQueue(ports)
     this.#list = new ShareList(ports.store)
-    this.#private = new PrivateFiles(ports)
+    this.#network = options.group ?? OPEN_NETWORK
+    this.#ledger = ports.ledger
+    this.#ledger.onRelaxed(path => {
+      for (const sync of path === undefined ? this.#syncs.values() : this.#overlapping(dirname(path)))
+        sync.reconsider()
+    })
     this.#finished = new FinishedDownloads({
       scanner: ports.scanner,
       cache: ports.cache,
@@ -132,21 +149,25 @@ export class Shares {
   /** Resolves when the list is known; scanning and hashing go on. @throws NodeError `disk` */
   async start(signal: AbortSignal): Promise<void> {
     const saved = await this.#ports.store.load()
-    await this.#private.load()
+    const before = JSON.stringify(saved)
+    await this.#handPathsToLedger(saved.filter(({ kind }) => kind === 'share'))
     if (saved.some(({ to }) => to === 'lan')) await this.#ports.useLan()
     signal.throwIfAborted()
     this.#signal = signal
     signal.addEventListener('abort', this.#onAbort, { once: true })
-    const isMigrated = this.#finished.migrate(saved)
+    this.#finished.migrate(saved)
     for (const share of saved) {
-      if (share.kind === 'download' && !this.#options.reshare) this.#dormant.push(share)
-      else await this.#load(this.#track(share))
+      share.network ??= this.#network
+      const isOffered = share.network === this.#network && (share.kind === 'share' || this.#options.reshare)
+      if (isOffered) await this.#load(this.#track(share))
+      else this.#dormant.push(share)
     }
-    const guarded = [...this.#syncs.values()].filter(sync => this.#private.isDamaged && sync.updateGuard())
-    if (guarded.length > 0) this.#inBackground(this.#list.save(guarded.map(({ saved }) => saved)))
+    await this.#updateIncluding()
+    if (this.#ledger.doubt !== undefined) for (const sync of this.#syncs.values()) sync.updateGuard()
     for (const sync of this.#syncs.values()) sync.changed()
-    if (isMigrated) this.#inBackground(this.#list.save(saved))
+    if (JSON.stringify(saved) !== before) this.#inBackground(this.#list.save(saved))
     this.#unsure = new Set(this.#syncs.values())
+    if (this.ofOtherNetworks().length > 0) this.#reconcile()
     const scanned = Promise.all([...this.#unsure].map(sync => sync.rested()))
     this.#inBackground(scanned.then(() => this.#reconcile()))
     this.#timer = setInterval(() => this.#inBackground(this.#check()), this.#options.checkMs ?? CHECK_MS)
@@ -158,10 +179,28 @@ export class Shares {
     this.#signal?.removeEventListener('abort', this.#onAbort)
     this.#queue.stop()
     await Promise.all([...this.#syncs.values()].map(sync => sync.close()))
+    await this.#listPrivatePaths().catch(error => this.#ports.onError?.(error))
     await this.#compact()
-    await this.#ports.privateFiles.compact().catch(error => this.#ports.onError?.(error))
     this.#batches.flushAll()
     this.#ports.published.close()
+  }
+
+  async #handPathsToLedger(shares: readonly SavedShare[]): Promise<void> {
+    try {
+      await this.#ledger.import(shares)
+      for (const share of shares) Object.assign(share, listingPaths(share, []))
+    } catch (error) {
+      this.#ports.onError?.(error)
+    }
+  }
+
+  /** An earlier version may open the data folder next. */
+  async #listPrivatePaths(): Promise<void> {
+    const listing = this.#syncs.values().flatMap(({ saved }) => {
+      const paths = saved.kind === 'share' ? this.#ledger.pathsWithin(saved.path) : []
+      return paths.length === 0 ? [] : [Object.assign(saved, listingPaths(saved, paths))]
+    })
+    await this.#list.save([...listing])
   }
 
   async #load(sync: ShareSync): Promise<void> {
@@ -170,17 +209,17 @@ export class Shares {
   }
 
   /** The paths of a share that the hash cache lists as shared. It also lists withheld files, which must not be marked. */
-  async #lastShared({ path: root, withheld }: SavedShare): Promise<string[]> {
+  async #lastShared({ path: root }: SavedShare): Promise<string[]> {
     const { cache, scanner, onCacheError } = this.#ports
-    const excluded = new Set(withheld)
+    const excluded = new Set(this.#ledger.pathsWithin(root).map(({ path }) => path))
     const paths: string[] = []
     try {
       for (let some = cache.sharedAfter(join(root, sep)); some.length > 0; ) {
         for (const { absolute, root: cid } of some) {
           if (!containsReal(root, absolute)) return paths
           const path = pathInside(root, absolute).normalize('NFC')
-          const file = this.#private.hasContent(cid) ? await scanner.facts(absolute) : undefined
-          if (!excluded.has(path) && !(file && this.#private.has(file, undefined))) paths.push(path)
+          const file = this.#ledger.hasContent(cid) ? await scanner.facts(absolute) : undefined
+          if (!excluded.has(absolute) && !(file && this.#ledger.has(file, ''))) paths.push(path)
         }
         some = cache.sharedAfter(some.at(-1)?.absolute as string)
       }
@@ -195,7 +234,15 @@ export class Shares {
   }
 
   warnings(): Problem[] {
-    return this.#private.isDamaged ? [UNCONFIRMED] : []
+    return this.ofOtherNetworks().map(({ path }) => ({
+      reason: 'share-of-other-network',
+      message: `${path} was shared in another network, and is not offered in this one. To offer it: p2pnode share PATH; to forget it: p2pnode unshare PATH`
+    }))
+  }
+
+  /** The user's shares that were made for another network. */
+  ofOtherNetworks(): SavedShare[] {
+    return this.#dormant.filter(({ kind }) => kind === 'share')
   }
 
   /** Some files of a downloaded folder are shared, and the rest and the folder itself are about to be. */
@@ -317,19 +364,16 @@ export class Shares {
       .values()
       .find(({ real, saved }) => saved.kind === 'share' && real === root.real)
     const leaveOutSecrets = !(secrets ?? (shared !== undefined && shared.saved.secrets === undefined))
-    const isWithheld = ({ path, file }: FoundFile): boolean => {
-      if (path === '' || withPrivate === true) return false
-      const cid = this.#batches.recall(file)
-      const privacy = this.#private.privacyIn(shared?.saved ?? { id: '' }, file, cid)
-      return privacy === 'private' || (privacy === 'copy' && shared?.published.hasContent(cid ?? '') !== true)
+    const judge = ({ path, file }: FoundFile): Verdict => {
+      if (path === '' || withPrivate === true) return 'own'
+      const cid = this.#batches.recall(file) ?? ''
+      return (
+        shared?.entries.judge(path, file, cid) ??
+        this.#ledger.judge({ id: '' }, { file, cid, wasPublished: () => false })
+      )
     }
-    yield* previewOf(root.real, this.#ports.scanner, { signal, leaveOutSecrets }, isWithheld)
-  }
-
-  /** Whether the file at a path is a private download, or a copy of one. @param cid - default: from the hash cache */
-  async isPrivate(path: string, cid?: string): Promise<boolean> {
-    const file = await this.#ports.scanner.facts(path)
-    return file !== undefined && this.#private.has(file, cid ?? this.#batches.recall(file))
+    await this.#ledger.refresh()
+    yield* previewOf(root.real, this.#ports.scanner, { signal, leaveOutSecrets }, judge)
   }
 
   #refuseOverlap(path: string, real: string, shares: ShareSync[], to?: Audience): void {
@@ -344,64 +388,12 @@ export class Shares {
     return this.#overlapping(await futureRealPath(path, this.#ports.scanner)).length > 0
   }
 
-  /**
-   * Keeps a private download out of all shares. Call it before anything is written at `target`, and again with the files
-   * that were written. @throws NodeError `disk`
-   */
-  async withhold(id: string, target: string, written?: readonly PlacedFile[]): Promise<void> {
-    const { scanner } = this.#ports
-    const real = await futureRealPath(target, scanner)
-    const isFollow = this.#isInFollow(target) || this.#isInFollow(real)
-    const including = isFollow ? [] : await this.#including()
-    const excluding = (): ShareSync[] =>
-      this.#overlapping(real).filter(({ saved }) => !including.includes(saved.id))
-    if (written !== undefined)
-      await this.#recordPrivate(await this.#received(written, excluding()), including)
-    for (const share of excluding()) {
-      const inside = (path: string): string[] =>
-        isInside(share.real, path) ? [pathInside(share.real, path).normalize('NFC')] : []
-      if (isFollow) {
-        if (share.withholdFollowed(inside(real)[0] ?? '')) await this.#list.save([share.saved])
-        continue
-      }
-      const paths: Array<{ path: string; cid: string }> = []
-      for (const { placed, manifest } of written ?? [])
-        for (const path of inside(await futureRealPath(placed, scanner)))
-          paths.push({ path, cid: manifest.root })
-      share.withhold(id, inside(real)[0] ?? '', written && paths)
-      await this.#list.save([share.saved])
-    }
-  }
-
-  /** Keeps a file and its later copies out of all shares, under any name. Durable when it resolves. @throws NodeError `disk` */
-  async keepPrivate(path: string, cid: string): Promise<void> {
-    const file = await this.#ports.scanner.facts(path)
-    if (file === undefined)
-      throw new NodeError({ code: 'disk', reason: 'path-missing', message: `${path} has disappeared` })
-    await this.#recordPrivate([{ file, cid }], this.#isInFollow(path) ? [] : await this.#including())
-  }
-
-  async #recordPrivate(files: readonly HashedAs[], allowedIn: readonly string[]): Promise<void> {
-    const bySize = Map.groupBy(
-      files.filter(({ cid }) => !this.#private.hasContent(cid)),
-      ({ file }) => file.size
-    )
-    for (const sync of this.#syncs.values()) if (sync.saved.kind === 'share') sync.onReceived(bySize)
-    await this.#private.add(files, allowedIn)
-  }
-
-  #isInFollow(path: string): boolean {
-    return (
-      this.#ports.isFollowed?.(path) === true || (dirname(path) !== path && this.#isInFollow(dirname(path)))
-    )
-  }
-
-  /** Ids of the shares that include what is received now. The downloads folder may have moved into one since it was set. */
-  async #including(): Promise<string[]> {
+  /** The downloads folder may have moved into a share since that was set to include received files. */
+  async #updateIncluding(): Promise<void> {
     const ids: string[] = []
     for (const { saved, real } of [...this.#syncs.values()])
       if (saved.includeReceived && !(await this.#containsDownloads(real))) ids.push(saved.id)
-    return ids
+    this.#ledger.includedIn = ids
   }
 
   async #containsDownloads(real: string): Promise<boolean> {
@@ -412,32 +404,15 @@ export class Shares {
     )
   }
 
-  /** After the list of private downloads was damaged: publishes what was withheld only for that reason. @throws NodeError `disk` */
+  /** Publishes what was withheld only because the ledger was damaged or restored. @throws NodeError `disk` */
   async confirm(): Promise<Share[]> {
-    if (!this.#private.isDamaged) return this.list()
-    await this.#private.confirm()
-    for (const sync of this.#syncs.values()) if (sync.saved.kind === 'share') sync.changed()
+    await this.#ledger.confirm()
     return this.list()
   }
 
   /** The real paths of all shares, also of those that are missing on disk. */
   paths(): string[] {
     return [...this.#syncs.values()].map(({ real }) => real)
-  }
-
-  /** Without the files that were shared before the download found them there. */
-  async #received(written: readonly PlacedFile[], around: readonly ShareSync[]): Promise<HashedAs[]> {
-    const { scanner } = this.#ports
-    const received: HashedAs[] = []
-    for (const { placed, manifest } of written) {
-      const file = await scanner.facts(await futureRealPath(placed, scanner))
-      if (file === undefined) continue
-      const wasShared = around.some(({ real, entries }) =>
-        entries.has(pathInside(real, file.absolute).normalize('NFC'), manifest.root)
-      )
-      if (!wasShared) received.push({ file, cid: manifest.root })
-    }
-    return received
   }
 
   #overlapping(real: string): ShareSync[] {
@@ -558,14 +533,15 @@ export class Shares {
     const existing = this.#changedBy(root.real, options)
     if (existing !== undefined) return await this.#change(existing, root.real, options)
     if (options.to === 'lan') await this.#ports.useLan()
-    const isPrivate = root.kind === 'file' && (await this.isPrivate(root.real))
+    const isPrivate = root.kind === 'file' && (await this.#ledger.isPrivate(root.real))
     this.#refuseOverlap(path, root.real, [...this.#syncs.values()], options.to)
     const inside = [...this.#syncs.values()].filter(({ real }) => containsReal(root.real, real))
     // No waiting from the check to here: two calls for one path must not both pass it.
     const leaving = new Set(inside.map(({ saved }) => saved.id))
     const secrets = options.secrets === true ? undefined : 'left-out'
     const given = resolve(path) === root.real ? undefined : resolve(path)
-    const privateUntil = options.withPrivate === true ? this.#ports.clock.now() : undefined
+    const privateUntil =
+      options.withPrivate === true || root.kind === 'file' ? this.#ports.clock.now() : undefined
     const sync = this.#add(root, 'share', options.to ?? 'all', {
       leaving,
       secrets,
@@ -574,16 +550,18 @@ export class Shares {
       ...(options.called && { called: options.called }),
       includeReceived: options.includeReceived || undefined
     })
+    const foreign = this.ofOtherNetworks().filter(
+      each => containsReal(each.path, root.real) || containsReal(root.real, each.path)
+    )
     try {
-      await this.#list.save(
-        [sync.saved],
-        inside.map(({ saved }) => saved)
-      )
+      await this.#list.save([sync.saved], [...inside.map(({ saved }) => saved), ...foreign])
     } catch (error) {
       await this.#remove(sync.saved.id)
       throw error
     }
+    this.#dormant = this.#dormant.filter(each => !foreign.includes(each))
     for (const id of leaving) await this.#remove(id)
+    if (options.includeReceived) await this.#updateIncluding()
     sync.changed()
     return { ...sync.view(), ...(isPrivate && { remarks: [RECEIVED_PRIVATELY] }) }
   }
@@ -619,6 +597,9 @@ export class Shares {
       saved.includeReceived = before
       throw error
     })
+    await this.#updateIncluding()
+    // A narrower setting must survive a damaged journal.
+    await this.#compact()
     this.#ports.emit({ type: 'share:updated', share: sync.view() })
     return sync.view()
   }
@@ -630,6 +611,12 @@ export class Shares {
    * @throws NodeError `not-found`; `disk` when it would be there again after a restart, and it is still shared
    */
   async unshare(target: string): Promise<Share> {
+    const foreign = this.ofOtherNetworks().find(({ id, path, given }) => [id, path, given].includes(target))
+    if (foreign !== undefined) {
+      await this.#list.save([], [foreign])
+      this.#dormant = this.#dormant.filter(each => each !== foreign)
+      return new ShareFiles(foreign, this.#ports.mimeOf, this.#ports.placed).view('paused')
+    }
     const sync = await this.#find(target)
     const share = sync.view()
     await this.#list.save([], [sync.saved])
@@ -754,7 +741,9 @@ export class Shares {
       watcher,
       queue: this.#queue,
       batches: this.#batches,
-      privateFiles: this.#private,
+      ledger: this.#ledger,
+      isContribution: () =>
+        saved.called !== undefined || this.#ports.isGroupFolder?.(dirname(saved.path)) === true,
       holdings: this.#ports.holdings,
       folders: this.#ports.folders,
       published: saved.kind === 'share' && !this.isOffline ? this.#ports.published : undefined,
@@ -803,7 +792,7 @@ export class Shares {
     ])
     const name = shareName(root.real, root.kind, taken)
     const id = Buffer.from(this.#ports.random.bytes(4)).toString('hex')
-    const sync = this.#track({ id, path: root.real, name, kind, to, ...rest })
+    const sync = this.#track({ id, path: root.real, name, kind, to, network: this.#network, ...rest })
     this.#ports.emit({ type: 'share:added', share: sync.view() })
     return sync
   }
@@ -812,6 +801,7 @@ export class Shares {
     const sync = this.#syncs.get(id)
     if (sync === undefined || !this.#syncs.delete(id)) return
     this.#byName.delete(sync)
+    this.#ledger.includedIn = this.#ledger.includedIn.filter(each => each !== id)
     await sync.remove()
     this.#batches.flushAll()
     // It takes back what it found, and may not have come to what it offered in an earlier run.

@@ -96,16 +96,19 @@ export function MyShares() {
                 </li>
               ))}
             </ul>
-            {isAdmin.value && errors.some(({ reason }) => reason === 'private-list-damaged') && (
-              <button
-                type="button"
-                onClick={() =>
-                  confirm(w.received.confirmSure) && void ask('POST /shares/confirm').catch(report)
-                }
-              >
-                {w.received.confirm}
-              </button>
-            )}
+            {isAdmin.value &&
+              errors.some(
+                ({ reason }) => reason === 'private-list-damaged' || reason === 'not-in-backup'
+              ) && (
+                <button
+                  type="button"
+                  onClick={() =>
+                    confirm(w.received.confirmSure) && void ask('POST /shares/confirm').catch(report)
+                  }
+                >
+                  {w.received.confirm}
+                </button>
+              )}
           </div>
         )}
         {isAdmin.value && <AlsoServed />}

@@ -18,6 +18,7 @@ const REMEDIES: Partial<Record<Reason, 'settings' | 'myShares' | 'group'>> = {
   'already-shared': 'myShares',
   'received-privately': 'myShares',
   'private-list-damaged': 'myShares',
+  'not-in-backup': 'myShares',
   'copies-lost': 'myShares',
   'not-in-group': 'group',
   'removed-from-group': 'group',

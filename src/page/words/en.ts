@@ -737,7 +737,7 @@ export const en = {
     included: 'Includes the files that you receive.',
     confirm: 'Share the withheld files',
     confirmSure:
-      'The list of private downloads was damaged, so some of these files may be private. Share them all?'
+      'The list of private downloads may be incomplete, so some of these files may be private. Share them all?'
   },
   waitingFiles: {
     why: {
@@ -806,6 +806,7 @@ export const en = {
     reasons: {
       hidden: 'it is hidden',
       'received-privately': 'it was received privately',
+      'not-in-backup': 'it was not shared when the backup was made',
       'private-list-damaged': 'the list of private downloads was damaged',
       temporary: 'it is a temporary file',
       "the system's": 'it is a system file',

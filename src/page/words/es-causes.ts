@@ -69,6 +69,10 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'received-privately': 'Se excluyó porque se recibió en privado',
   'private-list-damaged':
     'La lista de descargas privadas se dañó; los archivos nuevos o modificados se retienen hasta que lo confirmes',
+  'not-in-backup':
+    'Los archivos que no se compartían al hacer la copia de seguridad se retienen hasta que lo confirmes',
+  'share-of-other-network':
+    'Una carpeta se compartió en otra red y no se ofrece en esta; compártela de nuevo para ofrecerla',
   'contains-downloads': 'Una carpeta que contiene la de descargas no puede incluir los archivos recibidos',
   'not-in-group': 'Este nodo no pertenece a ningún grupo',
   'unknown-group-folder': 'Esa carpeta del grupo ya no existe',

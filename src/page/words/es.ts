@@ -777,7 +777,7 @@ export const es: Words = {
     included: 'Incluye los archivos que recibes.',
     confirm: 'Compartir los archivos retenidos',
     confirmSure:
-      'La lista de descargas privadas se dañó, y algunos de estos archivos podrían ser privados. ¿Compartirlos todos?'
+      'La lista de descargas privadas puede estar incompleta, y algunos de estos archivos podrían ser privados. ¿Compartirlos todos?'
   },
   waitingFiles: {
     why: {
@@ -853,6 +853,7 @@ export const es: Words = {
     reasons: {
       hidden: 'está oculto',
       'received-privately': 'se recibió en privado',
+      'not-in-backup': 'no se compartía cuando se hizo la copia de seguridad',
       'private-list-damaged': 'la lista de descargas privadas se dañó',
       temporary: 'es un archivo temporal',
       "the system's": 'es un archivo del sistema',

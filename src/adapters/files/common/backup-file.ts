@@ -1,11 +1,12 @@
 /**
- * The file of `group backup`: JSON and its checksum, in the armour of a private key. Shares withhold that form under a name such as
- * `family.key`, and it survives a change of line endings.
+ * The file of `group backup`: JSON and its checksum, in the armour of a private key. Shares withhold that form under any name,
+ * and it survives a change of line endings.
  */
 
 import { createHash, randomBytes } from 'node:crypto'
 import { open, readFile, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { gunzipSync, gzipSync } from 'node:zlib'
 import * as z from 'zod'
 import { blockSchema } from '../../../node/api/access-shapes.ts'
 import { badInput, NodeError } from '../../../node/api/errors.ts'
@@ -20,6 +21,13 @@ const END = '-----END P2PNODE GROUP PRIVATE KEY-----'
 const MAX_BYTES = 256 * 1024 * 1024
 const CHECKSUM_BYTES = 32
 const FORMAT = 1
+
+/** The paths and cids that a share has published. Compressed, so that a million fit. */
+const PUBLISHED = z.codec(z.string(), z.array(z.tuple([z.string(), z.string()])), {
+  decode: text =>
+    JSON.parse(gunzipSync(Buffer.from(text, 'base64'), { maxOutputLength: 2 * MAX_BYTES }).toString()),
+  encode: paths => gzipSync(JSON.stringify(paths), { level: 1 }).toString('base64')
+})
 
 const BACKUP = z.object({
   format: z.literal(FORMAT),
@@ -38,6 +46,8 @@ const BACKUP = z.object({
     })
   ),
   privateFiles: z.array(z.looseObject({ inode: z.string(), born: z.string(), at: z.number() })),
+  /** By share id. */
+  published: z.record(z.string(), PUBLISHED).optional(),
   blocks: z.array(blockSchema.loose()),
   versionSeq: z.int().min(0),
   groupFolders: z.array(GROUP_FOLDER.extend({ envelope: bytes })).optional(),
@@ -54,6 +64,12 @@ export async function writeBackup(path: string, backup: Backup, replace: boolean
   const lines = Buffer.concat([json, checksumOf(json)])
     .toString('base64')
     .replace(/.{1,64}/g, '$&\n')
+  if (lines.length > MAX_BYTES - 1024)
+    throw new NodeError({
+      code: 'conflict',
+      message:
+        'the backup would exceed 256 MiB, because this node shares too many files; unshare some folders first'
+    })
   const written = replace ? `${path}.${randomBytes(4).toString('hex')}.tmp` : path
   const file = await open(written, 'wx', 0o600).catch(error => {
     if (isMissing(error))

@@ -12,6 +12,7 @@ import { setAside } from '../../os/atomic-write.ts'
 import { diskError, isMissing } from './disk-error.ts'
 import { JsonList, type StateFileOptions } from './state-files.ts'
 import { syncFolder } from './sync-folder.ts'
+import { Witness } from './witness.ts'
 
 /** Up to this size a rewrite costs about as much as an append: one sync of a few pages. */
 const SHORT_LIST_BYTES = 16 * 1024
@@ -22,6 +23,7 @@ type Batch<Item> = Map<string, Item | null>
 export class JournaledList<Item extends object> {
   readonly #list: JsonList<Item>
   readonly #journal: string
+  readonly #witness: Witness | undefined
   readonly #line: z.ZodType<Array<[string, Item | null]>>
   readonly #keyOf: (item: Item) => string
   readonly #options: StateFileOptions
@@ -40,6 +42,7 @@ export class JournaledList<Item extends object> {
   ) {
     this.#list = new JsonList<Item>(path, { schema, keyOf }, options)
     this.#journal = `${path}.journal`
+    this.#witness = Witness.of(path, '.journal')
     this.#line = z.array(z.tuple([z.string(), z.nullable(schema as z.ZodType<Item>)]))
     this.#keyOf = keyOf
     this.#options = options
@@ -63,6 +66,11 @@ export class JournaledList<Item extends object> {
     for (const key of removedKeys) this.#next.batch.set(key, null)
     for (const item of changed) this.#next.batch.set(this.#keyOf(item), item)
     return this.#next.written
+  }
+
+  /** As `update`, with the removed items instead of their keys. */
+  change(added: readonly Item[], removed: readonly Item[]): Promise<void> {
+    return this.update(added, removed.map(this.#keyOf))
   }
 
   /** Waits for earlier updates, then merges the journal into the list. @throws NodeError `disk` */
@@ -94,6 +102,7 @@ export class JournaledList<Item extends object> {
     this.#items = items
     this.#listBytes = JSON.stringify(all).length
     if (this.#journalBytes === 0) return
+    await this.#witness?.release()
     await rm(this.#journal, { force: true })
     await syncFolder(dirname(this.#journal))
     this.#journalBytes = 0
@@ -113,16 +122,20 @@ export class JournaledList<Item extends object> {
     }
     if (at === 0) await syncFolder(dirname(this.#journal))
     this.#journalBytes += line.length
+    await this.#witness?.expect(this.#journalBytes)
   }
 
   async #replay(): Promise<void> {
+    // Read before and after the journal, because another node may be appending to it or merging it.
+    const expected = this.#witness?.expectedBytes() ?? 0
     const bytes = await readFile(this.#journal).catch(error => {
       if (isMissing(error)) return Buffer.alloc(0)
       throw diskError(error, 'read', this.#journal)
     })
     // A line without its end was never confirmed to the caller.
     this.#journalBytes = bytes.lastIndexOf('\n') + 1
-    let damage: unknown
+    const isCut = this.#journalBytes < Math.min(expected, this.#witness?.expectedBytes() ?? 0)
+    let damage: unknown = isCut ? new Error(`${this.#journal} is missing or truncated`) : undefined
     for (const line of bytes.toString().split('\n').slice(0, -1)) {
       try {
         apply(this.#items, this.#line.parse(JSON.parse(line)))
@@ -135,6 +148,7 @@ export class JournaledList<Item extends object> {
     await this.#rewrite(this.#items)
     const aside = setAside(this.#journal)
     this.#options.onCorrupt?.(aside, damage)
+    await this.#witness?.release()
   }
 }
 

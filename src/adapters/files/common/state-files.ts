@@ -3,7 +3,7 @@
  * its last head.
  */
 
-import { mkdir, readFile } from 'node:fs/promises'
+import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import * as z from 'zod'
 import { DecimalError, parseDecimal } from '../../../base/decimal.ts'
@@ -15,6 +15,7 @@ import type { ValueStore } from '../../../node/values/ports.ts'
 import { MAX_NODE_VALUES } from '../../../wire/limits.ts'
 import { setAside, writeAtomically } from '../../os/atomic-write.ts'
 import { diskError, isMissing } from './disk-error.ts'
+import { Witness } from './witness.ts'
 
 export interface StateFileOptions {
   /** Told where a damaged file was moved. */
@@ -27,6 +28,7 @@ export class JsonFile<Value> {
   readonly #schema: z.ZodType<Value>
   readonly #empty: Value
   readonly #durable: boolean
+  readonly #witness: Witness | undefined
   readonly #options: StateFileOptions
   #last: Promise<void> = Promise.resolve()
 
@@ -39,23 +41,37 @@ export class JsonFile<Value> {
     this.#schema = kind.schema
     this.#empty = kind.empty
     this.#durable = isDurable(path)
+    this.#witness = Witness.of(path)
     this.#options = options
   }
 
   /** `empty` when there is none yet, or when it was damaged. @throws NodeError `disk` */
   async load(): Promise<Value> {
-    let text: string
-    try {
-      text = await readFile(this.#path, 'utf8')
-    } catch (error) {
-      if (isMissing(error)) return this.#empty
+    const text = await this.#read().catch(error => {
       throw diskError(error, 'read', this.#path)
-    }
+    })
+    if (text === undefined) return this.#empty
     try {
-      return this.#schema.parse(JSON.parse(text))
+      const value = this.#schema.parse(JSON.parse(text))
+      await this.#witness?.expect(1)
+      return value
     } catch (error) {
+      await this.#witness?.release()
       this.setAside(error)
       return this.#empty
+    }
+  }
+
+  /** A file that was lost is recreated empty, and so counts as damaged. */
+  async #read(): Promise<string | undefined> {
+    const isExpected = (this.#witness?.expectedBytes() ?? 0) > 0
+    try {
+      return await readFile(this.#path, 'utf8')
+    } catch (error) {
+      if (!isMissing(error)) throw error
+      if (!isExpected) return undefined
+      await writeFile(this.#path, '', { mode: 0o600, flag: 'a' })
+      return ''
     }
   }
 
@@ -66,6 +82,7 @@ export class JsonFile<Value> {
       try {
         await mkdir(dirname(this.#path), { recursive: true })
         await writeAtomically(this.#path, text, { durable: this.#durable })
+        await this.#witness?.expect(1)
       } catch (error) {
         throw diskError(error, 'write', this.#path)
       }

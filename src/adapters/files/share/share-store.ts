@@ -1,19 +1,8 @@
 /**
- * The saved lists of shares and of private downloads: `shares.json` and `private-files.json`.
+ * The saved list of shares: `shares.json`.
  */
-import { existsSync, writeFileSync } from 'node:fs'
-import { rm } from 'node:fs/promises'
-import { dirname } from 'node:path'
 import * as z from 'zod'
-import type {
-  PrivateFile,
-  PrivateFileStore,
-  SavedShare,
-  ShareStore
-} from '../../../node/share/share-ports.ts'
-import { inData } from '../../../node/stored-state.ts'
-import { renameFileSync } from '../../os/rename.ts'
-import { diskError } from '../common/disk-error.ts'
+import type { SavedShare, ShareStore } from '../../../node/share/share-ports.ts'
 import { JournaledList } from '../common/journaled-list.ts'
 import type { StateFileOptions } from '../common/state-files.ts'
 
@@ -24,6 +13,7 @@ const SHARE = z.object({
   called: z.string().min(1).optional(),
   kind: z.enum(['share', 'download']),
   to: z.union([z.enum(['all', 'lan']), z.array(z.string())]),
+  network: z.string().optional(),
   only: z.array(z.string()).optional(),
   cids: z.array(z.string().nullable()).optional(),
   folders: z.array(z.object({ path: z.string(), cid: z.string().regex(/^\w+$/) })).optional(),
@@ -42,54 +32,4 @@ export class JsonShareStore extends JournaledList<SavedShare> implements ShareSt
   constructor(path: string, options?: StateFileOptions) {
     super(path, { schema: SHARE, keyOf: ({ id }) => id }, options)
   }
-}
-
-const PRIVATE_FILE = z.object({
-  inode: z.string(),
-  born: z.string().regex(/^-?\d+$/),
-  cid: z.string().optional(),
-  at: z.number(),
-  allowedIn: z.array(z.string()).optional()
-})
-
-export class JsonPrivateFileStore extends JournaledList<PrivateFile> implements PrivateFileStore {
-  readonly #marker: string
-
-  constructor(path: string, options?: StateFileOptions) {
-    const marker = inData(dirname(path), 'private-files.damaged')
-    const onCorrupt = (aside: string, error: unknown): void => {
-      markDamaged(marker, aside)
-      options?.onCorrupt?.(aside, error)
-    }
-    super(path, { schema: PRIVATE_FILE, keyOf: privateKey }, { onCorrupt })
-    this.#marker = marker
-  }
-
-  change(added: readonly PrivateFile[], removed: readonly PrivateFile[]): Promise<void> {
-    return this.update(added, removed.map(privateKey))
-  }
-
-  async isDamaged(): Promise<boolean> {
-    return existsSync(this.#marker)
-  }
-
-  async confirm(): Promise<void> {
-    await rm(this.#marker, { force: true }).catch(error => {
-      throw diskError(error, 'write', this.#marker)
-    })
-  }
-}
-
-/** If that fails, the damaged file is moved back, so that the next start finds the damage again. */
-function markDamaged(marker: string, aside: string): void {
-  try {
-    writeFileSync(marker, '', { mode: 0o600, flush: true })
-  } catch (error) {
-    renameFileSync(aside, aside.replace(/\.corrupt-\d+$/, ''))
-    throw diskError(error, 'write', marker)
-  }
-}
-
-function privateKey({ inode, born, cid = '' }: PrivateFile): string {
-  return `${inode}:${born}:${cid}`
 }

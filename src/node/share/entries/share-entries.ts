@@ -6,7 +6,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { RefusedEntry } from '../../../catalog/index.ts'
 import type { Entry } from '../../../wire/entry.ts'
-import { type PrivateFiles, UNCONFIRMED, WITHHELD } from '../private-files.ts'
+import type { PrivateLedger } from '../privacy/private-ledger.ts'
+import { isWithheld, type Verdict, WITHHELD } from '../privacy/verdicts.ts'
 import { isSameState, type KnownFile, type ShareState } from '../share-files.ts'
 import { announcedName } from '../share-name.ts'
 import type { FileFacts } from '../share-ports.ts'
@@ -20,7 +21,9 @@ export const FOLDER_MIME = 'inode/directory'
 
 export interface EntriesPorts extends FetchedPorts {
   batches: EntryBatches
-  privateFiles: PrivateFiles
+  ledger: PrivateLedger
+  /** It is the member's own subfolder of a group folder. */
+  isContribution(): boolean
   /** Only its folders are announced, and not each file. */
   areFilesUnlisted?(): boolean
   /** Something else lies there than was fetched, and is not offered. */
@@ -79,9 +82,15 @@ export class ShareEntries {
   /** A file was hashed, in state `file`. */
   add(known: KnownFile, file: FileFacts, cid: string): void {
     const { files, onChange } = this.#share
-    const why = this.#whyWithheld(known, file, cid)
-    if (why !== undefined) {
-      files.withhold(known, { file, cid }, why)
+    const verdict = this.judge(
+      known.path,
+      file,
+      cid,
+      isSameState(known.file, file) ? known.foundAfter : undefined
+    )
+    this.hasReleased ||= verdict === 'released'
+    if (isWithheld(verdict)) {
+      files.withhold(known, { file, cid }, WITHHELD[verdict])
       return
     }
     if (files.finished?.onHashed(known.path, cid) === false) {
@@ -102,31 +111,24 @@ export class ShareEntries {
     if (known.path !== '') this.folder.tree.set(known.path, entry)
   }
 
-  #whyWithheld(
-    known: KnownFile,
-    file: FileFacts,
-    cid: string
-  ): typeof WITHHELD | typeof UNCONFIRMED | undefined {
-    const { files, saved, published } = this.#share
-    const { privateFiles } = this.#ports
-    const { path } = known
-    // A file that is a share by itself was named by its owner, and a reshared download came from a public source.
-    const isInFolder = saved.kind === 'share' && path !== ''
-    const privacy = isInFolder ? privateFiles.privacyIn(saved, file, cid) : 'own'
-    if (privacy === 'released') {
-      this.hasReleased = true
-      return undefined
-    }
-    const wasPublished = (): boolean =>
-      published.had(path, cid) || (file.size > 0 && published.hasContent(cid))
-    const wasHereFirst = known.predates?.includes(cid) === true && isSameState(known.file, file)
-    const isCopy = privacy === 'copy' && !wasHereFirst && !wasPublished()
-    if (files.private.isAt(path) || privacy === 'private' || isCopy) {
-      privateFiles.follow(file, cid)
-      return WITHHELD
-    }
-    if (files.private.mayBeIncoming(path, cid)) return WITHHELD
-    return isInFolder && privateFiles.isDamaged && !wasPublished() ? UNCONFIRMED : undefined
+  /** Asks the ledger about a file at a path inside. */
+  judge(path: string, file: FileFacts, cid: string, foundAfter?: number): Verdict {
+    const { saved, published } = this.#share
+    const { ledger, isContribution } = this.#ports
+    // A reshared download offers only content that came from a public source.
+    if (saved.kind === 'download') return 'own'
+    return ledger.judge(saved, {
+      file,
+      cid,
+      foundAfter,
+      isNamed: path === '',
+      isContribution: ledger.doubt !== undefined && isContribution(),
+      isFirstScan: !published.hasPublished,
+      wasPublished: where =>
+        this.has(path, cid) ||
+        published.had(path, cid) ||
+        (where === 'anywhere' && file.size > 0 && published.hasContent(cid))
+    })
   }
 
   /** @param how - `outdate`: its file has changed and is hashed again */

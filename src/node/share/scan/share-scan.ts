@@ -2,12 +2,14 @@
  * Keeps up with the disk: watches one share, looks at what changed, and has new files hashed and entries of lost ones removed.
  */
 
-import { join, relative, sep } from 'node:path'
+import { relative, sep } from 'node:path'
 import { problemOf, withReason } from '../../../base/reasons.ts'
 import type { Share } from '../../api/api.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { ShareEntries } from '../entries/share-entries.ts'
 import type { ShareHashing } from '../hashing/share-hashing.ts'
+import type { PrivatePath } from '../privacy/ports.ts'
+import type { PrivateLedger } from '../privacy/private-ledger.ts'
 import { isSameState, isUnderAny, type KnownFile, type ShareState } from '../share-files.ts'
 import type {
   FoundError,
@@ -17,6 +19,7 @@ import type {
   ShareScanner,
   ShareWatcher
 } from '../share-ports.ts'
+import { pathInside } from '../share-refusals.ts'
 import { InnerDisks } from './inner-disks.ts'
 import { type RootPorts, ShareRoot } from './share-root.ts'
 import { ShareWatching } from './share-watching.ts'
@@ -27,6 +30,7 @@ const CONCURRENT_PATHS = 64
 export interface ScanPorts extends RootPorts {
   scanner: ShareScanner
   watcher: ShareWatcher
+  ledger: PrivateLedger
   /** The file that was the share was deleted. */
   onDeleted(): void
   /** An update is writing into this downloaded folder. */
@@ -128,6 +132,7 @@ export class ShareScan {
     if (typeof root === 'string') return await this.#onMissing(root)
     const isSame = this.root.isSame(root)
     if (isSame && paths?.size === 0) return
+    await this.#ports.ledger.refresh()
     if (await this.disks.update(root.real)) this.#isWatchStale = true
     if (isSame && paths != null && root.kind === 'folder' && !this.#isWatchStale)
       await this.#scanPaths(root, paths)
@@ -206,24 +211,24 @@ export class ShareScan {
 
   /** Ends the protection of paths at which no private download is left: among those just scanned, or all. */
   async #dropUnprotected(scope: ReadonlySet<string> | undefined): Promise<void> {
-    const { files } = this.#share
-    const isGone = async (path: string): Promise<boolean> =>
-      files.get(path) === undefined &&
-      files.whyUnavailable(path) === undefined &&
-      (await this.#ports.scanner.inspect(join(this.root.real, path))) === 'missing'
-    const paths: string[] = []
-    const ids: string[] = []
-    for (const path of files.private.pathsAmong(scope)) if (await isGone(path)) paths.push(path)
-    for (const { id, path, covers } of scope === undefined ? files.private.dormant() : []) {
-      const isUsed = [...files.withoutEntry(), ...files.withheldAt('')].some(file => covers(file.path))
-      if (!isUsed && (await isGone(path))) ids.push(id)
+    const { files, saved } = this.#share
+    const { ledger, scanner } = this.#ports
+    const gone: PrivatePath[] = []
+    for (const record of saved.kind === 'share' ? ledger.expiringAt(this.root.real, scope) : []) {
+      const inside = pathInside(this.root.real, record.path).normalize('NFC')
+      const isUnseen = files.get(inside) === undefined && !files.hasError(inside)
+      if (isUnseen && (await scanner.inspect(record.path)) === 'missing') gone.push(record)
     }
-    if (paths.length + ids.length === 0) return
+    if (gone.length === 0) return
     const isAway =
       this.disks.missing.size > 0 ||
       (await this.disks.hasChanged(this.root.real)) ||
       (await this.root.hasChanged())
-    if (!isAway && files.private.drop(paths, ids)) this.#ports.onSaved()
+    if (!isAway)
+      ledger.expire(
+        gone,
+        [...files.withoutEntry(), ...files.withheldAt('')].map(({ file }) => file)
+      )
   }
 
   #options(): ScanOptions {
@@ -283,7 +288,9 @@ export class ShareScan {
       this.#entries.remove(known, files.finished === undefined ? 'outdate' : 'remove')
     }
     this.disks.onFile(found.path)
-    this.#hashing.add(files.add(found.path, this.#placeOf(found), found.file, scan))
+    this.#hashing.add(
+      files.add(found.path, this.#placeOf(found), found.file, scan, this.#ports.ledger.arrivals)
+    )
     onProgress()
   }
 

@@ -1,0 +1,31 @@
+/**
+ * What the ledger decides about a file, and how a share explains it.
+ */
+import type { ShareError } from '../../api/api.ts'
+import type { Doubt } from './ports.ts'
+
+/** `own` and `released` files are published; the latter only because the owner has allowed it. */
+export type Verdict = 'own' | 'released' | 'private' | Doubt
+
+export const RECEIVED_PRIVATELY = 'it was received privately'
+
+const CONFIRM = 'check them with `p2pnode shares`, then run: p2pnode shares --confirm'
+
+export const WITHHELD = {
+  private: {
+    reason: 'received-privately',
+    message: `${RECEIVED_PRIVATELY}; to share it: p2pnode share --with-private PATH`
+  },
+  damaged: {
+    reason: 'private-list-damaged',
+    message: `the list of private downloads was damaged, so new and changed files are withheld; ${CONFIRM}`
+  },
+  restored: {
+    reason: 'not-in-backup',
+    message: `files that were not shared when the restored backup was made are withheld, because they may be private; ${CONFIRM}`
+  }
+} as const satisfies Record<string, Partial<ShareError>>
+
+export function isWithheld(verdict: Verdict): verdict is keyof typeof WITHHELD {
+  return verdict in WITHHELD
+}

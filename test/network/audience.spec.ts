@@ -1,0 +1,146 @@
+import assert from 'node:assert/strict'
+import { copyFile, readdir, rename, rm, writeFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import type { NodeOptions, RunningNode } from '../../src/daemon.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { getSent, SendNodes, send } from './send-nodes.ts'
+
+const SOON = { within: 30_000 }
+const { signal } = new AbortController()
+
+describe('Files never reach an unintended audience', () => {
+  let nodes: SendNodes
+  let ana: RunningNode
+  let papers: string
+  const inData = (name = '') => join(nodes.folder, 'ana', 'data', name)
+  const warnings = () => ana.node.status().warnings.join('\n')
+  async function offered(): Promise<string[]> {
+    await ana.node.scan(undefined, { signal })
+    return ana.node
+      .entries()
+      .flatMap(({ name, mime }) => (mime === 'inode/directory' ? [] : name))
+      .sort()
+  }
+  async function restart(
+    meanwhile: () => Promise<unknown>,
+    options: Partial<NodeOptions> = {}
+  ): Promise<void> {
+    await ana.stop()
+    await meanwhile()
+    ana = await nodes.start('ana', [], options)
+  }
+  async function receive(receiver = ana): Promise<string> {
+    const { code } = await send(await nodes.start('ben', [receiver]), [
+      await nodes.write('salary.txt', 'salary')
+    ])
+    return (await getSent(receiver, code)).path
+  }
+  /** As editors do: the file gets another inode and another cid. */
+  const saveOver = async (path: string) => rename(await nodes.write('draft', `edited ${path}`), path)
+
+  beforeEach(async () => {
+    nodes = await SendNodes.create()
+    ana = await nodes.start('ana')
+    papers = dirname(await nodes.write('Papers/menu.txt', 'menu'))
+    await ana.node.share(papers)
+    await offered()
+  })
+  afterEach(() => nodes[Symbol.asyncDispose]())
+
+  it('when a share is created above an edited private download', async () => {
+    const path = await receive()
+    await restart(() => saveOver(path))
+    await ana.node.share(dirname(path))
+    assert.deepEqual(await offered(), ['menu.txt'])
+    await ana.node.share(path, { withPrivate: true })
+    await saveOver(path)
+    assert.deepEqual(await offered(), ['menu.txt', 'salary.txt'])
+  })
+
+  it('when a share is created above or inside a restricted follow', async () => {
+    const ben = await nodes.start('ben', [ana])
+    const staff = dirname(dirname(await nodes.write('Staff/pay/list.txt', 'list')))
+    await ben.node.share(staff, { to: [ana.peerId] })
+    await ben.node.scan(undefined, { signal })
+    const { path } = await ana.node.follows.add({ target: (await ben.node.link(staff)).link })
+    await eventually(async () => ana.node.follows.list()[0]?.state === 'up-to-date', SOON)
+    await saveOver(join(path, 'pay/list.txt'))
+    await writeFile(join(path, 'pay/notes.txt'), 'notes')
+    for (const folder of [dirname(path), join(path, 'pay')]) {
+      await ana.node.share(folder)
+      assert.deepEqual(await offered(), ['menu.txt'])
+      await ana.node.unshare(folder)
+    }
+  })
+
+  it('when a decrypted file is copied', async () => {
+    const ben = await nodes.start('ben', [ana])
+    await nodes.start('cy', [ben], { pledge: { size: 1e7, forAll: true, peers: [] } })
+    const request = { path: await nodes.write('will.txt', 'will'), replicas: 1, encrypt: true }
+    const { link } = (await Array.fromAsync(ben.node.replicas.put(request, { signal }))).at(-1)!
+    await copyFile((await getSent(ana, link!)).path, join(papers, 'copy.txt'))
+    assert.deepEqual(await offered(), ['menu.txt'])
+  })
+
+  it('when the node for non-members has received them', async () => {
+    await copyFile(
+      await receive(await nodes.start('outside', [], { data: inData('outside') })),
+      join(papers, 'copy.txt')
+    )
+    assert.deepEqual(await offered(), ['menu.txt'])
+  })
+
+  for (const name of ['private-files.json', 'private-paths.json'])
+    it(`when ${name} is lost`, async () => {
+      const path = await receive()
+      await restart(() =>
+        Promise.all([rm(inData(name), { force: true }), copyFile(path, join(papers, 'copy.txt'))])
+      )
+      assert.deepEqual(await offered(), ['menu.txt'])
+      assert.match(warnings(), /shares --confirm/)
+    })
+
+  it('when the saved settings or the blocks are lost', async () => {
+    await ana.node.settings.set('reshare', 'off')
+    await restart(() => rm(inData('settings.json')))
+    assert.match(warnings(), /resharing is now off/)
+    await ana.node.access.block('192.0.2.0/24')
+    await assert.rejects(
+      restart(() => rm(inData('blocks.json'))),
+      /was lost; repair it, or delete it/
+    )
+    await restart(() => rm(inData('blocks.json')))
+  })
+
+  it("when a group's list of shares turns up in another network", async () => {
+    await ana.node.group.create('family')
+    assert.deepEqual(await offered(), ['menu.txt'])
+    const keepOnlyShares = async () => {
+      for (const name of await readdir(inData()))
+        if (name !== 'shares.json') await rm(inData(name), { recursive: true })
+    }
+    await restart(keepOnlyShares, { shares: [papers] })
+    assert.deepEqual(await offered(), [])
+    await ana.node.group.create('club')
+    assert.deepEqual(await offered(), [])
+    assert.match(warnings(), /Papers was shared in another network/)
+    await ana.node.share(papers)
+    assert.deepEqual(await offered(), ['menu.txt'])
+    assert.doesNotMatch(warnings(), /another network/)
+  })
+
+  it('when they are newer than a restored backup, except in the own part of a group folder', async () => {
+    const backup = join(nodes.folder, 'family.key')
+    await ana.node.group.create('family')
+    const { own } = await ana.node.groupFolders.create('Holiday')
+    await offered()
+    await ana.node.group.backup(backup)
+    await restart(() => rm(inData(), { recursive: true }))
+    await writeFile(join(papers, 'essay.txt'), 'essay')
+    await writeFile(join(own!.path, 'beach.jpg'), 'beach')
+    await ana.node.group.restore(backup)
+    assert.deepEqual(await offered(), ['beach.jpg', 'menu.txt'])
+    await ana.node.confirmShares()
+    assert.deepEqual(await offered(), ['beach.jpg', 'essay.txt', 'menu.txt'])
+  })
+})
