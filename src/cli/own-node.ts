@@ -3,16 +3,13 @@
  */
 
 import { existsSync } from 'node:fs'
-import { dirname } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Command } from 'commander'
 import { readApiFile } from '../adapters/http/api-file.ts'
-import { realOrGiven } from '../adapters/system/home-folder.ts'
 import { scratchFolder } from '../adapters/system/scratch-folder.ts'
 import { type ApiClient, openClient } from '../client/client.ts'
 import { CliError, errorReport } from '../client/errors.ts'
 import { besideListen, type DaemonOptions, TEMPORARY } from '../daemon/options.ts'
-import { isInside } from '../node/share/share-refusals.ts'
 import { inData } from '../node/stored-state.ts'
 import { interruptible, stopInTime, survivingBugs } from './commands/start.ts'
 import type { Context } from './context.ts'
@@ -20,6 +17,7 @@ import { daemonOptions, type StartFlags } from './input/start-options.ts'
 import { collect } from './input/values.ts'
 import { t } from './language/language.ts'
 import { isStopped, runningNode } from './node-process.ts'
+import { shareAround } from './share-around.ts'
 
 /** How long another process may hold the data folder without answering, while its node starts or stops, ms. */
 const HANDOVER_MS = 10_000
@@ -161,13 +159,9 @@ async function outsidePlace(
   }
 }
 
-/** The user's node would not know that these files are private, and would share them with the group. */
+/** The user's node learns that these files are private only when they are complete. */
 async function refuseShared(main: ApiClient, output: string): Promise<void> {
-  let existing = output
-  while (!existsSync(existing) && dirname(existing) !== existing) existing = dirname(existing)
-  const real = await realOrGiven(existing)
-  const { shares } = await main.ask('GET /shares')
-  const share = shares.find(({ path, reshared }) => !reshared && isInside(path, real))
+  const share = await shareAround(main, output)
   if (share === undefined) return
   const message = t`${output} is inside the share ${share.path}, where members would see what arrives; choose another folder with --output`
   throw new CliError('bad-input', message, { field: 'output' })

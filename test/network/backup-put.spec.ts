@@ -36,7 +36,7 @@ describe('put', () => {
     const { code, err } = await ana.cli('put', net.path('music'), '--replicas', '1')
     assert.equal(code, 0)
     assert.match(err, /\.git: hidden/)
-    assert.match(err, /anyone in the network can find and read/)
+    assert.match(err, /anyone in this network will be able to find and read/)
     await assert.rejects(ana.backUp(net.path('music/x.part')), /left out of the share/)
   })
 

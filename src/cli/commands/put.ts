@@ -61,6 +61,10 @@ async function put(
     out.warn(
       `${safe(path)} looks like ${secret}, and its copies will be public; to withdraw it: p2pnode replicas --drop CID, then p2pnode unshare ${suggestedPath(safe(path), world)}`
     )
+  if (flags.encrypt !== true)
+    out.warn(
+      `anyone in this network will be able to find and read ${safe(path)}; --encrypt keeps a file private`
+    )
   const progress: Progress<Shown> =
     out.json || out.quiet ? SILENT : await openProgressOf<Shown>(world.stderr, ({ text }) => text)
   const events = node.events('POST /replicas', { body })
@@ -89,11 +93,10 @@ async function put(
           'warning: the unencrypted file is still shared with everyone; move it out of its share, or use: p2pnode unshare\n'
         )
       if (!out.json) world.stderr.write(leftOutLines('left out of the copies:', event.leftOut))
-      out.note(
-        flags.encrypt === true
-          ? `keep the link somewhere else: without it nobody can read the copies\nthis node shows it again with: p2pnode replicas ${event.cid}`
-          : 'anyone in the network can find and read these files; --encrypt prevents that'
-      )
+      if (flags.encrypt === true)
+        out.note(
+          `keep the link somewhere else: without it nobody can read the copies\nthis node shows it again with: p2pnode replicas ${event.cid}`
+        )
       out.note('copies expire after this node has been offline for 90 days')
       await explainLan(context, startedAt)
       return event.copies < event.wanted ? EXIT.partlyDone : EXIT.done

@@ -32,6 +32,7 @@ import { safe } from '../render/safe-text.ts'
 import { savedNotes } from '../render/saved-notes.ts'
 import { table } from '../render/table.ts'
 import { formatDuration, formatRate, percent, ratesText } from '../render/units.ts'
+import { shareAround } from '../share-around.ts'
 import type { Screen } from '../world.ts'
 import { cat, SENDER_SILENCE_MS } from './cat.ts'
 
@@ -199,6 +200,9 @@ async function download(
   body: GetRequest,
   code: 'lan' | 'internet' | false
 ): Promise<number> {
+  const share = body.output === undefined ? undefined : await shareAround(node, body.output)
+  if (share?.includeReceived)
+    out.warn(t`what arrives will be shared with everyone who can read ${safe(share.path)}`)
   using silence = code
     ? setTimeout(
         () => out.note(t`no answer yet: the sender may be offline, or still reading its files`),

@@ -395,6 +395,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'this node shares nothing yet': 'este nodo aún no comparte nada',
   'files that are newer than the backup may be withheld; check them with p2pnode shares, then run: p2pnode shares --confirm':
     'los archivos posteriores a la copia de seguridad pueden quedar retenidos; revísalos con p2pnode shares y luego ejecuta: p2pnode shares --confirm',
+  'what arrives will be shared with everyone who can read {}':
+    'lo que llegue se compartirá con quienes pueden leer {}',
   'members will see:': 'los miembros verán:',
   '{} paused; resuming one asks this network for it': '{} en pausa; al reanudar una, se pide a esta red',
   '{} download is': '{} descarga está',

@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import { startDaemon } from '../support/running-daemon.ts'
+import { SendNodes, send } from './send-nodes.ts'
+
+describe('A command that publishes as a side effect', () => {
+  it('says so first, also with --quiet', async () => {
+    await using nodes = await SendNodes.create()
+    await using ana = await startDaemon(join(nodes.folder, 'ana'))
+    const ben = await nodes.start('ben', [], {
+      listen: ['/ip4/127.0.0.1/tcp/0'],
+      dial: true,
+      pledge: { size: 1e7, forAll: true, peers: [] }
+    })
+    await ana.node.group.create('family')
+    await ben.node.group.join((await ana.node.group.invite('ben')).link)
+    const { own } = await ana.node.groupFolders.create('Holiday')
+    const { code } = await send(ben, [await nodes.write('beach.jpg', 'beach')])
+    assert.match(
+      (await ana.command('get', code, '-o', own!.path, '--quiet')).err,
+      /^.*will be shared with everyone/
+    )
+    const put = await ana.command('put', await nodes.write('thesis', 'thesis'), '--replicas', '1', '--quiet')
+    assert.match(put.err, /^.*anyone in this network will be able to find and read/)
+  })
+})
