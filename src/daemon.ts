@@ -21,7 +21,7 @@ import { whyNotWritable } from './adapters/system/machine-check.ts'
 import { removeAbandonedScratch } from './adapters/system/scratch-folder.ts'
 import { packageFolder, packageVersion } from './adapters/system/version.ts'
 import type { Clock, Random } from './base/ports.ts'
-import type { Reason } from './base/reasons.ts'
+import { type Reason, reasonOf } from './base/reasons.ts'
 import { createArrivals } from './daemon/arrivals.ts'
 import { openCatalog } from './daemon/catalog.ts'
 import { ConfiguredShares } from './daemon/configured-shares.ts'
@@ -71,6 +71,9 @@ import { systemTimers } from './node/timing/timers.ts'
 export type { NodeOptions } from './daemon/library-options.ts'
 export type { DaemonOptions, Log, RunningDaemon, RunningNode } from './daemon/options.ts'
 
+/** How often the node checks that its data folder is still there, ms. */
+const FOLDER_CHECK_MS = 1_000
+
 const systemClock: Clock = { now: () => Date.now(), timers: systemTimers }
 const systemRandom: Random = {
   next: () => Math.random(),
@@ -113,7 +116,10 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
     args: startArguments(options),
     program: packageFolder()
   })
-  starting.defer(async () => await removeApiFile(options.data))
+  starting.defer(async () => {
+    // A new folder at this path may belong to another node.
+    if (reasonOf(running.failure()) !== 'data-folder-lost') await removeApiFile(options.data)
+  })
 
   const started = starting.move()
   let stopped: Promise<void> | undefined
@@ -182,7 +188,8 @@ async function startNode(given: ParsedOptions): Promise<StartedNode> {
   let listenedOn: string[] | undefined
   let stopped: Promise<void> | undefined
   const { promise: closed, resolve: onClosed } = Promise.withResolvers<void>()
-  const failure = (): NodeError | undefined => runs.failure
+  let loss: NodeError | undefined
+  const failure = (): NodeError | undefined => loss ?? runs.failure
   const gate = new Gate(() => node, {
     isStopped: () => stopped !== undefined || failure() !== undefined,
     failure,
@@ -203,7 +210,17 @@ async function startNode(given: ParsedOptions): Promise<StartedNode> {
   })
   starting.defer(() => events.close())
   await runs.start()
-  starting.defer(async () => await runs.stop())
+  starting.defer(() =>
+    runs.stop().catch(err => {
+      if (folder.loss() === undefined) throw err
+      given.log?.debug({ err }, 'stopping without a data folder')
+    })
+  )
+  const checkFolder = (): void => {
+    loss = folder.loss()
+    if (loss !== undefined) stopSoon()
+  }
+  starting.use(setInterval(checkFolder, FOLDER_CHECK_MS).unref())
 
   const started = starting.move()
   const stop = (): Promise<void> => {

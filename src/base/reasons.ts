@@ -60,6 +60,7 @@ export const REASONS = [
   'file-too-large',
   'too-many-files',
   'data-folder',
+  'data-folder-lost',
   // Shares
   'already-shared',
   'not-shared',

@@ -1,9 +1,11 @@
 /**
  * Small files that are either the old ones or the new ones, never half of each.
  */
+
 import { existsSync } from 'node:fs'
 import { type FileHandle, open, unlink } from 'node:fs/promises'
 import { dirname } from 'node:path'
+import { HeldFolder } from './held-folder.ts'
 import { renameFile, renameFileSync } from './rename.ts'
 
 /** End of the name of a file that is being written. What is found at start with it can go. */
@@ -19,6 +21,7 @@ export async function writeAtomically(
   content: string | Uint8Array,
   options: { durable: boolean }
 ): Promise<void> {
+  HeldFolder.checkWritable(path)
   const temporary = path + TEMPORARY_SUFFIX
   const handle = await createPrivate(temporary)
   try {

@@ -1,11 +1,13 @@
 /**
  * A SQLite file: opened, brought up to date by numbered migrations, and set aside when it is damaged.
  */
+
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { DatabaseSync } from 'node:sqlite'
 import { NodeError } from '../../node/api/errors.ts'
 import { setAside } from '../os/atomic-write.ts'
+import { HeldFolder } from '../os/held-folder.ts'
 import { connect } from './connection.ts'
 import { rowWords } from './row-words.ts'
 
@@ -66,6 +68,7 @@ export function openDatabase(
 export function makeFile(path: string): void {
   // An address, of what is in memory.
   if (path.startsWith('file:')) return
+  HeldFolder.checkWritable(path)
   mkdirSync(dirname(path), { recursive: true })
   if (existsSync(path)) return
   try {

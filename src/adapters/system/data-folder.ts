@@ -11,6 +11,7 @@ import type { LevelDatastore } from 'datastore-level'
 import { NodeError } from '../../node/api/errors.ts'
 import { inData } from '../../node/stored-state.ts'
 import { setAside } from '../os/atomic-write.ts'
+import { HeldFolder } from '../os/held-folder.ts'
 import { renameFile } from '../os/rename.ts'
 import { checkFormat, storeFormat } from './data-format.ts'
 import { guardStore, StoreInUse } from './store-guard.ts'
@@ -42,6 +43,8 @@ export interface DataFolder {
   damage?: { path: string; error: unknown }
   /** Replaces `datastore` with that of this kind of network, if it differs. The folder stays locked. @throws NodeError */
   useStoreOf(network: NetworkKind): Promise<void>
+  /** Set once the folder has disappeared. Nothing is written to it after that. */
+  loss(): NodeError | undefined
   close(): Promise<void>
 }
 
@@ -61,10 +64,12 @@ export async function openDataFolder(path: string, onError?: (error: unknown) =>
   let current: NetworkKind = isInGroup ? 'group' : 'open'
   let store = await openCurrent(path, current)
   if (!hasFormat) await storeFormat(path).catch(error => onError?.(error))
+  const held = new HeldFolder(path, [inData(path, 'format.json'), inData(path, 'key')])
   const folder: DataFolder = {
     path,
     ...store.contents,
     async useStoreOf(network) {
+      HeldFolder.checkWritable(path)
       try {
         if (network !== current) {
           if (network === 'open' && hasBarrier(path)) await rm(inData(path, STORES.open))
@@ -83,7 +88,8 @@ export async function openDataFolder(path: string, onError?: (error: unknown) =>
         throw error instanceof NodeError ? error : await explained(path, error as Error)
       }
     },
-    close: async () => await store.close()
+    loss: () => held.loss(),
+    close: () => store.close().finally(() => held[Symbol.dispose]())
   }
   return folder
 }

@@ -5,10 +5,12 @@
  * into the list when the journal outgrows it. Replaying a journal over the merged list changes nothing, so a crash between the
  * merge and the removal of the journal is harmless.
  */
+
 import { open, readFile, rm } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import * as z from 'zod'
 import { setAside } from '../../os/atomic-write.ts'
+import { HeldFolder } from '../../os/held-folder.ts'
 import { diskError, isMissing } from './disk-error.ts'
 import { JsonList, type StateFileOptions } from './state-files.ts'
 import { syncFolder } from './sync-folder.ts'
@@ -109,6 +111,7 @@ export class JournaledList<Item extends object> {
   }
 
   async #append(line: Uint8Array): Promise<void> {
+    HeldFolder.checkWritable(this.#journal)
     const at = this.#journalBytes
     try {
       await using file = await open(this.#journal, at === 0 ? 'w' : 'r+', 0o600)

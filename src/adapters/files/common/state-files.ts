@@ -14,6 +14,7 @@ import { isDurable } from '../../../node/stored-state.ts'
 import type { ValueStore } from '../../../node/values/ports.ts'
 import { MAX_NODE_VALUES } from '../../../wire/limits.ts'
 import { setAside, writeAtomically } from '../../os/atomic-write.ts'
+import { HeldFolder } from '../../os/held-folder.ts'
 import { diskError, isMissing } from './disk-error.ts'
 import { Witness } from './witness.ts'
 
@@ -79,6 +80,7 @@ export class JsonFile<Value> {
   async save(value: Value): Promise<void> {
     const text = `${JSON.stringify(value, undefined, 2)}\n`
     const write = async (): Promise<void> => {
+      HeldFolder.checkWritable(this.#path)
       try {
         await mkdir(dirname(this.#path), { recursive: true })
         await writeAtomically(this.#path, text, { durable: this.#durable })

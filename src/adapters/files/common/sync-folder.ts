@@ -1,14 +1,17 @@
 /**
  * Makes the names in a folder as durable as the files behind them.
  */
+
 import { access, mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { syncFolder } from '../../os/atomic-write.ts'
+import { HeldFolder } from '../../os/held-folder.ts'
 
 export { syncFolder }
 
 /** As a recursive `mkdir`, which on Windows fails with EPERM for the root of a drive. */
 export async function ensureFolder(path: string): Promise<string | undefined> {
+  HeldFolder.checkWritable(path)
   if (dirname(path) !== path) return await mkdir(path, { recursive: true })
   await access(path)
   return undefined
