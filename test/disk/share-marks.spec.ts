@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import { appendFileSync } from 'node:fs'
-import { readdir, rename, rm, stat, truncate, writeFile } from 'node:fs/promises'
+import { readdir, rename, rm, stat, symlink, truncate, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { HashPool, Scanner } from '../../src/adapters/files/index.ts'
 import { SqlitePublishedStore } from '../../src/adapters/sqlite/index.ts'
@@ -9,6 +10,7 @@ import type { FileHasher } from '../../src/node/share/share-ports.ts'
 import { eventually } from '../../src/testnet/eventually.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { ManualClock } from '../support/manual-clock.ts'
+import { requires } from '../support/platform.ts'
 import { cidOf, only, ShareFixture } from './share-fixture.ts'
 
 describe('Published paths that are absent', () => {
@@ -137,6 +139,23 @@ describe('Published paths that are absent', () => {
     await rm(join(root, 'plan'))
     await net.scan()
     assert.deepEqual(marks(), ['sub/locked'])
+  })
+
+  it('marks paths that have become something that cannot be shared', async function () {
+    requires(this, 'POSIX file names')
+    await share({ broken: 'a', 'folder/b': 'b', hidden: 'c', pipe: 'd', kept: 'e', '.store': 'f' })
+    const names = ['broken', 'folder', 'hidden', 'pipe']
+    await restart(async () => {
+      for (const name of names) await rename(join(root, name), net.folder.join(name))
+      await symlink('nowhere', join(root, 'broken'))
+      await symlink(net.folder.join('folder'), join(root, 'folder'))
+      await symlink('.store', join(root, 'hidden'))
+      execFileSync('mkfifo', [join(root, 'pipe')])
+    })
+    assert.deepEqual(marks(), names)
+    for (const name of names) await rm(join(root, name))
+    await net.scan()
+    assert.deepEqual(marks(), [])
   })
 
   it('recovers the published paths from the hash cache when their record is damaged', async () => {

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict'
-import { copyFile, readdir, rename, rm, writeFile } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
+import { copyFile, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { NodeOptions, RunningNode } from '../../src/daemon.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { requires } from '../support/platform.ts'
 import { getSent, SendNodes, send } from './send-nodes.ts'
 
 const SOON = { within: 30_000 }
@@ -143,4 +145,55 @@ describe('Files never reach an unintended audience', () => {
     await ana.node.confirmShares()
     assert.deepEqual(await offered(), ['beach.jpg', 'essay.txt', 'menu.txt'])
   })
+
+  it('when a group backup has an ordinary name, or an earlier version has published it', async () => {
+    const backup = join(nodes.folder, 'family.key')
+    await ana.node.group.create('family')
+    await ana.node.group.backup(backup)
+    const text = await readFile(backup, 'utf8')
+    await writeFile(join(papers, 'photo.jpg'), text)
+    await writeFile(
+      join(papers, 'family.txt'),
+      `\ufeffKeep this!\n${text}`.replaceAll('\n', '\r\n'),
+      'utf16le'
+    )
+    assert.deepEqual(await offered(), ['menu.txt'])
+    await ana.node.unshare(papers)
+    await ana.node.share(papers, { secrets: true })
+    assert.equal((await offered()).length, 3)
+    await restart(async () => {
+      const [share] = JSON.parse(await readFile(inData('shares.json'), 'utf8'))
+      await writeFile(inData('shares.json'), JSON.stringify([{ ...share, secrets: 'left-out' }]))
+    })
+    assert.deepEqual(await offered(), ['menu.txt'])
+    await restart(async () => {})
+    assert.deepEqual(await offered(), ['menu.txt'])
+  })
+
+  it('when a NAS keeps them in its recycle bin, snapshots or thumbnails', async () => {
+    for (const folder of [
+      '#recycle',
+      '@Recycle',
+      '#snapshot',
+      '@Recently-Snapshot',
+      'sub/@eaDir',
+      '#recipes'
+    ])
+      await nodes.write(`Papers/${folder}/in ${folder.slice(-5)}`, folder)
+    assert.deepEqual(await offered(), ['in cipes', 'menu.txt'])
+  })
+
+  for (const isReplaced of [false, true])
+    it(`when the data folder of the running node is ${isReplaced ? 'replaced' : 'moved away'}`, async function () {
+      requires(this, 'Linux')
+      await rename(inData(), join(nodes.folder, 'trash'))
+      if (isReplaced) await mkdir(inData())
+      await assert.rejects(
+        ana.node.share(await nodes.write('more.txt', 'more')),
+        /deleted, moved or replaced/
+      )
+      await ana.closed
+      assert.match(ana.failure()!.message, /the node has stopped/)
+      assert.deepEqual(existsSync(inData()) && (await readdir(inData())), isReplaced && [])
+    })
 })

@@ -70,6 +70,14 @@ export class PublishedPaths {
     return lists.some(paths => paths?.get(path) === cid)
   }
 
+  /** The file has turned out to be a secret, so its having been published must not vouch for it. */
+  distrust(path: string): void {
+    if (this.#take(path) === undefined) return
+    this.#absent.set(path, UNKNOWN_CONTENT)
+    this.#unsaved.set(path, UNKNOWN_CONTENT)
+    this.save()
+  }
+
   /** Whether the share has published this content, at any path that is not deleted. */
   hasContent(cid: string): boolean {
     this.save()

@@ -66,6 +66,8 @@ export class ShareFiles {
   readonly #mimeOf: (name: string) => string
   /** Of a download: what it may offer. */
   readonly finished: FinishedFiles | undefined
+  /** Links that lead to nothing that is shared. They are not errors, but their paths are not deleted either. */
+  readonly deadLinks = new Set<string>()
   readonly #known = new Map<string, KnownFile>()
   /** Of those that lie elsewhere in the share: path, and where that is. */
   readonly #links = new Map<string, string>()

@@ -65,10 +65,17 @@ export interface RootFacts {
   inode: bigint
 }
 
+/** A smaller file cannot be a group backup, and is not opened to check that. */
+export const MIN_BACKUP_BYTES = 512
+
 export interface ScanOptions {
   signal: AbortSignal
   /** Files that look like secrets, such as private keys, come as errors. */
   leaveOutSecrets?: boolean
+  /** Whether an earlier scan has read this file in this state, and found no group backup. */
+  isVetted?(path: string, file: FileFacts): boolean
+  /** Called for a link that is broken, or whose target is ignored. */
+  onDeadLink?(path: string): void
   /**
    * Disables the built-in exclusions (hidden, temporary and system files); `.p2pignore` still applies. Broken links and
    * unreadable files are reported as errors.
@@ -187,6 +194,8 @@ export interface SavedShare {
   folders?: Array<{ path: string; cid: string }> | undefined
   /** What looks like a secret is not shared. Shares of earlier versions have all that is in them. */
   secrets?: 'left-out' | undefined
+  /** Its published files were checked for group backups. Earlier versions did not check every file. */
+  isVetted?: true | undefined
   /** When its folder was found missing, ms: a restart does not give it more time. */
   missingSince?: number | undefined
   /**

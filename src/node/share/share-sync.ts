@@ -258,7 +258,12 @@ export class ShareSync {
   }
 
   #whyUnavailable(path: string): WaitReason | undefined {
-    return this.isDiskMissing(path) ? 'disk-missing' : this.#files.whyUnavailable(path)
+    if (this.isDiskMissing(path)) return 'disk-missing'
+    const files = this.#files
+    // Something is there that cannot be shared, such as a pipe or a link that leaves the share.
+    const isUnshareable =
+      (files.hasError(path) || files.deadLinks.has(path)) && !this.entries.folder.tree.hasFolder(path)
+    return files.whyUnavailable(path) ?? (isUnshareable ? 'unreadable' : undefined)
   }
 
   #waiting(): Pick<Share, 'waiting' | 'moreWaiting'> {

@@ -545,6 +545,7 @@ export class Shares {
     const sync = this.#add(root, 'share', options.to ?? 'all', {
       leaving,
       secrets,
+      isVetted: secrets && true,
       given,
       privateUntil,
       ...(options.called && { called: options.called }),
@@ -782,7 +783,7 @@ export class Shares {
       ...rest
     }: { leaving?: Set<string> } & Pick<
       SavedShare,
-      'called' | 'only' | 'cids' | 'secrets' | 'given' | 'privateUntil' | 'includeReceived'
+      'called' | 'only' | 'cids' | 'secrets' | 'isVetted' | 'given' | 'privateUntil' | 'includeReceived'
     > = {}
   ): ShareSync {
     const others = [...this.#syncs.values()].filter(({ saved }) => !leaving.has(saved.id))

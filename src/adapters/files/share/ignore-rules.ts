@@ -43,7 +43,20 @@ const SYSTEM_NAMES = new Set([
   'desktop.ini',
   '$recycle.bin',
   'lost+found',
-  'icon\r'
+  'icon\r',
+  // Recycle bins, snapshots and thumbnails of Synology, QNAP, NetApp and Netatalk.
+  '#recycle',
+  '#snapshot',
+  '@eadir',
+  '@sharebin',
+  '@sharesnap',
+  '@tmp',
+  '@recycle',
+  '@recently-snapshot',
+  '@__thumb',
+  '@transcode',
+  '~snapshot',
+  'network trash folder'
 ])
 const SYSTEM_FOLDER = 'system volume information'
 

@@ -31,6 +31,10 @@ const SUSPECT =
 /** A key may come behind its certificates. */
 const MAX_LOOK_BYTES = 64 * 1024
 
+/** The first line, and `{"format":` in base64. A note may come before it. */
+const GROUP_BACKUP = /BEGIN P2PNODE GROUP PRIVATE KEY-----\s*eyJmb3JtYXQi/
+const BACKUP_LOOK_BYTES = 4_000
+
 /** What files are by their text: RFC 7468 has it so for PKCS #8; OpenSSL, OpenSSH, PGP and ssh.com add words. */
 const BY_TEXT: ReadonlyArray<[RegExp, string]> = [
   [/-----? ?BEGIN (?:[A-Z0-9]+ )*PRIVATE KEY|^PuTTY-User-Key-File-/, 'a private key'],
@@ -84,6 +88,12 @@ export async function secretIn(
   return isWallet && (WALLET_BYTES.test(hex) || WALLET_TEXT.test(text)) ? 'a wallet' : undefined
 }
 
+/** Whether a file is a group backup, under any name, also after an editor has saved it. @throws when it cannot be read */
+export async function isGroupBackup(absolute: string): Promise<boolean> {
+  const bytes = await firstBytes(absolute, BACKUP_LOOK_BYTES)
+  return GROUP_BACKUP.test(bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'latin1'))
+}
+
 /** Whether a path, with parts joined by `/`, is a well-known location of credentials or is inside one. */
 export function holdsCredentials(path: string, isFolder: boolean): boolean {
   if (!path.startsWith('.') && !path.includes('/.')) return false
@@ -93,8 +103,8 @@ export function holdsCredentials(path: string, isFolder: boolean): boolean {
   return !isFolder && CREDENTIAL_FILE.test(name) && !TEMPLATE.test(name)
 }
 
-async function firstBytes(absolute: string): Promise<Buffer> {
+async function firstBytes(absolute: string, length = MAX_LOOK_BYTES): Promise<Buffer> {
   await using file = await open(absolute, READ_FLAGS)
-  const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(MAX_LOOK_BYTES), 0, MAX_LOOK_BYTES, 0)
+  const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(length), 0, length, 0)
   return buffer.subarray(0, bytesRead)
 }

@@ -22,6 +22,7 @@ const SHARE = z.object({
   privateUntil: z.number().optional(),
   includeReceived: z.literal(true).optional(),
   secrets: z.literal('left-out').optional(),
+  isVetted: z.literal(true).optional(),
   given: z.string().min(1).optional(),
   missingSince: z.number().optional(),
   inode: z.string().optional(),

@@ -8,12 +8,14 @@ import { access, constants, readdir, realpath, stat } from 'node:fs/promises'
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path'
 import { promisify } from 'node:util'
 import { problemOf } from '../../../base/reasons.ts'
-import type {
-  FoundError,
-  Ignored,
-  InventoryItem,
-  Remark,
-  ScanOptions
+import {
+  type FileFacts,
+  type FoundError,
+  type Ignored,
+  type InventoryItem,
+  MIN_BACKUP_BYTES,
+  type Remark,
+  type ScanOptions
 } from '../../../node/share/share-ports.ts'
 import { MAX_NAME_BYTES, MAX_PATH_BYTES, MAX_PATH_DEPTH } from '../../../wire/limits.ts'
 import { isMissing, isPassing, meaning } from '../common/disk-error.ts'
@@ -21,7 +23,7 @@ import { factsOf, metadataOf } from './file-facts.ts'
 import type { HiddenFiles } from './hidden-files.ts'
 import { IGNORE_FILE, IgnoreRules, isIgnoreFile, readIgnoreFiles } from './ignore-rules.ts'
 import { pathsAlong } from './link-paths.ts'
-import { holdsCredentials, secretIn } from './secrets.ts'
+import { holdsCredentials, isGroupBackup, secretIn } from './secrets.ts'
 import { UnmetRules } from './unmet-rules.ts'
 
 /** Takes about half the CPU time of the one in `node:fs/promises`. */
@@ -208,7 +210,10 @@ export class ShareWalk {
   ): Promise<Found | FoundFolder> {
     const { everything = false } = this.#options
     if (everything && !(await isThere(link))) return { kind: 'error', path, message: 'a broken link' }
-    const real = await realpath(link)
+    const real = await realpath(link).catch(error => {
+      this.#options.onDeadLink?.(path)
+      throw error
+    })
     if (insideOf(this.#root, real) == null) {
       return {
         kind: 'error',
@@ -225,7 +230,10 @@ export class ShareWalk {
     const ways = [...itself, ...along]
     const reason =
       this.#whyIgnored(ways, stats.isDirectory()) ?? (this.#hidden && (await whyHidden(ways, this.#hidden)))
-    if (reason != null) return { kind: 'ignored', path, reason: `its target is ignored: ${reason}` }
+    if (reason != null) {
+      if (this.#whyIgnored(itself, stats.isDirectory()) === undefined) this.#options.onDeadLink?.(path)
+      return { kind: 'ignored', path, reason: `its target is ignored: ${reason}` }
+    }
     if (stats.isFile()) return await this.#file(path, real, stats, ways, isPaired)
     if (!stats.isDirectory()) return { kind: 'error', path, message: 'neither a file nor a folder' }
     return this.#subfolder({ kind: 'unvisited', path, absolute: real, ways, isLink: true })
@@ -245,17 +253,23 @@ export class ShareWalk {
     ways: readonly Way[],
     isPaired: boolean
   ): Promise<Found> {
+    const file = factsOf(absolute, stats)
     if (this.#options.leaveOutSecrets === true) {
       const names = ways.map(way => basename(way.path))
       const secret = ways.some(way => holdsCredentials(way.path, false))
         ? 'a file of credentials'
-        : await secretIn(absolute, names, isPaired, (stats.mode & 0o077n) === 0n)
+        : ((await secretIn(absolute, names, isPaired, (stats.mode & 0o077n) === 0n)) ??
+          (this.#mayBeBackup(path, file) && (await isGroupBackup(absolute)) ? 'a private key' : undefined))
       if (secret != null && !ways.some(way => way.rules.bringsBack(way.path)))
         return this.#withheld(path, secret)
     }
     if (this.#options.everything === true) await access(absolute, constants.R_OK)
     const { mode, modified } = metadataOf(stats)
-    return { kind: 'file', path, file: factsOf(absolute, stats), mode, modified }
+    return { kind: 'file', path, file, mode, modified }
+  }
+
+  #mayBeBackup(path: string, file: FileFacts): boolean {
+    return file.size >= MIN_BACKUP_BYTES && this.#options.isVetted?.(path, file) !== true
   }
 
   #withheld(path: string, secret: string): FoundError {

@@ -8,7 +8,7 @@ import type { HashProgress } from '../../api/api.ts'
 import type { EntryBatches } from '../entries/entry-batches.ts'
 import type { ShareEntries } from '../entries/share-entries.ts'
 import { isSameState, type KnownFile, type ShareState } from '../share-files.ts'
-import type { FileFacts } from '../share-ports.ts'
+import { type FileFacts, MIN_BACKUP_BYTES } from '../share-ports.ts'
 import { HashMeter } from './hash-meter.ts'
 import type { HashOutcome, HashQueue } from './hash-queue.ts'
 
@@ -29,6 +29,8 @@ export class ShareHashing {
   readonly #share: ShareState
   readonly #ports: HashingPorts
   readonly #entries: ShareEntries
+  /** From `isVetted` until `add`, to save a second query. */
+  readonly #recalled = new WeakMap<FileFacts, string>()
   /** Undefined while nothing is to be hashed. */
   #meter: HashMeter | undefined
 
@@ -40,9 +42,20 @@ export class ShareHashing {
 
   /** A file that was hashed in this state before has its entry at once. */
   add(known: KnownFile): void {
-    const cid = this.#ports.batches.recall(known.file)
+    const cid = this.#recalled.get(known.file) ?? this.#ports.batches.recall(known.file)
+    this.#recalled.delete(known.file)
     if (cid === undefined) this.#enqueue(known, known.file)
     else this.#entries.add(known, known.file, cid)
+  }
+
+  /** Whether the share has accepted a file in this state before, so that a scan need not open it. */
+  isVetted(path: string, file: FileFacts): boolean {
+    const { files, saved, published } = this.#share
+    const known = files.get(path)?.file
+    if (known !== undefined) return isSameState(known, file) && known.status === file.status
+    const cid = saved.isVetted && published.hasPublished ? this.#ports.batches.recall(file) : undefined
+    if (cid !== undefined) this.#recalled.set(file, cid)
+    return cid !== undefined && published.had(path, cid)
   }
 
   /** Whether a file that looks the same must be hashed again, because only its ctime shows a write. */
@@ -91,12 +104,12 @@ export class ShareHashing {
       done: outcome => {
         cancelTimer?.()
         meter.end(hashed)
-        if (files.isCurrent(known)) this.#onHashed(known, outcome, since)
+        if (files.isCurrent(known)) this.#onHashed(known, outcome, since, file)
       }
     })
   }
 
-  #onHashed(known: KnownFile, outcome: HashOutcome, since: number): void {
+  #onHashed(known: KnownFile, outcome: HashOutcome, since: number, scanned: FileFacts): void {
     const { files, onChange, lookAgain } = this.#share
     if (outcome.kind === 'hashed') {
       const { file, digests } = outcome
@@ -108,7 +121,13 @@ export class ShareHashing {
       }
       const { root } = buildManifest(digests, file.size)
       this.#ports.batches.remember({ file, root, digests })
-      this.#entries.add(known, file, root)
+      if ((seen ?? scanned).size >= MIN_BACKUP_BYTES || file.size < MIN_BACKUP_BYTES)
+        this.#entries.add(known, file, root)
+      else {
+        // It was nearly empty when the scan looked for secrets. Only the disk knows how its accents are encoded.
+        files.delete(known)
+        lookAgain(known.path === known.path.normalize('NFD') ? known.path : '')
+      }
     } else if (outcome.kind === 'vanished') {
       files.delete(known)
       // Only a scan can tell a deletion from a folder that has become unreadable, or a disk that is gone.

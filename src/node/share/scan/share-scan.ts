@@ -164,10 +164,11 @@ export class ShareScan {
   }
 
   async #scanAll(root: RootFacts, isSame: boolean): Promise<void> {
-    const { files, onChange } = this.#share
+    const { files, saved, onChange } = this.#share
     if (!isSame || !this.#watching.isWhole || this.#isWatchStale) await this.#watching.turnTo(root.real)
     this.#isWatchStale = false
     const scan = ++this.#number
+    files.deadLinks.clear()
     let isEmpty = true
     let cleared = false
     const remarks: string[] = []
@@ -189,6 +190,10 @@ export class ShareScan {
     await this.#removeUnseen([...files.values()], scan)
     if (root.kind === 'file') this.#entries.removeFolder()
     else await this.#dropUnprotected(undefined)
+    if (saved.secrets !== undefined && !saved.isVetted) {
+      saved.isVetted = true
+      this.#ports.onSaved()
+    }
     onChange()
   }
 
@@ -199,6 +204,7 @@ export class ShareScan {
     const links = files.linksTo(changed)
     const scope = new Set([...changed, ...links])
     files.clearErrors(scope)
+    for (const link of files.deadLinks) if (isUnderAny(link, scope)) files.deadLinks.delete(link)
     await forEachLimit([...new Set([...paths, ...links])], CONCURRENT_PATHS, async inside => {
       const options = { ...this.#options(), inside, batch: paths }
       for await (const found of this.#ports.scanner.scan(root.real, options))
@@ -232,8 +238,14 @@ export class ShareScan {
   }
 
   #options(): ScanOptions {
-    const { signal, saved } = this.#share
-    return { signal, leaveOutSecrets: saved.secrets === 'left-out', everything: saved.kind === 'download' }
+    const { signal, saved, files } = this.#share
+    return {
+      signal,
+      isVetted: (path, file) => this.#hashing.isVetted(path, file),
+      onDeadLink: path => files.deadLinks.add(path),
+      leaveOutSecrets: saved.secrets === 'left-out',
+      everything: saved.kind === 'download'
+    }
   }
 
   /** What a scan did not find is gone, unless the root went meanwhile: then all is to be looked at again. */
@@ -259,6 +271,7 @@ export class ShareScan {
     const { files, onProgress } = this.#share
     if (found.kind === 'error') {
       files.addError(found)
+      if (found.reason === 'possible-secret') this.#share.published.distrust(found.path)
       if (found.needsAll === true) this.#allDirty = true
       if (found.unsure != null)
         for (const known of this.#knownAt(new Set([found.unsure]))) files.onSeen(known, scan)
