@@ -78,6 +78,7 @@ export const REASONS = [
   'unknown-group-folder',
   'group-folder-name',
   'group-folder-place',
+  'follow-loop',
   'existing-files',
   'own-subfolder-unshared',
   'inbox-closed',

@@ -7,6 +7,7 @@ import { EnvelopeSeal, FOLDER_VERSION } from '../adapters/libp2p/announce/envelo
 import { FollowStreams } from '../adapters/libp2p/follow/follow-streams.ts'
 import type { NodeEvent } from '../node/api/api.ts'
 import { Follows } from '../node/follow/follows.ts'
+import { Loops } from '../node/follow/loops.ts'
 import { OwnVersions } from '../node/follow/own-versions.ts'
 import { futureRealPath } from '../node/share/share-lookup.ts'
 import { ChangeSignal } from '../node/timing/change-signal.ts'
@@ -33,6 +34,7 @@ export function createFollows(
     seal,
     seqStore: new VersionSeqFile(inData('version-seq.json'), context),
     forwarded: request => follows.forwarded(request),
+    onAsked: folder => loops.onAsked(folder, folder.root),
     safeName: transfer.partFiles.safeName,
     onError: err => log.debug({ err }, 'cannot publish a version'),
     clock
@@ -40,7 +42,20 @@ export function createFollows(
   const links = new FollowStreams({
     dial: network.dialer.dialBriefly,
     protocols: network.protocols,
-    answer: (...request) => versions.answer(...request)
+    answer: (request, asker, signal) =>
+      request.trace && 'share' in request.folder
+        ? loops.answer(request.folder, asker)
+        : versions.answer(request, asker, signal)
+  })
+  const realPath = (path: string): Promise<string> => futureRealPath(path, scanner)
+  const loops: Loops = new Loops({
+    self,
+    shares,
+    links,
+    feeds: () => follows.feeds(),
+    realPath,
+    clock,
+    onError: err => log.debug({ err }, 'cannot trace a follow')
   })
   const follows: Follows = new Follows({
     self,
@@ -55,7 +70,8 @@ export function createFollows(
     placed: transfer.placed,
     folders: transfer.folders,
     watcher: new Watcher(),
-    realPath: path => futureRealPath(path, scanner),
+    realPath,
+    loops,
     downloadsFolder: options.downloads,
     dataFolder: context.dataFolder,
     network: context.group?.view().id,

@@ -25,6 +25,7 @@ import {
   MAX_PATH_BYTES,
   MAX_SHARE_ID_BYTES,
   MAX_UNREADABLE_PATHS,
+  MAX_UPSTREAM_FOLDERS,
   MAX_VERSION_BYTES,
   UNREADABLE_HASH_BYTES
 } from './limits.ts'
@@ -37,6 +38,16 @@ export type NoNewerReason = (typeof REASONS)[number]
 export interface FolderId {
   share: string
   path: string
+}
+
+export interface AuthorFolder extends FolderId {
+  author: PeerKey
+}
+
+/** The followed folders whose files are written into a folder. */
+export interface Upstream {
+  folders: AuthorFolder[]
+  isComplete: boolean
 }
 
 /** A folder whose share id is not known. */
@@ -69,14 +80,20 @@ export interface VersionRequest {
   held?: Uint8Array | undefined
   /** The most marks that the sender accepts. Default: DEFAULT_UNREADABLE_PATHS. */
   maxUnreadable?: number | undefined
+  /** Asks for the folder's upstream instead of a version. */
+  trace?: boolean | undefined
 }
 
 export type VersionAnswer =
   | { type: 'newer'; envelope: Uint8Array }
-  | { type: 'no-newer'; reason: NoNewerReason; root?: string | undefined }
+  | { type: 'no-newer'; reason: NoNewerReason; root?: string | undefined; upstream?: Upstream | undefined }
 export type FollowMessage = ({ type: 'ask' } & VersionRequest) | VersionAnswer
 
-const RULES: FrameRules<pb.FollowMessage> = { field: 'frame', maxBytes: MAX_FOLLOW_FRAME_BYTES }
+const RULES: FrameRules<pb.FollowMessage> = {
+  field: 'frame',
+  maxBytes: MAX_FOLLOW_FRAME_BYTES,
+  lists: { noNewer: { upstream: MAX_UPSTREAM_FOLDERS } }
+}
 const VERSION_RULES: FrameRules<pb.Version> = {
   field: 'version',
   maxBytes: MAX_VERSION_BYTES,
@@ -94,7 +111,10 @@ export function decodeFollowMessage(bytes: Uint8Array): FollowMessage {
     return {
       type: 'no-newer',
       reason: wordFromNumber(REASONS, noNewer.reason, 'reason'),
-      ...(noNewer.root.length > 0 && { root: cidFromBytes(noNewer.root, 'root') })
+      ...(noNewer.root.length > 0 && { root: cidFromBytes(noNewer.root, 'root') }),
+      ...((noNewer.upstreamComplete || noNewer.upstream.length > 0) && {
+        upstream: upstreamFromWire(noNewer)
+      })
     }
   if (ask == null) throw new WireError({ code: 'unknown-message', field: 'frame' })
   const folder =
@@ -108,7 +128,16 @@ export function decodeFollowMessage(bytes: Uint8Array): FollowMessage {
   const author = peerFromBytes(ask.author, 'author')
   const held = ask.held.length > 0 && { held: some(ask.held, 'held', MAX_VERSION_BYTES) }
   const limit = ask.maxUnreadable > 0 && { maxUnreadable: ask.maxUnreadable }
-  return { type: 'ask', author, folder, after: count(ask.after, 'after'), wait: ask.wait, ...held, ...limit }
+  return {
+    type: 'ask',
+    author,
+    folder,
+    after: count(ask.after, 'after'),
+    wait: ask.wait,
+    ...held,
+    ...limit,
+    ...(ask.trace && { trace: true })
+  }
 }
 
 export function encodeVersion(version: Version): Uint8Array {
@@ -143,9 +172,22 @@ function toWire(message: FollowMessage): Partial<pb.FollowMessage> {
   const none = new Uint8Array()
   if (message.type === 'no-newer') {
     const root = message.root === undefined ? none : cidToBytes(message.root, 'root')
-    return { noNewer: { reason: wordToNumber(REASONS, message.reason, 'reason'), root } }
+    const { folders = [], isComplete = false } = message.upstream ?? {}
+    checkCount(folders, 'upstream', MAX_UPSTREAM_FOLDERS)
+    const upstream = folders.map(each => ({
+      ...folderToWire(each),
+      author: peerToBytes(each.author, 'author')
+    }))
+    return {
+      noNewer: {
+        reason: wordToNumber(REASONS, message.reason, 'reason'),
+        root,
+        upstream,
+        upstreamComplete: isComplete
+      }
+    }
   }
-  const { author, folder, after, wait, maxUnreadable = 0 } = message
+  const { author, folder, after, wait, maxUnreadable = 0, trace = false } = message
   const held = message.held === undefined ? none : some(message.held, 'held', MAX_VERSION_BYTES)
   const named =
     'share' in folder
@@ -164,9 +206,20 @@ function toWire(message: FollowMessage): Partial<pb.FollowMessage> {
       after: count(after, 'after'),
       wait,
       held,
-      maxUnreadable
+      maxUnreadable,
+      trace
     }
   }
+}
+
+function upstreamFromWire({ upstream, upstreamComplete }: pb.NoNewer): Upstream {
+  if (upstream.some(({ share }) => share.length === 0))
+    throw new WireError({ code: 'malformed', field: 'share' })
+  const folders = upstream.map(each => ({
+    ...folderFromWire(each),
+    author: peerFromBytes(each.author, 'author')
+  }))
+  return { folders, isComplete: upstreamComplete }
 }
 
 function folderToWire({ share, path }: FolderId): Pick<pb.Version, 'share' | 'path'> {

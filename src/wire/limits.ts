@@ -211,6 +211,8 @@ export const MAX_FOLLOW_FRAME_BYTES = 48 * 1024
 export const MAX_VERSION_BYTES = 44 * 1024
 /** Of a followed subfolder inside its share. The version must fit into an envelope. */
 export const MAX_FOLLOWED_PATH_BYTES = 1024
+/** Folders in the response to a trace. With the longest paths, they still fit in a frame. */
+export const MAX_UPSTREAM_FOLDERS = 32
 export const MAX_SHARE_ID_BYTES = 32
 /** Unavailable paths that a version may mark; more are replaced by their folders. */
 export const MAX_UNREADABLE_PATHS = 4_096

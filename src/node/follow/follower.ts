@@ -13,6 +13,8 @@ import type { ProviderFinder } from '../download/sources/provider-finder.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { type CopyPorts, FollowedCopy } from './followed-copy.ts'
+import { LOOP_CHECK_MS, LoopGuard, type LoopGuardPorts } from './loop-guard.ts'
+import { followLoop } from './loops.ts'
 import type { SavedFollow } from './ports.ts'
 import type { SignedVersion } from './version-rules.ts'
 import { VersionWatch, type WatchPorts } from './version-watch.ts'
@@ -26,7 +28,7 @@ const FIRST_RETRY_MS = 2_000
 const MAX_RETRY_MS = 60_000
 const MAX_PEERS = 8
 
-export interface FollowerPorts extends WatchPorts, Omit<CopyPorts, 'onError'> {
+export interface FollowerPorts extends WatchPorts, Pick<LoopGuardPorts, 'loops'>, Omit<CopyPorts, 'onError'> {
   downloads: Pick<Downloads, 'add' | 'watch' | 'isStalled' | 'starvedMs' | 'recordsAt' | 'cancelUnfinished'>
   finder: Pick<ProviderFinder, 'name' | 'known'>
   nicknameOf(peer: PeerKey): string | undefined
@@ -40,6 +42,7 @@ export class Follower {
   readonly watch: VersionWatch
   readonly copy: FollowedCopy
   readonly #ports: FollowerPorts
+  readonly #loopGuard: LoopGuard
   readonly #news = new ChangeSignal()
   #download: Download | undefined
   #isStalled = false
@@ -56,6 +59,7 @@ export class Follower {
   constructor(saved: SavedFollow, ports: FollowerPorts) {
     this.saved = saved
     this.#ports = ports
+    this.#loopGuard = new LoopGuard(saved, ports)
     this.watch = new VersionWatch(saved, ports)
     this.copy = new FollowedCopy(saved, ports, () => this.#news.notify())
   }
@@ -109,7 +113,7 @@ export class Follower {
       asOf,
       obstacle: this.watch.exclusion ?? this.watch.obstacle ?? (this.#lacksFiles() ? 'unreadable' : null),
       error: download?.error ?? this.#error(),
-      ...withReason(download?.error == null ? reasonOf(this.#failure?.error) : download.reason),
+      ...withReason(download?.error == null ? reasonOf(this.#problem()) : download.reason),
       pending:
         download === undefined
           ? null
@@ -126,7 +130,7 @@ export class Follower {
   }
 
   #state(): Follow['state'] {
-    if (this.watch.exclusion !== undefined) return 'paused'
+    if (this.#isSuspended()) return 'paused'
     if (this.watch.obstacle === 'other-network' || this.#download?.state === 'paused') return 'paused'
     if (this.#download !== undefined) return 'updating'
     if (isDiskPause(this.#failure?.error)) return 'paused'
@@ -140,8 +144,16 @@ export class Follower {
     return this.#lacksFiles() ? 'waiting' : 'up-to-date'
   }
 
+  #isSuspended(): boolean {
+    return this.watch.exclusion !== undefined || this.saved.loop !== undefined
+  }
+
+  #problem(): Error | undefined {
+    return this.saved.loop === undefined ? this.#failure?.error : followLoop(this.saved.name)
+  }
+
   #error(): string | null {
-    const error = this.#failure?.error
+    const error = this.#problem()
     return error instanceof NeedsConfirmation ? error.summary : (error?.message ?? null)
   }
 
@@ -158,7 +170,9 @@ export class Follower {
       obstacle = this.watch.obstacle
       const mayRetry = performance.now() >= retryAt && !(this.#failure?.error instanceof NeedsConfirmation)
       try {
-        if (this.watch.exclusion !== undefined) {
+        if (latest !== undefined && this.watch.exclusion === undefined)
+          await this.#loopGuard.check(latest, signal)
+        if (this.#isSuspended()) {
           this.#failure = undefined
           this.#reached = undefined
           await this.#ports.downloads.cancelUnfinished(this.saved.path)
@@ -181,8 +195,9 @@ export class Follower {
         retryAt = performance.now() + backoffMs(isAway ? 0 : failures++, FIRST_RETRY_MS, MAX_RETRY_MS)
       }
       this.#report()
+      const idleMs = this.saved.loop === undefined || obstacle !== null ? MAX_RETRY_MS : LOOP_CHECK_MS
       const untilCheck =
-        this.#reached === undefined ? MAX_RETRY_MS : Math.ceil(this.copy.checkAt - performance.now())
+        this.#reached === undefined ? idleMs : Math.ceil(this.copy.checkAt - performance.now())
       using pause = timeLimit(
         this.#failure === undefined ? Math.max(STALL_CHECK_MS, untilCheck) : FIRST_RETRY_MS,
         signal

@@ -19,6 +19,7 @@ import { TaskLanes } from '../timing/task-lanes.ts'
 import { movedCopy } from './claim-copy.ts'
 import { Follower, type FollowerPorts } from './follower.ts'
 import { identifyFolder } from './identify-folder.ts'
+import { type Feed, followLoop } from './loops.ts'
 import type { FollowStore, SavedFollow } from './ports.ts'
 import { isSameFolder, type SignedVersion } from './version-rules.ts'
 
@@ -85,6 +86,17 @@ export class Follows implements FollowsApi {
     return [...this.#followers.values()].map(follower => follower.view())
   }
 
+  /** Paused follows count too, so that a loop stays paused. Only a version proves that a folder is not restricted. */
+  feeds(): Feed[] {
+    return [...this.#followers.values()].flatMap(({ saved, watch }) => {
+      const folder = watch.latest ?? saved.folder
+      if (folder === undefined || saved.network !== this.#ports.network || watch.exclusion !== undefined)
+        return []
+      const from = { author: saved.author, share: folder.share, path: folder.path }
+      return { from, into: saved.path, isRestricted: watch.latest?.restricted !== false }
+    })
+  }
+
   isFollowed(path: string): boolean {
     return this.#followers.values().some(({ saved }) => saved.path === path)
   }
@@ -132,10 +144,20 @@ export class Follows implements FollowsApi {
       isFolderOfPeer: true,
       identify: (author, folder) => identifyFolder(author, folder, this.#ports, options.signal)
     })
+    await this.#refuseLoop(await this.#newFollow(target, request), options.signal)
     return await this.#changes.run('all', async () => {
       options.signal?.throwIfAborted()
       return await this.#add(await this.#newFollow(target, request))
     })
+  }
+
+  async #refuseLoop(
+    { author, folder, path, name }: SavedFollow,
+    signal: AbortSignal = new AbortController().signal
+  ): Promise<void> {
+    const trace =
+      folder && (await this.#ports.loops.trace({ from: { author, ...folder }, into: path }, signal))
+    if (trace === 'loop') throw followLoop(name)
   }
 
   /** @throws as `add` */

@@ -33,6 +33,8 @@ export interface OwnVersionPorts {
   seqStore: { load(): Promise<number>; save(seq: number): Promise<void> }
   /** A version of a folder that this node follows, and may forward. */
   forwarded(request: VersionRequest): SignedVersion | undefined
+  /** A peer in its audience has asked for a folder. */
+  onAsked?(folder: SharedFolder): void
   safeName(name: string): string
   onError?(error: unknown): void
   clock: Clock
@@ -81,6 +83,7 @@ export class OwnVersions {
       const { author, folder } = request
       const id = 'share' in folder ? folder : author === self ? shares.findFolder(asker, folder) : 'unknown'
       const own = author === self && typeof id !== 'string' ? shares.folderFor(asker, id) : undefined
+      if (own !== undefined) this.#ports.onAsked?.(own)
       if (own !== undefined) return (await this.#versionOf(own, request.held)) ?? 'unavailable'
       return forwarded(request) ?? (typeof id === 'string' ? id : 'unknown')
     })

@@ -35,6 +35,8 @@ export interface SavedFollow
   applied?: string | undefined
   /** It has no rows in the index yet, so it may adopt the files in its folder. */
   isNew?: true | undefined
+  /** It is paused as part of a loop, which was found in this way. */
+  loop?: 'traced' | 'echo' | undefined
   /** Other peers that had the folder. */
   peers: PeerKey[]
 }

@@ -47,6 +47,10 @@ export declare namespace FollowMessage {
         field: '$.ask.listed';
         value: Uint8Array<ArrayBuffer>;
     }
+    interface FollowMessageAskTraceFieldEvent {
+        field: '$.ask.trace';
+        value: boolean;
+    }
     interface FollowMessageNewerEnvelopeFieldEvent {
         field: '$.newer.envelope';
         value: Uint8Array<ArrayBuffer>;
@@ -59,9 +63,28 @@ export declare namespace FollowMessage {
         field: '$.noNewer.root';
         value: Uint8Array<ArrayBuffer>;
     }
+    interface FollowMessageNoNewerUpstreamAuthorFieldEvent {
+        field: '$.noNewer.upstream[].author';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface FollowMessageNoNewerUpstreamShareFieldEvent {
+        field: '$.noNewer.upstream[].share';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface FollowMessageNoNewerUpstreamPathFieldEvent {
+        field: '$.noNewer.upstream[].path';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface FollowMessageNoNewerUpstreamCompleteFieldEvent {
+        field: '$.noNewer.upstreamComplete';
+        value: boolean;
+    }
     function encode(obj: Partial<FollowMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FollowMessage>): FollowMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FollowMessage>): Generator<FollowMessageAskAuthorFieldEvent | FollowMessageAskShareFieldEvent | FollowMessageAskPathFieldEvent | FollowMessageAskCidFieldEvent | FollowMessageAskNameFieldEvent | FollowMessageAskAfterFieldEvent | FollowMessageAskWaitFieldEvent | FollowMessageAskHeldFieldEvent | FollowMessageAskMaxUnreadableFieldEvent | FollowMessageAskListedFieldEvent | FollowMessageNewerEnvelopeFieldEvent | FollowMessageNoNewerReasonFieldEvent | FollowMessageNoNewerRootFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FollowMessage>): Generator<FollowMessageAskAuthorFieldEvent | FollowMessageAskShareFieldEvent | FollowMessageAskPathFieldEvent | FollowMessageAskCidFieldEvent | FollowMessageAskNameFieldEvent | FollowMessageAskAfterFieldEvent | FollowMessageAskWaitFieldEvent | FollowMessageAskHeldFieldEvent | FollowMessageAskMaxUnreadableFieldEvent | FollowMessageAskListedFieldEvent | FollowMessageAskTraceFieldEvent | FollowMessageNewerEnvelopeFieldEvent | FollowMessageNoNewerReasonFieldEvent | FollowMessageNoNewerRootFieldEvent | FollowMessageNoNewerUpstreamAuthorFieldEvent | FollowMessageNoNewerUpstreamShareFieldEvent | FollowMessageNoNewerUpstreamPathFieldEvent | FollowMessageNoNewerUpstreamCompleteFieldEvent>;
 }
 export interface Ask {
     author: Uint8Array<ArrayBuffer>;
@@ -74,6 +97,7 @@ export interface Ask {
     held: Uint8Array<ArrayBuffer>;
     maxUnreadable: number;
     listed: Uint8Array<ArrayBuffer>;
+    trace: boolean;
 }
 export declare namespace Ask {
     const codec: () => Codec<Ask>;
@@ -117,9 +141,13 @@ export declare namespace Ask {
         field: '$.listed';
         value: Uint8Array<ArrayBuffer>;
     }
+    interface AskTraceFieldEvent {
+        field: '$.trace';
+        value: boolean;
+    }
     function encode(obj: Partial<Ask>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Ask>): Ask;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Ask>): Generator<AskAuthorFieldEvent | AskShareFieldEvent | AskPathFieldEvent | AskCidFieldEvent | AskNameFieldEvent | AskAfterFieldEvent | AskWaitFieldEvent | AskHeldFieldEvent | AskMaxUnreadableFieldEvent | AskListedFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Ask>): Generator<AskAuthorFieldEvent | AskShareFieldEvent | AskPathFieldEvent | AskCidFieldEvent | AskNameFieldEvent | AskAfterFieldEvent | AskWaitFieldEvent | AskHeldFieldEvent | AskMaxUnreadableFieldEvent | AskListedFieldEvent | AskTraceFieldEvent>;
 }
 export interface Newer {
     envelope: Uint8Array<ArrayBuffer>;
@@ -137,6 +165,8 @@ export declare namespace Newer {
 export interface NoNewer {
     reason: number;
     root: Uint8Array<ArrayBuffer>;
+    upstream: AuthorFolder[];
+    upstreamComplete: boolean;
 }
 export declare namespace NoNewer {
     const codec: () => Codec<NoNewer>;
@@ -148,9 +178,51 @@ export declare namespace NoNewer {
         field: '$.root';
         value: Uint8Array<ArrayBuffer>;
     }
+    interface NoNewerUpstreamAuthorFieldEvent {
+        field: '$.upstream[].author';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface NoNewerUpstreamShareFieldEvent {
+        field: '$.upstream[].share';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface NoNewerUpstreamPathFieldEvent {
+        field: '$.upstream[].path';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface NoNewerUpstreamCompleteFieldEvent {
+        field: '$.upstreamComplete';
+        value: boolean;
+    }
     function encode(obj: Partial<NoNewer>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<NoNewer>): NoNewer;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<NoNewer>): Generator<NoNewerReasonFieldEvent | NoNewerRootFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<NoNewer>): Generator<NoNewerReasonFieldEvent | NoNewerRootFieldEvent | NoNewerUpstreamAuthorFieldEvent | NoNewerUpstreamShareFieldEvent | NoNewerUpstreamPathFieldEvent | NoNewerUpstreamCompleteFieldEvent>;
+}
+export interface AuthorFolder {
+    author: Uint8Array<ArrayBuffer>;
+    share: Uint8Array<ArrayBuffer>;
+    path: Uint8Array<ArrayBuffer>;
+}
+export declare namespace AuthorFolder {
+    const codec: () => Codec<AuthorFolder>;
+    interface AuthorFolderAuthorFieldEvent {
+        field: '$.author';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface AuthorFolderShareFieldEvent {
+        field: '$.share';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface AuthorFolderPathFieldEvent {
+        field: '$.path';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<AuthorFolder>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<AuthorFolder>): AuthorFolder;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<AuthorFolder>): Generator<AuthorFolderAuthorFieldEvent | AuthorFolderShareFieldEvent | AuthorFolderPathFieldEvent>;
 }
 export interface Version {
     share: Uint8Array<ArrayBuffer>;

@@ -175,6 +175,10 @@ export var Ask;
                     w.uint32(82);
                     w.bytes(obj.listed);
                 }
+                if ((obj.trace != null && obj.trace !== false)) {
+                    w.uint32(88);
+                    w.bool(obj.trace);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -189,7 +193,8 @@ export var Ask;
                     wait: false,
                     held: uint8ArrayAlloc(0),
                     maxUnreadable: 0,
-                    listed: uint8ArrayAlloc(0)
+                    listed: uint8ArrayAlloc(0),
+                    trace: false
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -233,6 +238,10 @@ export var Ask;
                         }
                         case 10: {
                             obj.listed = reader.bytes();
+                            break;
+                        }
+                        case 11: {
+                            obj.trace = reader.bool();
                             break;
                         }
                         default: {
@@ -314,6 +323,13 @@ export var Ask;
                             yield {
                                 field: `${prefix}.listed`,
                                 value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 11: {
+                            yield {
+                                field: `${prefix}.trace`,
+                                value: reader.bool()
                             };
                             break;
                         }
@@ -427,13 +443,25 @@ export var NoNewer;
                     w.uint32(18);
                     w.bytes(obj.root);
                 }
+                if (obj.upstream != null && obj.upstream.length > 0) {
+                    for (const value of obj.upstream) {
+                        w.uint32(26);
+                        AuthorFolder.codec().encode(value, w);
+                    }
+                }
+                if ((obj.upstreamComplete != null && obj.upstreamComplete !== false)) {
+                    w.uint32(32);
+                    w.bool(obj.upstreamComplete);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
             }, (reader, length, opts = {}) => {
                 const obj = {
                     reason: 0,
-                    root: uint8ArrayAlloc(0)
+                    root: uint8ArrayAlloc(0),
+                    upstream: [],
+                    upstreamComplete: false
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -447,6 +475,19 @@ export var NoNewer;
                             obj.root = reader.bytes();
                             break;
                         }
+                        case 3: {
+                            if (opts.limits?.upstream != null && obj.upstream.length === opts.limits.upstream) {
+                                throw new MaxLengthError('Decode error - repeated field "upstream" had too many elements');
+                            }
+                            obj.upstream.push(AuthorFolder.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.upstream$
+                            }));
+                            break;
+                        }
+                        case 4: {
+                            obj.upstreamComplete = reader.bool();
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -455,6 +496,9 @@ export var NoNewer;
                 }
                 return obj;
             }, function* (reader, length, prefix, opts = {}) {
+                const obj = {
+                    upstream: 0
+                };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
                     const tag = reader.uint32();
@@ -470,6 +514,28 @@ export var NoNewer;
                             yield {
                                 field: `${prefix}.root`,
                                 value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            if (opts.limits?.upstream != null && obj.upstream === opts.limits.upstream) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "upstream" had too many elements');
+                            }
+                            for (const evt of AuthorFolder.codec().stream(reader, reader.uint32(), `${prefix}.upstream[]`, {
+                                limits: opts.limits?.upstream$
+                            })) {
+                                yield {
+                                    ...evt,
+                                    index: obj.upstream
+                                };
+                            }
+                            obj.upstream++;
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.upstreamComplete`,
+                                value: reader.bool()
                             };
                             break;
                         }
@@ -496,6 +562,108 @@ export var NoNewer;
     }
     NoNewer.stream = stream;
 })(NoNewer || (NoNewer = {}));
+export var AuthorFolder;
+(function (AuthorFolder) {
+    let _codec;
+    AuthorFolder.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.author != null && obj.author.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.author);
+                }
+                if ((obj.share != null && obj.share.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.share);
+                }
+                if ((obj.path != null && obj.path.byteLength > 0)) {
+                    w.uint32(26);
+                    w.bytes(obj.path);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    author: uint8ArrayAlloc(0),
+                    share: uint8ArrayAlloc(0),
+                    path: uint8ArrayAlloc(0)
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.author = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.share = reader.bytes();
+                            break;
+                        }
+                        case 3: {
+                            obj.path = reader.bytes();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.author`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.share`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.path`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, AuthorFolder.codec());
+    }
+    AuthorFolder.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, AuthorFolder.codec(), opts);
+    }
+    AuthorFolder.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, AuthorFolder.codec(), opts);
+    }
+    AuthorFolder.stream = stream;
+})(AuthorFolder || (AuthorFolder = {}));
 export var Version;
 (function (Version) {
     let _codec;

@@ -13,6 +13,7 @@ import {
   MAX_FOLLOWED_PATH_BYTES,
   MAX_SHARE_ID_BYTES,
   MAX_UNREADABLE_PATHS,
+  MAX_UPSTREAM_FOLDERS,
   MAX_VERSION_BYTES
 } from '../../../src/wire/limits.ts'
 import { CID, PEER } from '../../support/api-samples.ts'
@@ -43,6 +44,18 @@ describe('follow messages', () => {
         held: Uint8Array.of(1)
       },
       { type: 'no-newer', reason: 'current', root: CID },
+      {
+        type: 'no-newer',
+        reason: 'current',
+        upstream: {
+          folders: Array(MAX_UPSTREAM_FOLDERS).fill({
+            author: PEER,
+            share: LARGEST.share,
+            path: LARGEST.path
+          }),
+          isComplete: false
+        }
+      },
       { type: 'newer', envelope: Uint8Array.of(1, 2) },
       { type: 'no-newer', reason: 'unavailable' }
     ]

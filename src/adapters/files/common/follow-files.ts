@@ -13,6 +13,7 @@ const FOLLOW = z.object({
   keepDeleted: z.boolean().optional(),
   groupFolder: z.string().optional(),
   isNew: z.literal(true).optional(),
+  loop: z.enum(['traced', 'echo']).optional(),
   author: z.string(),
   nickname: z.string().optional(),
   cid: z.string(),

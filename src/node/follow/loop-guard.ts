@@ -1,0 +1,92 @@
+/**
+ * Decides whether one follow is paused as part of a loop. Where a loop cannot be traced, as through a node of version 0.3.0, it is
+ * recognised by an echo: something that this node created comes back in the author's version.
+ */
+import type { Clock } from '../../base/ports.ts'
+import { isFolderRow, type PlacedIndex } from '../placed/placed-index.ts'
+import { steadyNow } from '../timing/timers.ts'
+import { FOLLOWER_ASKS_MS, type Loops, type Trace } from './loops.ts'
+import { HOLD_MS } from './own-versions.ts'
+import type { SavedFollow } from './ports.ts'
+import type { SignedVersion } from './version-rules.ts'
+
+/** How often a paused follow checks whether its loop was broken. */
+export const LOOP_CHECK_MS = 2_000
+const SAMPLED_CONFLICTS = 100
+const NUMBER = / \(\d+\)/g
+
+export interface LoopGuardPorts {
+  loops: Pick<Loops, 'trace' | 'servedAround'>
+  placed: PlacedIndex
+  clock: Clock
+  /** Durable when it resolves. */
+  save(): Promise<void>
+}
+
+export class LoopGuard {
+  readonly #saved: SavedFollow
+  readonly #ports: LoopGuardPorts
+  #checked: { root: string; at: number } | undefined
+  /** Echoes that were there at the last check. They may remain from a loop that has ended. */
+  #echoes: Set<string> | undefined
+  /** When the author was last unreachable, or this guard was created. */
+  #awayAt: number
+
+  constructor(saved: SavedFollow, ports: LoopGuardPorts) {
+    this.#saved = saved
+    this.#ports = ports
+    this.#awayAt = steadyNow(ports.clock)
+  }
+
+  /** Updates `saved.loop`. Call it before a version is applied. */
+  async check({ root, signer, share, path }: SignedVersion, signal: AbortSignal): Promise<void> {
+    const { loops, clock, save } = this.#ports
+    const saved = this.#saved
+    // A loop through a group folder also has an ordinary follow, which is the one to pause.
+    if (saved.groupFolder !== undefined) return
+    const validMs = saved.loop === undefined ? HOLD_MS : LOOP_CHECK_MS
+    if (this.#checked?.root === root && steadyNow(clock) - this.#checked.at < validMs) return
+    const at = steadyNow(clock)
+    const loop = await this.#judge(
+      await loops.trace({ from: { author: signer, share, path }, into: saved.path }, signal)
+    )
+    this.#checked = { root, at }
+    if (loop === saved.loop) return
+    saved.loop = loop
+    await save()
+  }
+
+  async #judge(trace: Trace): Promise<SavedFollow['loop']> {
+    const { loop, path, restricted } = this.#saved
+    const now = steadyNow(this.#ports.clock)
+    if (trace === 'loop') return 'traced'
+    if (trace === 'unreachable') {
+      this.#awayAt = now
+      return loop
+    }
+    // Other restricted follows are missing from a trace.
+    if (trace === 'none' && !restricted) return undefined
+    const roots = await this.#ports.loops.servedAround(path)
+    const before = this.#echoes
+    this.#echoes = new Set(this.#findEchoes(roots ?? []))
+    if (loop === 'echo')
+      return roots !== undefined || now - this.#awayAt < FOLLOWER_ASKS_MS ? loop : undefined
+    return roots !== undefined && before !== undefined && !this.#echoes.isSubsetOf(before)
+      ? 'echo'
+      : undefined
+  }
+
+  /** The author's paths that hold a version of the folder around this copy, or the numbered copy of one of its conflicts. */
+  *#findEchoes(roots: readonly string[]): Iterable<string> {
+    const { placed } = this.#ports
+    const { id, path } = this.#saved
+    const copy = placed.copies({ target: path }).find(({ follow }) => follow?.id === id)
+    if (copy === undefined) return
+    for (const root of roots)
+      for (const row of placed.withCid(copy.id, root)) if (isFolderRow(row)) yield `${root} ${row.source}`
+    for (const { source, wanted } of placed.withState(copy.id, ['conflict'], SAMPLED_CONFLICTS))
+      for (const row of wanted === null ? [] : placed.withCid(copy.id, wanted.cid))
+        if (row.source !== source && row.source.replace(NUMBER, '') === source.replace(NUMBER, ''))
+          yield row.source
+  }
+}

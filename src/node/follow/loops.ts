@@ -1,0 +1,167 @@
+/**
+ * Finds follow loops: a follow that writes into a shared folder from which its own author, directly or through others, gets files.
+ * Each author says which followed folders feed its folder, and the follower traces them back.
+ */
+import { join, relative, sep } from 'node:path'
+import type { PeerKey } from '../../base/ports.ts'
+import { setMostRecent } from '../../base/set-most-recent.ts'
+import type { AuthorFolder, FolderId, VersionAnswer } from '../../wire/follow-message.ts'
+import { MAX_FOLLOWED_PATH_BYTES, MAX_UPSTREAM_FOLDERS } from '../../wire/limits.ts'
+import { NodeError } from '../api/errors.ts'
+import { isInside } from '../share/share-refusals.ts'
+import type { Shares } from '../share/shares.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+import { steadyNow } from '../timing/timers.ts'
+import { HOLD_MS } from './own-versions.ts'
+import type { WatchPorts } from './version-watch.ts'
+
+const ASK_MS = 3_000
+const TRACE_MS = 10_000
+const MAX_TRACED_FOLDERS = 64
+/** A trace that keeps returning to ever deeper subfolders of the copy is a loop too. */
+const MAX_RETURNS = 3
+/** A follower that is online asks at least this often. */
+export const FOLLOWER_ASKS_MS = 1.5 * HOLD_MS
+const MAX_SERVED_FOLDERS = 256
+const MAX_SERVED_ROOTS = 16
+
+/** A follow, as a source of the files at a local path. */
+export interface Feed {
+  from: AuthorFolder
+  into: string
+  isRestricted: boolean
+}
+
+export interface LoopPorts extends Pick<WatchPorts, 'links' | 'clock' | 'onError'> {
+  self: PeerKey
+  shares: Pick<Shares, 'list' | 'folderFor'>
+  feeds(): Feed[]
+  realPath(path: string): Promise<string>
+}
+
+/** `incomplete`: some node did not name its sources. `unreachable`: the author itself did not respond. */
+export type Trace = 'loop' | 'none' | 'incomplete' | 'unreachable'
+
+export function followLoop(name: string): NodeError {
+  const message = `following ${name} here forms a loop: its author gets files from this folder too, so copies would multiply. Remove one of the follows, or follow into a folder that you do not share. To exchange files in both directions, use a group folder; create one with: p2pnode group folder create NAME`
+  return new NodeError({ code: 'conflict', reason: 'follow-loop', message })
+}
+
+export class Loops {
+  readonly #ports: LoopPorts
+  readonly #served = new Map<string, { folder: FolderId; askedAt: number; roots: Map<string, true> }>()
+
+  constructor(ports: LoopPorts) {
+    this.#ports = ports
+  }
+
+  /** A restricted follow is named only to its own author. */
+  async answer(folder: FolderId, asker: PeerKey): Promise<VersionAnswer> {
+    const isAllowed = this.#ports.shares.folderFor(asker, folder) !== undefined
+    const feeds = (isAllowed ? await this.#feedsOf(folder) : [])
+      .filter(({ from, isRestricted }) => !isRestricted || from.author === asker)
+      .map(({ from }) => from)
+      .sort((a, b) => Number(b.author === asker) - Number(a.author === asker))
+    const upstream = {
+      folders: feeds.slice(0, MAX_UPSTREAM_FOLDERS),
+      isComplete: feeds.length <= MAX_UPSTREAM_FOLDERS
+    }
+    return { type: 'no-newer', reason: isAllowed ? 'current' : 'unknown', upstream }
+  }
+
+  /** @throws the reason of `signal` */
+  async trace({ from, into }: Pick<Feed, 'from' | 'into'>, signal: AbortSignal): Promise<Trace> {
+    const { self, shares, realPath, onError } = this.#ports
+    const real = await realPath(into)
+    if (!shares.list().some(({ path, reshared }) => !reshared && overlap(path, real))) return 'none'
+    using limit = timeLimit(TRACE_MS, signal)
+    const seen = new Set<string>()
+    const found = new Set<Trace>()
+    /** @param part - the part of the copy whose sources are being traced */
+    const visit = async (folder: AuthorFolder, part: string, returns: number): Promise<void> => {
+      const own = folder.author === self ? this.#pathOf(folder) : undefined
+      if (own !== undefined && overlap(own, part)) {
+        if (isInside(own, part) || returns === MAX_RETURNS) return void found.add('loop')
+        return await visit(narrowed(from, real, own), own, returns + 1)
+      }
+      const key = JSON.stringify([folder.author, folder.share, folder.path, part])
+      if (seen.has(key)) return
+      if (seen.size === MAX_TRACED_FOLDERS) return void found.add('incomplete')
+      seen.add(key)
+      const answer = await this.#ask(folder, limit.signal).catch(error => void onError(error))
+      if (answer === undefined && folder === from) found.add('unreachable')
+      const upstream = answer?.type === 'no-newer' ? answer.upstream : undefined
+      if (!upstream?.isComplete) found.add('incomplete')
+      await Promise.all(upstream?.folders.map(each => visit(each, part, returns)) ?? [])
+    }
+    await visit(from, real, 0)
+    signal.throwIfAborted()
+    return (['loop', 'unreachable', 'incomplete'] as const).find(trace => found.has(trace)) ?? 'none'
+  }
+
+  /** A follower has asked for a folder of this node. */
+  onAsked({ share, path }: FolderId, root: string | undefined): void {
+    const key = `${share}/${path}`
+    const roots = this.#served.get(key)?.roots ?? new Map<string, true>()
+    if (root !== undefined) setMostRecent(roots, root, true, MAX_SERVED_ROOTS)
+    const askedAt = steadyNow(this.#ports.clock)
+    setMostRecent(this.#served, key, { folder: { share, path }, askedAt, roots }, MAX_SERVED_FOLDERS)
+  }
+
+  /** The recent roots of the followed folders of this node that are above a path. Undefined if nobody follows any of its files. */
+  async servedAround(path: string): Promise<string[] | undefined> {
+    const { realPath, clock } = this.#ports
+    const real = await realPath(path)
+    const followed = [...this.#served.values()].flatMap(({ folder, askedAt, roots }) => {
+      const own = steadyNow(clock) - askedAt < FOLLOWER_ASKS_MS ? this.#pathOf(folder) : undefined
+      return own !== undefined && overlap(own, real) ? [isInside(real, own) ? [] : [...roots.keys()]] : []
+    })
+    return followed.length === 0 ? undefined : followed.flat()
+  }
+
+  async #ask(
+    { author, ...folder }: AuthorFolder,
+    signal: AbortSignal
+  ): ReturnType<LoopPorts['links']['ask']> {
+    const { self, links } = this.#ports
+    if (author === self) {
+      const folders = (await this.#feedsOf(folder)).map(({ from }) => from)
+      return { type: 'no-newer', reason: 'current', upstream: { folders, isComplete: true } }
+    }
+    using limit = timeLimit(ASK_MS, signal)
+    return await links.ask(
+      author,
+      { author, folder, after: Number.MAX_SAFE_INTEGER, wait: false, trace: true },
+      limit.signal
+    )
+  }
+
+  /** The follows that write in a folder, each narrowed to the part of its source that arrives there. */
+  async #feedsOf(folder: FolderId): Promise<Feed[]> {
+    const own = this.#pathOf(folder)
+    if (own === undefined) return []
+    const feeds: Feed[] = []
+    for (const feed of this.#ports.feeds()) {
+      const into = await this.#ports.realPath(feed.into)
+      if (overlap(own, into)) feeds.push({ ...feed, from: narrowed(feed.from, into, own) })
+    }
+    return feeds
+  }
+
+  /** `path` is remote input, and must not leave its share. */
+  #pathOf({ share, path }: FolderId): string | undefined {
+    const root = this.#ports.shares.list().find(({ id }) => id === share)?.path
+    return root === undefined || path.split(/[/\\]/).includes('..') ? undefined : join(root, path)
+  }
+}
+
+function overlap(a: string, b: string): boolean {
+  return isInside(a, b) || isInside(b, a)
+}
+
+/** The part of a followed folder that arrives at `local`, when its copy is at `into`. */
+function narrowed(from: AuthorFolder, into: string, local: string): AuthorFolder {
+  const below = isInside(into, local) ? relative(into, local).split(sep) : []
+  const path = [from.path, ...below].filter(Boolean).join('/')
+  return Buffer.byteLength(path) > MAX_FOLLOWED_PATH_BYTES ? from : { ...from, path }
+}
