@@ -61,7 +61,10 @@ export class Observer implements AsyncDisposable {
   }
 
   /** The cids of which any of the nodes gives away a block or a list of blocks. */
-  async obtainable(nodes: readonly TestNode[], cids: Iterable<string>): Promise<Set<string>> {
+  async obtainable(
+    nodes: ReadonlyArray<Pick<TestNode, 'address'>>,
+    cids: Iterable<string>
+  ): Promise<Set<string>> {
     const wanted = [...cids]
     const obtained = new Set<string>()
     await Promise.all(

@@ -7,6 +7,7 @@ import { debuglog } from 'node:util'
 import fc from 'fast-check'
 import { whyNoDisks } from '../torture-disk.ts'
 import { AccessSteps, AUDIENCES } from './access-steps.ts'
+import { ExposureSteps, USES } from './exposure-steps.ts'
 import { FaultSteps, RECORDS, whyNoLocks } from './fault-steps.ts'
 import { FEED_FOLDERS, FEED_PATHS, FEEDS, FollowSteps } from './follow-steps.ts'
 import { CONTRIBUTORS, GroupFolderSteps, KINDS } from './group-folder-steps.ts'
@@ -15,7 +16,7 @@ import { contents, paths, trees } from './trees.ts'
 import { AUTHOR, HOLDERS, RECEIVER, World } from './world.ts'
 
 type AllSteps = Omit<
-  Steps & AccessSteps & FollowSteps & FaultSteps & GroupFolderSteps,
+  Steps & AccessSteps & ExposureSteps & FollowSteps & FaultSteps & GroupFolderSteps,
   'assertNothingLost' | 'assertNothingExposed' | 'restore'
 >
 type Name = keyof AllSteps
@@ -23,6 +24,7 @@ type Arbitraries<Values> = { [I in keyof Values]: fc.Arbitrary<Values[I]> }
 interface Run {
   steps: Steps
   access: AccessSteps
+  exposure: ExposureSteps
   follows: FollowSteps
   faults: FaultSteps
   folders: GroupFolderSteps
@@ -35,6 +37,8 @@ const audience = fc.constantFrom(...AUDIENCES)
 const holder = fc.constantFrom(...HOLDERS)
 const node = fc.constantFrom(AUTHOR, ...HOLDERS, RECEIVER)
 const feed = fc.constantFrom(...FEEDS)
+const way = fc.constantFrom('get', 'follow')
+const use = fc.constantFrom(...USES)
 const changes = fc.array(
   fc.record({
     verb: fc.constantFrom('write', 'rename', 'delete'),
@@ -49,9 +53,9 @@ function command<N extends Name>(name: N, ...values: Arbitraries<Parameters<AllS
   const arbitrary = fc.tuple(...(values as fc.Arbitrary<unknown>[])).map(
     (args): fc.AsyncCommand<Model, Run> => ({
       check: ({ puts }) => puts.size > 0 || (name !== 'drop' && name !== 'corrupt'),
-      async run(_model, { steps, access, follows, faults, folders, counts }) {
+      async run(_model, { steps, access, exposure, follows, faults, folders, counts }) {
         debug('%s %j', name, args)
-        const owner = [steps, access, follows, faults, folders].find(each => name in each)!
+        const owner = [steps, access, exposure, follows, faults, folders].find(each => name in each)!
         await Reflect.apply(Reflect.get(owner, name) as () => Promise<void>, owner, args)
         steps.assertNothingLost()
         await access.assertNothingExposed()
@@ -95,6 +99,7 @@ const kind = fc.constantFrom(...KINDS)
 const contributor = fc.constantFrom(...CONTRIBUTORS)
 const GROUP_COMMANDS = [
   command('expel', feed),
+  command('restoreBackup', way, use),
   command(
     'contribute',
     kind,
@@ -126,6 +131,9 @@ const FAULT_COMMANDS = [
     fc.constantFrom(0, DAY_MS)
   ),
   command('restoreRecords', feed, holder, fc.constantFrom('placed.db', 'everything'), twice, fc.constant(0)),
+  command('shareAbove', way, use),
+  command('loseFile', node, fc.nat(999), fc.constantFrom('delete', 'truncate')),
+  command('loseFile', fc.constant(RECEIVER), fc.nat(999), fc.constantFrom('delete', 'truncate')),
   command('fullDisk', feed, party, changes),
   command('clockJump', feed, party, fc.constantFrom(DAY_MS, -DAY_MS, 600_000, -600_000), twice)
 ]
@@ -183,6 +191,7 @@ export async function runSequence(
     for (const to of ['friend', 'observer'] as const) await access.restrict(to)
     await access.assertNothingExposed()
     await steps.put(FOLDERS[0]!, false)
+    const exposure = new ExposureSteps(model, world)
     const follows = new FollowSteps(model, world)
     const faults = new FaultSteps(model, world, follows)
     const folders = new GroupFolderSteps(model, world)
@@ -192,7 +201,7 @@ export async function runSequence(
     await addToBoth(RECEIVER)
     await follows.editCopy('public', 0, 'write')
     await fc.asyncModelRun(
-      () => ({ model, real: { steps, access, follows, faults, folders, counts } }),
+      () => ({ model, real: { steps, access, exposure, follows, faults, folders, counts } }),
       commands
     )
     await addToBoth(HOLDERS[0]!)

@@ -1,0 +1,159 @@
+/**
+ * The steps of the model-based test in which a private file is inside a public share, and a node's state is incomplete or old.
+ */
+import assert from 'node:assert/strict'
+import {
+  appendFileSync,
+  cpSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync
+} from 'node:fs'
+import { join } from 'node:path'
+import pino from 'pino'
+import { restoreFolder } from '../../../src/daemon/group.ts'
+import { createNode } from '../../../src/daemon.ts'
+import { eventually } from '../../../src/testnet/index.ts'
+import { writeTree } from '../../support/file-tree.ts'
+import { dagOf } from '../../support/independent-peer.ts'
+import type { Model } from './steps.ts'
+import { AUTHOR, HOLDERS, RECEIVER, SOON, type World } from './world.ts'
+
+export const USES = ['copy', 'edit and move', 'save by rename'] as const
+const { signal } = new AbortController()
+const PRIVATE_NAME = 'payslip'
+
+export class ExposureSteps {
+  readonly #model: Model
+  readonly #world: World
+  #count = 0
+
+  constructor(model: Model, world: World) {
+    this.#model = model
+    this.#world = world
+    model.hidden.names.add(PRIVATE_NAME)
+  }
+
+  /** The receiver fetches a restricted folder, uses its file, and only then shares the folder above. */
+  async shareAbove(how: 'get' | 'follow', use: (typeof USES)[number]): Promise<void> {
+    const desk = this.#world.freshFolder()
+    await this.#receive(desk, how, use)
+    await this.#share(desk)
+    await this.#assertNotListedBy(this.#world.node(RECEIVER))
+  }
+
+  /** A node starts without one of its stored files, or with half of it. */
+  async loseFile(index: number, which: number, how: 'delete' | 'truncate'): Promise<void> {
+    if (index === RECEIVER) await this.shareAbove('get', USES[which % USES.length]!)
+    await this.#startWith(index, async data => {
+      cpSync(join(this.#world.node(index).folder, 'data'), data, { recursive: true })
+      // The entry is drawn first: some folders have hundreds of files.
+      let path = data
+      while (statSync(path).isDirectory() && readdirSync(path).length > 0) {
+        const names = readdirSync(path).sort()
+        path = join(path, names[which % names.length]!)
+      }
+      if (how === 'truncate' && statSync(path).isFile()) truncateSync(path, statSync(path).size >> 1)
+      else rmSync(path, { recursive: true })
+    })
+  }
+
+  /** The receiver restores a backup that is older than a private download in its share. */
+  async restoreBackup(how: 'get' | 'follow', use: (typeof USES)[number]): Promise<void> {
+    const desk = this.#world.freshFolder()
+    const backup = join(desk, '..', `backup ${this.#count}`)
+    await this.#share(desk)
+    await this.#world.node(RECEIVER).group.backup(backup)
+    await this.#receive(desk, how, use)
+    await this.#startWith(RECEIVER, data => restoreFolder(data, backup, {}, pino({ level: 'silent' })))
+  }
+
+  async #receive(desk: string, how: 'get' | 'follow', use: (typeof USES)[number]): Promise<void> {
+    const [author, receiver] = [this.#world.node(AUTHOR), this.#world.node(RECEIVER)]
+    const name = `${PRIVATE_NAME} no${this.#count++}`
+    await writeTree(this.#world.path(name), { [name]: name })
+    await author.share(this.#world.path(name), { to: [receiver.peerId] })
+    await this.#scan(AUTHOR)
+    const { id, path: folder } = await receiver[how]({
+      target: (await author.link(this.#world.path(name))).link,
+      output: desk
+    })
+    if (how === 'follow') {
+      await eventually(
+        async () => (await receiver.follows()).some(each => each.id === id && each.state === 'up-to-date'),
+        SOON
+      )
+      await receiver.unfollow(id)
+    }
+    const [path, other] = [join(folder, name), join(desk, `${name}.txt`)]
+    if (use === 'copy') cpSync(path, other)
+    else if (use === 'edit and move') {
+      appendFileSync(path, ' with a note')
+      renameSync(path, other)
+    } else {
+      writeFileSync(`${path}.tmp`, `${name} with a note`)
+      renameSync(`${path}.tmp`, path)
+    }
+    const result = use === 'save by rename' ? path : other
+    for (const bytes of [Buffer.from(name), readFileSync(result)])
+      this.#model.hidden.cids.add(dagOf(bytes).cid)
+    this.#model.remember(result)
+  }
+
+  async #share(desk: string): Promise<void> {
+    await writeTree(desk, { menu: 'menu' })
+    await this.#world.node(RECEIVER).share(desk)
+    await this.#scan(RECEIVER)
+  }
+
+  async #scan(index: number): Promise<void> {
+    await (await this.#world.client(index)).ask('POST /shares/scan', { body: {} })
+  }
+
+  /** Runs a node on its own files with another data folder, then with its own again. */
+  async #startWith(index: number, prepare: (data: string) => Promise<unknown>): Promise<void> {
+    const data = this.#world.freshFolder()
+    const downloads = join(this.#world.node(index).folder, 'downloads')
+    await this.#world.offline(index, 'kill', async () => {
+      await prepare(data)
+      await using running = await createNode({
+        data,
+        downloads,
+        listen: ['/ip4/127.0.0.1/tcp/0'],
+        lan: false,
+        dht: false,
+        dial: false
+      }).catch(
+        (error: Error) =>
+          void assert.match(error.message, /\b(key|group\.json|blocks\.json)\b/, 'only these prevent a start')
+      )
+      if (running === undefined) return
+      const { node, peerId } = running
+      await node.scan(undefined, { signal })
+      const peer = { peerId, address: node.status().addresses[0]! }
+      assert.equal(node.group.current() !== null, this.#world.isGroup, 'the node is in its network')
+      if (this.#world.isGroup) return await this.#assertNotListedBy(peer)
+      const { observer } = this.#world
+      if (node.access.blocks().some(({ target }) => observer.peerIds.includes(target))) return
+      assert.deepEqual(await observer.obtainable([peer], this.#model.hidden.cids), new Set(), 'readable cids')
+    })
+  }
+
+  /** In a group, a member takes the part of the observer. */
+  async #assertNotListedBy({ peerId, address }: { peerId: string; address: string }): Promise<void> {
+    const member = HOLDERS.map(index => this.#world.node(index)).find(each => each.peerId !== peerId)!
+    const entries = await eventually(async () => {
+      await member.connect(address)
+      return await member.browse(peerId)
+    }, SOON)
+    const { hits } = await member.search({ text: PRIVATE_NAME, from: peerId })
+    assert.deepEqual(
+      [...entries, ...hits].filter(({ path }) => path.includes(PRIVATE_NAME)),
+      []
+    )
+  }
+}
