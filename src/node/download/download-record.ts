@@ -95,8 +95,10 @@ export interface DownloadRecord extends FileTask {
   filtered?: boolean
   /** Patterns of `only` that match nothing. */
   unmatched?: string[] | undefined
-  /** The code of its send, kept until it is done: the sender expects a receipt after a restart, too. */
+  /** The code of its send, kept until the sender has its receipt or has stopped. */
   code?: string | undefined
+  /** When the code was given, if that was after `createdAt`. */
+  codeAt?: number | undefined
   /** Of an Internet code: the DHT that was named for it. */
   rendezvous?: string[] | undefined
   /** The source's name for it, when `target` has a portable form of that name. */
@@ -159,6 +161,15 @@ export function newRecord(
     mtimeMs: null,
     sources: []
   }
+}
+
+/** A request with a code may join the download of an earlier send, which then reports to the new sender. */
+export function adoptCode(
+  record: DownloadRecord,
+  { code, rendezvous, sources }: DownloadRequest,
+  now: number
+): void {
+  if (code !== undefined) Object.assign(record, { code, rendezvous, sourcePolicy: sources, codeAt: now })
 }
 
 export function copyOf({ copy, id }: DownloadRecord): string {

@@ -26,6 +26,7 @@ import type { DownloadResult, DownloadsOptions, JobPorts } from './download-port
 import { DownloadQueue } from './download-queue.ts'
 import { DownloadReading } from './download-reading.ts'
 import {
+  adoptCode,
   answers,
   copyOf,
   type Destination,
@@ -262,8 +263,30 @@ export class Downloads implements BlockSource, FollowedDownloads {
     return [{ reason: 'downloads-on-hold', message: `downloads are on hold: ${this.#folderAway}` }]
   }
 
-  unfinished(): Array<Readonly<DownloadRecord>> {
-    return [...this.#items.values()].flatMap(({ record }) => (record.state === 'done' ? [] : record))
+  /** The downloads whose sender may still expect a receipt. */
+  withCode(): Array<Readonly<DownloadRecord>> {
+    return this.#records().filter(({ code }) => code !== undefined)
+  }
+
+  /** Forgets the code of a send that is over. An unfinished download fails with `error`, and keeps its blocks for a new code. */
+  async endSend(id: string, code: string, error: NodeError): Promise<void> {
+    const item = this.#items.get(id)
+    if (item?.record.code !== code) return
+    const { record } = item
+    if (record.state !== 'done') {
+      item.isDormant = true
+      await item.halt('its send has ended')
+      await item.work
+    }
+    if (record.code !== code) return
+    record.code = undefined
+    if (record.state !== 'done') {
+      record.state = 'failed'
+      item.diskPause = undefined
+      item.setError(problemOf(error))
+      item.fail(error)
+    }
+    await this.#changed(item)
   }
 
   list(): Download[] {
@@ -412,10 +435,14 @@ export class Downloads implements BlockSource, FollowedDownloads {
         if (request.update)
           item.record.replaces ??= (await this.#earlierVersions(request, destination))?.map(copyOf)
         await item.askedAgain(request)
+        adoptCode(item.record, request, this.#options.clock.now())
         await this.#keep(item)
         return item
       }
-      if (!item.isReplica && (await this.#isIntact(item.record))) return item
+      if (item.isReplica || !(await this.#isIntact(item.record))) continue
+      adoptCode(item.record, request, this.#options.clock.now())
+      if (request.code !== undefined) await this.#changed(item)
+      return item
     }
     return await this.#create(request, destination)
   }
@@ -707,7 +734,6 @@ export class Downloads implements BlockSource, FollowedDownloads {
       path: result.path,
       size: record.size ?? ('manifest' in result ? result.manifest.size : 0),
       key: undefined,
-      code: undefined,
       finishedAt: clock.now(),
       mtimeMs: facts?.mtimeMs ?? 0
     })

@@ -16,3 +16,8 @@ export class FilesChanged extends NodeError {
     this.total = total
   }
 }
+
+export function senderStopped(): NodeError {
+  const message = 'the sender has stopped: nobody is sending with this code any more; ask for a new code'
+  return new NodeError({ code: 'no-source', reason: 'sender-stopped', message })
+}

@@ -5,12 +5,12 @@ import type { Receipt } from '../../wire/send-message.ts'
 import type { Download } from '../api/api.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { isBan } from '../download/sources/source-pool.ts'
-import { FilesChanged } from './errors.ts'
+import { FilesChanged, senderStopped } from './errors.ts'
 import type { SenderLink } from './sender-link.ts'
 import type { Lease } from './sender-links.ts'
 
 export interface ReceiptsPorts {
-  downloads: Pick<Downloads, 'watch' | 'cancel'>
+  downloads: Pick<Downloads, 'watch' | 'cancel' | 'endSend'>
   onError(error: unknown): void
 }
 
@@ -39,6 +39,11 @@ export class Receipts {
     )
   }
 
+  /** Of a finished download. Until the sender has its receipt, the code is kept, so that a restart sends it again. */
+  async settle(id: string, { link, code }: Lease): Promise<void> {
+    if (link.isSettled) await this.#ports.downloads.endSend(id, code, senderStopped())
+  }
+
   async #report(id: string, renew: Lease['renew'], isSpool: boolean): Promise<void> {
     const { downloads } = this.#ports
     using lease = renew()
@@ -49,10 +54,13 @@ export class Receipts {
     } catch (error) {
       // That version of the content no longer exists.
       if (error instanceof FilesChanged) await downloads.cancel(id)
+      else if (link.isOver) await downloads.endSend(id, lease.code, senderStopped())
       else link.reportFailure(error)
       throw error
     }
-    if (!isSpool) await link.acknowledged(link.failed)
+    if (isSpool) return
+    await link.acknowledged(link.failed)
+    await this.settle(id, lease)
   }
 }
 

@@ -12,6 +12,7 @@ import type { Downloads } from '../download/downloads.ts'
 import { isInside } from '../share/share-refusals.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { steadyNow } from '../timing/timers.ts'
+import { senderStopped } from './errors.ts'
 import { Receipts, receiptOf } from './receipts.ts'
 import type { SenderLink } from './sender-link.ts'
 import { type Lease, SenderLinks, type SenderLinksPorts } from './sender-links.ts'
@@ -24,7 +25,7 @@ const PATIENCE_MS = 5 * 60_000
 const EXPLANATION_MS = 2_000
 
 export interface ReceivingPorts extends SenderLinksPorts {
-  downloads: Pick<Downloads, 'get' | 'add' | 'watch' | 'read' | 'cancel' | 'unfinished' | 'list'>
+  downloads: Pick<Downloads, 'get' | 'add' | 'watch' | 'read' | 'cancel' | 'withCode' | 'endSend' | 'list'>
   /** Private folder that buffers files for readers. */
   spool: string
   /** Creates a folder in `parent` that is deleted even if this process is killed. */
@@ -57,20 +58,24 @@ export class Receiving {
   /** Resumes the receipts of downloads from an earlier run. */
   async start(): Promise<void> {
     await this.#discard(this.#ports.spool)
-    for (const record of this.#ports.downloads.unfinished())
+    for (const record of this.#ports.downloads.withCode())
       await this.#restore(record, true).catch(this.#ports.onError)
   }
 
-  /** Call it before a download is resumed: it may have lost the link to its sender. @throws NodeError `unreachable` */
+  /** Call it before a download is resumed: it may have lost the link to its sender. @throws NodeError `unreachable`, or `no-source` when its send is over */
   async reconnect(id: string): Promise<void> {
-    const record = this.#ports.downloads.unfinished().find(each => each.id === id)
+    const { downloads } = this.#ports
+    const record = downloads.withCode().find(each => each.id === id)
     if (record !== undefined) await this.#restore(record, false)
+    if (downloads.list().some(each => each.id === id && each.reason === 'sender-stopped'))
+      throw senderStopped()
   }
 
   async #restore(record: DownloadRecord, isReserved: boolean): Promise<void> {
-    const { id, code, sourcePolicy, createdAt } = record
+    const { id, code, sourcePolicy, createdAt, codeAt = createdAt } = record
     if (code === undefined || sourcePolicy === undefined || !('only' in sourcePolicy)) return
-    if (this.#ports.clock.now() > createdAt + CODE_MS) return
+    if (this.#ports.clock.now() > codeAt + CODE_MS)
+      return await this.#ports.downloads.endSend(id, code, senderStopped())
     using lease = await this.#links.restore(code, sourcePolicy.only, record, isReserved)
     this.#receipts.follow(id, lease)
   }
@@ -161,6 +166,7 @@ export class Receiving {
             // The caller may stop this node as soon as it sees `done`.
             link.report(receiptOf(event, link))
             await acknowledged(link, timeoutMs, signal)
+            await this.#receipts.settle(event.id, lease)
             signal.throwIfAborted()
           }
           yield event

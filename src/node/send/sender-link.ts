@@ -8,7 +8,7 @@ import type { PeerKey } from '../../base/ports.ts'
 import type { Receipt, SendMessage } from '../../wire/send-message.ts'
 import { hasFault, NodeError } from '../api/errors.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
-import { FilesChanged } from './errors.ts'
+import { FilesChanged, senderStopped } from './errors.ts'
 import type { SendStream } from './send-ports.ts'
 import type { Answer } from './sender-search.ts'
 
@@ -51,6 +51,17 @@ export class SenderLink {
   /** Everything has been reported as saved. */
   get isComplete(): boolean {
     return this.#receipt?.all === true
+  }
+
+  /** The sender has stopped, or the code has expired. A stop of this node does not end the send. */
+  get isOver(): boolean {
+    const { aborted, reason } = this.#ended.signal
+    return aborted && !hasFault(reason, 'stopping')
+  }
+
+  /** The sender expects no further receipt for what was last reported. */
+  get isSettled(): boolean {
+    return this.#isAcknowledged || this.isOver
   }
 
   /** How often the sender was found unreachable. */
@@ -184,9 +195,4 @@ export class SenderLink {
       await this.#changes.after(this.#changes.count, signal)
     }
   }
-}
-
-function senderStopped(): NodeError {
-  const message = 'the sender has stopped: nobody is sending with this code any more'
-  return new NodeError({ code: 'no-source', reason: 'sender-stopped', message })
 }

@@ -148,7 +148,10 @@ export class SenderLinks {
       code,
       renew: () => this.#lease(entry),
       [Symbol.dispose]: () => {
-        if (!leases.delete(lease) || leases.size > 0) return
+        if (!leases.delete(lease)) return
+        // A sender ends an incomplete send only after its receiver has left.
+        if (link.isSettled && !link.isComplete && entry.reserved) leases.delete(entry.reserved)
+        if (leases.size > 0) return
         if (link.isComplete) this.#close(entry)
         else entry.linger = setTimeout(() => this.#close(entry), LINGER_MS).unref()
       }

@@ -27,6 +27,7 @@ const SCHEMA = z.looseObject({
   filtered: z.boolean().optional(),
   unmatched: z.array(z.string()).optional(),
   code: z.string().optional(),
+  codeAt: z.number().optional(),
   /** Released versions cannot start with it in `code`. */
   internetCode: z.string().optional(),
   rendezvous: z.array(z.string()).optional(),

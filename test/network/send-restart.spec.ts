@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { readFile } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import type { RunningNode } from '../../src/daemon.ts'
+import { SenderLink } from '../../src/node/send/sender-link.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { getSent, receiverOf, SendNodes, send } from './send-nodes.ts'
+
+const { signal } = new AbortController()
+
+describe('A restart during a send', function () {
+  this.timeout(90_000)
+  let nodes: SendNodes
+  let ana: RunningNode
+  let ben: RunningNode
+
+  /** Stops the receiver after its download has finished, and before any receipt has left. */
+  async function restartWhenSaved(target: string, only?: string[]): Promise<void> {
+    using undo = new DisposableStack()
+    const { report } = SenderLink.prototype
+    undo.defer(() => void Object.assign(SenderLink.prototype, { report }))
+    SenderLink.prototype.report = () => undefined
+    const getting = Promise.allSettled([Array.fromAsync(ben.node.get({ target, only }, { signal }))])
+    await eventually(() => ben.node.downloads()[0]?.state === 'done')
+    await ben.stop()
+    await getting
+    undo.dispose()
+    ben = await nodes.start('ben', [ana])
+  }
+
+  beforeEach(async () => {
+    nodes = await SendNodes.create()
+    ana = await nodes.start('ana', [], { rates: { upload: 500_000 } })
+    ben = await nodes.start('ben', [ana])
+  })
+  afterEach(() => nodes[Symbol.asyncDispose]())
+
+  it('delivers the receipt of a file that was saved just before, and then forgets the code', async () => {
+    const sent = await send(ana, [await nodes.write('note', 'note')])
+    await restartWhenSaved(sent.code)
+    await receiverOf(sent, ({ hasAll }) => hasAll)
+    await sent.ended
+    const record = `${nodes.folder}/ben/data/downloads/${ben.node.downloads()[0]?.id}.json`
+    await eventually(async () => !(await readFile(record, 'utf8')).includes(sent.code))
+  })
+
+  it('reports a partial result and disconnects, so that the send can end', async () => {
+    await nodes.write('both/a', 'a')
+    const sent = await send(ana, [dirname(await nodes.write('both/b', 'b'))])
+    await restartWhenSaved(sent.code, ['a'])
+    await receiverOf(sent, ({ problem, isThere }) => problem?.includes('did not save every file') && !isThere)
+  })
+
+  for (const isAway of [false, true])
+    it(`of the sender fails the download of a receiver that is ${isAway ? 'offline' : 'online'}; a new code resumes it`, async () => {
+      const path = await nodes.write('film', randomBytes(24 * 1024 * 1024))
+      const sent = await send(ana, [path])
+      const failing = assert.rejects(getSent(ben, sent.code))
+      const id = await eventually(() => ben.node.downloads()[0]!.id)
+      if (isAway) await ben.stop()
+      await ana.stop()
+      await failing
+      await assert.rejects(sent.ended)
+      ana = await nodes.start('ana', isAway ? [] : [ben])
+      if (isAway) ben = await nodes.start('ben', [ana])
+      await eventually(() =>
+        assert.partialDeepStrictEqual(ben.node.downloads(), [{ state: 'failed', reason: 'sender-stopped' }])
+      )
+      await assert.rejects(ben.node.resume(id), /new code/)
+      const again = await send(ana, [path])
+      assert.partialDeepStrictEqual(await getSent(ben, again.code), { id, state: 'done' })
+      await again.ended
+    })
+})
