@@ -4,7 +4,6 @@
  */
 import { statSync } from 'node:fs'
 import { resolve, sep } from 'node:path'
-import { NodeError } from '../../node/api/errors.ts'
 
 /** Of the whole process, like the locks on these folders. */
 const held = new Set<HeldFolder>()
@@ -12,34 +11,31 @@ const held = new Set<HeldFolder>()
 export class HeldFolder implements Disposable {
   readonly #path: string
   readonly #essentials: readonly string[]
+  readonly #error: Error
   readonly #inode: bigint
   #hadEssentials = false
-  #loss: NodeError | undefined
+  #isLost = false
 
   /** @param essentials - files in it. Once they are all gone, it has been emptied */
-  constructor(path: string, essentials: readonly string[]) {
+  constructor(path: string, essentials: readonly string[], error: Error) {
+    this.#error = error
     this.#path = resolve(path)
     this.#essentials = essentials
     this.#inode = statSync(path, { bigint: true }).ino
     held.add(this)
-    this.loss()
+    this.isLost()
   }
 
-  /** @throws NodeError if a path is in a folder that was lost */
+  /** @throws the error of the lost folder that contains a path */
   static checkWritable(path: string): void {
     const inside = resolve(path) + sep
-    for (const folder of held) {
-      const loss = inside.startsWith(folder.#path + sep) ? folder.loss() : undefined
-      if (loss !== undefined) throw loss
-    }
+    for (const folder of held)
+      if (inside.startsWith(folder.#path + sep) && folder.isLost()) throw folder.#error
   }
 
-  /** A `conflict`, after which a service manager does not start the node again. */
-  loss(): NodeError | undefined {
-    if (this.#loss !== undefined || !this.#isGone()) return this.#loss
-    const message = `the data folder ${this.#path} was deleted, moved or replaced, so the node has stopped. Put it back to continue; otherwise the next start creates a new identity outside any group`
-    this.#loss = new NodeError({ code: 'conflict', reason: 'data-folder-lost', message })
-    return this.#loss
+  isLost(): boolean {
+    this.#isLost ||= this.#isGone()
+    return this.#isLost
   }
 
   [Symbol.dispose](): void {

@@ -64,7 +64,7 @@ export async function openDataFolder(path: string, onError?: (error: unknown) =>
   let current: NetworkKind = isInGroup ? 'group' : 'open'
   let store = await openCurrent(path, current)
   if (!hasFormat) await storeFormat(path).catch(error => onError?.(error))
-  const held = new HeldFolder(path, [inData(path, 'format.json'), inData(path, 'key')])
+  const held = new HeldFolder(path, [inData(path, 'format.json'), inData(path, 'key')], folderLost(path))
   const folder: DataFolder = {
     path,
     ...store.contents,
@@ -88,10 +88,16 @@ export async function openDataFolder(path: string, onError?: (error: unknown) =>
         throw error instanceof NodeError ? error : await explained(path, error as Error)
       }
     },
-    loss: () => held.loss(),
+    loss: () => (held.isLost() ? folderLost(path) : undefined),
     close: () => store.close().finally(() => held[Symbol.dispose]())
   }
   return folder
+}
+
+/** A `conflict`, because systemd does not restart the node after its exit code. */
+function folderLost(path: string): NodeError {
+  const message = `the data folder ${path} was deleted, moved or replaced, so the node has stopped. Put it back to continue; otherwise the next start creates a new identity outside any group`
+  return new NodeError({ code: 'conflict', reason: 'data-folder-lost', message })
 }
 
 interface Store {
