@@ -131,6 +131,27 @@ export interface FindProviders {
 export interface Placed {
   path: string
   placed: boolean
+  /** For an update: the file's stamp when it got its name. */
+  stamp?: string | undefined
+}
+
+/** A file as it was examined. It is replaced, moved or removed only if it still is that file. */
+export interface ExpectedFile extends Pick<TargetFacts, 'stamp' | 'size'> {
+  /** Of its blocks, packed. */
+  digests?: Uint8Array | undefined
+}
+
+export interface OldFile extends ExpectedFile {
+  /** From `Trash.prepare`. */
+  trashed: string
+}
+
+/** An update replaces only the file that it names, and is saved beside any other. */
+export type PlacePolicy = OnExists | { replaces: OldFile | undefined }
+
+export interface MoveOptions {
+  expected?: ExpectedFile | undefined
+  replaces?: OldFile | undefined
 }
 
 /** A file on its way, on disk. Faults of the disk are thrown as NodeError `disk`. */
@@ -148,7 +169,7 @@ export interface PartFile {
    *
    * @throws NodeError `conflict` with policy `fail`, when the name is taken
    */
-  finish(size: number, onExists: OnExists, traits?: FileTraits): Promise<Placed>
+  finish(size: number, onExists: PlacePolicy, traits?: FileTraits): Promise<Placed>
   /** Safe to call twice. */
   close(): Promise<void>
 }
@@ -158,7 +179,7 @@ export interface SmallFile {
   /** Of the download. */
   id: string
   target: string
-  onExists: OnExists
+  onExists: PlacePolicy
   bytes: Uint8Array
   traits?: FileTraits | undefined
 }
@@ -185,11 +206,16 @@ export interface TargetFacts {
 /** Holds the files that updates of the folder `root` replace or remove. Faults are thrown as NodeError. */
 export interface Trash {
   /**
-   * @param options.how - `copy` leaves the file in place if the disk allows it; `move` also removes folders that become empty
-   * @param options.at - start of the update, ms since the epoch
-   * @returns its path in the trash
+   * Makes a place for a file that is about to be replaced or removed.
+   *
+   * @param file.at - start of the update, ms since the epoch
+   * @returns a free path in the trash
    */
-  add(root: string, path: string, options: { how: 'copy' | 'move'; at: number }): Promise<string>
+  prepare(root: string, path: string, file: { at: number; size: number }): Promise<string>
+  /** Also removes folders that become empty. @returns false if the file was edited, and stays */
+  add(root: string, path: string, old: OldFile): Promise<boolean>
+  /** Gives a file its name back. @returns the numbered name of the file that had taken it, or else `path` */
+  restore(trashed: string, path: string): Promise<string>
   /** Deletes what has expired, except the files of the update that started at `currentAt`. @returns bytes left */
   prune(root: string, now: number, currentAt: number): Promise<number>
 }
@@ -236,9 +262,15 @@ export interface PartFiles {
   lstat(path: string): Promise<TargetFacts | undefined>
   /** The names in a folder; none if it is missing. */
   list(folder: string): Promise<Array<{ name: string; isFolder: boolean }>>
-  /** Renames a file on one disk, and creates the folders that it needs. @throws NodeError `conflict` when `to` exists */
-  move(from: string, to: string): Promise<void>
-  unlink(path: string): Promise<void>
+  /**
+   * Renames a file on one disk, and creates the folders that it needs.
+   *
+   * @returns undefined if it was not moved, because one of the two files was edited
+   * @throws NodeError `conflict` when `to` exists, and is not to be replaced
+   */
+  move(from: string, to: string, options?: MoveOptions): Promise<Placed | undefined>
+  /** @returns false if the file was edited, and stays */
+  unlink(path: string, expected: ExpectedFile): Promise<boolean>
   /** Does nothing if it is missing or not empty. */
   removeEmptyFolder(path: string): Promise<void>
   trash: Trash
@@ -265,8 +297,7 @@ export interface PartFiles {
   readBlock(path: string, block: number, into?: Uint8Array): Promise<Uint8Array>
 }
 
-export interface FileResult {
-  path: string
+export interface FileResult extends Pick<Placed, 'path' | 'stamp'> {
   manifest: Manifest
   /** `found`: the same content was already there. `skipped`: something else is there, and was kept. */
   outcome: 'written' | 'found' | 'skipped'

@@ -4,6 +4,7 @@
 import { isAbsolute, join, relative, sep } from 'node:path'
 import type { Follow } from '../api/api.ts'
 import { badInput, NodeError } from '../api/errors.ts'
+import type { OldFile } from '../download/download-ports.ts'
 import { renamedIn } from '../download/finished-result.ts'
 import { checkFiles, unknownFiles } from '../download/placing/local-changes.ts'
 import { type Copy, isFolderRow, placeOf, type Row, type RowState } from '../placed/placed-index.ts'
@@ -169,7 +170,7 @@ export class FollowedCopy {
    * @param named - either file of the conflict: absolute, or inside the folder
    */
   async resolve(named: string, keep: 'mine' | 'theirs'): Promise<void> {
-    const { files, placed, clock } = this.#ports
+    const { files, placed } = this.#ports
     const copy = this.#copy()
     const inside = (isAbsolute(named) ? relative(this.#saved.path, named) : named)
       .replaceAll(sep, '/')
@@ -184,13 +185,16 @@ export class FollowedCopy {
       })
     const [mine, theirs] = [join(copy.root, row.path), row.savedAs && join(copy.root, row.savedAs)]
     const loser = keep === 'mine' ? theirs : mine
-    const kind = loser === null ? undefined : (await files.lstat(loser))?.kind
-    if (kind !== undefined && kind !== 'file')
-      throw badInput('path', `${loser} is not a regular file; move or delete it, then retry`)
-    if (loser !== null && kind !== undefined)
-      await files.trash.add(copy.root, loser, { how: 'move', at: clock.now() })
-    if (keep === 'theirs' && theirs !== null && (await files.lstat(theirs)) !== undefined)
-      await files.move(theirs, mine)
+    const old = loser === null ? undefined : await this.#oldFile(copy, loser)
+    const isDone =
+      keep === 'theirs' && theirs !== null && (await files.lstat(theirs)) !== undefined
+        ? (await files.move(theirs, mine, { replaces: old }))?.path === mine
+        : loser === null || old === undefined || (await files.trash.add(copy.root, loser, old))
+    if (!isDone)
+      throw new NodeError({
+        code: 'conflict',
+        message: `${loser} was saved just now, and is kept; check it, then retry`
+      })
     const next: Row = { ...row, savedAs: null, state: keep === 'mine' ? 'edited' : 'pending' }
     placed.write(copy.id, {
       ...(row.wanted === null ? { dropped: [row.source] } : { rows: [next] }),
@@ -198,6 +202,16 @@ export class FollowedCopy {
     })
     this.list()
     this.#onChanged([row.path])
+  }
+
+  async #oldFile({ root }: Copy, path: string): Promise<OldFile | undefined> {
+    const { files, clock } = this.#ports
+    const facts = await files.lstat(path)
+    if (facts === undefined) return undefined
+    const { kind, stamp, size } = facts
+    if (kind !== 'file')
+      throw badInput('path', `${path} is not a regular file; move or delete it, then retry`)
+    return { stamp, size, trashed: await files.trash.prepare(root, path, { at: clock.now(), size }) }
   }
 
   /** Does nothing while the files are between two versions. */

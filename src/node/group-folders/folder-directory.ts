@@ -104,7 +104,7 @@ export class FolderDirectories {
   /** File by file, because only a file can be moved without the risk of replacing another. */
   async #moveTree(from: string, to: string): Promise<void> {
     const { files } = this.#ports
-    if ((await files.lstat(from))?.isFolder !== true) return await files.move(from, to)
+    if ((await files.lstat(from))?.isFolder !== true) return void (await files.move(from, to))
     await files.openFolder(to)
     for (const { name } of await files.list(from)) await this.#moveTree(join(from, name), join(to, name))
     await files.removeEmptyFolder(from)

@@ -7,6 +7,7 @@ import fs from 'node:fs'
 import { mock } from 'node:test'
 import timers from 'node:timers/promises'
 import { addedFolders } from '../../../src/adapters/files/download/added-folders.ts'
+import { move } from '../../../src/adapters/files/download/change-file.ts'
 import { diskPartFiles } from '../../../src/adapters/files/download/part-files.ts'
 import { placeFile } from '../../../src/adapters/files/download/place-file.ts'
 import { JsonShareStore, MountedDisks, SeqFile } from '../../../src/adapters/files/index.ts'
@@ -59,8 +60,7 @@ const RENAMES: Record<string, (folder: TemporaryFolder) => Promise<unknown>> = {
   },
   'replacing a download': async folder =>
     placeFile(await folder.write('part'), await folder.write('a'), 'overwrite'),
-  'moving a file to the trash': async folder =>
-    diskPartFiles().trash.add(folder.path, await folder.write('a'), { how: 'move', at: 1 }),
+  'moving a file': async folder => move(await folder.write('a'), folder.join('b'), {}),
   'moving an upload': async folder => {
     const disks = new MountedDisks(folder.join('disks.json'), { onError: assert.ifError })
     await addedFolders(disks).move(await folder.write('staging/a'), folder.path, new Set())
@@ -123,7 +123,8 @@ describe('A file that this node is serving', () => {
     {
       replaced: (files, root) =>
         files.place([{ id: 'id', target: `${root}/a`, onExists: 'overwrite', bytes: Buffer.from('new') }]),
-      'moved to the trash': (files, root) => files.trash.add(root, `${root}/a`, { how: 'move', at: 1 })
+      'moved to the trash': async (files, root) =>
+        files.trash.add(root, `${root}/a`, { ...(await files.lstat(`${root}/a`))!, trashed: `${root}/b` })
     }
   for (const [what, change] of Object.entries(changes))
     it(`is closed before it is ${what}, also under another spelling of its path`, async () => {

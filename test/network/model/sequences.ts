@@ -5,18 +5,20 @@
 import assert from 'node:assert/strict'
 import { debuglog } from 'node:util'
 import fc from 'fast-check'
+import { SAVES } from '../../support/saves.ts'
 import { whyNoDisks } from '../torture-disk.ts'
 import { AccessSteps, AUDIENCES } from './access-steps.ts'
 import { ExposureSteps, USES } from './exposure-steps.ts'
 import { FaultSteps, RECORDS, whyNoLocks } from './fault-steps.ts'
 import { FEED_FOLDERS, FEED_PATHS, FEEDS, FollowSteps } from './follow-steps.ts'
 import { CONTRIBUTORS, GroupFolderSteps, KINDS } from './group-folder-steps.ts'
+import { MOMENTS, SaveSteps, UPDATES } from './save-steps.ts'
 import { FILE, FOLDERS, Model, Steps } from './steps.ts'
 import { contents, paths, trees } from './trees.ts'
 import { AUTHOR, HOLDERS, RECEIVER, World } from './world.ts'
 
 type AllSteps = Omit<
-  Steps & AccessSteps & ExposureSteps & FollowSteps & FaultSteps & GroupFolderSteps,
+  Steps & AccessSteps & ExposureSteps & FollowSteps & FaultSteps & GroupFolderSteps & SaveSteps,
   'assertNothingLost' | 'assertNothingExposed' | 'restore'
 >
 type Name = keyof AllSteps
@@ -28,6 +30,7 @@ interface Run {
   follows: FollowSteps
   faults: FaultSteps
   folders: GroupFolderSteps
+  saves: SaveSteps
   counts: Map<string, number>
 }
 
@@ -53,9 +56,9 @@ function command<N extends Name>(name: N, ...values: Arbitraries<Parameters<AllS
   const arbitrary = fc.tuple(...(values as fc.Arbitrary<unknown>[])).map(
     (args): fc.AsyncCommand<Model, Run> => ({
       check: ({ puts }) => puts.size > 0 || (name !== 'drop' && name !== 'corrupt'),
-      async run(_model, { steps, access, exposure, follows, faults, folders, counts }) {
+      async run(_model, { steps, access, exposure, follows, faults, folders, saves, counts }) {
         debug('%s %j', name, args)
-        const owner = [steps, access, exposure, follows, faults, folders].find(each => name in each)!
+        const owner = [steps, access, exposure, follows, faults, folders, saves].find(each => name in each)!
         await Reflect.apply(Reflect.get(owner, name) as () => Promise<void>, owner, args)
         steps.assertNothingLost()
         await access.assertNothingExposed()
@@ -115,6 +118,13 @@ const locked = fc.constantFrom('file', 'folder')
 const twice = fc.tuple(changes, changes)
 const DAY_MS = 86_400_000
 const FAULT_COMMANDS = [
+  command(
+    'saveDuringUpdate',
+    feed,
+    fc.constantFrom(...UPDATES),
+    fc.constantFrom(...MOMENTS),
+    fc.constantFrom(...SAVES)
+  ),
   command('renameFolder', feed, fc.nat(99), fc.constantFrom(...FEED_FOLDERS)),
   command('busyFile', feed),
   command('lockOriginal', feed, locked),
@@ -195,13 +205,14 @@ export async function runSequence(
     const follows = new FollowSteps(model, world)
     const faults = new FaultSteps(model, world, follows)
     const folders = new GroupFolderSteps(model, world)
+    const saves = new SaveSteps(follows)
     const addToBoth = async (member: number): Promise<void> => {
       for (const kind of isGroup ? KINDS : []) await folders.contribute(kind, member, 1_000, null, false)
     }
     await addToBoth(RECEIVER)
     await follows.editCopy('public', 0, 'write')
     await fc.asyncModelRun(
-      () => ({ model, real: { steps, access, exposure, follows, faults, folders, counts } }),
+      () => ({ model, real: { steps, access, exposure, follows, faults, folders, saves, counts } }),
       commands
     )
     await addToBoth(HOLDERS[0]!)

@@ -7,9 +7,8 @@ import { hash } from 'node:crypto'
 import { type FileHandle, open, readdir, statfs, unlink } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { safeName } from '../../../content/safe-name.ts'
-import type { OnExists } from '../../../node/api/api.ts'
 import { NodeError } from '../../../node/api/errors.ts'
-import type { Placed, StrayParts } from '../../../node/download/download-ports.ts'
+import type { Placed, PlacePolicy, StrayParts } from '../../../node/download/download-ports.ts'
 import type { FileTraits } from '../../../wire/file-message.ts'
 import { BLOCK_BYTES, MAX_NAME_BYTES } from '../../../wire/limits.ts'
 import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
@@ -152,7 +151,7 @@ export class PartFile {
    * @returns where it is now. `placed` is false when something was there and `onExists` is `skip`
    * @throws NodeError `conflict` when something is there and `onExists` is `fail`; the part file stays
    */
-  async finish(size: number, onExists: OnExists, traits: FileTraits = {}): Promise<Placed> {
+  async finish(size: number, onExists: PlacePolicy, traits: FileTraits = {}): Promise<Placed> {
     try {
       await this.#syncing
       await this.close()

@@ -18,7 +18,7 @@ import { PRIVATE_FOLDER_MODE, traitsOf, whereModesExist } from './file-traits.ts
 import { diskOf } from './free-room.ts'
 import type { MountedDisks } from './mounted-disks.ts'
 import { deletePart, deletePartsIn, deleteStrayParts, openPartFile, partPath } from './part-file.ts'
-import { placeFile } from './place-file.ts'
+import { stampOf } from './stamp.ts'
 import { DiskTrash } from './trash.ts'
 import { WriteThread } from './write-thread.ts'
 
@@ -32,7 +32,6 @@ export function diskPartFiles(
   openFiles: OpenFiles = NO_OPEN_FILES
 ): PartFiles & { stop(): Promise<void> } {
   const thread = new WriteThread(onError, openFiles)
-  const trash = new DiskTrash()
   const checkMounted = async (path: string): Promise<void> => await disks?.check(path)
   return {
     ...FILES,
@@ -48,18 +47,21 @@ export function diskPartFiles(
         })
       )
     },
-    trash: {
-      prune: (...pruning) => trash.prune(...pruning),
-      add: (root, path, options) => openFiles.whileClosed([path], () => trash.add(root, path, options))
+    trash: new DiskTrash(thread),
+    async move(from, to, options = {}) {
+      await makeFolder(dirname(to)).catch(error => Promise.reject(diskError(error, 'write', to)))
+      const moved = await thread.change('move', from, to, options)
+      if (options.replaces !== undefined) await syncFolder(dirname(options.replaces.trashed))
+      return moved
     },
-    move: (from, to) => openFiles.whileClosed([from], () => moveFile(from, to)),
+    unlink: (path, expected) => thread.change('remove', path, expected),
     stop: () => thread.stop()
   }
 }
 
 const FILES: Omit<
   PartFiles,
-  'checkMounted' | 'open' | 'openFolder' | 'expectSmall' | 'place' | 'trash' | 'move'
+  'checkMounted' | 'open' | 'openFolder' | 'expectSmall' | 'place' | 'trash' | 'move' | 'unlink'
 > = {
   remove: ({ id, target }) => deletePart(partPath(target, id)),
   removeIn: ({ id, folder }) => deletePartsIn(folder, id),
@@ -82,7 +84,6 @@ const FILES: Omit<
       throw diskError(error, 'read', folder)
     }
   },
-  unlink: deletePart,
   async removeEmptyFolder(path) {
     await rmdir(path).catch(error => {
       if (!isMissing(error) && !['ENOTEMPTY', 'EEXIST'].includes(errorCode(error) ?? ''))
@@ -114,20 +115,10 @@ async function factsOf(
       private: (mode & 0o077) === 0
     }
     const kind = facts.isFile() ? 'file' : facts.isDirectory() ? 'folder' : 'other'
-    const stamp = [facts.ino, size, mtimeMs, facts.ctimeMs].join(' ')
-    return { size, mtimeMs, isFolder: kind === 'folder', kind, traits, stamp }
+    return { size, mtimeMs, isFolder: kind === 'folder', kind, traits, stamp: stampOf(facts) }
   } catch (error) {
     if (isMissing(error)) return undefined
     throw diskError(error, 'read', path)
-  }
-}
-
-async function moveFile(from: string, to: string): Promise<void> {
-  try {
-    await makeFolder(dirname(to))
-    await placeFile(from, to, 'fail')
-  } catch (error) {
-    throw diskError(error, 'write', to)
   }
 }
 

@@ -15,16 +15,7 @@ import { errorCode } from '../common/disk-error.ts'
 const MAX_NUMBER = 10_000
 
 /** Codes by which file systems say that they have no hard links: FAT, some network disks, Android; exFAT on Windows (EISDIR). */
-export const NO_LINKS = new Set([
-  'EPERM',
-  'ENOTSUP',
-  'EOPNOTSUPP',
-  'ENOSYS',
-  'EMLINK',
-  'EXDEV',
-  'EINVAL',
-  'EISDIR'
-])
+const NO_LINKS = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK', 'EXDEV', 'EINVAL', 'EISDIR'])
 
 /**
  * Moves `from` to `target`, in the same folder or at least on the same disk.
@@ -65,7 +56,7 @@ async function moveIfFree(from: string, to: string): Promise<boolean> {
   return outcome === 'linked'
 }
 
-function tryLink(from: string, to: string): 'linked' | 'taken' | 'no-links' {
+export function tryLink(from: string, to: string): 'linked' | 'taken' | 'no-links' {
   try {
     linkSync(from, to)
     return 'linked'

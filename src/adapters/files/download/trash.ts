@@ -1,21 +1,20 @@
 /**
  * The trash of updates on disk: `.p2pnode-trash/TIME/PATH`. An ignore file keeps it out of every share and send.
  */
-import { link, lstat, mkdir, readdir, rmdir, unlink, writeFile } from 'node:fs/promises'
+import { lstat, mkdir, readdir, rmdir, unlink, writeFile } from 'node:fs/promises'
 import { dirname, join, relative, sep } from 'node:path'
 import { NodeError } from '../../../node/api/errors.ts'
-import type { Trash } from '../../../node/download/download-ports.ts'
+import type { OldFile, Trash } from '../../../node/download/download-ports.ts'
 import {
   expired,
   MAX_TRASH_BYTES,
   TRASH_FOLDER,
   type TrashedFile
 } from '../../../node/download/placing/trash-rules.ts'
-import { renameFile, retryWhileOpen } from '../../os/rename.ts'
 import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
 import { makeFolder, syncFolder } from '../common/sync-folder.ts'
 import { PRIVATE_FOLDER_MODE } from './file-traits.ts'
-import { NO_LINKS } from './place-file.ts'
+import type { WriteThread } from './write-thread.ts'
 
 /** ISO 8601 without colons, which Windows does not allow. */
 const STAMP = /^(\d{4}-\d\d-\d\dT\d\d)(\d\d)(\d\d\.\d{3}Z)$/
@@ -27,22 +26,40 @@ const RELIST_MS = 10 * 60_000
 export class DiskTrash implements Trash {
   /** Of the large ones, by root. */
   readonly #listed = new Map<string, { at: number; bytes: number }>()
+  readonly #thread: WriteThread
 
-  async add(root: string, path: string, { how, at }: Parameters<Trash['add']>[2]): Promise<string> {
+  constructor(thread: WriteThread) {
+    this.#thread = thread
+  }
+
+  async prepare(root: string, path: string, { at, size }: { at: number; size: number }): Promise<string> {
     const trash = join(root, TRASH_FOLDER)
     const to = join(trash, new Date(at).toISOString().replaceAll(':', ''), relative(root, path))
     try {
       await create(trash)
       await makeFolder(dirname(to))
-      if (how === 'move' || !(await retryWhileOpen(() => tryLink(path, to)))) await renameFile(path, to)
-      await syncFolder(dirname(to))
+      if (await exists(to)) return await this.prepare(root, path, { at: at + 1, size })
       const listed = this.#listed.get(root)
-      if (listed !== undefined) listed.bytes += (await lstat(to)).size
-      if (how === 'move') await removeEmptyFolders(dirname(path), root)
+      if (listed !== undefined) listed.bytes += size
       return to
     } catch (error) {
       throw diskError(error, 'write', to)
     }
+  }
+
+  async add(root: string, path: string, old: OldFile): Promise<boolean> {
+    try {
+      if (!(await this.#thread.change('remove', path, old, old.trashed))) return false
+      await syncFolder(dirname(old.trashed))
+      await removeEmptyFolders(dirname(path), root)
+      return true
+    } catch (error) {
+      throw diskError(error, 'write', old.trashed)
+    }
+  }
+
+  async restore(trashed: string, path: string): Promise<string> {
+    return await this.#thread.change('restore', trashed, path)
   }
 
   async prune(root: string, now: number, currentAt: number): Promise<number> {
@@ -86,15 +103,11 @@ async function unlessExists(creating: Promise<unknown>): Promise<void> {
   })
 }
 
-/** With a second link the old file keeps its name until the new one replaces it. False: the disk has no hard links. */
-async function tryLink(from: string, to: string): Promise<boolean> {
-  try {
-    await unlessExists(link(from, to))
-    return true
-  } catch (error) {
-    if (NO_LINKS.has(errorCode(error) ?? '')) return false
-    throw error
-  }
+function exists(path: string): Promise<boolean> {
+  return lstat(path).then(
+    () => true,
+    error => (isMissing(error) ? false : Promise.reject(error))
+  )
 }
 
 /** From `folder` up to, and without, `root`. */

@@ -1,17 +1,22 @@
 /**
  * The thread that writes what downloads bring, so that the event loop is free for the network.
  */
+
+import { dirname } from 'node:path'
 import { NodeError } from '../../../node/api/errors.ts'
 import type { Placed } from '../../../node/download/download-ports.ts'
 import { workerScript } from '../../os/workers.ts'
 import { AnsweringThread } from '../common/answering-thread.ts'
 import { diskError } from '../common/disk-error.ts'
 import { NO_OPEN_FILES, type OpenFiles } from '../common/open-files.ts'
+import { syncFolder } from '../common/sync-folder.ts'
 import type {
   BatchAnswer,
   BlockToWrite,
+  Changes,
   Fault,
   FileToPlace,
+  Step,
   WriteAnswer,
   WriteRequest
 } from './write-worker.ts'
@@ -53,9 +58,12 @@ export class WriteThread {
   async place(files: FileToPlace[]): Promise<Array<Placed | NodeError>> {
     if (files.length === 0) return []
     try {
-      const replaced = files.flatMap(({ target, onExists }) => (onExists === 'overwrite' ? target : []))
+      const replaced = files.flatMap(file =>
+        file.onExists === 'overwrite' || trashOf(file) ? file.target : []
+      )
       const placing = this.#openFiles.whileClosed(replaced, () => this.#thread.ask(files))
       const { answers, unmarked } = (await placing) as BatchAnswer
+      for (const folder of new Set(files.flatMap(file => trashOf(file) ?? []))) await syncFolder(folder)
       for (const reason of new Set(unmarked))
         this.#onError?.(new Error(`cannot mark a file as downloaded: ${reason}`))
       return answers.map(answer => ('fault' in answer ? new NodeError(answer.fault) : answer))
@@ -64,8 +72,26 @@ export class WriteThread {
     }
   }
 
+  /** Calls a function of `change-file.ts`. @throws NodeError `disk` or `conflict` */
+  async change<Name extends keyof Changes>(
+    change: Name,
+    ...args: Parameters<Changes[Name]>
+  ): Promise<ReturnType<Changes[Name]>> {
+    const paths = args.filter(each => typeof each === 'string')
+    const answer = (await this.#openFiles
+      .whileClosed(paths, () => this.#thread.ask({ change, args }))
+      .catch(error => Promise.reject(diskError(error, change, args[0])))) as Step<ReturnType<Changes[Name]>>
+    if ('fault' in answer) throw new NodeError(answer.fault)
+    return answer.value
+  }
+
   /** What is under way fails. */
   async stop(): Promise<void> {
     await this.#thread.stop()
   }
+}
+
+/** The folder that receives the replaced file. */
+function trashOf({ onExists }: FileToPlace): string | undefined {
+  return typeof onExists === 'string' ? undefined : onExists.replaces && dirname(onExists.replaces.trashed)
 }

@@ -13,6 +13,7 @@ import {
   fsync,
   ftruncateSync,
   futimesSync,
+  lstatSync,
   mkdirSync,
   openSync,
   readSync,
@@ -21,17 +22,19 @@ import {
   writeSync
 } from 'node:fs'
 import { dirname } from 'node:path'
-import type { OnExists } from '../../../node/api/api.ts'
 import type { NodeFault } from '../../../node/api/errors.ts'
-import type { Placed } from '../../../node/download/download-ports.ts'
+import type { Placed, PlacePolicy } from '../../../node/download/download-ports.ts'
 import type { FileTraits } from '../../../wire/file-message.ts'
+import { retryWhileOpen } from '../../os/rename.ts'
 import { answerRequests } from '../common/answering-thread.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
 import { applyKey } from './apply-key.ts'
+import { move, remove, replace, restore } from './change-file.ts'
 import { HEAD_BYTES, PRIVATE_FILE_MODE, traitsToSet } from './file-traits.ts'
 import { roomFault } from './free-room.ts'
 import { OriginMarks } from './origin-marks.ts'
 import { placeFile } from './place-file.ts'
+import { stampAfterRename } from './stamp.ts'
 
 /** A block that came. It is written when its sha2-256 is `digest`. */
 export interface BlockToWrite {
@@ -49,7 +52,7 @@ export interface FileToPlace {
   /** Where it lies until it is whole. */
   part: string
   target: string
-  onExists: OnExists
+  onExists: PlacePolicy
   traits?: FileTraits | undefined
   /** All of the file: what lies in `part` is the rest of an earlier run. Undefined: `part` has it, and it stays there when this fails. */
   bytes?: Uint8Array | undefined
@@ -57,7 +60,14 @@ export interface FileToPlace {
   size: number
 }
 
-export type WriteRequest = BlockToWrite | FileToPlace[]
+const CHANGES = { move, remove, restore }
+export type Changes = typeof CHANGES
+export interface FileChange {
+  change: keyof Changes
+  args: [path: string, ...unknown[]]
+}
+
+export type WriteRequest = BlockToWrite | FileToPlace[] | FileChange
 export interface Fault {
   fault: NodeFault
 }
@@ -68,14 +78,22 @@ export interface BatchAnswer {
   unmarked: string[]
 }
 /** Of a block: whether it is right. */
-export type WriteAnswer = boolean | Fault | BatchAnswer
+export type WriteAnswer = boolean | Step<unknown> | BatchAnswer
 
 const marks = new OriginMarks()
 
-answerRequests(
-  async (request: WriteRequest): Promise<WriteAnswer> =>
-    Array.isArray(request) ? await placeAll(request) : writeBlock(request)
-)
+answerRequests(async (request: WriteRequest): Promise<WriteAnswer> => {
+  if (Array.isArray(request)) return await placeAll(request)
+  return 'change' in request ? await changeFile(request) : writeBlock(request)
+})
+
+async function changeFile({ change, args }: FileChange): Promise<Step<unknown>> {
+  try {
+    return { value: await retryWhileOpen(() => Reflect.apply(CHANGES[change], undefined, args)) }
+  } catch (error) {
+    return { fault: diskError(error, change, args[0]).fault }
+  }
+}
 
 function writeBlock({ fd, path, position, bytes, digest, key }: BlockToWrite): boolean | Fault {
   try {
@@ -113,7 +131,19 @@ async function place(
 ): Promise<PlaceAnswer> {
   if ('fault' in written) return written
   if (failure !== undefined) return failed(file, failure)
-  return await placeFile(file.part, file.target, file.onExists).catch(error => failed(file, error))
+  return await giveName(file).catch(error => failed(file, error))
+}
+
+async function giveName({ part, target, onExists }: FileToPlace): Promise<Placed> {
+  if (typeof onExists === 'string') return await placeFile(part, target, onExists)
+  const { replaces } = onExists
+  const before = lstatSync(part)
+  const stamped = (path: string): Placed => ({ path, placed: true, stamp: stampAfterRename(path, before) })
+  const replaceOld = (): Placed | undefined => {
+    const path = replaces && replace(part, target, replaces)
+    return path === undefined ? undefined : stamped(path)
+  }
+  return (await retryWhileOpen(replaceOld)) ?? stamped((await placeFile(part, target, 'rename')).path)
 }
 
 function noRoomFor(files: readonly FileToPlace[]): NodeFault | undefined {
@@ -127,7 +157,7 @@ function noRoomFor(files: readonly FileToPlace[]): NodeFault | undefined {
   }
 }
 
-type Step<T> = { value: T } | Fault
+export type Step<T> = { value: T } | Fault
 
 /** One that fails keeps none of the others from its place. */
 function attempt<T>(file: FileToPlace, work: () => T): Step<T> {

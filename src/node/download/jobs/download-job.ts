@@ -255,10 +255,11 @@ export class DownloadJob {
     const { manifest, part } = complete
     placement.announce([target])
     const how = await placement.makeWay(target, this.#traits)
-    const { path, placed } = await part.finish(size ?? 0, how.onExists, how.traits)
+    const { path, placed, stamp } = await part.finish(size ?? 0, how.onExists, how.traits)
     if (!placed) await files.remove({ id, target })
     const result: FileResult = {
       path,
+      stamp,
       manifest: manifest.blocks === 1 ? buildManifest(manifest.digests, size ?? 0) : manifest,
       outcome: placed ? 'written' : 'skipped'
     }

@@ -552,7 +552,7 @@ export class FolderJob {
       const { file } = batch[i] as (typeof batch)[number]
       const { manifest } = leaves.get(file) as Leaf
       if (answer instanceof NodeError) this.#onFailure(file, answer)
-      else this.#done(file, { path: answer.path, manifest, outcome: answer.placed ? 'written' : 'skipped' })
+      else this.#done(file, { ...answer, manifest, outcome: answer.placed ? 'written' : 'skipped' })
     }
   }
 

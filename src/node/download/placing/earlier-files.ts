@@ -60,7 +60,7 @@ export class EarlierFiles {
       .filter(({ isUsers, written }) => written && !isUsers)
   }
 
-  /** An update has put a file into the trash. It is read from there. */
+  /** An update is about to put a file into the trash. From then on, it is read from there. */
   onTrashed(path: string, to: string): void {
     this.#trashed.set(path, to)
   }
@@ -102,19 +102,30 @@ export class EarlierFiles {
     return wanted && nodes.length > 0 ? servedFolder(wanted.cid, source, nodes) : undefined
   }
 
+  /** Reads again if the file went to the trash meanwhile. */
+  async #read<T>(path: string, read: (at: string) => Promise<T>): Promise<T> {
+    const locate = async (): Promise<string> => {
+      const trashed = this.#trashed.get(path)
+      return trashed !== undefined && (await this.#ports.files.lstat(trashed)) ? trashed : path
+    }
+    const before = await locate()
+    const reading = read(before)
+    const after = await reading.then(locate, locate)
+    return await (after === before ? reading : read(after))
+  }
+
   /** Never rejects. */
   async #open(copy: Copy, row: Row): Promise<{ file: ServedFile; manifest: Manifest } | undefined> {
     const { files, onError } = this.#ports
     if (row.isUsers || !mayReuse(row.origin, this.#record)) return undefined
     const path = join(copy.root, placeOf(row))
-    const now = (): string => this.#trashed.get(path) ?? path
     const open = async () => {
-      const found = await lookAt(now(), row, this.#ports, this.#signal)
+      const found = await this.#read(path, at => lookAt(at, row, this.#ports, this.#signal))
       if (!isIntact(found, row.written)) return undefined
       const manifest = manifestOf(found.content)
-      // It may be moved to the trash between two blocks.
       const reader = {
-        readBlock: (_: string, block: number, into?: Uint8Array) => files.readBlock(now(), block, into)
+        readBlock: (_: string, block: number, into?: Uint8Array) =>
+          this.#read(path, at => files.readBlock(at, block, into))
       }
       return {
         file: { ...servedFrom(path, { placed: path, manifest }, reader), ...found.facts.traits },

@@ -6,7 +6,7 @@ import { blockCount, buildManifest, type Manifest, parseCid } from '../../../con
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
 import { NodeError } from '../../api/errors.ts'
 import type { Written } from '../../placed/placed-index.ts'
-import type { PartFiles, TargetFacts } from '../download-ports.ts'
+import type { ExpectedFile, PartFiles, TargetFacts } from '../download-ports.ts'
 
 /** A file modified this recently could be written again without a new date, ms: with dates in whole seconds (FAT), and otherwise. */
 const RACY_MS = { coarse: 2_000, fine: 20 }
@@ -88,6 +88,11 @@ export function writtenOf(
 /** @param written - as `lookAt` returns it */
 export function manifestOf({ cid, size, digests }: Written): Manifest {
   return buildManifest(digests ?? parseCid(cid).digest, size)
+}
+
+export function expectedOf({ facts: { stamp, size }, content }: FoundFile): ExpectedFile {
+  // A copy: a view would take all of its buffer along to the worker.
+  return { stamp, size, digests: content && new Uint8Array(content.digests ?? parseCid(content.cid).digest) }
 }
 
 function isComplete({ cid, size, digests }: Written): boolean {

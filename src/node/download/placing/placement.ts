@@ -9,7 +9,7 @@ import { formatBytes } from '../../../base/format-bytes.ts'
 import { problemOf } from '../../../base/reasons.ts'
 import type { Manifest } from '../../../content/index.ts'
 import type { FileTraits } from '../../../wire/file-message.ts'
-import type { OnExists, UpdateReport } from '../../api/api.ts'
+import type { UpdateReport } from '../../api/api.ts'
 import { listed, NodeError } from '../../api/errors.ts'
 import {
   type Copy,
@@ -23,11 +23,26 @@ import {
 import { writeInSlices } from '../../placed/write-in-slices.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
-import type { DownloadsOptions, FileResult } from '../download-ports.ts'
+import type {
+  DownloadsOptions,
+  FileResult,
+  OldFile,
+  Placed,
+  PlacePolicy,
+  TargetFacts
+} from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { isMassDeletion } from './decide.ts'
 import type { EarlierFiles } from './earlier-files.ts'
-import { cidOf, type FoundFile, isUntouchedSince, lookAt, manifestOf, writtenOf } from './on-disk.ts'
+import {
+  cidOf,
+  expectedOf,
+  type FoundFile,
+  isUntouchedSince,
+  lookAt,
+  manifestOf,
+  writtenOf
+} from './on-disk.ts'
 import { mayReuse, originOf } from './origins.ts'
 import { Planner, type Step } from './plan.ts'
 import { MAX_TRASH_BYTES, TRASH_FOLDER } from './trash-rules.ts'
@@ -64,8 +79,8 @@ export class Placement {
   readonly #moved: Array<{ from: string; to: string }> = []
   /** Of files that are wanted, by where they belong. */
   readonly #wanted = new Map<string, Settled>()
-  /** Where the files that were in the way are now. */
-  readonly #trashed = new Map<Step, string>()
+  /** Where the replaced and removed files are now. */
+  readonly #trashed = new Map<Settled, string>()
   readonly #touched = new Set<string>()
   #gone: Settled[] = []
   #folders: Row[] = []
@@ -76,8 +91,8 @@ export class Placement {
     this.#ports = ports
     this.#signal = signal
     this.#startedAt = ports.clock.now()
-    const discard = async (path: string): Promise<void> => void (await this.#toTrash(path, 'move'))
-    this.#planner = new Planner(record, copy, { ...ports, discard }, signal)
+    const oldFile = this.#oldFile.bind(this)
+    this.#planner = new Planner(record, copy, { ...ports, oldFile }, signal)
   }
 
   /**
@@ -160,24 +175,24 @@ export class Placement {
   async makeWay(
     target: string,
     traits: FileTraits | undefined
-  ): Promise<{ onExists: OnExists; traits: FileTraits | undefined }> {
+  ): Promise<{ onExists: PlacePolicy; traits: FileTraits | undefined }> {
     const step = this.#wanted.get(target)
     if (this.#record.update === undefined) return { onExists: this.#record.onExists, traits }
-    if (step?.action !== 'replace' || !(await this.#isUntouched(step))) return { onExists: 'rename', traits }
-    await this.#toTrash(target, 'copy')
+    if (step?.action !== 'replace') return { onExists: { replaces: undefined }, traits }
+    const replaces = await this.#prepareTrash(step)
     // A file that only its owner could read stays that way.
     const isPrivate = (step.found as FoundFile).facts.traits?.private === true
-    return { onExists: 'overwrite', traits: isPrivate ? { ...traits, private: true } : traits }
+    return { onExists: { replaces }, traits: isPrivate ? { ...traits, private: true } : traits }
   }
 
-  onPlaced(target: string, { path, manifest, outcome }: FileResult): FolderFile | undefined {
+  onPlaced(target: string, { path, manifest, outcome, stamp }: FileResult): FolderFile | undefined {
     const step = this.#wanted.get(target) as Settled
     this.#touch(path)
     if (outcome === 'skipped') return void Object.assign(step, { action: 'skipped' })
     if (path !== target) step.row.savedAs = this.#inside(path)
     if (step.action === 'replace' && path === target) this.#report.replaced.push(target)
     else if (step.row.savedAs === null) this.#report.added++
-    step.file = { path: step.row.path, placed: path, manifest, placedAt: this.#ports.clock.now() }
+    step.file = { path: step.row.path, placed: path, manifest, placedAt: this.#ports.clock.now(), stamp }
     return step.file
   }
 
@@ -208,6 +223,7 @@ export class Placement {
   async finish(): Promise<void> {
     const { files, clock, onError } = this.#ports
     const changed: string[] = []
+    await this.#restoreEdited([...this.#wanted.values()])
     await forEachLimit([...this.#wanted.values()], CONCURRENT_FILES, async step => {
       const { file } = step
       if (file !== undefined && !(await this.#check(step, file))) changed.push(file.placed)
@@ -217,6 +233,7 @@ export class Placement {
       throw new NodeError({ code: 'incomplete', message })
     }
     for (const step of this.#gone) if (step.action === 'remove') await this.#remove(step)
+    await this.#restoreEdited(this.#gone)
     await this.#removeFolders(this.#folders)
     await forEachLimit([...this.#touched], CONCURRENT_FILES, files.syncFolder)
     if (this.#record.update)
@@ -369,25 +386,30 @@ export class Placement {
     this.#signal.throwIfAborted()
     const [from, to] = [this.#absolute(placeOf(donor.row)), this.#absolute(placeOf(step.row))]
     const trashed = this.#trashed.get(donor)
+    let moved: Placed | undefined
     try {
-      if (trashed === undefined && !(await this.#isUntouched(donor))) return
-      if (step.action === 'replace' && !(await this.#isUntouched(step))) return
-      if (step.action === 'replace') await this.#toTrash(to, 'move')
-      await files.move(trashed ?? from, to)
+      const replaces = step.action === 'replace' ? await this.#prepareTrash(step) : undefined
+      moved = await files.move(trashed ?? from, to, {
+        expected: expectedOf(donor.found as FoundFile),
+        replaces
+      })
     } catch (error) {
-      return onError?.(error)
+      onError?.(error)
     }
+    if (moved === undefined) return
     const { facts, content } = donor.found as FoundFile
     const manifest: Manifest = manifestOf(content as NonNullable<typeof content>)
     const { origin } = donor.row
     if (trashed !== undefined) this.#report.removed.splice(this.#report.removed.lastIndexOf(from), 1)
-    if (step.action === 'replace') this.#report.replaced.push(to)
+    if (moved.path !== to) step.row.savedAs = this.#inside(moved.path)
+    else if (step.action === 'replace') this.#report.replaced.push(to)
     if (from !== to) this.#moved.push({ from, to })
     donor.action = donor.row.savedAs === null ? 'forget' : 'orphan'
     step.origin = origin
     step.file = {
       path: step.row.path,
-      placed: to,
+      placed: moved.path,
+      stamp: moved.stamp,
       manifest,
       placedAt: facts.mtimeMs,
       wasThere: origin !== 'public'
@@ -399,14 +421,48 @@ export class Placement {
     this.#signal.throwIfAborted()
     const path = this.#absolute(placeOf(step.row))
     try {
-      const isUntouched = await this.#isUntouched(step)
-      if (isUntouched) this.#trashed.set(step, await this.#toTrash(path, 'move'))
-      if (isUntouched) this.#report.removed.push(path)
+      const old = await this.#oldFile(path, step.found as FoundFile)
+      if (await this.#ports.files.trash.add(this.copy.root, path, old)) {
+        this.#trashed.set(step, old.trashed)
+        this.#report.removed.push(path)
+      }
       const isLeft = (await this.#ports.files.lstat(this.#absolute(step.row.path)))?.kind === 'file'
       step.action = isLeft ? 'orphan' : 'forget'
     } catch (error) {
       Object.assign(step, { action: 'failed', error })
     }
+  }
+
+  /** A program that had a file open saves into the trashed version. That comes back as a conflict. */
+  async #restoreEdited(steps: readonly Settled[]): Promise<void> {
+    const { files } = this.#ports
+    // A single file was checked a moment ago.
+    if (!this.copy.isFolder) return
+    await forEachLimit(
+      steps.filter(step => this.#trashed.has(step)),
+      CONCURRENT_FILES,
+      async step => {
+        const { row, file, found } = step
+        const trashed = this.#trashed.get(step) as string
+        const [then, now] = [(found as FoundFile).facts, await files.lstat(trashed)]
+        if (now === undefined || (now.size === then.size && now.mtimeMs === then.mtimeMs)) return
+        const path = this.#absolute(placeOf(row))
+        for (const list of ['replaced', 'removed'] as const)
+          this.#report[list] = this.#report[list].filter(each => each !== path)
+        if (file === undefined) {
+          const isTaken =
+            (await files.lstat(path)) !== undefined ||
+            parentsOf(row.path).some(at => this.#wanted.has(this.#absolute(at)))
+          // The new version may need the name, or that of a folder above it.
+          const to = isTaken ? this.#absolute(await this.#planner.freeName(posix.basename(row.path))) : path
+          await files.move(trashed, to)
+          if (!isTaken && row.wanted === null) step.action = 'orphan'
+          return this.#touch(to)
+        }
+        file.placed = await files.trash.restore(trashed, path)
+        if (file.placed !== path) row.savedAs = this.#inside(file.placed)
+      }
+    )
   }
 
   /** Those that the version no longer has, if they are empty; the deepest first. */
@@ -434,18 +490,19 @@ export class Placement {
     step.row.written = writtenOf(manifest, isIntact ? facts : undefined, now)
     if (!isIntact) Object.assign(step, { action: facts === undefined ? 'add' : 'edited', file: undefined })
     else if (facts !== undefined && cidOf(step.local) === manifest.root)
-      await this.#dropDuplicate(step, file, facts.mtimeMs)
+      await this.#dropDuplicate(step, file, facts)
     return isIntact
   }
 
   /** The file that kept the name equals the author's. With the author's date too, it is a copy that this index has forgotten. */
-  async #dropDuplicate(step: Settled, file: FolderFile, modified: number): Promise<void> {
+  async #dropDuplicate(step: Settled, file: FolderFile, fetched: TargetFacts): Promise<void> {
     const { row } = step
     const { facts, content = null } = step.local as FoundFile
     const path = this.#absolute(row.path)
     if ((await this.#ports.files.lstat(path))?.stamp !== facts.stamp) return
-    await this.#ports.files.unlink(file.placed)
-    const wasOurs = row.origin !== 'local' || Math.abs(facts.mtimeMs - modified) < SAME_DATE_MS
+    const expected = expectedOf({ facts: fetched, content: row.written ?? undefined })
+    if (!(await this.#ports.files.unlink(file.placed, expected))) return
+    const wasOurs = row.origin !== 'local' || Math.abs(facts.mtimeMs - fetched.mtimeMs) < SAME_DATE_MS
     Object.assign(row, { savedAs: null, written: content, isUsers: !wasOurs })
     Object.assign(file, { placed: path, placedAt: facts.mtimeMs })
   }
@@ -465,20 +522,20 @@ export class Placement {
     return { ...row, state: state ?? 'pending', savedAs: state === 'orphan' ? null : row.savedAs }
   }
 
-  /** The user may edit a file while its successor downloads. */
-  async #isUntouched({ row, found }: Step): Promise<boolean> {
-    const [then, now] = [
-      (found as FoundFile).facts,
-      await this.#ports.files.lstat(this.#absolute(placeOf(row)))
-    ]
-    return now?.kind === 'file' && now.size === then.size && now.mtimeMs === then.mtimeMs
+  async #prepareTrash(step: Settled): Promise<OldFile> {
+    const old = await this.#oldFile(this.#absolute(placeOf(step.row)), step.found as FoundFile)
+    this.#trashed.set(step, old.trashed)
+    return old
   }
 
-  async #toTrash(path: string, how: 'copy' | 'move'): Promise<string> {
+  async #oldFile(path: string, found: FoundFile): Promise<OldFile> {
     const { files, earlier } = this.#ports
-    const to = await files.trash.add(this.copy.root, path, { how, at: this.#startedAt })
-    earlier.onTrashed(path, to)
-    return to
+    const trashed = await files.trash.prepare(this.copy.root, path, {
+      at: this.#startedAt,
+      size: found.facts.size
+    })
+    earlier.onTrashed(path, trashed)
+    return { ...expectedOf(found), trashed }
   }
 
   /** Its name, and those of new folders above it, have to be made durable. */

@@ -8,12 +8,12 @@ import { parseCid } from '../../../content/index.ts'
 import { isMarked } from '../../placed/marks.ts'
 import { type Copy, isFolderRow, pathKey, placeOf, type Row } from '../../placed/placed-index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
-import type { DownloadsOptions } from '../download-ports.ts'
+import type { DownloadsOptions, OldFile } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { type Action, decide, type OnDisk } from './decide.ts'
 import type { EarlierFiles } from './earlier-files.ts'
 import { existingCopy } from './existing-copy.ts'
-import { cidOf, type Found, isIntact, lookAt, writtenOf } from './on-disk.ts'
+import { cidOf, type Found, type FoundFile, isIntact, lookAt, writtenOf } from './on-disk.ts'
 import { TRASH_FOLDER } from './trash-rules.ts'
 
 const CONCURRENT_FILES = 32
@@ -32,8 +32,8 @@ export interface Step {
 
 export interface PlanPorts extends Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'> {
   earlier: EarlierFiles
-  /** Moves a file of the copy to the trash. */
-  discard(path: string): Promise<void>
+  /** Makes a place in the trash for a file of the copy. */
+  oldFile(path: string, found: FoundFile): Promise<OldFile>
 }
 
 export class Planner {
@@ -73,7 +73,7 @@ export class Planner {
   /** Gives each new conflict the name of its copy. */
   async nameCopies(steps: readonly Step[]): Promise<void> {
     for (const step of steps.filter(({ action }) => action === 'conflict')) {
-      step.row.savedAs ??= await this.#freeName(step.row)
+      step.row.savedAs ??= await this.freeName(step.row.path)
       this.#reserved.add(pathKey(step.row.savedAs))
       Object.assign(step, { action: 'add', local: step.found, found: undefined })
     }
@@ -114,12 +114,12 @@ export class Planner {
 
   async #renumber(row: Row): Promise<string | undefined> {
     if (await this.isBlocked(posix.dirname(row.path))) return undefined
-    const savedAs = await this.#freeName(row)
+    const savedAs = await this.freeName(row.path)
     await this.#ports.files.move(this.#absolute(placeOf(row)), this.#absolute(savedAs))
     return savedAs
   }
 
-  async #freeName({ path: taken }: Row): Promise<string> {
+  async freeName(taken: string): Promise<string> {
     const { files, placed } = this.#ports
     for (let number = 2; ; number++) {
       const path = posix.join(posix.dirname(taken), files.numberedName(posix.basename(taken), number))
@@ -203,17 +203,20 @@ export class Planner {
 
   /** Ends a conflict if one of its two files is gone, or they no longer differ. */
   async #settle(row: Row): Promise<void> {
-    const { files, discard } = this.#ports
+    const { files, oldFile } = this.#ports
     const [path, beside] = [this.#absolute(row.path), this.#absolute(placeOf(row))]
     const [local, copy] = [await this.#look(row, row.path), await this.#look(row, placeOf(row))]
     const hasCopy = this.#whose(row, placeOf(row), copy).whose === 'ours'
     const { whose } = this.#whose(row, row.path, local)
     const isSettled = whose !== 'foreign' && (whose !== 'ours' || row.written !== null)
     if (hasCopy && !isSettled) return
-    if (hasCopy && whose === 'ours') await discard(beside)
+    if (hasCopy && whose === 'ours')
+      await files.trash.add(this.#copy.root, beside, await oldFile(beside, copy as FoundFile))
     else if (hasCopy) {
-      if (whose === 'earlier') await discard(path)
-      await files.move(beside, path)
+      const replaces = whose === 'earlier' ? await oldFile(path, local as FoundFile) : undefined
+      const now = (await files.move(beside, path, { replaces }))?.path ?? beside
+      row.savedAs = this.#inside(row, now)
+      if (now !== path) return
     }
     // What was never placed beside the local file says nothing about that file.
     if (!hasCopy) row.placing = null

@@ -1,0 +1,107 @@
+/**
+ * Replaces, moves and removes files that the user may be saving at the same moment. Each change is one synchronous step in the
+ * write worker: check the file, rename it, and check it again under its new name.
+ */
+import { randomBytes } from 'node:crypto'
+import { lstatSync, renameSync, unlinkSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import { numberedName } from '../../../content/safe-name.ts'
+import { NodeError } from '../../../node/api/errors.ts'
+import type { ExpectedFile, MoveOptions, OldFile, Placed } from '../../../node/download/download-ports.ts'
+import { renameFileSync } from '../../os/rename.ts'
+import { tryLink } from './place-file.ts'
+import { looksSame, stampAfterRename, statsAt, statsIfExpected, wasEdited } from './stamp.ts'
+
+/**
+ * Renames `from` over `target`, whose file goes to the trash.
+ *
+ * @returns where `from` is now: beside `target` if that was edited during the step. Undefined if it was edited before, and
+ *   nothing was changed
+ */
+export function replace(from: string, target: string, old: OldFile): string | undefined {
+  const before = statsIfExpected(target, old)
+  if (before === undefined) return undefined
+  // With a second link, the old file keeps its name until the new one takes it.
+  const isLinked = tryLink(target, old.trashed) === 'linked'
+  if (!isLinked) renameSync(target, old.trashed)
+  let isReplaced = false
+  try {
+    const now = statsAt(target)
+    if (isLinked ? !looksSame(before, now) || now.ino !== before.ino : now !== undefined) return undefined
+    renameSync(from, target)
+    isReplaced = true
+  } finally {
+    if (!isReplaced && isLinked) unlinkSync(old.trashed)
+    else if (!isReplaced) renameIfFree(old.trashed, target)
+  }
+  return wasEdited(old.trashed, before, old) ? restore(old.trashed, target) : target
+}
+
+/** Moves a file to `trashed`, or deletes it. @returns false if it was edited, and stays */
+export function remove(path: string, expected: ExpectedFile, trashed?: string): boolean {
+  const to = trashed ?? temporaryBeside(path)
+  const before = statsIfExpected(path, expected)
+  if (before === undefined) return false
+  renameSync(path, to)
+  const isEdited = wasEdited(to, before, expected)
+  if (isEdited) putBack(to, path)
+  else if (trashed === undefined) unlinkSync(to)
+  return !isEdited
+}
+
+/** As `PartFiles.move`. */
+export function move(from: string, to: string, { expected, replaces }: MoveOptions): Placed | undefined {
+  const before = expected === undefined ? lstatSync(from) : statsIfExpected(from, expected)
+  if (before === undefined) return undefined
+  if (replaces === undefined && !renameIfFree(from, to))
+    throw new NodeError({ code: 'conflict', message: `${to} exists already` })
+  const path = replaces === undefined ? to : replace(from, to, replaces)
+  if (path === undefined) return undefined
+  const stamp = stampAfterRename(path, before)
+  if (expected === undefined || !wasEdited(path, before, expected)) return { path, placed: true, stamp }
+  putBack(path, from)
+  return undefined
+}
+
+/** Gives a trashed file its name back. @returns the numbered name of the file that had taken it, or else `path` */
+export function restore(trashed: string, path: string): string {
+  if (renameIfFree(trashed, path)) return path
+  for (let number = 2; ; number++) {
+    const beside = numbered(path, number)
+    const outcome = tryLink(path, beside)
+    if (outcome === 'taken' || (outcome === 'no-links' && !renameIfFree(path, beside))) continue
+    renameFileSync(trashed, path)
+    return beside
+  }
+}
+
+/** Under a numbered name if an even newer file is at `path`. */
+function putBack(from: string, path: string): void {
+  for (let number = 1; ; number++) if (renameIfFree(from, numbered(path, number))) return
+}
+
+function renameIfFree(from: string, to: string): boolean {
+  const before = lstatSync(from)
+  const outcome = tryLink(from, to)
+  if (outcome !== 'linked') {
+    const isFree = statsAt(to) === undefined
+    if (isFree) renameSync(from, to)
+    return isFree
+  }
+  // Unlinking `from` would delete a file that was saved there just now.
+  const aside = temporaryBeside(from)
+  renameFileSync(from, aside)
+  const { ino } = lstatSync(aside)
+  if (ino === before.ino || ino === statsAt(to)?.ino) unlinkSync(aside)
+  else renameFileSync(aside, from)
+  return true
+}
+
+function numbered(path: string, number: number): string {
+  return number === 1 ? path : join(dirname(path), numberedName(basename(path), number))
+}
+
+/** Named like a part file, which shares and follows ignore. */
+function temporaryBeside(path: string): string {
+  return join(dirname(path), `.${randomBytes(6).toString('hex')}_move.part`)
+}

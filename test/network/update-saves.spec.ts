@@ -1,0 +1,62 @@
+import assert from 'node:assert/strict'
+import { closeSync, openSync, readFileSync, utimesSync, writeSync } from 'node:fs'
+import { join } from 'node:path'
+import { diskPartFiles } from '../../src/adapters/files/index.ts'
+import type { Download } from '../../src/node/api/api.ts'
+import type { PartFiles } from '../../src/node/download/download-ports.ts'
+import { SAVES, save } from '../support/saves.ts'
+import { folderOf, servedFolder } from './transfer-folders.ts'
+import { content, served, startGetter, startSeed } from './transfer-hosts.ts'
+
+const TEXT = 'an hour of work'
+const NAMES = ['large', 'removed', 'small']
+
+/** @param beforePlacing - called for each old file before the small files are placed; its result is called afterwards */
+async function assertKept(beforePlacing: (path: string) => (() => void) | undefined): Promise<void> {
+  const old = Object.fromEntries(NAMES.map(name => [name, content(TEXT.length)]))
+  const next = { small: content(20), large: content(1_500_000) }
+  await using seed = await startSeed(
+    [old, next].flatMap(files => [
+      servedFolder(folderOf(files)),
+      ...Object.values(files).map(file => served(file))
+    ])
+  )
+  const disk = diskPartFiles()
+  await using _disk = { [Symbol.asyncDispose]: disk.stop }
+  let paths: string[] = []
+  const place: PartFiles['place'] = async files => {
+    const afterwards = paths.map(beforePlacing)
+    const placed = await disk.place(files)
+    for (const call of afterwards) call?.()
+    return placed
+  }
+  await using getter = await startGetter([seed], { files: { ...disk, place } })
+  const update = async (files: typeof old): Promise<Download> => {
+    const request = { target: { cid: folderOf(files).cid, name: 'notes', from: seed.peer }, update: true }
+    return (await Array.fromAsync(getter.downloads.get(request, { signal: AbortSignal.timeout(60_000) }))).at(
+      -1
+    )!
+  }
+  const { path: root } = await update(old)
+  paths = NAMES.map(name => join(root, name))
+  for (const path of paths) utimesSync(path, 1e9, 1e9)
+  const { updated } = await update(next)
+  assert.deepEqual(updated?.conflicts.map(({ path }) => path).sort(), paths)
+  for (const path of paths) assert.equal(readFileSync(path, 'utf8'), TEXT)
+  for (const [name, { bytes }] of Object.entries(next))
+    assert.ok(readFileSync(join(root, `${name} (2)`)).equals(bytes))
+}
+
+describe('A file that is saved during an update', () => {
+  for (const how of SAVES)
+    it(`becomes a conflict when saved ${how}`, () => assertKept(path => void save(path, TEXT, how)))
+
+  it('comes back from the trash when a program had it open', () =>
+    assertKept(path => {
+      const fd = openSync(path, 'r+')
+      return () => {
+        writeSync(fd, TEXT)
+        closeSync(fd)
+      }
+    }))
+})
