@@ -52,6 +52,7 @@ export const REASONS = [
   'disk-low',
   'disk-read-only',
   'disk-failing',
+  'disk-not-responding',
   'permission-denied',
   'file-in-use',
   'path-missing',

@@ -2,6 +2,7 @@
  * p2pnode, the program: reads the command line, does it, ends with an exit code of docs/reference/scripting.md.
  */
 import { CommanderError } from 'commander'
+import { abandonDisksOnExit } from '../adapters/os/exit.ts'
 import { CliError, errorReport } from '../client/errors.ts'
 import { EXIT, exitCodeOf } from '../client/exit-codes.ts'
 import { runnerFor } from './context.ts'
@@ -15,6 +16,7 @@ const SECOND_SIGNAL_AFTER_MS = 1_000
 
 /** @param argv - arguments without node and script */
 export async function main(argv: readonly string[]): Promise<number> {
+  abandonDisksOnExit()
   const interrupt = new AbortController()
   let firstAt = 0
   const onSignal = () => {

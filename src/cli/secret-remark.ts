@@ -2,9 +2,9 @@
  * A file or folder that is named by itself is shared even if it looks like a secret, so its owner gets a warning.
  */
 
-import { stat } from 'node:fs/promises'
 import { basename, sep } from 'node:path'
 import { holdsCredentials, secretIn } from '../adapters/files/share/secrets.ts'
+import { stat } from '../adapters/os/user-fs.ts'
 import { realOrGiven } from '../adapters/system/home-folder.ts'
 import type { Context } from './context.ts'
 import { suggestedPath } from './invocation.ts'

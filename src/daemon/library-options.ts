@@ -64,5 +64,5 @@ function parsed({ key, parse, isList, isPath }: NamedSetting, value: unknown): u
 function absolute(field: string, path: unknown): string {
   if (typeof path !== 'string') throw badInput(field, `${field} must be a path, such as './${field}'`)
   if (path.trim() === '') throw badValue(field, path, 'a path', `./${field}`)
-  return resolve(existsSync(path) ? path : path.replace(/^~(?=$|[/\\])/, homedir))
+  return resolve(!path.startsWith('~') || existsSync(path) ? path : path.replace(/^~(?=$|[/\\])/, homedir))
 }

@@ -1,6 +1,8 @@
 /**
  * Starts, restarts and stops the parts of a node, one operation at a time.
  */
+
+import { hurryDisks } from '../adapters/os/disk-gate.ts'
 import { firstFailure, isDiskFailure, problemOf, reasonOf, withReason } from '../base/reasons.ts'
 import { NodeError, nodeStops } from '../node/api/errors.ts'
 import { TaskLanes } from '../node/timing/task-lanes.ts'
@@ -85,6 +87,7 @@ export class NodeRuns<Parts extends { features: readonly Feature[] }> {
   async #stop(): Promise<void> {
     const started = this.#started
     this.#started = undefined
+    using _hurry = hurryDisks()
     await started?.disposeAsync()
   }
 }

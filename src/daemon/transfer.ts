@@ -21,8 +21,11 @@ import {
   Watcher
 } from '../adapters/files/index.ts'
 import { FileServer } from '../adapters/libp2p/transfer/file-server.ts'
+import { onDiskReturned } from '../adapters/os/disk-gate.ts'
+import { gateOfReal, hungDisks } from '../adapters/os/disks.ts'
 import { SqliteHashCache, SqlitePlacedIndex, SqlitePublishedStore } from '../adapters/sqlite/index.ts'
 import { machineCheck } from '../adapters/system/machine-check.ts'
+import { problemOf } from '../base/reasons.ts'
 import { OwnEntries } from '../node/announce/own-entries.ts'
 import type { TransferRates } from '../node/api/api.ts'
 import type { DownloadsOptions } from '../node/download/download-ports.ts'
@@ -37,6 +40,7 @@ import { AddedFiles } from '../node/share/added-files.ts'
 import { Drops } from '../node/share/drops.ts'
 import { PrivateLedger } from '../node/share/privacy/private-ledger.ts'
 import type { EntrySink } from '../node/share/share-ports.ts'
+import { containsReal } from '../node/share/share-refusals.ts'
 import { sumsOf, troublesOf } from '../node/share/share-summary.ts'
 import { Shares } from '../node/share/shares.ts'
 import { Targets } from '../node/targets.ts'
@@ -297,6 +301,11 @@ export function createTransfer(
     search.hooks.subfolder = cid => shares.publicSubfolder(cid)
     search.hooks.shared.push(() => shares.openRoots())
   }
+  const rescan = (mount: string, signal: AbortSignal): void => {
+    for (const { id, path } of shares.list())
+      if (gateOfReal(path)?.mount === mount || containsReal(path, mount))
+        shares.scan(id, { signal }).catch(err => log.debug({ err }, 'scan of a disk that has returned'))
+  }
   const migration = { start: () => downloadStore.adoptReplicas(join(inData('replicas'), 'downloads')) }
   return {
     disks,
@@ -340,6 +349,7 @@ export function createTransfer(
         reader,
         ledger,
         shares,
+        { start: signal => onDiskReturned(mount => rescan(mount, signal), signal) },
         partFiles,
         migration,
         previews,
@@ -354,6 +364,7 @@ export function createTransfer(
       files: server.drops.toJSON()
     }),
     warnings: () => [
+      ...hungDisks().map(problemOf),
       ...downloads.warnings(),
       ...ledger.warnings(),
       ...shares.warnings(),

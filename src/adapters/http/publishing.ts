@@ -1,11 +1,12 @@
 /**
  * Safeguards of the routes and aliases that publish files.
  */
-import { realpath } from 'node:fs/promises'
+
 import { homedir } from 'node:os'
 import type { FastifyRequest } from 'fastify'
 import { badInput } from '../../node/api/errors.ts'
 import { isInside } from '../../node/share/share-refusals.ts'
+import { realpath } from '../os/user-fs.ts'
 
 export async function containsHome(path: string): Promise<boolean> {
   // A path that cannot be resolved is reported by the call that uses it.

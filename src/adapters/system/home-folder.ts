@@ -1,5 +1,5 @@
-import { realpath } from 'node:fs/promises'
 import { isInside } from '../../node/share/share-refusals.ts'
+import { realpath } from '../os/user-fs.ts'
 
 /** Whether an absolute path is the home folder or contains it. `home` is empty for a user who has none. */
 export async function holdsHome(path: string, home: string): Promise<boolean> {

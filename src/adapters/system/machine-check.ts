@@ -2,13 +2,13 @@
  * Looks at the machine for `doctor`: folders, room on the disks.
  */
 
-import { constants, statSync } from 'node:fs'
-import { access, mkdir, statfs } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { type Problem, reasonOf, withReason } from '../../base/reasons.ts'
 import type { DoctorCheck } from '../../node/api/api.ts'
 import type { MachineCheck } from '../../node/node-ports.ts'
+import { isHungDisk } from '../os/disk-gate.ts'
 import { freeBytes } from '../os/free-space.ts'
+import { access, constants, mkdir, stat, statfs } from '../os/user-fs.ts'
 
 /** Less free room than this is worth a word, bytes. */
 const LOW_ROOM_BYTES = 1024 * 1024 * 1024
@@ -34,9 +34,11 @@ export async function whyNotWritable(path: string): Promise<Problem | undefined>
     await access(path, constants.W_OK)
     return undefined
   } catch (error) {
+    // It has its own warning, which ends when the disk returns.
+    if (isHungDisk(error)) return undefined
     const isThere = (error as NodeJS.ErrnoException).code !== 'ENOENT' || dirname(path) === path
     // Windows reports ENOENT, not ENOTDIR, for a path below a file.
-    const isBelowFile = !isThere && statSync(dirname(path), { throwIfNoEntry: false })?.isFile() === true
+    const isBelowFile = !isThere && (await stat(dirname(path)).catch(() => undefined))?.isFile() === true
     return isThere || isBelowFile ? notWritable(path, error as Error) : await whyNotWritable(dirname(path))
   }
 }

@@ -31,7 +31,11 @@ export function pathsOf({ values, isList }: Entry, reader: Reader, maySplit: boo
   const { field, typist } = reader
   const exists = (path: string): boolean => path.trim() !== '' && existsSync(typedPath(field, path, typist))
   return values.flatMap(value => {
-    const literal = [value.withComment, value.text].find(path => path !== undefined && exists(path))
+    // With only one reading, the disk is not asked: it may not be responding.
+    const isPlain = value.withComment === undefined && /^[^$%,]*[/\\][^$%,]*$/.test(value.text)
+    const literal = isPlain
+      ? undefined
+      : [value.withComment, value.text].find(path => path !== undefined && exists(path))
     if (literal === undefined && (value.text === '' || isUnset(value))) return []
     const text = literal ?? expanded(value, reader)
     if (literal === undefined && /\p{Cc}/u.test(text))

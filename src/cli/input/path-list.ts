@@ -14,8 +14,8 @@ export function splitPaths(field: string, text: string, typist: Typist): string[
     .map(part => part.trim())
     .filter(part => part !== '')
   if (parts.length === 0) return []
-  if (exists(text.trim())) return [text.trim()]
-  const missing = parts.find(part => !exists(part) && !isAbsolute(part) && !/^(~|\.\.?)[/\\]/.test(part))
+  if (!text.includes(',') || exists(text.trim())) return [text.trim()]
+  const missing = parts.find(part => !isAbsolute(part) && !/^(~|\.\.?)[/\\]/.test(part) && !exists(part))
   if (parts.length === 1 || missing === undefined || !parts.some(exists)) return parts
   throw badInput(
     field,

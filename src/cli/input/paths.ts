@@ -27,8 +27,7 @@ export function defaultDataFolder({ env, platform, home }: Home): string {
 /** In the user's folder for downloads, which has a name in their language on many Linux desktops. */
 export function defaultDownloadsFolder({ env, platform, home }: Home): string {
   const usual = inHome(home, 'Downloads', 'p2pnode')
-  // Version 0.1.0 knew no other place.
-  if (platform !== 'linux' || existsSync(usual)) return usual
+  if (platform !== 'linux') return usual
   const config = env.XDG_CONFIG_HOME?.startsWith('/') ? env.XDG_CONFIG_HOME : join(home, '.config')
   let text: string
   try {
@@ -39,7 +38,9 @@ export function defaultDownloadsFolder({ env, platform, home }: Home): string {
   // user-dirs.dirs(5): an absolute path, or one that begins with $HOME/. The home folder itself means that there is none.
   const [, isInHome, path] = /^\s*XDG_DOWNLOAD_DIR="(\$HOME)?\/([^"\n]+)"/m.exec(text) ?? []
   if (path === undefined) return usual
-  return join(isInHome === undefined ? '/' : home, path, 'p2pnode')
+  const named = join(isInHome === undefined ? '/' : home, path, 'p2pnode')
+  // Version 0.1.0 knew no other place.
+  return named === usual || existsSync(usual) ? usual : named
 }
 
 /** Who types a path, and where. */
@@ -67,7 +68,9 @@ export function typedPath(field: string, text: string, typist: Typist): string {
   ]
   let path = text
   for (const reading of readings) {
-    if (path !== '' && existsSync(resolve(cwd, path))) break
+    // The disk is asked only about an ambiguous path, because it may not be responding.
+    const isAmbiguous = /^(file:|["'~])|[\r\n]$/i.test(path) || (platform !== 'win32' && path.includes('\\'))
+    if (!isAmbiguous || existsSync(resolve(cwd, path))) break
     path = reading(path)
   }
   if (path.trim() === '') throw badValue(field, text, 'a path', './p2pnode')

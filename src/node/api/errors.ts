@@ -13,7 +13,7 @@ type Category =
   /** `missing`: the paths in a folder that have not arrived. */
   | { code: 'no-source'; message: string; missing?: string[] }
   | { code: 'bad-content'; message: string }
-  /** `isLasting`: waiting for the disk does not help, as with a name that is too long for it. `isAway`: it is not mounted. */
+  /** `isLasting`: waiting for the disk does not help, as with a name that is too long for it. `isAway`: it is not mounted, or not responding. */
   | { code: 'disk'; message: string; isLasting?: true; isAway?: true }
   /** `field`: the option that overrides the refusal, or `network` while the node switches networks. */
   | { code: 'conflict'; message: string; field?: string }

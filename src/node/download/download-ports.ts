@@ -274,7 +274,7 @@ export interface PartFiles {
   /** Does nothing if it is missing or not empty. */
   removeEmptyFolder(path: string): Promise<void>
   trash: Trash
-  /** @throws NodeError `disk` with `isAway` when the path belongs on a disk that is not mounted */
+  /** @throws NodeError `disk` with `isAway` when the path belongs on a disk that is not mounted, or not responding */
   checkMounted(path: string): Promise<void>
   /** The disk on which a path is, or would be. */
   diskOf(path: string): Promise<Disk>
@@ -289,7 +289,7 @@ export interface PartFiles {
    * @returns its path, and whether it was made just now
    */
   openFolder(path: string, isPrivate?: boolean): Promise<{ path: string; isNew: boolean }>
-  /** Makes the names in a folder durable, as far as the system can. Never rejects. */
+  /** Makes the names in a folder durable, as far as the system can. Rejects only if the disk is not responding. */
   syncFolder(path: string): Promise<void>
   /** Hashes of a file that is there and has `size` bytes; with `key`, of its ciphertext. Rejects with the reason of `signal`, when that aborts. */
   manifestOf(path: string, size: number, signal: AbortSignal, key?: Uint8Array): Promise<Manifest | undefined>

@@ -340,10 +340,14 @@ export class Downloads implements BlockSource, FollowedDownloads {
         await this.#options.ledger
           ?.finish(item.record, placedSoFar(item.record, placed))
           .catch(error => this.#options.onError?.(error))
-      if (isFolder) await files.removeIn({ id, folder: path ?? target })
+      const unlessHung = (error: unknown): void => {
+        if (problemOf(error).reason !== 'disk-not-responding') throw error
+        this.#options.onError?.(error)
+      }
+      if (isFolder) await files.removeIn({ id, folder: path ?? target }).catch(unlessHung)
       else {
         const beside = placed.row(item.record.copy ?? id, SINGLE_FILE)?.savedAs
-        await files.remove({ id, target: beside ? join(dirname(target), beside) : target })
+        await files.remove({ id, target: beside ? join(dirname(target), beside) : target }).catch(unlessHung)
       }
     }
     await store.remove(id)

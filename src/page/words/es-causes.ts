@@ -53,6 +53,7 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'disk-low': 'Queda poco espacio en el disco',
   'disk-read-only': 'El disco es de solo lectura',
   'disk-failing': 'El disco está fallando',
+  'disk-not-responding': 'El disco no responde',
   'permission-denied': 'El nodo no tiene permiso para usar ese archivo o carpeta',
   'file-in-use': 'Otro programa tiene abierto el archivo, o está protegido contra escritura',
   'path-missing': 'El archivo o la carpeta no existe: puede que se haya movido o eliminado',

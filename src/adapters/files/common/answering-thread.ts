@@ -3,6 +3,7 @@
  * alone has none.
  */
 import { parentPort, type Worker } from 'node:worker_threads'
+import type { DiskGate } from '../../os/disk-gate.ts'
 import { startWorker } from '../../os/workers.ts'
 
 /** By default, a thread without work ends after this, ms. */
@@ -12,20 +13,23 @@ const STOPS = new Error('the node is stopping')
 interface Open<Answer> {
   resolve(answer: Answer): void
   reject(error: Error): void
+  gate: DiskGate | undefined
 }
 
 /** @typeParam Request, Answer - survive a structured clone */
-export class AnsweringThread<Request, Answer> {
+export class AnsweringThread<Request, Answer, Notice = never> {
   readonly #script: URL
   readonly #idleMs: number
   readonly #open = new Map<number, Open<Answer>>()
+  readonly #onNotice: ((notice: Notice) => void) | undefined
   #worker: Worker | undefined
   #idleTimer: NodeJS.Timeout | undefined
   #lastId = 0
   #isStopped = false
 
   /** @param script - calls `answerRequests` */
-  constructor(script: URL, idleMs = IDLE_MS) {
+  constructor(script: URL, idleMs = IDLE_MS, onNotice?: (notice: Notice) => void) {
+    this.#onNotice = onNotice
     this.#script = script
     this.#idleMs = idleMs
   }
@@ -44,20 +48,34 @@ export class AnsweringThread<Request, Answer> {
     if (this.#worker !== undefined || this.#isStopped) return
     const worker = startWorker(this.#script)
     this.#worker = worker
-    worker.on('message', ([id, answer]: [number, Answer]) => this.#onAnswer(id, answer))
+    worker.on('message', ([id, body]: [number, Answer] | [null, Notice]) =>
+      id === null ? this.#onNotice?.(body) : this.#onAnswer(id, body)
+    )
     worker.on('error', error => this.#end(worker, error instanceof Error ? error : new Error(String(error))))
     worker.on('exit', () => this.#end(worker, new Error('its worker thread exited')))
     this.#rest(worker)
   }
 
-  /** @throws Error when the thread ends before it has answered */
-  async ask(request: Request, transfer: readonly ArrayBuffer[] = []): Promise<Answer> {
+  /**
+   * @param gate - of the network disk that the request uses
+   * @throws Error when the thread ends before it has answered, or the disk stops responding
+   */
+  ask(request: Request, transfer: readonly ArrayBuffer[] = [], gate?: DiskGate): Promise<Answer> {
+    const send = (): Promise<Answer> => this.#send(request, transfer, gate)
+    return gate === undefined ? send() : gate.supervise(send)
+  }
+
+  async #send(
+    request: Request,
+    transfer: readonly ArrayBuffer[],
+    gate: DiskGate | undefined
+  ): Promise<Answer> {
     if (this.#isStopped) throw STOPS
     this.start()
     clearTimeout(this.#idleTimer)
     const id = ++this.#lastId
     const { promise, resolve, reject } = Promise.withResolvers<Answer>()
-    this.#open.set(id, { resolve, reject })
+    this.#open.set(id, { resolve, reject, gate })
     this.#worker?.ref()
     this.#worker?.postMessage([id, request], transfer)
     return await promise
@@ -66,7 +84,9 @@ export class AnsweringThread<Request, Answer> {
   /** What is open fails, and what is asked from now on. */
   async stop(): Promise<void> {
     this.#isStopped = true
-    await this.#terminate()
+    // A thread cannot be ended while it waits for a disk. It ends after its last answer.
+    if (this.#open.values().some(({ gate }) => gate !== undefined)) this.#worker?.unref()
+    else await this.#terminate()
   }
 
   async #terminate(): Promise<void> {
@@ -84,7 +104,9 @@ export class AnsweringThread<Request, Answer> {
 
   #rest(worker: Worker): void {
     worker.unref()
-    this.#idleTimer = setTimeout(() => void this.#terminate(), this.#idleMs).unref()
+    if (this.#isStopped) void this.#terminate()
+    else if (this.#idleMs < Infinity)
+      this.#idleTimer = setTimeout(() => void this.#terminate(), this.#idleMs).unref()
   }
 
   #end(worker: Worker, reason: Error): void {
@@ -103,4 +125,9 @@ export function answerRequests<Request, Answer>(
   parentPort?.on('message', async ([id, request]: [number, Request]) => {
     parentPort?.postMessage([id, await answer(request)])
   })
+}
+
+/** In a worker: sends a message that answers no request. */
+export function notify(notice: unknown): void {
+  parentPort?.postMessage([null, notice])
 }

@@ -3,6 +3,7 @@
  */
 import { firstFailure } from '../../../base/reasons.ts'
 import { NodeError } from '../../../node/api/errors.ts'
+import { isHungDisk } from '../../os/disk-gate.ts'
 
 const MEANINGS: Readonly<Record<string, string>> = {
   ENOSPC: 'the disk is full',
@@ -38,15 +39,24 @@ export function isMissing(error: unknown): boolean {
 
 /** It says nothing about the file: no more can be open just now, or a disk or the way to it does not answer. */
 export function isPassing(error: unknown): boolean {
-  return ['EMFILE', 'ENFILE', 'ENOMEM', 'EAGAIN', 'EBUSY', 'EIO', 'ESTALE', 'ETIMEDOUT'].includes(
-    errorCode(error) ?? ''
-  )
+  return [
+    'EMFILE',
+    'ENFILE',
+    'ENOMEM',
+    'EAGAIN',
+    'EBUSY',
+    'EIO',
+    'ESTALE',
+    'ETIMEDOUT',
+    'EHOSTDOWN',
+    'ENOTCONN'
+  ].includes(errorCode(error) ?? '')
 }
 
 /** What went wrong, without the path and in words where there are some. */
 export function meaning(thrown: unknown): string {
   const error = firstFailure(thrown)
-  const code = errorCode(error)
+  const code = isHungDisk(error) ? undefined : errorCode(error)
   const words = code == null ? undefined : MEANINGS[code]
   return words ?? code ?? (error instanceof Error ? error.message : String(error))
 }
@@ -57,5 +67,8 @@ export function diskError(thrown: unknown, doing: string, path: string): NodeErr
   if (error instanceof NodeError) return error
   const message = `cannot ${doing} ${path}: ${meaning(error)}`
   const lasting = LASTING.has(errorCode(error) ?? '') ? { isLasting: true as const } : {}
-  return new NodeError({ code: 'disk', message, ...lasting }, { cause: error })
+  return new NodeError(
+    { code: 'disk', message, ...lasting, ...(isHungDisk(error) && { isAway: true }) },
+    { cause: error }
+  )
 }

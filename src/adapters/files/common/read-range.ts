@@ -1,7 +1,7 @@
 /**
  * Reads a part of a file.
  */
-import { open } from 'node:fs/promises'
+import { open } from '../../os/user-fs.ts'
 import { diskError } from './disk-error.ts'
 
 /** Shorter than `length` at the end of the file. @throws NodeError `disk` */

@@ -2,12 +2,16 @@
  * Makes the names in a folder as durable as the files behind them.
  */
 
-import { access, mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { syncFolder } from '../../os/atomic-write.ts'
+import { syncFolder as sync } from '../../os/atomic-write.ts'
+import { onDisk } from '../../os/disks.ts'
 import { HeldFolder } from '../../os/held-folder.ts'
+import { access, mkdir } from '../../os/user-fs.ts'
+import { diskError } from './disk-error.ts'
 
-export { syncFolder }
+export function syncFolder(path: string): Promise<void> {
+  return onDisk(path, () => sync(path)).catch(error => Promise.reject(diskError(error, 'write', path)))
+}
 
 /** As a recursive `mkdir`, which on Windows fails with EPERM for the root of a drive. */
 export async function ensureFolder(path: string): Promise<string | undefined> {

@@ -3,11 +3,11 @@
  */
 
 import { randomBytes } from 'node:crypto'
-import { open, statfs, unlink } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { safeName } from '../../../content/safe-name.ts'
 import { badInput, NodeError } from '../../../node/api/errors.ts'
 import type { FileWriter } from '../../../node/share/added-files.ts'
+import { open, statfs, unlink } from '../../os/user-fs.ts'
 import { diskError } from '../common/disk-error.ts'
 import { ensureFolder } from '../common/sync-folder.ts'
 import { roomFault } from './free-room.ts'

@@ -2,12 +2,22 @@
  * The folders that hold uploaded files.
  */
 
-import { lstatSync, renameSync } from 'node:fs'
-import { lstat, mkdir, open, readdir, realpath, rm, writeFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { numberedName } from '../../../content/safe-name.ts'
 import type { AddedFolders } from '../../../node/share/added-files.ts'
+import { TaskLanes } from '../../../node/timing/task-lanes.ts'
 import { retryWhileOpen } from '../../os/rename.ts'
+import {
+  exists,
+  lstat,
+  mkdir,
+  open,
+  readdir,
+  realpath,
+  removeTree,
+  rename,
+  writeFile
+} from '../../os/user-fs.ts'
 import { diskError, errorCode } from '../common/disk-error.ts'
 import { ensureFolder } from '../common/sync-folder.ts'
 import type { MountedDisks } from './mounted-disks.ts'
@@ -16,6 +26,8 @@ const EXCLUDE_ALL =
   '# Added by p2pnode: these files are shared one by one, never with a folder above them.\n*\n'
 
 export function addedFolders(disks: MountedDisks): AddedFolders {
+  // One at a time in each folder, so that two drops cannot take one name.
+  const moves = new TaskLanes(1)
   const writingIn = async <T>(folder: string, work: () => Promise<T>): Promise<T> => {
     try {
       await disks.check(folder)
@@ -50,19 +62,18 @@ export function addedFolders(disks: MountedDisks): AddedFolders {
     move: (from, folder, reserved) =>
       writingIn(folder, async () => {
         const real = await realpath(folder)
-        return await retryWhileOpen(() => move(from, real, reserved))
+        return await moves.run(real, () => retryWhileOpen(() => move(from, real, reserved)))
       }),
-    remove: path => rm(path, { recursive: true, force: true })
+    remove: removeTree
   }
 }
 
-function move(from: string, folder: string, reserved: ReadonlySet<string>): string {
+async function move(from: string, folder: string, reserved: ReadonlySet<string>): Promise<string> {
   const name = basename(from)
   for (let number = 1; ; number++) {
     const path = join(folder, number === 1 ? name : numberedName(name, number))
-    if (reserved.has(path) || lstatSync(path, { throwIfNoEntry: false }) !== undefined) continue
-    // Synchronous, so that two drops cannot take one name.
-    renameSync(from, path)
+    if (reserved.has(path) || (await exists(path))) continue
+    await rename(from, path)
     return path
   }
 }

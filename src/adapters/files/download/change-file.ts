@@ -8,9 +8,17 @@ import { basename, dirname, join } from 'node:path'
 import { numberedName } from '../../../content/safe-name.ts'
 import { NodeError } from '../../../node/api/errors.ts'
 import type { ExpectedFile, MoveOptions, OldFile, Placed } from '../../../node/download/download-ports.ts'
-import { renameFileSync } from '../../os/rename.ts'
+import { renameFileSync, retryWhileOpen } from '../../os/rename.ts'
 import { tryLink } from './place-file.ts'
 import { looksSame, stampAfterRename, statsAt, statsIfExpected, wasEdited } from './stamp.ts'
+
+const CHANGES = { move, remove, restore }
+export type Changes = typeof CHANGES
+
+/** While Windows refuses a rename, the whole step is repeated, with its check. */
+export function applyChange(change: keyof Changes, args: readonly unknown[]): Promise<unknown> {
+  return retryWhileOpen(() => Reflect.apply(CHANGES[change], undefined, args))
+}
 
 /**
  * Renames `from` over `target`, whose file goes to the trash.

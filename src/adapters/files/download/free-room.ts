@@ -1,12 +1,13 @@
 /**
  * Whether a disk has room for what is to come.
  */
-import { stat, statfs } from 'node:fs/promises'
+
 import { dirname } from 'node:path'
 import { formatBytes } from '../../../base/format-bytes.ts'
 import type { NodeFault } from '../../../node/api/errors.ts'
 import type { Disk } from '../../../node/download/download-ports.ts'
 import { type DiskSpace, freeBytes } from '../../os/free-space.ts'
+import { stat, statfs } from '../../os/user-fs.ts'
 import { isMissing } from '../common/disk-error.ts'
 
 /** Left free on the disk, bytes: the database and the log write there, too. A guess. */

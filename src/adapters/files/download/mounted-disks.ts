@@ -3,11 +3,12 @@
  * folder: files written there would fill another disk, and be hidden once this one is back.
  */
 import { readFileSync } from 'node:fs'
-import { realpath, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import * as z from 'zod'
 import { NodeError } from '../../../node/api/errors.ts'
 import { containsReal } from '../../../node/share/share-refusals.ts'
+import { isHungDisk } from '../../os/disk-gate.ts'
+import { realpath, stat } from '../../os/user-fs.ts'
 import { isMissing } from '../common/disk-error.ts'
 import { JsonList, type StateFileOptions } from '../common/state-files.ts'
 
@@ -36,7 +37,10 @@ export class MountedDisks {
   /** Call it before writing at `path`. @throws NodeError `disk` with `isAway` */
   async check(path: string): Promise<void> {
     // Any other problem with the path is reported by the write itself.
-    const away = await this.#missingDisk(path).catch(this.#onError)
+    const away = await this.#missingDisk(path).catch(cause => {
+      if (!isHungDisk(cause)) return this.#onError(cause)
+      throw new NodeError({ code: 'disk', message: cause.message, isAway: true }, { cause })
+    })
     if (away === undefined) return
     // Reload next time: the user may follow the advice.
     this.#known = undefined

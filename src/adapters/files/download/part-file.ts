@@ -4,13 +4,15 @@
  */
 
 import { hash } from 'node:crypto'
-import { type FileHandle, open, readdir, statfs, unlink } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { safeName } from '../../../content/safe-name.ts'
 import { NodeError } from '../../../node/api/errors.ts'
 import type { Placed, PlacePolicy, StrayParts } from '../../../node/download/download-ports.ts'
 import type { FileTraits } from '../../../wire/file-message.ts'
 import { BLOCK_BYTES, MAX_NAME_BYTES } from '../../../wire/limits.ts'
+import type { DiskGate } from '../../os/disk-gate.ts'
+import { gateOf } from '../../os/disks.ts'
+import { type FileHandle, open, readdir, statfs, unlink } from '../../os/user-fs.ts'
 import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
 import { makeFolder, syncFolder } from '../common/sync-folder.ts'
 import { applyKey } from './apply-key.ts'
@@ -67,7 +69,7 @@ export async function openPartFile(options: PartFileOptions, thread: WriteThread
       await handle.close()
       throw error
     }
-    return new PartFile(path, options, handle, thread)
+    return new PartFile(path, options, handle, thread, await gateOf(path, false))
   } catch (error) {
     throw diskError(error, 'write', path)
   }
@@ -80,6 +82,7 @@ export class PartFile {
   readonly #key: Uint8Array | undefined
   readonly #handle: FileHandle
   readonly #thread: WriteThread
+  readonly #gate: DiskGate | undefined
   #unsyncedBytes = 0
   /** Rejects from the first one on that fails: the system tells of lost bytes only once. */
   #syncing: Promise<void> = Promise.resolve()
@@ -90,8 +93,10 @@ export class PartFile {
     path: string,
     { target, syncsName = true, key }: PartFileOptions,
     handle: FileHandle,
-    thread: WriteThread
+    thread: WriteThread,
+    gate?: DiskGate
   ) {
+    this.#gate = gate
     this.path = path
     this.#target = target
     this.#syncsName = syncsName
@@ -110,7 +115,10 @@ export class PartFile {
     const { length } = bytes
     const { fd } = this.#handle
     const position = block * BLOCK_BYTES
-    const isRight = await this.#thread.write({ fd, path: this.path, position, bytes, digest, key: this.#key })
+    const isRight = await this.#thread.write(
+      { fd, path: this.path, position, bytes, digest, key: this.#key },
+      this.#gate
+    )
     this.#unsyncedBytes += length
     if (this.#unsyncedBytes >= SYNC_BYTES) {
       this.#unsyncedBytes = 0

@@ -3,13 +3,15 @@
  */
 
 import { closeSync, open as openWithCallback, read, type Stats } from 'node:fs'
-import { chmod, lstat, open, readdir, rmdir, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { blockCount, buildManifest, type Manifest, sha256 } from '../../../content/index.ts'
 import { numberedName, safeName } from '../../../content/safe-name.ts'
 import type { PartFiles, TargetFacts } from '../../../node/download/download-ports.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
+import { isHungDisk, rethrowIfHung } from '../../os/disk-gate.ts'
+import { gateOf } from '../../os/disks.ts'
+import { chmod, lstat, open, readdir, rmdir, stat } from '../../os/user-fs.ts'
 import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
 import { NO_OPEN_FILES, type OpenFiles } from '../common/open-files.ts'
 import { makeFolder, syncFolder } from '../common/sync-folder.ts'
@@ -69,7 +71,10 @@ const FILES: Omit<
   safeName: name => safeName(name),
   numberedName,
   syncFolder,
-  manifestOf: hashExisting,
+  manifestOf: (path, ...rest) =>
+    hashExisting(path, ...rest).catch(error =>
+      Promise.reject(isHungDisk(error) ? diskError(error, 'read', path) : error)
+    ),
   diskOf,
   stat: path => factsOf(path, stat),
   lstat: path => factsOf(path, lstat),
@@ -92,8 +97,12 @@ const FILES: Omit<
   },
   async readBlock(path, block, into = Buffer.allocUnsafeSlow(BLOCK_BYTES)) {
     try {
+      if ((await gateOf(path, false)) !== undefined) {
+        await using file = await open(path)
+        return into.subarray(0, (await file.read(into, 0, into.length, block * BLOCK_BYTES)).bytesRead)
+      }
       using opened = new DisposableStack()
-      // Closing a file that was only read waits for no disk, and a turn on the thread pool costs as much as the read.
+      // Closing a local file that was only read waits for no disk, and a turn on the thread pool costs as much as the read.
       const fd = opened.adopt(await openFd(path, 'r'), closeSync)
       const { bytesRead } = await readFd(fd, into, 0, into.length, block * BLOCK_BYTES)
       return into.subarray(0, bytesRead)
@@ -126,7 +135,7 @@ async function openFolder(path: string, isPrivate = false): Promise<{ path: stri
   try {
     for (let number = 1; ; number++) {
       const folder = number === 1 ? path : join(dirname(path), numberedName(basename(path), number))
-      const facts = await stat(folder).catch(() => undefined)
+      const facts = await stat(folder).catch(rethrowIfHung)
       if (facts !== undefined && !facts.isDirectory()) continue
       const made = await makeFolder(folder)
       if (isPrivate && made !== undefined) await whereModesExist(chmod(folder, PRIVATE_FOLDER_MODE))
@@ -144,7 +153,7 @@ async function hashExisting(
   signal: AbortSignal,
   key?: Uint8Array
 ): Promise<Manifest | undefined> {
-  const facts = await lstat(path).catch(() => undefined)
+  const facts = await lstat(path).catch(rethrowIfHung)
   if (facts?.isFile() !== true || facts.size !== size) return undefined
   const handle = await open(path, 'r').catch(error => Promise.reject(diskError(error, 'read', path)))
   try {

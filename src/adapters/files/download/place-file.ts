@@ -1,14 +1,16 @@
 /**
  * Gives a finished file its name. What stands there already is not lost unless the caller asked for that, also when
- * somebody else takes the name at the same moment. It waits for the disk: a few calls of some microseconds each.
+ * somebody else takes the name at the same moment.
  */
-import { closeSync, linkSync, openSync, renameSync, unlinkSync } from 'node:fs'
+import { linkSync, renameSync, unlinkSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { isMainThread } from 'node:worker_threads'
 import { numberedName } from '../../../content/safe-name.ts'
 import type { OnExists } from '../../../node/api/api.ts'
 import { NodeError } from '../../../node/api/errors.ts'
 import type { Placed } from '../../../node/download/download-ports.ts'
 import { retryWhileOpen } from '../../os/rename.ts'
+import { link, rename, unlink, writeFile } from '../../os/user-fs.ts'
 import { errorCode } from '../common/disk-error.ts'
 
 /** Numbers tried for `name (2).ext`. A guess. */
@@ -16,6 +18,11 @@ const MAX_NUMBER = 10_000
 
 /** Codes by which file systems say that they have no hard links: FAT, some network disks, Android; exFAT on Windows (EISDIR). */
 const NO_LINKS = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK', 'EXDEV', 'EINVAL', 'EISDIR'])
+
+/** Synchronous calls are cheaper, but only a worker may wait for a disk. */
+const disk = isMainThread
+  ? { link, rename, unlink, writeFile }
+  : { link: linkSync, rename: renameSync, unlink: unlinkSync, writeFile: writeFileSync }
 
 /**
  * Moves `from` to `target`, in the same folder or at least on the same disk.
@@ -30,7 +37,7 @@ export async function placeFile(
   isReserved?: (path: string) => boolean
 ): Promise<Placed> {
   if (onExists === 'overwrite') {
-    await retryWhileOpen(() => renameSync(from, target), target)
+    await retryWhileOpen(() => disk.rename(from, target), target)
     return { path: target, placed: true }
   }
   for (let number = 1; number <= MAX_NUMBER; number++) {
@@ -38,7 +45,7 @@ export async function placeFile(
     if (isReserved?.(path) !== true && (await moveIfFree(from, path))) return { path, placed: true }
     if (onExists === 'fail') throw new NodeError({ code: 'conflict', message: `${target} exists already` })
     if (onExists === 'skip') {
-      await retryWhileOpen(() => unlinkSync(from))
+      await retryWhileOpen(() => disk.unlink(from))
       return { path: target, placed: false }
     }
   }
@@ -50,9 +57,10 @@ export async function placeFile(
 
 /** Unlike rename, link never replaces what is there. */
 async function moveIfFree(from: string, to: string): Promise<boolean> {
-  const outcome = await retryWhileOpen(() => tryLink(from, to))
+  const addLink = async (): Promise<void> => await disk.link(from, to)
+  const outcome = await retryWhileOpen(() => addLink().then(() => 'linked', whyNotLinked))
   if (outcome === 'no-links') return await moveByReservation(from, to)
-  if (outcome === 'linked') await retryWhileOpen(() => unlinkSync(from))
+  if (outcome === 'linked') await retryWhileOpen(() => disk.unlink(from))
   return outcome === 'linked'
 }
 
@@ -61,21 +69,25 @@ export function tryLink(from: string, to: string): 'linked' | 'taken' | 'no-link
     linkSync(from, to)
     return 'linked'
   } catch (error) {
-    const code = errorCode(error) ?? ''
-    if (code === 'EEXIST') return 'taken'
-    if (NO_LINKS.has(code)) return 'no-links'
-    throw error
+    return whyNotLinked(error)
   }
+}
+
+function whyNotLinked(error: unknown): 'taken' | 'no-links' {
+  const code = errorCode(error) ?? ''
+  if (code === 'EEXIST') return 'taken'
+  if (NO_LINKS.has(code)) return 'no-links'
+  throw error
 }
 
 /** Takes the name with an empty file first, then replaces that one, which is ours. */
 async function moveByReservation(from: string, to: string): Promise<boolean> {
   try {
-    closeSync(openSync(to, 'wx'))
+    await disk.writeFile(to, '', { flag: 'wx' })
   } catch (error) {
     if (errorCode(error) === 'EEXIST') return false
     throw error
   }
-  await retryWhileOpen(() => renameSync(from, to), to)
+  await retryWhileOpen(() => disk.rename(from, to), to)
   return true
 }

@@ -3,7 +3,6 @@
  * they are found after a crash, in whatever folder.
  */
 import { createHash } from 'node:crypto'
-import { access, constants, unlink, utimes } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import * as z from 'zod'
 import { blockCount, buildManifest } from '../../../content/index.ts'
@@ -11,6 +10,7 @@ import { safeName } from '../../../content/safe-name.ts'
 import type { ReceivedFile, ReceivedFiles } from '../../../node/receive/receive-ports.ts'
 import { TaskLanes } from '../../../node/timing/task-lanes.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
+import { access, constants, unlink, utimes } from '../../os/user-fs.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
 import { JsonList, type StateFileOptions } from '../common/state-files.ts'
 import { makeFolder, syncFolder } from '../common/sync-folder.ts'

@@ -1,11 +1,12 @@
 /**
  * Where an upload belongs: in a file that already has its content, or in a folder that uploads have created.
  */
-import { lstat, mkdir, open, readdir } from 'node:fs/promises'
+
 import { basename, dirname, join } from 'node:path'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { numberedName } from '../../../content/safe-name.ts'
 import { NodeError } from '../../../node/api/errors.ts'
+import { lstat, mkdir, open, readdir } from '../../os/user-fs.ts'
 import { errorCode } from '../common/disk-error.ts'
 import { syncFolder } from '../common/sync-folder.ts'
 

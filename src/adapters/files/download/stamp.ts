@@ -2,11 +2,10 @@
  * Whether a file is still the one that an update has examined. Synchronous, for the write worker.
  */
 import { hash } from 'node:crypto'
-import { closeSync, lstatSync, type Stats } from 'node:fs'
+import { closeSync, lstatSync, openSync, readSync, type Stats } from 'node:fs'
 import type { ExpectedFile } from '../../../node/download/download-ports.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
 import { isMissing } from '../common/disk-error.ts'
-import { openToRead, readFully } from '../share/file-facts.ts'
 
 /** A larger file is not read again after a rename. */
 const MAX_REREAD_BYTES = 4 * BLOCK_BYTES
@@ -52,13 +51,13 @@ export function stampAfterRename(path: string, before: Stats): string {
 
 function hasContent(path: string, size: number, digests: Uint8Array): boolean {
   const buffer = Buffer.allocUnsafe(Math.min(size, BLOCK_BYTES))
-  const fd = openToRead(path)
+  const fd = openSync(path, 'r')
   try {
     for (let block = 0; block * BLOCK_BYTES < size; block++) {
       const bytes = buffer.subarray(0, size - block * BLOCK_BYTES)
       const digest = digests.subarray(block * HASH_BYTES, (block + 1) * HASH_BYTES)
-      if (!readFully(fd, bytes, block * BLOCK_BYTES) || !hash('sha256', bytes, 'buffer').equals(digest))
-        return false
+      const length = readSync(fd, bytes, 0, bytes.length, block * BLOCK_BYTES)
+      if (length < bytes.length || !hash('sha256', bytes, 'buffer').equals(digest)) return false
     }
     return true
   } finally {

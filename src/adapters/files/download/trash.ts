@@ -1,7 +1,7 @@
 /**
  * The trash of updates on disk: `.p2pnode-trash/TIME/PATH`. An ignore file keeps it out of every share and send.
  */
-import { lstat, mkdir, readdir, rmdir, unlink, writeFile } from 'node:fs/promises'
+
 import { dirname, join, relative, sep } from 'node:path'
 import { NodeError } from '../../../node/api/errors.ts'
 import type { OldFile, Trash } from '../../../node/download/download-ports.ts'
@@ -11,6 +11,7 @@ import {
   TRASH_FOLDER,
   type TrashedFile
 } from '../../../node/download/placing/trash-rules.ts'
+import { exists, lstat, mkdir, readdir, rmdir, unlink, writeFile } from '../../os/user-fs.ts'
 import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
 import { makeFolder, syncFolder } from '../common/sync-folder.ts'
 import { PRIVATE_FOLDER_MODE } from './file-traits.ts'
@@ -101,13 +102,6 @@ async function unlessExists(creating: Promise<unknown>): Promise<void> {
   await creating.catch(error => {
     if (errorCode(error) !== 'EEXIST') throw error
   })
-}
-
-function exists(path: string): Promise<boolean> {
-  return lstat(path).then(
-    () => true,
-    error => (isMissing(error) ? false : Promise.reject(error))
-  )
 }
 
 /** From `folder` up to, and without, `root`. */

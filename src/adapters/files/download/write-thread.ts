@@ -1,19 +1,21 @@
 /**
- * The thread that writes what downloads bring, so that the event loop is free for the network.
+ * The thread that writes what downloads bring, so that the event loop is free for the network. Each network disk has its own.
  */
 
 import { dirname } from 'node:path'
 import { NodeError } from '../../../node/api/errors.ts'
 import type { Placed } from '../../../node/download/download-ports.ts'
+import type { DiskGate } from '../../os/disk-gate.ts'
+import { gateOf } from '../../os/disks.ts'
 import { workerScript } from '../../os/workers.ts'
 import { AnsweringThread } from '../common/answering-thread.ts'
 import { diskError } from '../common/disk-error.ts'
 import { NO_OPEN_FILES, type OpenFiles } from '../common/open-files.ts'
 import { syncFolder } from '../common/sync-folder.ts'
+import type { Changes } from './change-file.ts'
 import type {
   BatchAnswer,
   BlockToWrite,
-  Changes,
   Fault,
   FileToPlace,
   Step,
@@ -25,12 +27,10 @@ import type {
 const IDLE_MS = 60_000
 
 export class WriteThread {
-  readonly #thread = new AnsweringThread<WriteRequest, WriteAnswer>(
-    workerScript('write-worker', import.meta),
-    IDLE_MS
-  )
+  readonly #threads = new Map<DiskGate | undefined, AnsweringThread<WriteRequest, WriteAnswer>>()
   readonly #onError: ((error: unknown) => void) | undefined
   readonly #openFiles: OpenFiles
+  #isStopped = false
 
   /** @param onError - receives errors that do not fail a download */
   constructor(onError?: (error: unknown) => void, openFiles: OpenFiles = NO_OPEN_FILES) {
@@ -40,16 +40,16 @@ export class WriteThread {
 
   /** Work is coming: to start takes as long as placing a hundred files. */
   start(): void {
-    this.#thread.start()
+    this.#threadOf(undefined).start()
   }
 
   /** @returns whether the block is right; then it is written. @throws NodeError `disk` */
-  async write(block: BlockToWrite): Promise<boolean> {
+  async write(block: BlockToWrite, gate: DiskGate | undefined): Promise<boolean> {
     // The digest is a part of those of the whole file, which would go along.
     const request = { ...block, digest: new Uint8Array(block.digest) }
-    const answer = await this.#thread
-      .ask(request, [block.bytes.buffer])
-      .catch(error => Promise.reject(diskError(error, 'write', block.path)))
+    const answer = await this.#ask(gate, request, [block.bytes.buffer]).catch(error =>
+      Promise.reject(diskError(error, 'write', block.path))
+    )
     if (typeof answer === 'boolean') return answer
     throw new NodeError((answer as Fault).fault)
   }
@@ -61,8 +61,8 @@ export class WriteThread {
       const replaced = files.flatMap(file =>
         file.onExists === 'overwrite' || trashOf(file) ? file.target : []
       )
-      const placing = this.#openFiles.whileClosed(replaced, () => this.#thread.ask(files))
-      const { answers, unmarked } = (await placing) as BatchAnswer
+      const placing = this.#openFiles.whileClosed(replaced, () => this.#placeByDisk(files))
+      const { answers, unmarked } = await placing
       for (const folder of new Set(files.flatMap(file => trashOf(file) ?? []))) await syncFolder(folder)
       for (const reason of new Set(unmarked))
         this.#onError?.(new Error(`cannot mark a file as downloaded: ${reason}`))
@@ -79,7 +79,7 @@ export class WriteThread {
   ): Promise<ReturnType<Changes[Name]>> {
     const paths = args.filter(each => typeof each === 'string')
     const answer = (await this.#openFiles
-      .whileClosed(paths, () => this.#thread.ask({ change, args }))
+      .whileClosed(paths, async () => this.#ask(await gateOf(args[0], false), { change, args }))
       .catch(error => Promise.reject(diskError(error, change, args[0])))) as Step<ReturnType<Changes[Name]>>
     if ('fault' in answer) throw new NodeError(answer.fault)
     return answer.value
@@ -87,7 +87,33 @@ export class WriteThread {
 
   /** What is under way fails. */
   async stop(): Promise<void> {
-    await this.#thread.stop()
+    this.#isStopped = true
+    await Promise.all(this.#threads.values().map(thread => thread.stop()))
+  }
+
+  /** Another disk may be mounted inside a folder. */
+  async #placeByDisk(files: FileToPlace[]): Promise<BatchAnswer> {
+    const gates = await Promise.all(files.map(({ target }) => gateOf(target, false)))
+    const all: BatchAnswer = { answers: [], unmarked: [] }
+    for (const [gate, indexes] of Map.groupBy(files.keys(), i => gates[i])) {
+      const batch = indexes.map(i => ({ ...files[i]!, isOnNetwork: gate !== undefined }))
+      const { answers, unmarked } = (await this.#ask(gate, batch)) as BatchAnswer
+      for (const [i, answer] of answers.entries()) all.answers[indexes[i]!] = answer
+      all.unmarked.push(...unmarked)
+    }
+    return all
+  }
+
+  #ask(gate: DiskGate | undefined, request: WriteRequest, transfer?: ArrayBuffer[]): Promise<WriteAnswer> {
+    return this.#threadOf(gate).ask(request, transfer, gate)
+  }
+
+  #threadOf(gate: DiskGate | undefined): AnsweringThread<WriteRequest, WriteAnswer> {
+    const thread =
+      this.#threads.get(gate) ?? new AnsweringThread(workerScript('write-worker', import.meta), IDLE_MS)
+    this.#threads.set(gate, thread)
+    if (this.#isStopped) void thread.stop()
+    return thread
   }
 }
 

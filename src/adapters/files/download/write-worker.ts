@@ -11,6 +11,7 @@ import {
   fchmodSync,
   fstatSync,
   fsync,
+  fsyncSync,
   ftruncateSync,
   futimesSync,
   lstatSync,
@@ -29,7 +30,7 @@ import { retryWhileOpen } from '../../os/rename.ts'
 import { answerRequests } from '../common/answering-thread.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
 import { applyKey } from './apply-key.ts'
-import { move, remove, replace, restore } from './change-file.ts'
+import { applyChange, type Changes, replace } from './change-file.ts'
 import { HEAD_BYTES, PRIVATE_FILE_MODE, traitsToSet } from './file-traits.ts'
 import { roomFault } from './free-room.ts'
 import { OriginMarks } from './origin-marks.ts'
@@ -58,10 +59,9 @@ export interface FileToPlace {
   bytes?: Uint8Array | undefined
   /** Bytes of the file. */
   size: number
+  isOnNetwork?: boolean
 }
 
-const CHANGES = { move, remove, restore }
-export type Changes = typeof CHANGES
 export interface FileChange {
   change: keyof Changes
   args: [path: string, ...unknown[]]
@@ -89,7 +89,7 @@ answerRequests(async (request: WriteRequest): Promise<WriteAnswer> => {
 
 async function changeFile({ change, args }: FileChange): Promise<Step<unknown>> {
   try {
-    return { value: await retryWhileOpen(() => Reflect.apply(CHANGES[change], undefined, args)) }
+    return { value: await applyChange(change, args) }
   } catch (error) {
     return { fault: diskError(error, change, args[0]).fault }
   }
@@ -118,7 +118,9 @@ async function placeAll(files: readonly FileToPlace[]): Promise<BatchAnswer> {
   const unmarked = marks.mark(files.filter((_, i) => 'value' in written[i]!).map(({ part }) => part))
   for (const [i, step] of written.entries())
     if ('value' in step) setTraits(step.value, files[i]!.traits ?? {})
-  const failures = await Promise.all(written.map(step => ('fault' in step ? undefined : sync(step.value))))
+  const failures = await Promise.all(
+    written.map((step, i) => ('fault' in step ? undefined : sync(step.value, files[i]!)))
+  )
   // Together, so that the waits for files that are open elsewhere overlap.
   const answers = await Promise.all(files.map((file, i) => place(file, written[i]!, failures[i])))
   return { answers, unmarked }
@@ -214,9 +216,10 @@ function create(part: string, mode?: number): number {
 }
 
 /** Also closes the file. Resolves with what went wrong. */
-function sync(fd: number): Promise<Error | undefined> {
+function sync(fd: number, { isOnNetwork }: FileToPlace): Promise<Error | undefined> {
+  const flush = isOnNetwork ? fsyncInThread : fsync
   return new Promise(resolve => {
-    fsync(fd, error => {
+    flush(fd, error => {
       try {
         closeSync(fd)
         resolve(error ?? undefined)
@@ -225,4 +228,14 @@ function sync(fd: number): Promise<Error | undefined> {
       }
     })
   })
+}
+
+/** Workers share libuv's pool with the main thread, and a hung disk would fill it. */
+function fsyncInThread(fd: number, done: (error: Error | null) => void): void {
+  try {
+    fsyncSync(fd)
+    done(null)
+  } catch (error) {
+    done(error as Error)
+  }
 }

@@ -3,7 +3,6 @@
  */
 
 import type { BigIntStats } from 'node:fs'
-import { stat } from 'node:fs/promises'
 import { basename } from 'node:path'
 import {
   blockCount,
@@ -18,6 +17,8 @@ import type { FileFacts, FileReader, HeldFile } from '../../../node/holdings/por
 import { runInSlices } from '../../../node/timing/run-in-slices.ts'
 import type { ServedFile } from '../../../swarm/ports.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
+import { isHungDisk } from '../../os/disk-gate.ts'
+import { stat } from '../../os/user-fs.ts'
 import { isMissing, meaning } from '../common/disk-error.ts'
 import type { OpenFiles } from '../common/open-files.ts'
 import { traitsOf } from '../download/file-traits.ts'
@@ -42,6 +43,7 @@ export class DiskReader implements FileReader, OpenFiles {
 
   async open(held: HeldFile, onStale?: (absolute: string) => void): Promise<ServedFile | undefined> {
     const stats = await this.#statsOf(held.file)
+    if (stats === 'unknown') return undefined
     if (stats !== undefined) return { ...this.#serve(held, onStale), ...traitsOf(stats), ...held.traits }
     onStale?.(held.file.absolute)
     return undefined
@@ -61,13 +63,13 @@ export class DiskReader implements FileReader, OpenFiles {
   }
 
   /** Undefined when it is not there, or not as it was. */
-  async #statsOf(file: FileFacts): Promise<BigIntStats | undefined> {
+  async #statsOf(file: FileFacts): Promise<BigIntStats | 'unknown' | undefined> {
     try {
       const stats = await stat(file.absolute, { bigint: true })
       return isUnchanged(file, stats) ? stats : undefined
-    } catch {
+    } catch (error) {
       // Gone, or not readable: the asker is told the same.
-      return undefined
+      return isHungDisk(error) ? 'unknown' : undefined
     }
   }
 
@@ -139,5 +141,6 @@ export class DiskReader implements FileReader, OpenFiles {
 function readError(error: unknown, name: string): unknown {
   if (error instanceof ContentError || error instanceof RangeError) return error
   if (isMissing(error)) return new ContentError({ code: 'vanished', name }, { cause: error })
-  return new NodeError({ code: 'disk', message: `cannot read ${name}: ${meaning(error)}` }, { cause: error })
+  const why = isHungDisk(error) ? 'its disk is not responding' : meaning(error)
+  return new NodeError({ code: 'disk', message: `cannot read ${name}: ${why}` }, { cause: error })
 }

@@ -1,8 +1,10 @@
 /**
  * The system's watches on single folders, each taken once however many want it.
  */
-import { type FSWatcher, watch } from 'node:fs'
+
+import type { DiskGate } from '../../os/disk-gate.ts'
 import { errorCode } from '../common/disk-error.ts'
+import { type FolderListener, type SystemWatch, startWatch, startWatchOn } from './system-watch.ts'
 
 /**
  * Events in one turn of the event loop after which others may have been lost: Linux keeps 16,384 for a process (see
@@ -10,11 +12,8 @@ import { errorCode } from '../common/disk-error.ts'
  */
 const MANY_EVENTS = 8_192
 
-/** @param name - in the folder; null when the system does not say which */
-export type FolderListener = (type: 'change' | 'rename', name: string | null) => void
-
 interface Watched {
-  watcher: FSWatcher
+  watcher: SystemWatch
   listeners: Set<FolderListener>
 }
 
@@ -31,31 +30,32 @@ export class FolderWatches {
   /**
    * Watches what happens in a folder, not below it; with `recursive`, which only macOS and Windows do well, also below.
    *
-   * @returns ends it
    * @throws when the folder is not there, or the system has no more watches (ENOSPC, EMFILE)
    */
-  add(folder: string, recursive: boolean, listener: FolderListener): () => void {
+  add(folder: string, recursive: boolean, gate: DiskGate | undefined, listener: FolderListener): SystemWatch {
     const key = recursive ? `${folder}\0recursive` : folder
-    const watched = this.#watched.get(key) ?? this.#start(key, folder, recursive)
+    const watched = this.#watched.get(key) ?? this.#start(key, folder, recursive, gate)
     watched.listeners.add(listener)
-    return () => {
+    const close = (): void => {
       watched.listeners.delete(listener)
       if (watched.listeners.size > 0) return
       if (this.#watched.get(key) === watched) this.#watched.delete(key)
       watched.watcher.close()
     }
+    const started = watched.watcher.started?.catch(error => {
+      close()
+      throw error
+    })
+    return { started, close }
   }
 
-  #start(key: string, folder: string, recursive: boolean): Watched {
-    const watcher = watch(folder, { recursive, persistent: false })
-    const watched: Watched = { watcher, listeners: new Set() }
-    const tell: FolderListener = (type, name) => tellAll(watched, type, name)
-    watcher.on('change', (type, name) => {
+  #start(key: string, folder: string, recursive: boolean, gate: DiskGate | undefined): Watched {
+    const tell: FolderListener = (type, name) => {
       if (this.#heard++ === 0) setImmediate(() => this.#onTurn())
-      tell(type as 'change' | 'rename', name == null ? null : String(name))
-    })
-    // The folder went, or the drive: whoever looks again will see it.
-    watcher.on('error', () => tell('rename', null))
+      tellAll(watched, type, name)
+    }
+    const watcher = gate ? startWatchOn(gate, folder, recursive, tell) : startWatch(folder, recursive, tell)
+    const watched: Watched = { watcher, listeners: new Set() }
     this.#watched.set(key, watched)
     return watched
   }

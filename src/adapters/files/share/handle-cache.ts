@@ -2,8 +2,10 @@
  * Open files, kept for a moment because the next block is likely to be asked for soon; few, and not for long, because
  * an open file cannot be deleted on Windows and keeps its disk from being ejected.
  */
-import { type FileHandle, open, realpath } from 'node:fs/promises'
+
 import { basename, dirname, join } from 'node:path'
+import { gateOfReal } from '../../os/disks.ts'
+import { type FileHandle, open, realpath } from '../../os/user-fs.ts'
 import type { OpenFiles } from '../common/open-files.ts'
 import { READ_FLAGS } from './file-facts.ts'
 
@@ -15,11 +17,14 @@ export interface HandleCacheOptions {
 }
 
 const DEFAULTS: Readonly<HandleCacheOptions> = { maxIdle: 64, idleMs: 5_000 }
+/** A file that is open on a hung disk can keep the process from exiting. */
+const NETWORK_IDLE_MS = 100
 
 interface Slot {
   opening: Promise<FileHandle>
   users: number
   releasedAt: number
+  idleTimer?: NodeJS.Timeout
   closed: PromiseWithResolvers<void>
 }
 
@@ -40,6 +45,7 @@ export class HandleCache implements OpenFiles {
     while (this.#barred.has(path)) await this.#barred.get(path)
     const slot = this.#slots.get(path) ?? this.#open(path)
     slot.users++
+    clearTimeout(slot.idleTimer)
     try {
       return await read(await slot.opening)
     } finally {
@@ -111,6 +117,7 @@ export class HandleCache implements OpenFiles {
       return
     }
     slot.releasedAt = performance.now()
+    if (gateOfReal(path)) slot.idleTimer = setTimeout(() => this.drop(path), NETWORK_IDLE_MS).unref()
     this.#slots.delete(path)
     this.#slots.set(path, slot)
     if (this.#slots.size <= this.#options.maxIdle) return

@@ -10,6 +10,8 @@ import { blockCount, ContentError } from '../../../content/index.ts'
 import { NodeError } from '../../../node/api/errors.ts'
 import type { FileFacts, FileHasher, HashOptions } from '../../../node/share/share-ports.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
+import type { DiskGate } from '../../os/disk-gate.ts'
+import { gateOfReal } from '../../os/disks.ts'
 import { workerScript } from '../../os/workers.ts'
 import { AnsweringThread } from '../common/answering-thread.ts'
 import { meaning } from '../common/disk-error.ts'
@@ -41,6 +43,7 @@ export type HashAnswer =
 
 interface Task {
   unit: HashUnit
+  gate: DiskGate | undefined
   /** A file that failed, or is not wanted any more: the rest of its units need not be hashed. */
   isDead(): boolean
   resolve(answer: HashAnswer): void
@@ -55,7 +58,7 @@ export interface HashPoolOptions {
 
 export class HashPool implements FileHasher {
   readonly #maxThreads: number
-  readonly #threads: readonly Thread[]
+  readonly #threads: Thread[]
   readonly #waiting = new WeakMap<AbortSignal, Set<(reason: unknown) => void>>()
   #queue: Task[] = []
   #bytesHashed = 0
@@ -67,8 +70,7 @@ export class HashPool implements FileHasher {
 
   constructor(options: HashPoolOptions = {}) {
     this.#maxThreads = options.threads ?? availableParallelism()
-    const script = workerScript('hash-worker', import.meta)
-    this.#threads = Array.from({ length: this.#maxThreads }, () => new AnsweringThread(script))
+    this.#threads = Array.from({ length: this.#maxThreads }, newThread)
   }
 
   /** Bytes read and hashed since the start. */
@@ -171,7 +173,7 @@ export class HashPool implements FileHasher {
   #submit(unit: HashUnit, isDead: () => boolean): Promise<HashAnswer> {
     if (this.#stopping.signal.aborted) return Promise.resolve({ kind: 'failed', code: STOPS.message })
     return new Promise(resolve => {
-      this.#queue.push({ unit, isDead, resolve })
+      this.#queue.push({ unit, gate: gateOfReal(unit.file.absolute), isDead, resolve })
       // All that is submitted in this turn of the event loop goes out together.
       if (this.#queue.length === 1) setImmediate(() => this.#dispatch())
       else if (this.#queue.length >= MAX_BATCH_UNITS * this.#maxThreads) this.#dispatch()
@@ -191,8 +193,17 @@ export class HashPool implements FileHasher {
   async #hashBatch(thread: Thread, batch: readonly Task[]): Promise<void> {
     const began = performance.now()
     const answers = await thread
-      .ask(batch.map(({ unit }) => unit))
+      .ask(
+        batch.map(({ unit }) => unit),
+        [],
+        batch[0]?.gate
+      )
       .catch((error: Error) => batch.map((): HashAnswer => ({ kind: 'failed', code: error.message })))
+    // It is stuck on a disk that does not respond.
+    if (thread.open > 0) {
+      this.#threads[this.#threads.indexOf(thread)] = newThread()
+      await thread.stop()
+    }
     for (const [i, task] of batch.entries()) task.resolve(answers[i] as HashAnswer)
     const bytes = batch.reduce((sum, { unit }) => sum + bytesOf(unit), 0)
     if (bytes >= MIN_PAUSING_BYTES) await this.#rest(thread, PAUSE_FACTOR * (performance.now() - began))
@@ -216,7 +227,7 @@ export class HashPool implements FileHasher {
     return idle.find(({ isRunning }) => isRunning) ?? idle[0]
   }
 
-  /** The next units, few enough that the other workers get some, too. */
+  /** The next units of one disk, few enough that the other workers get some, too. */
   #takeBatch(): Task[] {
     const fairShare = Math.max(1, Math.ceil(this.#queue.length / this.#maxThreads))
     const batch: Task[] = []
@@ -225,6 +236,7 @@ export class HashPool implements FileHasher {
     for (const task of this.#queue) {
       const full = batch.length >= Math.min(fairShare, MAX_BATCH_UNITS)
       if (full || (batch.length > 0 && blocks + task.unit.blocks > MAX_BATCH_BLOCKS)) break
+      if (batch.length > 0 && task.gate !== batch[0]?.gate) break
       taken++
       // Nobody waits for the answer; it only has to end.
       if (task.isDead()) task.resolve({ kind: 'failed', code: 'cancelled' })
@@ -233,6 +245,10 @@ export class HashPool implements FileHasher {
     this.#queue = this.#queue.slice(taken)
     return batch
   }
+}
+
+function newThread(): Thread {
+  return new AnsweringThread(workerScript('hash-worker', import.meta))
 }
 
 function* unitsOf(file: FileFacts): Generator<HashUnit> {

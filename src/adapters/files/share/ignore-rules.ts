@@ -1,9 +1,10 @@
 /**
  * What of a folder is not shared: hidden, temporary and unfinished files, and what the owner's ignore files name.
  */
-import { open } from 'node:fs/promises'
+
 import { join } from 'node:path'
 import ignore, { type Ignore } from 'ignore'
+import { open } from '../../os/user-fs.ts'
 import { isMissing, meaning } from '../common/disk-error.ts'
 import { READ_FLAGS } from './file-facts.ts'
 import { type IgnoreLine, ignoreLines } from './ignore-text.ts'

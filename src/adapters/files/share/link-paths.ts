@@ -1,8 +1,10 @@
 /**
  * Where a path with symlinks in it leads.
  */
-import { readlink } from 'node:fs/promises'
+
 import { parse, resolve, sep } from 'node:path'
+import { rethrowIfHung } from '../../os/disk-gate.ts'
+import { readlink } from '../../os/user-fs.ts'
 
 /** As many as Linux follows; more, and the system says that they go in circles. */
 const MAX_LINKS = 40
@@ -20,7 +22,7 @@ export async function pathsAlong(folder: string, path: string): Promise<string[]
   while (left.length > 0 && paths.length <= MAX_LINKS) {
     const next = resolve(at, left.shift() as string)
     // Of what is no link there is nothing to read.
-    const target = await readlink(next).catch(() => undefined)
+    const target = await readlink(next).catch(rethrowIfHung)
     if (target === undefined) {
       at = next
       continue

@@ -1,9 +1,10 @@
 /**
  * Finds the folders of a share at which a disk is mounted.
  */
-import { readFile, stat } from 'node:fs/promises'
+
 import { dirname, join } from 'node:path'
 import { containsReal, pathInside } from '../../../node/share/share-refusals.ts'
+import { readFile, stat } from '../../os/user-fs.ts'
 import { isMissing } from '../common/disk-error.ts'
 
 /** Those of `folders`, which are paths inside `root` in NFC, that are mount points. */

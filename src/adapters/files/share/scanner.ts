@@ -2,7 +2,6 @@
  * Looks at what is to be shared: what lies at a path, and what is in a share.
  */
 
-import { access, constants, lstat, realpath, stat } from 'node:fs/promises'
 import type {
   FileFacts,
   FoundError,
@@ -14,7 +13,9 @@ import type {
   ScanOptions,
   ShareScanner
 } from '../../../node/share/share-ports.ts'
-import { isMissing } from '../common/disk-error.ts'
+import { isHungDisk, rethrowIfHung } from '../../os/disk-gate.ts'
+import { access, constants, lstat, realpath, stat } from '../../os/user-fs.ts'
+import { diskError, isMissing } from '../common/disk-error.ts'
 import { factsOf, metadataOf } from './file-facts.ts'
 import { HiddenFiles, type ListHidden, listHidden } from './hidden-files.ts'
 import { mountPointsAmong } from './mount-points.ts'
@@ -44,7 +45,8 @@ export class Scanner implements ShareScanner {
     try {
       const stats = await stat(absolute, { bigint: true })
       return stats.isFile() ? factsOf(absolute, stats) : undefined
-    } catch {
+    } catch (error) {
+      if (isHungDisk(error)) throw diskError(error, 'read', absolute)
       // Gone or not readable any more: the caller looks again when something changes.
       return undefined
     }
@@ -82,10 +84,10 @@ export class Scanner implements ShareScanner {
     root: string,
     options: ScanOptions & { inside?: string }
   ): AsyncGenerator<Array<InventoryItem | FoundError | Ignored | Remark>> {
-    let stats = await lstat(root, { bigint: true }).catch(() => undefined)
+    let stats = await lstat(root, { bigint: true }).catch(rethrowIfHung)
     if (stats?.isDirectory())
       return yield* new ShareWalk(root, options, this.#hiddenIn(root, options)).from(options.inside ?? '')
-    if (stats?.isSymbolicLink()) stats = await stat(root, { bigint: true }).catch(() => undefined)
+    if (stats?.isSymbolicLink()) stats = await stat(root, { bigint: true }).catch(rethrowIfHung)
     if (stats?.isFile()) yield [{ kind: 'file', path: '', file: factsOf(root, stats), ...metadataOf(stats) }]
   }
 

@@ -1,7 +1,7 @@
 /**
  * Files that people share by mistake: private keys, password databases and wallets, by name or by what is in them.
  */
-import { open } from 'node:fs/promises'
+import { open } from '../../os/user-fs.ts'
 import { READ_FLAGS } from './file-facts.ts'
 
 /** Put behind a name by people and programs that keep a copy. */

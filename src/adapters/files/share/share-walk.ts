@@ -4,7 +4,6 @@
 
 import { isUtf8 } from 'node:buffer'
 import { type BigIntStats, type Dirent, lstat as lstatWithCallback } from 'node:fs'
-import { access, constants, readdir, realpath, stat } from 'node:fs/promises'
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path'
 import { promisify } from 'node:util'
 import { problemOf } from '../../../base/reasons.ts'
@@ -18,6 +17,9 @@ import {
   type ScanOptions
 } from '../../../node/share/share-ports.ts'
 import { MAX_NAME_BYTES, MAX_PATH_BYTES, MAX_PATH_DEPTH } from '../../../wire/limits.ts'
+import { rethrowIfHung } from '../../os/disk-gate.ts'
+import { gateOfReal } from '../../os/disks.ts'
+import { access, constants, readdir, realpath, stat } from '../../os/user-fs.ts'
 import { isMissing, isPassing, meaning } from '../common/disk-error.ts'
 import { factsOf, metadataOf } from './file-facts.ts'
 import type { HiddenFiles } from './hidden-files.ts'
@@ -27,7 +29,7 @@ import { holdsCredentials, isGroupBackup, secretIn } from './secrets.ts'
 import { UnmetRules } from './unmet-rules.ts'
 
 /** Takes about half the CPU time of the one in `node:fs/promises`. */
-const lstat = promisify(lstatWithCallback)
+const fastLstat = promisify(lstatWithCallback)
 
 /** Files examined at once. Each batch costs a turn of the event loop, and wakes the threads of Node's pool. */
 const CONCURRENT_STATS = 128
@@ -91,7 +93,10 @@ export class ShareWalk {
   async *#at(inside: string): AsyncGenerator<Found[]> {
     this.#isWhole = false
     const link = join(this.#root, ...inside.split('/'))
-    const absolute = await realpath(dirname(link)).catch(() => undefined)
+    const absolute = await realpath(dirname(link)).catch(error =>
+      isPassing(error) ? errorAt(inside.normalize('NFC'), error) : undefined
+    )
+    if (typeof absolute === 'object') return yield [absolute]
     const above = insideOf(this.#root, dirname(link))
     if (absolute == null || insideOf(this.#root, absolute) == null || above == null) return
     const path = above.normalize('NFC')
@@ -183,7 +188,7 @@ export class ShareWalk {
     const path = below(folder.path, name.normalize('NFC'))
     const absolute = join(folder.absolute, name)
     try {
-      const stats = await lstat(absolute, { bigint: true })
+      const stats = await lstat(absolute)
       const ways = folder.ways.map(way => ({ path: below(way.path, name), rules: way.rules }))
       const isPaired = folder.paired?.has(name) === true
       this.#unmet.meet(path, stats.isDirectory())
@@ -318,6 +323,11 @@ export class ShareWalk {
   }
 }
 
+function lstat(real: string): Promise<BigIntStats> {
+  const call = (): Promise<BigIntStats> => fastLstat(real, { bigint: true })
+  return gateOfReal(real)?.run(call) ?? call()
+}
+
 async function whyHidden(ways: readonly Way[], hidden: HiddenFiles): Promise<string | undefined> {
   for (const { path } of ways) if (await hidden.has(path)) return 'hidden'
   return undefined
@@ -326,7 +336,7 @@ async function whyHidden(ways: readonly Way[], hidden: HiddenFiles): Promise<str
 async function isThere(path: string): Promise<boolean> {
   return await access(path).then(
     () => true,
-    () => false
+    error => rethrowIfHung(error) ?? false
   )
 }
 

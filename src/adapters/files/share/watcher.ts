@@ -5,9 +5,12 @@
  * files: `fs.watch` with `recursive` took 10,021 watches, 1.6 s, and missed that a renamed folder was gone; chokidar 6
  * took 21 watches, 300 ms and 60 MB to remember all files, which the shares know anyway; this takes 21 and 2 ms.
  */
-import { lstat, readdir, statfs } from 'node:fs/promises'
+
 import { basename, dirname, join, sep } from 'node:path'
 import type { ShareWatch, ShareWatcher } from '../../../node/share/share-ports.ts'
+import { isHungDisk } from '../../os/disk-gate.ts'
+import { gateOf } from '../../os/disks.ts'
+import { lstat, readdir, statfs } from '../../os/user-fs.ts'
 import { FolderWatches, isOutOfWatches } from './folder-watches.ts'
 import { IgnoreRules, isIgnoreFile, readIgnoreFiles } from './ignore-rules.ts'
 import { networkDiskAt } from './network-disk.ts'
@@ -46,7 +49,7 @@ export class Watcher implements ShareWatcher {
     const { type } = await this.#statDisk(root)
     const tree = new TreeWatch(root, this.#folders, changed, networkDiskAt(root, type, stats.dev))
     if (stats.isDirectory()) await tree.watchFolder()
-    else tree.watchFile()
+    else await tree.watchFile()
     return tree
   }
 }
@@ -65,6 +68,8 @@ class TreeWatch implements ShareWatch {
   #timer: NodeJS.Timeout | undefined
   #firstAt = 0
   #outOfWatches = false
+  /** Folders were skipped because their disk did not respond. */
+  #hasGaps = false
   #closed = false
 
   constructor(root: string, folders: FolderWatches, changed: Changed, networkDisk: string | undefined) {
@@ -82,19 +87,25 @@ class TreeWatch implements ShareWatch {
   }
 
   isPartial(): boolean {
-    return this.#outOfWatches
+    return this.#outOfWatches || this.#hasGaps
   }
 
   async watchFolder(): Promise<void> {
     await this.#watchTree('', new IgnoreRules())
   }
 
-  watchFile(): void {
+  async watchFile(): Promise<void> {
     const name = basename(this.#root)
-    const end = this.#folders.add(dirname(this.#root), false, (_type, changed) => {
-      if (changed == null || changed === name) this.#note('', false)
-    })
+    const { close: end, started } = this.#folders.add(
+      dirname(this.#root),
+      false,
+      await gateOf(this.#root, false),
+      (_type, changed) => {
+        if (changed == null || changed === name) this.#note('', false)
+      }
+    )
     this.#watched.set('', { end, rules: new IgnoreRules() })
+    await started
   }
 
   async close(): Promise<void> {
@@ -107,13 +118,15 @@ class TreeWatch implements ShareWatch {
   /** @param above - rules of the folder that it lies in */
   async #watchTree(prefix: string, above: IgnoreRules): Promise<void> {
     const absolute = join(this.#root, prefix)
+    const gate = await gateOf(absolute)
     if (this.#closed || this.#outOfWatches || this.#watched.has(prefix)) return
     try {
-      const end = this.#folders.add(absolute, WATCHES_TREES, (type, name) =>
+      const { close: end, started } = this.#folders.add(absolute, WATCHES_TREES, gate, (type, name) =>
         this.#onEvent(prefix, type, name)
       )
       const folder: WatchedFolder = { end, rules: above }
       this.#watched.set(prefix, folder)
+      await started
       const entries = await readdir(absolute, { withFileTypes: true })
       if (entries.some(({ name }) => isIgnoreFile(name)))
         folder.rules = await rulesOf(absolute, prefix, above)
@@ -126,7 +139,12 @@ class TreeWatch implements ShareWatch {
     } catch (error) {
       // A folder that is gone or closed to us is the scanner's to tell.
       if (isOutOfWatches(error)) this.#outOfWatches = true
+      this.#onFailure(error)
     }
+  }
+
+  #onFailure(error: unknown): undefined {
+    this.#hasGaps ||= isHungDisk(error)
   }
 
   #onEvent(prefix: string, type: 'change' | 'rename', name: string | null): void {
@@ -187,13 +205,13 @@ class TreeWatch implements ShareWatch {
     }
     const inside = prefix.slice(0, -1)
     const above = this.#watched.get(inside.slice(0, inside.lastIndexOf('/') + 1))?.rules
-    const stats = await lstat(join(this.#root, inside)).catch(() => undefined)
+    const stats = await lstat(join(this.#root, inside)).catch(error => this.#onFailure(error))
     if (above != null && stats?.isDirectory() === true && !above.ignores(inside, true))
       await this.#watchTree(prefix, above)
   }
 
   async #watchAgain(): Promise<void> {
-    const stats = await lstat(this.#root).catch(() => undefined)
+    const stats = await lstat(this.#root).catch(error => this.#onFailure(error))
     if (stats?.isDirectory() !== true || this.#closed) return
     const ends = [...this.#watched.values()].map(({ end }) => end)
     this.#watched.clear()

@@ -1,7 +1,7 @@
 /**
  * What only a browser needs of files: to give some to the node, and to choose one of the node's machine.
  */
-import { readdir, stat } from 'node:fs/promises'
+
 import { IncomingMessage } from 'node:http'
 import { homedir } from 'node:os'
 import { basename, dirname, join, resolve } from 'node:path'
@@ -11,6 +11,7 @@ import { free } from '../../../base/read-buffers.ts'
 import type { FileToAdd, NodeApi, PutRequest, Replica } from '../../../node/api/api.ts'
 import { badInput } from '../../../node/api/errors.ts'
 import type { Folder } from '../../../node/api/file-shapes.ts'
+import { readdir, stat } from '../../os/user-fs.ts'
 import { checkRole } from '../accounts/rights.ts'
 import type { Answers } from '../answers.ts'
 import { HttpError } from '../errors.ts'

@@ -447,13 +447,13 @@ export class FolderJob {
     if (failure !== undefined) throw failure
   }
 
-  /** A disk that is full pauses the download, which then resumes by itself. Any other fault of a single file fails it. */
+  /** A disk that is full or away pauses the download, which then resumes by itself. Any other fault of a single file fails it. */
   #failure({ placement }: Tree): NodeError | undefined {
     const all = placement.failures()
-    const first = all.find(error => reasonOf(error) === 'disk-full') ?? all[0]
+    const first = all.find(isAway) ?? all.find(error => reasonOf(error) === 'disk-full') ?? all[0]
     if (first === undefined) return undefined
     if (!(first instanceof NodeError)) throw first
-    const isLasting = first.fault.code === 'disk' && first.reason !== 'disk-full'
+    const isLasting = first.fault.code === 'disk' && first.reason !== 'disk-full' && !isAway(first)
     return this.#ofMany(
       isLasting ? new NodeError({ ...first.fault, isLasting }, { cause: first }) : first,
       all.length
@@ -567,8 +567,7 @@ export class FolderJob {
   /** The other files continue. A first download stops for a disk that takes nothing; an update only for one that is away. */
   #onFailure(wanted: WantedFile, error: unknown): void {
     this.#signal.throwIfAborted()
-    const isAway = error instanceof NodeError && 'isAway' in error.fault
-    if (isDiskPause(error) && (this.#record.update === undefined || isAway)) throw error
+    if (isDiskPause(error) && (this.#record.update === undefined || isAway(error))) throw error
     this.#failed.set(wanted, error)
   }
 
@@ -699,3 +698,4 @@ function manifestOf({ cid, firstNode }: WantedFile): Manifest | undefined {
 }
 
 const isNoSource = (error: unknown): boolean => error instanceof NodeError && error.fault.code === 'no-source'
+const isAway = (error: unknown): boolean => error instanceof NodeError && 'isAway' in error.fault

@@ -2,6 +2,7 @@
  * Finds what has changed in a copy since its files were placed.
  */
 import { join, posix } from 'node:path'
+import { reasonOf } from '../../../base/reasons.ts'
 import { type Copy, isFolderRow, pathKey, placeOf, type Row } from '../../placed/placed-index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
@@ -34,6 +35,7 @@ export async function checkFiles(
       signal.throwIfAborted()
       const next = await checked(copy, row, ports, signal).catch(error => {
         signal.throwIfAborted()
+        if (reasonOf(error) === 'disk-not-responding') throw error
         // The run reports it.
         ports.onError?.(error)
         return { ...row, state: 'pending' as const }

@@ -3,6 +3,7 @@
  * changes meanwhile waits again.
  */
 import type { Clock } from '../../../base/ports.ts'
+import { reasonOf } from '../../../base/reasons.ts'
 import { ContentError } from '../../../content/index.ts'
 import { isSameState } from '../share-files.ts'
 import type { FileFacts, FileHasher, ShareScanner } from '../share-ports.ts'
@@ -126,14 +127,23 @@ export class HashQueue {
   }
 
   async #lookAt(job: HashJob): Promise<void> {
-    const now = await this.#ports.scanner.facts(job.file.absolute)
+    const now = await this.#factsOf(job)
     if (!this.#moving.delete(job) || job.signal.aborted) return
-    if (now == null) return job.done({ kind: 'vanished' })
+    if ('kind' in now) return job.done(now)
     const isStill = isSameState(now, job.file)
     job.file = now
     job.onLooked?.(!isStill)
     if (isStill) this.#makeReady(job)
     else this.#wait(job)
+  }
+
+  async #factsOf({ file }: HashJob): Promise<FileFacts | HashOutcome> {
+    try {
+      return (await this.#ports.scanner.facts(file.absolute)) ?? { kind: 'vanished' }
+    } catch (error) {
+      if (reasonOf(error) !== 'disk-not-responding') throw error
+      return { kind: 'failed', error }
+    }
   }
 
   #makeReady(job: HashJob): void {
@@ -161,9 +171,9 @@ export class HashQueue {
     this.#pump()
     if (job.signal.aborted) return
     if (outcome !== 'changed') return job.done(outcome)
-    const now = await this.#ports.scanner.facts(job.file.absolute)
+    const now = await this.#factsOf(job)
     if (job.signal.aborted) return
-    if (now == null) return job.done({ kind: 'vanished' })
+    if ('kind' in now) return job.done(now)
     job.file = now
     job.onLooked?.(true)
     this.#wait(job)

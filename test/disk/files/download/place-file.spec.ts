@@ -16,7 +16,7 @@ describe('placeFile on a disk without hard links', () => {
   for (const code of ['EPERM', 'EISDIR'])
     it(`places a file, and replaces none (${code})`, async () => {
       await using folder = await temporaryFolder()
-      mock.method(fs, 'linkSync', () => {
+      mock.method(fs.promises, 'link', async () => {
         throw Object.assign(new Error(code), { code })
       })
       syncBuiltinESMExports()

@@ -1,0 +1,73 @@
+/**
+ * One watch of the system on a folder: in this thread, or for a network disk in a worker of that disk.
+ */
+import { type FSWatcher, watch } from 'node:fs'
+import type { DiskGate } from '../../os/disk-gate.ts'
+import { workerScript } from '../../os/workers.ts'
+import { AnsweringThread } from '../common/answering-thread.ts'
+
+/** @param name - in the folder; null when the system does not say which */
+export type FolderListener = (type: 'change' | 'rename', name: string | null) => void
+export type WatchEvent = [id: number, ...Parameters<FolderListener>]
+
+/** Without `start`, it ends the watch. The answer is an error code, if any. */
+export interface WatchRequest {
+  id: number
+  start?: [folder: string, recursive: boolean]
+}
+
+export interface SystemWatch {
+  /** Set for a watch that does not start, or fail, at once. */
+  started?: Promise<void> | undefined
+  close(): void
+}
+
+interface WatchThread {
+  thread: AnsweringThread<WatchRequest, string | undefined, WatchEvent>
+  listeners: Map<number, FolderListener>
+}
+
+const threads = new Map<DiskGate, WatchThread>()
+let lastId = 0
+
+export function startWatch(folder: string, recursive: boolean, listener: FolderListener): FSWatcher {
+  const watcher = watch(folder, { recursive, persistent: false })
+  watcher.on('change', (type, name) =>
+    listener(type as 'change' | 'rename', name == null ? null : String(name))
+  )
+  // The folder went, or the drive: whoever looks again will see it.
+  return watcher.on('error', () => listener('rename', null))
+}
+
+export function startWatchOn(
+  gate: DiskGate,
+  folder: string,
+  recursive: boolean,
+  listener: FolderListener
+): SystemWatch {
+  const { thread, listeners } = threads.get(gate) ?? addThread(gate)
+  const id = ++lastId
+  listeners.set(id, listener)
+  return {
+    started: thread.ask({ id, start: [folder, recursive] }, [], gate).then(code => {
+      if (code !== undefined) throw Object.assign(new Error(`${code}: cannot watch ${folder}`), { code })
+    }),
+    close() {
+      if (!listeners.delete(id)) return
+      if (listeners.size === 0) threads.delete(gate)
+      // It fails only if the worker has ended, and its watches with it.
+      void Promise.allSettled([listeners.size === 0 ? thread.stop() : thread.ask({ id })])
+    }
+  }
+}
+
+function addThread(gate: DiskGate): WatchThread {
+  const listeners: WatchThread['listeners'] = new Map()
+  const onEvent = ([id, ...event]: WatchEvent): void => listeners.get(id)?.(...event)
+  const added: WatchThread = {
+    listeners,
+    thread: new AnsweringThread(workerScript('watch-worker', import.meta), Infinity, onEvent)
+  }
+  threads.set(gate, added)
+  return added
+}

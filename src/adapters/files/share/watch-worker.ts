@@ -1,0 +1,24 @@
+/**
+ * Worker thread: holds the watches on one network disk. Starting a watch is synchronous, and waits for the disk.
+ */
+import type { FSWatcher } from 'node:fs'
+import { answerRequests, notify } from '../common/answering-thread.ts'
+import { errorCode } from '../common/disk-error.ts'
+import { startWatch, type WatchEvent, type WatchRequest } from './system-watch.ts'
+
+const watchers = new Map<number, FSWatcher>()
+
+answerRequests(({ id, start }: WatchRequest): string | undefined => {
+  watchers.get(id)?.close()
+  watchers.delete(id)
+  try {
+    if (start)
+      watchers.set(
+        id,
+        startWatch(...start, (...event) => notify([id, ...event] satisfies WatchEvent))
+      )
+    return undefined
+  } catch (error) {
+    return errorCode(error) ?? String(error)
+  }
+})

@@ -1,0 +1,111 @@
+/**
+ * Finds the network disk that a path leads to. Local disks have no gate.
+ */
+import { readFileSync } from 'node:fs'
+import { readlink } from 'node:fs/promises'
+import { basename, dirname, join, resolve } from 'node:path'
+import { DiskGate } from './disk-gate.ts'
+
+const MOUNT_TABLE = '/proc/self/mountinfo'
+const NETWORK_TYPES = /^(nfs4?|cifs|smb3|9p|afs|autofs|ceph|coda|drvfs|lustre|virtiofs|vboxsf|fuse(\..+)?)$/
+/** Without a mount table, every volume but the system's may be on the network. */
+const VOLUME = /^(\/Volumes\/[^/]+|[ABD-Z]:\\|\\\\[^\\]+\\[^\\]+)/i
+const TABLE_MS = 1_000
+const FOLDERS_MS = 10_000
+const MAX_LINKS = 40
+
+/** By device or volume. */
+const gates = new Map<string, DiskGate>()
+const realFolders = new Map<string, Promise<string>>()
+/** The longest path first. Each ends with a slash. */
+let mounts: Array<{ prefix: string; gate: DiskGate }> | undefined
+let tableReadAt = -Infinity
+
+/** Runs one file system call through the gate of its disk. @param followsLink - false for a call such as `lstat` */
+export function onDisk<T>(path: string, call: () => Promise<T>, followsLink = true): Promise<T> {
+  if (networkMounts()?.length === 0) return call()
+  return gateOf(path, followsLink).then(gate => (gate === undefined ? call() : gate.run(call)))
+}
+
+export async function gateOf(path: string, followsLink = true): Promise<DiskGate | undefined> {
+  if (networkMounts()?.length === 0) return undefined
+  const absolute = resolve(path)
+  const named = join(await realFolder(dirname(absolute)), basename(absolute))
+  return gateOfReal(followsLink ? await followLink(named, { left: MAX_LINKS }) : named)
+}
+
+/** For a path without symlinks. */
+export function gateOfReal(real: string): DiskGate | undefined {
+  const listed = networkMounts()
+  if (listed !== undefined) return listed.find(({ prefix }) => `${real}/`.startsWith(prefix))?.gate
+  const volume = VOLUME.exec(real)?.[0]
+  return volume === undefined ? undefined : gateFor(volume.toLowerCase(), volume)
+}
+
+export function hungDisks(): Error[] {
+  const mounted = new Set(networkMounts()?.map(({ gate }) => gate) ?? gates.values())
+  return [...mounted].flatMap(gate => (gate.isHung ? gate.error : []))
+}
+
+/** `realpath` would enter a disk before it is known which one. */
+function realFolder(folder: string): Promise<string> {
+  if (dirname(folder) === folder) return Promise.resolve(folder)
+  let real = realFolders.get(folder)
+  if (real === undefined) {
+    real = realFolder(dirname(folder)).then(above =>
+      followLink(join(above, basename(folder)), { left: MAX_LINKS })
+    )
+    if (realFolders.size === 0) setTimeout(() => realFolders.clear(), FOLDERS_MS).unref()
+    realFolders.set(folder, real)
+  }
+  return real
+}
+
+/** @param path - in a folder whose path is real */
+async function followLink(path: string, links: { left: number }): Promise<string> {
+  const gate = gateOfReal(path)
+  const isMountPoint = gate !== gateOfReal(dirname(path))
+  if (isMountPoint || links.left <= 0) return path
+  // It is no link, or the call itself will meet the same error.
+  const target = await (gate?.run(() => readlink(path)) ?? readlink(path)).catch(() => undefined)
+  if (target === undefined) return path
+  links.left--
+  const follow = async (at: string): Promise<string> =>
+    dirname(at) === at ? at : await followLink(join(await follow(dirname(at)), basename(at)), links)
+  return await follow(resolve(dirname(path), target))
+}
+
+/** Undefined on a system without the table. The kernel answers from memory; the format is in proc(5). */
+function networkMounts(): typeof mounts {
+  if (performance.now() - tableReadAt < TABLE_MS) return mounts
+  tableReadAt = performance.now()
+  const topmost = new Map<string, string | undefined>()
+  try {
+    for (const line of readFileSync(MOUNT_TABLE, 'utf8').split('\n')) {
+      const [, , device, , escaped = '/', ...rest] = line.split(' ')
+      const path = escaped.replace(/\\([0-7]{3})/g, (_, octal) =>
+        String.fromCharCode(Number.parseInt(octal, 8))
+      )
+      topmost.set(path, NETWORK_TYPES.test(rest[rest.indexOf('-') + 1] ?? '') ? device : undefined)
+    }
+  } catch {
+    // There is no table, or no free descriptor just now.
+    return mounts
+  }
+  const inUse = new Map<string, DiskGate>()
+  mounts = []
+  for (const [path, device] of topmost) {
+    if (device === undefined || path === '/') continue
+    // Bind mounts of one disk share a gate. A later disk may reuse the device number.
+    const gate = inUse.get(device) ?? gateFor(`${device} ${path}`, path)
+    inUse.set(device, gate)
+    mounts.push({ prefix: `${path}/`, gate })
+  }
+  return mounts.sort((a, b) => b.prefix.length - a.prefix.length)
+}
+
+function gateFor(key: string, mount: string): DiskGate {
+  const gate = gates.get(key) ?? new DiskGate(mount)
+  gates.set(key, gate)
+  return gate
+}

@@ -1,0 +1,29 @@
+/**
+ * Ends the process while threads are stuck on a disk: `process.exit` would wait for them.
+ */
+import { readdirSync, readlinkSync } from 'node:fs'
+import { hasPendingCalls } from './disk-gate.ts'
+import { gateOfReal } from './disks.ts'
+import { exitByReplacement } from './programs.ts'
+
+export function abandonDisksOnExit(): void {
+  process.once('exit', code => {
+    if (!hasPendingCalls()) return
+    // Replacing the program keeps the exit code, but waits until its files are closed.
+    if (process.platform === 'win32' || hasOpenNetworkFile())
+      process.removeAllListeners('SIGTERM').kill(process.pid, 'SIGTERM')
+    exitByReplacement(code)
+  })
+}
+
+function hasOpenNetworkFile(): boolean {
+  if (process.platform !== 'linux') return false
+  return readdirSync('/proc/self/fd').some(fd => {
+    try {
+      return gateOfReal(readlinkSync(`/proc/self/fd/${fd}`)) !== undefined
+    } catch {
+      // It has been closed, as that of the listing has.
+      return false
+    }
+  })
+}

@@ -1,0 +1,23 @@
+import { execFile, spawnSync } from 'node:child_process'
+import { fileURLToPath } from 'node:url'
+import { promisify } from 'node:util'
+import { temporaryFolder } from '../disk/files/temporary.ts'
+
+const SCRIPT = fileURLToPath(new URL('hung-disks.ts', import.meta.url))
+/** The mounts and all processes end with the script. */
+const NAMESPACES = ['--map-root-user', '--mount-proc', '--pid', '--kill-child']
+
+describe('Network disks that stop responding', () => {
+  it('hold up nothing else, also across a restart, and their work resumes', async function () {
+    await using empty = await temporaryFolder()
+    if (
+      spawnSync('unshare', [...NAMESPACES, 'bindfs', '--no-allow-other', empty.path, empty.path]).status !== 0
+    ) {
+      this.test!.title += ' [skipped: needs bindfs, FUSE and user namespaces]'
+      this.skip()
+    }
+    this.timeout(300_000)
+    const args = [...NAMESPACES, process.execPath, '--conditions=p2pnode-source', SCRIPT]
+    await promisify(execFile)('unshare', args, { timeout: 290_000, killSignal: 'SIGKILL' })
+  })
+})
