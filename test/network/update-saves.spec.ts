@@ -32,7 +32,11 @@ async function assertKept(beforePlacing: (path: string) => (() => void) | undefi
   }
   await using getter = await startGetter([seed], { files: { ...disk, place } })
   const update = async (files: typeof old): Promise<Download> => {
-    const request = { target: { cid: folderOf(files).cid, name: 'notes', from: seed.peer }, update: true }
+    const request = {
+      target: { cid: folderOf(files).cid, name: 'notes', from: seed.peer },
+      update: true,
+      yes: true
+    }
     return (await Array.fromAsync(getter.downloads.get(request, { signal: AbortSignal.timeout(60_000) }))).at(
       -1
     )!
