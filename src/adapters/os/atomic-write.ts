@@ -2,7 +2,7 @@
  * Small files that are either the old ones or the new ones, never half of each.
  */
 
-import { existsSync } from 'node:fs'
+import { closeSync, existsSync, fsyncSync, openSync } from 'node:fs'
 import { type FileHandle, open, unlink } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { HeldFolder } from './held-folder.ts'
@@ -60,6 +60,15 @@ export async function syncFolder(path: string): Promise<void> {
     await handle.sync().finally(() => handle.close())
   } catch {
     // Windows opens no folders, some network disks sync none: the name is as durable there as it can be.
+  }
+}
+
+export function syncFolderSync(path: string): void {
+  try {
+    using opened = new DisposableStack()
+    fsyncSync(opened.adopt(openSync(path, 'r'), closeSync))
+  } catch {
+    // As in `syncFolder`.
   }
 }
 

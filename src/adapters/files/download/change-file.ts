@@ -3,14 +3,16 @@
  * write worker: check the file, rename it, and check it again under its new name.
  */
 import { randomBytes } from 'node:crypto'
-import { lstatSync, renameSync, unlinkSync } from 'node:fs'
+import { lstatSync, renameSync, type Stats, unlinkSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { numberedName } from '../../../content/safe-name.ts'
 import { NodeError } from '../../../node/api/errors.ts'
 import type { ExpectedFile, MoveOptions, OldFile, Placed } from '../../../node/download/download-ports.ts'
+import { syncFolderSync } from '../../os/atomic-write.ts'
 import { renameFileSync, retryWhileOpen } from '../../os/rename.ts'
+import { isMissing } from '../common/disk-error.ts'
 import { tryLink } from './place-file.ts'
-import { looksSame, stampAfterRename, statsAt, statsIfExpected, wasEdited } from './stamp.ts'
+import { looksSame, stampAfterRename, stampOf, statsAt, statsIfExpected, wasEdited } from './stamp.ts'
 
 const CHANGES = { move, remove, restore }
 export type Changes = typeof CHANGES
@@ -34,8 +36,7 @@ export function replace(from: string, target: string, old: OldFile): string | un
   if (!isLinked) renameSync(target, old.trashed)
   let isReplaced = false
   try {
-    const now = statsAt(target)
-    if (isLinked ? !looksSame(before, now) || now.ino !== before.ino : now !== undefined) return undefined
+    if (isLinked ? !isReadyToReplace(target, before, old) : statsAt(target) !== undefined) return undefined
     renameSync(from, target)
     isReplaced = true
   } finally {
@@ -43,6 +44,21 @@ export function replace(from: string, target: string, old: OldFile): string | un
     else if (!isReplaced) renameIfFree(old.trashed, target)
   }
   return wasEdited(old.trashed, before, old) ? restore(old.trashed, target) : target
+}
+
+/** The last check of a file that has its link in the trash. Everything that may wait for the disk comes before it. */
+function isReadyToReplace(target: string, before: Stats, old: OldFile): boolean {
+  const linked = statsAt(target)
+  if (!looksSame(before, linked) || linked.ino !== before.ino) return false
+  const expected = { ...old, stamp: stampOf(linked) }
+  syncFolderSync(dirname(old.trashed))
+  try {
+    // An editor's rename can hold the folder's lock for milliseconds, while `lstat` still shows the old file. This waits for it.
+    if (process.platform === 'linux') renameSync(target, target)
+  } catch (error) {
+    if (!isMissing(error)) throw error
+  }
+  return statsIfExpected(target, expected) !== undefined
 }
 
 /** Moves a file to `trashed`, or deletes it. @returns false if it was edited, and stays */

@@ -40,7 +40,10 @@ describe('A file that is saved before any one system call of an update', () => {
               replaceBuiltin(fs, name, (...args: string[]) => {
                 // The documented gap: a new file appears between the last check and the rename.
                 const isGap =
-                  name === 'renameSync' && args[1] === path && (!hasLinks || how.startsWith('by rename'))
+                  name === 'renameSync' &&
+                  args[0] !== path &&
+                  args[1] === path &&
+                  (!hasLinks || how.startsWith('by rename'))
                 if (!isGap && calls++ === moment) save(path, 'own', how)
                 if (name === 'linkSync' && !hasLinks) throw Object.assign(new Error(), { code: 'EPERM' })
                 return Reflect.apply(call, fs, args)
