@@ -12,7 +12,10 @@ const TEXT = 'an hour of work'
 const NAMES = ['large', 'removed', 'small']
 
 /** @param beforePlacing - called for each old file before the small files are placed; its result is called afterwards */
-async function assertKept(beforePlacing: (path: string) => (() => void) | undefined): Promise<void> {
+async function assertKept(
+  beforePlacing: (path: string) => (() => void) | undefined,
+  as: 'conflict' | 'edit' = 'conflict'
+): Promise<void> {
   const old = Object.fromEntries(NAMES.map(name => [name, content(TEXT.length)]))
   const next = { small: content(20), large: content(1_500_000) }
   await using seed = await startSeed(
@@ -45,6 +48,8 @@ async function assertKept(beforePlacing: (path: string) => (() => void) | undefi
   paths = NAMES.map(name => join(root, name))
   for (const path of paths) utimesSync(path, 1e9, 1e9)
   const { updated } = await update(next)
+  if (as === 'edit')
+    return assert.deepEqual([updated?.edited, updated?.conflicts], [[join(root, 'small')], []])
   assert.deepEqual(updated?.conflicts.map(({ path }) => path).sort(), paths)
   for (const path of paths) assert.equal(readFileSync(path, 'utf8'), TEXT)
   for (const [name, { bytes }] of Object.entries(next))
@@ -54,6 +59,9 @@ async function assertKept(beforePlacing: (path: string) => (() => void) | undefi
 describe('A file that is saved during an update', () => {
   for (const how of SAVES)
     it(`becomes a conflict when saved ${how}`, () => assertKept(path => void save(path, TEXT, how)))
+
+  it('is listed as edited when it already had the new content', () =>
+    assertKept(path => (path.endsWith('small') ? () => save(path, TEXT, 'in place') : undefined), 'edit'))
 
   it('comes back from the trash when a program had it open', () =>
     assertKept(path => {

@@ -226,7 +226,9 @@ export class Placement {
     await this.#restoreEdited([...this.#wanted.values()])
     await forEachLimit([...this.#wanted.values()], CONCURRENT_FILES, async step => {
       const { file } = step
-      if (file !== undefined && !(await this.#check(step, file))) changed.push(file.placed)
+      if (file === undefined || (await this.#check(step, file))) return
+      // An update lists the edit in its report.
+      if (this.#record.update === undefined || step.action !== 'edited') changed.push(file.placed)
     })
     if (changed.length > 0 && this.copy.follow === undefined) {
       const message = `${listed(changed.sort())} changed or disappeared on this disk during the download; download it again`
