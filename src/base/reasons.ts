@@ -72,7 +72,7 @@ export const REASONS = [
   'received-privately',
   'private-list-damaged',
   'not-in-backup',
-  'share-of-other-network',
+  'share-suspended',
   'contains-downloads',
   // Group folders
   'not-in-group',

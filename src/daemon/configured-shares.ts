@@ -97,9 +97,7 @@ export class ConfiguredShares {
         `${path} stays restricted. To make it public, first run: p2pnode unshare ${around.id}`
       )
     // `status` explains these.
-    if (
-      this.#shares.ofOtherNetworks().some(share => isInside(share.path, real) || isInside(real, share.path))
-    )
+    if (this.#shares.suspended().some(share => isInside(share.path, real) || isInside(real, share.path)))
       return
     if (await this.#isWithheld(path, real))
       return this.#warn(

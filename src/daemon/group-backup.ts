@@ -90,7 +90,7 @@ export class GroupBackups {
     const key = await loadIdentity(this.#in('key'))
     const self = peerIdFromPrivateKey(key).toString()
     const addresses = [...new Set([...group.state.addresses, ...(await memberAddresses(group, self, peers))])]
-    const ledger = this.#ledger()
+    const ledger = new JsonLedgerStore(this.#data, { ...this.#files, isReader: true })
     const paths = [...shares.flatMap(pathsListedIn), ...(await ledger.paths.load())]
     using stored = this.#published()
     const backup: Backup = {
@@ -158,7 +158,14 @@ export class GroupBackups {
         ...state.view(),
         peerId: self,
         createdAt: backup.createdAt,
-        shares: shares.map(({ name, path, to }) => ({ name, path, to, isMissing: !existsSync(path) })),
+        shares: await Promise.all(
+          shares.map(async ({ name, path, to }) => ({
+            name,
+            path,
+            to,
+            isMissing: (await this.#scanner.inspect(path)) === 'missing'
+          }))
+        ),
         skippedShares: skipped,
         ...(replaced !== undefined && { replaced })
       }
@@ -329,7 +336,7 @@ export class GroupBackups {
       const move = moved.find(({ from }) => below(from, folder.path) !== undefined)
       const place = move ? join(move.to, ...(below(move.from, folder.path) ?? [])) : folder.path
       const isInPlace = own === undefined || dirname(own) === (await this.#realPath(place))
-      if (isInPlace && existsSync(place))
+      if (isInPlace && (await this.#scanner.inspect(place)) !== 'missing')
         folders.set(folder.id, { ...folder, path: await this.#realPath(place) })
     }
     await file.save([...folders.values()])

@@ -123,7 +123,7 @@ export class GroupFolder {
   async #forgetNetwork(
     datastore: Datastore,
     move: 'enter' | 'leave',
-    files: Required<StateFileOptions>
+    files: Required<Pick<StateFileOptions, 'onCorrupt'>>
   ): Promise<void> {
     const clearPeers = async (): Promise<void> => {
       const batch = datastore.batch()
@@ -150,7 +150,10 @@ export class GroupFolder {
     await store.compact()
   }
 
-  async #pauseDownloads(move: 'enter' | 'leave', files: Required<StateFileOptions>): Promise<void> {
+  async #pauseDownloads(
+    move: 'enter' | 'leave',
+    files: Required<Pick<StateFileOptions, 'onCorrupt'>>
+  ): Promise<void> {
     // Resuming a download would ask the new network for its cid.
     const downloads = new DownloadStore(this.#in('downloads'), files.onCorrupt)
     for (const { record } of await downloads.load()) {
@@ -165,7 +168,7 @@ export class GroupFolder {
   }
 
   /** What came from the group is neither reshared nor reused in the open network. */
-  #keepPlacedPrivate({ onCorrupt }: Required<StateFileOptions>): void {
+  #keepPlacedPrivate({ onCorrupt }: Required<Pick<StateFileOptions, 'onCorrupt'>>): void {
     const placed = new SqlitePlacedIndex(this.#in('placed.db'), onCorrupt)
     try {
       for (const { id } of placed.copies()) {

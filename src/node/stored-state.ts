@@ -46,6 +46,7 @@ export const STATE = {
   outside: { scope: 'own', durable: true },
 
   'shares.json': { scope: 'served', durable: true },
+  'revoked-shares.json': { scope: 'own', durable: true },
   'configured-shares.json': { scope: 'own', durable: true },
   'published.db': { scope: 'own', durable: true },
   'private-files.json': { scope: 'own', durable: true, restricts: true },

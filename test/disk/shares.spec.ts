@@ -304,6 +304,8 @@ describe('Shares', () => {
     let isFull = false
     const store: ShareStore = {
       load: async () => [],
+      isRevoked: () => false,
+      setRevoked: async () => {},
       compact: async () => {},
       async update(changed, removed) {
         if (isFull) throw new Error('the disk is full')

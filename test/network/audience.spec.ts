@@ -102,6 +102,36 @@ describe('Files never reach an unintended audience', () => {
       assert.match(warnings(), /shares --confirm/)
     })
 
+  it('when an older list of private downloads is put back', async () => {
+    await restart(() => writeFile(inData('private-files.json'), '[]'))
+    const path = await receive()
+    await restart(() =>
+      Promise.all([writeFile(inData('private-files.json'), '[]'), copyFile(path, join(papers, 'copy.txt'))])
+    )
+    assert.deepEqual(await offered(), ['menu.txt'])
+    await ana.node.confirmShares()
+    await restart(async () => {})
+    assert.doesNotMatch(warnings(), /shares --confirm/)
+  })
+
+  it('when an older list of shares is put back', async () => {
+    for (const to of [[ana.peerId], 'all' as const]) await ana.node.setAudience(papers, to)
+    await restart(async () => {})
+    assert.deepEqual(await offered(), ['menu.txt'])
+    const old = await readFile(inData('shares.json'))
+    await ana.node.setAudience(papers, [ana.peerId])
+    await restart(() => writeFile(inData('shares.json'), old))
+    assert.deepEqual(ana.node.shares(), [])
+    assert.match(warnings(), /another audience/)
+  })
+
+  it('when a private download is moved into a share, and then saved by an editor', async () => {
+    await rename(await receive(), join(papers, 'moved.txt'))
+    await offered()
+    await saveOver(join(papers, 'moved.txt'))
+    assert.deepEqual(await offered(), ['menu.txt'])
+  })
+
   it('when the saved settings or the blocks are lost', async () => {
     await ana.node.settings.set('reshare', 'off')
     await restart(() => rm(inData('settings.json')))

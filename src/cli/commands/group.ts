@@ -342,7 +342,7 @@ async function backup(context: Context, typed: string, { force = false }: Switch
   out.result(saved, () => `${t`saved the backup of ${safe(saved.name)} in ${safe(path)}`}\n`)
   out.note(t`keep it private: it is not encrypted, and anyone who has it can act as this node`)
   out.note(
-    t`it does not contain your files, follows, settings or accounts; repeat the backup after you invite, share or put`
+    t`it does not contain your files, follows, settings or accounts; repeat the backup after you invite, share, unshare or put`
   )
   return EXIT.done
 }
@@ -370,7 +370,7 @@ async function restore(context: Context, typed: string, flags: RestoreFlags): Pr
   )
   noteShares(context, restored.shares)
   out.note(
-    t`files that are newer than the backup may be withheld; check them with p2pnode shares, then run: p2pnode shares --confirm`
+    t`shares from the backup have the audience that they had then. Newer files may be withheld; check them with p2pnode shares, then run: p2pnode shares --confirm`
   )
   for (const share of restored.shares.filter(({ isMissing }) => isMissing))
     out.warn(

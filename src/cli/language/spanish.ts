@@ -358,7 +358,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'saved the backup of {} in {}': 'se guardó la copia de seguridad de {} en {}',
   'keep it private: it is not encrypted, and anyone who has it can act as this node':
     'mantenla en privado: no está cifrada, y quien la tenga puede actuar como este nodo',
-  'it does not contain your files, follows, settings or accounts; repeat the backup after you invite, share or put':
+  'it does not contain your files, follows, settings or accounts; repeat the backup after you invite, share, unshare or put':
     'no contiene tus archivos, carpetas seguidas, ajustes ni cuentas; repítela después de invitar, compartir o usar put',
   '--moved must be OLD=NEW, such as /home/ana=/Users/ana':
     '--moved debe ser ANTES=AHORA, como /home/ana=/Users/ana',
@@ -393,8 +393,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   ' (only on trusted LANs)': ' (solo en redes locales de confianza)',
   ' (only the peers that you named)': ' (solo los nodos que indicaste)',
   'this node shares nothing yet': 'este nodo aún no comparte nada',
-  'files that are newer than the backup may be withheld; check them with p2pnode shares, then run: p2pnode shares --confirm':
-    'los archivos posteriores a la copia de seguridad pueden quedar retenidos; revísalos con p2pnode shares y luego ejecuta: p2pnode shares --confirm',
+  'shares from the backup have the audience that they had then. Newer files may be withheld; check them with p2pnode shares, then run: p2pnode shares --confirm':
+    'lo compartido según la copia de seguridad conserva los destinatarios de entonces. Los archivos posteriores pueden quedar retenidos; revísalos con p2pnode shares y luego ejecuta: p2pnode shares --confirm',
   'what arrives will be shared with everyone who can read {}':
     'lo que llegue se compartirá con quienes pueden leer {}',
   'members will see:': 'los miembros verán:',

@@ -222,8 +222,13 @@ export interface PublishedStore {
   close(): void
 }
 
+export type Grant = Pick<SavedShare, 'id' | 'to'>
+
 export interface ShareStore {
   load(): Promise<SavedShare[]>
+  /** Whether the owner has ended this audience. That is stored apart, so that an old copy of the list cannot bring it back. */
+  isRevoked(grant: Grant): boolean
+  setRevoked(grant: Grant, isRevoked: boolean): Promise<void>
   /** Durable when it resolves. */
   update(changed: readonly SavedShare[], removedIds: readonly string[]): Promise<void>
   /** Waits for earlier updates, and writes the whole list in the form that all releases read. */

@@ -38,6 +38,7 @@ import {
 import { announcedName, shareName } from './share-name.ts'
 import {
   type FoundFile,
+  type Grant,
   OPEN_NETWORK,
   type RootFacts,
   type SavedShare,
@@ -98,7 +99,7 @@ export class Shares {
   readonly #batches: EntryBatches
   readonly #syncs = new Map<string, ShareSync>()
   readonly #byName = new SharesByName()
-  /** Not offered in this run: shares of another network, and downloads while resharing is off. */
+  /** Not offered in this run: suspended shares, and downloads while resharing is off. */
   #dormant: SavedShare[] = []
   /** Shares of which entries of an earlier run may be announced that are no more. */
   #unsure = new Set<ShareSync>()
@@ -158,7 +159,10 @@ export class Shares {
     this.#finished.migrate(saved)
     for (const share of saved) {
       share.network ??= this.#network
-      const isOffered = share.network === this.#network && (share.kind === 'share' || this.#options.reshare)
+      const isOffered =
+        share.network === this.#network &&
+        !this.#ports.store.isRevoked(share) &&
+        (share.kind === 'share' || this.#options.reshare)
       if (isOffered) await this.#load(this.#track(share))
       else this.#dormant.push(share)
     }
@@ -167,7 +171,7 @@ export class Shares {
     for (const sync of this.#syncs.values()) sync.changed()
     if (JSON.stringify(saved) !== before) this.#inBackground(this.#list.save(saved))
     this.#unsure = new Set(this.#syncs.values())
-    if (this.ofOtherNetworks().length > 0) this.#reconcile()
+    if (this.suspended().length > 0) this.#reconcile()
     const scanned = Promise.all([...this.#unsure].map(sync => sync.rested()))
     this.#inBackground(scanned.then(() => this.#reconcile()))
     this.#timer = setInterval(() => this.#inBackground(this.#check()), this.#options.checkMs ?? CHECK_MS)
@@ -234,14 +238,14 @@ export class Shares {
   }
 
   warnings(): Problem[] {
-    return this.ofOtherNetworks().map(({ path }) => ({
-      reason: 'share-of-other-network',
-      message: `${path} was shared in another network, and is not offered in this one. To offer it: p2pnode share PATH; to forget it: p2pnode unshare PATH`
+    return this.suspended().map(({ path, network }) => ({
+      reason: 'share-suspended',
+      message: `${path} was ${network === this.#network ? 'unshared or given another audience after this list of shares was saved' : 'shared in another network'}, so it is not offered. To offer it: p2pnode share PATH; to forget it: p2pnode unshare PATH`
     }))
   }
 
-  /** The user's shares that were made for another network. */
-  ofOtherNetworks(): SavedShare[] {
+  /** The user's shares that were made for another network, or that an old list has brought back. */
+  suspended(): SavedShare[] {
     return this.#dormant.filter(({ kind }) => kind === 'share')
   }
 
@@ -551,7 +555,7 @@ export class Shares {
       ...(options.called && { called: options.called }),
       includeReceived: options.includeReceived || undefined
     })
-    const foreign = this.ofOtherNetworks().filter(
+    const foreign = this.suspended().filter(
       each => containsReal(each.path, root.real) || containsReal(root.real, each.path)
     )
     try {
@@ -612,7 +616,7 @@ export class Shares {
    * @throws NodeError `not-found`; `disk` when it would be there again after a restart, and it is still shared
    */
   async unshare(target: string): Promise<Share> {
-    const foreign = this.ofOtherNetworks().find(({ id, path, given }) => [id, path, given].includes(target))
+    const foreign = this.suspended().find(({ id, path, given }) => [id, path, given].includes(target))
     if (foreign !== undefined) {
       await this.#list.save([], [foreign])
       this.#dormant = this.#dormant.filter(each => each !== foreign)
@@ -622,6 +626,7 @@ export class Shares {
     const share = sync.view()
     await this.#list.save([], [sync.saved])
     await this.#remove(sync.saved.id)
+    await this.#revoke(sync.saved)
     // A withdrawal must survive a damaged journal, and a release that reads none.
     await this.#compact()
     return this.configured.has(share.path) ? { ...share, configured: true } : share
@@ -644,7 +649,9 @@ export class Shares {
       if (this.#unsure.delete(old)) this.#reconcile()
       try {
         saved.to = to
+        await this.#ports.store.setRevoked(saved, false)
         await this.#list.save([saved])
+        if (String(before) !== String(to)) await this.#revoke({ id: saved.id, to: before })
         // As with a withdrawal, a damaged journal must not bring the old audience back.
         await this.#compact()
       } catch (error) {
@@ -813,6 +820,10 @@ export class Shares {
   async #onDeleted(share: SavedShare): Promise<void> {
     this.#inBackground(this.#list.save([], [share]))
     await this.#remove(share.id)
+  }
+
+  async #revoke(grant: Grant): Promise<void> {
+    await this.#ports.store.setRevoked(grant, true).catch(error => this.#ports.onError?.(error))
   }
 
   async #compact(): Promise<void> {

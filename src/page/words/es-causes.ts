@@ -72,8 +72,8 @@ const CAUSES: Readonly<Record<Reason, string>> = {
     'La lista de descargas privadas se dañó; los archivos nuevos o modificados se retienen hasta que lo confirmes',
   'not-in-backup':
     'Los archivos que no se compartían al hacer la copia de seguridad se retienen hasta que lo confirmes',
-  'share-of-other-network':
-    'Una carpeta se compartió en otra red y no se ofrece en esta; compártela de nuevo para ofrecerla',
+  'share-suspended':
+    'Una carpeta se compartió en otra red, o procede de una lista antigua, y no se ofrece; compártela de nuevo para ofrecerla',
   'data-folder-lost': 'La carpeta de datos se borró, se movió o se reemplazó, y el nodo se detuvo',
   'contains-downloads': 'Una carpeta que contiene la de descargas no puede incluir los archivos recibidos',
   'not-in-group': 'Este nodo no pertenece a ningún grupo',

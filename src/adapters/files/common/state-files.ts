@@ -21,6 +21,8 @@ import { Witness } from './witness.ts'
 export interface StateFileOptions {
   /** Told where a damaged file was moved. */
   onCorrupt?: (path: string, error: unknown) => void
+  /** The file was replaced by an older copy, which is loaded anyway. */
+  onOutdated?: () => void
 }
 
 /** One value in a file. What is damaged is set aside, and the value is `empty` again. */
@@ -30,6 +32,7 @@ export class JsonFile<Value> {
   readonly #empty: Value
   readonly #durable: boolean
   readonly #witness: Witness | undefined
+  readonly #versions: Witness | undefined
   readonly #options: StateFileOptions
   #last: Promise<void> = Promise.resolve()
 
@@ -43,6 +46,7 @@ export class JsonFile<Value> {
     this.#empty = kind.empty
     this.#durable = isDurable(path)
     this.#witness = Witness.of(path)
+    this.#versions = options.onOutdated && Witness.of(path, '.versions')
     this.#options = options
   }
 
@@ -52,9 +56,11 @@ export class JsonFile<Value> {
       throw diskError(error, 'read', this.#path)
     })
     if (text === undefined) return this.#empty
+    if (this.#versions?.isSuperseded(text)) this.#options.onOutdated?.()
     try {
       const value = this.#schema.parse(JSON.parse(text))
       await this.#witness?.expect(1)
+      await this.#versions?.noteVersion(text)
       return value
     } catch (error) {
       await this.#witness?.release()
@@ -83,7 +89,9 @@ export class JsonFile<Value> {
       HeldFolder.checkWritable(this.#path)
       try {
         await mkdir(dirname(this.#path), { recursive: true })
+        await this.#versions?.forgetVersion(text)
         await writeAtomically(this.#path, text, { durable: this.#durable })
+        await this.#versions?.noteVersion(text)
         await this.#witness?.expect(1)
       } catch (error) {
         throw diskError(error, 'write', this.#path)

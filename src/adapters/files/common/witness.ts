@@ -1,7 +1,8 @@
 /**
  * Detects the loss of a stored file that restricts access, which would otherwise read as "no restrictions". A small file in
- * `witnesses/` states the least size that it must have.
+ * `witnesses/` states the least size that it must have, or lists its recent versions.
  */
+import { hash } from 'node:crypto'
 import { readFileSync, rmSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { debuglog } from 'node:util'
@@ -9,6 +10,9 @@ import { inData, isRestricting } from '../../../node/stored-state.ts'
 import { writeAtomically } from '../../os/atomic-write.ts'
 import { isMissing } from './disk-error.ts'
 import { makeFolder, syncFolder } from './sync-folder.ts'
+
+/** An older copy is not recognised. */
+const MAX_VERSIONS = 1_000
 
 const debug = debuglog('p2pnode')
 
@@ -28,23 +32,29 @@ export class Witness {
 
   /** 0 if the file need not exist. */
   expectedBytes(): number {
-    try {
-      return Number(readFileSync(this.#path, 'utf8')) || 0
-    } catch (error) {
-      if (!isMissing(error)) debug('cannot read %s: %s', this.#path, error)
-      return 0
-    }
+    return Number(this.#read()) || 0
   }
 
-  /** Call it once the file is durable. Never rejects, because the file itself was saved. */
+  /** Call it once the file is durable. */
   async expect(bytes: number): Promise<void> {
-    if (this.expectedBytes() === bytes) return
-    try {
-      await makeFolder(dirname(this.#path))
-      await writeAtomically(this.#path, String(bytes), { durable: false })
-    } catch (error) {
-      debug('cannot write %s: %s', this.#path, error)
-    }
+    await this.#write(String(bytes))
+  }
+
+  /** Whether the file had this content earlier, and other content since. */
+  isSuperseded(text: string): boolean {
+    return this.#read().split(' ').indexOf(digestOf(text)) > 0
+  }
+
+  /** Call it before the file gets this content again, so that a crash does not make it look old. */
+  async forgetVersion(text: string): Promise<void> {
+    if (this.isSuperseded(text)) await this.#write(this.#read().replace(` ${digestOf(text)}`, ''), true)
+  }
+
+  /** Call it once the file is durable. */
+  async noteVersion(text: string): Promise<void> {
+    await this.#write(
+      [...new Set([digestOf(text), ...this.#read().split(' ')])].slice(0, MAX_VERSIONS).join(' ')
+    )
   }
 
   /** Call it before the file is removed on purpose. */
@@ -52,4 +62,28 @@ export class Witness {
     rmSync(this.#path, { force: true })
     await syncFolder(dirname(this.#path))
   }
+
+  #read(): string {
+    try {
+      return readFileSync(this.#path, 'utf8')
+    } catch (error) {
+      if (!isMissing(error)) debug('cannot read %s: %s', this.#path, error)
+      return ''
+    }
+  }
+
+  /** Never rejects: the file itself matters more. */
+  async #write(text: string, durable = false): Promise<void> {
+    if (this.#read() === text) return
+    try {
+      await makeFolder(dirname(this.#path))
+      await writeAtomically(this.#path, text, { durable })
+    } catch (error) {
+      debug('cannot write %s: %s', this.#path, error)
+    }
+  }
+}
+
+function digestOf(text: string): string {
+  return hash('sha256', text).slice(0, 16)
 }

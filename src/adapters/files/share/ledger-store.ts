@@ -42,11 +42,15 @@ export class JsonLedgerStore implements LedgerStore {
   readonly #marker: string
   #outsideStamp = ''
 
-  constructor(data: string, options: StateFileOptions = {}) {
+  /** @param options.isReader - another store may be writing these files */
+  constructor(data: string, options: StateFileOptions & { isReader?: boolean } = {}) {
     this.#data = data
     this.#options = options
     this.#marker = inData(data, 'private-files.damaged')
-    const reporting = { onCorrupt: (aside: string, error: unknown) => this.#onCorrupt(aside, error) }
+    const reporting = {
+      onCorrupt: (aside: string, error: unknown) => this.#onCorrupt(aside, error),
+      ...(!options.isReader && { onOutdated: () => this.setDoubt('damaged') })
+    }
     const keyOf = ({ inode, born, cid = '' }: PrivateFile): string => `${inode}:${born}:${cid}`
     this.files = new JournaledList<PrivateFile>(
       inData(data, 'private-files.json'),
@@ -92,7 +96,7 @@ export class JsonLedgerStore implements LedgerStore {
     const stats = [list, `${list}.journal`].map(path => statSync(path, { throwIfNoEntry: false }))
     const stamp = String(stats.map(each => [each?.size, each?.mtimeMs]))
     if (stamp === this.#outsideStamp) return undefined
-    const { files, paths } = new JsonLedgerStore(folder, this.#options)
+    const { files, paths } = new JsonLedgerStore(folder, { ...this.#options, isReader: true })
     const records = { paths: await paths.load(), files: await files.load() }
     this.#outsideStamp = stamp
     return records

@@ -1,10 +1,12 @@
 /**
  * The saved list of shares: `shares.json`.
  */
+import { dirname } from 'node:path'
 import * as z from 'zod'
-import type { SavedShare, ShareStore } from '../../../node/share/share-ports.ts'
+import type { Grant, SavedShare, ShareStore } from '../../../node/share/share-ports.ts'
+import { inData } from '../../../node/stored-state.ts'
 import { JournaledList } from '../common/journaled-list.ts'
-import type { StateFileOptions } from '../common/state-files.ts'
+import { JsonFile, type StateFileOptions } from '../common/state-files.ts'
 
 const SHARE = z.object({
   id: z.string().regex(/^[0-9a-f]{8}$/),
@@ -29,8 +31,34 @@ const SHARE = z.object({
   disks: z.array(z.string()).optional()
 })
 
+/** The oldest is forgotten. */
+const MAX_REVOKED = 10_000
+
 export class JsonShareStore extends JournaledList<SavedShare> implements ShareStore {
+  readonly #revokedFile: JsonFile<string[]>
+  #revoked = new Set<string>()
+
   constructor(path: string, options?: StateFileOptions) {
     super(path, { schema: SHARE, keyOf: ({ id }) => id }, options)
+    this.#revokedFile = new JsonFile(
+      inData(dirname(path), 'revoked-shares.json'),
+      { schema: z.array(z.string()), empty: [] },
+      options
+    )
+  }
+
+  override async load(): Promise<SavedShare[]> {
+    this.#revoked = new Set(await this.#revokedFile.load())
+    return await super.load()
+  }
+
+  isRevoked({ id, to }: Grant): boolean {
+    return this.#revoked.has(`${id} ${to}`)
+  }
+
+  async setRevoked(grant: Grant, isRevoked: boolean): Promise<void> {
+    if (isRevoked === this.isRevoked(grant)) return
+    this.#revoked[isRevoked ? 'add' : 'delete'](`${grant.id} ${grant.to}`)
+    await this.#revokedFile.save([...this.#revoked].slice(-MAX_REVOKED))
   }
 }

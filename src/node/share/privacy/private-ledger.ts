@@ -116,11 +116,13 @@ export class PrivateLedger {
     if (!isCopy && certain.some(isReleased)) return 'released'
     const isAllowed = certain.some(record => isAllowedIn(share, record))
     if (isCopy || (!isAllowed && this.#isDownload(share, candidate))) {
-      if (cid !== '' && this.#files.isNews(candidate))
-        this.#files.add([candidate], { at: this.#ports.clock.now() }).catch(this.#ports.onError)
+      this.#track(candidate)
       return 'private'
     }
-    if (!isAllowed && this.#mayBeIncoming(share, candidate)) return 'private'
+    if (!isAllowed && this.#mayBeIncoming(share, candidate)) {
+      if (this.#isInRestrictedFollow(file)) this.#track(candidate)
+      return 'private'
+    }
     if (this.#files.byCid.some(cid, isReleased)) return 'released'
     const doubt = isNamed || (isContribution && this.#doubt === 'restored') ? undefined : this.#doubt
     return doubt === undefined || wasPublished('anywhere') ? 'own' : doubt
@@ -274,6 +276,21 @@ export class PrivateLedger {
 
   #addMissing(records: readonly PrivatePath[]): Promise<void> {
     return this.#paths.change(records.filter(record => this.#paths.get(record) === undefined))
+  }
+
+  /** Records the present identity, content and path of a private file. */
+  #track({ file, cid }: HashedAs): void {
+    const { clock, onError } = this.#ports
+    const receipt = { at: clock.now() }
+    if (cid !== '' && this.#files.isNews({ file, cid }))
+      this.#files.add([{ file, cid }], receipt).catch(onError)
+    const path = { kind: 'file', path: file.absolute, ...receipt } as const
+    if (this.#paths.get(path) === undefined && !this.#isInRestrictedFollow(file))
+      this.#paths.change([path]).catch(onError)
+  }
+
+  #isInRestrictedFollow({ absolute }: FileFacts): boolean {
+    return this.#paths.writersAt(absolute).some(({ kind }) => kind === 'follow')
   }
 
   /** By its path or its inode. */
