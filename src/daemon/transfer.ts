@@ -205,7 +205,7 @@ export function createTransfer(
     isPrivate: (path, cid) => ledger.isPrivate(path, cid),
     overlapsShare: path => shares.overlaps(path),
     reshare,
-    temporary,
+    resumes: ({ code }) => !temporary || code !== undefined,
     onError,
     self,
     clock,
@@ -222,7 +222,7 @@ export function createTransfer(
         ? shares.addFinishedFolder(result.path, result.files, reshared)
         : shares.addFinished(result.path, result.manifest, reshared),
     scanned: id => shares.reshareScanned(id),
-    onUpdated: download => events.emit({ type: 'download:updated', download }),
+    emit: event => events.emit(event),
     onSource: (cid, peer, state) => log.debug({ cid, peer, state }, 'source of a download')
   })
   const adding = {

@@ -210,6 +210,14 @@ describe('the layers', () => {
     }
   })
 
+  it('have no import cycle between the files of downloads, types included', () => {
+    const files = all.filter(({ path }) => path.startsWith(join('node', 'download', sep)))
+    assert.ok(files.length > 0)
+    const importsOf = (file: Module): Set<string> =>
+      new Set(file.imports.flatMap(name => inside(file, name) ?? []))
+    assert.equal(circleIn(new Map(files.map(file => [file.path, importsOf(file)])))?.join(' -> '), undefined)
+  })
+
   it('let the page know the node by the types of its API only, and use what is in base and typed', () => {
     const page = join(SRC, 'page')
     const files = readdirSync(page, { recursive: true, encoding: 'utf8' }).filter(path =>

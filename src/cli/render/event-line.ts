@@ -41,7 +41,7 @@ function text(event: NodeEvent): string {
     case 'search:ended':
       return `search ${event.text}: ${count(event.hits, 'hit')}`
     case 'download:updated':
-      return `download ${event.download.name}: ${progressText(event.download)}`
+      return `download ${event.download.name}: ${event.removed ? 'removed from the list' : progressText(event.download)}`
     case 'upload:began':
       return `${peerName(event)} gets ${event.name}`
     case 'want:matched':

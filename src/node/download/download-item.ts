@@ -14,8 +14,9 @@ import { ChangeSignal } from '../timing/change-signal.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { steadyNow } from '../timing/timers.ts'
 import type { DiskPause } from './disk-pause.ts'
-import type { DownloadResult, JobPorts } from './download-ports.ts'
+import type { DownloadResult } from './download-ports.ts'
 import { type DownloadRecord, type DownloadRequest, updateOf } from './download-record.ts'
+import type { JobPorts } from './job-ports.ts'
 import { DownloadJob } from './jobs/download-job.ts'
 import { FolderJob } from './jobs/folder-job.ts'
 import { checkpointsOf, flaggedBytes } from './jobs/verified-blocks.ts'
@@ -289,10 +290,14 @@ export class DownloadItem {
     this.notify()
   }
 
-  /** @param prepare - a halt during the preparation ends the run, too */
-  async run(prepare: () => Promise<JobPorts>): Promise<Finished> {
+  /** From now on a halt ends the run, also while it is being prepared. */
+  begin(now: number): void {
     this.#halt = new AbortController()
-    const ports = await prepare()
+    this.startedAt = now
+    this.isRunning = true
+  }
+
+  async run(ports: JobPorts): Promise<Finished> {
     this.#halt.signal.throwIfAborted()
     if (this.record.isFolder) return await this.#runJob(new FolderJob(this.record, ports), ports)
     const asFile = new DownloadJob(this.record, ports, {
@@ -338,6 +343,11 @@ export class DownloadItem {
   async halt(reason: string): Promise<void> {
     this.#halt.abort(new Error(reason))
     await this.#running
+  }
+
+  /** Changes whenever `view` does. */
+  get revision(): string {
+    return `${this.changes.count} ${this.#state()}`
   }
 
   view(): Download {

@@ -6,7 +6,7 @@ import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import type { Manifest } from '../../content/index.ts'
 import type { ServedFile } from '../../swarm/index.ts'
 import type { FileRefusal, FileTraits, KnownSource, PieceRun } from '../../wire/file-message.ts'
-import type { Download, OnExists, RenamedFile, Share, UpdateReport } from '../api/api.ts'
+import type { NodeEvent, OnExists, RenamedFile, Share, UpdateReport } from '../api/api.ts'
 import type { NodeError } from '../api/errors.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import type { FolderNodes } from '../holdings/ports.ts'
@@ -15,9 +15,6 @@ import type { Reshared } from '../share/finished-downloads.ts'
 import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
 import type { FolderFile } from '../share/share-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
-import type { Listing } from './jobs/folder-listing.ts'
-import type { EarlierFiles } from './placing/earlier-files.ts'
-import type { Placement } from './placing/placement.ts'
 import type { DownloadLimit, RequestBudget } from './sources/download-limit.ts'
 
 export type Refused = { kind: 'refused'; reason: FileRefusal; position?: number | undefined }
@@ -375,21 +372,10 @@ export interface TransferPorts {
   onSource?(cid: string, peer: PeerKey, state: string): void
 }
 
-export interface PlannedFolder {
-  path: string
-  isNew: boolean
-  listing: Listing
-}
-
-/** What one run of a download needs. */
-export interface JobPorts extends TransferPorts {
+/** What the sources of one run need. */
+export interface SourcePorts extends TransferPorts {
   /** Local content that this download may copy. */
   own(root: string): Promise<ServedFile | undefined>
-  /** A block of content that anyone may read, by its sha2-256. Not verified. */
-  publicBlock?(digest: Uint8Array): Promise<Uint8Array | undefined>
-  earlier: EarlierFiles
-  /** Plans this run. @param folder - where a folder is, and what has changed in it */
-  plan(of: { size: number | null } | PlannedFolder): Promise<Placement>
   /** A source offers what it gives to some peers only: it is not to be offered to others from here. */
   onRestricted(): void
   /** Aborts when it is known that only some may have it: strangers are not asked for it, and nobody who else has it. */
@@ -399,8 +385,8 @@ export interface JobPorts extends TransferPorts {
 }
 
 export interface DownloadsOptions extends TransferPorts {
-  /** Downloads of earlier runs wait until they are requested again, unless they have a code. */
-  temporary?: boolean | undefined
+  /** Whether a stored download resumes at the start, or waits until it is requested again. Default: all resume. */
+  resumes?(record: Readonly<DownloadRecord>): boolean
   /** Local content is copied instead of fetched. */
   holdings: Pick<Holdings, 'find' | 'findPublic'> & Partial<Pick<Holdings, 'publicBlock' | 'isPublic'>>
   /** Whether files written at or below a path could become part of a share. */
@@ -427,5 +413,5 @@ export interface DownloadsOptions extends TransferPorts {
   hold(result: DownloadResult, reshared: Reshared): Promise<Pick<Share, 'id'> | undefined>
   /** Resolves when a share that `hold` returned offers the files, or has ended. */
   scanned?(share: string): Promise<void>
-  onUpdated?(download: Download): void
+  emit?(event: NodeEvent): void
 }

@@ -1,14 +1,29 @@
 /**
  * What one run of a download may read locally, and how it is planned.
  */
-import type { DownloadsOptions, JobPorts, PlannedFolder } from './download-ports.ts'
+import type { DownloadsOptions, SourcePorts } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
 import { changesOf } from './jobs/folder-changes.ts'
+import type { Listing } from './jobs/folder-listing.ts'
 import { openCopy, placeOneFile } from './placing/copies.ts'
 import { EarlierFiles, type EarlierPorts } from './placing/earlier-files.ts'
 import { checkFiles, spellingIn } from './placing/local-changes.ts'
 import { Placement } from './placing/placement.ts'
 import type { LocalContent } from './sources/usable-content.ts'
+
+interface PlannedFolder {
+  path: string
+  isNew: boolean
+  listing: Listing
+}
+
+export interface JobPorts extends SourcePorts {
+  /** A block of content that anyone may read, by its sha2-256. Not verified. */
+  publicBlock?(digest: Uint8Array): Promise<Uint8Array | undefined>
+  earlier: EarlierFiles
+  /** Plans this run. @param folder - where a folder is, and what has changed in it */
+  plan(of: { size: number | null } | PlannedFolder): Promise<Placement>
+}
 
 export async function localPorts(
   record: DownloadRecord,

@@ -390,11 +390,7 @@ export async function pauseOrResumeAll(verb: 'pause' | 'resume'): Promise<void> 
 
 /** Adds or updates a download. */
 function tell(download: Download): void {
-  if (removed.has(download.id)) return
-  const all = withItem(downloads.value, download)
-  // The node drops the earlier versions of a followed folder without an event.
-  const at = download.state === 'done' && isFollowed(download) ? all.indexOf(download) : 0
-  downloads.value = all.filter(({ path, state }, i) => i >= at || path !== download.path || state !== 'done')
+  if (!removed.has(download.id)) downloads.value = withItem(downloads.value, download)
 }
 
 export function forget(id: string): void {

@@ -4,7 +4,7 @@
 import type { Bitset } from '../../../base/bitset.ts'
 import type { Manifest } from '../../../content/index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
-import type { JobPorts } from '../download-ports.ts'
+import type { JobPorts } from '../job-ports.ts'
 
 const CONCURRENT_BLOCKS = 4
 

@@ -6,7 +6,7 @@ import { Bitset } from '../../../base/bitset.ts'
 import { buildManifest, type Manifest, sha256 } from '../../../content/index.ts'
 import { Swarm } from '../../../swarm/index.ts'
 import { BLOCK_BYTES, GROUP_BYTES, MAX_BLOCKS_PER_REQUEST } from '../../../wire/limits.ts'
-import type { BlockSession, JobPorts, PieceOptions, Refused, SmallFile } from '../download-ports.ts'
+import type { BlockSession, PieceOptions, Refused, SmallFile, SourcePorts } from '../download-ports.ts'
 import { PieceLog } from '../sources/piece-log.ts'
 import type { FetchedPiece, FetchPlan } from '../sources/swarm-runner.ts'
 
@@ -26,7 +26,7 @@ export interface Leaf extends Pick<SmallFile, 'bytes' | 'traits'> {
   manifest: Manifest
 }
 
-export interface SmallFilePorts extends Pick<JobPorts, 'random'> {
+export interface SmallFilePorts extends Pick<SourcePorts, 'random'> {
   /** It is wanted, and has neither arrived nor failed. */
   isMissing(file: LeafFile): boolean
   /** Rejects when the disk takes nothing more. */

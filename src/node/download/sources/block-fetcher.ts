@@ -5,13 +5,13 @@
 import { blockLength, type ManifestVerifier } from '../../../content/index.ts'
 import type { Swarm } from '../../../swarm/index.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
-import type { BlockAnswer, BlockSession, JobPorts } from '../download-ports.ts'
+import type { BlockAnswer, BlockSession, SourcePorts } from '../download-ports.ts'
 import type { FileTask } from '../download-record.ts'
 import { askHave, askManifest } from './source-answers.ts'
 import { type PoolPorts, type Source, SourcePool } from './source-pool.ts'
 import { SwarmRunner } from './swarm-runner.ts'
 
-export interface FetcherPorts extends Omit<JobPorts, 'files' | 'store'>, Pick<PoolPorts, 'folderPool'> {
+export interface FetcherPorts extends Omit<SourcePorts, 'files' | 'store'>, Pick<PoolPorts, 'folderPool'> {
   /** The first node says how large the file is: the others may be many, and need not come for a file without room. */
   onSize(size: number): void
   /** All inner nodes are there and verified. Resolves once `begin` was called. */

@@ -13,7 +13,7 @@ import type { DownloadSource } from '../../api/api.ts'
 import { NodeError, type SourceTrouble } from '../../api/errors.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import { steadyNow } from '../../timing/timers.ts'
-import type { BlockSession, JobPorts } from '../download-ports.ts'
+import type { BlockSession, SourcePorts } from '../download-ports.ts'
 import type { FileTask, SourcePolicy } from '../download-record.ts'
 import { localSession } from './local-session.ts'
 import { SourceRefused } from './source-answers.ts'
@@ -53,7 +53,7 @@ export interface Source {
 
 export interface PoolPorts
   extends Pick<
-    JobPorts,
+    SourcePorts,
     | 'client'
     | 'finder'
     | 'self'

@@ -8,7 +8,7 @@ import { backoffMs } from '../../../base/backoff.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import { steadyNow } from '../../timing/timers.ts'
-import type { JobPorts } from '../download-ports.ts'
+import type { SourcePorts } from '../download-ports.ts'
 
 /** Pauses between two looks at who is known: the first and the longest, ms. */
 const MIN_PAUSE_MS = 1_000
@@ -21,7 +21,7 @@ const STRANGERS_AFTER_MS = 5_000
 /** The longest pause until they are asked again, ms: what nobody has is looked for as long as the node runs. */
 const MAX_STRANGERS_PAUSE_MS = 10 * 60_000
 
-export interface SearchPorts extends Pick<JobPorts, 'finder' | 'clock' | 'secret'> {
+export interface SearchPorts extends Pick<SourcePorts, 'finder' | 'clock' | 'secret'> {
   /** The source policy allows strangers. */
   isOpenToAll(): boolean
   /** Tries a peer; says whether it is a new one. */

@@ -9,7 +9,7 @@ import { sample } from '../../../base/random.ts'
 import { type Have, RateMeter, type Swarm } from '../../../swarm/index.ts'
 import type { PieceRun } from '../../../wire/file-message.ts'
 import { steadyNow } from '../../timing/timers.ts'
-import type { BlockSession, JobPorts, PieceOptions, Refused } from '../download-ports.ts'
+import type { BlockSession, PieceOptions, Refused, SourcePorts } from '../download-ports.ts'
 import { SourceRefused } from './source-answers.ts'
 import { DROPPED, type Source, type SourcePool } from './source-pool.ts'
 
@@ -46,7 +46,7 @@ export interface FetchPlan {
 }
 
 export type RunnerPorts = Pick<
-  JobPorts,
+  SourcePorts,
   'limit' | 'clock' | 'random' | 'introduce' | 'secret' | 'onChange' | 'onError'
 > & {
   /** The download cannot continue, whatever the sources do. */

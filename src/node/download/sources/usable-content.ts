@@ -3,8 +3,9 @@
  * including one that its author may not fetch and this node may.
  */
 import type { ServedFile } from '../../../swarm/index.ts'
+import { blockedContent } from '../../api/errors.ts'
 import type { BlockClient, DownloadsOptions, Refused } from '../download-ports.ts'
-import type { DownloadRecord } from '../download-record.ts'
+import type { DownloadRecord, Target } from '../download-record.ts'
 
 const NOT_FOUND: Refused = { kind: 'refused', reason: 'not-found' }
 
@@ -12,6 +13,10 @@ export interface LocalContent {
   /** The result must stay private. */
   isPrivate: boolean
   find(cid: string): Promise<ServedFile | undefined>
+}
+
+export function refuseBlocked({ cid, name = cid }: Target, ports: Pick<DownloadsOptions, 'isBlocked'>): void {
+  if (ports.isBlocked?.(cid)) throw blockedContent(name)
 }
 
 /** What a download may copy from this node. Private content qualifies only if the user asked for exactly that, outside any share. */

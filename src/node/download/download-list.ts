@@ -1,0 +1,129 @@
+/**
+ * The list of downloads. Every change of it is reported from here.
+ */
+
+import { problemOf } from '../../base/reasons.ts'
+import { NodeError } from '../api/errors.ts'
+import { DownloadItem } from './download-item.ts'
+import type { DownloadsOptions } from './download-ports.ts'
+import { type DownloadRecord, isOutdatedBy } from './download-record.ts'
+import { dropUnused } from './placing/copies.ts'
+import { migrate } from './placing/migration.ts'
+
+/** Finished downloads that are remembered. The oldest goes. */
+const MAX_FINISHED = 1_000
+
+export class DownloadList {
+  readonly #options: DownloadsOptions
+  readonly #items = new Map<string, DownloadItem>()
+  readonly #reported = new WeakMap<DownloadItem, string>()
+
+  constructor(options: DownloadsOptions) {
+    this.#options = options
+  }
+
+  async load(): Promise<void> {
+    const stored = await this.#options.store.load()
+    for (const { record, have } of stored.sort((a, b) => a.record.createdAt - b.record.createdAt)) {
+      // Readers and replicas request their downloads again.
+      if (record.owner !== 'user' && record.state === 'unfinished') record.state = 'paused'
+      if (record.copy === undefined)
+        await migrate(record, this.#options).catch(error => this.#options.onError?.(error))
+      const item = new DownloadItem(record, have)
+      // A follow requests its update again, if it still wants that version.
+      const isFollows = record.update !== undefined && this.#options.isFollowed?.(record.target) === true
+      item.isDormant = isFollows || this.#options.resumes?.(record) === false
+      this.#items.set(record.id, item)
+      this.#reported.set(item, item.revision)
+    }
+    this.dropUnused()
+  }
+
+  /** Oldest first. */
+  items(): IteratorObject<DownloadItem> {
+    return this.#items.values()
+  }
+
+  has(item: DownloadItem): boolean {
+    return this.find(item.record.id) === item
+  }
+
+  find(id: string): DownloadItem | undefined {
+    return this.#items.get(id)
+  }
+
+  item(id: string): DownloadItem {
+    const item = this.#items.get(id)
+    if (item !== undefined) return item
+    throw new NodeError({
+      code: 'not-found',
+      message: `there is no download ${id}; \`p2pnode downloads\` lists them`
+    })
+  }
+
+  records(): DownloadRecord[] {
+    return [...this.#items.values()].map(({ record }) => record)
+  }
+
+  /** The listed downloads to a path. */
+  at(target: string): DownloadItem[] {
+    return [...this.items()].filter(item => item.record.target === target && item.isListed)
+  }
+
+  add(item: DownloadItem): void {
+    this.#items.set(item.record.id, item)
+    this.report(item)
+  }
+
+  /** @param cleanUp - runs before the stored record is deleted, so that a crash leaves no unknown files */
+  async remove(item: DownloadItem, cleanUp?: () => Promise<void>): Promise<void> {
+    if (!this.has(item)) return
+    this.#items.delete(item.record.id)
+    if (item.isListed)
+      this.#options.emit?.({ type: 'download:updated', download: item.view(), removed: true })
+    await cleanUp?.()
+    await this.#options.store.remove(item.record.id)
+  }
+
+  /** Never rejects: the record is still valid in memory, and the next change saves it again. */
+  async save(item: DownloadItem): Promise<void> {
+    item.notify()
+    if (!this.has(item)) return
+    this.report(item)
+    await this.#options.store.save(item.record).catch(error => {
+      if (item.record.error === null) item.setError(problemOf(error))
+      item.notify()
+    })
+  }
+
+  /** Emits the download if it has changed since its last event. */
+  report(item: DownloadItem): void {
+    const { revision, isListed } = item
+    if (!isListed || this.#reported.get(item) === revision || !this.has(item)) return
+    this.#reported.set(item, revision)
+    this.#options.emit?.({ type: 'download:updated', download: item.view() })
+  }
+
+  /** Removes the finished downloads that `latest` outdates, and the oldest beyond the limit. */
+  async prune(latest: DownloadRecord): Promise<void> {
+    const finished = [...this.items()].filter(item => item.isListed && item.record.state === 'done')
+    const outdated = finished.filter(({ record }) => isOutdatedBy(record, latest))
+    const oldest = finished
+      .slice(0, Math.max(0, finished.length - outdated.length - MAX_FINISHED))
+      .filter(({ record }) => !this.#options.isFollowed?.(record.target))
+    const removals = [...outdated, ...oldest].map(item => this.remove(item))
+    if (oldest.length > 0) this.dropUnused(oldest.map(({ record }) => record.copy))
+    await Promise.all(removals)
+  }
+
+  /** @param ids - of the copies to consider; all by default */
+  dropUnused(ids?: ReadonlyArray<string | undefined>): void {
+    const { placed, onError } = this.#options
+    try {
+      const copies = ids?.flatMap(id => placed.copy(id ?? '') ?? []) ?? placed.copies()
+      dropUnused(copies, this.records(), this.#options)
+    } catch (error) {
+      onError?.(error)
+    }
+  }
+}

@@ -1,0 +1,178 @@
+/**
+ * Decides which download answers a request: a finished one, an unfinished one that it joins, or a new one.
+ */
+
+import { onlyFiles } from '../api/errors.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
+import { destinationOf, fileToSkip } from './destination.ts'
+import { DownloadItem } from './download-item.ts'
+import type { DownloadList } from './download-list.ts'
+import type { DownloadsOptions } from './download-ports.ts'
+import {
+  adoptCode,
+  answers,
+  copyOf,
+  type Destination,
+  type DownloadRecord,
+  type DownloadRequest,
+  newRecord,
+  type Target
+} from './download-record.ts'
+import type { DownloadRunner } from './download-runner.ts'
+import { earlierVersions } from './earlier-versions.ts'
+import { freeDestination } from './owners.ts'
+import { isUnchanged } from './placing/local-changes.ts'
+import { refuseBlocked } from './sources/usable-content.ts'
+
+/** Known providers saved with a record: as many as a link can name. */
+const MAX_PEERS = 16
+
+export class DownloadRequests {
+  readonly #list: DownloadList
+  readonly #runner: DownloadRunner
+  readonly #options: DownloadsOptions
+  /** Identical requests take turns, so that they share one download. */
+  readonly #requests = new TaskLanes(1)
+
+  constructor(list: DownloadList, runner: DownloadRunner, options: DownloadsOptions) {
+    this.#list = list
+    this.#runner = runner
+    this.#options = options
+  }
+
+  /** The download that a request starts, joins or finds finished. */
+  async itemFor(request: DownloadRequest): Promise<DownloadItem> {
+    const destination = await freeDestination(request, this.#list.records(), this.#options)
+    return await this.#requests.run(`${request.target.cid} ${destination.target}`, () =>
+      this.#joinOrCreate(request, destination)
+    )
+  }
+
+  async itemToRead(of: Target): Promise<DownloadItem> {
+    const request: DownloadRequest = { target: of, owner: 'reader' }
+    const destination = await destinationOf(request, this.#options)
+    const items = [...this.#list.items()].filter(
+      ({ record, isListed }) => isListed && record.cid === of.cid && record.finish !== 'decrypt'
+    )
+    await Promise.all(items.map(item => item.notEnding()))
+    for (const item of items)
+      if (item.record.state === 'done' && (await this.isIntact(item.record))) return item
+    const item = items.find(({ job }) => job !== undefined) ?? items.find(it => it.record.state !== 'done')
+    if (item === undefined) return await this.#create(request, destination)
+    if (item.record.isFolder) throw onlyFiles(of.cid)
+    item.isDormant = false
+    if (item.record.state !== 'unfinished') {
+      // It is resumed for them only, and stays on the list when they have gone.
+      item.isKept = item.record.owner === 'user'
+      item.record.owner = 'reader'
+      item.reopen()
+    }
+    return item
+  }
+
+  async isIntact({ id, copy: copyId = id, cid, skipped }: DownloadRecord): Promise<boolean> {
+    try {
+      const copy = this.#options.placed.copy(copyId)
+      const signal = this.#runner.stopped
+      return copy?.cid === cid && skipped === undefined && (await isUnchanged(copy, this.#options, signal))
+    } catch (error) {
+      this.#options.onError?.(error)
+      return false
+    }
+  }
+
+  async #joinOrCreate(request: DownloadRequest, destination: Destination): Promise<DownloadItem> {
+    const same = this.#list
+      .items()
+      .filter(({ record }) => record.cid === request.target.cid && record.target === destination.target)
+    for (const item of [...same].reverse()) {
+      await item.notEnding()
+      if (!answers(item.record, request)) continue
+      if (item.record.state !== 'done') {
+        if (request.update)
+          item.record.replaces ??= (await this.#earlierVersions(request, destination))?.map(copyOf)
+        await item.askedAgain(request)
+        adoptCode(item.record, request, this.#options.clock.now())
+        await this.#keep(item)
+        return item
+      }
+      if (item.isReplica || !(await this.isIntact(item.record))) continue
+      adoptCode(item.record, request, this.#options.clock.now())
+      if (request.code !== undefined) await this.#list.save(item)
+      return item
+    }
+    return await this.#create(request, destination)
+  }
+
+  async #create(request: DownloadRequest, destination: Destination): Promise<DownloadItem> {
+    refuseBlocked(request.target, this.#options)
+    const { target } = destination
+    const skipped = await fileToSkip(target, request.onExists, this.#options.files)
+    const { clock, random, self } = this.#options
+    const now = clock.now()
+    // Several nodes may put their downloads into one folder, and each knows its own by this.
+    const id = `${Buffer.from(random.bytes(6)).toString('hex')}_${self.slice(-4)}`
+    const record = newRecord(id, request, destination, now)
+    const item = new DownloadItem(record, undefined)
+    if (skipped !== undefined) {
+      const { size, mtimeMs } = skipped
+      Object.assign(record, {
+        path: target,
+        size,
+        state: 'done',
+        finishedAt: now,
+        mtimeMs,
+        skipped: [target]
+      })
+      // It is the answer, but it was never compared with the cid, so it is not remembered as a download.
+      return item
+    }
+    if (record.update !== undefined) {
+      const earlier = await this.#earlierVersions(request, destination)
+      record.replaces = earlier?.map(copyOf)
+      record.copy = request.copy ?? earlier?.[0]?.copy ?? id
+      record.places ??= earlier?.[0]?.places
+      // The folder of an ended follow is the user's to update.
+      if (request.copy === undefined && this.#options.placed.copy(record.copy)?.follow !== undefined)
+        this.#options.placed.write(record.copy, { copy: { follow: undefined } })
+      await this.#supersede(record)
+    }
+    this.#list.add(item)
+    try {
+      await this.#keep(item)
+    } catch (error) {
+      await this.#list
+        .remove(item, () => item.halt('not kept'))
+        .catch(cause => this.#options.onError?.(cause))
+      item.fail(error)
+      throw error
+    }
+    return item
+  }
+
+  /** Unfinished downloads of other versions would write over an update. The index keeps the files that they delivered. */
+  async #supersede({ target, replaces }: DownloadRecord): Promise<void> {
+    for (const item of this.#list.at(target))
+      if (item.record.state !== 'done' && replaces?.includes(copyOf(item.record)) !== false)
+        await this.#runner.cancel(item)
+  }
+
+  /** Undefined for a follow, which owns its destination. */
+  async #earlierVersions(
+    request: DownloadRequest,
+    { target }: Destination
+  ): Promise<DownloadRecord[] | undefined> {
+    if (request.copy !== undefined) return undefined
+    const records = this.#list.at(target).flatMap(({ record }) => (record.finish === 'decrypt' ? [] : record))
+    return await earlierVersions(request, records, this.#options)
+  }
+
+  /** Whoever is told of a download can rely on it: it goes on also when this process is killed now. */
+  async #keep(item: DownloadItem): Promise<void> {
+    const { record } = item
+    const known = await this.#options.finder.known(record.cid)
+    record.peers = [...new Set([...known, ...(record.peers ?? [])])].slice(0, MAX_PEERS)
+    item.setCandidates(known)
+    await this.#options.store.save(record)
+  }
+}

@@ -1,0 +1,239 @@
+/**
+ * Runs the downloads whose turn it is, and retries those that wait for a disk or a source.
+ */
+
+import { dirname, join } from 'node:path'
+import { problemOf } from '../../base/reasons.ts'
+import { isDiskPause, NodeError, nodeStops } from '../api/errors.ts'
+import { steadyNow } from '../timing/timers.ts'
+import { DISK_CHECK_MS, DiskPause } from './disk-pause.ts'
+import type { DownloadItem } from './download-item.ts'
+import type { DownloadList } from './download-list.ts'
+import type { DownloadsOptions } from './download-ports.ts'
+import { DownloadQueue } from './download-queue.ts'
+import type { DownloadRecord } from './download-record.ts'
+import { finishDownload } from './finish-download.ts'
+import { placedSoFar } from './finished-result.ts'
+import { type JobPorts, localPorts } from './job-ports.ts'
+import { SINGLE_FILE } from './placing/copies.ts'
+import { localContentFor, publicOnly, refuseBlocked } from './sources/usable-content.ts'
+
+/** Queue polling interval, ms. */
+const LOOK_MS = 1_000
+/** Downloads without a source that are looked up in the catalog at each poll. */
+const LOOKUPS_PER_POLL = 100
+
+export class DownloadRunner {
+  readonly #list: DownloadList
+  readonly #options: DownloadsOptions
+  readonly #queue: DownloadQueue
+  readonly #working = new Set<Promise<unknown>>()
+  /** Downloads without a source that this round of lookups has not reached yet. */
+  #toLookUp: DownloadItem[] = []
+  /** Why the downloads folder cannot be used, while its disk is not mounted. */
+  folderAway: string | undefined
+  /** Aborted unless the node is running. */
+  stopped = AbortSignal.abort(nodeStops())
+
+  constructor(list: DownloadList, options: DownloadsOptions) {
+    this.#list = list
+    this.#options = options
+    this.#queue = new DownloadQueue(peer => (peer === options.self ? 0 : options.connectedAt?.(peer)))
+  }
+
+  async start(stopped: AbortSignal): Promise<void> {
+    this.stopped = stopped
+    this.folderAway = await this.#whyAway(this.#options.folder)
+    this.startWaiting()
+    // Also starts the next download when one has lost its sources.
+    this.every(LOOK_MS, () => this.#retryMounts())
+    this.every(LOOK_MS, () => this.#lookUpSources())
+    this.every(this.#options.diskRetryMs ?? DISK_CHECK_MS, () => this.#retryDisks())
+    // For throttled progress, and for states that depend on the queue.
+    this.every(LOOK_MS, async () => {
+      for (const item of this.#list.items()) this.#reportProgress(item)
+    })
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(this.#list.items().map(item => item.halt('stopped')))
+    while (this.#working.size > 0) await Promise.all(this.#working)
+  }
+
+  /** `stop` waits for this work: a record that is not saved is a file that is fetched twice. */
+  track(work: Promise<unknown>): void {
+    const tracked = work
+      .catch(error => this.#options.onError?.(error))
+      .finally(() => this.#working.delete(tracked))
+    this.#working.add(tracked)
+  }
+
+  every(ms: number, work: () => Promise<void>): void {
+    if (this.stopped.aborted) return
+    const timer = setInterval(() => this.track(work()), ms).unref()
+    this.stopped.addEventListener('abort', () => clearInterval(timer))
+  }
+
+  startWaiting(): void {
+    if (this.stopped.aborted) return
+    const now = steadyNow(this.#options.clock)
+    const { start, suspend } = this.#queue.next([...this.#list.items()], now)
+    for (const item of suspend) if (!item.isHalted) this.track(item.halt('it has no source'))
+    for (const item of start) {
+      item.begin(now)
+      item.work = this.#run(item)
+      this.track(item.work)
+    }
+  }
+
+  /** Removes a download and its part files. The files that it has placed stay. */
+  async cancel(item: DownloadItem): Promise<void> {
+    await this.#list.remove(item, async () => {
+      await item.halt('cancelled')
+      if (item.record.state === 'done') return
+      await this.abandon(item)
+      await this.#removeParts(item.record).catch(error => {
+        if (problemOf(error).reason !== 'disk-not-responding') throw error
+        this.#options.onError?.(error)
+      })
+    })
+    this.startWaiting()
+  }
+
+  /** Tells those who wait for a halted download, and the ledger, that it will not finish. */
+  async abandon(item: DownloadItem): Promise<void> {
+    const { ledger, placed, onError } = this.#options
+    const { record } = item
+    item.fail(new NodeError({ code: 'conflict', message: `download ${record.id} was cancelled` }))
+    if (record.finish !== 'hold') await ledger?.finish(record, placedSoFar(record, placed)).catch(onError)
+  }
+
+  async #removeParts({ id, copy = id, target, path, isFolder }: DownloadRecord): Promise<void> {
+    const { files, placed } = this.#options
+    if (isFolder) return await files.removeIn({ id, folder: path ?? target })
+    const beside = placed.row(copy, SINGLE_FILE)?.savedAs
+    await files.remove({ id, target: beside ? join(dirname(target), beside) : target })
+  }
+
+  /** Never rejects: what goes wrong is the download's state. */
+  async #run(item: DownloadItem): Promise<void> {
+    try {
+      const { record } = item
+      // With nothing to update, it is an ordinary download.
+      const isNew =
+        record.update !== undefined &&
+        record.path === null &&
+        !this.#options.isFollowed?.(record.target) &&
+        (await this.#options.files.stat(record.target)) === undefined
+      const { result, placement } = await item.run(await this.#portsFor(item))
+      if (isNew) result.updated = undefined
+      await finishDownload(
+        item,
+        { result, placement },
+        { ...this.#options, save: each => this.#list.save(each), track: work => this.track(work) }
+      )
+      this.#queue.onFinished(item)
+      this.track(this.#list.prune(record))
+      this.track(this.#retryDisks(result.path))
+    } catch (error) {
+      await this.#onFailure(item, error)
+    }
+    const { handover } = item
+    void item.shared.then(() => {
+      if (item.handover === handover) item.handover = undefined
+    })
+    await this.#list.save(item)
+    item.isRunning = false
+    this.startWaiting()
+  }
+
+  async #portsFor(item: DownloadItem): Promise<JobPorts> {
+    const { files, client, limit } = this.#options
+    refuseBlocked(item.record, this.#options)
+    await files.checkMounted(item.record.target)
+    const local = await localContentFor(item.record, this.#options)
+    if (local.isPrivate) this.#onRestricted(item)
+    await this.#withhold(item)
+    const replaceable = new Set(item.record.update && item.record.replaces)
+    return {
+      ...this.#options,
+      ...(await localPorts(item.record, local, { ...this.#options, replaceable }, item.halted)),
+      ...(item.isReplica && { client: publicOnly(client), limit: limit?.background() }),
+      onRestricted: () => this.#onRestricted(item),
+      secret: item.secret,
+      onChange: () => {
+        item.notify()
+        this.#reportProgress(item)
+      }
+    }
+  }
+
+  #reportProgress(item: DownloadItem): void {
+    if (item.mayTell(steadyNow(this.#options.clock))) this.#list.report(item)
+  }
+
+  /** Remembered at once: another run may need no source any more. */
+  #onRestricted(item: DownloadItem): void {
+    if (!item.restrict()) return
+    this.track(this.#list.save(item))
+    this.track(this.#withhold(item))
+  }
+
+  async #withhold({ record }: DownloadItem): Promise<void> {
+    if (record.finish !== 'hold') await this.#options.ledger?.begin(record)
+  }
+
+  async #onFailure(item: DownloadItem, error: unknown): Promise<void> {
+    if (item.isHalted) return
+    const { record } = item
+    item.setError(problemOf(error))
+    if (isDiskPause(error)) {
+      const pause = await DiskPause.begin(record, ++item.diskFaults, this.#options)
+      item.isDiskAway = 'isAway' in (error as NodeError).fault
+      if (!item.isHalted) item.diskPause = pause
+      return
+    }
+    record.state = 'failed'
+    item.fail(error)
+  }
+
+  /** Goes on with those whose disk may take something by now. `written`: path of a download that its disk took just now. */
+  async #retryDisks(written?: string): Promise<void> {
+    const { files, clock } = this.#options
+    for (const item of this.#list.items()) {
+      const { diskPause } = item
+      if (diskPause === undefined || item.isDiskAway) continue
+      const disk = await files.diskOf(written ?? item.record.target).catch(() => undefined)
+      const isOver = diskPause.isOver(disk, steadyNow(clock), written !== undefined)
+      if (isOver && item.diskPause === diskPause) item.reopen()
+    }
+    this.startWaiting()
+  }
+
+  /** Resumes the downloads whose disk is mounted again. */
+  async #retryMounts(): Promise<void> {
+    if (this.folderAway !== undefined) this.folderAway = await this.#whyAway(this.#options.folder)
+    for (const item of this.#list.items()) {
+      const { diskPause, isDiskAway, record } = item
+      if (diskPause === undefined || !isDiskAway) continue
+      const isBack = (await this.#whyAway(record.target)) === undefined
+      if (isBack && item.diskPause === diskPause) item.reopen()
+    }
+    this.startWaiting()
+  }
+
+  #whyAway(path: string): Promise<string | undefined> {
+    return this.#options.files.checkMounted(path).then(
+      () => undefined,
+      (error: Error) => error.message
+    )
+  }
+
+  /** Notices new providers of downloads that are not searching. */
+  async #lookUpSources(): Promise<void> {
+    if (this.#toLookUp.length === 0)
+      this.#toLookUp = [...this.#list.items()].filter(item => item.lacksSource && item.isQueued)
+    for (const item of this.#toLookUp.splice(-LOOKUPS_PER_POLL))
+      item.setCandidates(await this.#options.finder.known(item.record.cid))
+  }
+}
