@@ -2,7 +2,6 @@
  * The composition root: which adapter goes into which port, and in what order things start. Stopping is the reverse.
  */
 
-import { randomBytes } from 'node:crypto'
 import pino from 'pino'
 import { JsonAccountStore } from './adapters/files/index.ts'
 import {
@@ -15,58 +14,43 @@ import {
   startApi,
   writeApiFile
 } from './adapters/http/index.ts'
-import { type Host, listenAddresses } from './adapters/libp2p/host/host.ts'
-import { type DataFolder, openDataFolder } from './adapters/system/data-folder.ts'
+import { listenAddresses } from './adapters/libp2p/host/host.ts'
+import { openDataFolder } from './adapters/system/data-folder.ts'
 import { whyNotWritable } from './adapters/system/machine-check.ts'
 import { removeAbandonedScratch } from './adapters/system/scratch-folder.ts'
-import { packageFolder, packageVersion } from './adapters/system/version.ts'
-import type { Clock, Random } from './base/ports.ts'
+import { packageFolder } from './adapters/system/version.ts'
 import { type Reason, reasonOf } from './base/reasons.ts'
 import { createArrivals } from './daemon/arrivals.ts'
-import { openCatalog } from './daemon/catalog.ts'
 import { ConfiguredShares } from './daemon/configured-shares.ts'
-import type { Feature } from './daemon/feature.ts'
+import { createGuests, createServed, createSettings, createSummary } from './daemon/control.ts'
+import { createCore, systemClock } from './daemon/core.ts'
+import { type Base, createDownloads } from './daemon/downloads.ts'
+import { createDrops } from './daemon/drops.ts'
+import { type Feature, offline } from './daemon/feature.ts'
 import { createFollows } from './daemon/follow.ts'
-import { Gate } from './daemon/gate.ts'
-import { createGroup, openIdentity } from './daemon/group.ts'
+import { Gate, nodeOf } from './daemon/gate.ts'
+import { createGroup } from './daemon/group.ts'
 import { createGroupFolders } from './daemon/group-folders.ts'
 import { joinAtStart } from './daemon/joining.ts'
 import { type NodeOptions, parseOptions } from './daemon/library-options.ts'
 import { checkAddresses } from './daemon/listening.ts'
-import { createListings } from './daemon/listings.ts'
-import { createMembers } from './daemon/members.ts'
-import { createNetwork } from './daemon/network.ts'
-import type { NodeContext } from './daemon/node-context.ts'
+import type { Lasting, NodeContext, Run } from './daemon/node-context.ts'
 import { NodeRuns } from './daemon/node-runs.ts'
-import {
-  type DaemonOptions,
-  type Log,
-  nicknameOf,
-  type ParsedOptions,
-  type RunningDaemon,
-  type RunningNode
-} from './daemon/options.ts'
+import type { DaemonOptions, ParsedOptions, RunningDaemon, RunningNode } from './daemon/options.ts'
 import { createReceive } from './daemon/receive.ts'
 import { createReplicas } from './daemon/replicas.ts'
-import { createRestricted, serveRestricted } from './daemon/restricted.ts'
+import { serveRestricted } from './daemon/restricted.ts'
 import { SavedSettings } from './daemon/saved-settings.ts'
-import { createSearch } from './daemon/search.ts'
 import { createSend } from './daemon/send.ts'
+import { createShares } from './daemon/shares.ts'
 import { startArguments } from './daemon/start-arguments.ts'
-import { createTransfer, type Transfer } from './daemon/transfer.ts'
+import { TEMPORARY_NOTICE } from './daemon/temporary-node.ts'
 import { createValues } from './daemon/values.ts'
 import { createWants } from './daemon/wants.ts'
 import type { NodeApi } from './node/api/api.ts'
 import type { NodeError } from './node/api/errors.ts'
 import { EventLog } from './node/api/event-log.ts'
-import type { SettingsApi, SettingView } from './node/api/setting-shapes.ts'
-import { P2pNode } from './node/node.ts'
-import type { NodeParts } from './node/node-parts.ts'
-import { fetchWanted } from './node/search/want-fetches.ts'
 import { withoutSecrets } from './node/secrets.ts'
-import { inData, type StateName } from './node/stored-state.ts'
-import { temporaryNode } from './node/temporary-node.ts'
-import { systemTimers } from './node/timing/timers.ts'
 
 export type { NodeOptions } from './daemon/library-options.ts'
 export type { DaemonOptions, Log, RunningDaemon, RunningNode } from './daemon/options.ts'
@@ -74,11 +58,84 @@ export type { DaemonOptions, Log, RunningDaemon, RunningNode } from './daemon/op
 /** How often the node checks that its data folder is still there, ms. */
 const FOLDER_CHECK_MS = 1_000
 
-const systemClock: Clock = { now: () => Date.now(), timers: systemTimers }
-const systemRandom: Random = {
-  next: () => Math.random(),
-  bytes: length => new Uint8Array(randomBytes(length))
+/** What a node has besides its core. */
+export interface Features {
+  list: Feature[]
+  configured?: ConfiguredShares
+  isChangingNetwork?(): boolean
 }
+
+/** Builds the core (discover, announce, search, transfer), then shares and downloads, then the other features. */
+async function assemble(lasting: Lasting, run: Run, featuresOf: typeof allFeatures) {
+  const core = await createCore(lasting, run)
+  const shares = createShares(core)
+  const downloads = createDownloads(core, shares)
+  const base = { ...core, ...shares, ...downloads }
+  const { list, ...controls } = featuresOf(base, shares, downloads)
+  const features = [...core.jobs, ...list, createSummary(base, [...core.jobs, ...list])]
+  return { ...core, ...controls, features, node: nodeOf(features) }
+}
+
+/** In the order in which they start. */
+function allFeatures(base: Base, shares: Feature, downloads: Feature): Features {
+  const { context } = base
+  const group = createGroup(base)
+  const drops = createDrops(base)
+  const follows = createFollows(base)
+  const groupFolders = createGroupFolders(base, follows.follows)
+  const send = createSend(base)
+  const arrivals = createArrivals(context, follows.follows)
+  const wants = createWants(base)
+  const common = [
+    createSettings(base),
+    createValues(base),
+    send,
+    createReceive(base, arrivals.arrivals),
+    arrivals,
+    wants,
+    createGuests(base, { ...wants, ...drops })
+  ]
+  if (context.options.temporary)
+    return {
+      list: [
+        offline(group, 'group.current', 'group.members', 'group.preview', 'group.backup'),
+        offline(
+          shares,
+          'shares',
+          'previewShare',
+          'unshare',
+          'setAudience',
+          'confirmShares',
+          'pauseHashing',
+          'resumeHashing'
+        ),
+        downloads,
+        offline(drops, 'drops.sharedBy'),
+        offline(follows, 'follows.list', 'follows.remove'),
+        offline(groupFolders, 'groupFolders.list'),
+        ...common,
+        { ...createServed(base, send.open), warnings: () => [TEMPORARY_NOTICE] }
+      ]
+    }
+  const configured = new ConfiguredShares(context, base.shares)
+  const replicas = createReplicas(base, drops.added)
+  const list = [
+    group,
+    shares,
+    downloads,
+    drops,
+    follows,
+    groupFolders,
+    { api: { restart: () => context.restart() }, services: { work: [configured] } },
+    serveRestricted(base),
+    replicas,
+    ...common,
+    createServed(base, send.open, replicas.api.replicas)
+  ]
+  return { list, configured, isChangingNetwork: group.isChanging }
+}
+
+type Parts = Awaited<ReturnType<typeof assemble>>
 
 /** Starts a node with its local API. @throws NodeError */
 export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> {
@@ -140,9 +197,9 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
       settings.given = { ...settings.given, ...changed, data, listen }
       runs.parts.transfer.setRates(settings.options().rates ?? {})
     },
-    setShares: paths => runs.parts.configured.set(paths),
+    setShares: async paths => await runs.parts.configured?.set(paths),
     stop: async () => {
-      if (stopped === undefined) await runs.parts.node().leave()
+      if (stopped === undefined) await runs.parts.node.leave()
       await stop()
     }
   }
@@ -160,7 +217,7 @@ interface StartedNode {
   settings: SavedSettings
 }
 
-async function startNode(given: ParsedOptions): Promise<StartedNode> {
+export async function startNode(given: ParsedOptions, featuresOf = allFeatures): Promise<StartedNode> {
   checkAddresses('bootstrap', given.bootstrap ?? [])
   checkAddresses('listen', given.listen ?? [])
   checkAddresses('announce', given.announce ?? [])
@@ -172,9 +229,8 @@ async function startNode(given: ParsedOptions): Promise<StartedNode> {
   const events = new EventLog(given.clock ?? systemClock)
   const stopSoon = (): void => void stop().catch(err => given.log?.error({ err }, 'stopping'))
   const restart: Lasting['restart'] = async between => {
-    if (given.temporary) throw temporaryNode()
     // Another restart may be in progress, and its host has no addresses yet.
-    if (runs.restarting() === undefined) listenedOn = listenAddresses(runs.parts.host).map(String)
+    if (runs.restarting() === undefined) listenedOn = listenAddresses(runs.parts.network.host).map(String)
     try {
       await runs.restart(between)
     } finally {
@@ -184,7 +240,7 @@ async function startNode(given: ParsedOptions): Promise<StartedNode> {
       } else if (stopped === undefined) events.emit({ type: 'node:restarted' })
     }
   }
-  let node: P2pNode
+  let node: NodeApi
   let listenedOn: string[] | undefined
   let stopped: Promise<void> | undefined
   const { promise: closed, resolve: onClosed } = Promise.withResolvers<void>()
@@ -194,16 +250,23 @@ async function startNode(given: ParsedOptions): Promise<StartedNode> {
     isStopped: () => stopped !== undefined || failure() !== undefined,
     failure,
     restarting: () => runs.restarting(),
-    isChangingNetwork: () => runs.hasStarted && runs.parts.isChangingNetwork(),
+    isChangingNetwork: () => runs.hasStarted && runs.parts.isChangingNetwork?.() === true,
     closed
   })
-  const runs: NodeRuns<Parts> = new NodeRuns<Parts>(async (closing, signal, before) => {
-    const options = settings.options()
-    const lasting = { folder, events, settings, restart, stopSoon, node: () => node, gated: gate.node }
-    const parts = await makeParts(options, lasting, { closing, signal, listenedOn })
-    if (before === undefined) node = new P2pNode(parts.api)
-    else node.restartWith(parts.api)
-    const unwritable = await whyNotWritable(options.downloads)
+  const runs: NodeRuns<Parts> = new NodeRuns<Parts>(async (closing, signal) => {
+    const lasting: Lasting = {
+      folder,
+      events,
+      settings,
+      restart,
+      stopSoon,
+      node: () => node,
+      gated: gate.node,
+      startNode: async other => (await startNode(other)).running
+    }
+    const parts = await assemble(lasting, { closing, signal, listenedOn }, featuresOf)
+    node = parts.node
+    const unwritable = await whyNotWritable(parts.context.options.downloads)
     if (unwritable !== undefined)
       tellWarning(parts.context, `nothing can be downloaded: ${unwritable.message}`, unwritable.reason)
     return parts
@@ -239,180 +302,6 @@ async function startNode(given: ParsedOptions): Promise<StartedNode> {
     [Symbol.asyncDispose]: stop
   }
   return { running, runs, gate, settings }
-}
-
-/** What outlives a restart. */
-interface Lasting extends Pick<NodeParts, 'events' | 'restart' | 'stopSoon'> {
-  folder: DataFolder
-  settings: SavedSettings
-  node(): P2pNode
-  /** For work that the node starts on behalf of a user. */
-  gated: NodeApi
-}
-
-interface Run {
-  closing: AsyncDisposableStack
-  signal: AbortSignal
-  listenedOn: string[] | undefined
-}
-
-interface Parts extends Pick<Lasting, 'node'> {
-  context: NodeContext
-  host: Host
-  transfer: Transfer
-  configured: ConfiguredShares
-  features: Feature[]
-  api: NodeParts
-  isChangingNetwork(): boolean
-}
-
-/** Each feature is built on earlier ones, and registers itself with their hooks. */
-async function makeParts(
-  options: ParsedOptions,
-  { folder, events, settings: saved, node, gated, restart, stopSoon }: Lasting,
-  { closing, signal, listenedOn }: Run
-): Promise<Parts> {
-  const { clock = systemClock, random = systemRandom } = options
-  const log: Log = options.log ?? pino({ level: 'silent' })
-  const nickname = nicknameOf(options.name)
-  const identity = await openIdentity(folder, options.shares ?? [], log)
-  const hostContext = { options, listenedOn, nickname, ...identity, events, clock, random, log }
-  const network = await createNetwork(hostContext, folder.datastore)
-  const self = network.host.peerId.toString()
-  const warn = (message: string, reason?: Reason): void => network.view.warn(message, reason)
-  const onCorrupt = (path: string, err: unknown): void => {
-    const message = `a damaged file was set aside as ${path}`
-    log.error({ err }, message)
-    warn(message)
-  }
-  if (folder.damage !== undefined) onCorrupt(folder.damage.path, folder.damage.error)
-  const context = {
-    ...hostContext,
-    self,
-    dataFolder: folder.path,
-    inData: (name: StateName) => inData(folder.path, name),
-    warn,
-    onCorrupt
-  }
-
-  const catalog = await openCatalog(context, network, closing)
-  const restricted = createRestricted(context, network, catalog)
-  const search = createSearch(context, network, catalog, restricted)
-  const transfer = createTransfer(context, network, catalog, search)
-  const listings = createListings(context, network, catalog, search, transfer, () =>
-    groupFolders.api.groupFolders.list()
-  )
-  const follows = createFollows(context, network, search, transfer)
-  const replicas = createReplicas(context, network, catalog, search, transfer)
-  const send = createSend(context, network, search, transfer, {
-    options: () => saved.options(),
-    startNode: async other => (await startNode(other)).running
-  })
-  const receive = createReceive(context, network, transfer)
-  const arrivals = createArrivals(context, follows.api.follows)
-  const values = createValues(context, network, transfer)
-  const wants = createWants(context, network, catalog, search, restricted, (cid, account) =>
-    fetchWanted(account === undefined ? gated : gated.asGuest(account), cid, signal)
-  )
-  const audiences = serveRestricted(context, network, restricted, transfer.api.shares)
-  const configured = new ConfiguredShares(context, transfer.api.shares)
-  const settings: Feature<'settings'> = {
-    api: { settings: settingsApi(saved, context, transfer, address => node().connect(address, { signal })) },
-    services: { work: [configured] },
-    warnings: () => saved.warnings()
-  }
-  // The goodbye can take seconds, so serving ends first.
-  const withdraw = (): Promise<unknown> => {
-    api.shares.pauseHashing()
-    return Promise.all([network.withdraw(), api.catalog.leave(), api.index.leave()])
-  }
-  const members = identity.group && createMembers(context, network, identity.group)
-  const group = createGroup(context, network, transfer, members, {
-    options: () => saved.options(),
-    filesOf: peer => catalog.sync.filesOf(peer),
-    node,
-    restart,
-    withdraw,
-    announce: () => catalog.sync.announceAgain()
-  })
-  const groupFolders = createGroupFolders(context, members, transfer, follows.follows)
-  const features = [
-    network,
-    ...(members ? [members] : []),
-    group,
-    restricted,
-    search,
-    values,
-    catalog,
-    transfer,
-    listings,
-    follows,
-    groupFolders,
-    settings,
-    audiences,
-    replicas,
-    send,
-    receive,
-    arrivals,
-    wants
-  ]
-  const api: NodeParts = {
-    ...settings.api,
-    ...network.api,
-    ...group.api,
-    ...catalog.api,
-    ...search.api,
-    ...transfer.api,
-    ...listings.api,
-    ...follows.api,
-    ...groupFolders.api,
-    ...replicas.api,
-    ...send.api,
-    ...receive.api,
-    ...arrivals.api,
-    ...values.api,
-    ...wants.api,
-    self,
-    nickname,
-    version: packageVersion(),
-    data: folder.path,
-    downloadsFolder: options.downloads,
-    clock,
-    events,
-    reporters: features,
-    restart,
-    stopSoon
-  }
-  return {
-    context,
-    host: network.host,
-    transfer,
-    configured,
-    features,
-    api,
-    node,
-    isChangingNetwork: group.isChanging
-  }
-}
-
-function settingsApi(
-  saved: SavedSettings,
-  { options, log }: NodeContext,
-  transfer: Transfer,
-  connect: (address: string) => Promise<unknown>
-): SettingsApi {
-  return {
-    list: () => saved.list(options),
-    async set(typed, value) {
-      const name = await saved.set(typed, value)
-      const { rates = {}, bootstrap = [] } = saved.options()
-      transfer.setRates(rates)
-      if (name === 'bootstrap')
-        for (const address of bootstrap)
-          connect(address).catch(err => log.debug({ err }, 'bootstrap address'))
-      return saved.list(options).find(each => each.name === name) as SettingView
-    }
-  }
 }
 
 /** In the log, and wherever the state of the node is seen. */

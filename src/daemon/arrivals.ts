@@ -12,7 +12,7 @@ import type { NodeContext } from './node-context.ts'
 export function createArrivals(
   { clock, events, log, inData }: NodeContext,
   follows: Pick<FollowsApi, 'list'>
-): Feature<'arrivals'> {
+): Feature & { arrivals: Arrivals } {
   const onError = (err: unknown): void => log.debug({ err }, 'arrivals')
   const arrivals = new Arrivals({
     store: new JsonFile(
@@ -31,5 +31,9 @@ export function createArrivals(
     return arrivals.start()
   }
   // Before the downloads resume.
-  return { api: { arrivals }, services: { host: [{ start, stop: () => arrivals.stop() }] } }
+  return {
+    arrivals,
+    api: { arrivals: () => arrivals.list() },
+    services: { host: [{ start, stop: () => arrivals.stop() }] }
+  }
 }

@@ -13,14 +13,16 @@ import { reasonOf, type Warning } from '../base/reasons.ts'
 import { AllEntries } from '../catalog/index.ts'
 import { CatalogSync, type CatalogSyncInit } from '../node/announce/catalog-sync.ts'
 import { AccessRequests } from '../node/peers/access-requests.ts'
+import { authorOf } from '../node/replicas/replica-name.ts'
 import type { Entry } from '../wire/entry.ts'
 import type { Feature } from './feature.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
+import type { Offers } from './offers.ts'
 
 const UNSAVED = 'the catalog cannot be saved, and is kept in memory'
 
-export interface CatalogParts extends Feature<'catalog' | 'access'> {
+export interface CatalogParts extends Feature {
   store: AllEntries
   hooks: CatalogHooks
   sync: CatalogSync
@@ -28,26 +30,21 @@ export interface CatalogParts extends Feature<'catalog' | 'access'> {
 
 /** Later features add to these. */
 export interface CatalogHooks {
-  /** What the shares offer, when the own catalog was lost. */
-  announced: Array<() => Entry[]>
   /** Entries of others were learned. */
   onEntries: Array<(provider: PeerKey, entries: readonly Entry[]) => void>
   onHints?: CatalogSyncInit['onHints']
-  listing?: CatalogSyncInit['listing']
-  browseRestricted?: CatalogSyncInit['browseRestricted']
-  isChanging?: CatalogSyncInit['isChanging']
 }
 
-/** @param closing - closes the databases when it is disposed of */
 export async function openCatalog(
   context: NodeContext,
   network: Network,
-  closing: AsyncDisposableStack
+  offers: Offers,
+  browseRestricted: CatalogSyncInit['browseRestricted']
 ): Promise<CatalogParts> {
-  const { self, nickname, privateKey, inData, events, clock, log } = context
+  const { self, nickname, privateKey, inData, events, clock, log, closing } = context
   const { host, links, access, protocols } = network
   const isBlocked = (id: string): boolean => access.isBlocked(id)
-  const hooks: CatalogHooks = { announced: [], onEntries: [] }
+  const hooks: CatalogHooks = { onEntries: [] }
   const onTrouble = (err: unknown): void => log.warn({ err }, UNSAVED)
   let isOpen = false
   const onLost =
@@ -67,12 +64,13 @@ export async function openCatalog(
   const onNetwork = isOnNetworkDisk(context.dataFolder)
   // A temporary node must not announce the entries of earlier runs.
   const { temporary = false, cachedEntries } = context.options
-  const own = new SqliteEntryStore(inData(temporary ? 'temporary.db' : 'catalogue.db'), {
-    durable: !temporary,
-    onNetwork,
-    onCorrupt: onLost(() => catalog.rebuild(hooks.announced.flatMap(entries => entries()))),
-    onTrouble
-  })
+  const own = temporary
+    ? SqliteEntryStore.inMemory()
+    : new SqliteEntryStore(inData('catalogue.db'), {
+        onNetwork,
+        onCorrupt: onLost(() => catalog.rebuild(offers.all(offer => offer.announced?.()))),
+        onTrouble
+      })
   closing.defer(async () => await own.close())
   const others = new SqliteEntryStore(inData('others.db'), {
     durable: false,
@@ -118,9 +116,9 @@ export async function openCatalog(
       for (const listener of hooks.onEntries) listener(provider, shown)
     },
     onHints: (provider, entries) => hooks.onHints?.(provider, entries),
-    listing: () => hooks.listing?.() ?? 'whole',
-    browseRestricted: (peer, signal) => hooks.browseRestricted?.(peer, signal),
-    isChanging: () => hooks.isChanging?.() === true,
+    listing: () => offers.all(offer => offer.listing?.()).find(state => state !== 'whole') ?? 'whole',
+    browseRestricted,
+    isChanging: () => offers.all(offer => offer.isChanging?.()).includes(true),
     onError: err => log.debug({ err }, 'catalog')
   })
   links.onJoin(peer => catalog.onNeighbourJoined(peer))
@@ -143,7 +141,10 @@ export async function openCatalog(
     store,
     hooks,
     sync: catalog,
-    api: { catalog, access: requests },
+    api: {
+      access: requests,
+      entries: () => catalog.entries().filter(entry => authorOf(entry) === undefined)
+    },
     services: { protocols: [exchange], work: [catalog] },
     stats: () => ({ exchange: exchange.counts.toJSON(), catalogue: catalog.stats() }),
     warnings: () => [...catalog.warnings(), ...diskWarnings(own.trouble ?? others.trouble)]

@@ -32,10 +32,10 @@ export class ConfiguredShares {
   }
 
   async start(): Promise<void> {
-    const { temporary, shares = [] } = this.#context.options
+    const { shares = [] } = this.#context.options
     // What the user has withdrawn since the process started stays withdrawn.
     if (this.#context.listenedOn !== undefined) this.#paths = shares
-    if (!temporary) await this.set(shares)
+    await this.set(shares)
   }
 
   /** A path that cannot be shared is reported, and the others are shared. @throws NodeError `disk` */

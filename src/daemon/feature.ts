@@ -1,7 +1,9 @@
 /**
  * What each `createX` contributes to a node, and the order in which it starts.
  */
-import type { NodeParts, Reporter } from '../node/node-parts.ts'
+import type { NodeApi } from '../node/api/api.ts'
+import { buildApi, type MethodName, methodOf } from '../node/api/methods.ts'
+import type { Reporter } from '../node/node-summary.ts'
 
 export interface Service {
   /** `signal` aborts when the node stops. */
@@ -10,17 +12,32 @@ export interface Service {
 }
 
 /**
+ * - `load`: reads stored lists
  * - `protocols`: registered before the host starts, so that peers learn of all of them at the first contact
  * - `host`: begins to listen
  * - `work`: loads state and resumes
  * - `peers`: dials, once the node is able to answer
  */
-const PHASES = ['protocols', 'host', 'work', 'peers'] as const
+const PHASES = ['load', 'protocols', 'host', 'work', 'peers'] as const
 
-export interface Feature<Parts extends keyof NodeParts = never> extends Reporter {
-  api: Pick<NodeParts, Parts>
+export interface Feature extends Reporter {
+  /** Its part of the node's methods. */
+  api: Partial<NodeApi>
   /** Undefined entries are disabled by an option. */
   services: Partial<Record<(typeof PHASES)[number], Array<Service | undefined>>>
+}
+
+/** A feature that only loads its lists, and has only some of its methods. */
+export function offline(
+  { api, services: { load }, stats, warnings }: Feature,
+  ...methods: MethodName[]
+): Feature {
+  return {
+    api: buildApi(({ name }) => (methods.includes(name as MethodName) ? methodOf(api, name) : undefined)),
+    services: { load },
+    stats,
+    warnings
+  }
 }
 
 /** Starts phase by phase, each in the order of `features`. Disposing of `started` stops them in reverse. */

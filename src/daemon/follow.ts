@@ -1,6 +1,7 @@
 /**
  * Wires both sides of following: the versions of this node's folders, and the folders that it follows.
  */
+
 import { JsonFollowStore, VersionSeqFile } from '../adapters/files/common/follow-files.ts'
 import { Scanner, Watcher } from '../adapters/files/index.ts'
 import { EnvelopeSeal, FOLDER_VERSION } from '../adapters/libp2p/announce/envelope.ts'
@@ -11,20 +12,14 @@ import { Loops } from '../node/follow/loops.ts'
 import { OwnVersions } from '../node/follow/own-versions.ts'
 import { futureRealPath } from '../node/share/share-lookup.ts'
 import { ChangeSignal } from '../node/timing/change-signal.ts'
+import type { Base } from './downloads.ts'
 import type { Feature } from './feature.ts'
-import type { Network } from './network.ts'
-import type { NodeContext } from './node-context.ts'
-import type { Search } from './search.ts'
-import type { Transfer } from './transfer.ts'
 
-export function createFollows(
-  context: NodeContext,
-  network: Network,
-  { finder }: Search,
-  transfer: Transfer
-): Feature<'follows'> & { follows: Follows } {
+export function createFollows(base: Base): Feature & { follows: Follows } {
+  const { context, network, shares, downloads, targets } = base
+  const { finder } = base.search
   const { self, options, privateKey, inData, events, clock, random, log } = context
-  const { shares, downloads, targets, holdings } = transfer.api
+  const { holdings } = base.transfer
   const seal = new EnvelopeSeal(privateKey, FOLDER_VERSION)
   const scanner = new Scanner()
   const peerChanges = new ChangeSignal()
@@ -35,7 +30,7 @@ export function createFollows(
     seqStore: new VersionSeqFile(inData('version-seq.json'), context),
     forwarded: request => follows.forwarded(request),
     onAsked: folder => loops.onAsked(folder, folder.root),
-    safeName: transfer.partFiles.safeName,
+    safeName: base.files.safeName,
     onError: err => log.debug({ err }, 'cannot publish a version'),
     clock
   })
@@ -66,16 +61,15 @@ export function createFollows(
     holdings,
     downloads,
     finder,
-    files: transfer.partFiles,
-    placed: transfer.placed,
-    folders: transfer.folders,
+    files: base.files,
+    placed: base.placed,
+    folders: base.folders,
     watcher: new Watcher(),
     realPath,
     loops,
     downloadsFolder: options.downloads,
     dataFolder: context.dataFolder,
     network: context.group?.view().id,
-    isTemporary: options.temporary === true,
     neighbours: () => network.links.neighbours().map(({ peer }) => peer),
     nicknameOf: peer => targets.nickname(peer),
     exclusionOf: peer =>
@@ -88,8 +82,8 @@ export function createFollows(
       events.emit({ type: 'follow:updated', follow, ...(removed && { removed }) }),
     onError: err => log.debug({ err }, 'follow')
   })
-  transfer.hooks.isFollowed = path => follows.isFollowed(path)
-  transfer.hooks.isFollowedPlace = path => follows.isFollowedPlace(path)
+  base.hooks.isFollowed = path => follows.isFollowed(path)
+  base.hooks.isFollowedPlace = path => follows.isFollowedPlace(path)
   network.access.onChange(() => versions.changes.notify())
   const onExclusions = (): void => {
     follows.onAccessChanged()
@@ -105,9 +99,10 @@ export function createFollows(
     follows,
     api: { follows },
     services: {
-      protocols: [{ start: () => follows.load() }, { start: signal => events.listen(onEvent, signal) }],
+      load: [{ start: () => follows.load() }],
+      protocols: [{ start: signal => events.listen(onEvent, signal) }],
       // After the shares have loaded: until then, every folder would look withdrawn.
-      work: [options.temporary ? undefined : links],
+      work: [links],
       peers: [follows]
     }
   }

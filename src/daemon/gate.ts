@@ -5,7 +5,10 @@
 import { abortable } from '../base/abort.ts'
 import type { GuestApi, NodeApi } from '../node/api/api.ts'
 import { hasFault, NodeError, nodeStops } from '../node/api/errors.ts'
-import { CALLS, GUEST_CALLS, type Rule } from './calls.ts'
+import { buildApi, type Implementation, type Method, methodOf } from '../node/api/methods.ts'
+import type { Rule } from '../node/api/operations.ts'
+import { GuestNode } from '../node/guests/guest-node.ts'
+import { temporaryNode } from './temporary-node.ts'
 
 export interface Availability {
   isStopped(): boolean
@@ -18,12 +21,6 @@ export interface Availability {
   closed: Promise<void>
 }
 
-interface Table {
-  [name: string]: Rule | Table
-}
-
-type Members = Record<string, unknown>
-
 export class Gate {
   readonly node: NodeApi
   readonly #inner: () => NodeApi
@@ -34,8 +31,11 @@ export class Gate {
     this.#inner = inner
     this.#state = state
     this.node = {
-      ...this.#guard<NodeApi>(CALLS, inner),
-      asGuest: account => this.#guard<GuestApi>(GUEST_CALLS, () => inner().asGuest(account)),
+      ...buildApi(method => this.#guard(method, inner)),
+      asGuest: account =>
+        buildApi<GuestApi>(method =>
+          method.name in GuestNode.prototype ? this.#guard(method, () => inner().asGuest(account)) : undefined
+        ),
       leave: () => this.#leave()
     }
   }
@@ -48,14 +48,9 @@ export class Gate {
     return this.#state.isChangingNetwork() ? undefined : this.#state.restarting()
   }
 
-  #guard<Api>(table: Table, current: () => unknown): Api {
-    const members = Object.entries(table).map(([name, rule]) => {
-      const member = (): unknown => (current() as Members)[name]
-      if (typeof rule !== 'string') return [name, this.#guard(rule, member)]
-      const call = (args: unknown[]): unknown => Reflect.apply(member() as () => unknown, current(), args)
-      return [name, (...args: unknown[]) => this.#invoke(rule, () => call(args), signalIn(args))]
-    })
-    return Object.fromEntries(members)
+  #guard({ name, rule }: Method, current: () => object): Implementation {
+    const call = (args: unknown[]): unknown => (methodOf(current(), name) as Implementation)(...args)
+    return (...args) => this.#invoke(rule, () => call(args), signalIn(args))
   }
 
   #invoke(rule: Rule, call: () => unknown, signal: AbortSignal | undefined): unknown {
@@ -135,6 +130,15 @@ export class Gate {
     if (!isStopped()) await this.#inner().leave()
     await closed
   }
+}
+
+/** The methods of some features as one node, which refuses all others. A later feature may replace a method. */
+export function nodeOf(features: ReadonlyArray<{ api: object }>): NodeApi {
+  const refuse = (): never => {
+    throw temporaryNode()
+  }
+  const api = Object.assign({}, ...features.map(({ api }) => api))
+  return { ...api, ...buildApi(({ name }) => methodOf(api, name) ?? refuse) }
 }
 
 function signalIn(args: readonly unknown[]): AbortSignal | undefined {

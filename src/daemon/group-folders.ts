@@ -1,6 +1,7 @@
 /**
  * Wires group folders to the roster, the shares and the follows.
  */
+
 import { GroupFolderFile } from '../adapters/files/common/group-folder-file.ts'
 import { Scanner } from '../adapters/files/index.ts'
 import { EnvelopeSeal } from '../adapters/libp2p/announce/envelope.ts'
@@ -10,17 +11,12 @@ import type { Follows } from '../node/follow/follows.ts'
 import { Roster } from '../node/group/roster.ts'
 import { GroupFolders } from '../node/group-folders/group-folders.ts'
 import { futureRealPath } from '../node/share/share-lookup.ts'
+import type { Base } from './downloads.ts'
 import type { Feature } from './feature.ts'
-import type { Members } from './members.ts'
-import type { NodeContext } from './node-context.ts'
-import type { Transfer } from './transfer.ts'
 
-export function createGroupFolders(
-  context: NodeContext,
-  members: Members | undefined,
-  transfer: Transfer,
-  follows: Follows
-): Feature<'groupFolders'> {
+export function createGroupFolders(base: Base, follows: Follows): Feature {
+  const { context } = base
+  const { members } = base.network
   const { self, nickname, group, options, privateKey, events, random, log } = context
   const seal = new EnvelopeSeal(privateKey, purposeOf('folder'))
   const scanner = new Scanner()
@@ -32,13 +28,12 @@ export function createGroupFolders(
     seals: GROUP_SEALS,
     seal: payload => seal.seal(payload),
     store: new GroupFolderFile(context.inData('group-folders.json'), context),
-    shares: transfer.api.shares,
+    shares: base.shares,
     follows,
-    files: transfer.partFiles,
+    files: base.files,
     realPath: path => futureRealPath(path, scanner),
     downloadsFolder: options.downloads,
     dataFolder: context.dataFolder,
-    isTemporary: options.temporary === true,
     random,
     onChange: () => {
       members?.publishFolders(folders.pointers())
@@ -47,7 +42,7 @@ export function createGroupFolders(
     onError: err => log.debug({ err }, 'group folders')
   })
   follows.groupFolderName = idOrPath => folders.nameOf(idOrPath)
-  transfer.hooks.isGroupFolder = path => folders.nameOf(path) !== undefined
+  base.hooks.isGroupFolder = path => folders.nameOf(path) !== undefined
   const onEvent = ({ type }: NodeEvent): void => {
     if (type === 'group:changed' || type === 'share:removed') folders.wake()
   }
@@ -56,5 +51,5 @@ export function createGroupFolders(
     members?.publishFolders(folders.pointers())
     events.listen(onEvent, signal)
   }
-  return { api: { groupFolders: folders }, services: { protocols: [{ start: load }], peers: [folders] } }
+  return { api: { groupFolders: folders }, services: { load: [{ start: load }], peers: [folders] } }
 }

@@ -1,6 +1,7 @@
 /**
  * Wires groups.
  */
+
 import { existsSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
 import type { PrivateKey } from '@libp2p/interface'
@@ -21,9 +22,7 @@ import { loadIdentity } from '../adapters/libp2p/host/identity.ts'
 import { probeGroup } from '../adapters/libp2p/join/probe.ts'
 import { DhtNode } from '../adapters/libp2p/rendezvous/dht-node.ts'
 import { type DataFolder, openDataFolder } from '../adapters/system/data-folder.ts'
-import type { PeerKey } from '../base/ports.ts'
 import type { Problem } from '../base/reasons.ts'
-import type { NodeApi } from '../node/api/api.ts'
 import { NodeError, nodeStops } from '../node/api/errors.ts'
 import type { GroupBackup, RestoredGroup, RestoreOptions } from '../node/api/group-shapes.ts'
 import { GroupRequests } from '../node/group/group-requests.ts'
@@ -31,16 +30,14 @@ import { groupTopic } from '../node/group/internet-option.ts'
 import { Membership } from '../node/group/membership.ts'
 import { Roster } from '../node/group/roster.ts'
 import { Statements } from '../node/group/statements.ts'
-import type { NodeParts } from '../node/node-parts.ts'
 import { inData } from '../node/stored-state.ts'
+import type { Base } from './downloads.ts'
 import type { Feature } from './feature.ts'
 import { forgetOwnCatalog, GroupBackups } from './group-backup.ts'
 import { GroupFolder } from './group-folder.ts'
-import { dhtNodes, type Members } from './members.ts'
+import { dhtNodes } from './members.ts'
 import { type Network, peerOf } from './network.ts'
-import type { NodeContext } from './node-context.ts'
-import type { Log, ParsedOptions } from './options.ts'
-import type { Transfer } from './transfer.ts'
+import type { Log } from './options.ts'
 
 /** How long `join` waits for a neighbour: after a member has answered, and for LAN discovery alone, ms. */
 const EXPECTED_MS = 10_000
@@ -133,22 +130,16 @@ export async function restoreFolder(
   }
 }
 
-export function createGroup(
-  context: NodeContext,
-  network: Network,
-  { published, api: { holdings, targets } }: Transfer,
-  members: Members | undefined,
-  lasting: Pick<NodeParts, 'restart'> & {
-    node(): NodeApi
-    /** With the settings that were saved since the start. */
-    options(): ParsedOptions
-    filesOf(peer: PeerKey): number | undefined
-    withdraw(): Promise<unknown>
-    announce(): void
-  }
-): Feature<'group'> & { isChanging(): boolean } {
+export function createGroup(base: Base): Feature & { isChanging(): boolean } {
+  const { context, network, catalog, published, targets } = base
+  const { members } = network
   const { self, nickname, group: membership, privateKey, options, events, log } = context
-  const { node } = lasting
+  const { node, settings, restart } = context
+  // The goodbye can take seconds, so serving ends first.
+  const withdraw = (): Promise<unknown> => {
+    base.shares.pauseHashing()
+    return Promise.all([network.withdraw(), catalog.sync.leave(), base.search.index.leave()])
+  }
   const folder = new GroupFolder(context.dataFolder)
   const onError = (err: unknown): void => log.debug({ err }, 'group')
   const removal = (): string[] => {
@@ -172,7 +163,7 @@ export function createGroup(
     protocols,
     privateKey,
     onFound: () => log.warn(twin.message),
-    onGone: lasting.announce
+    onGone: () => catalog.sync.announceAgain()
   })
   const backups = new GroupBackups(context.dataFolder, log)
   if (membership !== undefined)
@@ -184,13 +175,12 @@ export function createGroup(
   const stopped = new AbortController()
   const requests = new GroupRequests({
     self,
-    isTemporary: options.temporary === true,
     membership,
     statements,
     node,
-    hasContent: cid => holdings.isShared(cid),
+    hasContent: cid => base.transfer.holdings.isShared(cid),
     nicknameOf: peer => (peer === self ? nickname : targets.nickname(peer)),
-    filesOf: lasting.filesOf,
+    filesOf: peer => catalog.sync.filesOf(peer),
     roster: () => members?.currentRoster() ?? new Roster(self),
     addresses: () => invitationAddresses(network),
     isAddress: isMemberAddress,
@@ -198,13 +188,11 @@ export function createGroup(
       addresses.some(text => {
         const address = parseAddress(text)
         const isOwn = peerOf(text) === self && !isCircuit(address)
-        return (
-          reachOf(address) === 'public' && (!isOwn || network.api.reach.facts().test?.succeeded !== false)
-        )
+        return reachOf(address) === 'public' && (!isOwn || network.reach.facts().test?.succeeded !== false)
       }),
-    rendezvous: () => lasting.options().rendezvous ?? [],
+    rendezvous: () => settings.options().rendezvous ?? [],
     checkDht: async nodes => {
-      await using dht = new DhtNode({ nodes: dhtNodes(nodes, lasting.options()), onDebug: onError })
+      await using dht = new DhtNode({ nodes: dhtNodes(nodes, settings.options()), onDebug: onError })
       await dht.check(stopped.signal)
     },
     settleInternet: async () => await members?.settle(),
@@ -215,13 +203,13 @@ export function createGroup(
         .map(parseAddress)
         .filter(each => !isCircuit(each) && !network.policy.isBlocked(each))
       const place = usesDht ? trial.internet : undefined
-      const dht = place && { nodes: dhtNodes(place.nodes, lasting.options()), topic: groupTopic(place) }
+      const dht = place && { nodes: dhtNodes(place.nodes, settings.options()), topic: groupTopic(place) }
       return probeGroup({ privateKey, membership: trial, addresses: direct, dht, onFailure: onError })
     },
     checkSpace: () => folder.checkSpace(log),
     switchTo: async (decide, onSaved) => {
-      await lasting.withdraw().catch(onError)
-      await lasting.restart(async () => {
+      await withdraw().catch(onError)
+      await restart(async () => {
         await folder.switchTo(await decide())
         onSaved()
       })
@@ -232,9 +220,9 @@ export function createGroup(
       await backups.plan(path, restoring)
       return async () => {
         let restored: RestoredGroup | undefined
-        await lasting.withdraw().catch(onError)
+        await withdraw().catch(onError)
         // Planned again, because the node may have stored more until it stopped.
-        await lasting.restart(async () => {
+        await restart(async () => {
           restored = await (await backups.plan(path, restoring)).apply()
         })
         events.emit({ type: 'group:changed', group: node().group.current() })

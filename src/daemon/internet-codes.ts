@@ -7,7 +7,6 @@ import { CodeHost } from '../adapters/libp2p/rendezvous/code-host.ts'
 import { Rendezvous } from '../adapters/libp2p/rendezvous/rendezvous.ts'
 import { openSendStream } from '../adapters/libp2p/send/send-streams.ts'
 import { directTls } from '../adapters/tls/index.ts'
-import type { PeerKey } from '../base/ports.ts'
 import { derived } from '../node/group/internet-option.ts'
 import type { CodeBoard, CodeMeeting } from '../node/send/send-ports.ts'
 import type { Network } from './network.ts'
@@ -22,14 +21,12 @@ export class InternetCodes {
   readonly #network: Network
   readonly #setting: () => readonly string[]
   readonly #boards = new AsyncDisposableStack()
-  readonly #routes = new Map<CodeHost, PeerKey>()
 
   /** @param setting - the bootstrap nodes for a request that names none */
   constructor(context: NodeContext, network: Network, setting: () => readonly string[]) {
     this.#context = context
     this.#network = network
     this.#setting = setting
-    network.hooks.hostFor = peer => [...this.#routes].findLast(([, sender]) => sender === peer)?.[0]
   }
 
   /** After the host has stopped, so that receivers get its last messages. */
@@ -63,9 +60,9 @@ export class InternetCodes {
       check: signal => host.check(signal),
       find: signal => host.find(signal),
       obstacle: () => host.obstacle(),
-      route: peer => void this.#routes.set(host, peer),
+      route: peer => void this.#network.routes.set(host, peer),
       [Symbol.asyncDispose]: async () => {
-        this.#routes.delete(host)
+        this.#network.routes.delete(host)
         await host[Symbol.asyncDispose]()
       }
     }

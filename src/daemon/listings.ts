@@ -1,22 +1,20 @@
 /**
  * Wires the listings of folders.
  */
-import { readRange, Scanner } from '../adapters/files/index.ts'
+
+import { mimeType, readRange, Scanner } from '../adapters/files/index.ts'
 import type { PeerKey } from '../base/ports.ts'
 import type { AskOptions, NodeEvent } from '../node/api/api.ts'
 import { NodeError, nodeStops, RANDOM_PORTS } from '../node/api/errors.ts'
-import type { GroupFolder } from '../node/api/group-folder-shapes.ts'
+import { apiOf } from '../node/api/methods.ts'
 import { DownloadedFiles } from '../node/listings/downloaded-files.ts'
 import { GroupFolderFiles } from '../node/listings/group-folder-files.ts'
+import type { ListingPorts } from '../node/listings/listings.ts'
 import { Listings } from '../node/listings/listings.ts'
 import type { SourceError } from '../swarm/index.ts'
 import type { ListedEntry } from '../wire/entry.ts'
-import type { CatalogParts } from './catalog.ts'
+import type { Base } from './downloads.ts'
 import type { Feature } from './feature.ts'
-import type { Network } from './network.ts'
-import type { NodeContext } from './node-context.ts'
-import type { Search } from './search.ts'
-import type { Transfer } from './transfer.ts'
 
 const GROUP_FOLDER_NEWS = new Set<NodeEvent['type']>([
   'follow:updated',
@@ -24,29 +22,31 @@ const GROUP_FOLDER_NEWS = new Set<NodeEvent['type']>([
   'group-folders:changed'
 ])
 
-export function createListings(
-  { self, nickname, events, clock, group, log }: NodeContext,
-  { contacts }: Network,
-  catalog: CatalogParts,
-  { client, providers }: Search,
-  { api, placed, partFiles }: Transfer,
-  groupFolders: () => Promise<GroupFolder[]>
-): Feature<'listings' | 'downloaded' | 'entriesOfPeer'> {
-  const { shares, targets } = api
+interface Listed extends Feature {
+  listings: Listings
+  downloaded: Pick<DownloadedFiles, 'open'>
+  /** Dials the peer if necessary. */
+  entriesOfPeer: ListingPorts['ofPeer']
+}
+
+export function createListings(base: Omit<Base, 'fetching' | 'disks'>): Listed {
+  const { self, nickname, events, clock, group, log, node } = base.context
+  const { contacts } = base.network
+  const { client, providers } = base.search
+  const { catalog, shares, targets } = base
   const stopping = new AbortController()
   const downloaded = new DownloadedFiles({
-    ...api,
-    placed,
-    files: partFiles,
+    ...base,
+    mimeOf: mimeType,
     clock,
     stopped: stopping.signal
   })
   const grouped = new GroupFolderFiles({
     self: { peerId: self, name: nickname },
-    folders: groupFolders,
+    folders: () => node().groupFolders.list(),
     scanner: new Scanner(),
     read: readRange,
-    mimeOf: api.mimeOf,
+    mimeOf: mimeType,
     stopped: stopping.signal,
     onError: err => log.debug({ err }, 'listing of a group folder')
   })
@@ -83,16 +83,14 @@ export function createListings(
     if (event.type === 'catalogue:changed') listings.forget(event.provider)
     else if (GROUP_FOLDER_NEWS.has(event.type)) listings.forgetGroupFolders()
   }
-  targets.resolveFolder = (peer, path, options) => listings.resolve(peer, path, options)
   return {
-    api: {
-      listings,
-      downloaded: {
-        open: (file, isGuest) => (file.isGroupFolder ? grouped : downloaded).open(file, isGuest)
-      },
-      entriesOfPeer: (peer, options) =>
-        contacts.connectedAt(peer) === undefined ? ofPeer(peer, options) : catalog.sync.browse(peer, options)
+    listings,
+    downloaded: {
+      open: (file, isGuest) => (file.isGroupFolder ? grouped : downloaded).open(file, isGuest)
     },
+    entriesOfPeer: (peer, options) =>
+      contacts.connectedAt(peer) === undefined ? ofPeer(peer, options) : catalog.sync.browse(peer, options),
+    api: { ...apiOf(listings), selectFiles: (selection, options) => listings.select(selection, options) },
     services: {
       work: [
         listings,

@@ -1,6 +1,7 @@
 /**
  * Wires how the members of a group find each other: the roster, and the DHT while the Internet option is on.
  */
+
 import { RosterFile } from '../adapters/files/common/roster-file.ts'
 import { EnvelopeSeal } from '../adapters/libp2p/announce/envelope.ts'
 import { directConnection } from '../adapters/libp2p/connected.ts'
@@ -9,6 +10,7 @@ import { isPublicPlace } from '../adapters/libp2p/host/addresses.ts'
 import type { RequestProtocol } from '../adapters/libp2p/protocols.ts'
 import { GroupRendezvous } from '../adapters/libp2p/rendezvous/group-rendezvous.ts'
 import { abortable } from '../base/abort.ts'
+import type { PeerKey } from '../base/ports.ts'
 import { type Problem, problemOf } from '../base/reasons.ts'
 import { dhtName } from '../base/rendezvous-nodes.ts'
 import type { NodeEvent } from '../node/api/api.ts'
@@ -17,6 +19,7 @@ import { derived, groupTopic } from '../node/group/internet-option.ts'
 import type { Membership } from '../node/group/membership.ts'
 import { Roster } from '../node/group/roster.ts'
 import { RosterSync } from '../node/group/roster-sync.ts'
+import type { InternetFacts } from '../node/reach/reach-view.ts'
 import { TaskLanes } from '../node/timing/task-lanes.ts'
 import { timeLimit } from '../node/timing/time-limit.ts'
 import {
@@ -44,6 +47,13 @@ const MEMBERS: RequestProtocol<MembersMessage> = {
 const FLUSH_MS = 3_000
 
 export interface Members extends Feature {
+  /** While a group's Internet option is in use. */
+  rendezvous(): GroupRendezvous | undefined
+  internet(): InternetFacts | undefined
+  /** The other devices of the group. */
+  devices(): Array<{ peer: PeerKey; isOnline: boolean }>
+  /** From a member's record. */
+  nicknameOf(peer: PeerKey): string | undefined
   currentRoster(): Roster
   /** Its online states may be outdated. */
   records: Pick<Roster, 'entries' | 'recordOf'>
@@ -60,7 +70,7 @@ export function dhtNodes(ofGroup: readonly string[], { rendezvous = [] }: Parsed
 
 export function createMembers(context: NodeContext, network: Network, membership: Membership): Members {
   const { self, nickname, privateKey, options, events, clock, log } = context
-  const { host, protocols, links, access, hooks } = network
+  const { host, protocols, links, access } = network
   const onDebug = (err: unknown, what: string): void => log.debug({ err }, what)
   const roster = new Roster(self)
   const seal = new EnvelopeSeal(privateKey, purposeOf('device'))
@@ -147,15 +157,13 @@ export function createMembers(context: NodeContext, network: Network, membership
     else if (event.type === 'peer:disconnected') sync.onDisconnected(event.peerId)
     else if (event.type === 'peer:connected' || event.type === 'neighbour:left') sync.wake()
   }
-  hooks.rendezvous = () => inUse?.rendezvous
-  hooks.members = () =>
+  const devices: Members['devices'] = () =>
     [...membership.devices].flatMap(peer =>
       peer === self || !membership.isMember(peer) || access.isBlocked(peer)
         ? []
         : { peer, isOnline: roster.isOnline(peer) }
     )
-  hooks.nicknameOf = peer => roster.recordOf(peer)?.nickname
-  hooks.internet = () => {
+  const internet: Members['internet'] = () => {
     if (membership.view().isRemoved) return { state: 'removed' }
     if (inUse === undefined) return { state: membership.view().internet ? 'unanswered' : 'off' }
     return (inUse.failure ?? inUse.rendezvous?.problem)
@@ -191,6 +199,10 @@ export function createMembers(context: NodeContext, network: Network, membership
   }
 
   return {
+    rendezvous: () => inUse?.rendezvous,
+    nicknameOf: peer => roster.recordOf(peer)?.nickname,
+    devices,
+    internet,
     currentRoster: () => {
       sync.refresh()
       return roster

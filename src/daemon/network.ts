@@ -23,7 +23,6 @@ import { Protocols } from '../adapters/libp2p/protocols.ts'
 import { HOP_PROTOCOL, networkOf } from '../adapters/libp2p/reach/circuits.ts'
 import type { PeerDialer } from '../adapters/libp2p/reach/peer-dialer.ts'
 import { Reach } from '../adapters/libp2p/reach/reach.ts'
-import type { GroupRendezvous } from '../adapters/libp2p/rendezvous/group-rendezvous.ts'
 import { SEARCH_PROTOCOL, SearchLinks } from '../adapters/libp2p/search/search-links.ts'
 import { SEND_PROTOCOL } from '../adapters/libp2p/send/send-streams.ts'
 import { FILE_PROTOCOL } from '../adapters/libp2p/transfer/file-server.ts'
@@ -35,29 +34,21 @@ import type { PeerKey } from '../base/ports.ts'
 import type { Access } from '../node/peers/access.ts'
 import { MAX_NEIGHBOURS } from '../node/peers/link-rules.ts'
 import { Supervisor } from '../node/peers/supervisor.ts'
-import type { InternetFacts } from '../node/reach/reach-view.ts'
+import type { ReachFacts } from '../node/reach/reach-view.ts'
 import { DEFAULT_RELAY_BYTES, MAX_PUBLIC_NEIGHBOURS } from '../reach/limits.ts'
 import type { StrikeReason } from '../search/index.ts'
 import { createAccess } from './access.ts'
 import type { Feature } from './feature.ts'
 import { defaultListen, startHost } from './listening.ts'
+import type { Members } from './members.ts'
 import type { HostContext } from './node-context.ts'
 
-/** Later features set these. */
-export interface NetworkHooks {
-  /** While a group's Internet option is in use. */
-  rendezvous(): GroupRendezvous | undefined
-  internet(): InternetFacts | undefined
-  /** The other devices of the group. */
-  members(): Array<{ peer: PeerKey; isOnline: boolean }>
-  /** From a member's record. */
-  nicknameOf(peer: PeerKey): string | undefined
+export interface Network extends Feature {
+  /** Undefined in the open network. */
+  members?: Members | undefined
   /** The sender of an Internet code is reached only through a host of its own. */
-  hostFor(peer: PeerKey): Pick<Host, 'dialProtocol'> | undefined
-}
-
-export interface Network extends Feature<'host' | 'reach' | 'dht' | 'links' | 'supervisor' | 'peerOf'> {
-  hooks: NetworkHooks
+  routes: Map<Pick<Host, 'dialProtocol'>, PeerKey>
+  reach: { facts(): ReachFacts }
   host: Host
   /** Connects by the best way there is. */
   dialer: PeerDialer
@@ -87,14 +78,6 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   const { dht = true, dial = true, maxNeighbours } = options
   const discovers = dial && options.lan !== false
   const traffic = new Traffic()
-  const nothing = (): undefined => undefined
-  const hooks: NetworkHooks = {
-    rendezvous: nothing,
-    internet: nothing,
-    members: () => [],
-    nicknameOf: nothing,
-    hostFor: nothing
-  }
   // A clock that is given stands for all time there is.
   const now = (): number => options.clock?.now() ?? performance.now()
   const accessParts = createAccess(context, {
@@ -113,7 +96,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     mapPorts: options.lan !== false && dial,
     relayBytes: options.relay ?? DEFAULT_RELAY_BYTES,
     isGroup: group !== undefined,
-    meet: peer => hooks.rendezvous()?.dial(peer),
+    meet: peer => network.members?.rendezvous()?.dial(peer),
     isOurs: peer => access.mayRelay(peer),
     isNeighbour: peer => links.isNeighbour(peer),
     onDebug: (err, what) => log.debug({ err }, what),
@@ -186,7 +169,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     host,
     onNew: () => {
       supervisor.retry()
-      hooks.rendezvous()?.retry()
+      network.members?.rendezvous()?.retry()
       void view.readRoute()
     },
     onError: err => log.warn({ err }, 'own addresses')
@@ -226,7 +209,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     addresses: () => listenAddresses(host),
     onPeer: (peer, addresses) => {
       supervisor.found(peer, addresses.map(String), 'lan').catch(err => log.debug({ err }, 'discovery'))
-      void hooks.rendezvous()?.onLanPeer(peer, addresses)
+      void network.members?.rendezvous()?.onLanPeer(peer, addresses)
     },
     onWarning: message => view.warn(message),
     onDebug: (err, what) => log.debug({ err }, what)
@@ -240,8 +223,8 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     if (links.neighbours().length === 0) discovery.startOver()
   })
   access.blocks.onChange(() => supervisor.retry())
-  return {
-    hooks,
+  const network: Network = {
+    routes: new Map(),
     host,
     dialer,
     policy,
@@ -265,20 +248,14 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
         if (stream.protocol.startsWith('/p2pnode/')) stream.abort(new Error('the node is switching networks'))
       return unlinked
     },
-    api: {
-      host: view,
-      reach: {
-        facts: () => ({
-          ...reach.facts(),
-          ...view.facts(supervisor.bootstrapFailures),
-          internet: hooks.internet()
-        })
-      },
-      dht: new DhtView(host),
-      links,
-      supervisor,
-      peerOf
+    reach: {
+      facts: () => ({
+        ...reach.facts(),
+        ...view.facts(supervisor.bootstrapFailures),
+        internet: network.members?.internet()
+      })
     },
+    api: { dht: new DhtView(host) },
     services: {
       protocols: [
         group,
@@ -292,12 +269,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
         { start: () => links.start(host, protocols), stop: () => links.stop() }
       ],
       host: [{ start: () => startHost(host, options.listen), stop: () => host.stop() }, ownAddresses],
-      peers: [
-        options.temporary ? undefined : { start: () => access.lan.endUpgrade() },
-        view,
-        discovers ? discovery : undefined,
-        supervisor
-      ]
+      peers: [view, discovers ? discovery : undefined, supervisor]
     },
     stats: () => ({
       ...view.stats(),
@@ -313,6 +285,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
       ...access.lan.warnings()
     ]
   }
+  return network
 }
 
 /** The PeerId at the end of a multiaddr. */

@@ -8,12 +8,8 @@ import { NodeError, nodeStops } from '../node/api/errors.ts'
 import { TaskLanes } from '../node/timing/task-lanes.ts'
 import { type Feature, startFeatures } from './feature.ts'
 
-/** @param closing - takes what must be closed after the features have stopped @param before - of the last run */
-export type Build<Parts> = (
-  closing: AsyncDisposableStack,
-  signal: AbortSignal,
-  before?: Parts
-) => Promise<Parts>
+/** @param closing - takes what must be closed after the features have stopped */
+export type Build<Parts> = (closing: AsyncDisposableStack, signal: AbortSignal) => Promise<Parts>
 
 export class NodeRuns<Parts extends { features: readonly Feature[] }> {
   readonly #build: Build<Parts>
@@ -44,7 +40,7 @@ export class NodeRuns<Parts extends { features: readonly Feature[] }> {
   async start(): Promise<void> {
     const stopping = new AbortController()
     await using starting = new AsyncDisposableStack()
-    const parts = await this.#build(starting, stopping.signal, this.#parts)
+    const parts = await this.#build(starting, stopping.signal)
     await startFeatures(parts.features, starting, stopping.signal)
     starting.defer(() => stopping.abort(nodeStops()))
     this.#parts = parts

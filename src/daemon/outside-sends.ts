@@ -20,23 +20,15 @@ const INTERNET_ONLY: Partial<ParsedOptions> = {
   relay: 0
 }
 
-export interface NodeStarter {
-  /** Of the user's node, with the settings that were saved since its start. */
-  options(): ParsedOptions
-  startNode(options: ParsedOptions): Promise<RunningNode>
-}
-
 export class OutsideSends {
   readonly #context: NodeContext
   readonly #network: Pick<Network, 'view'>
-  readonly #starter: NodeStarter
   readonly #stopping = new AbortController()
   readonly #closers = new Set<() => Promise<void>>()
 
-  constructor(context: NodeContext, network: Pick<Network, 'view'>, starter: NodeStarter) {
+  constructor(context: NodeContext, network: Pick<Network, 'view'>) {
     this.#context = context
     this.#network = network
-    this.#starter = starter
   }
 
   async stop(): Promise<void> {
@@ -83,11 +75,11 @@ export class OutsideSends {
 
   async #start({ internet }: SendRequest): Promise<Pick<RunningNode, 'node'> & AsyncDisposable> {
     const { dataFolder, nickname } = this.#context
-    const options = this.#starter.options()
+    const options = this.#context.settings.options()
     await using starting = new AsyncDisposableStack()
     const folder = starting.use(await scratchFolder())
     const { node } = starting.use(
-      await this.#starter.startNode({
+      await this.#context.startNode({
         ...options,
         ...TEMPORARY,
         data: folder.path,

@@ -1,20 +1,20 @@
 /**
  * Receiving files from a browser.
  */
+
 import { DiskReceivedFiles, Scanner } from '../adapters/files/index.ts'
 import { inboxListener } from '../adapters/http/index.ts'
+import type { Arrivals } from '../node/arrivals.ts'
 import { Receives } from '../node/receive/receives.ts'
+import type { Base } from './downloads.ts'
 import type { Feature } from './feature.ts'
-import type { Network } from './network.ts'
-import type { NodeContext } from './node-context.ts'
 import { lanAddress } from './send.ts'
-import type { Transfer } from './transfer.ts'
 
 export function createReceive(
-  { self, dataFolder, nickname, clock, log, options, inData, onCorrupt }: NodeContext,
-  { view }: Network,
-  { disks, ledger, api: { shares } }: Transfer
-): Feature<'receives'> {
+  { context, network: { view }, disks, ledger, shares }: Base,
+  arrivals: Arrivals
+): Feature {
+  const { self, dataFolder, nickname, clock, log, options, inData, onCorrupt } = context
   const onError = (err: unknown): void => log.debug({ err }, 'receive')
   const receives = new Receives({
     nickname,
@@ -28,5 +28,8 @@ export function createReceive(
     clock,
     onError
   })
-  return { api: { receives }, services: { work: [receives] } }
+  return {
+    api: { receive: (request, options) => arrivals.watch(receives.receive(request, options)) },
+    services: { work: [receives] }
+  }
 }

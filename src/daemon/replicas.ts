@@ -21,28 +21,17 @@ import { Originals } from '../node/replicas/originals.ts'
 import { ReplicaEntries } from '../node/replicas/replica-entries.ts'
 import { ReplicaRequests } from '../node/replicas/replica-requests.ts'
 import { Replicas } from '../node/replicas/replicas.ts'
-import { OFFLINE_REPLICAS, TEMPORARY_NOTICE } from '../node/temporary-node.ts'
+import type { AddedFiles } from '../node/share/added-files.ts'
 import { REPLICA_DEFAULTS } from '../replicas/index.ts'
 import { PATH_ID_BYTES } from '../wire/limits.ts'
-import type { CatalogParts } from './catalog.ts'
+import type { Base } from './downloads.ts'
 import type { Feature } from './feature.ts'
-import type { Network } from './network.ts'
-import type { NodeContext } from './node-context.ts'
-import type { Search } from './search.ts'
-import type { Transfer } from './transfer.ts'
 
-export function createReplicas(
-  context: NodeContext,
-  network: Network,
-  catalog: CatalogParts,
-  search: Search,
-  transfer: Transfer
-): Feature<'replicas'> {
-  if (context.options.temporary)
-    return { api: { replicas: OFFLINE_REPLICAS }, services: {}, warnings: () => [TEMPORARY_NOTICE] }
+export function createReplicas(base: Base, added: AddedFiles): Feature {
+  const { context, network, catalog, search, transfer, shares, downloads, targets } = base
   const { self, privateKey, events, options, inData, clock, random, log, onCorrupt } = context
   const { host, dialer, contacts, links, protocols, access } = network
-  const { holdings: own, shares, downloads, added, targets } = transfer.api
+  const { holdings: own } = transfer
   const onError = (err: unknown): void => log.warn({ err }, 'replicas')
   const onDebug = (err: unknown, what: string): void => log.debug({ err }, `replicas: ${what}`)
   const scanner = new Scanner()
@@ -53,7 +42,7 @@ export function createReplicas(
     reserveMs: options.replicaTimes?.reserveMs ?? REPLICA_DEFAULTS.reserveMs,
     downloads,
     holdings: own,
-    folders: transfer.folders,
+    folders: base.folders,
     hasher: transfer.hashPool,
     cache: transfer.hashCache,
     scanner,
@@ -92,7 +81,7 @@ export function createReplicas(
     self,
     own,
     shares,
-    ledger: transfer.ledger,
+    ledger: base.ledger,
     scanner,
     readFolder: path =>
       readdir(path, { withFileTypes: true }).then(
@@ -101,7 +90,7 @@ export function createReplicas(
       )
   })
   const keys = new PutKeyFiles(inData('put-keys'), { onCorrupt })
-  const files = transfer.partFiles
+  const files = base.files
   const requests = new ReplicaRequests({
     self,
     access,
@@ -116,7 +105,7 @@ export function createReplicas(
     encrypted: new EncryptedCopies({ added, files, scanner, keys, random }),
     linkTo: async cid => (await targets.link(cid)).plainLink
   })
-  catalog.hooks.announced.push(() => entries.all())
+  base.offers.add({ announced: () => entries.all() })
   catalog.hooks.onEntries.push((provider, found) => replicas.onEntries(provider, found))
   for (const peer of options.pledge?.peers ?? []) access.named.add(peer)
   access.onChange(() => replicas.onAccessChanged())

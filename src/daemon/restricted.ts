@@ -1,14 +1,15 @@
 /**
  * Wires both sides of the listings of restricted shares.
  */
+
 import { JsonRestrictedCidStore } from '../adapters/files/download/restricted-cid-store.ts'
 import { RestrictedStreams } from '../adapters/libp2p/restricted/restricted-streams.ts'
 import { AudienceNotices } from '../node/restricted/audience-notices.ts'
 import { ListingAnswers } from '../node/restricted/listing-answers.ts'
 import { RestrictedCids } from '../node/restricted/restricted-cids.ts'
 import { RestrictedListings } from '../node/restricted/restricted-listings.ts'
-import type { Shares } from '../node/share/shares.ts'
 import type { CatalogParts } from './catalog.ts'
+import type { Base } from './downloads.ts'
 import type { Feature } from './feature.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
@@ -37,18 +38,13 @@ export function createRestricted(
     isHidden: offer => access.isHidden(offer),
     onError: err => log.debug({ err }, 'restricted shares')
   })
-  catalog.hooks.browseRestricted = (peer, signal) => listings.browse(peer, signal)
   return { streams, listings, api: {}, services: { protocols: [cids, streams] } }
 }
 
 /** Lists this node's restricted shares to their audiences. */
-export function serveRestricted(
-  { options, events, clock, log }: NodeContext,
-  { host, access }: Network,
-  { streams }: Restricted,
-  shares: Shares
-): Feature {
-  if (options.temporary) return { api: {}, services: {} }
+export function serveRestricted({ context, network, restricted: { streams }, shares }: Base): Feature {
+  const { events, clock, log } = context
+  const { host, access } = network
   const onError = (err: unknown): void => log.debug({ err }, 'restricted shares')
   const answers = new ListingAnswers({
     entriesFor: peer => Iterator.from(shares.restrictedFor(peer)).filter(({ cid }) => !access.isBlocked(cid)),

@@ -15,16 +15,16 @@ import { ListedRows } from '../node/search/listed-rows.ts'
 import { Searches } from '../node/search/searches.ts'
 import { ProviderRecords } from '../node/word-index/provider-records.ts'
 import { WordIndex } from '../node/word-index/word-index.ts'
-import type { Entry } from '../wire/entry.ts'
-import type { WireHit } from '../wire/search-message.ts'
 import type { CatalogParts } from './catalog.ts'
 import type { Feature } from './feature.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
+import type { Offers } from './offers.ts'
 import type { Restricted } from './restricted.ts'
 
-export interface Search extends Feature<'searches' | 'index' | 'finder' | 'rows'> {
-  hooks: SearchHooks
+export interface Search extends Feature {
+  searches: Searches
+  rows: ListedRows
   /** Asks peers for blocks. */
   client: FileClient
   providers: ProviderProbe
@@ -34,28 +34,21 @@ export interface Search extends Feature<'searches' | 'index' | 'finder' | 'rows'
   records: ProviderRecords | undefined
 }
 
-/** Later features add to these. */
-export interface SearchHooks {
-  /** Cids of the shares that all may see, and others by which this node is to be found. */
-  shared: Array<() => string[]>
-  /** The answer to a query for something that is sent with a code. */
-  sent?: (text: string) => WireHit | undefined
-  /** A public folder that has this cid and no entry. */
-  subfolder?: (cid: string) => Entry | undefined
-}
-
 export function createSearch(
   context: NodeContext,
   network: Network,
   { store, sync: catalog }: CatalogParts,
-  { listings: restricted }: Restricted
+  { listings: restricted }: Restricted,
+  offers: Offers
 ): Search {
   const { self, nickname, options, events, clock, random, log } = context
   const { host, dialer, policy, links, guard, strike } = network
   const { dial = true } = options
-  const hooks: SearchHooks = { shared: [] }
   const dialProtocol: typeof dialer.dialProtocol = (peer, ...rest) =>
-    (network.hooks.hostFor(String(peer)) ?? dialer).dialProtocol(peer, ...rest)
+    ([...network.routes].findLast(([, sender]) => sender === String(peer))?.[0] ?? dialer).dialProtocol(
+      peer,
+      ...rest
+    )
   const client = new FileClient({ host: { dialProtocol }, dial, onStrike: strike })
   const probeClient = new FileClient({ host: { dialProtocol: dialer.dialBriefly }, dial, onStrike: strike })
   const indexExchange = new IndexExchange({
@@ -116,7 +109,8 @@ export function createSearch(
     links,
     library,
     seal: receiptSeal(context.privateKey),
-    subfolder: cid => (network.access.isBlocked(cid) ? undefined : hooks.subfolder?.(cid)),
+    subfolder: cid =>
+      network.access.isBlocked(cid) ? undefined : offers.all(offer => offer.publicSubfolder?.(cid))[0],
     knownNodes: () => index.peersKnown,
     joiningMs: () => network.supervisor.joiningMs(),
     index: index.search,
@@ -124,7 +118,7 @@ export function createSearch(
     isBlocked: id => network.access.isBlocked(id),
     answerBudget,
     restricted,
-    sent: text => hooks.sent?.(text),
+    sent: text => offers.all(offer => offer.answer?.(text))[0],
     clock,
     random,
     emit: event => events.emit(event),
@@ -135,7 +129,7 @@ export function createSearch(
     dht &&
     new ProviderRecords({
       routing: dht,
-      shared: () => hooks.shared.flatMap(cids => cids()).filter(cid => !network.access.isBlocked(cid)),
+      shared: () => offers.all(offer => offer.openRoots?.()).filter(cid => !network.access.isBlocked(cid)),
       // Without dialling, too, what an earlier run has left is given up.
       isNeeded: () => dial && index.needsProviderRecords,
       clock,
@@ -147,13 +141,14 @@ export function createSearch(
   const rowStore = new JsonRowStore(context.inData('last-search.json'), context)
   const rows = new ListedRows(rowStore, err => log.warn({ err }, 'rows of the last search'))
   return {
-    hooks,
+    searches,
+    rows,
     client,
     providers,
     index,
     finder,
     records,
-    api: { searches, index, finder, rows },
+    api: {},
     services: {
       protocols: [library],
       work: [{ stop: () => rows.flush() }, indexExchange, index, records, searches, client, probeClient]

@@ -3,33 +3,37 @@
  */
 
 import { rm } from 'node:fs/promises'
+import { basename } from 'node:path'
 import { mimeType, Scanner } from '../adapters/files/index.ts'
 import { webDoor } from '../adapters/http/index.ts'
 import { interfaces, ipOf, isLan, parseAddress } from '../adapters/libp2p/host/addresses.ts'
 import { SendStreams } from '../adapters/libp2p/send/send-streams.ts'
 import { scratchFolder } from '../adapters/system/scratch-folder.ts'
+import { OpenSends } from '../node/open-sends.ts'
 import { isLocalOnly, unreachedBootstrap } from '../node/reach/reach-view.ts'
 import { Receiving } from '../node/send/receiving.ts'
 import { Sends } from '../node/send/sends.ts'
+import { checkedTarget } from '../node/targets.ts'
 import { ChangeSignal } from '../node/timing/change-signal.ts'
+import type { Base } from './downloads.ts'
 import type { Feature } from './feature.ts'
 import { InternetCodes } from './internet-codes.ts'
-import type { Network } from './network.ts'
-import type { NodeContext } from './node-context.ts'
-import { type NodeStarter, OutsideSends } from './outside-sends.ts'
-import type { Search } from './search.ts'
-import type { Transfer } from './transfer.ts'
+import { OutsideSends } from './outside-sends.ts'
 
-export function createSend(
-  context: NodeContext,
-  network: Network,
-  { finder, hooks }: Search,
-  { hashCache, hashPool, api: { downloads, holdings } }: Transfer,
-  lasting: NodeStarter
-): Feature<'sends' | 'receiving'> {
+export function createSend({
+  context,
+  network,
+  search,
+  transfer,
+  downloads,
+  fetching,
+  offers
+}: Base): Feature & { open: OpenSends } {
+  const { finder } = search
+  const { hashCache, hashPool, holdings } = transfer
   const { view, dialer, contacts, links, protocols } = network
-  const internet = new InternetCodes(context, network, () => lasting.options().rendezvous ?? [])
-  const outside = new OutsideSends(context, network, lasting)
+  const internet = new InternetCodes(context, network, () => context.settings.options().rendezvous ?? [])
+  const outside = new OutsideSends(context, network)
   const { self, dataFolder, nickname, clock, random, log, options, inData } = context
   const onError = (err: unknown): void => log.debug({ err }, 'send')
   const joins = new ChangeSignal()
@@ -43,7 +47,7 @@ export function createSend(
     links: streams,
     web: webDoor(() => lanAddress(view.addresses())),
     openBoard: (nodes, signal) => internet.openBoard(nodes, signal),
-    isLocalOnly: () => isLocalOnly(network.api.reach.facts()),
+    isLocalOnly: () => isLocalOnly(network.reach.facts()),
     scanner: new Scanner(),
     hasher: hashPool,
     cache: hashCache,
@@ -72,12 +76,32 @@ export function createSend(
     clock,
     random
   })
-  hooks.shared.push(() => sends.addresses)
-  hooks.sent = text => sends.answer(text)
-  const send: Sends['send'] = (request, { signal }) =>
-    outside.isNeededFor(request) ? outside.send(request, signal) : sends.send(request, { signal })
+  offers.add({ openRoots: () => sends.addresses, answer: text => sends.answer(text) })
+  const open = new OpenSends(() => context.events.emit({ type: 'sends:changed' }))
   return {
-    api: { sends: { send }, receiving },
+    open,
+    api: {
+      send(request, { signal }) {
+        const events = outside.isNeededFor(request)
+          ? outside.send(request, signal)
+          : sends.send(request, { signal })
+        return open.follow(events, basename(request.paths[0] ?? ''), signal)
+      },
+      get(request, options) {
+        fetching.checkOutput(request)
+        const { kind, text } = checkedTarget(request.target)
+        return kind === 'code'
+          ? receiving.get({ ...request, target: text }, options)
+          : fetching.get(request, options)
+      },
+      openContent(request, options) {
+        const { kind, text } = checkedTarget(request.target)
+        return kind === 'code'
+          ? receiving.open({ ...request, target: text }, options.signal)
+          : fetching.openContent(request, options)
+      },
+      resume: id => receiving.reconnect(id).then(() => downloads.resume(id))
+    },
     services: { protocols: [internet, streams], work: [sends, outside, receiving] }
   }
 }

@@ -5,18 +5,13 @@
 import { JsonValueStore } from '../adapters/files/index.ts'
 import { Ed25519Seal } from '../adapters/libp2p/announce/statement-seal.ts'
 import { AggregateLinks } from '../adapters/libp2p/values/aggregate-links.ts'
+import { refuseSecrets } from '../node/secrets.ts'
 import { Aggregates, factFigure } from '../node/values/aggregates.ts'
 import { Values } from '../node/values/values.ts'
+import type { Base } from './downloads.ts'
 import type { Feature } from './feature.ts'
-import type { Network } from './network.ts'
-import type { NodeContext } from './node-context.ts'
-import type { Transfer } from './transfer.ts'
 
-export function createValues(
-  context: NodeContext,
-  network: Network,
-  { api: { shares } }: Transfer
-): Feature<'values' | 'aggregates'> {
+export function createValues({ context, network, shares }: Base): Feature {
   const { self, options, privateKey, inData, clock, random, log, onCorrupt } = context
   const values = new Values({
     store: new JsonValueStore(inData('values.json'), { onCorrupt }),
@@ -37,7 +32,15 @@ export function createValues(
     random
   })
   return {
-    api: { values, aggregates },
+    api: {
+      values: name => values.list(name),
+      addValues: (name, added) => values.add(name, added),
+      removeValues: (name, removed) => values.remove(name, removed),
+      aggregate(request, options) {
+        refuseSecrets('name', String(request.name ?? ''))
+        return aggregates.aggregate(request, options)
+      }
+    },
     services: { protocols: [values, links], work: [aggregates] },
     stats: () => ({ 'aggregate-streams': links?.counts.toJSON() ?? {}, aggregate: aggregates.stats() })
   }

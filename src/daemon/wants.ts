@@ -1,33 +1,33 @@
 /**
  * Saved searches, and the downloads that they start.
  */
+
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import { JsonWantStore } from '../adapters/files/index.ts'
 import type { PeerKey } from '../base/ports.ts'
 import { matches, matchingOffers, type Offer, type ParsedQuery } from '../catalog/index.ts'
 import { PeerTasks } from '../node/restricted/peer-tasks.ts'
+import { withoutLink } from '../node/search/search-request.ts'
 import { WantCoverage } from '../node/search/want-coverage.ts'
+import { fetchWanted } from '../node/search/want-fetches.ts'
 import { WantPages } from '../node/search/want-pages.ts'
 import { WantSearches } from '../node/search/want-searches.ts'
 import { Wants } from '../node/search/wants.ts'
-import { temporaryNode } from '../node/temporary-node.ts'
 import type { Entry } from '../wire/entry.ts'
-import type { CatalogParts } from './catalog.ts'
+import type { Base } from './downloads.ts'
 import type { Feature } from './feature.ts'
-import type { Network } from './network.ts'
-import type { NodeContext } from './node-context.ts'
-import type { Restricted } from './restricted.ts'
-import type { Search } from './search.ts'
+import { temporaryNode } from './temporary-node.ts'
 
-export function createWants(
-  context: NodeContext,
-  { links, access }: Network,
-  catalog: CatalogParts,
-  { api: { searches } }: Search,
-  { streams, listings }: Restricted,
-  fetch: (cid: string, account?: string) => Promise<void>
-): Feature<'wants'> {
-  const { self, inData, events, clock, random, log, onCorrupt } = context
+export function createWants({
+  context,
+  network,
+  catalog,
+  search: { searches },
+  restricted
+}: Base): Feature & { wants: Wants } {
+  const { links, access } = network
+  const { streams, listings } = restricted
+  const { self, inData, events, clock, random, log, onCorrupt, gated, signal } = context
   const onError = (err: unknown): void => log.debug({ err }, 'wants')
   const matching: PeerTasks = new PeerTasks(async (peer, signal) => {
     if (wants.saved().length === 0) return
@@ -95,7 +95,9 @@ export function createWants(
     clock,
     random,
     emit: event => events.emit(event),
-    fetch: context.options.temporary ? () => Promise.reject(temporaryNode()) : fetch,
+    fetch: context.options.temporary
+      ? () => Promise.reject(temporaryNode())
+      : (cid, account) => fetchWanted(account === undefined ? gated : gated.asGuest(account), cid, signal),
     onAdded: want => {
       matchAll()
       return coverage.onAdded(want)
@@ -110,5 +112,13 @@ export function createWants(
       visible(provider, entries).filter(entry => wants.isNewMatch(provider, entry))
     )
   streams.onNotice(peer => matching.request(peer))
-  return { api: { wants }, services: { work: [wants, coverage, matching, { start: matchAll }] } }
+  return {
+    wants,
+    api: {
+      wants: () => wants.list(),
+      addWant: (text, options) => wants.add(withoutLink(text), options),
+      removeWant: id => wants.remove(id)
+    },
+    services: { work: [wants, coverage, matching, { start: matchAll }] }
+  }
 }

@@ -1,20 +1,42 @@
-import type { PeerKey } from '../base/ports.ts'
-import { problemOf } from '../base/reasons.ts'
-import type { Stats, Status } from './api/api.ts'
-import type { NodeParts } from './node-parts.ts'
-import { reachView } from './reach/reach-view.ts'
+import type { Clock, PeerKey } from '../base/ports.ts'
+import { problemOf, type Warning } from '../base/reasons.ts'
+import type { CatalogSync } from './announce/catalog-sync.ts'
+import type { DoctorCheck, Share, Stats, Status } from './api/api.ts'
+import type { HostView, MachineCheck, NeighbourLinks } from './node-ports.ts'
+import { networkChecks } from './reach/network-checks.ts'
+import { type ReachFacts, reachView } from './reach/reach-view.ts'
 import { sumsOf } from './share/share-summary.ts'
 import { brieflyCached } from './timing/briefly-cached.ts'
 
 /** Asking the system for this machine's addresses takes twenty times as long as the rest of a status. */
 const PLACE_AGE_MS = 100
 
+/** A feature's part of `stats` and `status`. */
+export interface Reporter {
+  stats?(): Stats
+  warnings?(): Warning[]
+}
+
+export interface SummaryPorts extends Pick<Status, 'nickname' | 'version' | 'data' | 'rates'> {
+  self: PeerKey
+  downloadsFolder: string
+  clock: Clock
+  host: HostView
+  reach: { facts(): ReachFacts }
+  links: NeighbourLinks
+  catalog: Pick<CatalogSync, 'status'>
+  machine: MachineCheck
+  reporters: readonly Reporter[]
+  shares(): Share[]
+  group(): Status['group']
+}
+
 export class NodeSummary {
-  readonly #parts: NodeParts
+  readonly #parts: SummaryPorts
   readonly #startedAt: number
   readonly #place: () => Pick<Status, 'addresses' | 'reachability' | 'reach'>
 
-  constructor(parts: NodeParts, nameOf: (peer: PeerKey) => string) {
+  constructor(parts: SummaryPorts, nameOf: (peer: PeerKey) => string) {
     const { host, reach, clock } = parts
     this.#parts = parts
     this.#startedAt = clock.now()
@@ -27,7 +49,7 @@ export class NodeSummary {
 
   status(): Status {
     const { self, nickname, version, data, downloadsFolder, host, links, catalog } = this.#parts
-    const { count, files, bytes, pending } = sumsOf(this.#parts.shares.list())
+    const { count, files, bytes, pending } = sumsOf(this.#parts.shares())
     const { addresses, reachability, reach } = this.#place()
     const warningDetails = this.#parts.reporters.flatMap(each => each.warnings?.() ?? []).map(problemOf)
     return {
@@ -37,7 +59,7 @@ export class NodeSummary {
       addresses: [...addresses],
       data,
       downloads: downloadsFolder,
-      group: this.#parts.group.current(),
+      group: this.#parts.group(),
       startedAt: this.#startedAt,
       peers: host.contacts().length,
       neighbours: links.neighbours().length,
@@ -50,6 +72,11 @@ export class NodeSummary {
       warnings: warningDetails.map(({ message }) => message),
       warningDetails
     }
+  }
+
+  async doctor({ signal }: { signal: AbortSignal }): Promise<DoctorCheck[]> {
+    const network = networkChecks(this.status(), this.#parts.reach.facts())
+    return [...network, ...(await this.#parts.machine.run(signal))]
   }
 
   stats(): Stats {

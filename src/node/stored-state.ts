@@ -59,7 +59,6 @@ export const STATE = {
   'seq.json': { scope: 'own', durable: false },
   'catalogue.db': { scope: 'announced', durable: false },
   'others.db': { scope: 'learned', durable: false },
-  'temporary.db': { scope: 'learned', durable: false },
   'hashes.db': { scope: 'own', durable: false },
 
   downloads: { scope: 'edited', durable: true },

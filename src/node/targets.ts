@@ -45,6 +45,7 @@ interface Nicknames {
 }
 
 export interface TargetPorts {
+  resolveFolder: Listings['resolve']
   self: PeerKey
   ownNickname?: string
   store: Pick<EntryStore, 'byCid'>
@@ -94,8 +95,6 @@ export function checkedTarget(text: string): Typed {
 }
 
 export class Targets {
-  /** Set by the listings, which are built later. */
-  resolveFolder: Listings['resolve'] | undefined
   readonly #ports: TargetPorts
   readonly #rows: ListedRows
 
@@ -263,13 +262,13 @@ export class Targets {
     path: string,
     { signal, identify, publicOnly }: ResolveOptions
   ): Promise<Target & Pick<NamedFolder, 'listed'>> {
-    if (path === '' || this.resolveFolder === undefined)
+    if (path === '')
       throw badInput(
         'target',
         'this names a peer; add a path (PEER/PATH), or list its files with: p2pnode browse PEER'
       )
     // A follow learns the current version from the author.
-    const target = await this.resolveFolder(peer, path, {
+    const target = await this.#ports.resolveFolder(peer, path, {
       signal,
       publicOnly,
       mustBeServed: identify === undefined

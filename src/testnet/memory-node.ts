@@ -4,7 +4,7 @@
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
 import { createNode, type NodeOptions } from '../daemon.ts'
-import { localApi, type TestNode } from './test-node.ts'
+import { type TestNode, testApi } from './test-node.ts'
 
 export interface StartOptions {
   index: number
@@ -22,7 +22,7 @@ export async function startMemoryNode({ index, folder, node }: StartOptions): Pr
     ...node
   })
   return {
-    ...localApi(running.node),
+    ...testApi(running.node),
     index,
     peerId: running.peerId,
     address: running.node.status().addresses[0] ?? '',

@@ -9,13 +9,14 @@ import { join } from 'node:path'
 import { pipeline } from 'node:stream'
 import { spawn } from '../adapters/os/programs.ts'
 import { abortable } from '../base/abort.ts'
-import { type ApiClient, openClient } from '../client/client.ts'
+import { openClient } from '../client/client.ts'
 import { parseOptions } from '../daemon/library-options.ts'
 import { SETTING_ROWS } from '../daemon/settings.ts'
 import { startArguments, startVariables } from '../daemon/start-arguments.ts'
 import type { StartOptions } from './memory-node.ts'
 import { type Printed, ProgramRun, type RunOptions } from './program-run.ts'
-import { collectGet, collectSearch, lastOf, type TestApi, type TestNode } from './test-node.ts'
+import { remoteNode } from './remote-node.ts'
+import { type TestApi, type TestNode, testApi } from './test-node.ts'
 
 /** From spawn to `ready`. Generous: a busy machine starts twenty at once. */
 const START_TIMEOUT_MS = 180_000
@@ -137,72 +138,9 @@ export async function remoteApi(
 ): Promise<TestApi> {
   const own = await openClient(data, new AbortController().signal)
   const client = prefix.length === 0 ? own : own.at(await relay(run, own.url, data, prefix))
-  const clientFor = async (signal: AbortSignal | undefined): Promise<ApiClient> =>
-    signal === undefined ? client : (await openClient(data, signal)).at(client.url)
   return {
-    group: {
-      create: (name, options) => client.ask('POST /group', { body: { name, ...options } }),
-      setInternet: (on, options) => client.ask('PUT /group/internet', { body: { on, ...options } }),
-      invite: label => client.ask('POST /group/invitations', { body: { label } }),
-      preview: link => client.ask('POST /group/preview', { body: { link } }),
-      join: (link, options) => client.ask('POST /group/join', { body: { link, ...options } }),
-      members: async () => (await client.ask('GET /group/members')).members,
-      remove: (label, options) =>
-        client.ask('DELETE /group/members/:label', { params: { label }, query: { ...options } }),
-      backup: (path, options) => client.ask('POST /group/backup', { body: { path, ...options } }),
-      restore: (path, options) => client.ask('POST /group/restore', { body: { path, ...options } }),
-      leave: options => client.ask('POST /group/leave', { body: { ...options } })
-    },
-    status: () => client.ask('GET /status'),
-    groupFolders: {
-      list: async () => (await client.ask('GET /group/folders')).folders,
-      create: (name, options) => client.ask('POST /group/folders', { body: { name, ...options } }),
-      join: (id, body = {}) => client.ask('POST /group/folders/:id/join', { params: { id }, body }),
-      leave: id => client.ask('POST /group/folders/:id/leave', { params: { id } }),
-      move: (id, paths) =>
-        client.ask('POST /group/folders/:id/move', { params: { id }, body: { paths: paths && [...paths] } })
-    },
-    stats: () => client.ask('GET /stats'),
-    peers: async () => (await client.ask('GET /peers')).peers,
-    shares: async () => (await client.ask('GET /shares')).shares,
-    share: (path, options = {}) => client.ask('POST /shares', { body: { path, ...options } }),
-    unshare: async target => void (await client.ask('DELETE /shares/:id', { params: { id: target } })),
-    link: target => client.ask('GET /link', { query: { target } }),
-    search: request => {
-      const query = typeof request === 'string' ? { text: request } : { ...request }
-      return collectSearch(client.events('GET /search', { query }))
-    },
-    browse: async peer => (await client.ask('GET /browse/:peer', { params: { peer } })).entries,
-    get: async (request, { onProgress, signal } = {}) =>
-      await collectGet((await clientFor(signal)).events('POST /downloads', { body: request }), onProgress),
-    pause: id => client.ask('POST /downloads/:id/pause', { params: { id } }),
-    resume: id => client.ask('POST /downloads/:id/resume', { params: { id } }),
-    cancel: id => client.ask('DELETE /downloads/:id', { params: { id } }),
-    follow: body => client.ask('POST /follows', { body }),
-    follows: async () => (await client.ask('GET /follows')).follows,
-    unfollow: id => client.ask('DELETE /follows/:id', { params: { id } }),
-    wants: async () => (await client.ask('GET /wants')).wants,
-    addWant: (text, options = {}) => client.ask('POST /wants', { body: { text, ...options } }),
-    downloads: async () => (await client.ask('GET /downloads')).downloads,
-    uploads: async () => (await client.ask('GET /uploads')).uploads,
-    values: async name => (await client.ask('GET /values', { query: { name } })).values,
-    addValues: async (name, values) =>
-      (await client.ask('POST /values', { body: { name, values: [...values] } })).values,
-    removeValues: async (name, values) =>
-      (
-        await client.ask('DELETE /values', {
-          body: { name, values: values === 'all' ? values : [...values] }
-        })
-      ).values,
-    aggregate: request => client.ask('GET /aggregate', { query: { ...request } }),
-    put: (request, onProgress) => lastOf(client.events('POST /replicas', { body: request }), onProgress),
-    replicas: () => client.ask('GET /replicas'),
-    handOver: (request, onProgress) =>
-      lastOf(client.events('POST /hand-over', { body: request }), onProgress),
-    connect: async address => void (await client.ask('POST /peers', { body: { address } })),
-    disconnect: async peer => void (await client.ask('DELETE /peers/:peer', { params: { peer } })),
-    block: async target => void (await client.ask('POST /blocks', { body: { target } })),
-    unblock: async target => void (await client.ask('DELETE /blocks/:target', { params: { target } }))
+    ...testApi(remoteNode(client, async signal => (await openClient(data, signal)).at(client.url))),
+    browse: async peer => (await client.ask('GET /browse/:peer', { params: { peer } })).entries
   }
 }
 

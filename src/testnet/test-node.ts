@@ -130,30 +130,12 @@ export async function lastOf<T>(events: AsyncIterable<T>, onEvent?: (event: T) =
   return last
 }
 
-/** The verbs of a node in this process. */
-export function localApi(node: NodeApi): TestApi {
+/** @param node - in this process, or behind its HTTP API */
+export function testApi(node: NodeApi): TestApi {
   const never = new AbortController().signal
   return {
-    // A switch of networks replaces `node.group`.
-    group: {
-      create: (name, options) => node.group.create(name, options),
-      setInternet: (isOn, options) => node.group.setInternet(isOn, options),
-      invite: label => node.group.invite(label),
-      preview: link => node.group.preview(link),
-      join: (link, options) => node.group.join(link, options),
-      members: () => node.group.members(),
-      remove: (label, options) => node.group.remove(label, options),
-      backup: (path, options) => node.group.backup(path, options),
-      restore: (path, options) => node.group.restore(path, options),
-      leave: options => node.group.leave(options)
-    },
-    groupFolders: {
-      list: () => node.groupFolders.list(),
-      create: (name, options) => node.groupFolders.create(name, options),
-      join: (folder, options) => node.groupFolders.join(folder, options),
-      leave: folder => node.groupFolders.leave(folder),
-      move: (folder, paths) => node.groupFolders.move(folder, paths)
-    },
+    group: node.group,
+    groupFolders: node.groupFolders,
     status: async () => node.status(),
     stats: async () => node.stats(),
     peers: async () => node.peers(),

@@ -103,6 +103,7 @@ export class ShareFixture implements AsyncDisposable {
   static async start(options: FixtureOptions & { folder?: TemporaryFolder } = {}): Promise<ShareFixture> {
     const fixture = new ShareFixture(options.folder ?? (await temporaryFolder()), options)
     await fixture.ledger.start()
+    await fixture.shares.load()
     await fixture.shares.start(fixture.#abort.signal)
     return fixture
   }

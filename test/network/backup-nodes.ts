@@ -12,7 +12,7 @@ import { run } from '../../src/cli/main.ts'
 import { createNode, type NodeOptions } from '../../src/daemon.ts'
 import type { NodeApi, PutEvent, PutRequest, Replica } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { lastOf, localApi, type TestApi } from '../../src/testnet/test-node.ts'
+import { lastOf, type TestApi, testApi } from '../../src/testnet/test-node.ts'
 import { aWorld } from '../support/cli-world.ts'
 
 export const WITHIN = { within: 30_000 }
@@ -90,7 +90,7 @@ export class BackupNodes implements AsyncDisposable {
       await (await server)?.close()
     })
     const node: BackupNode = {
-      ...localApi(api),
+      ...testApi(api),
       api,
       peerId,
       data,

@@ -8,8 +8,8 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { CALLS, GUEST_CALLS } from '../../src/daemon/calls.ts'
 import type { NodeError } from '../../src/index.ts'
+import { METHODS } from '../../src/node/api/methods.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { formatInvitation, parseInvitation } from '../../src/wire/group-message.ts'
 import { SmallDisk, whyNoDisks } from '../network/torture-disk.ts'
@@ -32,7 +32,7 @@ function methodsOf(api: object, prefix = ''): Array<[string, (...args: unknown[]
 }
 
 function ruleOf(name: string): string {
-  return String(name.split('.').reduce<object>((table, key) => Reflect.get(table, key), CALLS))
+  return METHODS.find(each => each.name === name)!.rule
 }
 
 /** Resolves with the error of a call, or of the first read of its stream. */
@@ -87,7 +87,12 @@ describe('the gate of a node', () => {
 
   it('answers, holds or refuses every method in every role during a join', async () => {
     const guest = daemon.node.asGuest('kim')
-    assert.deepEqual(Object.keys(guest), Object.keys(GUEST_CALLS))
+    assert.deepEqual(
+      Object.keys(guest).sort(),
+      'addFile addWant browse cancel doctor downloads entriesOf events get link list openContent pause removeWant resume search selectFiles shares status uploads wants'.split(
+        ' '
+      )
+    )
     const joining = await beginJoin()
     const givenUp = new AbortController()
     const options = { signal: givenUp.signal }

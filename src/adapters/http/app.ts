@@ -11,12 +11,12 @@ import {
   type ZodTypeProvider
 } from 'fastify-type-provider-zod'
 import type { Role } from '../../node/api/account-shapes.ts'
-import type { GuestApi, NodeApi } from '../../node/api/api.ts'
+import type { NodeApi } from '../../node/api/api.ts'
 import { NodeError } from '../../node/api/errors.ts'
 import { MAX_BODY_BYTES, MAX_PARAM_LENGTH } from '../../node/api/limits.ts'
 import type { LoginApi } from '../../node/api/setting-shapes.ts'
-import { accessHandlers } from './access/access-routes.ts'
 import { type Account, Accounts } from './accounts/accounts.ts'
+import { guestView } from './accounts/guest-view.ts'
 import { checkDownload, checkRole, leastRole } from './accounts/rights.ts'
 import { accountKey, userHandlers } from './accounts/user-routes.ts'
 import { Answers } from './answers.ts'
@@ -24,11 +24,9 @@ import { limitBodies } from './body-timeout.ts'
 import { HEARTBEAT_MS } from './constants.ts'
 import { answerError, answerNoRequest } from './error-answers.ts'
 import { HttpError } from './errors.ts'
-import { groupHandlers } from './group/group-routes.ts'
 import { checkSite, contentTicket, pageAddress, type Site, sessionOf, ticketKey } from './guard.ts'
 import { limitNesting } from './json-nesting.ts'
 import { addAliases } from './lessons/aliases.ts'
-import { dhtHandlers } from './lessons/dht-routes.ts'
 import { isLoopback } from './loopback.ts'
 import { METRICS_TYPE, metricsText } from './monitoring/metrics.ts'
 import { type Api, addOperations } from './operations.ts'
@@ -37,7 +35,6 @@ import { OpenRequests } from './page/open-requests.ts'
 import { addPage, PAGE_PATHS } from './page/page-files.ts'
 import { type Callers, sessionHandlers } from './page/session-routes.ts'
 import { type SavedSession, Sessions } from './page/sessions.ts'
-import { replicaHandlers } from './replicas/replica-routes.ts'
 import { withOptionalBodies } from './route-docs.ts'
 import { RouteMethods } from './route-methods.ts'
 import { nodeHandlers } from './routes.ts'
@@ -115,8 +112,8 @@ export function buildApi(options: ApiOptions): Api {
     const name = callerOf(request)?.user
     return name === undefined ? undefined : accountKey({ name, createdAt: accounts.find(name)?.createdAt })
   }
-  const nodeFor = (request: FastifyRequest): GuestApi =>
-    roleOf(request) === 'admin' ? node : node.asGuest(accountOf(request) ?? '')
+  const nodeFor = (request: FastifyRequest): NodeApi =>
+    roleOf(request) === 'admin' ? node : guestView(node, accountOf(request) ?? '')
   /** Prometheus can keep a name and a password, and cannot log in. */
   const monitorRole = async (request: FastifyRequest): Promise<Role> => {
     const [, given] = /^basic +(\S+)$/i.exec(request.headers.authorization ?? '') ?? []
@@ -231,27 +228,27 @@ export function buildApi(options: ApiOptions): Api {
   app.register(async scope => addAliases(scope as Api, node, answers, callers))
   app.register(
     async scope =>
-      addOperations(scope as Api, {
-        ...nodeHandlers(node, answers, callers),
-        ...fileHandlers(node, answers, callers),
-        ...accessHandlers(node),
-        ...groupHandlers(node),
-        ...replicaHandlers(node, answers, roleOf),
-        ...dhtHandlers(node, answers),
-        ...sessionHandlers(callers),
-        ...userHandlers(accounts, { sharedBy: account => node.drops.sharedBy(account) }, name =>
-          sessions.endAllOf(name)
-        ),
-        'GET /service': async () => (await options.login?.state()) ?? { available: false, on: false },
-        'PUT /service': ({ body }) => {
-          if (options.login !== undefined) return options.login.set(body.on)
-          throw new NodeError({
-            code: 'conflict',
-            message: 'only a node that runs as p2pnode start can start at login'
-          })
-        },
-        'GET /openapi.json': () => app.swagger()
-      }),
+      addOperations(
+        scope as Api,
+        { answers, nodeFor },
+        {
+          ...nodeHandlers(answers, callers),
+          ...fileHandlers(node, answers, callers),
+          ...sessionHandlers(callers),
+          ...userHandlers(accounts, { sharedBy: account => node.drops.sharedBy(account) }, name =>
+            sessions.endAllOf(name)
+          ),
+          'GET /service': async () => (await options.login?.state()) ?? { available: false, on: false },
+          'PUT /service': ({ body }) => {
+            if (options.login !== undefined) return options.login.set(body.on)
+            throw new NodeError({
+              code: 'conflict',
+              message: 'only a node that runs as p2pnode start can start at login'
+            })
+          },
+          'GET /openapi.json': () => app.swagger()
+        }
+      ),
     { prefix: API_PATH }
   )
   addPage(app)

@@ -11,15 +11,22 @@ import type {
 } from 'fastify'
 import type { ZodTypeProvider } from 'fastify-type-provider-zod'
 import { splitOperation } from '../../base/operation-url.ts'
+import type { NodeApi } from '../../node/api/api.ts'
+import { type Implementation, methodOf } from '../../node/api/methods.ts'
 import {
+  type Call,
   OPERATIONS,
   type Operation,
   type OperationName,
   type Output,
-  type Parsed
+  type Parsed,
+  type Source,
+  type With
 } from '../../node/api/operations.ts'
+import type { Answers } from './answers.ts'
 import { refuseAudience } from './publishing.ts'
 import { routeSchema } from './route-docs.ts'
+import { terminalOf } from './terminal.ts'
 
 export type Api = FastifyInstance<
   RawServerDefault,
@@ -32,36 +39,48 @@ export type Api = FastifyInstance<
 /** A handler that streams sends the reply itself. */
 type Result<Name extends OperationName> = Output<Name> | FastifyReply
 
+type Handled = Exclude<OperationName, With<'call'>>
+type Handler = (request: FastifyRequest, reply: FastifyReply, node: NodeApi) => unknown
+
+interface Serving {
+  answers: Answers
+  nodeFor(request: FastifyRequest): NodeApi
+}
+
+/** `node` is the caller's view. */
 export type Handlers = {
-  [Name in OperationName]: (
+  [Name in Handled]: (
     request: FastifyRequest<{
       Params: Parsed<Name, 'params'>
       Querystring: Parsed<Name, 'query'>
       Body: Parsed<Name, 'body'>
     }>,
-    reply: FastifyReply
+    reply: FastifyReply,
+    node: NodeApi
   ) => Result<Name> | Promise<Result<Name>>
 }
 
 /** Types the handlers of some operations. */
-export function handlers<Name extends OperationName>(some: Pick<Handlers, Name>): Pick<Handlers, Name> {
+export function handlers<Name extends Handled>(some: Pick<Handlers, Name>): Pick<Handlers, Name> {
   return some
 }
 
-export function addOperations(app: Api, all: Handlers): void {
+export function addOperations(app: Api, serving: Serving, all: Handlers): void {
   const names = Object.keys(OPERATIONS) as OperationName[]
   const isUpload = (name: OperationName): boolean => 'isUpload' in OPERATIONS[name]
-  for (const name of names) if (!isUpload(name)) addOperation(app, name, all)
+  for (const name of names) if (!isUpload(name)) addOperation(app, name, serving, all)
   app.register(async scope => {
     scope.addContentTypeParser('application/octet-stream', async (_: unknown, body: Readable) => body)
-    for (const name of names.filter(isUpload)) addOperation(scope as Api, name, all)
+    for (const name of names.filter(isUpload)) addOperation(scope as Api, name, serving, all)
   })
 }
 
-function addOperation(app: Api, name: OperationName, all: Handlers): void {
+function addOperation(app: Api, name: OperationName, { answers, nodeFor }: Serving, all: Handlers): void {
   const operation: Operation = OPERATIONS[name]
   const { status = 200, output, events, maxBodyBytes, isAlwaysPublic } = operation
-  const handler = all[name] as (request: FastifyRequest, reply: FastifyReply) => unknown
+  const handler = operation.call
+    ? plainHandler(operation.call, operation, answers)
+    : (all[name as Handled] as Handler)
   const [method, url] = splitOperation(name)
   app.route({
     method: output === undefined && events === undefined ? [method, 'HEAD'] : method,
@@ -69,6 +88,25 @@ function addOperation(app: Api, name: OperationName, all: Handlers): void {
     schema: routeSchema(operation),
     ...(maxBodyBytes && { bodyLimit: maxBodyBytes }),
     ...(isAlwaysPublic && { preValidation: refuseAudience }),
-    handler: (request, reply) => handler(request, reply.code(status))
+    // Whoever logs in has no role yet, and so no methods.
+    handler: (request, reply) =>
+      handler(request, reply.code(status), name === 'POST /login' ? ({} as NodeApi) : nodeFor(request))
   })
+}
+
+function plainHandler([, name, ...sources]: Call, { events, list }: Operation, answers: Answers): Handler {
+  return async (request, reply, node) => {
+    const argument = (source: Source, signal?: AbortSignal): unknown => {
+      if (source === 'options')
+        return { signal: signal ?? answers.signal(reply), terminal: terminalOf(request) }
+      const [part = '', field] = source.split('.')
+      const fields = Reflect.get(request, part) ?? {}
+      return field === undefined ? fields : fields[field]
+    }
+    const call = (signal?: AbortSignal): unknown =>
+      (methodOf(node, name) as Implementation)(...sources.map(source => argument(source, signal)))
+    if (events !== undefined)
+      return await answers.stream(reply, signal => call(signal) as AsyncIterable<{ type: string }>)
+    return list === undefined ? await call() : { [list]: await call() }
+  }
 }

@@ -1,6 +1,5 @@
 /**
- * Handlers of the node, share, search, transfer, value and peer operations. A handler makes one call to the node and
- * returns its result; refusals are thrown. Where a stream is possible, the Accept header chooses.
+ * Handlers of the operations that are more than one call to the node. Where a stream is possible, the Accept header chooses.
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Download, DownloadState, NodeApi } from '../../node/api/api.ts'
@@ -24,9 +23,10 @@ import { checkHome } from './publishing.ts'
 import { terminalOf } from './terminal.ts'
 import { Archives } from './web-send/archives.ts'
 
-export function nodeHandlers(node: NodeApi, answers: Answers, { contentPath, nodeFor }: Callers) {
+export function nodeHandlers(answers: Answers, { contentPath, roleOf }: Callers) {
   const archives = new Archives()
   const changeAll = async (
+    node: NodeApi,
     change: 'pause' | 'resume',
     states: DownloadState[]
   ): Promise<{ downloads: Download[] }> => {
@@ -36,105 +36,71 @@ export function nodeHandlers(node: NodeApi, answers: Answers, { contentPath, nod
     return { downloads: node.downloads() }
   }
   return handlers({
-    'GET /status': request => nodeFor(request).status(),
-    'GET /stats': () => node.stats(),
-    'GET /doctor': async (request, reply) => ({
-      checks: await nodeFor(request).doctor({ signal: answers.signal(reply) })
-    }),
-    'GET /events': (request, reply) => {
+    'GET /events': (request, reply, node) => {
       const signal = answers.signal(reply)
       // A reconnecting EventSource repeats its original URL, so the header comes first.
       const sinceId = lastEventId(request) ?? request.query.since
-      return answers.events(reply, signal, asNumbered(nodeFor(request).events({ signal, sinceId })))
+      return answers.events(reply, signal, asNumbered(node.events({ signal, sinceId })))
     },
-    'POST /leave': (request, reply) => leave(node, request, reply),
-    'POST /restart': () => node.restart().then(() => ({ restarted: true as const })),
-    'GET /settings': () => ({ settings: node.settings.list() }),
-    'PUT /settings/:name': ({ params, body }) => node.settings.set(params.name, body.value),
+    'POST /leave': (request, reply, node) => leave(node, request, reply),
+    'POST /restart': (_request, _reply, node) => node.restart().then(() => ({ restarted: true as const })),
 
-    'GET /shares': request => ({ shares: nodeFor(request).shares() }),
-    'POST /shares': async ({ body: { path, yes, ...options } }) => {
+    'POST /shares': async ({ body: { path, yes, ...options } }, _reply, node) => {
       await checkHome({ path, yes })
       return await node.share(path, options)
     },
-    'GET /served': () => node.served(),
-    'PATCH /shares/:id': ({ params, body }) => node.setAudience(params.id, body.to),
-    'DELETE /shares/:id': ({ params }) => node.unshare(params.id),
-    'POST /shares/scan': async ({ body }, reply) => ({
-      shares: await node.scan(body?.id, { signal: answers.signal(reply) })
-    }),
-    'POST /shares/preview': ({ body: { path, ...options } }, reply) =>
+    'POST /shares/preview': ({ body: { path, ...options } }, reply, node) =>
       answers.stream(reply, signal => node.previewShare(path, { ...options, signal })),
-    'POST /shares/forget-disk': ({ body }) => node.forgetDisk(body.path),
-    'POST /shares/confirm': async () => ({ shares: await node.confirmShares() }),
-    'POST /shares/pause': () => ({ shares: node.pauseHashing() }),
-    'POST /shares/resume': () => ({ shares: node.resumeHashing() }),
-    'GET /link': request => nodeFor(request).link(request.query.target),
-    'GET /entries': (request, reply) => {
+    'GET /entries': (request, reply, node) => {
       const entries = each(node.entries())
       if (wantsEvents(request)) return answers.events(reply, answers.signal(reply), asEntryEvents(entries))
       return answers.list(reply, 'entries', entries)
     },
 
-    'GET /search': (request, reply) => {
+    'GET /search': (request, reply, node) => {
       const search = (signal: AbortSignal) =>
-        nodeFor(request).search(request.query, { signal, terminal: terminalOf(request) })
+        node.search(request.query, { signal, terminal: terminalOf(request) })
       return wantsEvents(request)
         ? answers.stream(reply, search)
         : collectSearch(search(answers.signal(reply)))
     },
-    'GET /lookup': (request, reply) =>
-      filesNamed(nodeFor(request), request.query.name, answers.signal(reply)),
-    'GET /browse/:peer': (request, reply) => {
+    'GET /lookup': (request, reply, node) => filesNamed(node, request.query.name, answers.signal(reply)),
+    'GET /browse/:peer': (request, reply, node) => {
       const signal = answers.signal(reply)
-      const entries = nodeFor(request).browse(request.params.peer, { signal, terminal: terminalOf(request) })
+      const entries = node.browse(request.params.peer, { signal, terminal: terminalOf(request) })
       if (wantsEvents(request)) return answers.events(reply, signal, asEntryEvents(entries))
       return answers.list(reply, 'entries', entries)
     },
-    'GET /listing': (request, reply) =>
-      nodeFor(request).list(request.query, { signal: answers.signal(reply) }),
-    'POST /archives': async (request, reply) => {
+    'POST /archives': async (request, reply, node) => {
       // A browser shows an error here, but not once it has navigated to the archive.
-      await nodeFor(request).selectFiles(request.body, { signal: answers.signal(reply) })
+      await node.selectFiles(request.body, { signal: answers.signal(reply) })
       return { path: contentPath(request, archives.add(request.body)) }
     },
-    'GET /wants': request => ({ wants: nodeFor(request).wants() }),
-    'POST /wants': request => nodeFor(request).addWant(request.body.text, request.body),
-    'DELETE /wants/:id': request => nodeFor(request).removeWant(request.params.id),
 
-    'GET /downloads': request => ({ downloads: nodeFor(request).downloads() }),
-    'POST /downloads': (request, reply) => {
-      const get = (signal: AbortSignal) =>
-        nodeFor(request).get(request.body, { signal, terminal: terminalOf(request) })
+    'POST /downloads': (request, reply, node) => {
+      const get = (signal: AbortSignal) => node.get(request.body, { signal, terminal: terminalOf(request) })
       return wantsEvents(request) ? answers.stream(reply, get) : startDownload(get(answers.closing))
     },
-    'POST /downloads/pause': () => changeAll('pause', ['queued', 'finding', 'downloading', 'verifying']),
-    'POST /downloads/resume': () => changeAll('resume', ['paused']),
-    'POST /downloads/:id/pause': request => nodeFor(request).pause(request.params.id),
-    'POST /downloads/:id/resume': request => nodeFor(request).resume(request.params.id),
-    'DELETE /downloads/:id': request => nodeFor(request).cancel(request.params.id),
-    'POST /sends': ({ body }, reply) => answers.stream(reply, signal => node.send(body, { signal })),
-    'POST /receives': ({ body }, reply) =>
-      answers.stream(reply, signal => node.receive(body ?? {}, { signal })),
-    'GET /arrivals': () => ({ arrivals: node.arrivals() }),
-    'GET /uploads': request => ({ uploads: nodeFor(request).uploads() }),
+    'POST /downloads/pause': (_request, _reply, node) =>
+      changeAll(node, 'pause', ['queued', 'finding', 'downloading', 'verifying']),
+    'POST /downloads/resume': (_request, _reply, node) => changeAll(node, 'resume', ['paused']),
 
-    'GET /content/:cid': async (request, reply) => {
+    'GET /content/:cid': async (request, reply, node) => {
       const signal = answers.signal(reply)
       const { ticket: _, ...options } = request.query
       const wanted = { target: request.params.cid, ...options }
       const content =
-        (await archives.open(wanted.target, nodeFor(request), signal)) ??
-        (await nodeFor(request).openContent(wanted, { signal, terminal: terminalOf(request) }))
+        (await archives.open(wanted.target, node, signal)) ??
+        (await node.openContent(wanted, { signal, terminal: terminalOf(request) }))
       // The signal aborts at the end of every response, even one that is never sent.
       signal.addEventListener('abort', () => content.close(), { once: true })
       if (signal.aborted) content.close()
       return await sendContent(request, reply, content)
     },
-    'POST /content/:cid/receipt': async (request, reply) => {
+    'POST /content/:cid/receipt': async (request, reply, node) => {
       if (parseTarget(request.params.cid).kind !== 'code')
         throw badInput('cid', 'a receipt requires the code of a send')
-      const content = await nodeFor(request).openContent(
+      const content = await node.openContent(
         { target: request.params.cid, ...request.query },
         { signal: answers.signal(reply) }
       )
@@ -147,16 +113,15 @@ export function nodeHandlers(node: NodeApi, answers: Answers, { contentPath, nod
     },
     'GET /content/:cid/ticket': request => ({ path: contentPath(request, request.params.cid) }),
 
-    'GET /follows': () => ({ follows: node.follows.list() }),
-    'POST /follows': (request, reply) =>
-      node.follows.add(request.body, { terminal: terminalOf(request), signal: answers.signal(reply) }),
-    'POST /follows/resolve': ({ body }) => node.follows.resolve(body),
-    'POST /follows/:id/confirm': ({ params }) => node.follows.confirm(params.id),
-    'DELETE /follows/:id': ({ params }) => node.follows.remove(params.id),
+    'GET /replicas': (request, _reply, node) =>
+      node.replicas.list(request.query.cid, { isOwner: roleOf(request) === 'admin' }),
+    'POST /replicas': ({ body: { yes, ...put } }, reply, node) =>
+      answers.stream(reply, async function* (signal) {
+        await checkHome({ path: put.path, yes })
+        yield* node.replicas.put(put, { signal })
+      }),
 
-    'GET /values': ({ query }) => ({ values: node.values(query.name) }),
-    'POST /values': async ({ body }) => ({ values: await node.addValues(body.name, body.values) }),
-    'DELETE /values': async request => {
+    'DELETE /values': async (request, _reply, node) => {
       const { name, values } = request.body ?? request.query
       if (values === undefined)
         throw badInput(
@@ -164,12 +129,7 @@ export function nodeHandlers(node: NodeApi, answers: Answers, { contentPath, nod
           'values: specify which ones to remove, or all; for example: /api/v1/values?name=temperature&values=12'
         )
       return { values: await node.removeValues(name, values === 'all' ? values : [values].flat()) }
-    },
-    'GET /aggregate': ({ query }, reply) => node.aggregate(query, { signal: answers.signal(reply) }),
-
-    'GET /peers': () => ({ peers: node.peers() }),
-    'POST /peers': ({ body }, reply) => node.connect(body.address, { signal: answers.signal(reply) }),
-    'DELETE /peers/:peer': ({ params }) => node.disconnect(params.peer)
+    }
   })
 }
 

@@ -89,6 +89,11 @@ export class SqliteEntryStore implements EntryStore {
   /** Prefix of cursors. It changes whenever row ids may be reused. */
   #run = ''
 
+  /** For a few entries that need not outlast the process. */
+  static inMemory(): SqliteEntryStore {
+    return new SqliteEntryStore(memoryAddress(), { tidy: false })
+  }
+
   /** Opens the database, or makes it. @throws NodeError `disk` when it is neither damaged nor can be opened */
   constructor(path: string, options: SqliteEntryStoreOptions = {}) {
     this.#path = path
@@ -106,7 +111,7 @@ export class SqliteEntryStore implements EntryStore {
       })
     }
     // Of a node that ended while it wrote one.
-    rmSync(this.#draft, { force: true })
+    if (!path.startsWith('file:')) rmSync(this.#draft, { force: true })
     if (!this.#opening.durable) deleteDatabase(path)
     try {
       this.#load(path)
@@ -278,7 +283,7 @@ export class SqliteEntryStore implements EntryStore {
     const disk = this.#database
     if (disk.isTransaction) disk.exec('rollback')
     void this.#schedule?.stop()
-    const memory = `file:${randomUUID()}?mode=memory&cache=shared`
+    const memory = memoryAddress()
     try {
       // A database in memory is there for as long as somebody has it open.
       using _copy = connect(memory)
@@ -369,4 +374,8 @@ export class SqliteEntryStore implements EntryStore {
     this.#redo()
     this.#options.onCorrupt?.(aside, error)
   }
+}
+
+function memoryAddress(): string {
+  return `file:${randomUUID()}?mode=memory&cache=shared`
 }

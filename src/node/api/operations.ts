@@ -1,5 +1,5 @@
 /**
- * Every operation of the HTTP API. Routes, rights, OpenAPI and the types of all clients derive from this table.
+ * Every operation of the node. Routes, plain handlers, rights, the gate, OpenAPI and all clients derive from this table.
  */
 
 import * as z from 'zod'
@@ -25,8 +25,30 @@ import {
 import { loginStateSchema, settingBodySchema, settingParamsSchema, settingSchema } from './setting-shapes.ts'
 import * as shapes from './shapes.ts'
 
+/**
+ * How the gate treats a method.
+ *
+ * - `read`: reads only memory, so it also works while the node restarts and after it has stopped
+ * - `now`: needs a running node, and cannot wait for one because it returns at once
+ * - `wait`, `stream`: waits for a restart to end
+ * - `reveals`: tells peers a name, a cid or content, or adds to what they can see. It is refused during a change of network,
+ *   because timing alone would decide which network learns it
+ */
+export type Rule = 'read' | `${'now' | 'wait' | 'stream'}${'' | ', reveals'}`
+
+/** Where an argument comes from: a part of the request, one field of it, or the caller's signal and terminal. */
+export type Source = 'options' | `${'params' | 'query' | 'body'}${'' | `.${string}`}`
+
+export type Call = readonly [rule: Rule, method: string, ...sources: Source[]]
+
 export interface Operation {
   summary: string
+  /** The method of `NodeApi` whose result is the response. */
+  call?: Call
+  /** The same for an operation whose handler is written by hand. Its sources are needed only by the test network. */
+  handled?: Call
+  /** The method returns an array, and the response has it under this key. */
+  list?: string
   /** The least role that may call it; `admin` by default. */
   role?: accounts.Role
   params?: z.ZodType
@@ -47,16 +69,20 @@ export interface Operation {
   isHidden?: true
 }
 
+function listOf<Key extends string, Item extends z.ZodType>(list: Key, item: Item) {
+  return { list, output: z.object({ [list]: z.array(item) } as Record<Key, z.ZodArray<Item>>) }
+}
+
 const { downloadSchema: download, shareSchema: share } = shapes
 const { idParamsSchema: id, peerParamsSchema: peer } = requests
-const shareList = z.object({ shares: z.array(share) })
-const downloadList = z.object({ downloads: z.array(download) })
-const valueList = z.object({ values: z.array(shapes.valueSchema) })
-const dhtPeerList = z.object({ peers: z.array(shapes.dhtPeerSchema) })
+const shareList = listOf('shares', share)
+const downloadList = listOf('downloads', download)
+const valueList = listOf('values', shapes.valueSchema)
+const dhtPeerList = listOf('peers', shapes.dhtPeerSchema)
 const blockTarget = z.strictObject({ target: z.string().min(1).max(MAX_PARAM_LENGTH) })
 const subnet = z.strictObject({ subnet: z.string().max(64).optional() }).nullish()
 const entries = {
-  output: z.object({ entries: z.array(entrySchema) }),
+  ...listOf('entries', entrySchema),
   events: z.discriminatedUnion('type', [
     entrySchema.extend({ type: z.literal('entry') }),
     z.object({ type: z.literal('done'), entries: z.number() })
@@ -65,19 +91,27 @@ const entries = {
 
 export const OPERATIONS = {
   // The node
-  'GET /status': { summary: 'a summary of the node', role: 'viewer', output: shapes.statusSchema },
+  'GET /status': {
+    summary: 'a summary of the node',
+    call: ['read', 'status'],
+    role: 'viewer',
+    output: shapes.statusSchema
+  },
   'GET /stats': {
     summary: 'counters of sent and dropped messages',
+    call: ['read', 'stats'],
     role: 'viewer',
     output: shapes.statsSchema
   },
   'GET /doctor': {
     summary: 'checks for problems',
+    call: ['wait', 'doctor', 'options'],
     role: 'viewer',
-    output: z.object({ checks: z.array(shapes.checkSchema) })
+    ...listOf('checks', shapes.checkSchema)
   },
   'GET /events': {
     summary: 'events, live',
+    handled: ['read', 'events'],
     role: 'viewer',
     query: requests.eventsQuerySchema,
     events: z.intersection(shapes.nodeEventSchema, z.object({ at: z.number() }))
@@ -89,6 +123,7 @@ export const OPERATIONS = {
   },
   'POST /restart': {
     summary: 'restarts the node inside its process, with the saved settings',
+    handled: ['wait', 'restart'],
     output: z.object({ restarted: z.literal(true) })
   },
   'GET /service': { summary: 'whether the node starts at login', output: loginStateSchema },
@@ -99,10 +134,12 @@ export const OPERATIONS = {
   },
   'GET /settings': {
     summary: 'settings that can be saved, and what overrides them',
-    output: z.object({ settings: z.array(settingSchema) })
+    call: ['read', 'settings.list'],
+    ...listOf('settings', settingSchema)
   },
   'PUT /settings/:name': {
     summary: 'saves a setting',
+    call: ['wait', 'settings.set', 'params.name', 'body.value'],
     params: settingParamsSchema,
     body: settingBodySchema,
     output: settingSchema
@@ -110,53 +147,79 @@ export const OPERATIONS = {
   'GET /openapi.json': { summary: 'this API', role: 'viewer', output: z.custom<object>(), isHidden: true },
 
   // Shares
-  'GET /shares': { summary: 'shares of this node', role: 'viewer', output: shareList },
+  'GET /shares': { summary: 'shares of this node', call: ['read', 'shares'], role: 'viewer', ...shareList },
   'POST /shares': {
     summary: 'shares a folder or file',
+    handled: ['wait, reveals', 'share', 'body.path', 'body'],
     body: requests.shareBodySchema.extend(requests.homeConfirmation),
     status: 201,
     output: share
   },
-  'GET /served': { summary: 'what this node serves besides its shares', output: shapes.servedSchema },
+  'GET /served': {
+    summary: 'what this node serves besides its shares',
+    call: ['wait', 'served'],
+    output: shapes.servedSchema
+  },
   'PATCH /shares/:id': {
     summary: 'changes the audience of a share',
+    call: ['wait, reveals', 'setAudience', 'params.id', 'body.to'],
     params: id,
     body: requests.audienceBodySchema,
     output: share
   },
-  'DELETE /shares/:id': { summary: 'stops sharing, by id or path', params: id, output: share },
+  'DELETE /shares/:id': {
+    summary: 'stops sharing, by id or path',
+    call: ['wait', 'unshare', 'params.id'],
+    params: id,
+    output: share
+  },
   'POST /shares/scan': {
     summary: 'rescans shares; responds when everything is hashed',
+    call: ['wait, reveals', 'scan', 'body.id', 'options'],
     body: requests.scanBodySchema,
-    output: shareList
+    ...shareList
   },
   'POST /shares/preview': {
     summary: 'lists what would be shared or left out, and shares nothing',
+    handled: ['stream', 'previewShare'],
     body: requests.previewBodySchema,
     events: shapes.previewSchema
   },
   'POST /shares/forget-disk': {
     summary: 'publishes the files of a missing disk inside a share as deleted',
+    call: ['wait', 'forgetDisk', 'body.path'],
     body: requests.shareBodySchema.pick({ path: true }),
     output: share
   },
   'POST /shares/confirm': {
     summary: 'publishes what is withheld after a restore, or damage to the list of private downloads',
-    output: shareList
+    call: ['wait, reveals', 'confirmShares'],
+    ...shareList
   },
-  'POST /shares/pause': { summary: 'pauses hashing', output: shareList },
-  'POST /shares/resume': { summary: 'resumes hashing', output: shareList },
+  'POST /shares/pause': { summary: 'pauses hashing', call: ['now', 'pauseHashing'], ...shareList },
+  'POST /shares/resume': {
+    summary: 'resumes hashing',
+    call: ['now, reveals', 'resumeHashing'],
+    ...shareList
+  },
   'GET /link': {
     summary: 'a link to a shared file or folder',
+    call: ['wait', 'link', 'query.target'],
     role: 'user',
     query: requests.linkQuerySchema,
     output: shapes.linkSchema
   },
-  'GET /entries': { summary: 'files and folders that this node shares', role: 'viewer', ...entries },
+  'GET /entries': {
+    summary: 'files and folders that this node shares',
+    handled: ['now', 'entries'],
+    role: 'viewer',
+    ...entries
+  },
 
   // Search
   'GET /search': {
     summary: 'searches',
+    handled: ['stream, reveals', 'search', 'query', 'options'],
     role: 'user',
     query: requests.searchQuerySchema,
     output: searchResultSchema,
@@ -168,15 +231,23 @@ export const OPERATIONS = {
     query: requests.lookupQuerySchema,
     output: z.object({ files: z.array(namedFileSchema), gaps: z.array(gapSchema) })
   },
-  'GET /browse/:peer': { summary: 'files that a peer shares', role: 'user', params: peer, ...entries },
+  'GET /browse/:peer': {
+    summary: 'files that a peer shares',
+    handled: ['stream, reveals', 'browse'],
+    role: 'user',
+    params: peer,
+    ...entries
+  },
   'GET /listing': {
     summary: 'one page of a folder of a peer, of the shares, or of a finished download',
+    call: ['wait, reveals', 'list', 'query', 'options'],
     role: 'user',
     query: listingQuerySchema,
     output: listingSchema
   },
   'POST /archives': {
     summary: 'a path that needs no token and returns a ZIP of items of such a folder',
+    handled: ['wait, reveals', 'selectFiles'],
     role: 'user',
     body: selectionSchema,
     maxBodyBytes: MAX_VALUES_BYTES,
@@ -184,11 +255,13 @@ export const OPERATIONS = {
   },
   'GET /wants': {
     summary: 'saved searches and their latest matches',
+    call: ['read', 'wants'],
     role: 'viewer',
-    output: z.object({ wants: z.array(shapes.wantSchema) })
+    ...listOf('wants', shapes.wantSchema)
   },
   'POST /wants': {
     summary: 'saves a search',
+    call: ['wait, reveals', 'addWant', 'body.text', 'body'],
     role: 'user',
     body: requests.wantBodySchema,
     status: 201,
@@ -196,6 +269,7 @@ export const OPERATIONS = {
   },
   'DELETE /wants/:id': {
     summary: 'deletes a saved search',
+    call: ['wait', 'removeWant', 'params.id'],
     role: 'user',
     params: id,
     output: shapes.wantSchema
@@ -204,49 +278,69 @@ export const OPERATIONS = {
   // Transfers
   'GET /downloads': {
     summary: 'downloads, including finished ones',
+    call: ['read', 'downloads'],
     role: 'viewer',
-    output: downloadList
+    ...downloadList
   },
   'POST /downloads': {
     summary: 'downloads a file: progress as events, or 202 while the download continues in the background',
+    handled: ['stream, reveals', 'get', 'body', 'options'],
     role: 'user',
     body: requests.getBodySchema,
     status: 202,
     output: download,
     events: shapes.getEventSchema
   },
-  'POST /downloads/pause': { summary: 'pauses all downloads', output: downloadList },
-  'POST /downloads/resume': { summary: 'resumes all paused downloads', output: downloadList },
-  'POST /downloads/:id/pause': { summary: 'pauses a download', role: 'user', params: id, output: download },
-  'POST /downloads/:id/resume': { summary: 'resumes a download', role: 'user', params: id, output: download },
+  'POST /downloads/pause': { summary: 'pauses all downloads', ...downloadList },
+  'POST /downloads/resume': { summary: 'resumes all paused downloads', ...downloadList },
+  'POST /downloads/:id/pause': {
+    summary: 'pauses a download',
+    call: ['wait', 'pause', 'params.id'],
+    role: 'user',
+    params: id,
+    output: download
+  },
+  'POST /downloads/:id/resume': {
+    summary: 'resumes a download',
+    call: ['wait, reveals', 'resume', 'params.id'],
+    role: 'user',
+    params: id,
+    output: download
+  },
   'DELETE /downloads/:id': {
     summary: 'cancels a download, or removes a finished one from the list',
+    call: ['wait', 'cancel', 'params.id'],
     role: 'user',
     params: id,
     output: download
   },
   'POST /sends': {
     summary: 'sends files to the holder of a code, while the client stays connected',
+    call: ['stream, reveals', 'send', 'body', 'options'],
     body: requests.sendBodySchema,
     maxBodyBytes: MAX_SEND_BODY_BYTES,
     events: shapes.sendEventSchema
   },
   'POST /receives': {
     summary: 'opens an upload page for browsers on the LAN, while the client stays connected',
+    call: ['stream', 'receive', 'body', 'options'],
     body: receiveBodySchema.nullish(),
     events: receiveEventSchema
   },
   'GET /arrivals': {
     summary: 'recent downloads, updates of followed folders, and uploads from browsers',
-    output: z.object({ arrivals: z.array(arrivalSchema) })
+    call: ['read', 'arrivals'],
+    ...listOf('arrivals', arrivalSchema)
   },
   'GET /uploads': {
     summary: 'what peers are downloading from this node',
+    call: ['read', 'uploads'],
     role: 'viewer',
-    output: z.object({ uploads: z.array(shapes.uploadSchema) })
+    ...listOf('uploads', shapes.uploadSchema)
   },
   'GET /content/:cid': {
     summary: 'the bytes of a file, or a range of them, downloaded as needed',
+    handled: ['wait, reveals', 'openContent'],
     role: 'user',
     params: requests.contentParamsSchema,
     query: requests.contentQuerySchema
@@ -265,9 +359,14 @@ export const OPERATIONS = {
   },
 
   // Followed folders
-  'GET /follows': { summary: 'followed folders', output: z.object({ follows: z.array(followSchema) }) },
+  'GET /follows': {
+    summary: 'followed folders',
+    call: ['read', 'follows.list'],
+    ...listOf('follows', followSchema)
+  },
   'POST /follows': {
     summary: 'follows a folder, which the node then keeps up to date',
+    call: ['wait, reveals', 'follows.add', 'body', 'options'],
     body: requests.getBodySchema
       .pick({ target: true, output: true, only: true })
       .extend({ keepDeleted: z.boolean().optional() }),
@@ -276,16 +375,19 @@ export const OPERATIONS = {
   },
   'POST /follows/resolve': {
     summary: 'resolves a conflict in a followed folder; the other version goes to the trash',
+    call: ['wait, reveals', 'follows.resolve', 'body'],
     body: resolveBodySchema,
     output: followSchema
   },
   'POST /follows/:id/confirm': {
     summary: 'allows an update that removes most of a folder or exceeds the trash limit',
+    call: ['wait, reveals', 'follows.confirm', 'params.id'],
     params: followParamsSchema,
     output: followSchema
   },
   'DELETE /follows/:id': {
     summary: 'stops following; the files stay',
+    call: ['wait', 'follows.remove', 'params.id'],
     params: followParamsSchema,
     output: followSchema
   },
@@ -293,27 +395,31 @@ export const OPERATIONS = {
   // Values
   'GET /values': {
     summary: 'values of this node',
+    call: ['read', 'values', 'query.name'],
     role: 'viewer',
     query: requests.valuesQuerySchema,
-    output: valueList
+    ...valueList
   },
   'POST /values': {
     summary: 'adds values atomically',
+    call: ['wait, reveals', 'addValues', 'body.name', 'body.values'],
     role: 'user',
     body: requests.addValuesBodySchema,
     maxBodyBytes: MAX_VALUES_BYTES,
     status: 201,
-    output: valueList
+    ...valueList
   },
   'DELETE /values': {
     summary: 'removes the values in the body or the query atomically',
+    handled: ['wait', 'removeValues', 'body.name', 'body.values'],
     role: 'user',
     query: requests.removeValuesQuerySchema,
     body: requests.removeValuesBodySchema.nullish(),
-    output: valueList
+    ...valueList
   },
   'GET /aggregate': {
     summary: 'computes an aggregate over the whole network',
+    call: ['wait, reveals', 'aggregate', 'query', 'options'],
     role: 'user',
     query: requests.aggregateQuerySchema,
     output: shapes.aggregateSchema
@@ -322,16 +428,19 @@ export const OPERATIONS = {
   // Peers
   'GET /peers': {
     summary: 'connected peers',
+    call: ['read', 'peers'],
     role: 'viewer',
-    output: z.object({ peers: z.array(shapes.peerSchema) })
+    ...listOf('peers', shapes.peerSchema)
   },
   'POST /peers': {
     summary: 'connects to an address',
+    call: ['wait, reveals', 'connect', 'body.address', 'options'],
     body: requests.connectBodySchema,
     output: shapes.contactSchema
   },
   'DELETE /peers/:peer': {
     summary: 'closes the connections to a peer',
+    call: ['wait', 'disconnect', 'params.peer'],
     params: peer,
     output: shapes.contactSchema
   },
@@ -344,11 +453,13 @@ export const OPERATIONS = {
   },
   'POST /drops': {
     summary: 'opens a private upload area, while the client stays connected',
+    call: ['stream', 'drops.open', 'options'],
     role: 'user',
     events: shapes.dropEventSchema
   },
   'POST /drops/:id/share': {
     summary: 'shares each file or folder of a drop',
+    handled: ['wait, reveals', 'drops.share'],
     role: 'user',
     params: id,
     body: requests.audienceBodySchema,
@@ -356,6 +467,7 @@ export const OPERATIONS = {
   },
   'PUT /drops/:id/files': {
     summary: 'adds the body to a drop as a file, and shares nothing',
+    handled: ['wait', 'drops.add'],
     role: 'user',
     params: id,
     query: files.addFileQuerySchema.pick({ path: true }),
@@ -365,6 +477,7 @@ export const OPERATIONS = {
   },
   'PUT /files': {
     summary: 'saves the body as a file among the downloads, and shares it',
+    handled: ['wait, reveals', 'addFile'],
     role: 'user',
     query: files.addFileQuerySchema,
     isUpload: true,
@@ -376,92 +489,132 @@ export const OPERATIONS = {
   // Access
   'GET /blocks': {
     summary: 'blocked peers, subnets and cids',
-    output: z.object({ blocks: z.array(blockSchema) })
+    call: ['read', 'access.blocks'],
+    ...listOf('blocks', blockSchema)
   },
-  'POST /blocks': { summary: 'blocks a peer, a subnet or a cid', body: blockTarget, output: blockSchema },
-  'DELETE /blocks/:target': { summary: 'removes a block', params: blockTarget, output: blockSchema },
-  'GET /lan': { summary: 'present and trusted local networks', output: lanSchema },
-  'POST /lan/trust': { summary: 'trusts a network that this machine is on', body: subnet, output: lanSchema },
-  'POST /lan/forget': { summary: 'stops trusting a network', body: subnet, output: lanSchema },
+  'POST /blocks': {
+    summary: 'blocks a peer, a subnet or a cid',
+    call: ['wait', 'access.block', 'body.target'],
+    body: blockTarget,
+    output: blockSchema
+  },
+  'DELETE /blocks/:target': {
+    summary: 'removes a block',
+    call: ['wait, reveals', 'access.unblock', 'params.target'],
+    params: blockTarget,
+    output: blockSchema
+  },
+  'GET /lan': {
+    summary: 'present and trusted local networks',
+    call: ['wait', 'access.lan'],
+    output: lanSchema
+  },
+  'POST /lan/trust': {
+    summary: 'trusts a network that this machine is on',
+    call: ['wait, reveals', 'access.trustLan', 'body.subnet'],
+    body: subnet,
+    output: lanSchema
+  },
+  'POST /lan/forget': {
+    summary: 'stops trusting a network',
+    call: ['wait', 'access.forgetLan', 'body.subnet'],
+    body: subnet,
+    output: lanSchema
+  },
 
   // Groups
   'POST /group': {
     summary: 'creates a group, and moves the node into it',
+    call: ['wait', 'group.create', 'body.name', 'body'],
     body: group.groupCreateSchema,
     status: 201,
     output: group.groupSchema
   },
   'PUT /group/internet': {
     summary: 'turns the Internet option on or off, which lets members meet through a DHT',
+    call: ['wait', 'group.setInternet', 'body.on', 'body'],
     body: group.groupInternetBodySchema,
     output: group.groupSchema
   },
   'POST /group/invitations': {
     summary: 'creates a secret invitation link',
+    call: ['wait', 'group.invite', 'body.label'],
     body: group.groupLabelSchema,
     status: 201,
     output: group.invitationSchema
   },
   'POST /group/preview': {
     summary: 'what joining a group would expose or make unreachable',
+    call: ['wait', 'group.preview', 'body.link'],
     body: group.groupPreviewBodySchema,
     output: group.groupPreviewSchema
   },
   'POST /group/join': {
     summary: 'moves the node into a group',
+    call: ['wait', 'group.join', 'body.link', 'body'],
     body: group.groupJoinSchema,
     output: group.joinedGroupSchema
   },
   'GET /group/members': {
     summary: 'invitations, and the devices of each with their online state',
+    call: ['wait', 'group.members'],
     role: 'viewer',
-    output: z.object({ members: z.array(group.groupMemberSchema) })
+    ...listOf('members', group.groupMemberSchema)
   },
   'DELETE /group/members/:label': {
     summary: 'revokes an invitation',
+    call: ['wait', 'group.remove', 'params.label', 'query'],
     params: group.groupMemberParamsSchema,
     query: group.groupRemoveQuerySchema,
     output: group.groupMemberSchema
   },
   'GET /group/folders': {
     summary: 'the group folders that this device has joined or could join',
-    output: z.object({ folders: z.array(folders.groupFolderSchema) })
+    call: ['wait', 'groupFolders.list'],
+    ...listOf('folders', folders.groupFolderSchema)
   },
   'POST /group/folders': {
     summary: 'creates a group folder, and joins it',
+    call: ['wait, reveals', 'groupFolders.create', 'body.name', 'body'],
     body: folders.groupFolderCreateSchema,
     status: 201,
     output: folders.groupFolderSchema
   },
   'POST /group/folders/:id/join': {
     summary: "shares this device's subfolder, and follows those of the others",
+    call: ['wait, reveals', 'groupFolders.join', 'params.id', 'body'],
     params: folders.groupFolderParamsSchema,
     body: folders.groupFolderJoinSchema,
     output: folders.groupFolderSchema
   },
   'POST /group/folders/:id/leave': {
     summary: 'stops sharing and receiving; all files stay',
+    call: ['wait', 'groupFolders.leave', 'params.id'],
     params: folders.groupFolderParamsSchema,
     output: folders.groupFolderSchema
   },
   'POST /group/folders/:id/move': {
     summary: "moves files that are not shared into this device's subfolder",
+    call: ['wait, reveals', 'groupFolders.move', 'params.id', 'body.paths'],
     params: folders.groupFolderParamsSchema,
     body: folders.groupFolderMoveSchema,
     output: folders.movedStraysSchema
   },
   'POST /group/backup': {
     summary: 'writes the identity and the group to a private file on this machine',
+    call: ['wait', 'group.backup', 'body.path', 'body'],
     body: group.groupBackupBodySchema,
     output: group.groupBackupSchema
   },
   'POST /group/restore': {
     summary: 'restores the identity and the group from a backup file',
+    call: ['wait', 'group.restore', 'body.path', 'body'],
     body: group.groupRestoreBodySchema,
     output: group.restoredGroupSchema
   },
   'POST /group/leave': {
     summary: 'returns to the open network, with nothing shared',
+    call: ['wait', 'group.leave', 'body'],
     body: group.groupLeaveSchema,
     output: group.groupSchema
   },
@@ -469,28 +622,33 @@ export const OPERATIONS = {
   // Replicas
   'GET /replicas': {
     summary: 'replicas of this node on peers, and of peers on this node',
+    handled: ['wait', 'replicas.list', 'query.cid'],
     role: 'viewer',
     query: requests.replicasQuerySchema,
     output: replicas.replicasSchema
   },
   'POST /replicas': {
     summary: 'shares a file or folder, and stores copies on peers',
+    handled: ['stream, reveals', 'replicas.put', 'body', 'options'],
     body: requests.putBodySchema.extend(requests.homeConfirmation),
     isAlwaysPublic: true,
     events: replicas.putEventSchema
   },
   'POST /replicas/restore': {
     summary: 'downloads everything that this node has put from its holders',
+    call: ['stream, reveals', 'replicas.restore', 'body', 'options'],
     body: replicas.restoreBodySchema,
     events: replicas.restoreEventSchema
   },
   'DELETE /replicas/:target': {
     summary: 'drops the copies of a cid, of an author, or all that are held for others',
+    call: ['wait, reveals', 'replicas.drop', 'params.target'],
     params: requests.dropParamsSchema,
-    output: z.object({ replicas: z.array(replicas.replicaSchema) })
+    ...listOf('replicas', replicas.replicaSchema)
   },
   'POST /hand-over': {
     summary: 'copies to peers what only this node holds',
+    call: ['stream, reveals', 'replicas.handOver', 'body', 'options'],
     body: requests.handOverBodySchema.nullish(),
     events: replicas.handOverEventSchema
   },
@@ -498,25 +656,29 @@ export const OPERATIONS = {
   // DHT
   'GET /dht/table': {
     summary: 'the routing table of this node',
+    call: ['read', 'dht.table'],
     role: 'viewer',
     output: shapes.dhtTableSchema
   },
   'GET /dht/ring': {
     summary: 'known peers in the order of their ids',
+    call: ['read', 'dht.ring'],
     role: 'viewer',
     output: shapes.ringSchema
   },
   'GET /dht/closest': {
     summary: 'looks up the peers closest to a key',
+    call: ['wait, reveals', 'dht.closest', 'query.key', 'options'],
     role: 'user',
     query: requests.keyQuerySchema,
-    output: dhtPeerList
+    ...dhtPeerList
   },
   'GET /dht/providers': {
     summary: 'looks up the providers of a cid',
+    call: ['wait, reveals', 'dht.providers', 'query.cid', 'options'],
     role: 'user',
     query: requests.cidQuerySchema,
-    output: dhtPeerList
+    ...dhtPeerList
   },
 
   // Sessions and accounts
@@ -543,7 +705,7 @@ export const OPERATIONS = {
   },
   'GET /users': {
     summary: 'accounts of this node',
-    output: z.object({ users: z.array(accounts.userSchema) })
+    ...listOf('users', accounts.userSchema)
   },
   'POST /users': {
     summary: 'adds an account',
@@ -553,6 +715,7 @@ export const OPERATIONS = {
   },
   'DELETE /users/:name': {
     summary: 'removes an account, and ends its sessions',
+    handled: ['wait', 'drops.sharedBy'],
     params: accounts.userParamsSchema,
     output: accounts.removedUserSchema
   },
@@ -570,7 +733,7 @@ type Part = 'params' | 'query' | 'body' | 'output' | 'events'
 export type OperationName = keyof Table
 
 /** The operations that have a part. */
-export type With<P extends Part | 'isUpload'> = {
+export type With<P extends Part | 'isUpload' | 'call' | 'handled'> = {
   [Name in OperationName]: P extends keyof Table[Name] ? Name : never
 }[OperationName]
 

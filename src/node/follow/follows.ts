@@ -14,7 +14,6 @@ import { cameFrom, numbered } from '../download/owners.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import { isInside } from '../share/share-refusals.ts'
 import { checkedTarget, type Targets } from '../targets.ts'
-import { temporaryNode } from '../temporary-node.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { movedCopy } from './claim-copy.ts'
 import { Follower, type FollowerPorts } from './follower.ts'
@@ -37,7 +36,6 @@ export interface FollowsPorts extends Omit<FollowerPorts, 'save' | 'onUpdated'> 
   dataFolder: string
   /** The id of this node's group. Follows of another network are kept, but ask nobody. */
   network: string | undefined
-  isTemporary: boolean
   random: Random
   onUpdated(follow: Follow, removed?: true): void
 }
@@ -62,13 +60,16 @@ export class Follows implements FollowsApi {
 
   /** Before the downloads start: they ask `isFollowed`. */
   async load(): Promise<void> {
-    for (const saved of await this.#ports.store.load()) await this.#track(saved).watch.load()
+    for (const saved of await this.#ports.store.load()) {
+      const { watch } = this.#track(saved)
+      await watch.load()
+      if (saved.network !== this.#ports.network) watch.obstacle = 'other-network'
+    }
   }
 
   start(): void {
     for (const follower of this.#followers.values())
-      if (follower.saved.network !== this.#ports.network) follower.watch.obstacle = 'other-network'
-      else if (!this.#ports.isTemporary) follower.start()
+      if (follower.saved.network === this.#ports.network) follower.start()
   }
 
   async stop(): Promise<void> {
@@ -132,7 +133,6 @@ export class Follows implements FollowsApi {
   }
 
   async add(request: FollowRequest, options: Partial<AskOptions> = {}): Promise<Follow> {
-    if (this.#ports.isTemporary) throw temporaryNode()
     if (['code', 'encrypted'].includes(checkedTarget(request.target).kind))
       throw badInput(
         'target',
@@ -227,7 +227,6 @@ export class Follows implements FollowsApi {
   }
 
   async resolve({ path, keep }: ResolveRequest): Promise<Follow> {
-    if (this.#ports.isTemporary) throw temporaryNode()
     const all = [...this.#followers.values()]
     const [follower, another] = all.filter(({ saved, copy }) => {
       if (isAbsolute(path)) return isInside(saved.path, path)

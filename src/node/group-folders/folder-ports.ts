@@ -50,7 +50,6 @@ export interface GroupFolderPorts {
   realPath(path: string): Promise<string>
   downloadsFolder: string
   dataFolder: string
-  isTemporary: boolean
   random: Random
   /** The pointers or the list have changed. */
   onChange(): void

@@ -18,7 +18,6 @@ import {
   groupFolderCreateSchema,
   type MovedStrays
 } from '../api/group-folder-shapes.ts'
-import { temporaryNode } from '../temporary-node.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { FolderAnnouncements, type KnownFolder } from './folder-announcements.ts'
@@ -58,7 +57,7 @@ export class GroupFolders implements GroupFoldersApi {
 
   /** After the shares have loaded. */
   start(): void {
-    this.#isRunning = !this.#ports.isTemporary
+    this.#isRunning = true
     this.wake()
   }
 
@@ -157,7 +156,6 @@ export class GroupFolders implements GroupFoldersApi {
   #change<T>(work: () => Promise<T>, isExit = false): Promise<T> {
     return this.#turns.run('all', async () => {
       const group = this.#ports.membership?.view()
-      if (this.#ports.isTemporary) throw temporaryNode()
       if (!this.#isRunning) throw nodeStops()
       if (group === undefined || (group.isRemoved && !isExit))
         throw new NodeError({

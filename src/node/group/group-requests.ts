@@ -25,7 +25,6 @@ import {
   type SwitchOptions
 } from '../api/group-shapes.ts'
 import { refuseInvitation } from '../secrets.ts'
-import { temporaryNode } from '../temporary-node.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { GroupState } from './group-ports.ts'
@@ -41,7 +40,6 @@ const CONFIRMATION_MS = 5_000
 
 export interface GroupRequestPorts {
   self: PeerKey
-  isTemporary: boolean
   /** Undefined in the open network. */
   membership: Membership | undefined
   statements: Statements
@@ -406,7 +404,6 @@ export class GroupRequests implements GroupApi {
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
     return this.#turns.run('all', async () => {
-      if (this.#ports.isTemporary) throw temporaryNode()
       if (this.#activity !== undefined)
         throw conflict('the node has just changed its network; see: p2pnode group')
       return await work()

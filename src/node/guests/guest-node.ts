@@ -33,12 +33,12 @@ import type {
 import { badInput, NodeError } from '../api/errors.ts'
 import type { ReadRequest } from '../api/requests.ts'
 import { parseDownloaded } from '../listings/downloaded-files.ts'
-import type { NodeParts } from '../node-parts.ts'
 import { ListedRows } from '../search/listed-rows.ts'
 import { withoutLink } from '../search/search-request.ts'
 import { isInside } from '../share/share-refusals.ts'
 import { checkedTarget, type Resolved, type ResolveOptions } from '../targets.ts'
 import { GuestPolicy, withoutPrivateNames } from './guest-policy.ts'
+import type { GuestPorts } from './guest-ports.ts'
 
 /** Matches every name that is an ignore file once it is made portable, also on disks that ignore case. */
 const IGNORE_FILE = /(?:^|\/)\s*\.p2pignore/i
@@ -54,12 +54,12 @@ export interface HostNode extends GuestApi {
 export class GuestNode implements GuestApi {
   readonly #account: string
   readonly #node: HostNode
-  readonly #parts: NodeParts
+  readonly #parts: GuestPorts
   readonly #policy: GuestPolicy
   /** In memory only. */
   readonly #rows = new ListedRows({ load: async () => [], save: async () => undefined }, () => undefined)
 
-  constructor(account: string, node: HostNode, parts: NodeParts) {
+  constructor(account: string, node: HostNode, parts: GuestPorts) {
     this.#account = account
     this.#node = node
     this.#parts = parts

@@ -2,13 +2,13 @@
  * Decides what an account without administrator rights may see: public content, this node's shares, and what it brought itself.
  */
 import type { Download, NodeEvent, Share } from '../api/api.ts'
-import type { NodeParts } from '../node-parts.ts'
+import type { GuestPorts } from './guest-ports.ts'
 
 export class GuestPolicy {
   readonly #account: string
-  readonly #parts: NodeParts
+  readonly #parts: GuestPorts
 
-  constructor(account: string, parts: NodeParts) {
+  constructor(account: string, parts: GuestPorts) {
     this.#account = account
     this.#parts = parts
   }

@@ -4,7 +4,6 @@
 import { join } from 'node:path'
 import type { AddedFile, FileToAdd } from '../api/api.ts'
 import { badInput, NodeError } from '../api/errors.ts'
-import { temporaryNode } from '../temporary-node.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import type { Shares } from './shares.ts'
 
@@ -43,7 +42,7 @@ export interface AddedFolders {
 
 export interface AddedFilesPorts {
   downloads: string
-  shares: Pick<Shares, 'isOffline' | 'around' | 'share' | 'lookAt'>
+  shares: Pick<Shares, 'around' | 'share' | 'lookAt'>
   writer: FileWriter
   folders: Pick<AddedFolders, 'createEmpty'>
 }
@@ -60,7 +59,6 @@ export class AddedFiles {
   /** @throws NodeError `bad-input` for no name; `conflict` when the folder is withdrawn meanwhile; as `FileWriter.write` */
   async add({ path, bytes, size }: FileToAdd, { signal }: { signal: AbortSignal }): Promise<AddedFile> {
     const { writer, shares } = this.#ports
-    if (shares.isOffline) throw temporaryNode()
     const names = namesOf(path)
     const folder = await this.#turns.run(SHARED_FOLDER, () => this.#sharedFolder())
     const added = await writer.write({ folder, names, bytes, size, signal })

@@ -17,7 +17,6 @@ import type {
 } from '../api/api.ts'
 import { badInput, NodeError, nodeStops } from '../api/errors.ts'
 import type { Holdings } from '../holdings/holdings.ts'
-import { temporaryNode } from '../temporary-node.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { type AddedFolders, type FileWriter, namesOf, SHARED_FOLDER } from './added-files.ts'
 import { leftOutError } from './left-out.ts'
@@ -39,7 +38,7 @@ export interface DropPorts {
   downloads: string
   /** A hidden folder on the disk of `downloads`. It exists only while a drop is open. */
   staging: string
-  shares: Pick<Shares, 'isOffline' | 'list' | 'around' | 'share' | 'lookAt' | 'settled' | 'locate'>
+  shares: Pick<Shares, 'list' | 'around' | 'share' | 'lookAt' | 'settled' | 'locate'>
   holdings: Pick<Holdings, 'isPublic'>
   guestItems: {
     addUploads(account: string, paths: readonly string[]): Promise<void>
@@ -109,7 +108,6 @@ export class Drops implements DropsApi {
 
   async share(id: string, { to, account, signal }: DropShareOptions): Promise<SharedDrop> {
     const { downloads, shares, folders, guestItems } = this.#ports
-    if (shares.isOffline) throw temporaryNode()
     const { moved, files, leftOut } = await this.#turns.run(id, async () => {
       const folder = this.#folderOf(id)
       const { items, files, leftOut } = await this.#survey(folder, signal)

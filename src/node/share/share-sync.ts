@@ -23,6 +23,7 @@ const MAX_WAITING = 100
 
 export interface ShareSyncPorts extends ScanPorts, HashingPorts, EntriesPorts {
   placed: PlacedIndex
+  isStarted(): boolean
   mimeOf(name: string): string
   /** Undefined when the share cannot be followed. */
   published: PublishedStore | undefined
@@ -165,7 +166,7 @@ export class ShareSync {
 
   /** Something changed: at these paths inside, or anywhere. */
   changed(inside?: readonly string[]): void {
-    this.#scan.changed(inside)
+    if (this.#ports.isStarted()) this.#scan.changed(inside)
   }
 
   /** A look now and then: at the root, and everywhere when the last look was long ago. */
@@ -230,7 +231,7 @@ export class ShareSync {
   }
 
   #state(): Share['state'] {
-    if (this.#scan.root.isMissing) return 'paused'
+    if (this.#scan.root.isMissing || !this.#ports.isStarted()) return 'paused'
     if (this.#ports.queue.isPaused && this.#files.pending > 0) return 'paused'
     return this.#isIdle() && this.#scan.hasRun ? 'ready' : 'scanning'
   }

@@ -13,7 +13,6 @@ import type { ListingState } from '../../wire/listing.ts'
 import type { Audience, Share, SharePreview } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
 import type { HoldTerms } from '../holdings/holdings.ts'
-import { temporaryNode } from '../temporary-node.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { timersOf } from '../timing/timers.ts'
 import { EntryBatches } from './entries/entry-batches.ts'
@@ -65,8 +64,6 @@ export interface SharesOptions {
   group?: string | undefined
   /** Share what was downloaded. */
   reshare: boolean
-  /** Of a temporary node: shares are tracked, but not served or added. */
-  offline?: boolean | undefined
   rescanMs?: number
   checkMs?: number
 }
@@ -147,15 +144,11 @@ export class Shares {
     })
   }
 
-  /** Resolves when the list is known; scanning and hashing go on. @throws NodeError `disk` */
-  async start(signal: AbortSignal): Promise<void> {
+  /** Only lists the shares. Nothing is scanned or served before `start`. @throws NodeError `disk` */
+  async load(): Promise<void> {
     const saved = await this.#ports.store.load()
     const before = JSON.stringify(saved)
     await this.#handPathsToLedger(saved.filter(({ kind }) => kind === 'share'))
-    if (saved.some(({ to }) => to === 'lan')) await this.#ports.useLan()
-    signal.throwIfAborted()
-    this.#signal = signal
-    signal.addEventListener('abort', this.#onAbort, { once: true })
     this.#finished.migrate(saved)
     for (const share of saved) {
       share.network ??= this.#network
@@ -163,13 +156,22 @@ export class Shares {
         share.network === this.#network &&
         !this.#ports.store.isRevoked(share) &&
         (share.kind === 'share' || this.#options.reshare)
-      if (isOffered) await this.#load(this.#track(share))
+      if (isOffered) this.#track(share)
       else this.#dormant.push(share)
     }
     await this.#updateIncluding()
     if (this.#ledger.doubt !== undefined) for (const sync of this.#syncs.values()) sync.updateGuard()
-    for (const sync of this.#syncs.values()) sync.changed()
     if (JSON.stringify(saved) !== before) this.#inBackground(this.#list.save(saved))
+  }
+
+  /** Scanning and hashing go on after it resolves. @throws NodeError `disk` */
+  async start(signal: AbortSignal): Promise<void> {
+    for (const sync of this.#syncs.values()) await this.#load(sync)
+    if (this.#syncs.values().some(({ saved }) => saved.to === 'lan')) await this.#ports.useLan()
+    signal.throwIfAborted()
+    this.#signal = signal
+    signal.addEventListener('abort', this.#onAbort, { once: true })
+    for (const sync of this.#syncs.values()) sync.changed()
     this.#unsure = new Set(this.#syncs.values())
     if (this.suspended().length > 0) this.#reconcile()
     const scanned = Promise.all([...this.#unsure].map(sync => sync.rested()))
@@ -250,17 +252,8 @@ export class Shares {
   }
 
   /** Some files of a downloaded folder are shared, and the rest and the folder itself are about to be. */
-  get isAddingFolder(): boolean {
+  isChanging(): boolean {
     return this.#syncs.values().some(sync => sync.saved.only !== undefined && sync.isFirstScan)
-  }
-
-  /** Whether downloads are served to others. */
-  get reshares(): boolean {
-    return this.#options.reshare
-  }
-
-  get isOffline(): boolean {
-    return this.#options.offline === true
   }
 
   /** The share that would include a new file at a path. A reshared download includes none. */
@@ -521,7 +514,6 @@ export class Shares {
    * @throws NodeError `bad-input` with field `path`; `disk` when it could not be kept, and nothing is shared
    */
   async share(path: string, options: OwnShareOptions = {}): Promise<Share> {
-    if (this.isOffline) throw temporaryNode()
     const { scanner } = this.#ports
     const isAway = (await scanner.inspect(path)) === 'missing'
     const known = isAway ? await shareAt(path, [...this.#syncs.values()], scanner) : undefined
@@ -750,11 +742,12 @@ export class Shares {
       queue: this.#queue,
       batches: this.#batches,
       ledger: this.#ledger,
+      isStarted: () => this.#signal !== undefined,
       isContribution: () =>
         saved.called !== undefined || this.#ports.isGroupFolder?.(dirname(saved.path)) === true,
       holdings: this.#ports.holdings,
       folders: this.#ports.folders,
-      published: saved.kind === 'share' && !this.isOffline ? this.#ports.published : undefined,
+      published: saved.kind === 'share' ? this.#ports.published : undefined,
       placed: this.#ports.placed,
       terms: {
         audience: this.#audience(saved.to),

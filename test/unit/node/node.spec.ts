@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict'
 import { rename } from 'node:fs/promises'
 import { Readable } from 'node:stream'
-import { P2pNode } from '../../../src/node/node.ts'
-import type { NodeParts } from '../../../src/node/node-parts.ts'
+import { apiOf } from '../../../src/node/api/methods.ts'
+import { Fetching, type FetchingPorts } from '../../../src/node/fetching.ts'
+import { Lookups, type LookupsPorts } from '../../../src/node/lookups.ts'
+import { NodeSummary, type SummaryPorts } from '../../../src/node/node-summary.ts'
 import { ListedRows } from '../../../src/node/search/listed-rows.ts'
 import type { ShareWatcher } from '../../../src/node/share/share-ports.ts'
 import { troublesOf } from '../../../src/node/share/share-summary.ts'
@@ -12,13 +14,18 @@ import { entry } from '../catalog/fixtures.ts'
 
 const signal = new AbortController().signal
 
-function nodeOf(given: object): P2pNode {
-  const parts = given as NodeParts & TargetPorts
-  return new P2pNode({ ...parts, targets: new Targets(parts, parts.rows) })
+function nodeOf(given: object) {
+  const parts = given as FetchingPorts & LookupsPorts & SummaryPorts & TargetPorts
+  parts.targets = new Targets(parts, parts.rows)
+  return {
+    ...apiOf(new NodeSummary(parts, String)),
+    ...apiOf(new Lookups(parts)),
+    ...apiOf(new Fetching(parts))
+  }
 }
 
 /** A node of which only the shares are more than a stand-in. */
-function nodeWith({ shares }: ShareFixture): P2pNode {
+function nodeWith({ shares }: ShareFixture) {
   const parts = {
     self: 'me',
     data: '/data',
@@ -35,14 +42,14 @@ function nodeWith({ shares }: ShareFixture): P2pNode {
     catalog: { status: () => ({}), warnings: () => [] },
     machine: { run: async () => [] },
     reporters: [{ warnings: () => troublesOf(shares.list()) }],
-    group: { current: () => null },
+    group: () => null,
     reach: { facts: () => ({ hasAddress: false, relays: [], isOnline: false }) },
-    shares
+    shares: () => shares.list()
   }
   return nodeOf(parts)
 }
 
-describe('P2pNode', () => {
+describe('The requests of a node', () => {
   it('reports the reason of a warning in status and doctor @slow', async () => {
     await using net = await ShareFixture.start()
     const path = net.folder.join('s')
@@ -131,6 +138,7 @@ describe('P2pNode', () => {
         }
       },
       catalog: {},
+      store: { byCid: () => [] },
       entriesOfPeer: () => Readable.from(offered),
       downloads: {
         async *get({ target }: { target: { name: string } }) {

@@ -24,11 +24,11 @@ const MAX_ENTRIES = 1_000
 /** A body of which nothing came for so long has ended, ms. */
 const STILL_MS = 60_000
 
-export function fileHandlers(node: NodeApi, answers: Answers, { nodeFor, roleOf, accountOf }: Callers) {
+/** @param owner - stores the copies of an upload, also for a caller that may not put paths of this machine */
+export function fileHandlers(owner: NodeApi, answers: Answers, { roleOf, accountOf }: Callers) {
   return handlers({
     'GET /folders': ({ query }) => listing(query.path ?? homedir()),
-    'POST /drops': (_, reply) => answers.stream(reply, signal => node.drops.open({ signal })),
-    'POST /drops/:id/share': (request, reply) => {
+    'POST /drops/:id/share': (request, reply, node) => {
       const { to } = request.body
       if (to !== 'all') checkRole(roleOf(request), 'admin')
       return node.drops.share(request.params.id, {
@@ -37,16 +37,16 @@ export function fileHandlers(node: NodeApi, answers: Answers, { nodeFor, roleOf,
         signal: answers.signal(reply)
       })
     },
-    'PUT /drops/:id/files': (request, reply) => {
+    'PUT /drops/:id/files': (request, reply, node) => {
       const file = { path: request.query.path, ...bodyOf(request) }
       return node.drops.add(request.params.id, file, { signal: answers.signal(reply) })
     },
-    'PUT /files': async (request, reply) => {
+    'PUT /files': async (request, reply, node) => {
       const signal = answers.signal(reply)
       const { path, replicas } = request.query
-      const added = await nodeFor(request).addFile({ path, ...bodyOf(request) }, { signal })
+      const added = await node.addFile({ path, ...bodyOf(request) }, { signal })
       if (replicas === undefined) return added
-      return { ...added, replica: await ordered(node, { path: added.path, replicas }, signal) }
+      return { ...added, replica: await ordered(owner, { path: added.path, replicas }, signal) }
     }
   })
 }

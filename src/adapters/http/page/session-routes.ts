@@ -12,7 +12,7 @@ import type { NewSession, Sessions } from './sessions.ts'
 export interface Callers {
   sessions: Sessions
   roleOf(request: FastifyRequest): Role
-  /** The node as the caller may see it. Every route below the role `admin` must use it for the calls that it has. */
+  /** The node as the caller may see it. Handlers receive it; aliases must ask for it. */
   nodeFor(request: FastifyRequest): GuestApi
   /** The `accountKey` of the caller; undefined without an account. */
   accountOf(request: FastifyRequest): string | undefined

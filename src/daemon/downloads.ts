@@ -1,0 +1,155 @@
+/**
+ * Wires downloads, and the ways in which users find and name what to download.
+ */
+import { join } from 'node:path'
+import {
+  addedFolders,
+  DownloadStore,
+  diskPartFiles,
+  MountedDisks,
+  mimeType
+} from '../adapters/files/index.ts'
+import { apiOf } from '../node/api/methods.ts'
+import { Downloads } from '../node/download/downloads.ts'
+import { Fetching } from '../node/fetching.ts'
+import { Lookups } from '../node/lookups.ts'
+import { PeerRequests } from '../node/peer-requests.ts'
+import { Previews } from '../node/previews.ts'
+import { Targets } from '../node/targets.ts'
+import type { Core } from './core.ts'
+import type { Feature } from './feature.ts'
+import { createListings } from './listings.ts'
+import { peerOf } from './network.ts'
+import type { Sharing } from './shares.ts'
+
+export interface Downloading extends Feature {
+  downloads: Downloads
+  fetching: Fetching
+  targets: Targets
+  disks: MountedDisks
+  files: ReturnType<typeof diskPartFiles>
+}
+
+/** What every further feature may build on. */
+export type Base = Core & Omit<Sharing & Downloading, keyof Feature>
+
+export function createDownloads(core: Core, sharing: Sharing): Downloading {
+  const { context, network, catalog, search, transfer, offers } = core
+  const { self, options, inData, events, clock, random, log, onCorrupt } = context
+  const { shares, ledger, placed, hooks } = sharing
+  const { holdings, reader, limit } = transfer
+  const { contacts, access } = network
+  const { client, finder } = search
+  const { reshare = true, temporary } = options
+  const isBlocked = (cid: string): boolean => access.isBlocked(cid)
+  const onError = (err: unknown): void => log.debug({ err }, 'downloads')
+  const disks = new MountedDisks(inData('disks.json'), { onCorrupt, onError })
+  const downloadStore = new DownloadStore(inData('downloads'), onCorrupt)
+  const files = diskPartFiles(disks, onError, reader)
+  const downloads: Downloads = new Downloads({
+    client,
+    files,
+    store: downloadStore,
+    placed,
+    finder,
+    holdings,
+    ledger,
+    isBlocked,
+    isFollowed: path => hooks.isFollowed?.(path) === true,
+    isFollowedPlace: async path => (await hooks.isFollowedPlace?.(path)) === true,
+    hasShare: id => shares.hasId(id),
+    isPrivate: (path, cid) => ledger.isPrivate(path, cid),
+    overlapsShare: path => shares.overlaps(path),
+    reshare,
+    resumes: ({ code }) => !temporary || code !== undefined,
+    onError,
+    self,
+    clock,
+    random,
+    limit,
+    introduce: async (peer, addresses, from) => void (await contacts.learn(peer, addresses, from)),
+    connectedAt: peer => contacts.connectedAt(peer),
+    neighbours: network.neighbours,
+    isBusy: network.isBusy,
+    nicknameOf: peer => network.links.nickname(peer) ?? catalog.sync.nickname(peer),
+    folder: options.downloads,
+    hold: (result, reshared) =>
+      'files' in result
+        ? shares.addFinishedFolder(result.path, result.files, reshared)
+        : shares.addFinished(result.path, result.manifest, reshared),
+    scanned: id => shares.reshareScanned(id),
+    emit: event => events.emit(event),
+    onSource: (cid, peer, state) => log.debug({ cid, peer, state }, 'source of a download')
+  })
+  const previews = new Previews({
+    downloads,
+    peers: { client, finder, limit, isBlocked, onError },
+    folder: inData('previews'),
+    remove: addedFolders(disks).remove,
+    onError
+  })
+  const { view, links } = network
+  const targets: Targets = new Targets(
+    {
+      self,
+      ownNickname: context.nickname,
+      store: search.searches.found,
+      host: view,
+      contacts,
+      links,
+      catalog: catalog.sync,
+      members: {
+        list: () => network.members?.devices() ?? [],
+        nickname: peer => network.members?.nicknameOf(peer)
+      },
+      isRemovedFromGroup: () => context.group?.view().isRemoved === true,
+      shares,
+      finder,
+      downloads,
+      searches: search.searches,
+      own: holdings,
+      peerOf,
+      resolveFolder: (...folder) => listings.resolve(...folder)
+    },
+    search.rows
+  )
+  const listed = createListings({ ...core, ...sharing, downloads, targets, files })
+  const { listings, downloaded, entriesOfPeer } = listed
+  const asking = { targets, entriesOfPeer, onUserWaits: () => transfer.hashPool.giveWay() }
+  const folders = { data: context.dataFolder, downloadsFolder: options.downloads }
+  const fetching = new Fetching({
+    ...asking,
+    ...folders,
+    self,
+    holdings,
+    downloads,
+    previews,
+    downloaded,
+    files,
+    mimeOf: mimeType
+  })
+  offers.add({ partial: downloads })
+  hooks.isUpdating = path => downloads.isUpdating(path)
+  access.blocks.onChange(({ kind, target }) => {
+    if (kind === 'cid' && isBlocked(target)) downloads.onBlocked(target)
+  })
+  const migration = { start: () => downloadStore.adoptReplicas(join(inData('replicas'), 'downloads')) }
+  return {
+    downloads,
+    fetching,
+    targets,
+    disks,
+    files,
+    api: {
+      ...apiOf(downloads, 'list', 'get'),
+      ...apiOf(fetching),
+      ...apiOf(targets),
+      ...apiOf(new Lookups({ ...asking, ...search })),
+      ...apiOf(new PeerRequests({ ...network, host: view, catalog: catalog.sync, targets, peerOf })),
+      ...listed.api,
+      downloads: () => downloads.list()
+    },
+    services: { work: [files, migration, previews, downloads, ...(listed.services.work ?? [])] },
+    warnings: () => downloads.warnings()
+  }
+}

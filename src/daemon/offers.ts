@@ -1,0 +1,29 @@
+/**
+ * How features add content to what the core announces, finds and serves.
+ */
+import type { Downloads } from '../node/download/downloads.ts'
+import type { Entry } from '../wire/entry.ts'
+import type { ListingState } from '../wire/listing.ts'
+import type { WireHit } from '../wire/search-message.ts'
+
+export interface Offer {
+  /** Its catalog entries, in case the catalog is lost or a cid is unblocked. */
+  announced?(): Entry[]
+  listing?(): ListingState
+  /** More entries are about to come. */
+  isChanging?(): boolean
+  /** Cids by which this node is to be found in the DHT. */
+  openRoots?(): string[]
+  /** A public folder that has this cid and no entry. */
+  publicSubfolder?(cid: string): Entry | undefined
+  /** The answer to a query for something that is in no catalog. */
+  answer?(text: string): WireHit | undefined
+  /** Content of which only some blocks are here. */
+  partial?: Pick<Downloads, 'find' | 'follow' | 'sourcesOf'>
+}
+
+export class Offers extends Set<Offer> {
+  all<Value>(ask: (offer: Offer) => Value | Value[] | undefined): Value[] {
+    return [...this].flatMap(offer => ask(offer) ?? [])
+  }
+}

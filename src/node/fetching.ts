@@ -1,0 +1,87 @@
+import type { ListedEntry } from '../wire/entry.ts'
+import type { AskOptions, Content, GetEvent, GetRequest } from './api/api.ts'
+import { NodeError } from './api/errors.ts'
+import type { ReadRequest } from './api/requests.ts'
+import { openContent } from './download/content-reader.ts'
+import type { PartFiles } from './download/download-ports.ts'
+import type { Downloads } from './download/downloads.ts'
+import type { Holdings } from './holdings/holdings.ts'
+import type { DownloadedFiles } from './listings/downloaded-files.ts'
+import type { ListingPorts } from './listings/listings.ts'
+import type { Previews } from './previews.ts'
+import { EncryptedFiles } from './replicas/encrypted-files.ts'
+import { isInside } from './share/share-refusals.ts'
+import { checkedTarget, type Targets } from './targets.ts'
+
+export interface FetchingPorts {
+  self: string
+  data: string
+  downloadsFolder: string
+  targets: Targets
+  holdings: Holdings
+  downloads: Downloads
+  previews: Previews
+  downloaded: Pick<DownloadedFiles, 'open'>
+  files: Pick<PartFiles, 'safeName' | 'stat' | 'readBlock'>
+  entriesOfPeer: ListingPorts['ofPeer']
+  mimeOf(name: string): string
+  onUserWaits?(): void
+}
+
+export class Fetching {
+  readonly #ports: FetchingPorts
+
+  constructor(ports: FetchingPorts) {
+    this.#ports = ports
+  }
+
+  async *get(request: GetRequest, options: AskOptions): AsyncGenerator<GetEvent> {
+    const { downloads } = this.#ports
+    this.checkOutput(request)
+    const { kind, text } = checkedTarget(request.target)
+    if (kind === 'encrypted') return yield* this.#encrypted.get({ ...request, target: text }, options.signal)
+    const { gaps, ...target } = await this.#ports.targets.resolve(request.target, {
+      ...options,
+      findsName: true
+    })
+    const entriesOf = (peer: string): AsyncIterable<ListedEntry> =>
+      this.#ports.entriesOfPeer(peer, { signal: options.signal })
+    for await (const event of downloads.get({ ...request, target, entriesOf }, options))
+      yield gaps ? { ...event, gaps } : event
+  }
+
+  async openContent(request: ReadRequest, { signal, terminal, publicOnly }: AskOptions): Promise<Content> {
+    const { holdings: own, self, mimeOf, downloads, previews } = this.#ports
+    const typed = checkedTarget(request.target)
+    const read = { ...request, target: typed.text }
+    if (typed.kind === 'download') return await this.#ports.downloaded.open(typed, publicOnly === true)
+    if (typed.kind === 'encrypted')
+      return await this.#encrypted.open(read, inner => this.openContent(inner, { signal }))
+    const target = await this.#ports.targets.resolve(request.target, { terminal, signal })
+    const ports = {
+      own,
+      self,
+      mimeOf,
+      onRead: () => this.#ports.onUserWaits?.(),
+      download: request.preview
+        ? (request.sparse ? previews.readSparsely : previews.read).bind(previews)
+        : downloads.read.bind(downloads)
+    }
+    return await openContent({ ...request, target }, ports, signal)
+  }
+
+  /** @throws NodeError `bad-input` */
+  checkOutput({ output }: GetRequest): void {
+    const { data, downloadsFolder } = this.#ports
+    // With `overwrite` it could be our key.
+    if (output !== undefined && isInside(data, output) && !isInside(downloadsFolder, output)) {
+      const message = `${output} is inside the data folder of this node`
+      throw new NodeError({ code: 'bad-input', field: 'output', reason: 'data-folder', message })
+    }
+  }
+
+  get #encrypted(): EncryptedFiles {
+    const remember = async (link: string): Promise<void> => void (await this.#ports.targets.resolve(link))
+    return new EncryptedFiles({ ...this.#ports, remember })
+  }
+}

@@ -1,0 +1,76 @@
+import assert from 'node:assert/strict'
+import { randomUUID } from 'node:crypto'
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { parseOptions } from '../../src/daemon/library-options.ts'
+import { TEMPORARY } from '../../src/daemon/options.ts'
+import { type RunningNode, startNode } from '../../src/daemon.ts'
+import { METHODS, methodOf } from '../../src/node/api/methods.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { testApi } from '../../src/testnet/test-node.ts'
+import { SendNodes } from './send-nodes.ts'
+
+const SOON = { within: 30_000 }
+const { signal } = new AbortController()
+
+describe('The features of a node', () => {
+  let nodes: SendNodes
+  const optionsOf = (name: string, neighbour?: RunningNode) =>
+    parseOptions({
+      data: join(nodes.folder, name, 'data'),
+      downloads: join(nodes.folder, name, 'downloads'),
+      listen: [`/memory/${randomUUID()}`],
+      bootstrap: neighbour?.node.status().addresses ?? [],
+      lan: false,
+      dht: false,
+      dial: false
+    })
+  const startCore = async (name: string, neighbour?: RunningNode) =>
+    (
+      await startNode(optionsOf(name, neighbour), (_base, shares, downloads) => ({
+        list: [shares, downloads]
+      }))
+    ).running
+
+  beforeEach(async () => {
+    nodes = await SendNodes.create()
+  })
+  afterEach(() => nodes[Symbol.asyncDispose]())
+
+  it('discover, announce, flood and fetch with only the core, shares and downloads', async () => {
+    await using ana = await startCore('ana')
+    await using ben = await startCore('ben', ana)
+    await using cy = await startCore('cy', ben)
+    await ana.node.share(await nodes.write('lake.jpg', 'a lake'))
+    await eventually(async () => cy.node.status().catalogue.entries === 1, SOON)
+    const { hits } = await testApi(cy.node).search({ text: 'lake', strategy: 'flood' })
+    const { path } = await testApi(ben.node).get({ target: hits[0]!.cid })
+    assert.equal(await readFile(path, 'utf8'), 'a lake')
+    await assert.rejects(ben.node.replicas.list(), { code: 'conflict' })
+  })
+
+  it('supply every method of a full node', async () => {
+    const { running, runs } = await startNode(optionsOf('ana'))
+    await using _running = running
+    const unsupplied = METHODS.filter(
+      ({ name }) => !runs.parts.features.some(({ api }) => methodOf(api, name))
+    )
+    assert.deepEqual(unsupplied, [])
+  })
+
+  it('list the shares of a temporary node, and neither scan nor serve them', async () => {
+    const path = await nodes.write('lake.jpg', 'a lake')
+    const full = await nodes.start('ana')
+    await full.node.share(path)
+    const [{ cid } = assert.fail()] = await full.node.scan(undefined, { signal })
+    await full.stop()
+    await using ana = (await startNode({ ...optionsOf('ana'), ...TEMPORARY })).running
+    assert.deepEqual(
+      [ana.node.shares().map(({ name, state }) => [name, state]), ana.node.entries()],
+      [[['lake.jpg', 'paused']], []]
+    )
+    await assert.rejects(ana.node.share(path), /runs only for a send or get/)
+    const ben = await nodes.start('ben', [ana])
+    await assert.rejects(testApi(ben.node).get({ target: cid!, timeoutMs: 500 }), { code: 'no-source' })
+  })
+})
