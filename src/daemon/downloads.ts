@@ -70,7 +70,6 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
     introduce: async (peer, addresses, from) => void (await contacts.learn(peer, addresses, from)),
     connectedAt: peer => contacts.connectedAt(peer),
     neighbours: network.neighbours,
-    isBusy: network.isBusy,
     nicknameOf: peer => network.links.nickname(peer) ?? catalog.sync.nickname(peer),
     folder: options.downloads,
     hold: (result, reshared) =>

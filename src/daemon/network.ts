@@ -27,7 +27,6 @@ import { SEARCH_PROTOCOL, SearchLinks } from '../adapters/libp2p/search/search-l
 import { SEND_PROTOCOL } from '../adapters/libp2p/send/send-streams.ts'
 import { FILE_PROTOCOL } from '../adapters/libp2p/transfer/file-server.ts'
 import { DhtView } from '../adapters/libp2p/word-index/dht-view.ts'
-import { watchLoad } from '../adapters/os/event-loop-load.ts'
 import { packageVersion } from '../adapters/system/version.ts'
 import { directTls } from '../adapters/tls/index.ts'
 import type { PeerKey } from '../base/ports.ts'
@@ -68,8 +67,6 @@ export interface Network extends Feature {
   withdraw(): Promise<unknown>
   /** After `withdraw`, those that the node had until then. */
   neighbours(): PeerKey[]
-  /** The event loop has had almost no idle time lately. */
-  isBusy(): boolean
 }
 
 /** Nothing of it runs yet. */
@@ -181,7 +178,6 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     protocols: [CATALOG_PROTOCOL, FILE_PROTOCOL, SEND_PROTOCOL, FOLLOW.id]
   })
   const self = host.peerId.toString()
-  const isBusy = watchLoad()
   const supervisor = new Supervisor({
     self,
     bootstrap: options.bootstrap ?? [],
@@ -196,7 +192,6 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
       open: (peer, signal) => links.open(peer, signal)
     },
     clock,
-    isBusy,
     random,
     peerOf,
     log: message => log.debug(message),
@@ -238,7 +233,6 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     supervisor,
     strike,
     neighbours,
-    isBusy,
     withdraw: () => {
       lastNeighbours = neighbours()
       // It waits for dials, which end only with the run.

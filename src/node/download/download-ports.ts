@@ -358,8 +358,6 @@ export interface TransferPorts {
   /** When the newest open connection to a peer was made, ms since the epoch. */
   connectedAt?(peer: PeerKey): number | undefined
   neighbours?(): readonly PeerKey[]
-  /** The event loop has had almost no idle time lately. */
-  isBusy?(): boolean
   /** As a peer calls itself. */
   nicknameOf?(peer: PeerKey): string | undefined
   /** `from`, a source, says where another is that has the file. */

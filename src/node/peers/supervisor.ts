@@ -16,8 +16,6 @@ export const MIN_NEIGHBOURS = 6
 export const MAX_CHOSEN_NEIGHBOURS = 12
 /** Dials under way. */
 const MAX_DIALS = 8
-/** The same while the event loop is saturated. Concurrent handshakes would slow each other until all of them time out. */
-const MAX_BUSY_DIALS = 2
 const DIAL_TIMEOUT_MS = 10_000
 const TICK_MS = 1_000
 /** Pause after a peer refused to be our neighbour, or its link broke, ms. */
@@ -49,8 +47,6 @@ export interface SupervisorOptions {
   contacts: Contacts
   links: Links
   clock: Clock
-  /** The event loop has had almost no idle time lately. */
-  isBusy?(): boolean
   random: Random
   /** PeerId at the end of a multiaddr, if there is one. */
   peerOf(address: string): PeerKey | undefined
@@ -206,11 +202,10 @@ export class Supervisor {
       this.#dialling.has(key) ||
       (peer !== undefined && (contacts.has(peer) || this.#shunned.has(peer) || peer === this.#options.self))
     let chosen = this.#options.links.neighbours().length + this.#dialling.size
-    const maxDials = this.#options.isBusy?.() ? MAX_BUSY_DIALS : MAX_DIALS
     for (const candidate of this.#book.due(now, skip)) {
       if (this.#dialling.size >= MAX_DIALS) return
       const most = candidate.source === 'lan' ? this.#maxChosen : MIN_NEIGHBOURS
-      if (candidate.source !== 'user' && (chosen >= most || this.#dialling.size >= maxDials)) continue
+      if (candidate.source !== 'user' && chosen >= most) continue
       chosen++
       this.#run(this.#dial(candidate))
     }

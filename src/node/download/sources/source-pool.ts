@@ -24,8 +24,6 @@ import { SourceSearch } from './source-search.ts'
 const MAX_SESSIONS = 32
 /** Guests are not admitted beyond this number of sessions, so that there is room for sources with everything. */
 const MAX_SESSIONS_FOR_GUESTS = 24
-/** A node that is limited by its CPU dials no further source while it has more than this number. */
-const BUSY_SOURCES = 3
 /** Neighbours that are tried each time strangers are asked. */
 const NEIGHBOURS_AT_ONCE = 3
 /** Peers remembered as left or banned. The oldest goes. */
@@ -62,7 +60,6 @@ export interface PoolPorts
     | 'nicknameOf'
     | 'connectedAt'
     | 'neighbours'
-    | 'isBusy'
     | 'random'
     | 'onRestricted'
     | 'onChange'
@@ -157,7 +154,7 @@ export class SourcePool {
       },
       joinNeighbours: () => this.#joinNeighbours(),
       hasDenied: peer => this.#isBanned(peer) || this.#retries.hasRefused(peer),
-      isFed: () => this.count > 0 && (ports.swarm?.()?.isCovered !== false || this.#isLimitedByCpu)
+      isFed: () => this.count > 0 && ports.swarm?.()?.isCovered !== false
     })
   }
 
@@ -444,11 +441,6 @@ export class SourcePool {
     return steadyNow(this.#ports.clock)
   }
 
-  /** Searches and handshakes would only take CPU time from the transfer. */
-  get #isLimitedByCpu(): boolean {
-    return this.#ports.isBusy?.() === true && this.#now() - this.#progressAt < ENOUGH_MS
-  }
-
   /** A class that fetches a one-block file would otherwise open a relayed connection between every two of its nodes. */
   #isSurplus(peer: PeerKey): boolean {
     const { blocks, connectedAt, swarm, self } = this.#ports
@@ -456,8 +448,7 @@ export class SourcePool {
     const promising = [...this.#sources.values()].filter(
       ({ peer, heard, bytes }) => heard && (bytes > 0 || !this.#quitters.has(peer))
     )
-    const useful = Math.min(blocks?.() ?? MAX_SESSIONS, this.#isLimitedByCpu ? BUSY_SOURCES : MAX_SESSIONS)
-    const hasEnough = promising.length > useful && swarm?.()?.isCovered !== false
+    const hasEnough = promising.length > (blocks?.() ?? MAX_SESSIONS) && swarm?.()?.isCovered !== false
     const needsDial = peer !== self && connectedAt?.(peer) === undefined
     return hasEnough && needsDial && this.#now() - this.#progressAt < ENOUGH_MS
   }

@@ -17,7 +17,6 @@ class World {
   isBelieved: (from: PeerKey) => boolean = () => true
   answer: (peer: PeerKey) => LinkAnswer = () => 'neighbour'
   remembered: PeerKey[] = []
-  isBusy = false
   readonly supervisor: Supervisor
   readonly #stop = new AbortController()
 
@@ -27,7 +26,6 @@ class World {
       bootstrap: options.bootstrap ?? [],
       dial: options.dial ?? true,
       clock: { now: () => this.now },
-      isBusy: () => this.isBusy,
       random: seededRandom(5),
       peerOf: address => address.split('/p2p/')[1],
       log: () => undefined,
@@ -138,21 +136,6 @@ describe('Supervisor', () => {
       }
       await world.pass(60_000)
       assert.equal(world.linked.size, most, source)
-    }
-  })
-
-  it('dials two discovered peers at a time while the CPU is saturated, and every bootstrap address', async () => {
-    const bootstrap = ['a', 'b', 'c'].map(peer => `/dns4/${peer}/tcp/1/p2p/${peer}`)
-    for (const [options, isBusy, dials] of [
-      [{}, false, 6],
-      [{}, true, 2],
-      [{ bootstrap }, true, 3]
-    ] as const) {
-      await using world = new World(options)
-      world.isBusy = isBusy
-      world.remembered = Array.from({ length: 10 }, (_, i) => `p${i}`)
-      await world.start()
-      assert.equal(world.dialled.length, dials)
     }
   })
 

@@ -69,51 +69,26 @@ describe('SourcePool', () => {
     await pool.close()
   })
 
-  it('dials no fifth source while its CPU is saturated, unless the four deliver nothing', async () => {
-    let now = 0
-    let isBusy = true
-    const pool = await poolWithAnn({ clock: { now: () => now }, isBusy: () => isBusy })
-    for (const peer of ['ben', 'carla', 'dan']) assert.ok(pool.join(peer))
-    await setImmediate()
-    for (const [source] of pool.open()) pool.onHeard(source)
-    assert.equal(pool.join('eve'), false)
-    isBusy = false
-    assert.ok(pool.join('eve'))
-    isBusy = true
-    now = 60_000
-    assert.ok(pool.join('fred'))
-    await pool.close()
-  })
-
-  for (const { isBusy, idleMs, searches } of [
-    { isBusy: false, idleMs: 0, searches: 1 },
-    { isBusy: true, idleMs: 0, searches: 0 },
-    { isBusy: true, idleMs: 60_000, searches: 1 }
-  ])
-    it(`${searches ? 'searches' : 'does not search'} for missing blocks with ${isBusy ? 'a saturated' : 'an idle'} CPU, ${idleMs} ms after a delivery`, async () => {
-      let now = 0
-      let found = 0
-      const swarm = new Swarm({ blocks: 2 }, seededRandom(1))
-      const pool = await poolWithAnn({
-        clock: { now: () => now },
-        isBusy: () => isBusy,
-        swarm: () => swarm,
-        finder: {
-          known: async () => [],
-          find: async function* () {
-            yield `stranger ${++found}`
-          }
+  it('searches for the blocks that its sources lack', async () => {
+    let found = 0
+    const swarm = new Swarm({ blocks: 2 }, seededRandom(1))
+    const pool = await poolWithAnn({
+      swarm: () => swarm,
+      finder: {
+        known: async () => [],
+        find: async function* () {
+          yield `stranger ${++found}`
         }
-      })
-      pool.onGiven(pool.get('ann')!, 1)
-      now = idleMs
-      const ended = new AbortController()
-      const running = pool.run(ended.signal)
-      await setImmediate()
-      ended.abort()
-      await Promise.all([running, pool.close()])
-      assert.equal(found, searches)
+      }
     })
+    pool.onGiven(pool.get('ann')!, 1)
+    const ended = new AbortController()
+    const running = pool.run(ended.signal)
+    await setImmediate()
+    ended.abort()
+    await Promise.all([running, pool.close()])
+    assert.equal(found, 1)
+  })
 
   it('dials others although sources that never deliver keep coming back', async () => {
     let now = 0
