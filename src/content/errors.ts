@@ -58,12 +58,6 @@ export function isSendersFault(error: unknown): boolean {
   return fault.code === 'bad-node' && ['wrong-hash', 'too-long', 'unexpected'].includes(fault.flaw)
 }
 
-/** Whether a file was asked for by the cid of a folder. */
-export function isFolderFault(error: unknown): boolean {
-  if (!(error instanceof ContentError)) return false
-  return error.fault.code === 'bad-node' && error.fault.flaw === 'a-folder'
-}
-
 function describe(fault: ContentFault): string {
   switch (fault.code) {
     case 'bad-cid':

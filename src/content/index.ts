@@ -16,7 +16,7 @@ export {
 } from './directory.ts'
 export { type DirectoryLink, decodeDirectoryNode, isDirectoryNode, linkBytes } from './directory-node.ts'
 export { DirectoryVerifier } from './directory-verifier.ts'
-export { ContentError, isFolderFault, isSendersFault } from './errors.ts'
+export { ContentError, isSendersFault } from './errors.ts'
 export { fileSizeOf } from './inner-node.ts'
 export { formatLink, type Link, parseLink } from './link.ts'
 export { buildManifest, fileDagSize, innerNodesInSteps, type Manifest, verifyBlock } from './manifest.ts'

@@ -6,7 +6,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { Bitset } from '../../base/bitset.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { asReason, type Problem, type Reason, withReason } from '../../base/reasons.ts'
-import { blockCount, isFolderFault } from '../../content/index.ts'
+import { blockCount, parseCid } from '../../content/index.ts'
 import type { ServedFile } from '../../swarm/index.ts'
 import type { Download, DownloadSource, GetEvent } from '../api/api.ts'
 import { NodeError, noSource, onlyFiles } from '../api/errors.ts'
@@ -19,10 +19,13 @@ import { type DownloadRecord, type DownloadRequest, updateOf } from './download-
 import type { JobPorts } from './job-ports.ts'
 import { DownloadJob } from './jobs/download-job.ts'
 import { FolderJob } from './jobs/folder-job.ts'
+import type { Job } from './jobs/job.ts'
+import { RootJob } from './jobs/root-job.ts'
 import { checkpointsOf, flaggedBytes } from './jobs/verified-blocks.ts'
 import { piecesOf } from './pieces.ts'
 import type { Placement } from './placing/placement.ts'
 import { type FetchedFile, servedFrom } from './sources/fetched-file.ts'
+import { SourcePool } from './sources/source-pool.ts'
 
 /** Sources that are remembered of a download: those that gave most. */
 const MAX_SOURCES = 64
@@ -49,7 +52,7 @@ export interface Offer {
 
 export class DownloadItem {
   readonly record: DownloadRecord
-  job: DownloadJob | FolderJob | undefined
+  job: Job | undefined
   /** Settles when what its last run came to is told. */
   work: Promise<void> = Promise.resolve()
   /** From when a run begins until what it came to is told. */
@@ -222,13 +225,13 @@ export class DownloadItem {
     const { job } = this
     if (job === undefined) return this.handover?.(cid)
     if (job instanceof FolderJob) return offerIn(job, cid)
-    const served = this.record.cid === cid ? job.served() : undefined
+    const served = this.file(cid)?.served()
     return served && { served }
   }
 
   /** A run that is just ending is waited for: what it comes to is no answer to who asks now. */
   async notEnding(): Promise<void> {
-    if (this.job?.isEnding) await this.work
+    if (this.job?.isEnding || this.job?.pool.isClosed) await this.work
   }
 
   /** Resolves when it is done or failed. */
@@ -298,45 +301,48 @@ export class DownloadItem {
   }
 
   async run(ports: JobPorts): Promise<Finished> {
-    this.#halt.signal.throwIfAborted()
-    if (this.record.isFolder) return await this.#runJob(new FolderJob(this.record, ports), ports)
-    const asFile = new DownloadJob(this.record, ports, {
-      flags: this.#flags,
-      checkpoints: checkpointsOf(this.record, ports.store)
-    })
-    try {
-      return await this.#runJob(asFile, ports)
-    } catch (error) {
-      if (!isFolderFault((error as Error).cause)) throw error
-      const { owner, finish } = this.record
-      if (owner === 'reader' || owner === 'preview' || finish === 'decrypt') {
-        throw onlyFiles(this.record.cid)
-      }
-      this.#halt.signal.throwIfAborted()
-      // A cid does not say what it names; the first node did.
-      this.record.isFolder = true
-      return await this.#runJob(new FolderJob(this.record, ports, asFile.guests), ports)
-    }
-  }
-
-  async #runJob(job: DownloadJob | FolderJob, ports: JobPorts): Promise<Finished> {
-    this.job = job
-    this.hasFollowers = false
-    if (job instanceof DownloadJob) for (const [reader, block] of this.#readers) job.readAt(reader, block)
-    const running = job.run(this.#halt.signal)
+    this.halted.throwIfAborted()
+    const running = this.#runJobs(ports)
     // Without the result, which has an entry for each file of a folder.
     this.#running = Promise.allSettled([running]).then(() => undefined)
+    return await running
+  }
+
+  async #runJobs(ports: JobPorts): Promise<Finished> {
+    const pool = new SourcePool(this.record, ports)
     try {
-      const result = await running
+      const job = await this.#jobFor(pool, ports)
+      this.job = job
+      this.hasFollowers = false
+      if (job instanceof DownloadJob) for (const [reader, block] of this.#readers) job.readAt(reader, block)
+      const result = await job.run(this.halted)
       if (this.hasFollowers) this.handover = handoverOf(job, result, this.record.name, ports)
       return { result, placement: job.placement as Placement }
     } finally {
-      this.record.bytesDone = job.bytesDone
+      await pool.close()
+      this.record.bytesDone = this.job?.bytesDone ?? this.record.bytesDone
       this.record.sources = this.#sources().map(({ position: _, ...source }) => ({ ...source, rate: 0 }))
-      this.#flags = job.flags
-      this.#lastFedAt = job.fedAt
+      this.#flags = this.job?.flags ?? this.#flags
+      this.#lastFedAt = this.fedAt
       this.job = undefined
     }
+  }
+
+  async #jobFor(pool: SourcePool, ports: JobPorts): Promise<DownloadJob | FolderJob> {
+    const { record } = this
+    const { cid, size, isFolder } = record
+    const isKnown = isFolder || size !== null || parseCid(cid).codec === 'raw'
+    const first = isKnown ? undefined : new RootJob(record, pool)
+    this.job = first
+    const root = await first?.run(ports, this.halted)
+    if (root?.isFolder) {
+      const { owner, finish } = record
+      if (owner === 'reader' || owner === 'preview' || finish === 'decrypt') throw onlyFiles(cid)
+      record.isFolder = true
+    }
+    if (record.isFolder) return new FolderJob(record, pool, ports)
+    const checkpoints = checkpointsOf(record, ports.store)
+    return new DownloadJob(record, pool, ports, { flags: this.#flags, checkpoints, manifest: root?.manifest })
   }
 
   /** Ends its run, if it runs, and waits until it has ended. */
@@ -456,7 +462,7 @@ export async function* waitFor(
     if (item.record.state === 'done') break
     if (item.changes.count !== told) {
       told = item.changes.count
-      const isWaiting = item.job?.awaitsPath === true && steadyNow(clock) - since >= CUT_OFF_MS
+      const isWaiting = item.job?.pool.awaitsPath === true && steadyNow(clock) - since >= CUT_OFF_MS
       const waiting = isWaiting ? `${item.job?.trouble.message}; retrying until the timeout` : undefined
       yield { type: 'progress', ...item.view(), ...(waiting !== undefined && { waiting }) }
       await Promise.race([item.ended, wait(item.progressMs)])
@@ -466,7 +472,7 @@ export async function* waitFor(
       await item.changes.after(told, limit.signal)
     }
     if (timeoutMs === undefined) continue
-    const patience = item.job?.isCutOff === true ? Math.min(timeoutMs, CUT_OFF_MS) : timeoutMs
+    const patience = item.job?.pool.isCutOff === true ? Math.min(timeoutMs, CUT_OFF_MS) : timeoutMs
     const stuck = whyStuck(
       item,
       Math.max(since, item.job?.fedAt ?? item.strandedAt ?? Infinity) + patience <= steadyNow(clock)

@@ -25,6 +25,7 @@ import type { DownloadRecord, DownloadRequest, Target } from './download-record.
 import { DownloadRequests } from './download-requests.ts'
 import { DownloadRunner } from './download-runner.ts'
 import { IdleReaderTimeout } from './idle-reader-timeout.ts'
+import { DownloadJob } from './jobs/download-job.ts'
 import { FolderJob } from './jobs/folder-job.ts'
 import { followed } from './owners.ts'
 import type { FollowedDownloads, PieceLog } from './sources/piece-log.ts'
@@ -294,7 +295,9 @@ export class Downloads implements BlockSource, FollowedDownloads {
     for (const item of this.#offered()) {
       const { job, record } = item
       const log =
-        job instanceof FolderJob ? job.follow(root, follower) : record.cid === root && job?.follow(follower)
+        job instanceof FolderJob
+          ? job.follow(root, follower)
+          : job instanceof DownloadJob && record.cid === root && job.follow(follower)
       if (!log) continue
       item.hasFollowers = true
       return log

@@ -22,6 +22,7 @@ import { BlockFetcher } from '../sources/block-fetcher.ts'
 import { PieceLog } from '../sources/piece-log.ts'
 import { withTraits } from '../sources/source-answers.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
+import type { Job } from './job.ts'
 import { reuseBlocks } from './reused-blocks.ts'
 import { type Checkpoints, VerifiedBlocks, verifyAgain } from './verified-blocks.ts'
 
@@ -34,11 +35,10 @@ export interface JobOptions {
   /** Blocks that an earlier run may have left; they are verified again. */
   flags?: Uint8Array | undefined
   checkpoints?: Checkpoints
+  /** If the first node had all of it. */
+  manifest: Manifest | undefined
   /** For a file of a folder. The folder's job has checked the destination, and syncs its names. */
   folder?: {
-    pool: SourcePool
-    /** If the listing had all of it. */
-    manifest: Manifest | undefined
     /** Other downloaders may follow it from before the file's turn. */
     log: PieceLog | undefined
     /** The run fails after this long without a source. */
@@ -60,13 +60,13 @@ type Phase = { step: 'finding' } | { step: 'verifying' } | ({ step: 'fetching' }
 /** All of the file is in the part file, or was at its destination already. */
 type Complete = Pick<Fetch, 'manifest' | 'part'> | FileResult
 
-export class DownloadJob {
+export class DownloadJob implements Job {
   readonly #task: FileTask
   readonly #ports: JobPorts
   readonly #ended = new AbortController()
   readonly #complete = Promise.withResolvers<Complete>()
   readonly #fetcher: BlockFetcher
-  readonly #pool: SourcePool
+  readonly pool: SourcePool
   readonly #options: JobOptions
   readonly #readers = new Map<symbol, number>()
   #phase: Phase = { step: 'finding' }
@@ -81,7 +81,7 @@ export class DownloadJob {
   #fedAt: number
 
   /** @param task - its `size` and `bytesDone` are kept up to date */
-  constructor(task: FileTask, ports: JobPorts, options: JobOptions) {
+  constructor(task: FileTask, pool: SourcePool, ports: JobPorts, options: JobOptions) {
     this.#task = task
     this.#options = options
     this.#ports = ports
@@ -89,14 +89,14 @@ export class DownloadJob {
     this.#target = task.target
     this.#bytesDone = task.bytesDone
     this.#fedAt = steadyNow(ports.clock)
-    this.#fetcher = new BlockFetcher(task, {
+    this.#fetcher = new BlockFetcher(task.cid, pool, {
       ...ports,
-      folderPool: options.folder?.pool,
+      isInFolder: options.folder !== undefined,
       onSize: size => void this.#open(size).catch(this.#complete.reject),
       onManifest: verifier => this.#prepareOnce(verifier.size, verifier.manifest(verifier.size ?? 0)),
       onFault: this.#complete.reject
     })
-    this.#pool = this.#fetcher.pool
+    this.pool = pool
     this.#complete.promise.catch(() => undefined)
   }
 
@@ -135,17 +135,13 @@ export class DownloadJob {
   }
 
   get sources(): SourceView[] {
-    return this.#pool.views()
-  }
-
-  get guests(): PeerKey[] {
-    return this.#pool.guests
+    return this.pool.views()
   }
 
   /** It has a source with something to give, or needs none right now. */
   get isFed(): boolean {
     return (
-      this.#phase.step === 'verifying' || (this.#pool.count > 0 && this.#fetch?.swarm.canProgress !== false)
+      this.#phase.step === 'verifying' || (this.pool.count > 0 && this.#fetch?.swarm.canProgress !== false)
     )
   }
 
@@ -154,18 +150,9 @@ export class DownloadJob {
     return this.#fedAt
   }
 
-  /** There is no way to those who have it, so that nobody need wait for it now. */
-  get isCutOff(): boolean {
-    return this.#pool.isCutOff
-  }
-
-  get awaitsPath(): boolean {
-    return this.#pool.awaitsPath
-  }
-
   /** Why it has none. */
   get trouble(): NodeError {
-    return noSource(this.#task.name, this.#pool.trouble, this.#pool.owner)
+    return noSource(this.#task.name, this.pool.trouble, this.pool.owner)
   }
 
   /** Somebody reads from `block` on, until `endReading`: it is fetched before all else. */
@@ -182,7 +169,7 @@ export class DownloadJob {
 
   /** Its verified blocks, for another downloader, which becomes a source in turn. */
   follow(follower: PeerKey): PieceLog | undefined {
-    if (this.#log !== undefined) this.#pool.joinGuest(follower, true)
+    if (this.#log !== undefined) this.pool.joinGuest(follower, true)
     return this.#log
   }
 
@@ -210,7 +197,7 @@ export class DownloadJob {
    */
   async run(signal: AbortSignal): Promise<FileResult> {
     const timer = setInterval(() => this.#tick(), TICK_MS)
-    const working = this.#work(this.#ended.signal)
+    const working = this.#work()
     try {
       const complete = await abortable(this.#complete.promise, signal)
       await this.#stop(working)
@@ -230,17 +217,17 @@ export class DownloadJob {
     return this.#phase.step === 'fetching' ? this.#phase : undefined
   }
 
-  async #work(signal: AbortSignal): Promise<void> {
-    const kept = this.#options.folder?.manifest ?? (await this.#options.checkpoints?.manifest())
+  async #work(): Promise<void> {
+    const kept = this.#options.manifest ?? (await this.#options.checkpoints?.manifest())
     // What goes wrong with it ends the run by itself.
     if (kept !== undefined) await this.#prepareOnce(kept.size, kept).catch(() => undefined)
-    await this.#pool.run(signal)
+    if (!this.isEnding) this.#fetcher.start()
   }
 
   async #stop(working: Promise<void>): Promise<void> {
     this.#ended.abort(ENDED)
     await working
-    await this.#pool.close()
+    await this.pool.close()
     await this.#preparing?.catch(() => undefined)
     await this.#fetch?.blocks.flush()
   }
@@ -270,7 +257,7 @@ export class DownloadJob {
 
   #tick(): void {
     const now = steadyNow(this.#ports.clock)
-    this.#pool.retry()
+    this.pool.retry()
     this.#fetcher.pump()
     // A rate that falls is news, too.
     if (this.state === 'downloading') this.#ports.onChange()

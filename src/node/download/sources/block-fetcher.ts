@@ -6,12 +6,12 @@ import { blockLength, type ManifestVerifier } from '../../../content/index.ts'
 import type { Swarm } from '../../../swarm/index.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import type { BlockAnswer, BlockSession, SourcePorts } from '../download-ports.ts'
-import type { FileTask } from '../download-record.ts'
 import { askHave, askManifest } from './source-answers.ts'
-import { type PoolPorts, type Source, SourcePool } from './source-pool.ts'
+import type { Source, SourcePool } from './source-pool.ts'
 import { SwarmRunner } from './swarm-runner.ts'
 
-export interface FetcherPorts extends Omit<SourcePorts, 'files' | 'store'>, Pick<PoolPorts, 'folderPool'> {
+export interface FetcherPorts extends Omit<SourcePorts, 'files' | 'store'> {
+  isInFolder: boolean
   /** The first node says how large the file is: the others may be many, and need not come for a file without room. */
   onSize(size: number): void
   /** All inner nodes are there and verified. Resolves once `begin` was called. */
@@ -31,17 +31,21 @@ export interface FilePlan {
 }
 
 export class BlockFetcher {
-  readonly pool: SourcePool
+  readonly #pool: SourcePool
   readonly #cid: string
   readonly #ports: FetcherPorts
   #runner: SwarmRunner | undefined
 
-  constructor(task: FileTask, ports: FetcherPorts) {
-    this.#cid = task.cid
+  constructor(cid: string, pool: SourcePool, ports: FetcherPorts) {
+    this.#cid = cid
     this.#ports = ports
-    this.pool = new SourcePool(task, {
-      ...ports,
-      local: () => ports.own(task.cid),
+    this.#pool = pool
+  }
+
+  start(): void {
+    this.#pool.workFor({
+      onFault: this.#ports.onFault,
+      local: () => this.#ports.own(this.#cid),
       swarm: () => this.#runner?.plan.swarm,
       blocks: () => this.#runner?.plan.pieces,
       use: async (source, session) => {
@@ -71,7 +75,7 @@ export class BlockFetcher {
         cid,
         swarm,
         pieces: blocks,
-        isInFolder: this.#ports.folderPool !== undefined,
+        isInFolder: this.#ports.isInFolder,
         bytesOf: block => lengthOf(block) ?? BLOCK_BYTES,
         askHave: (session, signal) => askHave(session, cid, { blocks, size }, signal),
         async fetch(session, block, options) {
@@ -82,7 +86,7 @@ export class BlockFetcher {
           return { kind: 'piece', bytes: answer.bytes.length, keep: write }
         }
       },
-      this.pool,
+      this.#pool,
       this.#ports
     )
   }
@@ -94,7 +98,7 @@ export class BlockFetcher {
   async #getManifest(source: Source, session: BlockSession): Promise<void> {
     let isFirst = true
     const onNode = ({ size }: ManifestVerifier): void => {
-      this.pool.onHeard(source)
+      this.#pool.onHeard(source)
       if (isFirst && size !== null) this.#ports.onSize(size)
       isFirst = false
     }

@@ -51,29 +51,34 @@ export interface Source {
 
 export interface PoolPorts
   extends Pick<
-    SourcePorts,
-    | 'client'
-    | 'finder'
-    | 'self'
-    | 'clock'
-    | 'secret'
-    | 'nicknameOf'
-    | 'connectedAt'
-    | 'neighbours'
-    | 'random'
-    | 'onRestricted'
-    | 'onChange'
-    | 'onSource'
-  > {
-  /** What is done with each source; it leaves with what this throws. Without it, sources wait until they are asked. */
-  use?(source: Source, session: BlockSession): Promise<void>
+      SourcePorts,
+      | 'client'
+      | 'finder'
+      | 'self'
+      | 'clock'
+      | 'secret'
+      | 'nicknameOf'
+      | 'connectedAt'
+      | 'neighbours'
+      | 'random'
+      | 'onRestricted'
+      | 'onChange'
+      | 'onSource'
+    >,
+    PoolUser {
   /** The sources of the folder that the file belongs to. */
   folderPool?: SourcePool | undefined
-  local?(): Promise<ServedFile | undefined>
+}
+
+/** The job for which a pool works. */
+export interface PoolUser {
+  /** What is done with each source; it leaves with what this throws. Without it, sources wait until they are asked. */
+  use?(source: Source, session: BlockSession): Promise<void>
+  local?: (() => Promise<ServedFile | undefined>) | undefined
   /** It failed. */
   onLeft?(peer: PeerKey): void
   /** The download cannot go on, whatever the sources do. */
-  onFault(error: unknown): void
+  onFault?(error: unknown): void
   /** Knows of the sources of a file what they give now. */
   swarm?(): Swarm | undefined
   /** The number of blocks of a file, once it is known. */
@@ -82,7 +87,7 @@ export interface PoolPorts
 
 export class SourcePool {
   readonly #cid: string
-  readonly #ports: PoolPorts
+  #ports: PoolPorts
   readonly #sources = new Map<PeerKey, Source>()
   /** Those who left or were banned, with why, as the list of sources says it. */
   readonly #gone = new Map<PeerKey, { bytes: number; state: string }>()
@@ -106,7 +111,8 @@ export class SourcePool {
   #progressAt = 0
   /** Requests of `askInTurn` that await their answer. */
   #asking = 0
-  #closed = false
+  #searching: Promise<void> | undefined
+  readonly #closing = new AbortController()
 
   /** @param download - `sources`: who was banned in earlier runs, and for what */
   constructor(
@@ -154,7 +160,7 @@ export class SourcePool {
       },
       joinNeighbours: () => this.#joinNeighbours(),
       hasDenied: peer => this.#isBanned(peer) || this.#retries.hasRefused(peer),
-      isFed: () => this.count > 0 && ports.swarm?.()?.isCovered !== false
+      isFed: () => this.count > 0 && this.#ports.swarm?.()?.isCovered !== false
     })
   }
 
@@ -177,18 +183,13 @@ export class SourcePool {
     )
   }
 
-  /** Peers that were tried as other downloaders. */
-  get guests(): PeerKey[] {
-    return [...this.#guests.keys()]
-  }
-
   /** Those that are there, or are being reached. */
   get size(): number {
     return this.#sources.size
   }
 
   get isClosed(): boolean {
-    return this.#closed
+    return this.#closing.signal.aborted
   }
 
   /** When content last arrived, or a part of a pending answer, by `steadyNow`. Refusals do not count. */
@@ -233,9 +234,14 @@ export class SourcePool {
     return this.#sources.get(peer)
   }
 
-  /** Looks for sources until `signal` aborts. Never rejects. */
-  async run(signal: AbortSignal): Promise<void> {
-    await this.#search.run(signal)
+  /** Gives `user` the sources found so far, and looks for more until the pool is closed. */
+  workFor(user: PoolUser): void {
+    this.#ports = { ...this.#ports, local: undefined, ...user }
+    const own = this.#sources.get(this.#ports.self)
+    if (own !== undefined && user.local === undefined) this.#hangUp(own)
+    for (const [source, session] of this.open())
+      if (user.use) this.track(user.use(source, session).catch(error => this.leave(source, error)))
+    this.#searching ??= this.#search.run(this.#closing.signal)
   }
 
   /** Tries a peer as a source, if it is not one and may be one. */
@@ -361,7 +367,7 @@ export class SourcePool {
     const reason = reasonOf(error)
     if (error instanceof ContentError && !isSendersFault(error)) {
       this.end(peer, `left: ${reason}`)
-      onFault(new NodeError({ code: 'bad-content', message: error.message }, { cause: error }))
+      onFault?.(new NodeError({ code: 'bad-content', message: error.message }, { cause: error }))
       return
     }
     const isBanned =
@@ -427,13 +433,14 @@ export class SourcePool {
 
   /** Hangs up on all. Resolves when nothing is done with them any more. */
   async close(): Promise<void> {
-    this.#closed = true
+    this.#closing.abort(DROPPED)
     for (const source of [...this.#sources.values()]) {
       const { peer, bytes, heard } = source
       if (heard && (bytes > 0 || !source.isGuest))
         setMostRecent(this.#gone, peer, { bytes, state: 'waiting' }, MAX_REMEMBERED)
       this.#hangUp(source)
     }
+    await this.#searching
     while (this.#running.size > 0) await Promise.all(this.#running)
   }
 
@@ -458,7 +465,7 @@ export class SourcePool {
   }
 
   #join(peer: PeerKey, open: (signal: AbortSignal) => Promise<BlockSession>): boolean {
-    if (this.#closed || this.#sources.has(peer) || this.#sources.size >= MAX_SESSIONS) return false
+    if (this.isClosed || this.#sources.has(peer) || this.#sources.size >= MAX_SESSIONS) return false
     if (this.#isBanned(peer) || !this.#retries.mayTry(peer, this.#now())) return false
     const bytes = this.#gone.get(peer)?.bytes ?? 0
     const source: Source = {
@@ -492,7 +499,7 @@ export class SourcePool {
 
   /** Without these lines nobody could say from a log why a download stands still. */
   #tell(peer: PeerKey, state: string): void {
-    if (!this.#closed) this.#ports.onSource?.(this.#cid, peer, state)
+    if (!this.isClosed) this.#ports.onSource?.(this.#cid, peer, state)
   }
 }
 

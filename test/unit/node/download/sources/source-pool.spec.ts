@@ -82,11 +82,9 @@ describe('SourcePool', () => {
       }
     })
     pool.onGiven(pool.get('ann')!, 1)
-    const ended = new AbortController()
-    const running = pool.run(ended.signal)
+    pool.workFor({})
     await setImmediate()
-    ended.abort()
-    await Promise.all([running, pool.close()])
+    await pool.close()
     assert.equal(found, 1)
   })
 

@@ -1,0 +1,139 @@
+/**
+ * The files of a folder that are fetched one by one: the large ones, those being read, and those that no group delivered.
+ */
+
+import { Bitset } from '../../../base/bitset.ts'
+import type { PeerKey } from '../../../base/ports.ts'
+import { blockCount, type Manifest } from '../../../content/index.ts'
+import type { SourceView } from '../../../swarm/index.ts'
+import { steadyNow } from '../../timing/timers.ts'
+import type { FileResult } from '../download-ports.ts'
+import type { DownloadRecord } from '../download-record.ts'
+import type { JobPorts } from '../job-ports.ts'
+import { PieceLog } from '../sources/piece-log.ts'
+import { bannedOf, isBan, SourcePool } from '../sources/source-pool.ts'
+import { DownloadJob, type JobOptions } from './download-job.ts'
+import type { FolderPlan, WantedFile } from './folder-plan.ts'
+import { rootOf } from './root-job.ts'
+
+/** A file that nobody gives for so long makes room for others, and is tried again when these are there, ms. */
+const FILE_PATIENCE_MS = 30_000
+
+export class FileJobs {
+  readonly running = new Map<WantedFile, DownloadJob>()
+  /** Verified bytes of files whose run was cut short. */
+  cutBytes = 0
+  fedAt = 0
+  readonly #record: DownloadRecord
+  readonly #pool: SourcePool
+  readonly #ports: JobPorts
+  /** Of large files, for other downloaders. */
+  readonly #logs = new Map<WantedFile, PieceLog>()
+  readonly #readers = new Map<string, Map<symbol, number>>()
+  readonly #given = new Map<PeerKey, SourceView>()
+
+  constructor(record: DownloadRecord, pool: SourcePool, ports: JobPorts) {
+    this.#record = record
+    this.#pool = pool
+    this.#ports = ports
+  }
+
+  sum(field: 'bytesDone' | 'bytesPending' | 'rate'): number {
+    return this.running.values().reduce((sum, job) => sum + job[field], 0)
+  }
+
+  /** Those of the folder and of its files. */
+  get sources(): SourceView[] {
+    const all = new Map(this.#pool.views().map(view => [view.peer, view]))
+    const add = ({ peer, bytes, rate, state }: SourceView): void => {
+      const known = all.get(peer)
+      const isLiar = known !== undefined && isBan(known.state)
+      all.set(peer, {
+        peer,
+        bytes: (known?.bytes ?? 0) + bytes,
+        rate: (known?.rate ?? 0) + rate,
+        state: isLiar ? known.state : state
+      })
+    }
+    for (const view of this.#given.values()) add(view)
+    for (const job of this.running.values()) job.sources.forEach(add)
+    return [...all.values()]
+  }
+
+  async fetch(
+    wanted: WantedFile,
+    { isNew, placement }: FolderPlan,
+    signal: AbortSignal
+  ): Promise<FileResult> {
+    const { id, onExists, sequential, sourcePolicy } = this.#record
+    const sources = bannedOf(this.#pool.views())
+    const task = { ...wanted, id, onExists, sequential, sourcePolicy, sources, size: null, bytesDone: 0 }
+    const mayHaveSome = wanted.isLarge && !isNew
+    const onChange = (): void => {
+      // A source of a single block counts before it has said whether it has that block.
+      if (wanted.isLarge && job.isFed) this.fedAt = steadyNow(this.#ports.clock)
+      this.#ports.onChange()
+    }
+    const options: JobOptions = {
+      flags: mayHaveSome ? Bitset.full(blockCount(wanted.size)).toBytes() : undefined,
+      manifest: manifestOf(wanted),
+      folder: {
+        log: wanted.isLarge ? this.logOf(wanted) : undefined,
+        patienceMs: FILE_PATIENCE_MS,
+        placement
+      }
+    }
+    const ports = { ...this.#ports, onChange, folderPool: this.#pool }
+    const job: DownloadJob = new DownloadJob(task, new SourcePool(task, ports), ports, options)
+    this.running.set(wanted, job)
+    for (const [reader, block] of this.#readers.get(wanted.cid) ?? []) job.readAt(reader, block)
+    try {
+      return await job.run(signal)
+    } catch (error) {
+      this.cutBytes += job.bytesDone
+      throw error
+    } finally {
+      this.running.delete(wanted)
+      for (const view of job.sources) this.#remember(view)
+    }
+  }
+
+  readAt(wanted: WantedFile, reader: symbol, block: number): void {
+    const readers = this.#readers.get(wanted.cid) ?? new Map<symbol, number>()
+    this.#readers.set(wanted.cid, readers.set(reader, block))
+    this.running.get(wanted)?.readAt(reader, block)
+  }
+
+  endReading(wanted: WantedFile, reader: symbol): void {
+    this.#readers.get(wanted.cid)?.delete(reader)
+    this.running.get(wanted)?.endReading(reader)
+  }
+
+  logOf(wanted: WantedFile): PieceLog {
+    const log = this.#logs.get(wanted) ?? new PieceLog(blockCount(wanted.size))
+    this.#logs.set(wanted, log)
+    return log
+  }
+
+  closeLogs(files: Iterable<WantedFile> = this.#logs.keys()): void {
+    for (const file of files) {
+      this.#logs.get(file)?.close()
+      this.#logs.delete(file)
+    }
+  }
+
+  /** Who lied about one file is not asked for another. */
+  #remember({ peer, bytes, state }: SourceView): void {
+    this.#given.set(peer, { peer, bytes: (this.#given.get(peer)?.bytes ?? 0) + bytes, rate: 0, state })
+    if (isBan(state)) this.#pool.end(peer, state)
+  }
+}
+
+function manifestOf({ cid, firstNode }: WantedFile): Manifest | undefined {
+  try {
+    return firstNode && rootOf(cid, firstNode).manifest
+  } catch {
+    // The file's own download meets the same flaw, and reports it.
+    return undefined
+  }
+}

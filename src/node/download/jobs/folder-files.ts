@@ -1,0 +1,90 @@
+/**
+ * The state of each file of a planned folder: missing, being fetched, placed, skipped or failed.
+ */
+
+import { posix } from 'node:path'
+import { isDiskPause } from '../../api/errors.ts'
+import type { FolderFile } from '../../share/share-ports.ts'
+import type { FileResult } from '../download-ports.ts'
+import type { FolderPlan, WantedFile } from './folder-plan.ts'
+import { isAway } from './folder-result.ts'
+import { SmallFiles } from './small-files.ts'
+
+export interface FilePorts {
+  isUpdate: boolean
+  signal: AbortSignal
+  onPlaced(wanted: WantedFile, file: FolderFile): void
+}
+
+export class FolderFiles {
+  readonly plan: FolderPlan
+  readonly small: SmallFiles
+  readonly byCid = new Map<string, WantedFile>()
+  readonly placed = new Map<WantedFile, FolderFile>()
+  readonly failed = new Map<WantedFile, unknown>()
+  bytesPlaced: number
+  readonly #begun = new Map<WantedFile, Promise<void>>()
+  readonly #skipped = new Set<WantedFile>()
+  readonly #ports: FilePorts
+
+  constructor(plan: FolderPlan, ports: FilePorts) {
+    this.plan = plan
+    this.#ports = ports
+    this.small = new SmallFiles(plan.leaves)
+    this.bytesPlaced = plan.bytesThere
+    for (const file of plan.there) this.#onThere(file)
+    for (const file of plan.files) if (!this.byCid.has(file.cid)) this.byCid.set(file.cid, file)
+  }
+
+  isMissing(file: WantedFile): boolean {
+    return !this.placed.has(file) && !this.failed.has(file) && !this.#skipped.has(file)
+  }
+
+  isFree(file: WantedFile): boolean {
+    return !this.#begun.has(file) && !this.#skipped.has(file)
+  }
+
+  /** Whoever wants a file waits for the same work: a reader may have begun it before its turn. */
+  async once(wanted: WantedFile[], work: (left: readonly WantedFile[]) => Promise<void>): Promise<void> {
+    this.#ports.signal.throwIfAborted()
+    const left = wanted.filter(file => !this.placed.has(file) && !this.#begun.has(file))
+    if (left.length > 0) {
+      const begun = work(left).finally(() => {
+        for (const file of left) this.#begun.delete(file)
+      })
+      for (const file of left) this.#begun.set(file, begun)
+    }
+    await Promise.all(wanted.map(file => this.#begun.get(file)))
+  }
+
+  async settled(): Promise<void> {
+    await Promise.allSettled(this.#begun.values())
+  }
+
+  onFetched(wanted: WantedFile, result: FileResult): void {
+    const file = this.plan.placement.onPlaced(wanted.target, result)
+    if (file === undefined) return void this.#skipped.add(wanted)
+    this.bytesPlaced += file.manifest.size
+    this.placed.set(wanted, file)
+    this.failed.delete(wanted)
+    this.small.onServed(wanted.path)
+    this.#ports.onPlaced(wanted, file)
+  }
+
+  /** The other files continue. A first download stops for a disk that takes nothing; an update only for one that is away. */
+  onFailure(wanted: WantedFile, error: unknown): void {
+    this.#ports.signal.throwIfAborted()
+    if (isDiskPause(error) && (!this.#ports.isUpdate || isAway(error))) throw error
+    this.failed.set(wanted, error)
+  }
+
+  /** Readers and other downloaders get it from where it is. */
+  #onThere(file: FolderFile): void {
+    const { path, placed: target, manifest } = file
+    const { root: cid, size, blocks } = manifest
+    const wanted = { path, shown: path, name: posix.basename(path), cid, size, isLarge: blocks > 1, target }
+    this.byCid.set(cid, wanted)
+    this.placed.set(wanted, file)
+    if (!file.wasThere) this.small.onServed(path)
+  }
+}

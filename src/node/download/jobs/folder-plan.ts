@@ -1,0 +1,95 @@
+/**
+ * Lists a folder, and lets `Placement` move and recognise what is local. The rest has to be fetched.
+ */
+
+import { join, posix } from 'node:path'
+import { parseCid } from '../../../content/index.ts'
+import type { Row } from '../../placed/placed-index.ts'
+import type { FolderFile } from '../../share/share-ports.ts'
+import type { DownloadRecord } from '../download-record.ts'
+import type { JobPorts } from '../job-ports.ts'
+import type { Placement } from '../placing/placement.ts'
+import type { SourcePool } from '../sources/source-pool.ts'
+import type { NodeAt } from './changed-links.ts'
+import { baseOf, MAX_FOLLOWED_FILES, tooManyFiles } from './folder-changes.ts'
+import { type ListedFile, type Listing, listFolder, shownPath } from './folder-listing.ts'
+import { readFolder } from './folder-reader.ts'
+
+import type { LeafFile } from './small-files.ts'
+
+export interface WantedFile extends Pick<ListedFile, 'path' | 'cid' | 'size' | 'isLarge' | 'firstNode'> {
+  /** The path as the source has it. */
+  shown: string
+  name: string
+  /** Where it belongs. */
+  target: string
+}
+
+/** The folder once it is listed and planned. */
+export interface FolderPlan extends Pick<Listing, 'nodes' | 'unread' | 'folders'> {
+  path: string
+  /** It was made just now: nothing is in it that was not fetched in this run. */
+  isNew: boolean
+  /** Other downloaders form the same groups of small files. */
+  isShared: boolean
+  placement: Placement
+  /** What has to be fetched. */
+  files: WantedFile[]
+  /** What is in place already. */
+  there: FolderFile[]
+  /** With the files that a difference does not list. */
+  bytesThere: number
+  /** The files of one block that form the groups, wanted or not. */
+  leaves: LeafFile[]
+}
+
+/** @param options.skipMissing - leave out the subfolders that no connected source has */
+export async function planFolder(
+  record: DownloadRecord,
+  pool: SourcePool,
+  { files, placed, own, plan }: JobPorts,
+  { skipMissing, signal }: { skipMissing: boolean; signal: AbortSignal }
+): Promise<FolderPlan> {
+  // An update must know everything before it removes anything.
+  const mayMiss = skipMissing && record.update === undefined
+  const read = (cid: string, old?: NodeAt) =>
+    readFolder(cid, pool, own, { signal, isOptional: mayMiss && cid !== record.cid, old })
+  const copy = placed.copy(record.copy ?? record.id)
+  const listing = await listFolder(record, read, files, baseOf(record, copy, placed))
+  if (copy?.follow !== undefined && listing.files.length > MAX_FOLLOWED_FILES) throw tooManyFiles(record.name)
+  if (listing.isFiltered) record.filtered = true
+  record.unmatched = listing.unmatched.length > 0 ? listing.unmatched : undefined
+  const { privateFolders, isDifference, nodes, unread, folders } = listing
+  const folder = await files.openFolder(record.path ?? record.target, privateFolders.includes(''))
+  record.path = folder.path
+  const placement = await plan({ ...folder, listing })
+  for (const inside of privateFolders)
+    if (!(await placement.isProtected(inside))) await files.openFolder(join(folder.path, inside), true)
+
+  const firstNodes = new Map(
+    listing.files.flatMap(({ cid, firstNode }) => (firstNode ? [[cid, firstNode]] : []))
+  )
+  const wanted = placement.missing().map(({ row, target }) => wantedFile(row, target, firstNodes))
+  const there = placement.files()
+  const isShared = !isDifference && unread.length === 0
+  const bytesThere = isDifference
+    ? placed.totals(placement.copy.id).bytes - bytesOf(wanted)
+    : bytesOf(there.map(({ manifest }) => manifest))
+  const all = isDifference ? wanted : listing.allFiles
+  const leaves = all.flatMap(({ path, cid, size, isLarge }) => (isLarge ? [] : { path, cid, size }))
+  // An earlier run may have counted the parts that no source can list now.
+  record.size = Math.max(unread.length > 0 ? (record.size ?? 0) : 0, bytesThere + bytesOf(wanted))
+  return { ...folder, nodes, unread, folders, isShared, placement, files: wanted, there, bytesThere, leaves }
+}
+
+function wantedFile(row: Row, target: string, firstNodes: ReadonlyMap<string, Uint8Array>): WantedFile {
+  const { cid, size } = row.wanted as NonNullable<Row['wanted']>
+  const isLarge = parseCid(cid).codec !== 'raw'
+  const name = posix.basename(row.path)
+  const { path, source } = row
+  return { path, shown: shownPath(source), name, cid, size, isLarge, firstNode: firstNodes.get(cid), target }
+}
+
+function bytesOf(files: ReadonlyArray<{ size: number }>): number {
+  return files.reduce((sum, { size }) => sum + size, 0)
+}

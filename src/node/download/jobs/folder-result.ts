@@ -1,0 +1,68 @@
+/**
+ * What the run of a folder reports: its files, those under another name, and why some are missing.
+ */
+
+import { basename, join, posix } from 'node:path'
+import { reasonOf } from '../../../base/reasons.ts'
+import { NodeError } from '../../api/errors.ts'
+import type { FolderResult } from '../download-ports.ts'
+import { renamedIn } from '../finished-result.ts'
+import type { JobPorts } from '../job-ports.ts'
+import { shownPath } from './folder-listing.ts'
+import type { FolderPlan } from './folder-plan.ts'
+
+/** Renamed files in the record of a follow's update. */
+const MAX_LISTED = 1_000
+
+/** Also creates the empty folders. */
+export async function resultOf(
+  plan: FolderPlan,
+  { files, placed }: JobPorts,
+  signal: AbortSignal
+): Promise<FolderResult> {
+  const { path, folders, nodes, placement } = plan
+  const { copy } = placement
+  const renamed = renamedIn(copy, placed, copy.follow && MAX_LISTED)
+  for (const { source, path } of placement.beside())
+    renamed.push({ name: shownPath(source), path, reason: 'exists' })
+  for (const folder of folders.filter(({ isEmpty }) => isEmpty)) {
+    if (await placement.isProtected(folder.path)) continue
+    signal.throwIfAborted()
+    const made = await files.openFolder(join(path, folder.path))
+    if (basename(made.path) !== posix.basename(folder.path))
+      renamed.push({ name: shownPath(folder.source), path: made.path, reason: 'exists' })
+  }
+  return {
+    path,
+    files: placement.files(),
+    nodes,
+    renamed: [...new Map(renamed.map(each => [each.name, each])).values()],
+    skipped: placement.skipped(),
+    updated: placement.report(),
+    failure: failureOf(plan)
+  }
+}
+
+/** A disk that is full or away pauses the download, which then resumes by itself. Any other fault of a single file fails it. */
+export function failureOf(plan: FolderPlan): NodeError | undefined {
+  const all = plan.placement.failures()
+  const first = all.find(isAway) ?? all.find(error => reasonOf(error) === 'disk-full') ?? all[0]
+  if (first === undefined) return undefined
+  if (!(first instanceof NodeError)) throw first
+  const isLasting = first.fault.code === 'disk' && first.reason !== 'disk-full' && !isAway(first)
+  return ofMany(
+    plan,
+    isLasting ? new NodeError({ ...first.fault, isLasting }, { cause: first }) : first,
+    all.length
+  )
+}
+
+/** @param first - what is wrong with one of `count` files */
+export function ofMany(plan: FolderPlan | undefined, first: NodeError, count: number): NodeError {
+  const all = plan === undefined ? 0 : plan.files.length + plan.there.length + plan.unread.length
+  if (all < 2) return first
+  const message = `${count} of ${all} files could not be downloaded: ${first.message}`
+  return new NodeError({ ...first.fault, message }, { cause: first })
+}
+
+export const isAway = (error: unknown): boolean => error instanceof NodeError && 'isAway' in error.fault

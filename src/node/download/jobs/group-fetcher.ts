@@ -1,0 +1,128 @@
+/**
+ * Fetches and places the one-block files of a folder in groups, as one swarm.
+ */
+
+import { NodeError } from '../../api/errors.ts'
+import { ChangeSignal } from '../../timing/change-signal.ts'
+import { forEachLimit } from '../../timing/for-each-limit.ts'
+import { TaskLanes } from '../../timing/task-lanes.ts'
+import { timeLimit } from '../../timing/time-limit.ts'
+import { steadyNow } from '../../timing/timers.ts'
+import type { SmallFile } from '../download-ports.ts'
+import type { DownloadRecord } from '../download-record.ts'
+import type { JobPorts } from '../job-ports.ts'
+import { withTraits } from '../sources/source-answers.ts'
+import type { SourcePool } from '../sources/source-pool.ts'
+import { SwarmRunner } from '../sources/swarm-runner.ts'
+import type { FolderFiles } from './folder-files.ts'
+import type { WantedFile } from './folder-plan.ts'
+import { groupsOf, type Leaf, leafOf } from './small-files.ts'
+
+/** Groups of small files written at once. Each keeps all its files open until they are synced. */
+const CONCURRENT_GROUPS = 3
+const TICK_MS = 250
+/** Small files that no source of the folder offers for this long are looked for one by one, ms. */
+const SWARM_PATIENCE_MS = 3_000
+/** The same while other downloaders are connected or a source has timed out: a search for each file would add to their load. */
+const CROWD_PATIENCE_MS = 20_000
+
+export interface GroupPorts extends JobPorts {
+  pool: SourcePool
+  signal: AbortSignal
+  onFault(error: unknown): void
+}
+
+export class GroupFetcher {
+  runner: SwarmRunner | undefined
+  readonly #record: DownloadRecord
+  readonly #files: FolderFiles
+  readonly #ports: GroupPorts
+  readonly #writing = new TaskLanes(CONCURRENT_GROUPS)
+  readonly #changes = new ChangeSignal()
+
+  constructor(record: DownloadRecord, files: FolderFiles, ports: GroupPorts) {
+    this.#record = record
+    this.#files = files
+    this.#ports = ports
+  }
+
+  /** Returns when the files have arrived, or no source offers the rest. The swarm keeps running until the download ends. */
+  async run(): Promise<void> {
+    const { random, pool } = this.#ports
+    const files = this.#files
+    const small = files.plan.files.filter(file => !file.isLarge && files.isMissing(file))
+    await forEachLimit(groupsOf(small), CONCURRENT_GROUPS, group =>
+      files.once(group, left => this.#takeLocal(left))
+    )
+    const byPath = new Map(small.map(file => [file.path, file]))
+    const plan = files.small.plan(this.#record.cid, this.#record.sequential, {
+      random,
+      isMissing: ({ path }) => byPath.has(path) && files.isMissing(byPath.get(path) as WantedFile),
+      place: async fetched => {
+        const leaves = new Map([...fetched].map(([{ path }, leaf]) => [byPath.get(path) as WantedFile, leaf]))
+        const free = (): WantedFile[] => [...leaves.keys()].filter(file => files.isFree(file))
+        await this.#writing.run('', () => files.once(free(), left => this.#place(left, leaves)))
+      }
+    })
+    const onKept = (): void => this.#changes.notify()
+    const runner = new SwarmRunner({ ...plan, isAlone: !files.plan.isShared }, pool, {
+      ...this.#ports,
+      onKept
+    })
+    this.runner = runner
+    pool.workFor({
+      swarm: () => plan.swarm,
+      use: (source, session) => runner.use(source, session),
+      onLeft: peer => runner.onLeft(peer)
+    })
+    await this.whileSwarmRuns(() => (pool.isCrowded ? CROWD_PATIENCE_MS : SWARM_PATIENCE_MS))
+  }
+
+  /** Returns when the swarm is done, or could request nothing for `patienceMs`. */
+  async whileSwarmRuns(patienceMs: () => number): Promise<void> {
+    const { clock, signal } = this.#ports
+    const { swarm } = (this.runner as SwarmRunner).plan
+    for (let fedAt = steadyNow(clock); !swarm.isDone && !swarm.isRefused; ) {
+      if (swarm.canProgress) fedAt = steadyNow(clock)
+      else if (steadyNow(clock) - fedAt >= patienceMs()) return
+      using limit = timeLimit(TICK_MS, signal)
+      await this.#changes.after(this.#changes.count, limit.signal)
+      signal.throwIfAborted()
+    }
+  }
+
+  /** Copies the small files that this node has elsewhere. */
+  async #takeLocal(wanted: readonly WantedFile[]): Promise<void> {
+    const { own, onError } = this.#ports
+    const leaves = new Map<WantedFile, Leaf>()
+    const take = async (file: WantedFile): Promise<void> => {
+      const local = await own(file.cid)
+      const bytes = await local?.read(0).catch(onError)
+      const leaf = bytes && leafOf({ bytes: new Uint8Array(bytes), traits: withTraits({}, local) })
+      if (leaf && leaf.manifest.root === file.cid) leaves.set(file, leaf)
+    }
+    await Promise.all(wanted.map(file => take(file).catch(error => this.#files.onFailure(file, error))))
+    await this.#place([...leaves.keys()], leaves)
+  }
+
+  async #place(wanted: readonly WantedFile[], leaves: ReadonlyMap<WantedFile, Leaf>): Promise<void> {
+    if (wanted.length === 0) return
+    const { placement } = this.#files.plan
+    placement.announce(wanted.map(({ target }) => target))
+    const batch: Array<SmallFile & { file: WantedFile }> = []
+    for (const file of wanted) {
+      const { target } = file
+      const { bytes, traits } = leaves.get(file) as Leaf
+      const how = await placement.makeWay(target, traits).catch(error => this.#files.onFailure(file, error))
+      if (how) batch.push({ id: this.#record.id, target, bytes, ...how, file })
+    }
+    const answers = batch.length === 0 ? [] : await this.#ports.files.place(batch)
+    for (const [i, answer] of answers.entries()) {
+      const { file } = batch[i] as (typeof batch)[number]
+      const { manifest } = leaves.get(file) as Leaf
+      if (answer instanceof NodeError) this.#files.onFailure(file, answer)
+      else
+        this.#files.onFetched(file, { ...answer, manifest, outcome: answer.placed ? 'written' : 'skipped' })
+    }
+  }
+}

@@ -1,0 +1,81 @@
+/**
+ * A cid does not say whether it names a large file or a folder. This job fetches its first node, which does.
+ */
+
+import { abortable } from '../../../base/abort.ts'
+import { cidText, isDirectoryNode, type Manifest, ManifestVerifier, sha256 } from '../../../content/index.ts'
+import { SourceError, type SourceView } from '../../../swarm/index.ts'
+import { type NodeError, noSource } from '../../api/errors.ts'
+import type { BlockSession, SourcePorts } from '../download-ports.ts'
+import type { FileTask } from '../download-record.ts'
+import { SourceRefused } from '../sources/source-answers.ts'
+import type { Source, SourcePool } from '../sources/source-pool.ts'
+import type { Job } from './job.ts'
+
+const RETRY_MS = 250
+
+/** Up to 1 GiB, the first node of a file is its whole manifest. */
+export type Root = { isFolder: boolean; manifest?: Manifest | undefined }
+
+export class RootJob implements Job {
+  readonly state = 'finding'
+  readonly pool: SourcePool
+  readonly #task: FileTask
+  readonly #root = Promise.withResolvers<Root>()
+  readonly #found = new AbortController()
+
+  constructor(task: FileTask, pool: SourcePool) {
+    this.#task = task
+    this.pool = pool
+  }
+
+  get sources(): SourceView[] {
+    return this.pool.views()
+  }
+
+  get fedAt(): number {
+    return this.pool.fedAt
+  }
+
+  get trouble(): NodeError {
+    return noSource(this.#task.name, this.pool.trouble, this.pool.owner)
+  }
+
+  /** Leaves the pool open for the next job. @throws NodeError `bad-content`, or the reason of `signal` */
+  async run({ own }: Pick<SourcePorts, 'own'>, signal: AbortSignal): Promise<Root> {
+    using _retries = setInterval(() => this.pool.retry(), RETRY_MS)
+    this.pool.workFor({
+      local: () => own(this.#task.cid),
+      onFault: this.#root.reject,
+      use: (source, session) =>
+        this.#ask(source, session).catch(error => {
+          if (!this.#found.signal.aborted) throw error
+        })
+    })
+    return await abortable(this.#root.promise, signal)
+  }
+
+  async #ask(source: Source, session: BlockSession): Promise<void> {
+    const { cid } = this.#task
+    const signal = AbortSignal.any([source.ended.signal, this.#found.signal])
+    signal.throwIfAborted()
+    const onNode = (bytes: Uint8Array): void => {
+      if (signal.aborted) return
+      this.#root.resolve(rootOf(cid, bytes))
+      this.pool.onHeard(source)
+      this.#found.abort(new Error('the first node has arrived'))
+    }
+    const answer = await session.manifest(cid, onNode, { signal })
+    signal.throwIfAborted()
+    if (answer.kind === 'refused') throw new SourceRefused(answer)
+    throw new SourceError({ code: 'protocol', reason: 'short-manifest' })
+  }
+}
+
+/** @throws ContentError unless `node` is a valid first node of `cid` */
+export function rootOf(cid: string, node: Uint8Array): Root {
+  if (cidText('dag-pb', sha256(node)) === cid && isDirectoryNode(node)) return { isFolder: true }
+  const verifier = new ManifestVerifier(cid)
+  verifier.add(node)
+  return { isFolder: false, manifest: verifier.done ? verifier.manifest() : undefined }
+}
