@@ -102,10 +102,17 @@ interface Module {
 
 function modules(): Module[] {
   return readdirSync(SRC, { recursive: true, encoding: 'utf8' })
-    .filter(path => path.endsWith('.ts') || path.endsWith('.js'))
+    .filter(path => /\.(tsx?|js)$/.test(path))
     .filter(path => !path.endsWith('.d.ts'))
     .map(path => {
       const source = readFileSync(join(SRC, path), 'utf8')
+      if (path.endsWith('.tsx')) {
+        // The lexer cannot read JSX.
+        const imports = [
+          ...source.matchAll(/(?:^(?:import|export|\}) .*from |^import |\bimport\()'([^']+)'/gm)
+        ].map(match => match[1] as string)
+        return { path, folder: folderOf(path), code: withoutComments(source), imports }
+      }
       // Types go first: the lexer reads JavaScript, and `import type` creates no dependency at run time but one in the mind.
       const typed = path.endsWith('.ts')
         ? [...source.matchAll(/^(?:import|export) type [^'"]*from '([^']+)'/gm)]

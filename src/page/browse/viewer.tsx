@@ -4,11 +4,11 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { ListingRequest } from '../../node/api/listing-shapes.ts'
 import { isOwnMachine, ticket } from '../api/client.ts'
-import { View } from '../find/preview.tsx'
 import { explain, useAttempt } from '../ui/attempt.ts'
 import { Dialog, Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { getAll, save } from './actions.ts'
+import { View } from './file-view.tsx'
 import { indexOf, usePager } from './pager.ts'
 import { albumWords } from './words.ts'
 

@@ -4,8 +4,8 @@
 
 import type { Gap } from '../../node/api/api.ts'
 import { shownName } from '../api/live.ts'
+import * as search from '../search/search.ts'
 import { words } from '../words/words.ts'
-import * as search from './search.ts'
 
 const NAMED_PEERS = 3
 

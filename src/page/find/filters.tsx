@@ -1,10 +1,11 @@
 /**
  * Which of the hits are shown.
  */
+
+import type { Filter } from '../search/hits.ts'
+import { NO_FILTER } from '../search/hits.ts'
+import { filter } from '../search/search.ts'
 import { words } from '../words/words.ts'
-import type { Filter } from './hits.ts'
-import { NO_FILTER } from './hits.ts'
-import { filter } from './search.ts'
 
 export function Filters() {
   const w = words.value

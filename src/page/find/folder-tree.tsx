@@ -8,6 +8,8 @@ import type { Hit } from '../../node/api/api.ts'
 import { stream } from '../api/client.ts'
 import { status } from '../api/live.ts'
 import { FollowButton } from '../follow/follow-button.tsx'
+import type { presence } from '../search/hits.ts'
+import * as search from '../search/search.ts'
 import { Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import {
@@ -23,8 +25,6 @@ import {
   sumOf,
   toggled
 } from './choice.ts'
-import type { presence } from './hits.ts'
-import * as search from './search.ts'
 import { YouHaveIt } from './you-have-it.tsx'
 
 /** Children of one folder that stand in the page. */

@@ -2,31 +2,16 @@
  * The chosen hit: how it looks while it is still elsewhere, who has it, and how to get it.
  */
 
-import { useEffect, useState } from 'preact/hooks'
-import type { Hit } from '../../node/api/api.ts'
-import { read, ticket } from '../api/client.ts'
 import { downloads, peers, shownName, status } from '../api/live.ts'
-import { isHeic, showsHeic } from '../browse/heic.ts'
-import { albumWords } from '../browse/words.ts'
-import { type Explanation, explain } from '../ui/attempt.ts'
+import { View } from '../browse/file-view.tsx'
+import { downloadOf, folderOf, presence } from '../search/hits.ts'
+import * as search from '../search/search.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
-import { kindOf, viewOf } from '../ui/kinds.ts'
-import { Island, Wave } from '../ui/parts.tsx'
+import { kindOf } from '../ui/kinds.ts'
+import { Island } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { FolderTree } from './folder-tree.tsx'
-import { downloadOf, folderOf, presence } from './hits.ts'
-import * as search from './search.ts'
 import { YouHaveIt } from './you-have-it.tsx'
-
-/** Of a text, bytes. */
-const TEXT_BYTES = 32 * 1024
-/** Of a text, seen at once. */
-const MOST_LINES = 15
-/** A larger picture is fetched only by who wants to have it, bytes. */
-export const PICTURE_BYTES = 40e6
-
-/** `cid` is any target that the node can read. */
-type Shown = Pick<Hit, 'cid' | 'name' | 'size' | 'mime'>
 
 export function Preview() {
   const w = words.value
@@ -84,99 +69,5 @@ export function Preview() {
         <p class="code">{hit.path}</p>
       </details>
     </section>
-  )
-}
-
-export function View({ hit }: { hit: Shown }) {
-  const w = words.value
-  const view = viewOf(hit.mime)
-  const [isPlaying, setPlaying] = useState(false)
-  if (view === undefined) return <p class="none">{w.noPreview}</p>
-  if (view === 'text') return <Text hit={hit} />
-  if (view === 'player' && !isPlaying)
-    return (
-      <button type="button" class="stage" onClick={() => setPlaying(true)}>
-        {w.playNow}
-      </button>
-    )
-  if (isHeic(hit.mime) && !showsHeic())
-    return <p class="none">{showsHeic() === false && albumWords.value.heic}</p>
-  if (view === 'picture' && hit.size > PICTURE_BYTES) return <p class="none">{w.tooLarge}</p>
-  return <Media hit={hit} isPicture={view === 'picture'} />
-}
-
-/** The address holds a ticket for this file alone. */
-function Media({ hit, isPicture }: { hit: Shown; isPicture: boolean }) {
-  const w = words.value
-  const [trouble, setTrouble] = useState<Explanation>('')
-  const [path, setPath] = useState<string>()
-  const [state, setState] = useState<'coming' | 'here' | 'failed'>('coming')
-  useEffect(() => {
-    ticket(hit.cid).then(setPath, error => {
-      setTrouble(explain(error))
-      setState('failed')
-    })
-  }, [hit.cid])
-  const events = { onError: () => setState('failed') }
-  return (
-    <div class="stage" aria-busy={state === 'coming'}>
-      {state === 'coming' && (
-        <p>
-          <Wave /> {w.loadingPreview}
-        </p>
-      )}
-      {state === 'failed' && <p>{trouble || w.previewFailed}</p>}
-      {path !== undefined && state !== 'failed' && isPicture && (
-        <img src={path} alt={hit.name} onLoad={() => setState('here')} {...events} />
-      )}
-      {path !== undefined && state !== 'failed' && !isPicture && (
-        <video
-          src={path}
-          controls
-          autoplay
-          preload="metadata"
-          onLoadedMetadata={() => setState('here')}
-          {...events}
-        />
-      )}
-    </div>
-  )
-}
-
-/** Set as text, whatever it says. */
-function Text({ hit }: { hit: Shown }) {
-  const w = words.value
-  const [text, setText] = useState<string>()
-  const [trouble, setTrouble] = useState<Explanation>('')
-  useEffect(() => {
-    const over = new AbortController()
-    const headers = { range: `bytes=0-${TEXT_BYTES - 1}` }
-    setTrouble('')
-    if (hit.size === 0) setText('')
-    else
-      read({ params: { cid: hit.cid }, query: { preview: true }, headers, signal: over.signal }).then(
-        bytes => setText(new TextDecoder().decode(bytes)),
-        error => !over.signal.aborted && setTrouble(explain(error))
-      )
-    return () => over.abort()
-  }, [hit.cid, hit.size])
-  if (trouble !== '') return <p class="trouble">{trouble}</p>
-  if (text === undefined)
-    return (
-      <p class="none">
-        <Wave /> {w.loadingPreview}
-      </p>
-    )
-  return (
-    <>
-      {hit.size > TEXT_BYTES && <p>{w.textStart}</p>}
-      {/* Unlike other elements that hold text, it scrolls by keyboard everywhere. */}
-      <textarea
-        readOnly
-        aria-label={hit.name}
-        rows={Math.min(MOST_LINES, text.split('\n').length + 1)}
-        defaultValue={text}
-      />
-    </>
   )
 }

@@ -5,6 +5,8 @@
 import { useComputed, useSignal, useSignalEffect } from '@preact/signals'
 import type { Hit } from '../../node/api/api.ts'
 import { downloads, isMoving, pauseOrResume, peers, shownName, status } from '../api/live.ts'
+import { downloadOf, type Filter, folderKey, oneOfEachFolder, presence, shown } from '../search/hits.ts'
+import * as search from '../search/search.ts'
 import { piecesOf, progressOf } from '../transfers/progress.ts'
 import { explainMessage } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
@@ -16,9 +18,7 @@ import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 import { Filters } from './filters.tsx'
 import { FolderHead } from './folder-head.tsx'
-import { downloadOf, type Filter, folderKey, oneOfEachFolder, presence, shown } from './hits.ts'
 import { Preview } from './preview.tsx'
-import * as search from './search.ts'
 import { YouHaveIt } from './you-have-it.tsx'
 
 export function Results() {

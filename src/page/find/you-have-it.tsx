@@ -1,9 +1,9 @@
 import type { Hit } from '../../node/api/api.ts'
 import { downloads, status } from '../api/live.ts'
+import { downloadOf } from '../search/hits.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { kindOf } from '../ui/kinds.ts'
 import { words } from '../words/words.ts'
-import { downloadOf } from './hits.ts'
 
 /** Leads to the finished download, or to the share that holds the hit. */
 export function YouHaveIt({ hit }: { hit: Hit }) {

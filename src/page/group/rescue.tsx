@@ -4,8 +4,8 @@
 import { useState } from 'preact/hooks'
 import { stream } from '../api/client.ts'
 import { status } from '../api/live.ts'
-import { Trouble } from '../manage/loaded.tsx'
 import { useAction } from '../ui/attempt.ts'
+import { Trouble } from '../ui/loaded.tsx'
 import { Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 

@@ -3,9 +3,9 @@
  */
 import { useState } from 'preact/hooks'
 import { ask } from '../api/client.ts'
+import { Trouble, useLoaded } from '../ui/loaded.tsx'
 import { Pages, partOf } from '../ui/pages.tsx'
 import { words } from '../words/words.ts'
-import { Trouble, useLoaded } from './loaded.tsx'
 
 export function Networks() {
   const w = words.value

@@ -3,8 +3,8 @@
  */
 import { useId } from 'preact/hooks'
 import { ask } from '../api/client.ts'
+import { Trouble, useLoaded } from '../ui/loaded.tsx'
 import { words } from '../words/words.ts'
-import { Trouble, useLoaded } from './loaded.tsx'
 
 export function StartAtLogin() {
   const w = words.value

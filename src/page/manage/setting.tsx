@@ -5,8 +5,8 @@ import { useId, useState } from 'preact/hooks'
 import type { SettingView } from '../../node/api/setting-shapes.ts'
 import { ApiError } from '../api/client.ts'
 import { Explained, useAttempt } from '../ui/attempt.ts'
+import { Trouble } from '../ui/loaded.tsx'
 import { words } from '../words/words.ts'
-import { Trouble } from './loaded.tsx'
 
 type Value = SettingView['value']
 

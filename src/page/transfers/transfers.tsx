@@ -15,8 +15,8 @@ import {
   pauseOrResume,
   uploads
 } from '../api/live.ts'
-import { pastedLinks } from '../find/search.ts'
 import { FollowButton } from '../follow/follow-button.tsx'
+import { pastedLinks } from '../search/search.ts'
 import { Explained, explainMessage } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { labelOf } from '../ui/kinds.ts'

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { floods, keepFlood } from '../../../src/page/network/map/floods.ts'
+import { floods, keepFlood } from '../../../src/page/search/floods.ts'
 
 describe('the floods that the map can show', () => {
   const visit = (peer: string, hops: number) => ({ peer, from: 'me', hops, hits: 0, again: false })

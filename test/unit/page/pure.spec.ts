@@ -12,7 +12,7 @@ import {
   sumOf,
   toggled
 } from '../../../src/page/find/choice.ts'
-import { inFinalOrder, NO_FILTER, presence, shown } from '../../../src/page/find/hits.ts'
+import { inFinalOrder, NO_FILTER, presence, shown } from '../../../src/page/search/hits.ts'
 import { leftOutText } from '../../../src/page/shares/left-out.ts'
 import { graphPaths } from '../../../src/page/transfers/graph-paths.ts'
 import { kindOf, marked, viewOf } from '../../../src/page/ui/kinds.ts'

@@ -5,11 +5,11 @@
 import { signal } from '@preact/signals'
 import type { Hit } from '../../../node/api/api.ts'
 import { stream } from '../../api/client.ts'
+import { FAR, keepFlood } from '../../search/floods.ts'
 import { type Explanation, explain } from '../../ui/attempt.ts'
 import { divertInvitation } from '../../ui/invitation.ts'
 import { readTyped } from '../../ui/typed.ts'
 import { words } from '../../words/words.ts'
-import { FAR, keepFlood } from './floods.ts'
 
 /** The question is not called back when some have answered. */
 const ALL = 1_000

@@ -3,11 +3,11 @@
  */
 
 import { shownName, status } from '../../api/live.ts'
+import type { Flood } from '../../search/floods.ts'
 import { BrowseLink } from '../../ui/browse-link.tsx'
 import { About } from './about.tsx'
 import { useAround } from './around.ts'
 import { FloodChart, nicknames } from './flood-chart.tsx'
-import type { Flood } from './floods.ts'
 import { shown, usePlayer } from './player.ts'
 import { Timeline } from './timeline.tsx'
 import { mapWords } from './words.ts'

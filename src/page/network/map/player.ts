@@ -3,7 +3,7 @@
  */
 import { batch, computed, signal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
-import { type Flood, floods, isWatched } from './floods.ts'
+import { type Flood, floods, isWatched } from '../../search/floods.ts'
 import { lastMoment } from './replay.ts'
 
 /** Hops a second. */

@@ -1,9 +1,10 @@
 /**
  * The last five minutes, with the searches on them. Nothing here moves unless a flood is replayed.
  */
+
+import { type Flood, floods } from '../../search/floods.ts'
 import { SPAN_S, samples } from '../../transfers/rates.ts'
 import { isWide } from '../../ui/wide.ts'
-import { type Flood, floods } from './floods.ts'
 import { shortName } from './names.ts'
 import {
   end,

@@ -7,10 +7,10 @@ import { asPrefixQuery } from '../../base/prefix-query.ts'
 import type { Hit, SearchEvent, SearchQuery } from '../../node/api/api.ts'
 import { ApiError, ask, stream } from '../api/client.ts'
 import { download } from '../api/live.ts'
-import { FAR, isWatched, keepFlood } from '../network/map/floods.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
 import { report } from '../ui/toast.tsx'
 import type { Fetch } from '../ui/typed.ts'
+import { FAR, isWatched, keepFlood } from './floods.ts'
 import { byFolder, NO_FILTER } from './hits.ts'
 
 /** Hits of each further page. */

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { type Explanation, useAttempt } from '../ui/attempt.ts'
+import { type Explanation, useAttempt } from './attempt.ts'
 
 interface Loaded<Value> {
   value: Value | undefined

@@ -2,7 +2,7 @@
  * The searches that asked the network while this page was open, with their traces. Small: the places that search load it, too.
  */
 import { signal } from '@preact/signals'
-import type { Hit, SearchEvent, Visit } from '../../../node/api/api.ts'
+import type { Hit, SearchEvent, Visit } from '../../node/api/api.ts'
 
 export interface Flood {
   /** When its trace was here, ms since the epoch. */
