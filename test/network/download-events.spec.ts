@@ -15,10 +15,10 @@ describe('the events of downloads', () => {
       }
     })
     const { downloads } = getter
+    const author = { from: seed.peer, folder: { share: 'notes', path: '' } }
     const update = (version: number): DownloadRequest => ({
-      target: { cid: content(100, version).manifest.root, name: 'note.txt', from: seed.peer },
-      update: true,
-      yes: true
+      target: { cid: content(100, version).manifest.root, name: 'note.txt', ...author },
+      update: true
     })
     const get = (version: number): Promise<unknown> =>
       Array.fromAsync(downloads.get(update(version), { signal: AbortSignal.timeout(30_000) }))
