@@ -15,7 +15,7 @@ import { timeLimit } from '../timing/time-limit.ts'
 import { steadyNow } from '../timing/timers.ts'
 import type { DiskPause } from './disk-pause.ts'
 import type { DownloadResult } from './download-ports.ts'
-import { type DownloadRecord, type DownloadRequest, updateOf } from './download-record.ts'
+import { type DownloadRecord, type DownloadRequest, identityOf, updateOf } from './download-record.ts'
 import type { JobPorts } from './job-ports.ts'
 import { DownloadJob } from './jobs/download-job.ts'
 import { FolderJob } from './jobs/folder-job.ts'
@@ -175,7 +175,29 @@ export class DownloadItem {
       await this.halt('its sources have changed')
       await this.work
     }
+    if (this.staysPausedFor(request)) return
     if (record.state === 'paused' || record.state === 'failed' || this.diskPause !== undefined) this.reopen()
+  }
+
+  /** A follow repeats its request without the user, who alone ends a pause. */
+  staysPausedFor({ copy }: DownloadRequest): boolean {
+    return copy !== undefined && this.record.state === 'paused' && this.record.update !== undefined
+  }
+
+  /** The unfinished update of a follow continues with a newer version, so that it keeps its part files. */
+  async switchVersion({ copy, target }: DownloadRequest): Promise<void> {
+    const { record } = this
+    const isSamePlace = record.copy === copy && (record.path ?? record.target) === record.target
+    const isSameAudience = this.secret.aborted === (target.restricted === true)
+    if (record.cid === target.cid || !isSamePlace || !isSameAudience) return
+    while (this.isRunning) {
+      this.isDormant = true
+      await this.halt('there is a newer version')
+      await this.work
+    }
+    if (record.state === 'done') return
+    Object.assign(record, { cid: target.cid, identity: identityOf(target), sources: [] })
+    this.notify()
   }
 
   get isListed(): boolean {

@@ -82,6 +82,8 @@ export class DownloadRequests {
   }
 
   async #joinOrCreate(request: DownloadRequest, destination: Destination): Promise<DownloadItem> {
+    if (request.copy !== undefined)
+      for (const item of this.#list.at(destination.target)) await item.switchVersion(request)
     const same = this.#list
       .items()
       .filter(({ record }) => record.cid === request.target.cid && record.target === destination.target)
@@ -135,6 +137,7 @@ export class DownloadRequests {
       // The folder of an ended follow is the user's to update.
       if (request.copy === undefined && this.#options.placed.copy(record.copy)?.follow !== undefined)
         this.#options.placed.write(record.copy, { copy: { follow: undefined } })
+      if (this.#list.at(target).some(other => other.staysPausedFor(request))) record.state = 'paused'
       await this.#supersede(record)
     }
     this.#list.add(item)

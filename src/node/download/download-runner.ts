@@ -88,24 +88,19 @@ export class DownloadRunner {
 
   /** Removes a download and its part files. The files that it has placed stay. */
   async cancel(item: DownloadItem): Promise<void> {
+    const { ledger, placed, onError } = this.#options
+    const { record } = item
     await this.#list.remove(item, async () => {
       await item.halt('cancelled')
-      if (item.record.state === 'done') return
-      await this.abandon(item)
-      await this.#removeParts(item.record).catch(error => {
+      if (record.state === 'done') return
+      item.fail(new NodeError({ code: 'conflict', message: `download ${record.id} was cancelled` }))
+      if (record.finish !== 'hold') await ledger?.finish(record, placedSoFar(record, placed)).catch(onError)
+      await this.#removeParts(record).catch(error => {
         if (problemOf(error).reason !== 'disk-not-responding') throw error
-        this.#options.onError?.(error)
+        onError?.(error)
       })
     })
     this.startWaiting()
-  }
-
-  /** Tells those who wait for a halted download, and the ledger, that it will not finish. */
-  async abandon(item: DownloadItem): Promise<void> {
-    const { ledger, placed, onError } = this.#options
-    const { record } = item
-    item.fail(new NodeError({ code: 'conflict', message: `download ${record.id} was cancelled` }))
-    if (record.finish !== 'hold') await ledger?.finish(record, placedSoFar(record, placed)).catch(onError)
   }
 
   async #removeParts({ id, copy = id, target, path, isFolder }: DownloadRecord): Promise<void> {

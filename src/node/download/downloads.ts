@@ -123,6 +123,12 @@ export class Downloads implements BlockSource, FollowedDownloads {
     return job === undefined ? isQueued || diskPause !== undefined : this.starvedMs(id) >= ms
   }
 
+  /** Whether a download is paused, or only waits for large files and can afford to be interrupted. */
+  isHeldUp(id: string): boolean {
+    const { job, record } = this.#list.find(id) ?? {}
+    return job instanceof FolderJob ? job.isHeldUp : record?.state === 'paused'
+  }
+
   /** How long a running download has received nothing from its sources; 0 if it is not running. */
   starvedMs(id: string): number {
     const job = this.#list.find(id)?.job

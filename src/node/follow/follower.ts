@@ -29,7 +29,10 @@ const MAX_RETRY_MS = 60_000
 const MAX_PEERS = 8
 
 export interface FollowerPorts extends WatchPorts, Pick<LoopGuardPorts, 'loops'>, Omit<CopyPorts, 'onError'> {
-  downloads: Pick<Downloads, 'add' | 'watch' | 'isStalled' | 'starvedMs' | 'recordsAt' | 'cancelUnfinished'>
+  downloads: Pick<
+    Downloads,
+    'add' | 'watch' | 'isStalled' | 'isHeldUp' | 'starvedMs' | 'recordsAt' | 'cancelUnfinished'
+  >
   finder: Pick<ProviderFinder, 'name' | 'known'>
   nicknameOf(peer: PeerKey): string | undefined
   /** Durable when it resolves. */
@@ -241,7 +244,7 @@ export class Follower {
   #hasUnfinishedUpdate(): boolean {
     return this.#ports.downloads
       .recordsAt(this.saved.path)
-      .some(({ update, state }) => update !== undefined && state === 'unfinished')
+      .some(({ update, state }) => update !== undefined && (state === 'unfinished' || state === 'paused'))
   }
 
   /** @returns false when a newer version has taken over, or the author was excluded */
@@ -268,7 +271,8 @@ export class Follower {
       sources: restricted ? { only: signer } : undefined
     })
     using _check = setInterval(() => {
-      if (this.watch.latest?.root !== root && downloads.isStalled(id, STALLED_MS)) outdated.abort()
+      if (this.watch.latest?.root !== root && (downloads.isStalled(id, STALLED_MS) || downloads.isHeldUp(id)))
+        outdated.abort()
       this.#checkStall(id)
     }, STALL_CHECK_MS)
     try {

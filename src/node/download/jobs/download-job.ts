@@ -79,6 +79,8 @@ export class DownloadJob implements Job {
   #traits: FileTraits = {}
   #bytesDone: number
   #fedAt: number
+  readonly #startedAt: number
+  #firstBlockAt: number | undefined
 
   /** @param task - its `size` and `bytesDone` are kept up to date */
   constructor(task: FileTask, pool: SourcePool, ports: JobPorts, options: JobOptions) {
@@ -88,7 +90,8 @@ export class DownloadJob implements Job {
     this.#placement = options.folder?.placement
     this.#target = task.target
     this.#bytesDone = task.bytesDone
-    this.#fedAt = steadyNow(ports.clock)
+    this.#startedAt = steadyNow(ports.clock)
+    this.#fedAt = this.#startedAt
     this.#fetcher = new BlockFetcher(task.cid, pool, {
       ...ports,
       isInFolder: options.folder !== undefined,
@@ -148,6 +151,12 @@ export class DownloadJob implements Job {
   /** When it last had a source, or began, by `steadyNow`. */
   get fedAt(): number {
     return this.#fedAt
+  }
+
+  /** How much longer it has been receiving blocks than it took to get the first one, ms. */
+  get gainMs(): number {
+    const first = this.#firstBlockAt
+    return first === undefined ? 0 : steadyNow(this.#ports.clock) - first - (first - this.#startedAt)
   }
 
   /** Why it has none. */
@@ -400,6 +409,7 @@ export class DownloadJob implements Job {
     this.#bytesDone += length
     this.#task.bytesDone = this.#bytesDone
     this.#fedAt = now
+    if (this.#fetch !== undefined) this.#firstBlockAt ??= now
     blocks.add(block, length, now)
     this.#log?.add(block)
     this.#ports.onChange()

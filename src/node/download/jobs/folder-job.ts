@@ -34,6 +34,8 @@ const STALL_MS = 2_000
 const CONCURRENT_FILES = 8
 /** Pause before files that nobody gave are tried again, ms. */
 const RETRY_PAUSE_MS = 10_000
+/** A file that arrives within this time is not interrupted, ms. */
+const MIN_TURN_MS = 2_000
 /** How often its record is saved while it runs, ms. */
 const SAVE_EVERY_MS = 2_000
 
@@ -49,6 +51,7 @@ export class FolderJob implements Job {
   #fedAt: number
   /** It is busy with the disk, and needs no source. */
   #isLocal = false
+  #planningMs = 0
   #savedAt = 0
   #saving: Promise<void> = Promise.resolve()
 
@@ -98,6 +101,11 @@ export class FolderJob implements Job {
     return this.#isLocal || this.#jobs.running.values().some(job => job.isFed)
       ? steadyNow(this.#ports.clock)
       : Math.max(this.#fedAt, this.#jobs.fedAt, this.pool.fedAt, this.#groups?.runner?.fedAt ?? 0)
+  }
+
+  /** A large file has been arriving for longer than a new run would need to continue it. So it progresses under any stream of versions. */
+  get isHeldUp(): boolean {
+    return this.#jobs.running.values().some(job => job.gainMs >= MIN_TURN_MS + this.#planningMs)
   }
 
   get trouble(): NodeError {
@@ -211,6 +219,7 @@ export class FolderJob implements Job {
 
   async #plan({ skipMissing }: { skipMissing: boolean }): Promise<FolderFiles> {
     const [record, signal] = [this.#record, this.#signal]
+    const startedAt = steadyNow(this.#ports.clock)
     this.#files = new FolderFiles(await planFolder(record, this.pool, this.#ports, { skipMissing, signal }), {
       isUpdate: record.update !== undefined,
       signal,
@@ -220,6 +229,7 @@ export class FolderJob implements Job {
         this.#onProgress()
       }
     })
+    this.#planningMs = steadyNow(this.#ports.clock) - startedAt
     this.#onProgress()
     return this.#files
   }
@@ -235,6 +245,9 @@ export class FolderJob implements Job {
     this.#groups = groups
     await groups.run()
     let left = plan.files.filter(file => files.isMissing(file))
+    // Shortest first. A small file that no group has delivered has probably changed at the author, and comes last.
+    if (plan.placement.copy.follow !== undefined)
+      left.sort((a, b) => Number(b.isLarge) - Number(a.isLarge) || a.size - b.size)
     for (;;) {
       await forEachLimit(left, CONCURRENT_FILES, async file => {
         // The source of the folder may be back.

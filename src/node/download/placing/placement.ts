@@ -116,6 +116,12 @@ export class Placement {
     }
     const donors = this.#donorsFor(wanted)
     await this.#confirm(wanted, new Set(donors.values().flatMap(same => same.values())))
+    // An interrupted version may have begun these.
+    for (const { row } of this.#gone)
+      if (row.state === 'pending' || row.state === 'waiting')
+        await this.#ports.files
+          .remove({ id: this.#record.id, target: this.#absolute(placeOf(row)) })
+          .catch(error => this.#ports.onError?.(error))
     if (await this.#clearTheWay(wanted, donors))
       await this.#planner.examine(wanted.filter(({ action }) => action !== 'add' && action !== 'failed'))
     await this.#planner.nameCopies(wanted)
