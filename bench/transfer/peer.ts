@@ -14,13 +14,14 @@ import { tls } from '@libp2p/tls'
 import { yamux } from '@libp2p/yamux'
 import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
-import { diskPartFiles } from '../../src/adapters/files/index.ts'
+import { diskPartFiles, Scanner } from '../../src/adapters/files/index.ts'
 import { Protocols } from '../../src/adapters/libp2p/protocols.ts'
 import { FileClient } from '../../src/adapters/libp2p/transfer/file-client.ts'
 import { FileServer } from '../../src/adapters/libp2p/transfer/file-server.ts'
 import { SqlitePlacedIndex } from '../../src/adapters/sqlite/index.ts'
 import { directTls } from '../../src/adapters/tls/index.ts'
 import { buildManifest, sha256 } from '../../src/content/index.ts'
+import { Destinations } from '../../src/node/destinations.ts'
 import { Downloads } from '../../src/node/download/downloads.ts'
 import { Uploads } from '../../src/node/upload/uploads.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
@@ -126,12 +127,11 @@ async function getOurs(node: Libp2p, job: Job, peer: string): Promise<string> {
       }
     },
     holdings: { find: async () => undefined, findPublic: async () => undefined },
-    overlapsShare: async () => false,
+    destinations: new Destinations(new Scanner()),
     self: node.peerId.toString(),
     clock,
     random: { next: Math.random, bytes: length => crypto.getRandomValues(new Uint8Array(length)) },
-    folder: job.folder,
-    hold: async () => {}
+    folder: job.folder
   })
   await downloads.start(new AbortController().signal)
   let path = ''

@@ -118,7 +118,6 @@ export async function openCatalog(
     onHints: (provider, entries) => hooks.onHints?.(provider, entries),
     listing: () => offers.all(offer => offer.listing?.()).find(state => state !== 'whole') ?? 'whole',
     browseRestricted,
-    isChanging: () => offers.all(offer => offer.isChanging?.()).includes(true),
     onError: err => log.debug({ err }, 'catalog')
   })
   links.onJoin(peer => catalog.onNeighbourJoined(peer))

@@ -2,13 +2,7 @@
  * Wires downloads, and the ways in which users find and name what to download.
  */
 import { join } from 'node:path'
-import {
-  addedFolders,
-  DownloadStore,
-  diskPartFiles,
-  MountedDisks,
-  mimeType
-} from '../adapters/files/index.ts'
+import { addedFolders, DownloadStore, mimeType } from '../adapters/files/index.ts'
 import { apiOf } from '../node/api/methods.ts'
 import { Downloads } from '../node/download/downloads.ts'
 import { Fetching } from '../node/fetching.ts'
@@ -26,8 +20,6 @@ export interface Downloading extends Feature {
   downloads: Downloads
   fetching: Fetching
   targets: Targets
-  disks: MountedDisks
-  files: ReturnType<typeof diskPartFiles>
 }
 
 /** What every further feature may build on. */
@@ -36,16 +28,14 @@ export type Base = Core & Omit<Sharing & Downloading, keyof Feature>
 export function createDownloads(core: Core, sharing: Sharing): Downloading {
   const { context, network, catalog, search, transfer, offers } = core
   const { self, options, inData, events, clock, random, log, onCorrupt } = context
-  const { shares, ledger, placed, hooks } = sharing
-  const { holdings, reader, limit } = transfer
+  const { shares, ledger, placed, reshares, destinations, disks, files } = sharing
+  const { holdings, limit } = transfer
   const { contacts, access } = network
   const { client, finder } = search
   const { reshare = true, temporary } = options
   const isBlocked = (cid: string): boolean => access.isBlocked(cid)
   const onError = (err: unknown): void => log.debug({ err }, 'downloads')
-  const disks = new MountedDisks(inData('disks.json'), { onCorrupt, onError })
   const downloadStore = new DownloadStore(inData('downloads'), onCorrupt)
-  const files = diskPartFiles(disks, onError, reader)
   const downloads: Downloads = new Downloads({
     client,
     files,
@@ -55,11 +45,7 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
     holdings,
     ledger,
     isBlocked,
-    isFollowed: path => hooks.isFollowed?.(path) === true,
-    isFollowedPlace: async path => (await hooks.isFollowedPlace?.(path)) === true,
-    hasShare: id => shares.hasId(id),
     isPrivate: (path, cid) => ledger.isPrivate(path, cid),
-    overlapsShare: path => shares.overlaps(path),
     reshare,
     resumes: ({ code }) => !temporary || code !== undefined,
     onError,
@@ -72,11 +58,8 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
     neighbours: network.neighbours,
     nicknameOf: peer => network.links.nickname(peer) ?? catalog.sync.nickname(peer),
     folder: options.downloads,
-    hold: (result, reshared) =>
-      'files' in result
-        ? shares.addFinishedFolder(result.path, result.files, reshared)
-        : shares.addFinished(result.path, result.manifest, reshared),
-    scanned: id => shares.reshareScanned(id),
+    reshares,
+    destinations,
     emit: event => events.emit(event),
     onSource: (cid, peer, state) => log.debug({ cid, peer, state }, 'source of a download')
   })
@@ -112,7 +95,7 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
     },
     search.rows
   )
-  const listed = createListings({ ...core, ...sharing, downloads, targets, files })
+  const listed = createListings({ ...core, ...sharing, downloads, targets })
   const { listings, downloaded, entriesOfPeer } = listed
   const asking = { targets, entriesOfPeer, onUserWaits: () => transfer.hashPool.giveWay() }
   const folders = { data: context.dataFolder, downloadsFolder: options.downloads }
@@ -128,7 +111,6 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
     mimeOf: mimeType
   })
   offers.add({ partial: downloads })
-  hooks.isUpdating = path => downloads.isUpdating(path)
   access.blocks.onChange(({ kind, target }) => {
     if (kind === 'cid' && isBlocked(target)) downloads.onBlocked(target)
   })
@@ -137,8 +119,6 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
     downloads,
     fetching,
     targets,
-    disks,
-    files,
     api: {
       ...apiOf(downloads, 'list', 'get'),
       ...apiOf(fetching),

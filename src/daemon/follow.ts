@@ -3,14 +3,12 @@
  */
 
 import { JsonFollowStore, VersionSeqFile } from '../adapters/files/common/follow-files.ts'
-import { Scanner, Watcher } from '../adapters/files/index.ts'
 import { EnvelopeSeal, FOLDER_VERSION } from '../adapters/libp2p/announce/envelope.ts'
 import { FollowStreams } from '../adapters/libp2p/follow/follow-streams.ts'
 import type { NodeEvent } from '../node/api/api.ts'
 import { Follows } from '../node/follow/follows.ts'
 import { Loops } from '../node/follow/loops.ts'
 import { OwnVersions } from '../node/follow/own-versions.ts'
-import { futureRealPath } from '../node/share/share-lookup.ts'
 import { ChangeSignal } from '../node/timing/change-signal.ts'
 import type { Base } from './downloads.ts'
 import type { Feature } from './feature.ts'
@@ -21,11 +19,10 @@ export function createFollows(base: Base): Feature & { follows: Follows } {
   const { self, options, privateKey, inData, events, clock, random, log } = context
   const { holdings } = base.transfer
   const seal = new EnvelopeSeal(privateKey, FOLDER_VERSION)
-  const scanner = new Scanner()
   const peerChanges = new ChangeSignal()
   const versions = new OwnVersions({
     self,
-    shares,
+    shares: shares.folders,
     seal,
     seqStore: new VersionSeqFile(inData('version-seq.json'), context),
     forwarded: request => follows.forwarded(request),
@@ -42,13 +39,12 @@ export function createFollows(base: Base): Feature & { follows: Follows } {
         ? loops.answer(request.folder, asker)
         : versions.answer(request, asker, signal)
   })
-  const realPath = (path: string): Promise<string> => futureRealPath(path, scanner)
   const loops: Loops = new Loops({
     self,
     shares,
     links,
     feeds: () => follows.feeds(),
-    realPath,
+    realPath: path => base.destinations.realPath(path),
     clock,
     onError: err => log.debug({ err }, 'cannot trace a follow')
   })
@@ -64,8 +60,8 @@ export function createFollows(base: Base): Feature & { follows: Follows } {
     files: base.files,
     placed: base.placed,
     folders: base.folders,
-    watcher: new Watcher(),
-    realPath,
+    monitors: base.monitors,
+    destinations: base.destinations,
     loops,
     downloadsFolder: options.downloads,
     dataFolder: context.dataFolder,
@@ -82,8 +78,6 @@ export function createFollows(base: Base): Feature & { follows: Follows } {
       events.emit({ type: 'follow:updated', follow, ...(removed && { removed }) }),
     onError: err => log.debug({ err }, 'follow')
   })
-  base.hooks.isFollowed = path => follows.isFollowed(path)
-  base.hooks.isFollowedPlace = path => follows.isFollowedPlace(path)
   network.access.onChange(() => versions.changes.notify())
   const onExclusions = (): void => {
     follows.onAccessChanged()

@@ -3,14 +3,12 @@
  */
 
 import { GroupFolderFile } from '../adapters/files/common/group-folder-file.ts'
-import { Scanner } from '../adapters/files/index.ts'
 import { EnvelopeSeal } from '../adapters/libp2p/announce/envelope.ts'
 import { GROUP_SEALS, purposeOf } from '../adapters/libp2p/group/group-seals.ts'
 import type { NodeEvent } from '../node/api/api.ts'
 import type { Follows } from '../node/follow/follows.ts'
 import { Roster } from '../node/group/roster.ts'
 import { GroupFolders } from '../node/group-folders/group-folders.ts'
-import { futureRealPath } from '../node/share/share-lookup.ts'
 import type { Base } from './downloads.ts'
 import type { Feature } from './feature.ts'
 
@@ -19,7 +17,6 @@ export function createGroupFolders(base: Base, follows: Follows): Feature {
   const { members } = base.network
   const { self, nickname, group, options, privateKey, events, random, log } = context
   const seal = new EnvelopeSeal(privateKey, purposeOf('folder'))
-  const scanner = new Scanner()
   const folders = new GroupFolders({
     self,
     nickname,
@@ -31,7 +28,8 @@ export function createGroupFolders(base: Base, follows: Follows): Feature {
     shares: base.shares,
     follows,
     files: base.files,
-    realPath: path => futureRealPath(path, scanner),
+    realPath: path => base.destinations.realPath(path),
+    destinations: base.destinations,
     downloadsFolder: options.downloads,
     dataFolder: context.dataFolder,
     random,
@@ -41,8 +39,6 @@ export function createGroupFolders(base: Base, follows: Follows): Feature {
     },
     onError: err => log.debug({ err }, 'group folders')
   })
-  follows.groupFolderName = idOrPath => folders.nameOf(idOrPath)
-  base.hooks.isGroupFolder = path => folders.nameOf(path) !== undefined
   const onEvent = ({ type }: NodeEvent): void => {
     if (type === 'group:changed' || type === 'share:removed') folders.wake()
   }

@@ -29,7 +29,7 @@ interface Listed extends Feature {
   entriesOfPeer: ListingPorts['ofPeer']
 }
 
-export function createListings(base: Omit<Base, 'fetching' | 'disks'>): Listed {
+export function createListings(base: Omit<Base, 'fetching'>): Listed {
   const { self, nickname, events, clock, group, log, node } = base.context
   const { contacts } = base.network
   const { client, providers } = base.search
@@ -45,6 +45,8 @@ export function createListings(base: Omit<Base, 'fetching' | 'disks'>): Listed {
     self: { peerId: self, name: nickname },
     folders: () => node().groupFolders.list(),
     scanner: new Scanner(),
+    placed: base.placed,
+    shared: shares.content,
     read: readRange,
     mimeOf: mimeType,
     stopped: stopping.signal,
@@ -75,7 +77,7 @@ export function createListings(base: Omit<Base, 'fetching' | 'disks'>): Listed {
     ofPeer,
     serves: (peer, cid, signal) => providers.has(peer, cid, signal),
     clock,
-    ofShares: () => shares.listed(),
+    ofShares: () => shares.content.listed(),
     ofDownload: (id, uneditedOnly) => downloaded.entries(id, uneditedOnly),
     ofGroupFolder: (id, isGuest) => grouped.entries(id, isGuest)
   })

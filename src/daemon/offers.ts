@@ -10,8 +10,8 @@ export interface Offer {
   /** Its catalog entries, in case the catalog is lost or a cid is unblocked. */
   announced?(): Entry[]
   listing?(): ListingState
-  /** More entries are about to come. */
-  isChanging?(): boolean
+  /** Served, and found by this node's own searches, but not announced. */
+  unlisted?(): Entry[]
   /** Cids by which this node is to be found in the DHT. */
   openRoots?(): string[]
   /** A public folder that has this cid and no entry. */

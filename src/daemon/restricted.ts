@@ -47,13 +47,14 @@ export function serveRestricted({ context, network, restricted: { streams }, sha
   const { host, access } = network
   const onError = (err: unknown): void => log.debug({ err }, 'restricted shares')
   const answers = new ListingAnswers({
-    entriesFor: peer => Iterator.from(shares.restrictedFor(peer)).filter(({ cid }) => !access.isBlocked(cid)),
+    entriesFor: peer =>
+      Iterator.from(shares.content.restrictedFor(peer)).filter(({ cid }) => !access.isBlocked(cid)),
     clock,
     onError
   })
   streams.serve(
     (...request) => answers.answer(...request),
-    peer => shares.listing(peer)
+    peer => shares.content.listing(peer)
   )
   const notices = new AudienceNotices({
     access,

@@ -111,6 +111,8 @@ export function createSearch(
     seal: receiptSeal(context.privateKey),
     subfolder: cid =>
       network.access.isBlocked(cid) ? undefined : offers.all(offer => offer.publicSubfolder?.(cid))[0],
+    unlisted: () =>
+      offers.all(offer => offer.unlisted?.()).filter(({ cid }) => !network.access.isBlocked(cid)),
     knownNodes: () => index.peersKnown,
     joiningMs: () => network.supervisor.joiningMs(),
     index: index.search,

@@ -1,8 +1,10 @@
 import {
+  diskPartFiles,
   isOnNetworkDisk,
   JsonFolderStore,
   JsonLedgerStore,
   JsonShareStore,
+  MountedDisks,
   mimeType,
   Scanner,
   Watcher
@@ -11,9 +13,13 @@ import { onDiskReturned } from '../adapters/os/disk-gate.ts'
 import { gateOfReal } from '../adapters/os/disks.ts'
 import { SqlitePlacedIndex, SqlitePublishedStore } from '../adapters/sqlite/index.ts'
 import { apiOf } from '../node/api/methods.ts'
-import type { DownloadsOptions } from '../node/download/download-ports.ts'
+import { Destinations } from '../node/destinations.ts'
 import { withoutReplicas } from '../node/replicas/replica-entries.ts'
+import { CopyMonitors } from '../node/reshare/copy-monitor.ts'
+import { Reshares } from '../node/reshare/reshares.ts'
 import { PrivateLedger } from '../node/share/privacy/private-ledger.ts'
+import { ShareList } from '../node/share/share-list.ts'
+import type { SharePorts } from '../node/share/share-ports.ts'
 import { containsReal } from '../node/share/share-refusals.ts'
 import { sumsOf, troublesOf } from '../node/share/share-summary.ts'
 import { Shares } from '../node/share/shares.ts'
@@ -22,9 +28,11 @@ import type { Feature } from './feature.ts'
 
 export interface Sharing extends Feature {
   shares: Shares
-  /** Later features set these. */
-  hooks: Pick<DownloadsOptions, 'isFollowed' | 'isFollowedPlace'> &
-    Partial<Record<'isGroupFolder' | 'isUpdating', (path: string) => boolean>>
+  reshares: Reshares
+  monitors: CopyMonitors
+  destinations: Destinations
+  disks: MountedDisks
+  files: ReturnType<typeof diskPartFiles>
   ledger: PrivateLedger
   published: SqlitePublishedStore
   placed: SqlitePlacedIndex
@@ -36,7 +44,11 @@ export function createShares({ context, network, catalog, transfer, offers }: Co
   const { holdings, hashCache, hashPool, entries } = transfer
   const { access } = network
   const { reshare = true } = options
-  const hooks: Sharing['hooks'] = {}
+  const onError = (err: unknown): void => log.debug({ err }, 'downloaded files')
+  const scanner = new Scanner()
+  const destinations = new Destinations(scanner)
+  const disks = new MountedDisks(inData('disks.json'), { onCorrupt, onError })
+  const files = diskPartFiles(disks, onError, transfer.reader)
   const folders = new JsonFolderStore(inData('folders'))
   const placed = new SqlitePlacedIndex(inData('placed.db'), onCorrupt)
   const published = new SqlitePublishedStore(inData('published.db'), {
@@ -46,49 +58,43 @@ export function createShares({ context, network, catalog, transfer, offers }: Co
   })
   const ledger = new PrivateLedger({
     store: new JsonLedgerStore(dataFolder, { onCorrupt }),
-    scanner: new Scanner(),
+    scanner,
     cache: hashCache,
     holdings,
     placed,
     clock,
-    isFollowed: path => hooks.isFollowed?.(path) === true,
+    destinations,
     onError: err => log.error({ err }, 'private downloads')
   })
-  const shares = new Shares(
-    {
-      scanner: new Scanner(),
-      hasher: hashPool,
-      cache: hashCache,
-      watcher: new Watcher(),
-      store: new JsonShareStore(inData('shares.json'), { onCorrupt }),
-      published,
-      ledger,
-      holdings,
-      folders,
-      placed,
-      sink: withoutReplicas(entries),
-      clock,
-      random,
-      mimeOf: mimeType,
-      allows: (audience, peer) => access.allows(audience, peer),
-      nicknameOf: peer => network.links.nickname(peer) ?? catalog.sync.nickname(peer),
-      useLan: () => access.lan.use(),
-      isGroupFolder: path => hooks.isGroupFolder?.(path) === true,
-      isUpdating: path => hooks.isUpdating?.(path) === true,
-      emit: event => {
-        events.emit(event)
-        catalog.sync.onSharesChanged()
-      },
-      onCacheError: err => log.warn({ err }, 'the cache of hashes'),
-      onError: err => log.error({ err }, 'shares')
+  const ports: SharePorts = {
+    scanner,
+    hasher: hashPool,
+    cache: hashCache,
+    watcher: new Watcher(),
+    store: new JsonShareStore(inData('shares.json'), { onCorrupt }),
+    published,
+    holdings,
+    folders,
+    placed,
+    sink: withoutReplicas(entries),
+    clock,
+    random,
+    mimeOf: mimeType,
+    allows: (audience, peer) => access.allows(audience, peer),
+    nicknameOf: peer => network.links.nickname(peer) ?? catalog.sync.nickname(peer),
+    useLan: () => access.lan.use(),
+    destinations,
+    emit: event => {
+      events.emit(event)
+      catalog.sync.onSharesChanged()
     },
-    {
-      dataFolder,
-      downloadsFolder: options.downloads,
-      reshare,
-      group: context.group?.view().id
-    }
-  )
+    onCacheError: err => log.warn({ err }, 'the cache of hashes'),
+    onError: err => log.error({ err }, 'shares')
+  }
+  const list = new ShareList(ports, { group: context.group?.view().id })
+  const shares = new Shares(list, { ...ports, ledger }, { dataFolder, downloadsFolder: options.downloads })
+  const monitors = new CopyMonitors({ ...ports, files, onError })
+  const reshares = new Reshares(list, { ...ports, files, monitors }, reshare)
 
   const rescan = (mount: string, signal: AbortSignal): void => {
     for (const { id, path } of shares.list())
@@ -97,13 +103,17 @@ export function createShares({ context, network, catalog, transfer, offers }: Co
   }
   return {
     shares,
-    hooks,
+    reshares,
+    monitors,
+    destinations,
+    disks,
+    files,
     ledger,
     published,
     placed,
     folders,
     api: {
-      ...apiOf(shares, 'list', 'entries'),
+      ...apiOf(shares, 'list'),
       shares: () => shares.list(),
       confirmShares: () => shares.confirm(),
       previewShare: (path, options) => shares.preview(path, options)
@@ -112,10 +122,13 @@ export function createShares({ context, network, catalog, transfer, offers }: Co
       load: [
         { stop: () => placed.close() },
         ledger,
-        { start: () => shares.load(), stop: () => shares.stop() }
+        { start: () => list.load([shares, reshares]), stop: () => shares.stop() }
       ],
-      protocols: [{ start: () => void offers.add(shares) }],
-      work: [shares, { start: signal => onDiskReturned(mount => rescan(mount, signal), signal) }],
+      protocols: [shares.content, reshares].map(offer => ({ start: () => void offers.add(offer) })),
+      work: [
+        { start: () => list.start(), stop: () => shares.stop() },
+        { start: signal => onDiskReturned(mount => rescan(mount, signal), signal) }
+      ],
       peers: [{ start: () => access.lan.endUpgrade() }]
     },
     stats: () => ({ shares: sumsOf(shares.list()) }),

@@ -27,7 +27,7 @@ export function createValues({ context, network, shares }: Base): Feature {
     neighbours,
     links,
     seal: new Ed25519Seal(privateKey),
-    figure: name => factFigure(name, () => shares.totals()) ?? values.figure(name),
+    figure: name => factFigure(name, () => shares.content.totals()) ?? values.figure(name),
     clock,
     random
   })

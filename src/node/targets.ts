@@ -56,7 +56,7 @@ export interface TargetPorts {
   /** The other devices of the group. */
   members?: Nicknames & { list(): Array<{ peer: PeerKey; isOnline: boolean }> }
   isRemovedFromGroup?(): boolean
-  shares: Pick<Shares, 'list' | 'locate' | 'locateFolder' | 'onLinked' | 'has'>
+  shares: Pick<Shares, 'list' | 'locate' | 'folders' | 'content'>
   finder: Pick<ProviderFinder, 'name' | 'known' | 'restricted'>
   downloads: { list(): Download[] }
   searches: Pick<Searches, 'search'>
@@ -106,10 +106,10 @@ export class Targets {
   async link(target: string, options: ResolveOptions = {}): Promise<LinkView> {
     const isPath = isAbsolute(target) && !target.startsWith('/ipfs/')
     const found = isPath ? await this.#ports.shares.locate(target) : await this.#named(target, options)
-    const isOwn = isPath || this.#ports.shares.has(found.cid)
+    const isOwn = isPath || this.#ports.shares.content.has(found.cid)
     const { cid, name, size } = found
-    const { folder, unavailable } = isPath ? (found as Located) : this.#ports.shares.locateFolder(cid)
-    if (folder !== undefined) this.#ports.shares.onLinked(cid, folder)
+    const { folder, unavailable } = isPath ? (found as Located) : this.#ports.shares.folders.locateFolder(cid)
+    if (folder !== undefined) this.#ports.shares.folders.onLinked(cid, folder)
     const addresses = isOwn ? linkAddresses(this.#ports.host.addresses()) : []
     const link = {
       cid,

@@ -83,16 +83,15 @@ describe('Shares whose disk goes or fails', () => {
   })
 
   it('keep the files of a folder that was downloaded when it cannot be read for the moment', async () => {
-    const scanner = new FailingScanner()
-    await using net = await ShareFixture.start({ ports: { scanner } })
+    await using net = await ShareFixture.start()
     const placed = await net.folder.write('got/sub/a', Buffer.alloc(5))
     await net.folder.write('got/sub/other')
-    await net.shares.addFinishedFolder(net.folder.join('got'), [{ placed, manifest: zeroManifest(5) }])
+    await net.downloaded(net.folder.join('got'), [{ placed, manifest: zeroManifest(5) }])
     await net.scan()
-    scanner.isBroken = true
+    net.files.lstat = () => Promise.reject(new Error('the disk reports an error'))
     await net.scan()
     assert.deepEqual(net.paths, ['got/sub/a'])
-    assert.deepEqual(net.shares.list()[0]?.errors, [{ path: 'sub', message: 'the disk reports an error' }])
+    assert.deepEqual(net.shares.list()[0]?.errors, [{ path: 'sub/a', message: 'the disk reports an error' }])
   })
 
   it('are paused while their folder is away, withdraw nothing for an hour, and go on when it is back', async () => {
@@ -183,6 +182,7 @@ describe('Shares whose disk goes or fails', () => {
     let isBroken = false
     const broken: ShareScanner = {
       inspect: path => scanner.inspect(path),
+      ignoredIn: root => scanner.ignoredIn(root),
       facts: path => scanner.facts(path),
       mountPoints: (root, folders) => scanner.mountPoints(root, folders),
       preview: (root, options) => scanner.preview(root, options),

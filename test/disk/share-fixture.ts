@@ -3,8 +3,11 @@
  */
 
 import assert from 'node:assert/strict'
+import { randomUUID } from 'node:crypto'
+import { basename, dirname } from 'node:path'
 import {
   DiskReader,
+  diskPartFiles,
   HashPool,
   JsonFolderStore,
   JsonLedgerStore,
@@ -15,18 +18,28 @@ import {
 } from '../../src/adapters/files/index.ts'
 import { SqliteHashCache, SqlitePlacedIndex, SqlitePublishedStore } from '../../src/adapters/sqlite/index.ts'
 import { seededRandom } from '../../src/base/random.ts'
+import type { Manifest } from '../../src/content/index.ts'
 import { cidText, sha256 } from '../../src/content/index.ts'
 import type { NodeEvent, Share } from '../../src/node/api/api.ts'
+import { Destinations } from '../../src/node/destinations.ts'
+import { writtenOf } from '../../src/node/download/placing/on-disk.ts'
 import { Holdings } from '../../src/node/holdings/holdings.ts'
 import { allows } from '../../src/node/peers/access.ts'
+import { newRow } from '../../src/node/placed/placed-index.ts'
+import { CopyMonitors } from '../../src/node/reshare/copy-monitor.ts'
+import { Reshares } from '../../src/node/reshare/reshares.ts'
+import type { PlacedFile } from '../../src/node/share/hashing/cache-hashes.ts'
 import { PrivateLedger } from '../../src/node/share/privacy/private-ledger.ts'
+import { ShareList } from '../../src/node/share/share-list.ts'
 import type { SharePorts } from '../../src/node/share/share-ports.ts'
+import { pathInside } from '../../src/node/share/share-refusals.ts'
 import { Shares } from '../../src/node/share/shares.ts'
 import type { Entry } from '../../src/wire/entry.ts'
 import { type TemporaryFolder, temporaryFolder } from './files/temporary.ts'
 
 interface FixtureOptions {
   reshare?: boolean
+  group?: string
   /** How often roots are looked at, ms. */
   checkMs?: number
   ports?: Partial<SharePorts>
@@ -35,6 +48,10 @@ interface FixtureOptions {
 export class ShareFixture implements AsyncDisposable {
   readonly folder: TemporaryFolder
   readonly shares: Shares
+  readonly reshares: Reshares
+  readonly destinations = new Destinations(new Scanner())
+  readonly #list: ShareList
+  readonly files = diskPartFiles()
   readonly ledger: PrivateLedger
   readonly #reader = new DiskReader(file => this.#cache.digests(file))
   readonly served = new Holdings('me', this.#reader)
@@ -54,7 +71,6 @@ export class ShareFixture implements AsyncDisposable {
   clockAheadMs = 0
   readonly placed: SqlitePlacedIndex
   readonly #cache: SqliteHashCache
-  readonly #abort = new AbortController()
   #wake: Array<() => void> = []
 
   constructor(folder: TemporaryFolder, options: FixtureOptions = {}) {
@@ -62,6 +78,7 @@ export class ShareFixture implements AsyncDisposable {
     this.#cache = new SqliteHashCache(folder.join('data/hashes.db'))
     this.placed = new SqlitePlacedIndex(folder.join('data/placed.db'))
     const ports: SharePorts = {
+      destinations: this.destinations,
       placed: this.placed,
       scanner: new Scanner(),
       hasher: this.pool,
@@ -85,17 +102,48 @@ export class ShareFixture implements AsyncDisposable {
     this.ledger = new PrivateLedger({
       ...ports,
       store: new JsonLedgerStore(folder.join('data')),
-      isFollowed: path => path.endsWith('followed'),
       onError: error => ports.onError?.(error)
     })
-    this.shares = new Shares(
-      { ...ports, ledger: this.ledger },
+    this.destinations.follows.has = path => path.endsWith('followed')
+    this.#list = new ShareList(ports, options)
+    const folders = { dataFolder: folder.join('data'), downloadsFolder: folder.join('home/downloads') }
+    this.shares = new Shares(this.#list, { ...ports, ledger: this.ledger }, folders)
+    const monitors = new CopyMonitors({ ...ports, files: this.files })
+    this.reshares = new Reshares(
+      this.#list,
+      { ...ports, files: this.files, monitors },
+      options.reshare ?? true
+    )
+  }
+
+  /** Records existing files as a finished download would. @param options.copy - continues this copy, as an update does */
+  async downloaded(
+    path: string,
+    content: Manifest | PlacedFile[],
+    { target = path, copy: id = randomUUID() }: { target?: string; copy?: string } = {}
+  ): Promise<void> {
+    const isFolder = Array.isArray(content)
+    const files = isFolder ? content : [{ placed: path, manifest: content }]
+    const earlier = this.placed.copy(id)
+    const copy = earlier ?? { id, target, root: isFolder ? path : dirname(path), isFolder, cid: 'version' }
+    if (earlier === undefined) this.placed.create(copy)
+    for (const { placed, manifest, wasThere } of files) {
+      const inside = pathInside(copy.root, placed)
+      const written = writtenOf(manifest, await this.files.lstat(placed), Date.now())
+      this.placed.write(id, {
+        rows: [{ ...newRow(inside, inside), wanted: written, written, origin: wasThere ? 'local' : 'public' }]
+      })
+    }
+    await this.reshares.add(
       {
-        dataFolder: folder.join('data'),
-        downloadsFolder: folder.join('home/downloads'),
-        reshare: options.reshare ?? true,
-        ...(options.checkMs === undefined ? {} : { checkMs: options.checkMs })
-      }
+        path,
+        name: basename(target),
+        copy,
+        files,
+        withdrawn: [],
+        isUpdate: earlier !== undefined
+      },
+      new AbortController().signal
     )
   }
 
@@ -103,8 +151,8 @@ export class ShareFixture implements AsyncDisposable {
   static async start(options: FixtureOptions & { folder?: TemporaryFolder } = {}): Promise<ShareFixture> {
     const fixture = new ShareFixture(options.folder ?? (await temporaryFolder()), options)
     await fixture.ledger.start()
-    await fixture.shares.load()
-    await fixture.shares.start(fixture.#abort.signal)
+    await fixture.#list.load([fixture.shares, fixture.reshares])
+    await fixture.#list.start()
     return fixture
   }
 

@@ -88,14 +88,14 @@ describe('Shares as folders', () => {
     await net.shares.share(net.folder.join('s'))
     await net.shares.share(net.folder.join('secret'), { to: ['ann'] })
     await net.shares.share(net.folder.join('e'))
-    assert.deepEqual(net.shares.openRoots(), [])
+    assert.deepEqual(net.shares.content.openRoots(), [])
     await net.scan()
     const cidOf = async (path: string): Promise<string> =>
       (await net.shares.locate(net.folder.join(path))).cid
     const [root, file] = await Promise.all(['s', 'e'].map(cidOf))
-    assert.deepEqual(net.shares.openRoots(), [root, file])
+    assert.deepEqual(net.shares.content.openRoots(), [root, file])
     await net.shares.unshare(net.folder.join('s'))
-    assert.deepEqual(net.shares.openRoots(), [file])
+    assert.deepEqual(net.shares.content.openRoots(), [file])
   })
 
   it('become another folder when something in them changes, and the same one when it is undone', async function () {
@@ -144,14 +144,14 @@ describe('Shares as folders', () => {
     await using net = await ShareFixture.start()
     const placed = await net.folder.write('f/sub/a', Buffer.alloc(5))
     await symlink('/', net.folder.join('f/mine'))
-    await net.shares.addFinishedFolder(net.folder.join('f'), [{ placed, manifest: zeroManifest(5) }])
+    await net.downloaded(net.folder.join('f'), [{ placed, manifest: zeroManifest(5) }])
     await net.scan()
     assert.deepEqual([net.paths, only(net).errors], [['f/sub/a'], []])
     await rm(net.folder.join('f/sub'), { recursive: true })
     await symlink('/', net.folder.join('f/sub'))
     await net.scan()
     const paths = only(net).errors.map(({ path }) => path)
-    assert.deepEqual([net.paths, paths], [[], ['sub']])
+    assert.deepEqual([net.paths, paths], [[], []])
     await mkdir(net.folder.join('f/.p2pignore'))
     await net.scan()
     const { path, message } = only(net).errors[0]!

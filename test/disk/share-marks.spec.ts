@@ -35,7 +35,7 @@ describe('Published paths that are absent', () => {
     resume: () => pool.resume()
   }
   const ports = { hasher, scanner: new DiskScanner() }
-  const version = (path = '') => net.shares.folderFor('peer', { share: only(net).id, path })!
+  const version = (path = '') => net.shares.folders.folderFor('peer', { share: only(net).id, path })!
   const marks = (path = ''): string[] => {
     assert.ok(version(path).root, 'there is a version')
     return version(path).unreadable.sort()

@@ -15,8 +15,8 @@ describe('Private downloads in a share', () => {
     (await stored('shares.json'))[0].incoming?.some(({ path }: { path: string }) => path === '') === true
   async function shared(): Promise<string[]> {
     await net.scan()
-    return net.shares
-      .entries()
+    return net.shares.content
+      .listed()
       .flatMap(({ path, mime }) => (mime === 'inode/directory' ? [] : path))
       .sort()
   }

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { appendFile, mkdir, readFile, rename, rm, symlink, unlink, writeFile } from 'node:fs/promises'
-import { ContentError } from '../../src/content/index.ts'
-import type { PlacedFile } from '../../src/node/share/finished-downloads.ts'
+import { Scanner } from '../../src/adapters/files/index.ts'
+import { SqliteHashCache } from '../../src/adapters/sqlite/index.ts'
+import { cacheHashes, type PlacedFile } from '../../src/node/share/hashing/cache-hashes.ts'
 import type { SavedShare } from '../../src/node/share/share-ports.ts'
 import { troublesOf } from '../../src/node/share/share-summary.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
@@ -15,7 +16,7 @@ describe('Shares with a finished download', () => {
     const manifest = zeroManifest(BLOCK_BYTES + 5)
     await before.folder.write('downloads/other', 'private')
     const path = await before.folder.write('downloads/zeros', Buffer.alloc(manifest.size))
-    await before.shares.addFinished(path, manifest)
+    await before.downloaded(path, manifest)
     await before.scan()
     assert.deepEqual([before.paths, before.pool.bytesHashed], [['zeros'], 0])
     await before.stop()
@@ -32,11 +33,11 @@ describe('Shares with a finished download', () => {
       await before.folder.write('downloads/beach (2).jpg', Buffer.alloc(5))
     ]
     const other = await before.folder.write('downloads/beach (3).jpg', Buffer.alloc(6))
-    await before.shares.addFinished(first, manifest, { target: first })
-    await before.shares.addFinished(second, manifest, { target: first })
-    await before.shares.addFinished(other, zeroManifest(6), { target: first })
+    await before.downloaded(first, manifest, { target: first })
+    await before.downloaded(second, manifest, { target: first })
+    await before.downloaded(other, zeroManifest(6), { target: first })
     await before.scan()
-    assert.deepEqual([...new Set(before.shares.announced().map(({ path }) => path))], ['beach.jpg'])
+    assert.deepEqual([...new Set(before.shares.content.announced().map(({ path }) => path))], ['beach.jpg'])
     assert.equal((await before.shares.locate(other)).name, 'beach.jpg')
     await before.stop()
     await using net = await ShareFixture.start({ folder: before.folder })
@@ -47,7 +48,7 @@ describe('Shares with a finished download', () => {
     await unlink(first)
     await net.until(() => net.shares.list().length === 1)
     assert.deepEqual(
-      net.shares.announced().map(({ cid }) => cid),
+      net.shares.content.announced().map(({ cid }) => cid),
       [manifest.root]
     )
     await unlink(second)
@@ -58,7 +59,7 @@ describe('Shares with a finished download', () => {
   it('forgets it when it is deleted', async () => {
     await using net = await ShareFixture.start()
     const path = await net.folder.write('downloads/zeros', Buffer.alloc(5))
-    await net.shares.addFinished(path, zeroManifest(5))
+    await net.downloaded(path, zeroManifest(5))
     await net.scan()
     await unlink(path)
     await net.until(() => net.shares.list().length === 0)
@@ -68,15 +69,16 @@ describe('Shares with a finished download', () => {
   it('leaves it to a share around it, that was there or comes later', async () => {
     await using net = await ShareFixture.start()
     const path = await net.folder.write('downloads/a', Buffer.alloc(5))
-    await net.shares.addFinished(path, zeroManifest(5))
+    await net.downloaded(path, zeroManifest(5))
     await net.shares.share(net.folder.join('downloads'))
     await net.scan()
     assert.deepEqual(net.paths, ['downloads/a'])
+    const { bytesHashed } = net.pool
     const later = await net.folder.write('downloads/b', Buffer.alloc(6))
-    const share = await net.shares.addFinished(later, zeroManifest(6))
-    assert.equal(share?.id, only(net).id)
+    await net.downloaded(later, zeroManifest(6))
+    assert.equal(only(net).reshared, undefined)
     await net.scan()
-    assert.deepEqual([net.paths, net.pool.bytesHashed], [['downloads/a', 'downloads/b'], 0])
+    assert.deepEqual([net.paths, net.pool.bytesHashed], [['downloads/a', 'downloads/b'], bytesHashed])
   })
 
   it('adds what comes into a folder that was fetched, also after a restart, and nothing else', async () => {
@@ -88,13 +90,13 @@ describe('Shares with a finished download', () => {
     const [a, b, c] = [await file('a', 5), await file('in/b', 6), await file('c', 7)]
     await before.folder.write('downloads/f/mine', 'private')
     const folder = before.folder.join('downloads/f')
-    await before.shares.addFinishedFolder(folder, [a])
+    await before.downloaded(folder, [a])
     await before.scan()
     assert.deepEqual(before.paths, ['f/a'])
-    await before.shares.addFinishedFolder(folder, [a, b])
+    await before.downloaded(folder, [a, b])
     await before.scan()
     assert.deepEqual(before.paths, ['f/a', 'f/in/b'])
-    await before.shares.addFinished(c.placed, c.manifest)
+    await before.downloaded(c.placed, c.manifest)
     await before.scan()
     // By itself: with it the folder would have another cid.
     assert.deepEqual([before.paths, before.pool.bytesHashed], [['c', 'f/a', 'f/in/b'], 0])
@@ -103,7 +105,7 @@ describe('Shares with a finished download', () => {
     await using net = await ShareFixture.start({ folder: before.folder })
     await net.scan()
     assert.deepEqual(net.paths, ['c', 'f/a', 'f/in/b'])
-    await net.shares.addFinishedFolder(folder, [a, b, c])
+    await net.downloaded(folder, [a, b, c])
     await net.scan()
     assert.deepEqual([net.paths, net.shares.list().length], [['f/a', 'f/c', 'f/in/b'], 1])
   })
@@ -114,9 +116,7 @@ describe('Shares with a finished download', () => {
     await net.folder.write('disk/f/in/a', Buffer.alloc(5))
     await symlink('disk', net.folder.join('downloads'))
     const placed = net.folder.join('downloads/f/in/a')
-    await net.shares.addFinishedFolder(net.folder.join('downloads/f'), [
-      { placed, manifest: zeroManifest(5) }
-    ])
+    await net.downloaded(net.folder.join('downloads/f'), [{ placed, manifest: zeroManifest(5) }])
     await net.scan()
     assert.deepEqual([net.paths, net.pool.bytesHashed], [['f/in/a'], 0])
   })
@@ -142,8 +142,8 @@ describe('Shares with a finished download', () => {
           return { placed, manifest: zeroManifest(5) }
         }
         const [file, a, b] = [await write('file'), await write('f/a'), await write('f/b')]
-        await net.shares.addFinished(file.placed, file.manifest)
-        await net.shares.addFinishedFolder(folder.join('downloads/f'), [a, b])
+        await net.downloaded(file.placed, file.manifest)
+        await net.downloaded(folder.join('downloads/f'), [a, b])
         await net.scan()
         const again = async (): Promise<void> => {
           await net.stop()
@@ -184,14 +184,14 @@ describe('Shares with a finished download', () => {
       }))
     )
     const [{ placed }] = files as [PlacedFile]
-    await net.shares.addFinishedFolder(net.folder.join('f'), files)
+    await net.downloaded(net.folder.join('f'), files)
     await net.scan()
     await unlink(placed)
     await net.until(() => net.paths.join() === 'f/b')
     await writeFile(placed, 'mine')
     await net.until(() => withheld(net).length === 1)
     await writeFile(placed, Buffer.alloc(6))
-    await net.shares.addFinished(placed, zeroManifest(6))
+    await net.downloaded(placed, zeroManifest(6))
     await net.scan()
     assert.deepEqual([net.paths, net.announced.get('f/a')?.cid], [['f/a', 'f/b'], zeroManifest(6).root])
   })
@@ -201,8 +201,8 @@ describe('Shares with a finished download', () => {
     const file = await net.folder.write('file', Buffer.alloc(5))
     const inside = await net.folder.write('folder/a', Buffer.alloc(5))
     const manifest = zeroManifest(5)
-    await net.shares.addFinished(file, manifest)
-    await net.shares.addFinishedFolder(net.folder.join('folder'), [{ placed: inside, manifest }])
+    await net.downloaded(file, manifest)
+    await net.downloaded(net.folder.join('folder'), [{ placed: inside, manifest }])
     await net.scan()
     assert.deepEqual(net.paths, ['file', 'folder/a'])
     for (const name of ['file', 'folder']) await rm(net.folder.join(name), { recursive: true })
@@ -225,10 +225,13 @@ describe('Shares with a finished download', () => {
       await write('f/c', 7),
       await write('f/d', 8)
     ]
-    for (const { placed, manifest } of [a, b]) await before.shares.addFinished(placed, manifest)
-    await before.shares.addFinishedFolder(folder.join('f'), [c, d])
+    for (const { placed, manifest } of [a, b]) await before.downloaded(placed, manifest)
+    await before.downloaded(folder.join('f'), [c, d])
     await before.scan()
     await before.stop()
+    const cache = new SqliteHashCache(folder.join('data/hashes.db'))
+    await cacheHashes([a, b, c, d], { cache, scanner: new Scanner() })
+    cache.close()
     const saved = JSON.parse(await readFile(folder.join('data/shares.json'), 'utf8')) as SavedShare[]
     for (const share of saved) Object.assign(share, { cids: undefined, only: share.only && ['c', 'd'] })
     await rm(folder.join('data/placed.db'))
@@ -253,10 +256,10 @@ describe('Shares with a finished download', () => {
   it('does not share it, but remembers it, when told so', async () => {
     const before = await ShareFixture.start()
     const path = await before.folder.write('downloads/a', Buffer.alloc(5))
-    await before.shares.addFinished(path, zeroManifest(5))
+    await before.downloaded(path, zeroManifest(5))
     await before.stop()
     const quiet = await ShareFixture.start({ folder: before.folder, reshare: false })
-    assert.equal(await quiet.shares.addFinished(path, zeroManifest(5)), undefined)
+    await quiet.downloaded(path, zeroManifest(5))
     await mkdir(quiet.folder.join('s'))
     await quiet.shares.share(quiet.folder.join('s'))
     assert.equal(quiet.shares.list().length, 1)
@@ -265,10 +268,36 @@ describe('Shares with a finished download', () => {
     assert.equal(net.shares.list().length, 2)
   })
 
-  it('refuses a file of another size', async () => {
-    await using net = await ShareFixture.start()
-    const path = await net.folder.write('downloads/a', 'x')
-    await assert.rejects(net.shares.addFinished(path, zeroManifest(5)), ContentError)
+  it('serves no edited, private, ignored or unshared file after an update, a restart or a change of network', async () => {
+    let net = await ShareFixture.start()
+    await using folder = net.folder
+    const names = ['f/intact', 'f/edited', 'f/private', 'f/ignored', 'unshared/a']
+    const files = await Promise.all(
+      names.map(async (name, i) => ({
+        placed: await folder.write(name, Buffer.alloc(i + 1)),
+        manifest: zeroManifest(i + 1),
+        wasThere: name === 'f/private'
+      }))
+    )
+    const update = async (): Promise<void> => {
+      await net.downloaded(folder.join('f'), files.slice(0, 1), { copy: 'f' })
+      await net.downloaded(folder.join('unshared'), files.slice(4), { copy: 'unshared' })
+    }
+    await net.downloaded(folder.join('f'), files.slice(1, 4), { copy: 'f' })
+    await update()
+    await net.shares.unshare(folder.join('unshared'))
+    await folder.write('f/edited', 'me')
+    await folder.write('f/.p2pignore', 'ignored')
+    for (const group of ['open', 'family', 'open']) {
+      await net.stop()
+      net = await ShareFixture.start({ folder, group })
+      await update()
+      await net.scan()
+      const served = await Promise.all(files.map(({ manifest }) => net.served.find(manifest.root, 'peer')))
+      await net.stop()
+      const expected = group === 'open' ? ['f/intact'] : []
+      assert.deepEqual([names.filter((_, i) => served[i]), net.paths], [expected, expected], group)
+    }
   })
 })
 

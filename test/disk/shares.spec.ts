@@ -34,7 +34,7 @@ describe('Shares', () => {
     assert.deepEqual([files, bytes, hashed, pending, errors, state], [2, 3, 2, 0, [], 'ready'])
     assert.equal(path, net.folder.join('music'))
     // The two files and the folder.
-    assert.equal(net.shares.entries().length, 3)
+    assert.equal(net.shares.content.listed().length, 3)
   })
 
   it('shares one file under its name, with its cid', async () => {
@@ -315,7 +315,7 @@ describe('Shares', () => {
     await using net = await ShareFixture.start({ ports: { store } })
     const file = await net.folder.write('s/sub/a', 'x')
     await net.folder.write('s/b', 'y')
-    await net.shares.addFinished(file, zeroManifest(1))
+    await net.downloaded(file, zeroManifest(1))
     await net.scan()
     isFull = true
     await assert.rejects(net.shares.share(net.folder.join('s')), /the disk is full/)
@@ -352,7 +352,7 @@ describe('Shares', () => {
     await net.shares.share(net.folder.join('friends'), { to: ['ann'] })
     await net.shares.share(net.folder.join('home'), { to: 'lan' })
     await net.scan()
-    assert.deepEqual([net.paths, net.folders.size, net.shares.entries().length], [[], 0, 4])
+    assert.deepEqual([net.paths, net.folders.size, net.shares.content.listed().length], [[], 0, 4])
     const sees = async (text: string, peer: string): Promise<boolean> =>
       (await net.served.find(cidOf(text), peer)) != null
     assert.deepEqual(

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { basename, dirname, join, relative } from 'node:path'
+import { mock } from 'node:test'
+import { Scanner, Watcher } from '../../src/adapters/files/index.ts'
 import type { RunningNode } from '../../src/daemon.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { MAX_GROUP_FOLDERS } from '../../src/wire/members-message.ts'
@@ -77,6 +79,39 @@ describe('a group folder', function () {
     await save(atBen.own?.path, 'sea.jpg')
     await holds(atAna.path, ...both, 'ben/sea.jpg')
     assert.equal((await folderOf(renamed)).own?.path, atBen.own?.path)
+  })
+
+  it('watches a copy once, lists it without a scan, and finds and passes on its intact files', async () => {
+    const [watch, scan] = [mock.method(Watcher.prototype, 'watch'), mock.method(Scanner.prototype, 'scan')]
+    using _spies = { [Symbol.dispose]: () => mock.restoreAll() }
+    await using net = await SendNodes.create()
+    const { ana, member } = await family(net)
+    const ben = await member('ben')
+    const { id, path } = await ana.node.groupFolders.create('Holiday')
+    const { own } = await joins(ben)
+    for (const name of ['hill.jpg', 'tower.jpg']) await save(own?.path, name)
+    const copy = join(path!, 'ben')
+    const offers = (files: number) =>
+      eventually(() => ana.node.shares().some(share => share.path === copy && share.files === files), {
+        within: 30_000
+      })
+    await offers(2)
+    await ben.stop()
+    await save(copy, 'tower.jpg', 'rotated')
+    await offers(1)
+
+    const { items } = await ana.node.list({ place: `group-folder:${id}`, album: true }, { signal })
+    assert.deepEqual(items.map(({ name, size }) => `${name} ${size}`).sort(), ['hill.jpg 8', 'tower.jpg 7'])
+    const callsOf = ({ mock }: typeof watch | typeof scan) =>
+      mock.calls.filter(call => call.arguments[0] === copy).length
+    assert.deepEqual([callsOf(watch), callsOf(scan)], [1, 0])
+    const events = await Array.fromAsync(ana.node.search({ text: 'jpg', timeoutMs: 1_000 }, { signal }))
+    const ownHits = events.flatMap(hit =>
+      hit.type === 'hit' && hit.providers.some(({ how }) => how === 'own') ? hit.name : []
+    )
+    assert.deepEqual(ownHits, ['hill.jpg'])
+    const atCarla = await joins(await member('carla'))
+    await eventually(() => readFile(join(atCarla.path!, 'ben/hill.jpg')), { within: 30_000 })
   })
 
   it('keeps equal and hostile names apart, and moves what was saved in the wrong place', async () => {

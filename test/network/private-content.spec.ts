@@ -24,12 +24,9 @@ describe('private content', () => {
       await startGetter([test.use(await startSeed(sources))], {
         self: 'me',
         holdings: local.served,
-        overlapsShare: path => local.shares.overlaps(path),
+        destinations: local.destinations,
         placed: local.placed,
-        hold: async (result, reshared) =>
-          'files' in result
-            ? await local.shares.addFinishedFolder(result.path, result.files, reshared)
-            : undefined
+        reshares: local.reshares
       })
     )
     return { local, getter }

@@ -164,10 +164,9 @@ describe('A download of which a source says that it is for some', () => {
     const root = folderOf(files, ['0', '1'])
     for (const restricted of [false, true]) {
       await using seed = await startSeed([root, served(files[0]!), served(files[1]!, { restricted })])
-      const shared: string[] = []
-      await using getter = await startGetter([seed], { hold: async ({ path }) => void shared.push(path) })
+      await using getter = await startGetter([seed])
       const done = await get(getter, root.root)
-      assert.deepEqual([done.restricted, shared.length], restricted ? [true, 0] : [undefined, 1])
+      assert.deepEqual([done.restricted, getter.finished.length], restricted ? [true, 0] : [undefined, 1])
     }
   })
 
@@ -184,7 +183,7 @@ describe('A download of which a source says that it is for some', () => {
       }
       const earlier = [await write('a', 1), await write('a (2)', 2), await write('b', 3), await write('c', 4)]
       const inside = sharing.folder.join('f')
-      await sharing.shares.addFinishedFolder(inside, earlier)
+      await sharing.downloaded(inside, earlier)
       for (const name of ['a (2)', 'b']) await rm(join(inside, name))
       await sharing.scan()
       assert.deepEqual(sharing.paths, ['f/a', 'f/c'])

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
-import { setImmediate as nextTurn } from 'node:timers/promises'
 import { multiaddr } from '@multiformats/multiaddr'
-import type { DownloadsOptions } from '../../src/node/download/download-ports.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { perTest } from '../support/per-test.ts'
 import { fetched, folderOf, MIB, numbered, servedFolder } from './transfer-folders.ts'
@@ -44,43 +42,18 @@ describe('A downloader in a crowd', () => {
     ['file', FILE.manifest.root, FILE],
     ['folder', FOLDER.cid, PHOTOS['1.bin']!]
   ] as const)
-    describe(`that has finished a ${kind} whose share is still being scanned`, () => {
-      async function finish(isFollowed: boolean, options: Partial<DownloadsOptions> = {}) {
-        const gate = new BlockGate(0)
-        const files = [FILE, ...Object.values(PHOTOS)].map(each => gate.guard(served(each)))
-        const seed = test.use(await startSeed([servedFolder(FOLDER), ...files]))
-        const scan = Promise.withResolvers<void>()
-        const getter = test.use(
-          await startGetter([seed], {
-            hold: async () => ({ id: 'share' }),
-            scanned: () => scan.promise,
-            ...options
-          })
-        )
-        const fetching = fetched(getter, root)
-        if (isFollowed) await eventually(() => getter.downloads.follow(root, seed.peer) !== undefined)
-        gate.open()
-        assert.equal((await fetching).state, 'done')
-        return { scan, find: (cid: string) => getter.downloads.find(cid, seed.peer) }
-      }
-
-      it('serves the other downloaders until the scan ends', async () => {
-        const { scan, find } = await finish(true)
+    it(`serves a finished ${kind} until its reshare does`, async () => {
+      const files = [FILE, ...Object.values(PHOTOS)].map(each => served(each))
+      const seed = test.use(await startSeed([servedFolder(FOLDER), ...files]))
+      const find = (cid: string) => getter.downloads.find(cid, seed.peer)
+      let block: Uint8Array | undefined
+      const add = async (): Promise<void> => {
         assert.equal((await find(root))?.root, root)
-        const block = await (await find(file.manifest.root))?.read(0)
-        assert.ok(block && Buffer.from(block).equals(file.bytes.subarray(0, MIB)))
-        scan.resolve()
-        await nextTurn()
-        assert.deepEqual([await find(root), await find(file.manifest.root)], [undefined, undefined])
-      })
-
-      it('serves nothing if it was the only downloader', async () => {
-        assert.equal(await (await finish(false)).find(root), undefined)
-      })
-
-      it('serves nothing if the result cannot be shared', async () => {
-        const { find } = await finish(true, { hold: async () => assert.fail('the share was refused') })
-        await eventually(async () => (await find(root)) === undefined)
-      })
+        block = await (await find(file.manifest.root))?.read(0)
+      }
+      const getter = test.use(await startGetter([seed], { reshares: { add, uses: () => false } }))
+      assert.equal((await fetched(getter, root)).error, null)
+      assert.ok(block && Buffer.from(block).equals(file.bytes.subarray(0, MIB)))
+      await eventually(async () => (await find(root)) === undefined)
     })
 })

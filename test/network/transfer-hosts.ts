@@ -10,7 +10,7 @@ import { tcp } from '@libp2p/tcp'
 import { tls } from '@libp2p/tls'
 import { yamux } from '@libp2p/yamux'
 import { createLibp2p } from 'libp2p'
-import { DownloadStore, diskPartFiles } from '../../src/adapters/files/index.ts'
+import { DownloadStore, diskPartFiles, Scanner } from '../../src/adapters/files/index.ts'
 import { FrameStream } from '../../src/adapters/libp2p/streams.ts'
 import { FileClient } from '../../src/adapters/libp2p/transfer/file-client.ts'
 import {
@@ -22,7 +22,8 @@ import { SqlitePlacedIndex } from '../../src/adapters/sqlite/index.ts'
 import type { Clock } from '../../src/base/ports.ts'
 import { seededRandom } from '../../src/base/random.ts'
 import { blockLength, buildManifest, type Manifest, sha256 } from '../../src/content/index.ts'
-import type { DownloadsOptions } from '../../src/node/download/download-ports.ts'
+import { Destinations } from '../../src/node/destinations.ts'
+import type { DownloadsOptions, Reshared } from '../../src/node/download/download-ports.ts'
 import { Downloads } from '../../src/node/download/downloads.ts'
 import { Uploads } from '../../src/node/upload/uploads.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
@@ -172,7 +173,7 @@ export interface Getter extends AsyncDisposable {
   folder: string
   /** Where it looks; more may be added. */
   sources: Array<{ host: Libp2p; peer: string }>
-  finished: Array<{ path: string; manifest: Manifest }>
+  finished: Reshared[]
 }
 
 /** A node that downloads from those of `sources` that it finds in this list at the time. */
@@ -200,12 +201,12 @@ export async function startGetter(
     store: new DownloadStore(join(data, 'downloads')),
     finder,
     holdings: { find: async () => undefined, findPublic: async () => undefined },
-    overlapsShare: async () => false,
+    destinations: new Destinations(new Scanner()),
     self: host.peerId.toString(),
     clock,
     random: { next: Math.random, bytes: length => crypto.getRandomValues(new Uint8Array(length)) },
     folder: join(data, 'files'),
-    hold: async result => void ('manifest' in result && finished.push(result)),
+    reshares: { add: async download => void finished.push(download), uses: () => false },
     ...options
   })
   await downloads.start(new AbortController().signal)

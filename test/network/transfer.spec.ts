@@ -18,7 +18,7 @@ describe('transfer', () => {
       const { path, size: told, bytesDone } = await get(getter, { target: file.manifest.root })
       assert.ok((await readFile(path)).equals(file.bytes))
       assert.deepEqual([told, bytesDone], [size, size])
-      assert.equal(getter.finished[0]?.manifest.size, size)
+      assert.equal(getter.finished[0]?.files[0]?.manifest.size, size)
       assert.equal(
         seed.uploads.list().reduce((sum, upload) => sum + upload.bytes, 0),
         size

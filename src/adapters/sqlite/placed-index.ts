@@ -230,6 +230,12 @@ export class SqlitePlacedIndex implements PlacedIndex {
     return this.#select(id, sql, limit).map(rowOf)
   }
 
+  folders(id: string): Row[] {
+    const sql =
+      "select files.* from nodes cross join files using (copy) where copy = ? and slots = '' and source = folder"
+    return this.#select(id, sql).map(rowOf)
+  }
+
   node(id: string, folder: string, slots: string): Uint8Array | undefined {
     const sql = 'select bytes from nodes where copy = ? and folder = ? and slots = ?'
     return this.#select(id, sql, folder, slots)[0]?.bytes as Uint8Array | undefined

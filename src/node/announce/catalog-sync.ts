@@ -48,8 +48,6 @@ const SCAN_NOTICE_MS = 300
 const QUIET_MS = 1_000
 /** but at last after this, ms. */
 const LONGEST_WAIT_MS = 60_000
-/** Longest wait for the rest of a change that `isChanging` reports, ms. */
-const LONGEST_HOLD_MS = 10_000
 /** Pause before more changes are put into pages, in times of what that took before: a tenth of a core at most. */
 const SETTLE_PAUSE = 10
 /** Entries put back in one go when the store was lost. */
@@ -88,8 +86,6 @@ export interface CatalogSyncInit {
   clock: Clock
   /** `seq` of the last head published with this key, 0 for none. */
   lastSeq: number
-  /** More entries are about to come, and belong in the same announcement. */
-  isChanging?(): boolean
   /** Whether the public shares have an entry for each of their files. Default: `whole`. */
   listing?(): ListingState
   limits?: Partial<CacheLimits> | undefined
@@ -125,7 +121,6 @@ export class CatalogSync {
   readonly #counts = new Counters<'published' | 'publish-failed' | 'announced-bytes' | 'refused-entries'>()
   #startedAt = 0
   #changedAt = 0
-  #heldSince: number | undefined
   #publishedAt = 0
   /** The same by the clock of the day, ms. */
   #publishedOn = 0
@@ -436,12 +431,6 @@ export class CatalogSync {
       if (!this.#own.isSearchable) this.#settling.within(0)
       return
     }
-    this.#heldSince ??= now
-    if (this.#init.isChanging?.() && now - this.#heldSince < LONGEST_HOLD_MS) {
-      this.#publishing.within(FIRST_DELAY_MS)
-      return
-    }
-    this.#heldSince = undefined
     this.#publishing.within(REFRESH_MS)
     // Whoever offers nothing keeps silent: most of what a network would gossip about is nodes without files.
     if (!this.#own.needsHead && this.#listing() === 'whole' && this.#toldListing() === 'whole') return

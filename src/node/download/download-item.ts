@@ -81,12 +81,8 @@ export class DownloadItem {
   result: DownloadResult | undefined
   /** Why it failed, for those who watch. */
   failure: unknown
-  /** Other downloaders have asked for the pieces of the current run. */
-  hasFollowers = false
-  /** Serves them the result of the last run until a share offers it. Scanning a large folder takes many seconds. */
-  handover: ((cid: string) => Offer | undefined) | undefined
-  /** Resolves when a share offers the result of the last run, or none will. */
-  shared: Promise<void> = Promise.resolve()
+  /** As `job`, but it stays while the result is being recorded and reshared. */
+  servingJob: DownloadJob | FolderJob | undefined
   #flags: Uint8Array | undefined
   /** Where somebody reads. */
   #readers = new Map<symbol, number>()
@@ -243,17 +239,19 @@ export class DownloadItem {
     }
   }
 
-  offer(cid: string): Offer | undefined {
-    const { job } = this
-    if (job === undefined) return this.handover?.(cid)
+  offer(cid: string, files: JobPorts['files']): Offer | undefined {
+    const job = this.servingJob
     if (job instanceof FolderJob) return offerIn(job, cid)
-    const served = this.file(cid)?.served()
-    return served && { served }
+    if (this.record.cid !== cid) return undefined
+    const [file] = job?.placement?.files() ?? []
+    // A file that was already there may be private.
+    const served = file && !file.wasThere ? servedFrom(this.record.name, file, files) : job?.served()
+    return served && { served, path: file?.placed }
   }
 
   /** A run that is just ending is waited for: what it comes to is no answer to who asks now. */
   async notEnding(): Promise<void> {
-    if (this.job?.isEnding || this.job?.pool.isClosed) await this.work
+    if ((this.job ?? this.servingJob)?.isEnding || this.job?.pool.isClosed) await this.work
   }
 
   /** Resolves when it is done or failed. */
@@ -335,10 +333,9 @@ export class DownloadItem {
     try {
       const job = await this.#jobFor(pool, ports)
       this.job = job
-      this.hasFollowers = false
+      this.servingJob = job
       if (job instanceof DownloadJob) for (const [reader, block] of this.#readers) job.readAt(reader, block)
       const result = await job.run(this.halted)
-      if (this.hasFollowers) this.handover = handoverOf(job, result, this.record.name, ports)
       return { result, placement: job.placement as Placement }
     } finally {
       await pool.close()
@@ -446,20 +443,6 @@ function offerIn(job: FolderJob, cid: string): Offer | undefined {
   const file = job.file(cid)
   const served = file?.served() ?? job.folder(cid)
   return served && { served, path: file?.placed()?.path }
-}
-
-function handoverOf(
-  job: DownloadJob | FolderJob,
-  result: DownloadResult,
-  name: string,
-  { files }: JobPorts
-): DownloadItem['handover'] {
-  if (job instanceof FolderJob) return cid => offerIn(job, cid)
-  // A file that was already there may be private.
-  if ('files' in result || result.outcome !== 'written') return undefined
-  const { path, manifest } = result
-  const served = servedFrom(name, { placed: path, manifest }, files)
-  return cid => (cid === manifest.root ? { served, path } : undefined)
 }
 
 /** Bytes of what is flagged; 0 when the flags are not those of a file of `size` bytes. */

@@ -31,7 +31,7 @@ export class DownloadList {
         await migrate(record, this.#options).catch(error => this.#options.onError?.(error))
       const item = new DownloadItem(record, have)
       // A follow requests its update again, if it still wants that version.
-      const isFollows = record.update !== undefined && this.#options.isFollowed?.(record.target) === true
+      const isFollows = record.update !== undefined && this.#options.destinations.follows.has(record.target)
       item.isDormant = isFollows || this.#options.resumes?.(record) === false
       this.#items.set(record.id, item)
       this.#reported.set(item, item.revision)
@@ -110,7 +110,7 @@ export class DownloadList {
     const outdated = finished.filter(({ record }) => isOutdatedBy(record, latest))
     const oldest = finished
       .slice(0, Math.max(0, finished.length - outdated.length - MAX_FINISHED))
-      .filter(({ record }) => !this.#options.isFollowed?.(record.target))
+      .filter(({ record }) => !this.#options.destinations.follows.has(record.target))
     const removals = [...outdated, ...oldest].map(item => this.remove(item))
     if (oldest.length > 0) this.dropUnused(oldest.map(({ record }) => record.copy))
     await Promise.all(removals)

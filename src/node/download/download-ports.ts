@@ -6,12 +6,13 @@ import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import type { Manifest } from '../../content/index.ts'
 import type { ServedFile } from '../../swarm/index.ts'
 import type { FileRefusal, FileTraits, KnownSource, PieceRun } from '../../wire/file-message.ts'
-import type { NodeEvent, OnExists, RenamedFile, Share, UpdateReport } from '../api/api.ts'
+import type { NodeEvent, OnExists, RenamedFile, UpdateReport } from '../api/api.ts'
 import type { NodeError } from '../api/errors.ts'
+import type { Destinations } from '../destinations.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import type { FolderNodes } from '../holdings/ports.ts'
-import type { PlacedIndex } from '../placed/placed-index.ts'
-import type { Reshared } from '../share/finished-downloads.ts'
+import type { Copy, PlacedIndex } from '../placed/placed-index.ts'
+import type { PlacedFile } from '../share/hashing/cache-hashes.ts'
 import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
 import type { FolderFile } from '../share/share-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
@@ -382,19 +383,25 @@ export interface SourcePorts extends TransferPorts {
   onChange(): void
 }
 
+/** A listed download has placed files that may be served. */
+export interface Reshared {
+  path: string
+  /** The author's. */
+  name: string
+  copy: Copy
+  /** Those that are new or changed. */
+  files: readonly PlacedFile[]
+  /** Absolute paths that no longer hold a file of this version. */
+  withdrawn: string[]
+  isUpdate: boolean
+}
+
 export interface DownloadsOptions extends TransferPorts {
   /** Whether a stored download resumes at the start, or waits until it is requested again. Default: all resume. */
   resumes?(record: Readonly<DownloadRecord>): boolean
   /** Local content is copied instead of fetched. */
   holdings: Pick<Holdings, 'find' | 'findPublic'> & Partial<Pick<Holdings, 'publicBlock' | 'isPublic'>>
-  /** Whether files written at or below a path could become part of a share. */
-  overlapsShare(path: string): Promise<boolean>
-  /** Whether a follow has this destination. */
-  isFollowed?(path: string): boolean
-  /** The same under any spelling of the path. */
-  isFollowedPlace?(path: string): Promise<boolean>
-  /** Also one that is not served in this run. */
-  hasShare?(id: string): boolean
+  destinations: Destinations
   /** Whether a file is a private download, or a copy of one. */
   isPrivate?(path: string, cid: string): Promise<boolean>
   ledger?: Pick<PrivateLedger, 'begin' | 'finish'>
@@ -407,9 +414,6 @@ export interface DownloadsOptions extends TransferPorts {
   idleReaderMs?: number
   /** How often disks are looked at that ended a download, ms. */
   diskRetryMs?: number
-  /** A listed download has placed files that may be served. */
-  hold(result: DownloadResult, reshared: Reshared): Promise<Pick<Share, 'id'> | undefined>
-  /** Resolves when a share that `hold` returned offers the files, or has ended. */
-  scanned?(share: string): Promise<void>
+  reshares?: { add(download: Reshared, signal: AbortSignal): Promise<void>; uses(copy: Copy): boolean }
   emit?(event: NodeEvent): void
 }

@@ -114,29 +114,23 @@ export class DownloadRunner {
   async #run(item: DownloadItem): Promise<void> {
     try {
       const { record } = item
+      using _writing = this.#options.destinations.write(record.copy)
       // With nothing to update, it is an ordinary download.
       const isNew =
         record.update !== undefined &&
         record.path === null &&
-        !this.#options.isFollowed?.(record.target) &&
+        !this.#options.destinations.follows.has(record.target) &&
         (await this.#options.files.stat(record.target)) === undefined
       const { result, placement } = await item.run(await this.#portsFor(item))
       if (isNew) result.updated = undefined
-      await finishDownload(
-        item,
-        { result, placement },
-        { ...this.#options, save: each => this.#list.save(each), track: work => this.track(work) }
-      )
+      await finishDownload(item, { result, placement }, this.#options)
       this.#queue.onFinished(item)
       this.track(this.#list.prune(record))
       this.track(this.#retryDisks(result.path))
     } catch (error) {
       await this.#onFailure(item, error)
     }
-    const { handover } = item
-    void item.shared.then(() => {
-      if (item.handover === handover) item.handover = undefined
-    })
+    item.servingJob = undefined
     await this.#list.save(item)
     item.isRunning = false
     this.startWaiting()

@@ -15,7 +15,6 @@ import type { BlockSource, ServedFile } from '../../swarm/index.ts'
 import type { Download, GetEvent } from '../api/api.ts'
 import { hasFault, NodeError, nodeStops } from '../api/errors.ts'
 import type { Copy } from '../placed/placed-index.ts'
-import { isInside } from '../share/share-refusals.ts'
 import { steadyNow } from '../timing/timers.ts'
 import { type DownloadItem, waitFor } from './download-item.ts'
 import { DownloadList } from './download-list.ts'
@@ -133,16 +132,6 @@ export class Downloads implements BlockSource, FollowedDownloads {
   starvedMs(id: string): number {
     const job = this.#list.find(id)?.job
     return job === undefined || job.isEnding ? 0 : steadyNow(this.#options.clock) - job.fedAt
-  }
-
-  /** Whether an update is writing at or around a path. */
-  isUpdating(path: string): boolean {
-    return this.#list
-      .items()
-      .some(
-        ({ isRunning, record }) =>
-          isRunning && record.state === 'unfinished' && record.update && isInside(record.target, path)
-      )
   }
 
   /** The listed downloads to a path. */
@@ -278,7 +267,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
   async cancel(id: string): Promise<Download> {
     const item = this.#list.item(id)
     const { update, target, state, copy } = item.record
-    if (state === 'done' && update !== undefined && this.#options.isFollowed?.(target))
+    if (state === 'done' && update !== undefined && this.#options.destinations.follows.has(target))
       throw followed(target, 'leave its last update in the list')
     await this.#runner.cancel(item)
     this.#list.dropUnused([copy])
@@ -289,7 +278,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
   async find(root: string, _asker: PeerKey): Promise<ServedFile | undefined> {
     const { files, onError } = this.#options
     for (const item of this.#offered()) {
-      const offer = item.offer(root)
+      const offer = item.offer(root, files)
       if (offer === undefined) continue
       const facts = offer.path === undefined ? undefined : await files.stat(offer.path).catch(onError)
       return { ...offer.served, ...facts?.traits }
@@ -304,9 +293,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
         job instanceof FolderJob
           ? job.follow(root, follower)
           : job instanceof DownloadJob && record.cid === root && job.follow(follower)
-      if (!log) continue
-      item.hasFollowers = true
-      return log
+      if (log) return log
     }
     return undefined
   }
@@ -324,8 +311,8 @@ export class Downloads implements BlockSource, FollowedDownloads {
     return this.#list
       .items()
       .filter(
-        ({ job, handover, record, isListed, isReplica }) =>
-          (job ?? handover) && record.finish === 'hold' && (isListed ? reshare !== false : isReplica)
+        ({ servingJob, record, isListed, isReplica }) =>
+          servingJob && record.finish === 'hold' && (isListed ? reshare !== false : isReplica)
       )
   }
 

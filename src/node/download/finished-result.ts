@@ -2,11 +2,10 @@
  * The last stage of a download: what its record, the index and the shares learn of the result.
  */
 
-import { basename, dirname, join } from 'node:path'
+import { basename, join } from 'node:path'
 import type { RenamedFile } from '../api/api.ts'
 import { type Copy, type PlacedIndex, placeOf } from '../placed/placed-index.ts'
-import type { Reshared } from '../share/finished-downloads.ts'
-import type { DownloadResult, PartFiles } from './download-ports.ts'
+import type { DownloadResult, PartFiles, Reshared } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
 import { shownPath } from './jobs/folder-listing.ts'
 import type { Placement } from './placing/placement.ts'
@@ -67,21 +66,13 @@ export function renamedIn({ id, root }: Copy, placed: PlacedIndex, limit?: numbe
     .map(row => ({ name: shownPath(row.source), path: join(root, placeOf(row)), reason: 'not-portable' }))
 }
 
-export function resharedOf(
-  record: DownloadRecord,
-  result: DownloadResult,
-  placement: Placement,
-  placed: PlacedIndex
-): Reshared {
-  const { copy } = placement
-  const isUpdate = record.update !== undefined
-  // A follower's files give the author's cid by themselves, unless one had to be renamed.
-  const needsNodes = 'files' in result && (copy.follow === undefined || placed.renamed(copy.id, 1).length > 0)
+export function resharedOf(record: DownloadRecord, { path }: DownloadResult, placement: Placement): Reshared {
   return {
-    copy: copy.id,
-    target: record.sourceName === undefined ? record.target : join(dirname(record.target), record.name),
+    path,
+    name: record.sourceName === undefined ? basename(record.target) : record.name,
+    copy: placement.copy,
+    files: placement.files(),
     withdrawn: placement.withdrawn(),
-    nodes: needsNodes ? (isUpdate ? placed.allNodes(copy.id) : result.nodes) : undefined,
-    isUpdate
+    isUpdate: record.update !== undefined
   }
 }

@@ -8,7 +8,7 @@ import { destinationOf } from './destination.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import type { Destination, DownloadRecord, DownloadRequest } from './download-record.ts'
 
-type Ports = Pick<DownloadsOptions, 'folder' | 'files' | 'isFollowedPlace'>
+type Ports = Pick<DownloadsOptions, 'folder' | 'files' | 'destinations'>
 
 /** Where a request is saved. @throws NodeError `bad-input`, or `conflict` when it would replace the files of a follow */
 export async function freeDestination(
@@ -23,10 +23,10 @@ export async function freeDestination(
   if (request.destination !== undefined) return request.destination
   const named = await destinationOf(request, ports)
   const destination = request.update ? earlierFolder(request, named, records) : named
-  if (!(await ports.isFollowedPlace?.(destination.target))) return destination
+  if (!(await ports.destinations.isFollowedPlace(destination.target))) return destination
   const replaces = request.update || request.onExists === 'overwrite'
   for (const target of numbered(destination.target, ports.files)) {
-    if (await ports.isFollowedPlace?.(target)) continue
+    if (await ports.destinations.isFollowedPlace(target)) continue
     const isEarlier = records.some(record => record.target === target && record.name === destination.name)
     if (!isEarlier && (await ports.files.lstat(target)) !== undefined) continue
     if (replaces && !isEarlier) break

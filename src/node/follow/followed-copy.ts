@@ -1,58 +1,58 @@
 /**
- * A follow's files on this disk: watches them, says how they differ from the author's, and ends conflicts.
+ * A follow's files on this disk: says how they differ from the author's, and ends conflicts.
  */
 import { isAbsolute, join, relative, sep } from 'node:path'
+import { abortable } from '../../base/abort.ts'
 import type { Follow } from '../api/api.ts'
 import { badInput, NodeError } from '../api/errors.ts'
+import type { Destinations } from '../destinations.ts'
 import type { OldFile } from '../download/download-ports.ts'
 import { renamedIn } from '../download/finished-result.ts'
-import { checkFiles, unknownFiles } from '../download/placing/local-changes.ts'
+import { unknownFiles } from '../download/placing/local-changes.ts'
 import { type Copy, isFolderRow, placeOf, type Row, type RowState } from '../placed/placed-index.ts'
-import type { ShareWatch, ShareWatcher } from '../share/share-ports.ts'
+import type { CopyMonitor, CopyMonitors, CopyObserver } from '../reshare/copy-monitor.ts'
 import { type ClaimPorts, claimCopy } from './claim-copy.ts'
 import type { SavedFollow } from './ports.ts'
 import { type BackupPorts, TreeBackup } from './tree-backup.ts'
 import type { SignedVersion } from './version-rules.ts'
 
-/** All files are checked at most this often, and for at most 1 % of the time; or for 20 % after more changes than a watch can list. */
+/** All files are checked at most this often, and for at most 1 % of the time. */
 const MIN_CHECK_PAUSE_MS = 20_000
-const PAUSE_FACTOR = { periodic: 100, changed: 4 }
+const PAUSE_FACTOR = 100
 /** Paths in each list. */
 const MAX_LISTED = 1_000
 
 export interface CopyPorts extends ClaimPorts, BackupPorts {
-  watcher: ShareWatcher
+  monitors: CopyMonitors
+  destinations: Destinations
 }
 
 export type Differences = Required<Pick<Follow, 'edited' | 'waiting' | 'unavailable' | 'extra'>>
 
-export class FollowedCopy {
+export class FollowedCopy implements CopyObserver {
   differences: Differences = { edited: [], waiting: [], unavailable: [], extra: [] }
   /** When `check` will next look at every file, by `performance.now`. */
   checkAt = 0
+  /** Every file has been checked since the node started. */
+  isChecked = false
+  readonly onNews: () => void
   readonly backup: TreeBackup
   readonly #saved: SavedFollow
   readonly #ports: CopyPorts
-  readonly #onChange: () => void
-  #watch: ShareWatch | undefined
+  #monitor: CopyMonitor | undefined
+  /** Checked by the monitor, and not yet listed. */
   #changed = new Set<string>()
   /** Paths inside that have no row. */
   readonly #extra = new Set<string>()
   /** The copies of conflicts before the last update. It leaves an edited one to the user, which no watch reports. */
   #conflictCopies: string[] = []
-  #lastCheck: { endedAt: number; ms: number } | undefined
   #needsRun = false
 
-  constructor(saved: SavedFollow, ports: CopyPorts, onChange: () => void) {
+  constructor(saved: SavedFollow, ports: CopyPorts, onNews: () => void) {
     this.#saved = saved
     this.#ports = ports
-    this.#onChange = onChange
+    this.onNews = onNews
     this.backup = new TreeBackup(saved, ports)
-  }
-
-  /** Every file has been checked since the node started. */
-  get isChecked(): boolean {
-    return this.#lastCheck !== undefined
   }
 
   /** Whether an update to this version would have nothing to do. */
@@ -88,6 +88,7 @@ export class FollowedCopy {
     this.#conflictCopies = placed
       .withState(copy.id, ['conflict', 'pending', 'waiting'], MAX_LISTED)
       .flatMap(({ savedAs }) => savedAs ?? [])
+    await this.#joinMonitor()
     return copy.id
   }
 
@@ -98,20 +99,20 @@ export class FollowedCopy {
     if (copy === undefined) return
     await files.checkMounted(copy.root)
     const isThere = (await files.stat(copy.root))?.isFolder === true
+    const monitor = await this.#joinMonitor()
+    await abortable(monitor.idle(), signal)
     const startedAt = performance.now()
-    const isFull = startedAt >= this.checkAt || !isThere
-    if (!isThere || (isFull && this.#watch?.isPartial())) await this.close()
-    if (isThere && this.#watch === undefined) await this.#startWatch(copy.root)
+    await abortable(monitor.check(startedAt >= this.checkAt && !this.#changed.has('') ? [''] : []), signal)
     this.#noteAbandonedCopies(copy)
-    const paths = isFull ? [''] : [...this.#changed]
+    const isFull = this.#changed.has('')
+    const paths = isFull || this.#changed.size > MAX_LISTED ? [''] : [...this.#changed]
     this.#changed = new Set()
     if (paths.length === 0) return
     const isAffected = (path: string): boolean =>
-      isFull || paths.some(at => path === at || path.startsWith(`${at}/`))
+      paths.some(at => at === '' || path === at || path.startsWith(`${at}/`))
     const skipped = placed.withState(copy.id, ['skipped'], MAX_LISTED)
     if (!isThere || ((!isFull || !this.isChecked) && skipped.some(({ path }) => isAffected(path))))
       this.#needsRun = true
-    await checkFiles(copy, paths, this.#ports, signal)
     for (const path of this.#extra) if (isAffected(path)) this.#extra.delete(path)
     for (const inside of isThere ? paths : [])
       for await (const path of unknownFiles(copy, inside, this.#ports)) {
@@ -122,8 +123,8 @@ export class FollowedCopy {
     if (isFull) {
       await this.backUp()
       const endedAt = performance.now()
-      this.#lastCheck = { endedAt, ms: endedAt - startedAt }
-      this.checkAt = endedAt + Math.max(MIN_CHECK_PAUSE_MS, PAUSE_FACTOR.periodic * this.#lastCheck.ms)
+      this.isChecked = true
+      this.checkAt = endedAt + Math.max(MIN_CHECK_PAUSE_MS, PAUSE_FACTOR * (endedAt - startedAt))
     }
     this.list()
   }
@@ -201,7 +202,7 @@ export class FollowedCopy {
       isDurable: true
     })
     this.list()
-    this.#onChanged([row.path])
+    this.#monitor?.changed([row.path])
   }
 
   async #oldFile({ root }: Copy, path: string): Promise<OldFile | undefined> {
@@ -222,9 +223,23 @@ export class FollowedCopy {
   }
 
   async close(): Promise<void> {
-    await this.#watch?.close()
-    this.#watch = undefined
+    if (this.#monitor !== undefined) await this.#ports.monitors.leave(this.#monitor, this)
+    this.#monitor = undefined
     this.checkAt = 0
+  }
+
+  copies(): Copy[] {
+    const copy = this.#copy()
+    return copy && this.#monitor ? [{ ...copy, root: this.#monitor.real }] : []
+  }
+
+  async begin(): Promise<boolean> {
+    await this.#ports.files.checkMounted(this.#saved.path)
+    return true
+  }
+
+  onChecked(paths: ReadonlySet<string>): void {
+    for (const path of paths) this.#changed.add(path)
   }
 
   #copy(): Copy | undefined {
@@ -238,19 +253,10 @@ export class FollowedCopy {
       if (!this.#ports.placed.at(id, path).some(row => placeOf(row) === path)) this.#changed.add(path)
   }
 
-  /** Without a watch, changes are found by the periodic check. */
-  async #startWatch(root: string): Promise<void> {
-    const { watcher, onError } = this.#ports
-    this.#watch = await watcher
-      .watch(root, paths => this.#onChanged(paths))
-      .catch(error => void onError?.(error))
-  }
-
-  #onChanged(paths: string[] | undefined): void {
-    const { endedAt = 0, ms = 0 } = this.#lastCheck ?? {}
-    if (paths === undefined || this.#changed.size > MAX_LISTED)
-      this.checkAt = Math.min(this.checkAt, endedAt + PAUSE_FACTOR.changed * ms)
-    else for (const path of paths) this.#changed.add(path)
-    this.#onChange()
+  async #joinMonitor(): Promise<CopyMonitor> {
+    const real = await this.#ports.destinations.realPath(this.#saved.path)
+    if (this.#monitor?.real !== real) await this.close()
+    this.#monitor ??= this.#ports.monitors.join(real, this)
+    return this.#monitor
   }
 }

@@ -30,8 +30,6 @@ export interface FollowsPorts extends Omit<FollowerPorts, 'save' | 'onUpdated'> 
   store: FollowStore
   targets: Pick<Targets, 'resolve' | 'entriesOf'>
   holdings: Pick<Holdings, 'isPublic'>
-  /** The path without symlinks, whether or not it exists. */
-  realPath(path: string): Promise<string>
   downloadsFolder: string
   dataFolder: string
   /** The id of this node's group. Follows of another network are kept, but ask nobody. */
@@ -47,8 +45,6 @@ export interface MemberFollow extends Pick<SavedFollow, 'author' | 'name' | 'pat
 }
 
 export class Follows implements FollowsApi {
-  /** The name of the joined group folder with this id or real path. */
-  groupFolderName: (idOrPath: string) => string | undefined = () => undefined
   readonly #ports: FollowsPorts
   readonly #followers = new Map<string, Follower>()
   readonly #changes = new TaskLanes<'all'>(1)
@@ -58,7 +54,7 @@ export class Follows implements FollowsApi {
     this.#ports = ports
   }
 
-  /** Before the downloads start: they ask `isFollowed`. */
+  /** Before the downloads start: they need to know which folders are followed. */
   async load(): Promise<void> {
     for (const saved of await this.#ports.store.load()) {
       const { watch } = this.#track(saved)
@@ -98,20 +94,7 @@ export class Follows implements FollowsApi {
     })
   }
 
-  isFollowed(path: string): boolean {
-    return this.#followers.values().some(({ saved }) => saved.path === path)
-  }
-
-  /** Whether a path is a followed folder or a group folder, under any of its names. */
-  async isFollowedPlace(path: string): Promise<boolean> {
-    const real = await this.#ports.realPath(path)
-    if (this.groupFolderName(real) !== undefined) return true
-    for (const { saved } of this.#followers.values())
-      if ((await this.#ports.realPath(saved.path)) === real) return true
-    return false
-  }
-
-  /** Only a version whose files this node serves to everyone, and whose author has not withdrawn it. */
+  /** Only a version whose folder this node serves to everyone, and whose author has not withdrawn it. */
   forwarded({ author, folder }: VersionRequest): SignedVersion | undefined {
     const { self, holdings } = this.#ports
     for (const { watch } of this.#followers.values()) {
@@ -186,6 +169,7 @@ export class Follows implements FollowsApi {
     const follower = this.#track(saved)
     await this.#save().catch(error => {
       this.#followers.delete(saved.id)
+      this.#ports.destinations.follows.delete(saved.path)
       throw error
     })
     follower.start()
@@ -195,7 +179,7 @@ export class Follows implements FollowsApi {
   async remove(named: string): Promise<Follow> {
     return await this.#changes.run('all', async () => {
       const follower = this.#find(named)
-      const name = this.groupFolderName(follower.saved.groupFolder ?? '')
+      const name = this.#ports.destinations.groupFolderName(follower.saved.groupFolder ?? '')
       if (name === undefined) return await this.#remove(follower)
       const message = `${named} is part of the group folder ${name}; to stop it: p2pnode group folder leave NAME`
       throw new NodeError({ code: 'conflict', reason: 'group-folder-place', message })
@@ -213,6 +197,7 @@ export class Follows implements FollowsApi {
       this.#followers.set(view.id, follower)
       throw error
     })
+    this.#ports.destinations.follows.delete(view.path)
     await follower.stop()
     await follower.copy.backup.remove()
     await this.#ports.downloads.cancelUnfinished(view.path)
@@ -248,7 +233,7 @@ export class Follows implements FollowsApi {
   }
 
   async #newFollow(target: Target, { output, only, keepDeleted }: FollowRequest): Promise<SavedFollow> {
-    const { targets, finder, self, files, downloadsFolder, dataFolder, realPath } = this.#ports
+    const { targets, finder, self, files, downloadsFolder, dataFolder, destinations } = this.#ports
     const { cid, name = cid, restricted = false } = target
     const isFile = targets.entriesOf(cid).some(({ mime }) => mime !== 'inode/directory')
     if (parseCid(cid).codec === 'raw' || isFile)
@@ -263,8 +248,11 @@ export class Follows implements FollowsApi {
         `${name} has no known author; use its author's link, PEER/PATH, or a row of search or browse`
       )
     const path = await this.#placeFor({ ...target, from: author }, output)
-    const [real, data] = [await realPath(path), await realPath(dataFolder)]
-    if (isInside(real, data) || (isInside(data, real) && !isInside(await realPath(downloadsFolder), real)))
+    const [real, data] = [await destinations.realPath(path), await destinations.realPath(dataFolder)]
+    if (
+      isInside(real, data) ||
+      (isInside(data, real) && !isInside(await destinations.realPath(downloadsFolder), real))
+    )
       throw badInput('output', `${path} overlaps the data folder of this node`, 'data-folder')
     if ((await files.stat(real))?.isFolder === false)
       throw badInput('output', `${path} is a file; choose another folder with -o`, 'not-a-folder')
@@ -280,14 +268,17 @@ export class Follows implements FollowsApi {
   /** Beside the folder of an unrelated download, if that has the name. */
   async #placeFor(target: Target, output: string | undefined): Promise<string> {
     const { files, downloadsFolder, downloads } = this.#ports
-    if (output !== undefined && this.isFollowed(resolve(output))) return resolve(output)
+    if (output !== undefined && this.#ports.destinations.follows.has(resolve(output))) return resolve(output)
     const named = resolve(
       (await destinationOf({ target, output }, { folder: downloadsFolder, files })).target
     )
     if (output !== undefined && (await this.#isCopyAt(resolve(output), named, target))) return resolve(output)
     const isTaken = async (path: string): Promise<boolean> => {
-      if (this.groupFolderName(await this.#ports.realPath(path)) !== undefined) return true
-      if (this.isFollowed(path) || (await files.lstat(path)) === undefined) return false
+      if (
+        this.#ports.destinations.groupFolderName(await this.#ports.destinations.realPath(path)) !== undefined
+      )
+        return true
+      if (this.#ports.destinations.follows.has(path) || (await files.lstat(path)) === undefined) return false
       // Its downloads may have been removed from the list. Only `-o` continues the copy of another share.
       const folder = { identity: identityOf(target), name: target.name }
       const former = await movedCopy(path, folder, this.#ports)
@@ -316,10 +307,10 @@ export class Follows implements FollowsApi {
 
   /** @throws NodeError `conflict` when another follow writes in or around the same folder */
   async #sameAs(next: SavedFollow): Promise<Follower | undefined> {
-    const real = await this.#ports.realPath(next.path)
+    const real = await this.#ports.destinations.realPath(next.path)
     for (const follower of this.#followers.values()) {
       const { path, name, author, only, id, network, cid, folder } = follower.saved
-      const other = await this.#ports.realPath(path)
+      const other = await this.#ports.destinations.realPath(path)
       if (!isInside(other, real) && !isInside(real, other)) continue
       const { latest } = follower.watch
       const known = latest ?? folder
@@ -340,6 +331,7 @@ export class Follows implements FollowsApi {
   #track(saved: SavedFollow): Follower {
     const follower = new Follower(saved, { ...this.#ports, save: () => this.#save() })
     this.#followers.set(saved.id, follower)
+    this.#ports.destinations.follows.add(saved.path)
     return follower
   }
 

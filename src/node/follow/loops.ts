@@ -34,7 +34,7 @@ export interface Feed {
 
 export interface LoopPorts extends Pick<WatchPorts, 'links' | 'clock' | 'onError'> {
   self: PeerKey
-  shares: Pick<Shares, 'list' | 'folderFor'>
+  shares: Pick<Shares, 'list' | 'folders'>
   feeds(): Feed[]
   realPath(path: string): Promise<string>
 }
@@ -57,7 +57,7 @@ export class Loops {
 
   /** A restricted follow is named only to its own author. */
   async answer(folder: FolderId, asker: PeerKey): Promise<VersionAnswer> {
-    const isAllowed = this.#ports.shares.folderFor(asker, folder) !== undefined
+    const isAllowed = this.#ports.shares.folders.folderFor(asker, folder) !== undefined
     const feeds = (isAllowed ? await this.#feedsOf(folder) : [])
       .filter(({ from, isRestricted }) => !isRestricted || from.author === asker)
       .map(({ from }) => from)

@@ -14,7 +14,7 @@ import {
 import { DEFAULT_UNREADABLE_PATHS, MAX_FOLLOWED_PATH_BYTES, MAX_UNREADABLE_PATHS } from '../../wire/limits.ts'
 import { hasFault } from '../api/errors.ts'
 import { collapseMarks, pathHash } from '../placed/marks.ts'
-import type { SharedFolder, Shares } from '../share/shares.ts'
+import type { SharedFolder, SharedFolders } from '../share/shared-folders.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { timeLimit } from '../timing/time-limit.ts'
@@ -27,7 +27,7 @@ const MAX_SIGNED = 4_096
 
 export interface OwnVersionPorts {
   self: PeerKey
-  shares: Pick<Shares, 'folderFor' | 'findFolder'>
+  shares: Pick<SharedFolders, 'folderFor' | 'findFolder'>
   seal: HeadSeal
   /** The last sequence number, of all folders together. `save` is durable. */
   seqStore: { load(): Promise<number>; save(seq: number): Promise<void> }

@@ -1,7 +1,9 @@
 /**
  * What group folders need from outside.
  */
+
 import type { PeerKey, Random } from '../../base/ports.ts'
+import type { Destinations } from '../destinations.ts'
 import type { PartFiles } from '../download/download-ports.ts'
 import type { Follows } from '../follow/follows.ts'
 import type { GroupSeals } from '../group/group-ports.ts'
@@ -33,6 +35,7 @@ export interface GroupFolderPorts {
   /** `save` is durable. */
   store: { load(): Promise<SavedGroupFolder[]>; save(folders: readonly SavedGroupFolder[]): Promise<void> }
   shares: Pick<Shares, 'share' | 'unshare' | 'hasId'>
+  destinations: Destinations
   follows: Pick<Follows, 'addMember' | 'removeMember' | 'ofGroupFolders' | 'list'>
   files: Pick<
     PartFiles,

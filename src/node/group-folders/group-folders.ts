@@ -53,6 +53,7 @@ export class GroupFolders implements GroupFoldersApi {
   /** Before this device's record is signed: one without pointers would say that it has left. */
   async load(): Promise<void> {
     this.#saved = await this.#ports.store.load()
+    this.#ports.destinations.groupFolders = this.#joined()
   }
 
   /** After the shares have loaded. */
@@ -75,11 +76,6 @@ export class GroupFolders implements GroupFoldersApi {
   /** For this device's record. */
   pointers(): FolderPointer[] {
     return this.#joined().map(({ envelope, share = '' }) => ({ announcement: envelope, share }))
-  }
-
-  /** The joined folder with this id or real path. */
-  nameOf(idOrPath: string): string | undefined {
-    return this.#joined().find(({ id, path }) => id === idOrPath || path === idOrPath)?.name
   }
 
   async list(): Promise<GroupFolder[]> {
@@ -348,7 +344,7 @@ export class GroupFolders implements GroupFoldersApi {
     // Files that are handed in after the creator has gone would reach nobody.
     return [...known.values()].filter(
       ({ id, isInbox, creator, shares }) =>
-        !isInbox || creator === self || shares.has(creator) || this.nameOf(id) !== undefined
+        !isInbox || creator === self || shares.has(creator) || this.#joined().some(each => each.id === id)
     )
   }
 
@@ -435,5 +431,6 @@ export class GroupFolders implements GroupFoldersApi {
     const next = [...this.#saved.filter(({ id }) => id !== folder.id), folder]
     await this.#ports.store.save(next)
     this.#saved = next
+    this.#ports.destinations.groupFolders = this.#joined()
   }
 }

@@ -23,6 +23,8 @@ export interface FileFacts {
    * that has preserved the size and `mtimeNs`.
    */
   status?: string
+  /** Of a downloaded file, from the index. Then this stamp alone tells whether the file is unchanged. */
+  written?: { cid: string; stamp: string; digests: Uint8Array | null }
 }
 
 /** A file on disk whose cid is known. */

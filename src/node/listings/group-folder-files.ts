@@ -1,7 +1,8 @@
 /**
  * The files of all members of a group folder, as they are on this disk. Their targets have the form `group-folder:ID/MEMBER/PATH`.
  */
-import { basename } from 'node:path'
+
+import { basename, join } from 'node:path'
 import { EXIF_BYTES, readExif } from '../../base/exif.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
@@ -9,9 +10,12 @@ import type { Content } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
 import type { GroupFolder } from '../api/group-folder-shapes.ts'
 import type { ListingItem } from '../api/listing-shapes.ts'
+import { factsOf } from '../download/placing/local-changes.ts'
+import { isFolderRow, type PlacedIndex, placeOf } from '../placed/placed-index.ts'
 import { FOLDER_MIME } from '../share/entries/share-entries.ts'
 import type { FileFacts, FoundFile, ShareScanner } from '../share/share-ports.ts'
 import { isInside } from '../share/share-refusals.ts'
+import type { SharedContent } from '../share/shared-content.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { TreeEntry } from './listed-tree.ts'
 
@@ -25,6 +29,8 @@ export interface GroupFolderFilePorts {
   self: NonNullable<ListingItem['author']>
   folders(): Promise<GroupFolder[]>
   scanner: Pick<ShareScanner, 'scan' | 'facts'>
+  placed: PlacedIndex
+  shared: Pick<SharedContent, 'filesAt'>
   /** Shorter than `length` at the end of the file. */
   read(path: string, position: number, length: number): Promise<Uint8Array>
   mimeOf(name: string): string
@@ -54,7 +60,7 @@ export class GroupFolderFiles {
     for (const { path: root, author } of this.#subfoldersOf(folder)) {
       const top = basename(root).normalize()
       const inside = [...strays].filter(stray => isInside(root, stray))
-      const files = (await this.#scan(root)).filter(
+      const files = (await this.#filesIn(root)).filter(
         ({ file }) => !inside.some(stray => isInside(stray, file.absolute))
       )
       entries.push({ cid: '', name: top, path: top, size: 0, modified: 0, mime: FOLDER_MIME })
@@ -132,6 +138,28 @@ export class GroupFolderFiles {
     })
   }
 
+  /** Only a subfolder that no index covers is scanned. */
+  async #filesIn(root: string): Promise<Array<Pick<FoundFile, 'path' | 'file'>>> {
+    const { placed, shared, scanner } = this.#ports
+    const [copy, another] = placed.copies({ target: root })
+    if (copy?.follow === undefined || another !== undefined)
+      return shared.filesAt(root) ?? (await this.#scan(root))
+    const files: Array<Pick<FoundFile, 'path' | 'file'>> = []
+    const rows = [...placed.rows(copy.id)].filter(row => !isFolderRow(row) && !/(^|\/)\./.test(row.path))
+    await forEachLimit(rows, CONCURRENT_READS, async row => {
+      const { state, written, placing } = row
+      for (const path of (written ?? placing) ? new Set([row.path, placeOf(row)]) : []) {
+        const absolute = join(root, path)
+        const file =
+          state === null && written?.stamp
+            ? factsOf(absolute, written, written.stamp)
+            : await scanner.facts(absolute)
+        if (file !== undefined) files.push({ path: path.normalize(), file })
+      }
+    })
+    return files
+  }
+
   /** As for a share, this skips hidden files, the trash and unfinished downloads. */
   async #scan(root: string, inside = ''): Promise<FoundFile[]> {
     const { scanner, stopped, onError } = this.#ports
@@ -161,5 +189,5 @@ export class GroupFolderFiles {
 
 /** Stands in for a cid, which would take reading the whole file. */
 function versionOf({ size, mtimeNs, inode }: FileFacts): string {
-  return `${size}-${mtimeNs}-${inode}`
+  return `${size}-${mtimeNs / 1_000_000n}-${Number(inode)}`
 }

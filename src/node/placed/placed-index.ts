@@ -23,7 +23,7 @@ export interface Copy {
   identity?: string | undefined
   /** It is or was a follow's. */
   follow?: FollowTerms | undefined
-  /** The share that offers its public files, and `root` without symlinks. */
+  /** The reshare of its public files, and `root` without symlinks. It stays after `unshare`, so that no update makes a new one. */
   share?: { id: string; real: string } | undefined
 }
 
@@ -45,7 +45,7 @@ export interface FollowTerms {
  * - `public`: anyone
  * - `from PEER…`: the peers that sent it privately
  * - `local`: nobody
- * - `changed`: nobody; it was public until the file was edited
+ * - `changed`: nobody; an earlier version found that the public file was edited
  */
 export type Origin = 'public' | 'local' | 'changed' | `from ${string}`
 
@@ -143,6 +143,8 @@ export interface PlacedIndex {
   withCid(id: string, cid: string): Row[]
   withState(id: string, states: readonly RowState[], limit?: number): Row[]
   renamed(id: string, limit?: number): Row[]
+  /** The rows of the folders that have nodes. */
+  folders(id: string): Row[]
   node(id: string, folder: string, slots: string): Uint8Array | undefined
   /** Breadth first. */
   nodes(id: string, folder: string): Uint8Array[]
@@ -168,6 +170,12 @@ export function newRow(source: string, path: string): Row {
 
 export function isFolderRow({ source }: Pick<Row, 'source'>): boolean {
   return source === '' || source.endsWith('/')
+}
+
+/** Whether it came from a public source, and is still in the author's version. */
+export function isPublicFile(row: Row): boolean {
+  const isPublic = row.origin === 'public' || row.origin === 'changed'
+  return isPublic && row.written !== null && row.wanted !== null && !isFolderRow(row)
 }
 
 /** Where the author's file is. */

@@ -68,6 +68,8 @@ export interface SearchesOptions {
   seal: ReceiptSeal
   /** A public folder that has this cid and no entry. */
   subfolder?: ((cid: string) => Entry | undefined) | undefined
+  /** This node's files that are in no catalog. */
+  unlisted?: (() => Entry[]) | undefined
   /** Nodes that this one has heard of by other means than their heads. */
   knownNodes?: (() => number) | undefined
   /** @param id - a PeerId or a cid */

@@ -15,7 +15,7 @@ export const UNKNOWN_CONTENT = ''
 
 export class PublishedPaths {
   readonly #share: string
-  readonly #store: PublishedStore | undefined
+  readonly #store: PublishedStore
   readonly #onError: (error: unknown) => void
   /** Paths without an entry that `settle` has yet to judge, with their last cid. */
   #absent = new Map<string, string>()
@@ -25,8 +25,7 @@ export class PublishedPaths {
   #saveAt = MAX_UNSAVED
   #hasPublished = false
 
-  /** @param store - undefined for a share that cannot be followed: nothing is recorded */
-  constructor(share: string, store: PublishedStore | undefined, onError: (error: unknown) => void) {
+  constructor(share: string, store: PublishedStore, onError: (error: unknown) => void) {
     this.#share = share
     this.#store = store
     this.#onError = onError
@@ -43,7 +42,6 @@ export class PublishedPaths {
 
   /** Call it before the first scan. @param recover - finds the paths if none are stored, as after an upgrade or damage */
   async load(recover: () => Promise<string[]>): Promise<void> {
-    if (this.#store === undefined) return
     this.#absent = this.#try(store => store.load(this.#share)) ?? new Map()
     if (this.#absent.size === 0)
       for (const path of await recover()) {
@@ -55,13 +53,13 @@ export class PublishedPaths {
   }
 
   onAdded(path: string, cid: string): void {
-    if (this.#store === undefined || path === '') return
+    if (path === '') return
     if (this.#take(path) !== cid) this.#unsaved.set(path, cid)
     if (this.#unsaved.size >= this.#saveAt) this.save()
   }
 
   onRemoved(path: string, cid: string): void {
-    if (this.#store !== undefined && path !== '') this.#absent.set(path, cid)
+    if (path !== '') this.#absent.set(path, cid)
   }
 
   /** Whether a path without an entry was last published with this content. */
@@ -144,7 +142,7 @@ export class PublishedPaths {
 
   #try<Result>(run: (store: PublishedStore) => Result): Result | undefined {
     try {
-      return this.#store && run(this.#store)
+      return run(this.#store)
     } catch (error) {
       this.#onError(error)
       return undefined

@@ -6,8 +6,6 @@ import { problemOf } from '../../base/reasons.ts'
 import type { RefusedEntry } from '../../catalog/index.ts'
 import { checkEntry, type Entry } from '../../wire/entry.ts'
 import type { Share, ShareError } from '../api/api.ts'
-import type { PlacedIndex } from '../placed/placed-index.ts'
-import { FinishedFiles } from './finished-files.ts'
 import { shareError } from './left-out.ts'
 import type { HashedAs } from './privacy/private-files.ts'
 import { foldersAbove, type PublishedPaths, type WaitReason } from './published-paths.ts'
@@ -22,8 +20,6 @@ const REFUSALS: Readonly<Record<RefusedEntry['reason'], string>> = {
   'too-many': 'others cannot find it: a node announces at most a million files',
   malformed: 'others cannot find it: they would reject its name'
 }
-/** Why a download is not shared again, for its owner. */
-const CHANGED = 'it has changed since it was downloaded; to share it as it is now: p2pnode share PATH'
 
 export interface KnownFile {
   /** Inside the share; empty when the share is the file. */
@@ -64,8 +60,6 @@ type Lateness = Extract<WaitReason, 'busy' | 'hashing'>
 export class ShareFiles {
   readonly #saved: SavedShare
   readonly #mimeOf: (name: string) => string
-  /** Of a download: what it may offer. */
-  readonly finished: FinishedFiles | undefined
   /** Links that lead to nothing that is shared. They are not errors, but their paths are not deleted either. */
   readonly deadLinks = new Set<string>()
   readonly #known = new Map<string, KnownFile>()
@@ -85,10 +79,9 @@ export class ShareFiles {
   #hashed = 0
   #hashedBytes = 0
 
-  constructor(saved: SavedShare, mimeOf: (name: string) => string, placed: PlacedIndex) {
+  constructor(saved: SavedShare, mimeOf: (name: string) => string) {
     this.#saved = saved
     this.#mimeOf = mimeOf
-    this.finished = saved.kind === 'download' ? new FinishedFiles(saved, placed) : undefined
   }
 
   get size(): number {
@@ -263,11 +256,8 @@ export class ShareFiles {
     this.addError({ path: known.path, message: known.refused })
   }
 
-  /** Passed over when nothing that belongs to the share is at or below its path. */
-  addError(error: KnownError): void {
-    const { path, isUnreadable } = error
-    if (this.#mayHoldBelow(path))
-      this.#keepError({ ...shareError(error), ...(isUnreadable && { isUnreadable }) })
+  addError({ isUnreadable, ...error }: KnownError): void {
+    this.#keepError({ ...shareError(error), ...(isUnreadable && { isUnreadable }) })
   }
 
   /** Leaves out a file that is, or may be, private. */
@@ -313,17 +303,6 @@ export class ShareFiles {
     return this.#late.get(path)
   }
 
-  /** A fetched file has other bytes now. */
-  addChanged(path: string): void {
-    // By its name also where it is the share: nothing is wrong with that as a whole.
-    this.#keepError({ path: path || this.#saved.name, message: CHANGED })
-  }
-
-  #mayHoldBelow(path: string): boolean {
-    if (path === '' || this.finished === undefined) return true
-    return this.finished.has(path) || this.finished.hasBelow(path)
-  }
-
   /** Forgets errors at and below some paths, or all. */
   clearErrors(paths?: ReadonlySet<string>): void {
     if (paths === undefined || paths.has('')) {
@@ -356,8 +335,7 @@ export class ShareFiles {
       warning: null,
       remarks: [],
       state,
-      progress: null,
-      ...(this.#saved.kind === 'download' && { reshared: true })
+      progress: null
     }
   }
 }

@@ -6,10 +6,10 @@ import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import type { Entry } from '../../wire/entry.ts'
 import type { FolderId } from '../../wire/follow-message.ts'
 import { NodeError } from '../api/errors.ts'
+import type { Offer } from './offer.ts'
 import { WITHHELD } from './privacy/verdicts.ts'
 import type { ShareScanner } from './share-ports.ts'
 import { containsReal, isInside, pathInside } from './share-refusals.ts'
-import type { ShareSync } from './share-sync.ts'
 
 export interface Located extends Pick<Entry, 'cid' | 'name' | 'size'> {
   /** Of a folder: how many published paths are missing from `cid` without being deleted. */
@@ -21,9 +21,9 @@ export interface Located extends Pick<Entry, 'cid' | 'name' | 'size'> {
 /** The share that lies at a path. */
 export async function shareAt(
   path: string,
-  shares: readonly ShareSync[],
+  shares: readonly Offer[],
   scanner: Pick<ShareScanner, 'inspect'>
-): Promise<ShareSync | undefined> {
+): Promise<Offer | undefined> {
   if (!isAbsolute(path)) return undefined
   const real = await realPath(path, scanner)
   // Also when it leads elsewhere by now: who ends the share of a link means what he once shared by it.
@@ -37,7 +37,7 @@ export async function shareAt(
 /** Says what is at `target` instead of a share. */
 export async function noShareAt(
   target: string,
-  shares: readonly ShareSync[],
+  shares: readonly Offer[],
   scanner: Pick<ShareScanner, 'inspect'>
 ): Promise<NodeError> {
   const [around] = isAbsolute(target) ? await sharesAround(target, shares, scanner) : []
@@ -56,7 +56,7 @@ export async function noShareAt(
  */
 export async function entryAt(
   path: string,
-  shares: readonly ShareSync[],
+  shares: readonly Offer[],
   scanner: Pick<ShareScanner, 'inspect'>
 ): Promise<Located> {
   const around = await sharesAround(path, shares, scanner)
@@ -72,13 +72,13 @@ export async function entryAt(
     const found = share.entries.at(inside)
     if (found === undefined) continue
     const folder = { share: share.saved.id, path: inside.normalize('NFC') }
-    if (share.saved.kind !== 'share' || share.entries.folder.tree.cidAt(folder.path) !== found.cid)
+    if (share.marksIn === undefined || share.entries.folder.tree.cidAt(folder.path) !== found.cid)
       return found
     const unavailable = share.marksIn(folder.path).length
     return { ...found, folder, ...(unavailable > 0 && { unavailable }) }
   }
   const isHashing = first.share.view().state === 'scanning'
-  if (first.share.isWithheld(first.inside))
+  if (first.share.isWithheld?.(first.inside))
     throw new NodeError({ code: 'not-found', reason: 'left-out', message: withheldFrom(path, first.share) })
   throw new NodeError(
     isHashing
@@ -91,16 +91,16 @@ export async function entryAt(
   )
 }
 
-export function withheldFrom(path: string, { saved }: ShareSync): string {
+export function withheldFrom(path: string, { saved }: Offer): string {
   return `${path} is left out of the share ${saved.path} because ${WITHHELD.private.message}`
 }
 
 /** Shares that a path lies in, each with the path inside it. */
 export async function sharesAround(
   path: string,
-  shares: readonly ShareSync[],
+  shares: readonly Offer[],
   scanner: Pick<ShareScanner, 'inspect'>
-): Promise<{ share: ShareSync; inside: string }[]> {
+): Promise<{ share: Offer; inside: string }[]> {
   const real = await realPath(path, scanner)
   const places = real === undefined ? givenPlaces(path, shares) : [real]
   return places.flatMap(place =>
@@ -123,7 +123,7 @@ async function realPath(path: string, scanner: Pick<ShareScanner, 'inspect'>): P
 }
 
 /** Where a path was, as far as it begins with one by which something was shared. */
-function givenPlaces(path: string, shares: readonly ShareSync[]): string[] {
+function givenPlaces(path: string, shares: readonly Offer[]): string[] {
   const text = resolve(path)
   return shares.flatMap(({ real, saved }) =>
     [saved.path, saved.given].flatMap(root =>

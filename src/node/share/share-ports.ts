@@ -9,6 +9,7 @@ import type { Manifest } from '../../content/index.ts'
 import type { Entry, EntryKey } from '../../wire/entry.ts'
 import type { FolderId } from '../../wire/follow-message.ts'
 import type { Audience, NodeEvent } from '../api/api.ts'
+import type { Destinations } from '../destinations.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import type { FileFacts, FolderStore } from '../holdings/ports.ts'
 import type { PlacedIndex } from '../placed/placed-index.ts'
@@ -100,6 +101,8 @@ export interface ShareScanner {
   preview(root: string, options: ScanOptions): AsyncIterable<FoundFile | FoundError | Ignored | Remark>
   /** The state of a file now; undefined when it is gone. */
   facts(absolute: string): Promise<FileFacts | undefined>
+  /** Tests files inside a folder against the owner's ignore files. The test throws if one cannot be read. */
+  ignoredIn(root: string): (path: string) => Promise<boolean>
   /** Those of some folders inside a share at which a disk is mounted. */
   mountPoints(root: string, folders: ReadonlySet<string>): Promise<string[]>
 }
@@ -244,10 +247,7 @@ export interface EntrySink {
 }
 
 export interface SharePorts {
-  /** Whether an update is writing at or around a path. */
-  isUpdating?(path: string): boolean
-  /** Whether a real path is the directory of a group folder. */
-  isGroupFolder?(path: string): boolean
+  destinations: Destinations
   scanner: ShareScanner
   hasher: FileHasher
   cache: HashCache

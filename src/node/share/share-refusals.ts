@@ -34,8 +34,6 @@ export async function shareable(
 }
 
 /**
- * Downloads that are shared one by one are not in the way: a share around them takes their place.
- *
  * @param real - of `path`
  * @throws as `shareable`
  */
@@ -47,7 +45,6 @@ export function refuseOverlap(
   nicknameOf?: (peer: string) => string | undefined
 ): void {
   for (const other of shares) {
-    if (other.saved.kind === 'download') continue
     const { saved } = other
     if (containsReal(other.real, real)) {
       const part = other.real === real ? '' : `, as a part of ${saved.path}`
@@ -83,6 +80,10 @@ export function isInside(folder: string, path: string): boolean {
 export function containsReal(folder: string, path: string): boolean {
   if (path.length === folder.length) return path === folder
   return (path[folder.length] === sep || folder.endsWith(sep)) && path.startsWith(folder)
+}
+
+export function overlapsReal(a: string, b: string): boolean {
+  return containsReal(a, b) || containsReal(b, a)
 }
 
 /** Path inside a folder, parts joined with `/`. Both real and absolute. */

@@ -4,32 +4,37 @@
  *   scanning ──all hashed──▶ ready ──change──▶ scanning
  *       └────────root missing──┴──▶ paused ──root back──▶ scanning
  */
+
+import { dirname } from 'node:path'
 import type { ListingState } from '../../wire/listing.ts'
 import type { Share, WaitingFile } from '../api/api.ts'
-import type { PlacedIndex } from '../placed/placed-index.ts'
+import type { Destinations } from '../destinations.ts'
 import { type EntriesPorts, ShareEntries } from './entries/share-entries.ts'
-import type { FinishedFiles } from './finished-files.ts'
 import { type HashingPorts, ShareHashing } from './hashing/share-hashing.ts'
+import type { Arrival, Offer } from './offer.ts'
 import { setGuard } from './privacy/released-records.ts'
-import { RECEIVED_PRIVATELY } from './privacy/verdicts.ts'
+import { isWithheld, RECEIVED_PRIVATELY, type Verdict, WITHHELD } from './privacy/verdicts.ts'
 import { foldersAbove, PublishedPaths, type WaitReason } from './published-paths.ts'
 import { type ScanPorts, ShareScan } from './scan/share-scan.ts'
-import { ShareFiles } from './share-files.ts'
-import type { PublishedStore, SavedShare } from './share-ports.ts'
-import { ALSO_PUBLIC } from './share-summary.ts'
+import { isSameState, type KnownFile, ShareFiles } from './share-files.ts'
+import type { FileFacts, PublishedStore, SavedShare } from './share-ports.ts'
+import { pathInside } from './share-refusals.ts'
 
 /** Files that wait and are named; the rest is counted. */
 const MAX_WAITING = 100
+/** With more downloaded files, scanning their whole folder is quicker. */
+const MAX_RESCANNED_PATHS = 200
 
 export interface ShareSyncPorts extends ScanPorts, HashingPorts, EntriesPorts {
-  placed: PlacedIndex
-  isStarted(): boolean
+  destinations: Destinations
+  /** The published paths, if their record is lost. */
+  lastShared(): Promise<string[]>
   mimeOf(name: string): string
-  /** Undefined when the share cannot be followed. */
-  published: PublishedStore | undefined
+  isStarted(): boolean
+  published: PublishedStore
 }
 
-export class ShareSync {
+export class ShareSync implements Offer {
   readonly saved: SavedShare
   /** What of it is announced. */
   readonly entries: ShareEntries
@@ -41,12 +46,14 @@ export class ShareSync {
   readonly #scan: ShareScan
   /** Of the folders inside, as of the version with this cid. */
   #folderNames: { cid: string | undefined; names: Set<string> } | undefined
+  /** A private download was published because the owner has allowed it. */
+  #hasReleased = false
   #onIdle: Array<() => void> = []
 
   constructor(saved: SavedShare, ports: ShareSyncPorts) {
     this.saved = saved
     this.#ports = ports
-    this.#files = new ShareFiles(saved, ports.mimeOf, ports.placed)
+    this.#files = new ShareFiles(saved, ports.mimeOf)
     this.published = new PublishedPaths(saved.id, ports.published, ports.onError)
     const share = {
       published: this.published,
@@ -58,8 +65,11 @@ export class ShareSync {
       onChange: () => this.#onChange()
     }
     this.entries = new ShareEntries(share, ports)
-    this.#hashing = new ShareHashing(share, ports, this.entries)
+    this.#hashing = new ShareHashing(share, ports, {
+      add: (known, file, cid) => this.#onHashed(known, file, cid)
+    })
     this.#scan = new ShareScan(share, ports, this.#hashing, this.entries)
+    ports.destinations.shares.add(this)
   }
 
   /** Real path, once the root was found. */
@@ -67,9 +77,45 @@ export class ShareSync {
     return this.#scan.root.real
   }
 
-  /** Of a download: what it may offer. */
-  get finished(): FinishedFiles | undefined {
-    return this.#files.finished
+  async load(): Promise<void> {
+    await this.entries.fetched.load()
+    await this.published.load(this.#ports.lastShared)
+  }
+
+  async receive(arrival: Arrival): Promise<void> {
+    const { real, placed, withdrawn, isUpdate, nodes } = arrival
+    await this.entries.fetched.add(pathInside(this.real, real).normalize(), arrival)
+    const paths = [...placed, ...withdrawn]
+    const isFew = isUpdate && paths.length <= MAX_RESCANNED_PATHS
+    this.changed((isFew ? paths : [real]).map(path => pathInside(this.real, path)))
+    if (nodes !== undefined) this.entries.announceFolders()
+  }
+
+  /** Asks the ledger about a file at a path inside. */
+  judge(path: string, file: FileFacts, cid: string, foundAfter?: number): Verdict {
+    const { saved, published } = this
+    const { ledger, destinations } = this.#ports
+    const groupFolder = saved.called ?? destinations.groupFolderName(dirname(saved.path))
+    return ledger.judge(saved, {
+      file,
+      cid,
+      foundAfter,
+      isNamed: path === '',
+      isContribution: groupFolder !== undefined,
+      isFirstScan: !published.hasPublished,
+      wasPublished: where =>
+        this.entries.has(path, cid) ||
+        published.had(path, cid) ||
+        (where === 'anywhere' && file.size > 0 && published.hasContent(cid))
+    })
+  }
+
+  #onHashed(known: KnownFile, file: FileFacts, cid: string): void {
+    const foundAfter = isSameState(known.file, file) ? known.foundAfter : undefined
+    const verdict = this.judge(known.path, file, cid, foundAfter)
+    this.#hasReleased ||= verdict === 'released'
+    if (isWithheld(verdict)) this.#files.withhold(known, { file, cid }, WITHHELD[verdict])
+    else this.entries.add(known, file, cid)
   }
 
   /** Asks the ledger again about the withheld files. */
@@ -89,8 +135,8 @@ export class ShareSync {
     const hasUnknownMarks = this.published.marks
       .values()
       .some(({ why }) => why === 'withheld' || why === 'disk-missing')
-    const isNeeded = this.#ports.ledger.doubt !== undefined || this.entries.hasReleased || hasUnknownMarks
-    return this.#ports.published !== undefined && setGuard(this.saved, isNeeded)
+    const isNeeded = this.#ports.ledger.doubt !== undefined || this.#hasReleased || hasUnknownMarks
+    return setGuard(this.saved, isNeeded)
   }
 
   /** Whether a path inside is left out entirely because it was received privately. */
@@ -104,17 +150,13 @@ export class ShareSync {
 
   view(): Share {
     const view = { ...this.#files.view(this.#state()), ...this.#scan.notes, ...this.#waiting() }
-    view.cid ??= this.entries.root?.cid ?? this.entries.folder.cid ?? null
     if (this.saved.includeReceived) view.includeReceived = true
-    const { ledger, holdings } = this.#ports
-    const single = this.saved.kind === 'share' ? this.#files.get('') : undefined
-    if (single !== undefined && ledger.has(single.file, single.entry?.cid ?? ''))
+    const single = this.#files.get('')
+    if (single !== undefined && this.#ports.ledger.has(single.file, single.entry?.cid ?? ''))
       view.remarks = [...view.remarks, RECEIVED_PRIVATELY]
-    if (view.to !== 'all' && view.bytes > 0 && view.cid !== null && holdings.isPublic(view.cid))
-      view.remarks = [...view.remarks, ALSO_PUBLIC]
     const done = { files: view.hashed, bytes: this.#files.hashedBytes }
     if (view.pending > 0) view.progress = this.#hashing.progress(view, done)
-    return view
+    return this.entries.describe(view)
   }
 
   /** A folder inside as its followers get it. It has no `root` while that could lack files that exist and are not marked. */
@@ -180,14 +222,9 @@ export class ShareSync {
   }
 
   /** Resolves when all that is known to have changed is scanned and hashed, or when the share ends. */
-  async idle(): Promise<void> {
-    while (!this.#isIdle() || (this.#files.pending > 0 && !this.#isStopped()))
+  async idle(withBusy = false): Promise<void> {
+    while (!this.#isIdle() || (withBusy && this.#files.pending > 0 && !this.#isStopped()))
       await new Promise<void>(resolve => this.#onIdle.push(resolve))
-  }
-
-  /** Like `idle`, but does not wait for files that are being written without a break. */
-  async rested(): Promise<void> {
-    while (!this.#isIdle()) await new Promise<void>(resolve => this.#onIdle.push(resolve))
   }
 
   /** Whether a disk that was mounted at a path inside is missing. */
@@ -208,20 +245,13 @@ export class ShareSync {
     this.#wakeIdle()
     await this.#scan.close()
     this.published.save()
+    this.#ports.destinations.shares.delete(this)
   }
 
-  /** Ends the work and takes everything back. */
-  async remove(): Promise<void> {
-    await this.withdraw()
-    this.entries.fetched.forgetAll()
+  onRemoved(): void {
+    const { ledger } = this.#ports
+    ledger.includedIn = ledger.includedIn.filter(id => id !== this.saved.id)
     this.published.forget()
-  }
-
-  /** Like `remove`, but keeps what is stored, for a successor. */
-  async withdraw(): Promise<void> {
-    await this.close()
-    this.entries.removeAll()
-    this.#ports.batches.drop(this.saved.id)
   }
 
   /** What it has is what there is: all was looked at and hashed, or has been away for too long. */

@@ -5,6 +5,7 @@ import type { Clock, PeerKey } from '../../base/ports.ts'
 import {
   type EntryStore,
   type FoundOffers,
+  matches,
   matchingOffers,
   type Offer,
   type ParsedQuery,
@@ -26,6 +27,8 @@ export interface StoreSearchOptions {
   /** This node's own. */
   nickname: string
   store: Pick<EntryStore, 'search' | 'count'>
+  /** Own entries that are not in the store. Other nodes are not told of them. */
+  unlisted?: (() => Entry[]) | undefined
   /** Nickname of a peer, when it is known. */
   nicknameOf(peer: PeerKey): string | undefined
   /** Peers with a live link: what they announce reaches us at once, so they still have it. */
@@ -52,11 +55,15 @@ export class StoreSearch {
     query: ParsedQuery,
     ownOnly: boolean,
     cursor?: string,
-    accepts: (entry: Entry) => boolean = () => true
+    accepts: (entry: Entry) => boolean = () => true,
+    unlisted: readonly Entry[] = (cursor === undefined && this.#options.unlisted?.()) || []
   ): LocalHits {
     const provider = ownOnly ? this.#options.self : undefined
     const { offers, ...rest } = this.read(query, { limit: MAX_OFFERS, provider, cursor })
-    const newestFirst = offers
+    const own = unlisted.flatMap(entry =>
+      matches(query, entry) ? { provider: this.#options.self, entry } : []
+    )
+    const newestFirst = [...offers, ...own]
       .filter(({ entry }) => accepts(entry))
       .sort((a, b) => b.entry.modified - a.entry.modified)
     return { hits: rank(query, this.#group(newestFirst)), ...rest }
@@ -73,7 +80,7 @@ export class StoreSearch {
   answer(text: string, ownOnly: boolean, limit: number, onCut?: () => void): WireHit[] | undefined {
     const query = this.parse(text)
     if (query === undefined) return undefined
-    const { hits, cursor, isFailed } = this.find(query, ownOnly)
+    const { hits, cursor, isFailed } = this.find(query, ownOnly, undefined, undefined, [])
     if (hits.length > limit || cursor !== undefined || isFailed) onCut?.()
     return hits.slice(0, limit).map(({ entry, providers }) => ({
       entry,

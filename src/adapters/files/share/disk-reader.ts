@@ -105,7 +105,7 @@ export class DiskReader implements FileReader, OpenFiles {
   async #innerNodes(held: HeldFile, name: string): Promise<Uint8Array[]> {
     const { cid: root, file } = held
     if (file.size <= BLOCK_BYTES) return []
-    const digests = held.digests ?? (await this.#digests(file))
+    const digests = held.digests ?? file.written?.digests ?? (await this.#digests(file))
     const nodes = digests == null ? [] : await runInSlices(innerNodesInSteps(digests, file.size))
     // Digests of another state of the file are as good as none.
     const top = nodes[0]

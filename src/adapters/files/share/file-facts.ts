@@ -18,6 +18,11 @@ export function metadataOf({ mode, mtimeMs }: BigIntStats): { mode: number; modi
 
 /** Whether `stats` are those of `file`, as far as can be told without reading it. */
 export function isUnchanged(file: FileFacts, stats: BigIntStats): boolean {
+  if (file.written !== undefined)
+    return (
+      file.written.stamp ===
+      [Number(stats.ino), stats.size, msOf(stats.mtimeNs), msOf(stats.ctimeNs)].join(' ')
+    )
   return (
     stats.isFile() &&
     stats.ino === file.inode &&
@@ -25,6 +30,13 @@ export function isUnchanged(file: FileFacts, stats: BigIntStats): boolean {
     stats.birthtimeNs === file.birthtimeNs &&
     Number(stats.size) === file.size
   )
+}
+
+/** Rounded exactly as in `Stats`, from which stamps are made. */
+function msOf(ns: bigint): number {
+  const second = 1_000_000_000n
+  const rest = ((ns % second) + second) % second
+  return Number((ns - rest) / second) * 1e3 + Number(rest) / 1e6
 }
 
 /** To open a file with: what is none any more, such as a pipe that nobody writes to, is not waited for. */

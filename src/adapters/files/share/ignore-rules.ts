@@ -2,7 +2,7 @@
  * What of a folder is not shared: hidden, temporary and unfinished files, and what the owner's ignore files name.
  */
 
-import { join } from 'node:path'
+import { join, posix } from 'node:path'
 import ignore, { type Ignore } from 'ignore'
 import { open } from '../../os/user-fs.ts'
 import { isMissing, meaning } from '../common/disk-error.ts'
@@ -92,6 +92,22 @@ export async function readIgnoreFiles(absolute: string, path: string): Promise<I
     })
   )
   return files.flat()
+}
+
+/** Finds the rules of folders inside `root`, and reads each ignore file once. @throws as `readIgnoreFiles` */
+export function rulesReader(root: string): (folder: string) => Promise<IgnoreRules> {
+  const known = new Map<string, Promise<IgnoreRules>>()
+  const read = async (folder: string): Promise<IgnoreRules> => {
+    const above = folder === '' ? new IgnoreRules() : await rulesIn(posix.parse(folder).dir)
+    const files = await readIgnoreFiles(join(root, folder), folder)
+    return files.length === 0 ? above : new IgnoreRules(above, folder, files)
+  }
+  const rulesIn = (folder: string): Promise<IgnoreRules> => {
+    const rules = known.get(folder) ?? read(folder)
+    known.set(folder, rules)
+    return rules
+  }
+  return rulesIn
 }
 
 /** The rules for what lies in one folder: its own come after those of the folders above, and the last one that fits counts. */

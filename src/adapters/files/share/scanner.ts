@@ -2,6 +2,7 @@
  * Looks at what is to be shared: what lies at a path, and what is in a share.
  */
 
+import { posix } from 'node:path'
 import type {
   FileFacts,
   FoundError,
@@ -18,6 +19,7 @@ import { access, constants, lstat, realpath, stat } from '../../os/user-fs.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
 import { factsOf, metadataOf } from './file-facts.ts'
 import { HiddenFiles, type ListHidden, listHidden } from './hidden-files.ts'
+import { rulesReader } from './ignore-rules.ts'
 import { mountPointsAmong } from './mount-points.ts'
 import { ShareWalk } from './share-walk.ts'
 
@@ -50,6 +52,11 @@ export class Scanner implements ShareScanner {
       // Gone or not readable any more: the caller looks again when something changes.
       return undefined
     }
+  }
+
+  ignoredIn(root: string): (path: string) => Promise<boolean> {
+    const rulesIn = rulesReader(root)
+    return async path => (await rulesIn(posix.parse(path).dir)).whyListed(path, false) !== undefined
   }
 
   mountPoints(root: string, folders: ReadonlySet<string>): Promise<string[]> {

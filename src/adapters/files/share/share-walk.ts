@@ -23,7 +23,7 @@ import { access, constants, readdir, realpath, stat } from '../../os/user-fs.ts'
 import { isMissing, isPassing, meaning } from '../common/disk-error.ts'
 import { factsOf, metadataOf } from './file-facts.ts'
 import type { HiddenFiles } from './hidden-files.ts'
-import { IGNORE_FILE, IgnoreRules, isIgnoreFile, readIgnoreFiles } from './ignore-rules.ts'
+import { IGNORE_FILE, IgnoreRules, isIgnoreFile, readIgnoreFiles, rulesReader } from './ignore-rules.ts'
 import { pathsAlong } from './link-paths.ts'
 import { holdsCredentials, isGroupBackup, secretIn } from './secrets.ts'
 import { UnmetRules } from './unmet-rules.ts'
@@ -64,13 +64,14 @@ export class ShareWalk {
   /** Folders entered through a symlink, each only once so that a walk ends: real path, and path inside. */
   readonly #linked = new Map<string, string>()
   /** Rules for what lies in folders that a link or a change is in, by path inside. */
-  readonly #rules = new Map<string, Promise<IgnoreRules>>()
+  readonly #rulesIn: ReturnType<typeof rulesReader>
   readonly #unmet = new UnmetRules()
   #isWhole = true
 
   /** @param root - real path of the share */
   constructor(root: string, options: ScanOptions, hidden?: HiddenFiles) {
     this.#root = root
+    this.#rulesIn = rulesReader(root)
     this.#options = options
     this.#hidden = hidden
   }
@@ -305,21 +306,6 @@ export class ShareWalk {
   async #ways(from: string, path: string, rulesOf: (path: string) => Promise<IgnoreRules>): Promise<Way[]> {
     const paths = (await pathsAlong(from, path)).flatMap(each => insideOf(this.#root, each) ?? [])
     return await Promise.all(paths.map(async each => ({ path: each, rules: await rulesOf(each) })))
-  }
-
-  /** For what lies in a folder, that of ignore files in it and above. @throws when one cannot be read */
-  #rulesIn(folder: string): Promise<IgnoreRules> {
-    const known = this.#rules.get(folder)
-    if (known != null) return known
-    const rules = this.#readRules(folder)
-    this.#rules.set(folder, rules)
-    return rules
-  }
-
-  async #readRules(folder: string): Promise<IgnoreRules> {
-    const above = folder === '' ? new IgnoreRules() : await this.#rulesIn(folderOf(folder))
-    const files = await readIgnoreFiles(join(this.#root, folder), folder)
-    return files.length === 0 ? above : new IgnoreRules(above, folder, files)
   }
 }
 

@@ -42,12 +42,13 @@ export async function placeOneFile(
 export function dropUnused(
   copies: readonly Copy[],
   records: Iterable<DownloadRecord>,
-  { placed, isFollowed, hasShare }: Pick<DownloadsOptions, 'placed' | 'isFollowed' | 'hasShare'>
+  { placed, destinations, reshares }: Pick<DownloadsOptions, 'placed' | 'destinations' | 'reshares'>
 ): void {
   const used = new Set([...records].map(({ copy, id }) => copy ?? id))
-  for (const { id, target, share, follow } of copies) {
-    if (used.has(id) || (follow !== undefined && isFollowed?.(target))) continue
-    if (share === undefined || hasShare?.(share.id) !== true) placed.drop(id)
+  for (const copy of copies) {
+    const { id, target, follow } = copy
+    if (used.has(id) || (follow !== undefined && destinations.follows.has(target))) continue
+    if (reshares?.uses(copy) !== true) placed.drop(id)
     // The files are still reshared, but nothing owns their folder.
     else if (target !== '') placed.write(id, { copy: { target: '' } })
   }

@@ -1,12 +1,23 @@
 /**
  * Finds what has changed in a copy since its files were placed.
  */
+
 import { join, posix } from 'node:path'
+import { setImmediate as yieldTurn } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
 import { reasonOf } from '../../../base/reasons.ts'
-import { type Copy, isFolderRow, pathKey, placeOf, type Row } from '../../placed/placed-index.ts'
+import type { FileFacts } from '../../holdings/ports.ts'
+import {
+  type Copy,
+  isFolderRow,
+  pathKey,
+  placeOf,
+  type Row,
+  type Written
+} from '../../placed/placed-index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
-import { isIntact, lookAt } from './on-disk.ts'
+import { type Found, isIntact, lookAt } from './on-disk.ts'
 import { wantedBy } from './only-patterns.ts'
 import { TRASH_FOLDER } from './trash-rules.ts'
 
@@ -15,48 +26,109 @@ const CONCURRENT_FILES = 64
 /** Part files of downloads, and what file managers leave in any folder. */
 const NOT_THE_USERS = /\.[\da-f]{12}_\w{4}\.part$|^(\.DS_Store|Thumbs\.db|desktop\.ini)$/i
 
-type Ports = Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'>
+export type CheckPorts = Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'>
+
+export interface SeenFile {
+  /** As it was before the check. */
+  row: Row
+  /** Set if the file is what was written. */
+  file?: (FileFacts & Required<Pick<FileFacts, 'written'>>) | undefined
+  isEdited?: boolean
+  error?: unknown
+}
+
+interface Monitoring {
+  onSeen(files: SeenFile[]): Promise<unknown>
+  /** Absolute paths whose stamps need no check. */
+  trusted: ReadonlySet<string> | undefined
+}
 
 /**
- * Marks edited files as such, and as `pending` those that a run has to deal with. No run may be writing the copy.
+ * Marks edited files as such, and as `pending` those that a run has to deal with.
  *
  * @param paths - inside; the empty path means everything
  */
 export async function checkFiles(
   copy: Copy,
   paths: readonly string[],
-  ports: Ports,
-  signal: AbortSignal
+  ports: CheckPorts,
+  signal: AbortSignal,
+  monitoring?: Monitoring
 ): Promise<void> {
   const isWanted = wantedBy(copy.only?.inside)
-  const check = async (rows: Row[]): Promise<void> => {
-    const changed = new Map<Row, Row | undefined>()
-    await forEachLimit(rows, CONCURRENT_FILES, async row => {
+  const isLeftToRun = ({ state, path, source }: Row): boolean =>
+    state === 'pending' || state === 'waiting' || state === 'skipped' || !isWanted(path, source)
+  const expectsRun = monitoring === undefined || copy.follow !== undefined
+  const look = async (row: Row): Promise<SeenFile & { next: Row | undefined }> => {
+    const path = join(copy.root, placeOf(row))
+    if (row.written?.stamp && monitoring?.trusted?.has(path))
+      return { row, next: row, file: factsOf(path, row.written, row.written.stamp) }
+    // Looking may fill in the cid.
+    const own = { ...row, written: row.written && { ...row.written } }
+    const found = await lookAt(path, own, ports, signal)
+    const file = isIntact(found, own.written) ? factsOf(path, found.content, found.facts.stamp) : undefined
+    const isEdited = found !== undefined && file === undefined && row.placing === null
+    return { row, file, isEdited, next: await checked(copy, own, found, ports, signal) }
+  }
+  const check = async (batch: Row[]): Promise<void> => {
+    const seen: Array<Awaited<ReturnType<typeof look>>> = []
+    await forEachLimit(batch, CONCURRENT_FILES, async row => {
       signal.throwIfAborted()
-      const next = await checked(copy, row, ports, signal).catch(error => {
+      try {
+        seen.push(await look(row))
+      } catch (error) {
         signal.throwIfAborted()
         if (reasonOf(error) === 'disk-not-responding') throw error
         // The run reports it.
         ports.onError?.(error)
-        return { ...row, state: 'pending' as const }
-      })
-      if (next?.state !== row.state || next.written?.stamp !== row.written?.stamp) changed.set(row, next)
+        seen.push({ row, error, next: { ...row, state: 'pending' } })
+      }
     })
-    if (changed.size === 0) return
-    const dropped = [...changed].flatMap(([{ source }, next]) => (next === undefined ? source : []))
-    ports.placed.write(copy.id, { dropped, rows: [...changed.values()].filter(row => row !== undefined) })
+    const changed = seen
+      .filter(
+        ({ row, next }) =>
+          !isSameRow(row, next) && !isLeftToRun(row) && (expectsRun || next?.state !== 'pending')
+      )
+      // A run may have begun meanwhile.
+      .filter(({ row }) => isDeepStrictEqual(row, ports.placed.row(copy.id, row.source)))
+    const dropped = changed.flatMap(({ row, next }) => (next === undefined ? row.source : []))
+    try {
+      if (changed.length > 0)
+        ports.placed.write(copy.id, { dropped, rows: changed.flatMap(({ next }) => next ?? []) })
+    } catch (error) {
+      if (expectsRun) throw error
+      // A full disk must not keep the intact files from being served.
+      ports.onError?.(error)
+    }
+    await monitoring?.onSeen(seen)
+    await yieldTurn()
   }
   const batch: Row[] = []
   for (const row of rowsIn(copy, paths, ports)) {
-    const isLeftToRun = row.state === 'pending' || row.state === 'waiting' || row.state === 'skipped'
-    if (isFolderRow(row) || isLeftToRun || !isWanted(row.path, row.source)) continue
+    if (isFolderRow(row) || (isLeftToRun(row) && !(monitoring && row.written))) continue
     if (batch.push(row) === BATCH_ROWS) await check(batch.splice(0))
   }
   await check(batch)
 }
 
+function isSameRow({ state, written }: Row, next: Row | undefined): boolean {
+  return next?.state === state && next.written?.stamp === written?.stamp && next.written?.cid === written?.cid
+}
+
+export function factsOf(absolute: string, { cid, size, digests }: Written, stamp: string): SeenFile['file'] {
+  const [inode = 0n, , mtimeMs = 0n] = stamp.split(' ').map(part => BigInt(Math.floor(Number(part))))
+  return {
+    absolute,
+    size,
+    inode,
+    mtimeNs: mtimeMs * 1_000_000n,
+    birthtimeNs: 0n,
+    written: { cid, stamp, digests }
+  }
+}
+
 /** Whether every file of a finished download is as it was placed. */
-export async function isUnchanged(copy: Copy, ports: Ports, signal: AbortSignal): Promise<boolean> {
+export async function isUnchanged(copy: Copy, ports: CheckPorts, signal: AbortSignal): Promise<boolean> {
   let isSame = copy.hasFinished === true
   await forEachLimit([...ports.placed.rows(copy.id)], CONCURRENT_FILES, async row => {
     const path = join(copy.root, placeOf(row))
@@ -69,7 +141,7 @@ export async function isUnchanged(copy: Copy, ports: Ports, signal: AbortSignal)
 }
 
 /** The files at and below a path inside the root that the copy has no row for. */
-export async function* unknownFiles(copy: Copy, inside: string, ports: Ports): AsyncGenerator<string> {
+export async function* unknownFiles(copy: Copy, inside: string, ports: CheckPorts): AsyncGenerator<string> {
   for await (const { path, isFolder } of entriesIn(copy.root, inside, ports))
     if (!isFolder && !ports.placed.at(copy.id, path).some(row => placeOf(row) === path && !isFolderRow(row)))
       yield path
@@ -79,7 +151,7 @@ export async function* unknownFiles(copy: Copy, inside: string, ports: Ports): A
 export async function* entriesIn(
   root: string,
   inside: string,
-  ports: Pick<Ports, 'files' | 'onError'>
+  ports: Pick<CheckPorts, 'files' | 'onError'>
 ): AsyncGenerator<{ path: string; isFolder: boolean }> {
   const isShown = (name: string): boolean => name !== TRASH_FOLDER && !NOT_THE_USERS.test(name)
   const kind =
@@ -100,7 +172,7 @@ export async function* entriesIn(
 /** @returns a function that spells a path as the disk does, where the two differ only in their Unicode form */
 export async function spellingIn(
   root: string,
-  ports: Pick<Ports, 'files' | 'onError'>
+  ports: Pick<CheckPorts, 'files' | 'onError'>
 ): Promise<(path: string) => string> {
   const spellings = new Map<string, string>()
   for await (const { path } of entriesIn(root, '', ports))
@@ -112,7 +184,7 @@ export async function spellingIn(
   return spellings.size === 0 ? path => path : spell
 }
 
-function* rowsIn({ id }: Copy, paths: readonly string[], { placed }: Ports): Iterable<Row> {
+function* rowsIn({ id }: Copy, paths: readonly string[], { placed }: CheckPorts): Iterable<Row> {
   if (paths.includes('')) return yield* placed.rows(id)
   const keys = new Set(paths.map(pathKey))
   for (const path of paths) {
@@ -123,9 +195,14 @@ function* rowsIn({ id }: Copy, paths: readonly string[], { placed }: Ports): Ite
 }
 
 /** Undefined when the row describes nothing any more. */
-async function checked(copy: Copy, row: Row, ports: Ports, signal: AbortSignal): Promise<Row | undefined> {
+async function checked(
+  copy: Copy,
+  row: Row,
+  found: Found,
+  ports: CheckPorts,
+  signal: AbortSignal
+): Promise<Row | undefined> {
   const { written, wanted, savedAs } = row
-  const found = await lookAt(join(copy.root, placeOf(row)), row, ports, signal)
   if (wanted === null) return found && row
   if (!isIntact(found, written))
     return { ...row, state: found === undefined || savedAs !== null ? 'pending' : 'edited' }

@@ -22,13 +22,13 @@ export function refuseBlocked({ cid, name = cid }: Target, ports: Pick<Downloads
 /** What a download may copy from this node. Private content qualifies only if the user asked for exactly that, outside any share. */
 export async function localContentFor(
   { cid, owner, target, sourcePolicy }: DownloadRecord,
-  { holdings, self, overlapsShare }: Pick<DownloadsOptions, 'holdings' | 'self' | 'overlapsShare'>
+  { holdings, self, destinations }: Pick<DownloadsOptions, 'holdings' | 'self' | 'destinations'>
 ): Promise<LocalContent> {
   const everything: LocalContent = { isPrivate: true, find: each => holdings.find(each, self) }
   if (sourcePolicy !== undefined && 'only' in sourcePolicy)
     return sourcePolicy.only === self ? everything : { isPrivate: false, find: async () => undefined }
   const isOwnPrivate = owner !== 'replica' && (await holdings.find(cid, self))?.restricted === true
-  if (isOwnPrivate && !(await overlapsShare(target))) return everything
+  if (isOwnPrivate && !(await destinations.overlapsShare(target))) return everything
   return { isPrivate: false, find: each => holdings.findPublic(each) }
 }
 

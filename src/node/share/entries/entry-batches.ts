@@ -93,6 +93,8 @@ export class EntryBatches {
   add(shared: SharedEntry): void {
     if (shared.file != null) this.#forgotten.delete(shared.file.absolute)
     this.#withdraw(shared.entry.path)
+    // It does not depend on the hash cache.
+    if (shared.file?.written !== undefined) this.#hold(shared)
     this.#added.set(addedKey(shared), shared)
     this.#schedule()
   }
@@ -189,8 +191,7 @@ export class EntryBatches {
     const views = [...this.#views.values()]
     this.#removed = new Map()
     this.#views = new Map()
-    for (const { entry, file, terms } of added)
-      if (file != null) this.#held.set(entry, this.#ports.holdings.holdFile({ cid: entry.cid, file }, terms))
+    for (const shared of added) this.#hold(shared)
     const announced = added.filter(shared => isPublic(shared) && !shared.isUnlisted).map(({ entry }) => entry)
     if (announced.length > 0 || removed.length > 0) {
       for (const { entry, reason } of this.#announce(announced, removed))
@@ -199,6 +200,11 @@ export class EntryBatches {
     for (const view of views) this.#ports.updated(view())
     if (this.#added.size > 0) this.#schedule()
     else for (const resolve of this.#onFlushed.splice(0)) resolve()
+  }
+
+  #hold({ entry, file, terms }: SharedEntry): void {
+    if (file !== undefined && !this.#held.has(entry))
+      this.#held.set(entry, this.#ports.holdings.holdFile({ cid: entry.cid, file }, terms))
   }
 
   #takeAdded(): SharedEntry[] {

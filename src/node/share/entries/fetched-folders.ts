@@ -21,6 +21,13 @@ export interface FetchedPorts {
   onError(error: unknown): void
 }
 
+export interface FetchedFolder {
+  /** Undefined if the names on disk are known to yield its cid. */
+  nodes: FolderNodes | undefined
+  /** Earlier versions at its path are no longer served. */
+  isUpdate: boolean
+}
+
 export interface WholeFolder extends Pick<Entry, 'cid' | 'size'> {
   /** Inside the share. */
   path: string
@@ -28,13 +35,13 @@ export interface WholeFolder extends Pick<Entry, 'cid' | 'size'> {
 }
 
 export class FetchedFolders {
-  readonly #share: ShareState
+  readonly #share: Pick<ShareState, 'saved' | 'files'>
   readonly #ports: FetchedPorts
   /** By cid. */
   readonly #known = new Map<string, VerifiedFolder & { path: string }>()
   #held: Disposable | undefined
 
-  constructor(share: ShareState, ports: FetchedPorts) {
+  constructor(share: Pick<ShareState, 'saved' | 'files'>, ports: FetchedPorts) {
     this.#share = share
     this.#ports = ports
   }
@@ -51,8 +58,14 @@ export class FetchedFolders {
     }
   }
 
-  /** @throws NodeError `disk` */
-  async add(path: string, cid: string, nodes: FolderNodes): Promise<void> {
+  /** @param built - the cid that the names on disk yield, if it is known @throws NodeError `disk` */
+  async add(path: string, { nodes, isUpdate }: FetchedFolder, built?: string): Promise<void> {
+    // A node that does not serve has not read them.
+    if (this.#known.size === 0) await this.load()
+    const old = [...this.#known.values()].filter(each => isUpdate && each.path === path)
+    if (old.length > 0) this.#forget(old.map(({ cid }) => cid))
+    const [cid] = nodes?.keys() ?? []
+    if (nodes === undefined || cid === undefined || cid === built) return
     const folder = await verifyFolder(cid, nodes)
     await this.#ports.folders.save(this.#keyOf(cid), nodes)
     this.#known.set(cid, { ...folder, path })
@@ -81,12 +94,6 @@ export class FetchedFolders {
       files: files.length,
       size: files.reduce((sum, file) => sum + (sizes.get(file.cid) ?? 0), 0)
     }))
-  }
-
-  /** An update has replaced the versions at a path. */
-  forgetAt(path: string): void {
-    const old = [...this.#known.values()].filter(each => each.path === path)
-    if (old.length > 0) this.#forget(old.map(({ cid }) => cid))
   }
 
   release(): void {

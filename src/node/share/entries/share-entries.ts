@@ -6,11 +6,11 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { RefusedEntry } from '../../../catalog/index.ts'
 import type { Entry } from '../../../wire/entry.ts'
-import type { PrivateLedger } from '../privacy/private-ledger.ts'
-import { isWithheld, type Verdict, WITHHELD } from '../privacy/verdicts.ts'
-import { isSameState, type KnownFile, type ShareState } from '../share-files.ts'
+import type { Share } from '../../api/api.ts'
+import type { KnownFile, ShareState } from '../share-files.ts'
 import { announcedName } from '../share-name.ts'
 import type { FileFacts } from '../share-ports.ts'
+import { ALSO_PUBLIC } from '../share-summary.ts'
 import type { EntryBatches, SharedEntry } from './entry-batches.ts'
 import { FetchedFolders, type FetchedPorts } from './fetched-folders.ts'
 import { FolderTree } from './folder-tree.ts'
@@ -21,27 +21,23 @@ export const FOLDER_MIME = 'inode/directory'
 
 export interface EntriesPorts extends FetchedPorts {
   batches: EntryBatches
-  ledger: PrivateLedger
-  /** It is the member's own subfolder of a group folder. */
-  isContribution(): boolean
-  /** Only its folders are announced, and not each file. */
-  areFilesUnlisted?(): boolean
-  /** Something else lies there than was fetched, and is not offered. */
-  onWithheld(absolute: string): void
+  /** Its files are served as they are added, and it has the cid of the downloaded folder if it holds exactly its files. */
+  isDownloaded?: boolean
 }
 
+type Owner = Pick<ShareState, 'saved' | 'files' | 'signal' | 'onChange'> &
+  Partial<Pick<ShareState, 'published'>>
+
 export class ShareEntries {
-  readonly #share: ShareState
+  readonly #share: Owner
   readonly #ports: EntriesPorts
   /** The folder, and the folders in it. */
   readonly folder: ShareFolder
   readonly fetched: FetchedFolders
   /** As announced: the share's own folder first, then downloaded folders in it. */
   #folderEntries: Entry[] = []
-  /** A private download was published because the owner has allowed it. */
-  hasReleased = false
 
-  constructor(share: ShareState, ports: EntriesPorts) {
+  constructor(share: Owner, ports: EntriesPorts) {
     this.#share = share
     this.#ports = ports
     this.fetched = new FetchedFolders(share, ports)
@@ -53,6 +49,10 @@ export class ShareEntries {
   all(): Entry[] {
     const files = [...this.#share.files.values()].flatMap(({ entry }) => entry ?? [])
     return [...files, ...this.#folderEntries]
+  }
+
+  files(): KnownFile[] {
+    return [...this.#share.files.values()]
   }
 
   /** The share as one thing, once it is announced. */
@@ -80,55 +80,25 @@ export class ShareEntries {
   }
 
   /** A file was hashed, in state `file`. */
-  add(known: KnownFile, file: FileFacts, cid: string): void {
+  add(known: KnownFile, file: FileFacts, cid: string, isUnlisted = false): void {
     const { files, onChange } = this.#share
-    const verdict = this.judge(
-      known.path,
-      file,
-      cid,
-      isSameState(known.file, file) ? known.foundAfter : undefined
-    )
-    this.hasReleased ||= verdict === 'released'
-    if (isWithheld(verdict)) {
-      files.withhold(known, { file, cid }, WITHHELD[verdict])
-      return
-    }
-    if (files.finished?.onHashed(known.path, cid) === false) {
-      files.delete(known)
-      files.addChanged(known.path)
-      this.#ports.onWithheld(file.absolute)
-      return
-    }
     const entry = files.onHashed(known, file, cid)
     if (entry == null) return
     const onRefused = (reason: RefusedEntry['reason']): void => {
       files.onRefused(known, reason)
       onChange()
     }
-    const isUnlisted = this.#ports.areFilesUnlisted?.() === true
     this.#ports.batches.add({ ...this.#shared(entry, file), onRefused, isUnlisted })
-    this.#share.published.onAdded(known.path, cid)
+    this.#share.published?.onAdded(known.path, cid)
     if (known.path !== '') this.folder.tree.set(known.path, entry)
   }
 
-  /** Asks the ledger about a file at a path inside. */
-  judge(path: string, file: FileFacts, cid: string, foundAfter?: number): Verdict {
-    const { saved, published } = this.#share
-    const { ledger, isContribution } = this.#ports
-    // A reshared download offers only content that came from a public source.
-    if (saved.kind === 'download') return 'own'
-    return ledger.judge(saved, {
-      file,
-      cid,
-      foundAfter,
-      isNamed: path === '',
-      isContribution: ledger.doubt !== undefined && isContribution(),
-      isFirstScan: !published.hasPublished,
-      wasPublished: where =>
-        this.has(path, cid) ||
-        published.had(path, cid) ||
-        (where === 'anywhere' && file.size > 0 && published.hasContent(cid))
-    })
+  /** Adds what depends on the cid of the whole. */
+  describe(view: Share): Share {
+    const cid = this.root?.cid ?? this.folder.cid ?? null
+    const isAlsoPublic =
+      view.to !== 'all' && view.bytes > 0 && cid !== null && this.#ports.holdings.isPublic(cid)
+    return { ...view, cid, remarks: isAlsoPublic ? [...view.remarks, ALSO_PUBLIC] : view.remarks }
   }
 
   /** @param how - `outdate`: its file has changed and is hashed again */
@@ -136,7 +106,7 @@ export class ShareEntries {
     this.#share.files.delete(known)
     if (known.entry == null) return
     this.#ports.batches[how](this.#shared(known.entry, known.file))
-    this.#share.published.onRemoved(known.path, known.entry.cid)
+    this.#share.published?.onRemoved(known.path, known.entry.cid)
     if (known.path !== '') this.folder.tree.delete(known.path)
   }
 
@@ -154,14 +124,13 @@ export class ShareEntries {
 
   /** Brings the entries of folders up to date, unless the tree is being rebuilt. */
   announceFolders(): void {
-    const { files, saved, signal, onChange } = this.#share
+    const { files, signal, onChange } = this.#share
     const { cid, tree, isCurrent } = this.folder
     if (cid === undefined || !isCurrent || signal.aborted) return
     const fetched = this.fetched.refresh(tree)
-    const exact =
-      saved.kind === 'download'
-        ? fetched.findLast(each => each.path === '' && each.files === files.size)
-        : undefined
+    const exact = this.#ports.isDownloaded
+      ? fetched.findLast(each => each.path === '' && each.files === files.size)
+      : undefined
     const folders = new Set([exact ?? { cid, path: '', size: files.bytes - files.lateBytes }, ...fetched])
     const modified = files.newest()
     const entries = [...folders].map(({ cid, path: inside, size }): Entry => {
@@ -171,7 +140,7 @@ export class ShareEntries {
     this.#setFolders(files.size > files.late.size ? entries : [])
     onChange()
     // Who has the cid of a folder asks for its files next: they are served before it is announced.
-    this.#ports.batches.flush()
+    if (!this.#ports.isDownloaded) this.#ports.batches.flush()
   }
 
   #setFolders(entries: Entry[]): void {

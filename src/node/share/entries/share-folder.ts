@@ -61,14 +61,15 @@ export class ShareFolder {
     this.#timer = undefined
     this.#building = true
     try {
-      await this.#build()
+      await this.build()
     } catch (error) {
       this.#building = false
       this.#onError(error)
     }
   }
 
-  async #build(): Promise<void> {
+  /** Instead of `settle`, for an owner that changes nothing meanwhile. */
+  async build(): Promise<void> {
     const start = performance.now()
     await runInSlices(this.#steps())
     if (this.#closed) return

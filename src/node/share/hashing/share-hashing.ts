@@ -28,13 +28,13 @@ export interface HashingPorts {
 export class ShareHashing {
   readonly #share: ShareState
   readonly #ports: HashingPorts
-  readonly #entries: ShareEntries
+  readonly #entries: Pick<ShareEntries, 'add'>
   /** From `isVetted` until `add`, to save a second query. */
   readonly #recalled = new WeakMap<FileFacts, string>()
   /** Undefined while nothing is to be hashed. */
   #meter: HashMeter | undefined
 
-  constructor(share: ShareState, ports: HashingPorts, entries: ShareEntries) {
+  constructor(share: ShareState, ports: HashingPorts, entries: Pick<ShareEntries, 'add'>) {
     this.#share = share
     this.#ports = ports
     this.#entries = entries

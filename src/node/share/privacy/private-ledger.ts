@@ -2,10 +2,12 @@
  * The only judge of whether a file may be published. Downloads and uploads record what they receive privately, and shares ask
  * about each file. No record belongs to a share, so it does not matter whether the share or the download came first.
  */
+
 import { basename, dirname, join } from 'node:path'
 import type { Clock } from '../../../base/ports.ts'
 import type { Problem } from '../../../base/reasons.ts'
 import { NodeError } from '../../api/errors.ts'
+import type { Destinations } from '../../destinations.ts'
 import type { Holdings } from '../../holdings/holdings.ts'
 import type { FileFacts } from '../../holdings/ports.ts'
 import type { PlacedIndex } from '../../placed/placed-index.ts'
@@ -29,8 +31,7 @@ export interface LedgerPorts {
   holdings: Pick<Holdings, 'isPublic' | 'isSharedAt'>
   placed: PlacedIndex
   clock: Clock
-  /** Whether a path is the folder of a follow. */
-  isFollowed(path: string): boolean
+  destinations: Pick<Destinations, 'follows'>
   onError(error: unknown): void
 }
 
@@ -157,7 +158,7 @@ export class PrivateLedger {
     { id, target }: { id: string; target: string },
     expected: readonly string[] = []
   ): Promise<void> {
-    const { scanner, holdings, isFollowed } = this.#ports
+    const { scanner, holdings, destinations } = this.#ports
     const path = await futureRealPath(target, scanner)
     const file = await scanner.facts(path)
     const receipt = this.#receiptAt(target, path)
@@ -168,7 +169,7 @@ export class PrivateLedger {
     const added: PrivatePath[] = [
       { ...record, expected: [...new Set([...(record.expected ?? []), ...secrets])] }
     ]
-    if (isFollowed(target))
+    if (destinations.follows.has(target))
       added.push(this.#paths.get({ kind: 'follow', path }) ?? { kind: 'follow', path, ...receipt })
     this.#active.add(path)
     await this.#paths.change(added)
@@ -321,7 +322,7 @@ export class PrivateLedger {
   /** No share includes what arrives in a followed folder. */
   #receiptAt(...spellings: string[]): Receipt {
     const isInFollow = (path: string): boolean =>
-      this.#ports.isFollowed(path) || (dirname(path) !== path && isInFollow(dirname(path)))
+      this.#ports.destinations.follows.has(path) || (dirname(path) !== path && isInFollow(dirname(path)))
     const isIncluded = this.includedIn.length > 0 && !spellings.some(isInFollow)
     return { at: this.#ports.clock.now(), ...(isIncluded && { allowedIn: [...this.includedIn] }) }
   }

@@ -28,7 +28,7 @@ export class InnerDisks {
   }
 
   onFile(path: string): void {
-    if (this.#saved.kind === 'share') for (const folder of foldersAbove(path)) this.#folders.add(folder)
+    for (const folder of foldersAbove(path)) this.#folders.add(folder)
   }
 
   /** Whether `update` would find that a known disk has come or gone. */

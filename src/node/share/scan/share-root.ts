@@ -1,7 +1,9 @@
 /**
  * Where a share lies: whether it is there, whether it is the one from before, and since when it is missing.
  */
+
 import { dirname } from 'node:path'
+import type { ShareError } from '../../api/api.ts'
 import type { RootFacts, SavedShare, ShareScanner } from '../share-ports.ts'
 
 /** How long the entries of a share stay when its folder is missing: a drive that is away for a moment, ms. */
@@ -17,6 +19,12 @@ export interface RootPorts {
   uptime(): number
   /** `saved` changed. */
   onSaved(): void
+}
+
+export function missingRoot(how: 'missing' | 'unreadable' | 'special'): ShareError {
+  return how === 'missing'
+    ? { path: '', message: 'it does not exist', reason: 'path-missing' }
+    : { path: '', message: 'it cannot be read' }
 }
 
 export class ShareRoot {
@@ -99,8 +107,6 @@ export class ShareRoot {
 
   /** Whether a file is missing from the very folder that it lay in. Of a folder none can tell: it may be a drive. */
   async isDeleted(): Promise<boolean> {
-    const isDownload = this.#saved.kind === 'download' && this.#saved.only === undefined
-    if (!isDownload && this.kind !== 'file') return false
     const folder = await this.#ports.scanner.inspect(dirname(this.#saved.path))
     return typeof folder !== 'string' && !this.isMountPoint(folder)
   }

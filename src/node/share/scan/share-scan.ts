@@ -3,7 +3,7 @@
  */
 
 import { relative, sep } from 'node:path'
-import { problemOf, withReason } from '../../../base/reasons.ts'
+import { problemOf } from '../../../base/reasons.ts'
 import type { Share } from '../../api/api.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { ShareEntries } from '../entries/share-entries.ts'
@@ -21,7 +21,7 @@ import type {
 } from '../share-ports.ts'
 import { pathInside } from '../share-refusals.ts'
 import { InnerDisks } from './inner-disks.ts'
-import { type RootPorts, ShareRoot } from './share-root.ts'
+import { missingRoot, type RootPorts, ShareRoot } from './share-root.ts'
 import { ShareWatching } from './share-watching.ts'
 
 /** Each path takes several turns of the event loop, and on a busy node each turn is long. */
@@ -31,10 +31,6 @@ export interface ScanPorts extends RootPorts {
   scanner: ShareScanner
   watcher: ShareWatcher
   ledger: PrivateLedger
-  /** The file that was the share was deleted. */
-  onDeleted(): void
-  /** An update is writing into this downloaded folder. */
-  isUpdating(): boolean
 }
 
 export class ShareScan {
@@ -76,8 +72,7 @@ export class ShareScan {
 
   /** What its owner may want to know of the share as a whole. */
   get notes(): Pick<Share, 'remarks' | 'warning' | 'reason'> {
-    const { warning } = this.#watching
-    return { remarks: this.#remarks, warning: warning?.message ?? null, ...withReason(warning?.reason) }
+    return { remarks: this.#remarks, ...this.#watching.notes }
   }
 
   /** Something changed: at these paths inside, or anywhere. */
@@ -85,8 +80,6 @@ export class ShareScan {
     if (this.#share.signal.aborted) return
     if (inside == null) this.#allDirty = true
     else for (const path of inside) this.#dirty.add(path)
-    // Otherwise each replaced file would be withdrawn as edited, and announced again when the update is done.
-    if (this.hasRun && this.#ports.isUpdating()) return
     this.#running ??= this.#run()
   }
 
@@ -147,20 +140,15 @@ export class ShareScan {
 
   /** A folder may be a drive that is away; a file that its folder has lost was deleted. */
   async #onMissing(how: 'missing' | 'unreadable' | 'special'): Promise<void> {
-    const { files, saved, onChange } = this.#share
+    const { files, onChange } = this.#share
     if (this.root.onMissing()) {
       files.clearErrors()
-      files.addError(
-        how === 'missing'
-          ? { path: '', message: 'it does not exist', reason: 'path-missing' }
-          : { path: '', message: 'it cannot be read' }
-      )
+      files.addError(missingRoot(how))
       onChange()
     }
     if (this.root.isGraceOver) this.#entries.removeAll()
-    if (how !== 'missing' || !(await this.root.isDeleted())) return
-    this.#entries.removeAll()
-    if (saved.kind === 'download') this.#ports.onDeleted()
+    if (how === 'missing' && this.root.kind === 'file' && (await this.root.isDeleted()))
+      this.#entries.removeAll()
   }
 
   async #scanAll(root: RootFacts, isSame: boolean): Promise<void> {
@@ -217,10 +205,10 @@ export class ShareScan {
 
   /** Ends the protection of paths at which no private download is left: among those just scanned, or all. */
   async #dropUnprotected(scope: ReadonlySet<string> | undefined): Promise<void> {
-    const { files, saved } = this.#share
+    const { files } = this.#share
     const { ledger, scanner } = this.#ports
     const gone: PrivatePath[] = []
-    for (const record of saved.kind === 'share' ? ledger.expiringAt(this.root.real, scope) : []) {
+    for (const record of ledger.expiringAt(this.root.real, scope)) {
       const inside = pathInside(this.root.real, record.path).normalize('NFC')
       const isUnseen = files.get(inside) === undefined && !files.hasError(inside)
       if (isUnseen && (await scanner.inspect(record.path)) === 'missing') gone.push(record)
@@ -243,8 +231,7 @@ export class ShareScan {
       signal,
       isVetted: (path, file) => this.#hashing.isVetted(path, file),
       onDeadLink: path => files.deadLinks.add(path),
-      leaveOutSecrets: saved.secrets === 'left-out',
-      everything: saved.kind === 'download'
+      leaveOutSecrets: saved.secrets === 'left-out'
     }
   }
 
@@ -277,11 +264,6 @@ export class ShareScan {
         for (const known of this.#knownAt(new Set([found.unsure]))) files.onSeen(known, scan)
       return
     }
-    if (files.finished !== undefined) {
-      const state = files.finished.stateAt(found.path)
-      if (state === 'changed') files.addChanged(found.path)
-      if (state !== 'fetched') return
-    }
     const known = files.get(found.path)
     if (known != null) {
       // Under another spelling of its name, or where a link leads now, it is another one: the one before may be gone.
@@ -297,8 +279,7 @@ export class ShareScan {
         files.onSeen(known, scan)
         return
       }
-      // Nothing takes the place of a download that was changed.
-      this.#entries.remove(known, files.finished === undefined ? 'outdate' : 'remove')
+      this.#entries.remove(known, 'outdate')
     }
     this.disks.onFile(found.path)
     this.#hashing.add(

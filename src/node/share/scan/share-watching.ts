@@ -1,7 +1,9 @@
 /**
  * How changes in one share are noticed: by a watch, and by looking at everything now and then.
  */
-import { type Problem, problemOf } from '../../../base/reasons.ts'
+
+import { type Problem, problemOf, withReason } from '../../../base/reasons.ts'
+import type { Share } from '../../api/api.ts'
 import type { ShareWatch, ShareWatcher } from '../share-ports.ts'
 
 /** Pause between two looks at everything while the system does not tell of all changes, ms. */
@@ -34,6 +36,10 @@ export class ShareWatching {
   get warning(): Problem | undefined {
     const warning = this.#failure ?? this.#watch?.warning()
     return warning === undefined ? undefined : problemOf(warning)
+  }
+
+  get notes(): Pick<Share, 'warning' | 'reason'> {
+    return { warning: this.warning?.message ?? null, ...withReason(this.warning?.reason) }
   }
 
   /** Everything was looked at. Times in ms, of the clock that `isLookDue` is given. */

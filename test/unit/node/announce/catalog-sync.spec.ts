@@ -126,25 +126,6 @@ describe('CatalogSync', () => {
     assert.equal(most, 1)
   })
 
-  it('announces a change that comes in parts once, unless it takes more than ten seconds', async () => {
-    let isChanging = true
-    await using node = await alone({ isChanging: () => isChanging })
-    const addForSeconds = async (seconds: number) => {
-      for (let i = 0; i < seconds; i++) {
-        node.sync.change([entry(`album/${node.clock.now()}`)], [])
-        await node.clock.advance(1_000)
-      }
-    }
-    await addForSeconds(3)
-    assert.equal((await node.seqs()).length, 0)
-    isChanging = false
-    await node.clock.advance(1_000)
-    assert.equal((await node.seqs()).length, 1)
-    isChanging = true
-    await addForSeconds(12)
-    assert.equal((await node.seqs()).length, 2)
-  })
-
   it('keeps what others offer when the clock is set ahead and back, and forgets it in its time', async () => {
     await using node = await alone()
     for (const head of await headsOfAna()) await node.hear(head)

@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict'
-import { SqlitePlacedIndex } from '../../../../src/adapters/sqlite/index.ts'
 import { ShareFiles } from '../../../../src/node/share/share-files.ts'
 import type { SavedShare } from '../../../../src/node/share/share-ports.ts'
 
 describe('ShareFiles', () => {
   it('tells an error once, however often it is found, until the path is looked at again', () => {
     const saved: SavedShare = { id: 's', path: '/s', name: 's', kind: 'share', to: 'all' }
-    const files = new ShareFiles(saved, () => '', new SqlitePlacedIndex('/nonexistent/placed.db'))
+    const files = new ShareFiles(saved, () => '')
     const unreadable = { path: 'a/b', message: 'it cannot be read' }
     const other = { path: 'c', message: 'it cannot be read' }
     for (const error of [unreadable, other, unreadable]) files.addError(error)

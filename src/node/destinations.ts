@@ -1,0 +1,55 @@
+/**
+ * Who owns a path on this machine: a share, a follow, a group folder or a running download. Each records its own paths here, so
+ * that none has to ask another.
+ */
+import { futureRealPath } from './share/share-lookup.ts'
+import type { ShareScanner } from './share/share-ports.ts'
+import { overlapsReal } from './share/share-refusals.ts'
+
+export class Destinations {
+  /** Those that the user has made. */
+  readonly shares = new Set<{ real: string }>()
+  /** As the user gave them. */
+  readonly follows = new Set<string>()
+  /** The joined ones, with real paths. */
+  groupFolders: ReadonlyArray<{ id: string; path: string; name: string }> = []
+  readonly #updates = new Set<{ copy?: string | undefined }>()
+  readonly #scanner: Pick<ShareScanner, 'inspect'>
+
+  constructor(scanner: Pick<ShareScanner, 'inspect'>) {
+    this.#scanner = scanner
+  }
+
+  /** The path without symlinks, whether or not it exists. */
+  realPath(path: string): Promise<string> {
+    return futureRealPath(path, this.#scanner)
+  }
+
+  /** Whether files written at or below a path could become part of a share. */
+  async overlapsShare(path: string): Promise<boolean> {
+    const real = await this.realPath(path)
+    return this.shares.values().some(share => overlapsReal(share.real, real))
+  }
+
+  groupFolderName(idOrRealPath: string): string | undefined {
+    return this.groupFolders.find(({ id, path }) => id === idOrRealPath || path === idOrRealPath)?.name
+  }
+
+  /** Whether a path is a followed folder or a group folder, under any of its names. */
+  async isFollowedPlace(path: string): Promise<boolean> {
+    const real = await this.realPath(path)
+    for (const followed of this.follows) if ((await this.realPath(followed)) === real) return true
+    return this.groupFolderName(real) !== undefined
+  }
+
+  /** A download writes into a copy until the result is disposed. */
+  write(copy: string | undefined): Disposable {
+    const update = { copy }
+    this.#updates.add(update)
+    return { [Symbol.dispose]: () => void this.#updates.delete(update) }
+  }
+
+  isWriting(copy: string): boolean {
+    return this.#updates.values().some(update => update.copy === copy)
+  }
+}

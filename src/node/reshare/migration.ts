@@ -1,0 +1,53 @@
+/**
+ * Moves the lists of files that versions up to 0.2.0 kept in each reshare into the index.
+ */
+import { basename, dirname, join } from 'node:path'
+import type { PartFiles } from '../download/download-ports.ts'
+import { type Copy, newRow, type Row } from '../placed/placed-index.ts'
+import type { SavedShare, SharePorts } from '../share/share-ports.ts'
+
+export interface MigrationPorts extends Pick<SharePorts, 'scanner' | 'cache' | 'placed' | 'onCacheError'> {
+  files: Pick<PartFiles, 'lstat' | 'list'>
+}
+
+/** With the empty lists that remain, those versions offer nothing. @throws NodeError `disk` */
+export function migrate(share: SavedShare, ports: MigrationPorts): void {
+  const { placed, cache } = ports
+  const { only, cids } = share
+  if (cids?.length === 0) return
+  const root = only ? share.path : dirname(share.path)
+  const id = `${share.id} ${root}`
+  const rows = (only ?? [basename(share.path)]).map((path, i): Row => {
+    // Version 0.1.0 did not save what was fetched. It is what was hashed last, so that later edits stay private.
+    const cid = (cids === undefined ? cached(() => cache.lastAt(join(root, path)), ports) : cids[i]) ?? ''
+    const written = { cid, size: 0, stamp: null, digests: null }
+    return { ...newRow(path, path), wanted: written, written, origin: cid === 'changed' ? cid : 'public' }
+  })
+  if (placed.copy(id) === undefined)
+    placed.create({ id, target: '', root, isFolder: true, share: { id: share.id, real: root } })
+  placed.write(id, { rows, isDurable: true })
+  Object.assign(share, { cids: [], only: only && [] })
+}
+
+/** Those lists had no sizes or stamps. The hash cache saves reading the files for them. */
+export async function completeRows(copy: Copy, ports: MigrationPorts, signal: AbortSignal): Promise<void> {
+  const { placed, cache, scanner, files } = ports
+  for (const row of copy.cid === undefined ? placed.rows(copy.id) : []) {
+    if (row.written?.stamp !== null || row.written.size > 0 || signal.aborted) continue
+    const path = join(copy.root, row.path)
+    const [facts, file] = [await files.lstat(path).catch(ports.onCacheError), await scanner.facts(path)]
+    if (!facts || file === undefined) continue
+    const { cid } = row.written
+    const digests = cached(() => (cache.find(file) === cid ? cache.digests(file) : undefined), ports) ?? null
+    const stamp = digests !== null || cid === '' ? facts.stamp : null
+    placed.write(copy.id, { rows: [{ ...row, written: { cid, size: file.size, stamp, digests } }] })
+  }
+}
+
+function cached<T>(read: () => T, { onCacheError }: MigrationPorts): T | undefined {
+  try {
+    return read()
+  } catch (error) {
+    return void onCacheError?.(error)
+  }
+}

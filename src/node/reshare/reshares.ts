@@ -1,0 +1,141 @@
+/**
+ * Decides who offers a finished download: the user's share around it, a reshare, or nobody.
+ */
+
+import { basename, dirname, join, relative } from 'node:path'
+import { abortable } from '../../base/abort.ts'
+import { ContentError } from '../../content/index.ts'
+import type { Entry } from '../../wire/entry.ts'
+import type { Reshared } from '../download/download-ports.ts'
+import { type Copy, isPublicFile, placeOf } from '../placed/placed-index.ts'
+import { cacheHashes } from '../share/hashing/cache-hashes.ts'
+import type { Arrival } from '../share/offer.ts'
+import type { ShareList } from '../share/share-list.ts'
+import type { RootFacts, SavedShare } from '../share/share-ports.ts'
+import { containsReal, pathInside } from '../share/share-refusals.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
+import { migrate } from './migration.ts'
+import { Reshare, type ResharePorts } from './reshare.ts'
+
+export class Reshares {
+  readonly #isEnabled: boolean
+  readonly #list: ShareList
+  readonly #ports: ResharePorts
+  readonly #turns = new TaskLanes(1)
+
+  constructor(list: ShareList, ports: ResharePorts, isEnabled: boolean) {
+    this.#list = list
+    this.#ports = ports
+    this.#isEnabled = isEnabled
+  }
+
+  /** @throws NodeError `disk` */
+  load(): void {
+    for (const saved of this.#list.dormant('download')) migrate(saved, this.#ports)
+    if (this.#isEnabled) this.#list.activate('download', this.#open)
+  }
+
+  /** Whether the rows of a copy are needed, in this run or a later one. */
+  uses({ share }: Copy): boolean {
+    return share !== undefined && this.#list.hasId(share.id)
+  }
+
+  /** The public entries that are served without being announced. */
+  unlisted(): Entry[] {
+    return this.#all().flatMap(each => (each.isUnlisted && each.saved.to === 'all' ? each.entries.all() : []))
+  }
+
+  /** A reshare serves the files when this resolves. @throws ContentError `vanished`; NodeError `disk` */
+  add(download: Reshared, signal: AbortSignal): Promise<void> {
+    return this.#turns.run(download.path, () => this.#add(download, signal))
+  }
+
+  async #add({ path, copy, name, files, withdrawn, isUpdate }: Reshared, signal: AbortSignal): Promise<void> {
+    const { scanner, placed, destinations } = this.#ports
+    const root = await scanner.inspect(path)
+    if (typeof root === 'string') throw new ContentError({ code: 'vanished', name: path })
+    const { real } = root
+    const resolved = (file: string): string => (real === path ? file : join(real, relative(path, file)))
+    const fetched = files.map(file => ({ ...file, placed: resolved(file.placed) }))
+    // A follower's files give the author's cid by themselves, unless one had to be renamed.
+    const needsNodes = copy.isFolder && (copy.follow === undefined || placed.renamed(copy.id, 1).length > 0)
+    const arrival: Arrival = {
+      real,
+      isUpdate,
+      placed: fetched.map(file => file.placed),
+      withdrawn: withdrawn.map(resolved),
+      nodes: needsNodes ? placed.allNodes(copy.id) : undefined
+    }
+    const overlapsShare = await destinations.overlapsShare(real)
+    // The cache also finds the blocks that other downloads can reuse.
+    const cached = fetched.filter(
+      ({ wasThere, manifest }) => !wasThere && (overlapsShare || manifest.blocks > 1)
+    )
+    await cacheHashes(cached, this.#ports)
+    const share = this.#list.all('share').find(each => containsReal(each.real, real))
+    if (share !== undefined) return await share.receive(arrival)
+    if (!this.#isEnabled || this.#isUnshared(copy)) return
+    const reshare =
+      this.#reshareAt(root) ?? (overlapsShare ? undefined : await this.#create(root, name, copy))
+    if (reshare === undefined) return
+    const link = { id: reshare.saved.id, real: copy.isFolder ? real : dirname(real) }
+    const isNew = copy.share?.id !== link.id || copy.share.real !== link.real
+    if (isNew) placed.write(copy.id, { copy: { share: link }, isDurable: true })
+    // The reshare is saved, so stopping need not wait for its check.
+    await abortable(reshare.receive(arrival, isNew), signal)
+    if (isNew && reshare.isFolder) await this.#absorbInto(reshare)
+  }
+
+  /** A copy keeps the id of a reshare that the user has ended, or that belongs to another network. */
+  #isUnshared({ share }: Copy): boolean {
+    return share !== undefined && this.#list.get(share.id) === undefined
+  }
+
+  /** A file belongs to the reshare of a folder only if that folder has its path. */
+  #reshareAt({ real, kind }: RootFacts): Reshare | undefined {
+    return this.#all().find(each =>
+      each.real === real ? each.isFolder === (kind === 'folder') : this.#hasFile(each, real)
+    )
+  }
+
+  #hasFile(reshare: Reshare, real: string): boolean {
+    const isIn = ({ id, root }: Copy): boolean =>
+      this.#ports.placed.at(id, pathInside(root, real)).some(isPublicFile)
+    return containsReal(reshare.real, real) && reshare.copies().some(isIn)
+  }
+
+  async #create(root: RootFacts, name: string, copy: Copy): Promise<Reshare | undefined> {
+    if (!Iterator.from(this.#ports.placed.rows(copy.id)).some(isPublicFile)) return undefined
+    // A number after the name only keeps it apart from its neighbours on this disk.
+    const called = name.normalize() === basename(root.real).normalize() ? undefined : name.normalize()
+    const only = copy.isFolder ? [] : undefined
+    return await this.#list.add(root, { kind: 'download', to: 'all', called, only, cids: [] }, this.#open)
+  }
+
+  /** Ends the reshares inside a folder that has all their files. */
+  async #absorbInto(folder: Reshare): Promise<void> {
+    const isCovered = ({ id, root }: Copy): boolean =>
+      Iterator.from(this.#ports.placed.rows(id)).every(
+        row => !isPublicFile(row) || this.#hasFile(folder, join(root, placeOf(row)))
+      )
+    for (const other of this.#all())
+      if (other !== folder && containsReal(folder.real, other.real) && other.copies().every(isCovered))
+        await this.#retire(other.saved)
+  }
+
+  /** Unlike after `unshare`, an update offers its files again. */
+  async #retire(saved: SavedShare): Promise<void> {
+    const { placed } = this.#ports
+    for (const { id } of placed.copies({ share: saved.id })) placed.write(id, { copy: { share: undefined } })
+    await this.#list.remove(saved)
+  }
+
+  #all(): Reshare[] {
+    return this.#list.all().filter(offer => offer instanceof Reshare)
+  }
+
+  readonly #open = (saved: SavedShare): Reshare => {
+    const ports = { ...this.#ports, ...this.#list.portsOf(saved) }
+    return new Reshare(saved, { ...ports, onDeleted: () => void this.#retire(saved).catch(ports.onError) })
+  }
+}

@@ -1,0 +1,30 @@
+/**
+ * Puts the hashes of downloaded files into the hash cache.
+ */
+import { forEachLimit } from '../../timing/for-each-limit.ts'
+import type { FolderFile, HashCache, HashedFile, ShareScanner } from '../share-ports.ts'
+
+const CACHED_AT_ONCE = 1_000
+const CONCURRENT_STATS = 32
+
+export type PlacedFile = Pick<FolderFile, 'placed' | 'manifest' | 'wasThere'> & { placedAt?: number }
+
+/** Saves hashing files that were verified as they were written. A file that was modified since then is left out. */
+export async function cacheHashes(
+  files: readonly PlacedFile[],
+  { scanner, cache }: { scanner: Pick<ShareScanner, 'facts'>; cache: Pick<HashCache, 'put'> }
+): Promise<void> {
+  for (let from = 0; from < files.length; from += CACHED_AT_ONCE) {
+    const hashed: HashedFile[] = []
+    await forEachLimit(
+      files.slice(from, from + CACHED_AT_ONCE),
+      CONCURRENT_STATS,
+      async ({ placed, manifest, placedAt = Infinity }) => {
+        const file = await scanner.facts(placed)
+        if (file?.size === manifest.size && file.mtimeNs / 1_000_000n <= placedAt)
+          hashed.push({ file, root: manifest.root, digests: manifest.digests })
+      }
+    )
+    cache.put(hashed)
+  }
+}

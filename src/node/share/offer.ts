@@ -1,0 +1,43 @@
+/**
+ * An item in the list of shares: a share that the user has made, or the reshare of a download.
+ */
+import type { ListingState } from '../../wire/listing.ts'
+import type { Share } from '../api/api.ts'
+import type { FetchedFolder } from './entries/fetched-folders.ts'
+import type { ShareEntries } from './entries/share-entries.ts'
+import type { SavedShare } from './share-ports.ts'
+
+/** A finished download, with real paths. */
+export interface Arrival extends FetchedFolder {
+  real: string
+  placed: string[]
+  /** These no longer hold a file of the version. */
+  withdrawn: string[]
+}
+
+export interface Offer {
+  readonly saved: SavedShare
+  readonly real: string
+  readonly entries: ShareEntries
+  readonly listing: ListingState
+  /** It has all its entries, or has been away for too long. */
+  readonly isKnown: boolean
+  view(): Share
+  /** Reads what earlier runs have stored. */
+  load(): Promise<void>
+  receive(arrival: Arrival): Promise<void>
+  /** At these paths inside, or anywhere. */
+  changed(inside?: readonly string[]): void
+  /** Looks at the root, and at everything if the last full check is older than `rescanMs`. */
+  check(rescanMs: number): Promise<void>
+  /** Resolves when known changes are handled. @param withBusy - also files that are being written without a break */
+  idle(withBusy?: boolean): Promise<void>
+  /** Whether a path inside is left out because it was received privately. */
+  isWithheld?(inside: string): boolean
+  /** Only if it can be followed: the unavailable paths of a folder inside. */
+  marksIn?(path: string): string[]
+  /** Ends its work. Its entries stay announced. */
+  close(): Promise<void>
+  /** It has left the list for good. */
+  onRemoved(): void
+}

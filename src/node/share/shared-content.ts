@@ -1,0 +1,123 @@
+/**
+ * What all shares and reshares offer, and to whom.
+ */
+
+import type { PeerKey } from '../../base/ports.ts'
+import type { Entry, ListedEntry } from '../../wire/entry.ts'
+import type { ListingState } from '../../wire/listing.ts'
+import { FOLDER_MIME } from './entries/share-entries.ts'
+import type { KnownFile } from './share-files.ts'
+import type { ShareList } from './share-list.ts'
+import { announcedName } from './share-name.ts'
+import type { SavedShare, SharePorts } from './share-ports.ts'
+
+/** Entries listed to a peer between two checks of the audience. */
+const LISTED_AT_ONCE = 100
+
+export class SharedContent {
+  readonly #list: ShareList
+  readonly #allows: SharePorts['allows']
+
+  constructor(list: ShareList, allows: SharePorts['allows']) {
+    this.#list = list
+    this.#allows = allows
+  }
+
+  /** What is offered to everybody. */
+  totals(): { files: number; bytes: number } {
+    const totals = { files: 0, bytes: 0 }
+    for (const offer of this.#list.all()) {
+      if (offer.saved.to !== 'all') continue
+      const { files, bytes } = offer.view()
+      totals.files += files
+      totals.bytes += bytes
+    }
+    return totals
+  }
+
+  /** Of the public shares, or of those that are restricted to `peer`. */
+  listing(peer?: PeerKey): ListingState {
+    const isMeant = ({ to }: SavedShare): boolean =>
+      peer === undefined ? to === 'all' : to !== 'all' && this.#allows(to, peer)
+    const states = new Set(
+      this.#list
+        .all()
+        .filter(({ saved }) => isMeant(saved))
+        .map(({ listing }) => listing)
+    )
+    return states.has('scanning') ? 'scanning' : states.has('partial') ? 'partial' : 'whole'
+  }
+
+  /** The entry that a folder inside a public share would have. Its size is that of its blocks, and its date is unknown. */
+  publicSubfolder(cid: string): Entry | undefined {
+    for (const { saved, entries } of this.#list.all()) {
+      const inside = saved.to === 'all' ? entries.folder.tree.pathOf(cid) : undefined
+      const folder = inside ? entries.folder.tree.find(cid) : undefined
+      if (folder === undefined) continue
+      const path = `${announcedName(saved)}/${inside}`
+      return {
+        cid,
+        name: path.slice(path.lastIndexOf('/') + 1),
+        path,
+        size: folder.size,
+        mime: FOLDER_MIME,
+        modified: 0
+      }
+    }
+    return undefined
+  }
+
+  /** Whether a share has an entry with this cid, served yet or not. */
+  has(cid: string): boolean {
+    return this.#list
+      .all()
+      .some(
+        ({ entries }) =>
+          entries.folder.tree.find(cid) !== undefined || entries.all().some(entry => entry.cid === cid)
+      )
+  }
+
+  /** The files of the user's share at a real path. Undefined if it may lack some. */
+  filesAt(real: string): KnownFile[] | undefined {
+    const offer = this.#list.all('share').find(each => each.real === real)
+    const { cid, errors } = offer?.view() ?? {}
+    return cid && errors?.length === 0 ? offer?.entries.files() : undefined
+  }
+
+  /** Own entries that all may see. */
+  announced(): Entry[] {
+    const open = this.#list.all().filter(({ saved }) => saved.to === 'all')
+    return open.flatMap(offer => offer.entries.all())
+  }
+
+  /** Entries of all shares, for this node's own users. */
+  listed(): ListedEntry[] {
+    return this.#list
+      .all()
+      .flatMap(({ saved, entries }) =>
+        saved.to === 'all'
+          ? entries.all()
+          : entries.all().map(entry => ({ ...entry, restricted: true as const }))
+      )
+  }
+
+  /** Entries of the restricted shares that a peer may fetch. */
+  *restrictedFor(peer: PeerKey): Iterable<Entry> {
+    for (const { saved, entries } of this.#list.all()) {
+      const isAllowed = (): boolean =>
+        saved.to !== 'all' && this.#list.hasId(saved.id) && this.#allows(saved.to, peer)
+      const all = isAllowed() ? entries.all() : []
+      // The audience may narrow while a slow peer reads.
+      for (let i = 0; i < all.length && isAllowed(); i += LISTED_AT_ONCE)
+        yield* all.slice(i, i + LISTED_AT_ONCE)
+    }
+  }
+
+  /** Cids of whole shares that all may see. Of what was fetched only folders: there may be thousands of files. */
+  openRoots(): string[] {
+    return this.#list.all().flatMap(({ saved, entries: { root } }) => {
+      const isPassedOn = saved.kind === 'share' || root?.mime === FOLDER_MIME
+      return saved.to === 'all' && isPassedOn ? (root?.cid ?? []) : []
+    })
+  }
+}
