@@ -75,8 +75,8 @@ export class Previews {
 
   async #readableDownload(wanted: string): Promise<string | undefined> {
     const { downloads } = this.#ports
-    for (const { id, cid, decrypted, state } of downloads.list()) {
-      if (cid !== wanted || decrypted || state === 'paused' || state === 'failed') continue
+    for (const { id, decrypted, state } of downloads.list(wanted)) {
+      if (decrypted || state === 'paused' || state === 'failed') continue
       if (state !== 'done' || (await downloads.isIntact(id))) return id
     }
     return undefined

@@ -58,7 +58,7 @@ export interface TargetPorts {
   isRemovedFromGroup?(): boolean
   shares: Pick<Shares, 'list' | 'locate' | 'folders' | 'content'>
   finder: Pick<ProviderFinder, 'name' | 'known' | 'restricted'>
-  downloads: { list(): Download[] }
+  downloads: { list(cid: string): Download[] }
   searches: Pick<Searches, 'search'>
   /** Files and folders that this node shares. */
   own: BlockSource
@@ -134,7 +134,7 @@ export class Targets {
       .filter(share => share.cid === cid || (isAbsolute(target) && isInside(share.path, target)))
     if (around.length > 0) return around.every(({ to }) => to !== 'all')
     if (finder.restricted?.cids.get(cid) !== undefined) return true
-    return downloads.list().some(download => download.cid === cid && download.restricted === true)
+    return downloads.list(cid).some(download => download.restricted === true)
   }
 
   entriesOf(cid: string): Entry[] {
@@ -202,8 +202,7 @@ export class Targets {
     { signal = new AbortController().signal }: ResolveOptions
   ): Promise<string | undefined> {
     const { catalog, finder, searches, downloads } = this.#ports
-    if (catalog.status?.().complete !== false || downloads.list().some(download => download.cid === cid))
-      return undefined
+    if (catalog.status?.().complete !== false || downloads.list(cid).length > 0) return undefined
     if ((await finder.known(cid)).length > 0) return undefined
     for await (const event of searches.search(
       { text: `cid:${cid}`, limit: 1, timeoutMs: NAME_SEARCH_MS },

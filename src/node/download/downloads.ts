@@ -234,8 +234,10 @@ export class Downloads implements BlockSource, FollowedDownloads {
     await this.#list.save(item)
   }
 
-  list(): Download[] {
-    return [...this.#list.items()].flatMap(item => (item.isListed ? item.view() : []))
+  /** @param cid - only the downloads of this content */
+  list(cid?: string): Download[] {
+    const items = [...this.#list.items()].filter(({ record }) => cid === undefined || record.cid === cid)
+    return items.flatMap(item => (item.isListed ? item.view() : []))
   }
 
   previews(): Download[] {

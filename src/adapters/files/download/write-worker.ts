@@ -185,7 +185,7 @@ function prepare({ part, bytes, size, traits = {} }: FileToPlace): number {
   try {
     for (let at = 0; bytes !== undefined && at < size; ) at += writeSync(fd, bytes, at, size - at, at)
     // An earlier run may have left more behind it.
-    if (fstatSync(fd).size !== size) ftruncateSync(fd, size)
+    if (bytes === undefined && fstatSync(fd).size !== size) ftruncateSync(fd, size)
     return fd
   } catch (error) {
     closeSync(fd)
@@ -198,7 +198,7 @@ function setTraits(fd: number, traits: FileTraits): void {
   if (traits.modified === undefined && traits.executable === undefined && !traits.private) return
   try {
     const head = Buffer.alloc(HEAD_BYTES)
-    readSync(fd, head, 0, HEAD_BYTES, 0)
+    if (traits.executable) readSync(fd, head, 0, HEAD_BYTES, 0)
     const { mode, date } = traitsToSet(traits, head, { mode: fstatSync(fd).mode, now: Date.now() })
     if (mode !== undefined) fchmodSync(fd, mode)
     if (date !== undefined) futimesSync(fd, date, date)
