@@ -154,9 +154,9 @@ export class Reshare implements Offer, CopyObserver {
   }
 
   async onSeen({ root, share }: Copy, files: SeenFile[]): Promise<void> {
-    for (const seen of share?.id === this.saved.id ? files : []) {
+    const consider = async (seen: SeenFile): Promise<void> => {
       const absolute = join(root, placeOf(seen.row))
-      if (!isPublicFile(seen.row) || !containsReal(this.real, absolute)) continue
+      if (!isPublicFile(seen.row) || !containsReal(this.real, absolute)) return
       const path = (root === this.real ? placeOf(seen.row) : pathInside(this.real, absolute)).normalize()
       try {
         const isIgnored = path !== '' && (await this.#check.isIgnored(path))
@@ -165,6 +165,7 @@ export class Reshare implements Offer, CopyObserver {
         this.#check.errors.push({ path: '', ...problemOf(error) })
       }
     }
+    if (share?.id === this.saved.id) await Promise.all(files.map(consider))
   }
 
   async onChecked(checked: ReadonlySet<string>): Promise<void> {
