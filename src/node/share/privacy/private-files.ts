@@ -38,8 +38,12 @@ export class PrivateFiles {
 
   /** Whether `add` would learn anything. */
   isNews({ file, cid }: HashedAs): boolean {
-    const isKnown = this.#byIdentity.has(identityKey(identityOf(file)))
-    return !isKnown || (this.#isSecret({ file, cid }) && !this.byCid.has(cid))
+    const records = this.#byIdentity.get(identityKey(identityOf(file)))
+    if (records.length === 0) return true
+    // Content that was public when it arrived does not become a secret when its share ends.
+    const modifiedAt = Number(file.mtimeNs / 1_000_000n)
+    const wasPublic = records.some(record => record.cid === undefined && modifiedAt <= record.at)
+    return !wasPublic && this.#isSecret({ file, cid }) && !this.byCid.has(cid)
   }
 
   /**
