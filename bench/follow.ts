@@ -3,6 +3,7 @@
  * everywhere. Needs Linux, root, and Debian's iproute2 and syncthing.
  *
  *   npm run bench -- follow [--programs p2pnode,restricted,syncthing] [--files 10000] [--followers 5] [--runs 3]
+ *     [--against CHECKOUT]
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
@@ -12,6 +13,7 @@ import { parseArgs } from 'node:util'
 import { eventually, Lan, type ProcessNode } from '../src/testnet/index.ts'
 import { counter, linkOf, printTable, runOn, scratch, startNodes, timed } from './lines/lab.ts'
 import { machine } from './machine.ts'
+import { programs } from './programs.ts'
 import { startSyncthing } from './syncthing.ts'
 import { median } from './transfer/peers.ts'
 
@@ -54,17 +56,19 @@ export async function main(args: string[]): Promise<void> {
       programs: { type: 'string', default: 'p2pnode,restricted,syncthing' },
       files: { type: 'string', default: '10000' },
       followers: { type: 'string', default: '5' },
-      runs: { type: 'string', default: '3' }
+      runs: { type: 'string', default: '3' },
+      against: { type: 'string' }
     }
   })
+  const versions = [...programs(values.against)]
   const starts: Record<string, Start> = {
-    p2pnode: startP2pnode(false),
+    ...Object.fromEntries(versions.map(([name, program]) => [name, startP2pnode(false, program)])),
     restricted: startP2pnode(true),
     syncthing: async (...args) => (await startSyncthing(...args)).startOthers
   }
   console.log(`${machine()}\nChanges: median (longest) time, and the largest traffic per follower.\n`)
   const row = printTable(['program', 'first sync', 'next change', ...Object.keys(CHANGES)])
-  for (const name of values.programs.split(',')) {
+  for (const name of [...values.programs.split(','), ...versions.slice(1).map(([commit]) => commit)]) {
     const start = starts[name]
     if (start === undefined) throw new Error(`no program ${name}; choose from ${Object.keys(starts)}`)
     row(name, ...(await measure(start, Number(values.files), Number(values.followers), Number(values.runs))))
@@ -127,9 +131,10 @@ async function until(isDone: () => boolean): Promise<void> {
     if (performance.now() > end) throw new Error('a copy did not converge within ten minutes')
 }
 
-function startP2pnode(isRestricted: boolean): Start {
+function startP2pnode(isRestricted: boolean, program?: string): Start {
   return async (lan, folder, original, stack) => {
-    const [author, ...followers] = (await startNodes(lan, folder, stack)) as [ProcessNode, ...ProcessNode[]]
+    const nodes = await startNodes(lan, folder, stack, program)
+    const [author, ...followers] = nodes as [ProcessNode, ...ProcessNode[]]
     await author.share(original, { to: isRestricted ? followers.map(({ peerId }) => peerId) : 'all' })
     await eventually(async () => (await author.shares())[0]?.state === 'ready', {
       within: 300_000,
