@@ -359,7 +359,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'keep it private: it is not encrypted, and anyone who has it can act as this node':
     'mantenla en privado: no está cifrada, y quien la tenga puede actuar como este nodo',
   'it does not contain your files, follows, settings or accounts; repeat the backup after you invite, share, unshare or put':
-    'no contiene tus archivos, carpetas seguidas, ajustes ni cuentas; repítela después de invitar, compartir o usar put',
+    'no contiene tus archivos, carpetas seguidas, ajustes ni cuentas; repítela después de invitar, compartir, dejar de compartir o usar put',
   '--moved must be OLD=NEW, such as /home/ana=/Users/ana':
     '--moved debe ser ANTES=AHORA, como /home/ana=/Users/ana',
   'restored the group {}; this node is {}': 'se restauró el grupo {}; este nodo es {}',
