@@ -190,7 +190,7 @@ function uncertain({ cid, name = cid }: Target, candidates: readonly DownloadRec
   const ids = listed(candidates.map(({ id }) => id))
   const advice =
     candidates.length === 1
-      ? `the earlier download ${ids} may only have the same name. To replace it, add --yes`
+      ? `the earlier download ${ids} has the same name but may be unrelated. To replace it, add --yes`
       : `it could be any of ${ids}. Remove the others from the list with p2pnode cancel ID (their files stay), then add --yes`
   const message = `cannot tell which download ${name} updates: ${advice}; to keep both, choose another folder with -o`
   return new NodeError({ code: 'conflict', reason: 'ambiguous-name', message })
