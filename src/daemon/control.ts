@@ -1,6 +1,6 @@
 import { machineCheck } from '../adapters/system/machine-check.ts'
 import { packageVersion } from '../adapters/system/version.ts'
-import type { Download, GuestApi, NodeApi, ReplicasApi } from '../node/api/api.ts'
+import type { GuestApi, NodeApi, ReplicasApi } from '../node/api/api.ts'
 import { apiOf } from '../node/api/methods.ts'
 import type { SettingsApi, SettingView } from '../node/api/setting-shapes.ts'
 import { GuestNode } from '../node/guests/guest-node.ts'
@@ -80,23 +80,13 @@ export function createGuests(base: Base, more: Pick<GuestPorts, 'wants' | 'guest
 }
 
 /** What the node serves besides its shares. */
-export function createServed(
-  { context, downloads }: Base,
-  sends: OpenSends,
-  replicas?: ReplicasApi
-): Feature {
+export function createServed({ downloads }: Base, sends: OpenSends, replicas?: ReplicasApi): Feature {
   const served: NodeApi['served'] = async () => ({
     sends: sends.list(),
     copies: ((await replicas?.list())?.replicas ?? []).flatMap(({ isOwn, cid, name, size, author }) =>
       isOwn ? [] : { cid, name, size, author }
     ),
-    downloads: (context.options.reshare === false ? [] : downloads.list())
-      .filter(isPartlyServed)
-      .map(({ id, cid, name, size }) => ({ id, cid, name, size }))
+    downloads: downloads.served().map(({ id, cid, name, size }) => ({ id, cid, name, size }))
   })
   return { api: { served }, services: {} }
-}
-
-function isPartlyServed({ state, bytesDone, restricted, decrypted }: Download): boolean {
-  return ['finding', 'downloading', 'verifying'].includes(state) && bytesDone > 0 && !restricted && !decrypted
 }

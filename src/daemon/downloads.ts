@@ -120,7 +120,7 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
     fetching,
     targets,
     api: {
-      ...apiOf(downloads, 'list', 'get'),
+      ...apiOf(downloads, 'list', 'get', 'served'),
       ...apiOf(fetching),
       ...apiOf(targets),
       ...apiOf(new Lookups({ ...asking, ...search })),

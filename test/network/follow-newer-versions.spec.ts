@@ -7,7 +7,7 @@ import type { Download } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { writeTree } from '../support/file-tree.ts'
-import { SendNodes } from './send-nodes.ts'
+import { getSent, SendNodes } from './send-nodes.ts'
 
 const SOON = { within: 25_000 }
 /** The film takes longer than a test may. */
@@ -58,6 +58,22 @@ describe('A follow that is fetching a large file', () => {
     await eventually(() => update().sources.some(({ bytes }) => bytes >= BLOCK_BYTES), SOON)
     assert.ok(update().bytesDone > bytesDone)
     assert.deepEqual(await readdir(join(copy, 'films')), [part])
+  })
+
+  it('serves nothing after unshare, during an update or a first download', async () => {
+    const cai = await nodes.start('cai', [ana, ben], SLOW)
+    const first = await cai.node.follows.add({ target: (await ana.node.link(folder)).plainLink })
+    await eventually(() => (cai.node.downloads()[0]?.bytesDone ?? 0) > BLOCK_BYTES, SOON)
+    await ben.node.unshare(copy)
+    await cai.node.unshare(first.path)
+    for (const { node } of [ben, cai]) assert.deepEqual((await node.served()).downloads, [])
+
+    const { plainLink } = await ana.node.link(join(folder, 'films/film'))
+    const atBen = plainLink.replace(ana.node.status().peerId, ben.node.status().peerId)
+    await ana.stop()
+    const dan = await nodes.start('dan', [ben, cai])
+    await assert.rejects(getSent(dan, atBen, 2_000), /not shared with you|no source/)
+    assert.equal(dan.node.downloads()[0]?.bytesDone, 0)
   })
 
   it('stays paused across a restart and a newer version, and resumes with that version', async () => {

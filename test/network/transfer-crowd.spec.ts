@@ -51,7 +51,9 @@ describe('A downloader in a crowd', () => {
         assert.equal((await find(root))?.root, root)
         block = await (await find(file.manifest.root))?.read(0)
       }
-      const getter = test.use(await startGetter([seed], { reshares: { add, uses: () => false } }))
+      const getter = test.use(
+        await startGetter([seed], { reshares: { add, uses: () => false, isUnshared: () => false } })
+      )
       assert.equal((await fetched(getter, root)).error, null)
       assert.ok(block && Buffer.from(block).equals(file.bytes.subarray(0, MIB)))
       await eventually(async () => (await find(root)) === undefined)

@@ -206,7 +206,11 @@ export async function startGetter(
     clock,
     random: { next: Math.random, bytes: length => crypto.getRandomValues(new Uint8Array(length)) },
     folder: join(data, 'files'),
-    reshares: { add: async download => void finished.push(download), uses: () => false },
+    reshares: {
+      add: async download => void finished.push(download),
+      uses: () => false,
+      isUnshared: () => false
+    },
     ...options
   })
   await downloads.start(new AbortController().signal)

@@ -414,6 +414,10 @@ export interface DownloadsOptions extends TransferPorts {
   idleReaderMs?: number
   /** How often disks are looked at that ended a download, ms. */
   diskRetryMs?: number
-  reshares?: { add(download: Reshared, signal: AbortSignal): Promise<void>; uses(copy: Copy): boolean }
+  reshares?: {
+    add(download: Reshared, signal: AbortSignal): Promise<void>
+    uses(copy: Copy): boolean
+    isUnshared(copy: string): boolean
+  }
   emit?(event: NodeEvent): void
 }

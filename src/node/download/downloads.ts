@@ -20,7 +20,7 @@ import { type DownloadItem, waitFor } from './download-item.ts'
 import { DownloadList } from './download-list.ts'
 import type { DownloadResult, DownloadsOptions } from './download-ports.ts'
 import { DownloadReading } from './download-reading.ts'
-import type { DownloadRecord, DownloadRequest, Target } from './download-record.ts'
+import { copyOf, type DownloadRecord, type DownloadRequest, type Target } from './download-record.ts'
 import { DownloadRequests } from './download-requests.ts'
 import { DownloadRunner } from './download-runner.ts'
 import { IdleReaderTimeout } from './idle-reader-timeout.ts'
@@ -307,15 +307,23 @@ export class Downloads implements BlockSource, FollowedDownloads {
       .flatMap(({ peer, bytes }) => (bytes > 0 ? [peer] : []))
   }
 
+  /** The listed downloads of which other peers can fetch a part. */
+  served(): Download[] {
+    return [...this.#offered()]
+      .flatMap(item => (item.isListed ? item.view() : []))
+      .filter(({ state, bytesDone }) => state !== 'done' && bytesDone > 0)
+  }
+
   /** Downloads that other peers may fetch from. */
   #offered(): Iterable<DownloadItem> {
-    const { reshare } = this.#options
+    const { reshare, reshares } = this.#options
     return this.#list
       .items()
       .filter(
         ({ servingJob, record, isListed, isReplica }) =>
           servingJob && record.finish === 'hold' && (isListed ? reshare !== false : isReplica)
       )
+      .filter(({ record }) => !reshares?.isUnshared(copyOf(record)))
   }
 
   #unfinished(id: string): DownloadItem {

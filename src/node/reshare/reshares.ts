@@ -74,7 +74,7 @@ export class Reshares {
     await cacheHashes(cached, this.#ports)
     const share = this.#list.all('share').find(each => containsReal(each.real, real))
     if (share !== undefined) return await share.receive(arrival)
-    if (!this.#isEnabled || this.#isUnshared(copy)) return
+    if (!this.#isEnabled || this.isUnshared(copy.id)) return
     const reshare =
       this.#reshareAt(root) ?? (overlapsShare ? undefined : await this.#create(root, name, copy))
     if (reshare === undefined) return
@@ -87,7 +87,8 @@ export class Reshares {
   }
 
   /** A copy keeps the id of a reshare that the user has ended, or that belongs to another network. */
-  #isUnshared({ share }: Copy): boolean {
+  isUnshared(copy: string): boolean {
+    const share = this.#ports.placed.copy(copy)?.share
     return share !== undefined && this.#list.get(share.id) === undefined
   }
 

@@ -2,9 +2,10 @@
  * What the user does with shares. Commands that name an item of the list also apply to reshares.
  */
 
-import { dirname, join, resolve, sep } from 'node:path'
+import { basename, dirname, join, resolve, sep } from 'node:path'
 import { abortable } from '../../base/abort.ts'
 import type { Problem } from '../../base/reasons.ts'
+import { reasonOf } from '../../base/reasons.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Audience, Share, SharePreview } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
@@ -369,7 +370,14 @@ export class Shares {
       await this.#list.remove(foreign)
       return new ShareFiles(foreign, this.#ports.mimeOf).view('paused')
     }
-    const sync = await this.#find(target)
+    let sync: Offer
+    try {
+      sync = await this.#find(target)
+    } catch (error) {
+      const arriving = reasonOf(error) === 'not-shared' ? this.#unshareArriving(target) : undefined
+      if (arriving === undefined) throw error
+      return new ShareFiles(arriving, this.#ports.mimeOf).view('paused')
+    }
     const share = sync.view()
     await this.#list.remove(sync.saved)
     await this.#list.revoke(sync.saved)
@@ -432,6 +440,19 @@ export class Shares {
   /** Also one that is not served in this run. */
   hasId(id: string): boolean {
     return this.#list.hasId(id)
+  }
+
+  /** A first download has no reshare yet. It gets the id of one that is not listed, as if that had been unshared. */
+  #unshareArriving(path: string): SavedShare | undefined {
+    const { placed, destinations } = this.#ports
+    const copy = placed
+      .copies()
+      .find(
+        ({ id, root, target, isFolder }) => (isFolder ? root : target) === path && destinations.isWriting(id)
+      )
+    if (copy === undefined || copy.share !== undefined) return undefined
+    placed.write(copy.id, { copy: { share: { id: copy.id, real: copy.root } }, isDurable: true })
+    return { id: copy.id, path, name: basename(path), kind: 'download', to: 'all' }
   }
 
   async #find(target: string): Promise<Offer> {
