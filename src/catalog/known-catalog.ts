@@ -215,7 +215,7 @@ export class KnownCatalog {
    *
    * Left out: what it told us itself, and heads in the second half of their life. A live provider renews long before that, and a
    * dead one would otherwise live on from newcomer to newcomer. A released neighbour would ask for the pages of every head, so it
-   * is told only those that are cached here.
+   * receives only the heads whose pages are cached here.
    *
    * @param about.hasForwarded - the neighbour has what the topic took on from here; but the topic does not say how far away a
    * provider is, so each is told once all the same
@@ -250,7 +250,7 @@ export class KnownCatalog {
       known.tellers = known.tellers.filter(({ peer }) => peer !== neighbour)
   }
 
-  /** An announcement of a provider goes on by the topic. */
+  /** A provider's announcement was forwarded on the pubsub topic. */
   onForwarded(provider: PeerKey): void {
     const known = this.#heads.get(provider)
     if (known != null) known.forwarded = true

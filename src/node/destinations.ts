@@ -1,5 +1,5 @@
 /**
- * Who owns a path on this machine: a share, a follow, a group folder or a running download. Each records its own paths here, so
+ * Tracks the owner of each local path: a share, a follow, a group folder or a running download. Each records its own paths here, so
  * that none has to ask another.
  */
 import { futureRealPath } from './share/share-lookup.ts'

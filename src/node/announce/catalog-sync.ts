@@ -457,7 +457,7 @@ export class CatalogSync {
     await this.#spread(published, this.#running)
   }
 
-  /** The entries of a long scan are announced late, so peers are told at once that it has begun. */
+  /** The entries of a long scan are announced late, so its start is announced immediately. */
   async #checkListing(): Promise<void> {
     if (this.#left || this.#running.aborted) return
     const listing = this.#listing() === 'whole' && this.#isWide() ? 'scanning' : this.#listing()

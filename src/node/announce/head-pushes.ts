@@ -19,7 +19,7 @@ const PUSH_RATE = { burst: 20, perSecond: 1 / 2 }
 const GATHER_MS = 50
 /** What the topic takes on, neighbours outside its mesh are told after this, ms: most have it by then. */
 const TOPIC_MS = 5_000
-/** A head whose pages are not here is told after this, ms: if they are pulled meanwhile, it is told only once. */
+/** Delay before pushing a head whose pages are not cached, ms. If they arrive in time, one push is enough. */
 const PULL_MS = 500
 /**
  * How often one peer is told everything, when that is more than one message: a peer that says hello again and again

@@ -170,7 +170,7 @@ export class DownloadRequests {
     return await earlierVersions(request, records, this.#options)
   }
 
-  /** Whoever is told of a download can rely on it: it goes on also when this process is killed now. */
+  /** Saves a download before it is acknowledged, so that it resumes after a crash. */
   async #keep(item: DownloadItem): Promise<void> {
     const { record } = item
     const known = await this.#options.finder.known(record.cid)

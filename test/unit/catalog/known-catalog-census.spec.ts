@@ -44,7 +44,7 @@ describe('KnownCatalog', () => {
       assert.deepEqual(catalogue.census(), [])
     })
 
-    it('stamps a provider only while it is wholly cached, and anew whenever its entries are replaced', async () => {
+    it('stamps a provider only while it is fully cached, and again whenever its entries are replaced', async () => {
       const { catalogue } = known()
       const ana = await offered('ana', 3)
       const stamp = () => catalogue.census()[0]?.cacheStamp

@@ -163,7 +163,7 @@ describe('KnownCatalog', () => {
   })
 
   describe('heads without pages', () => {
-    /** Nicknames of the providers whose heads a new neighbour is told after `version`. */
+    /** Nicknames of the providers whose heads a new neighbour receives after `version`. */
     const toldOf = (catalogue: KnownCatalog, version = 0): string[] =>
       catalogue
         .notices(peer('bob'), version, NOW, WITH_LIBRARY)

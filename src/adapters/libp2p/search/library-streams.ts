@@ -29,7 +29,7 @@ export const LIBRARY: RequestProtocol<LibraryMessage> = {
   timeoutMs: 10_000
 }
 
-/** Answers on their way to one requester. Beyond them it is told to retry after RETRY_MS. */
+/** Concurrent responses per requester. Further requests must be retried after RETRY_MS. */
 const MAX_OPEN_ANSWERS = 4
 const RETRY_MS = 50
 

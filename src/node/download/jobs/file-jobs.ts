@@ -122,7 +122,7 @@ export class FileJobs {
     }
   }
 
-  /** Who lied about one file is not asked for another. */
+  /** A peer that sent invalid data for one file is not used for the others. */
   #remember({ peer, bytes, state }: SourceView): void {
     this.#given.set(peer, { peer, bytes: (this.#given.get(peer)?.bytes ?? 0) + bytes, rate: 0, state })
     if (isBan(state)) this.#pool.end(peer, state)

@@ -163,7 +163,7 @@ export class FolderJob implements Job {
       },
       readAt: (reader, block) => {
         this.#jobs.readAt(wanted, reader, block)
-        // How it ends is told where it is waited for.
+        // The run awaits the same fetch and reports its failure.
         if (!this.isEnding) this.#fetch(wanted, files).catch(() => undefined)
       },
       endReading: reader => this.#jobs.endReading(wanted, reader)
@@ -275,7 +275,7 @@ export class FolderJob implements Job {
     })
   }
 
-  /** Now and then saves what a crash must not lose: that it is a folder, where it lies, and about how much of it is there. */
+  /** Periodically saves the download's kind, path and approximate progress, for recovery after a crash. */
   #onProgress(): void {
     const now = steadyNow(this.#ports.clock)
     this.#fedAt = now
