@@ -124,6 +124,7 @@ export function createSearch(
     clock,
     random,
     emit: event => events.emit(event),
+    onRequestFailed: err => log.debug({ err }, 'search request'),
     onError: err => log.error({ err }, 'search')
   })
   const dht = kademlia && new DhtRecords(host, kademlia, network.datastore)

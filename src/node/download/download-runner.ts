@@ -192,7 +192,9 @@ export class DownloadRunner {
     for (const item of this.#list.items()) {
       const { diskPause } = item
       if (diskPause === undefined || item.isDiskAway) continue
-      const disk = await files.diskOf(written ?? item.record.target).catch(() => undefined)
+      const disk = await files
+        .diskOf(written ?? item.record.target)
+        .catch(error => void this.#options.onError?.(error))
       const isOver = diskPause.isOver(disk, steadyNow(clock), written !== undefined)
       if (isOver && item.diskPause === diskPause) item.reopen()
     }

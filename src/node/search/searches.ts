@@ -90,6 +90,8 @@ export interface SearchesOptions {
   random: Random
   emit?: (event: NodeEvent) => void
   /** What went wrong on the way and was survived. */
+  /** An expected failure, such as a peer that has left. */
+  onRequestFailed?: (error: unknown) => void
   onError?: (error: unknown) => void
   /** Calls `task` every `ms` until the returned function is called. */
   every?: (ms: number, task: () => void) => () => void
@@ -432,7 +434,10 @@ export class Searches {
     request: () => Promise<T | null | undefined>,
     onAnswered: (answer: T | null) => void
   ): Promise<void> {
-    const answer = await request().catch(() => void this.#counts.add('request-failed'))
+    const answer = await request().catch(error => {
+      this.#counts.add('request-failed')
+      this.#options.onRequestFailed?.(error)
+    })
     this.#guard(() => onAnswered(answer ?? null))
   }
 
