@@ -48,6 +48,8 @@ const SCAN_NOTICE_MS = 300
 const QUIET_MS = 1_000
 /** but at last after this, ms. */
 const LONGEST_WAIT_MS = 60_000
+/** With more entries than this still queued, a change counts as wide from its first part. */
+const MANY_QUEUED = 200
 /** Pause before more changes are put into pages, in times of what that took before: a tenth of a core at most. */
 const SETTLE_PAUSE = 10
 /** Entries put back in one go when the store was lost. */
@@ -136,7 +138,7 @@ export class CatalogSync {
   #stopExpiry: (() => void) | undefined
   #left = false
   #isRebuilding = false
-  /** The last head only gave notice of a wide change, which may not be over. */
+  /** A wide change has begun, and may not be over. */
   #isMidChange = false
 
   constructor(init: CatalogSyncInit) {
@@ -220,14 +222,16 @@ export class CatalogSync {
    * Adds and removes own entries. What is added can be found here at once, and elsewhere after the next announcement: that
    * waits while a large share is still coming in. Takes about 10 ms for a thousand entries, so bring many in parts.
    *
+   * @param queued - how many entries will follow in later parts
    * @returns entries that peers would refuse, and that were left out
    */
-  change(added: Iterable<Entry>, removed: Iterable<EntryKey>): RefusedEntry[] {
+  change(added: Iterable<Entry>, removed: Iterable<EntryKey>, queued = 0): RefusedEntry[] {
     const gone = [...removed]
     const refused = this.#own.change(added, gone)
     this.#counts.add('refused-entries', refused.length)
     this.#changedAt = this.#timers.uptime()
-    if (this.#own.wide) this.onSharesChanged()
+    if (queued > MANY_QUEUED && this.#own.dirty) this.#isMidChange = true
+    if (this.#isWide()) this.onSharesChanged()
     if (this.#own.dirty && !this.#running.aborted && !this.#left) {
       // Additions wait for the announcement: each round may rewrite every page.
       if (gone.length > 0) this.#settling.within(SETTLE_PAUSE * this.#settleMs)
@@ -433,7 +437,10 @@ export class CatalogSync {
     }
     this.#publishing.within(REFRESH_MS)
     // Whoever offers nothing keeps silent: most of what a network would gossip about is nodes without files.
-    if (!this.#own.needsHead && this.#listing() === 'whole' && this.#toldListing() === 'whole') return
+    if (!this.#own.needsHead && this.#listing() === 'whole' && this.#toldListing() === 'whole') {
+      this.#isMidChange = false
+      return
+    }
     try {
       await this.#settle()
       this.#isMidChange = false
@@ -472,7 +479,7 @@ export class CatalogSync {
     if (listing === this.#toldListing()) return
     if (listing !== 'scanning') this.#publishing.within(0)
     else if (!this.#postpones(this.#checkingListing)) {
-      this.#isMidChange = this.#own.wide
+      this.#isMidChange = this.#isWide()
       await this.#publishPages(listing)
     }
   }

@@ -24,9 +24,9 @@ export class OwnEntries implements EntrySink {
     this.#ports = ports
   }
 
-  changed(offered: readonly Entry[], removed: readonly EntryKey[]): RefusedEntry[] {
+  changed(offered: readonly Entry[], removed: readonly EntryKey[], queued?: number): RefusedEntry[] {
     const added = offered.filter(({ cid }) => !this.#ports.isBlocked(cid))
-    const refused = this.#ports.catalog.change(added, removed)
+    const refused = this.#ports.catalog.change(added, removed, queued)
     this.#ports.index.change(added, removed)
     return refused
   }

@@ -16,7 +16,7 @@ const BATCH = 100
 /** What this node itself shares: copies are not its to withdraw. */
 export function withoutReplicas(sink: EntrySink): EntrySink {
   return {
-    changed: (added, removed) => sink.changed(added, removed),
+    changed: (...change) => sink.changed(...change),
     reconcile: isGone => sink.reconcile?.(entry => authorOf(entry) === undefined && isGone(entry))
   }
 }

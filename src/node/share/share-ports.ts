@@ -240,8 +240,8 @@ export interface ShareStore {
 
 /** The catalog. Only entries for all: those of a share for some are never announced. */
 export interface EntrySink {
-  /** `removed` is applied first. Gives back those of `added` that peers would not take. */
-  changed(added: Entry[], removed: EntryKey[]): readonly RefusedEntry[] | void
+  /** `removed` is applied first, and `queued` more entries follow. Gives back those of `added` that peers would not take. */
+  changed(added: Entry[], removed: EntryKey[], queued?: number): readonly RefusedEntry[] | void
   /** The shares were looked through: entries of an earlier run for which `isGone` can go. May come again. */
   reconcile?(isGone: (entry: Entry) => boolean): void
 }

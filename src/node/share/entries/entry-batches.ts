@@ -216,7 +216,7 @@ export class EntryBatches {
   /** Returns those that peers would not take. */
   #announce(added: Entry[], removed: EntryKey[]): readonly RefusedEntry[] {
     try {
-      return this.#ports.sink.changed(added, removed) ?? []
+      return this.#ports.sink.changed(added, removed, this.#added.size) ?? []
     } catch (error) {
       // Nobody who hears of a file could do anything about it: neither the timer nor a scan in its midst.
       this.#ports.onError?.(error)

@@ -126,6 +126,18 @@ describe('CatalogSync', () => {
     assert.equal(most, 1)
   })
 
+  it('announces a whole listing only once when many entries arrive in parts', async () => {
+    await using node = await alone()
+    const queued = entries(600)
+    while (queued.length > 0) {
+      node.sync.change(queued.splice(0, 100), [], queued.length)
+      await node.clock.advance(400)
+    }
+    const whole = async () => (await node.listings()).filter(listing => listing.endsWith('whole'))
+    while (!(await whole()).includes('600 whole')) await node.clock.advance(500)
+    assert.deepEqual(await whole(), ['600 whole'])
+  })
+
   it('keeps what others offer when the clock is set ahead and back, and forgets it in its time', async () => {
     await using node = await alone()
     for (const head of await headsOfAna()) await node.hear(head)
