@@ -59,16 +59,25 @@ export class RootJob implements Job {
     const { cid } = this.#task
     const signal = AbortSignal.any([source.ended.signal, this.#found.signal])
     signal.throwIfAborted()
+    let root: Root | undefined
     const onNode = (bytes: Uint8Array): void => {
       if (signal.aborted) return
-      this.#root.resolve(rootOf(cid, bytes))
+      if (root !== undefined) throw new SourceError({ code: 'protocol', reason: 'bad-node' })
+      root = rootOf(cid, bytes)
       this.pool.onHeard(source)
-      this.#found.abort(new Error('the first node has arrived'))
+      // A complete manifest is read to its end, so that a source that keeps sending is dropped.
+      if (root.manifest === undefined) this.#finish(root)
     }
     const answer = await session.manifest(cid, onNode, { signal })
     signal.throwIfAborted()
     if (answer.kind === 'refused') throw new SourceRefused(answer)
-    throw new SourceError({ code: 'protocol', reason: 'short-manifest' })
+    if (root === undefined) throw new SourceError({ code: 'protocol', reason: 'short-manifest' })
+    this.#finish(root)
+  }
+
+  #finish(root: Root): void {
+    this.#root.resolve(root)
+    this.#found.abort(new Error('the first node has arrived'))
   }
 }
 
