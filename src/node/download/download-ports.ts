@@ -258,6 +258,8 @@ export interface PartFiles {
   stat(path: string): Promise<TargetFacts | undefined>
   /** Without following a symlink, which is `other`. */
   lstat(path: string): Promise<TargetFacts | undefined>
+  /** As `lstat`, at a fraction of its cost per file. It uses the thread that writes. */
+  lstatAll(paths: string[]): Promise<Array<TargetFacts | undefined>>
   /** The names in a folder; none if it is missing. */
   list(folder: string): Promise<Array<{ name: string; isFolder: boolean }>>
   /**

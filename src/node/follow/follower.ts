@@ -219,6 +219,11 @@ export class Follower {
       this.#reached = undefined
       if (!(await this.#update(version, signal))) return
       isUpdated = true
+      // The first check examines every file, so it waits for what has changed during the first sync.
+      if (saved.applied === undefined && this.copy.has(version)) {
+        saved.applied = version.root
+        if (this.watch.latest?.root !== version.root) return
+      }
       await this.copy.check(signal)
     }
     this.#failure = undefined

@@ -16,11 +16,11 @@ import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
 import { NO_OPEN_FILES, type OpenFiles } from '../common/open-files.ts'
 import { makeFolder, syncFolder } from '../common/sync-folder.ts'
 import { applyKey } from './apply-key.ts'
-import { PRIVATE_FOLDER_MODE, traitsOf, whereModesExist } from './file-traits.ts'
+import { PRIVATE_FOLDER_MODE, whereModesExist } from './file-traits.ts'
 import { diskOf } from './free-room.ts'
 import type { MountedDisks } from './mounted-disks.ts'
 import { deletePart, deletePartsIn, deleteStrayParts, openPartFile, partPath } from './part-file.ts'
-import { stampOf } from './stamp.ts'
+import { targetFacts } from './stamp.ts'
 import { DiskTrash } from './trash.ts'
 import { WriteThread } from './write-thread.ts'
 
@@ -49,6 +49,7 @@ export function diskPartFiles(
         })
       )
     },
+    lstatAll: paths => thread.lstatAll(paths),
     trash: new DiskTrash(thread),
     async move(from, to, options = {}) {
       await makeFolder(dirname(to)).catch(error => Promise.reject(diskError(error, 'write', to)))
@@ -63,7 +64,7 @@ export function diskPartFiles(
 
 const FILES: Omit<
   PartFiles,
-  'checkMounted' | 'open' | 'openFolder' | 'expectSmall' | 'place' | 'trash' | 'move' | 'unlink'
+  'checkMounted' | 'open' | 'openFolder' | 'expectSmall' | 'place' | 'lstatAll' | 'trash' | 'move' | 'unlink'
 > = {
   remove: ({ id, target }) => deletePart(partPath(target, id)),
   removeIn: ({ id, folder }) => deletePartsIn(folder, id),
@@ -117,14 +118,7 @@ async function factsOf(
   read: (path: string) => Promise<Stats>
 ): Promise<TargetFacts | undefined> {
   try {
-    const facts = await read(path)
-    const { size, mtimeMs, mode } = facts
-    const traits = {
-      ...traitsOf({ mode, mtimeNs: BigInt(Math.round(mtimeMs)) * 1_000_000n }),
-      private: (mode & 0o077) === 0
-    }
-    const kind = facts.isFile() ? 'file' : facts.isDirectory() ? 'folder' : 'other'
-    return { size, mtimeMs, isFolder: kind === 'folder', kind, traits, stamp: stampOf(facts) }
+    return targetFacts(await read(path))
   } catch (error) {
     if (isMissing(error)) return undefined
     throw diskError(error, 'read', path)

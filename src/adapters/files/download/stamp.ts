@@ -3,15 +3,26 @@
  */
 import { hash } from 'node:crypto'
 import { closeSync, lstatSync, openSync, readSync, type Stats } from 'node:fs'
-import type { ExpectedFile } from '../../../node/download/download-ports.ts'
+import type { ExpectedFile, TargetFacts } from '../../../node/download/download-ports.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
 import { isMissing } from '../common/disk-error.ts'
+import { traitsOf } from './file-traits.ts'
 
 /** A larger file is not read again after a rename. */
 const MAX_REREAD_BYTES = 4 * BLOCK_BYTES
 
 export function stampOf({ ino, size, mtimeMs, ctimeMs }: Stats): string {
   return [ino, size, mtimeMs, ctimeMs].join(' ')
+}
+
+export function targetFacts(stats: Stats): TargetFacts {
+  const { size, mtimeMs, mode } = stats
+  const traits = {
+    ...traitsOf({ mode, mtimeNs: BigInt(Math.round(mtimeMs)) * 1_000_000n }),
+    private: (mode & 0o077) === 0
+  }
+  const kind = stats.isFile() ? 'file' : stats.isDirectory() ? 'folder' : 'other'
+  return { size, mtimeMs, isFolder: kind === 'folder', kind, traits, stamp: stampOf(stats) }
 }
 
 export function statsAt(path: string): Stats | undefined {

@@ -4,7 +4,7 @@
 
 import { dirname } from 'node:path'
 import { NodeError } from '../../../node/api/errors.ts'
-import type { Placed } from '../../../node/download/download-ports.ts'
+import type { Placed, TargetFacts } from '../../../node/download/download-ports.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
 import { gateOf } from '../../os/disks.ts'
 import { workerScript } from '../../os/workers.ts'
@@ -61,11 +61,10 @@ export class WriteThread {
       const replaced = files.flatMap(file =>
         file.onExists === 'overwrite' || trashOf(file) ? file.target : []
       )
-      const placing = this.#openFiles.whileClosed(replaced, () => this.#placeByDisk(files))
-      const { answers, unmarked } = await placing
+      const answers = await this.#openFiles.whileClosed(replaced, () =>
+        byDisk(files, ({ target }) => target, this.#placeOn.bind(this))
+      )
       for (const folder of new Set(files.flatMap(file => trashOf(file) ?? []))) await syncFolder(folder)
-      for (const reason of new Set(unmarked))
-        this.#onError?.(new Error(`cannot mark a file as downloaded: ${reason}`))
       return answers.map(answer => ('fault' in answer ? new NodeError(answer.fault) : answer))
     } catch (error) {
       return files.map(({ target }) => diskError(error, 'write', target))
@@ -85,23 +84,27 @@ export class WriteThread {
     return answer.value
   }
 
+  /** @throws NodeError `disk` */
+  async lstatAll(paths: string[]): Promise<Array<TargetFacts | undefined>> {
+    return await byDisk(paths, String, async (gate, lstat) => {
+      const answer = (await this.#ask(gate, { lstat })) as Step<Array<TargetFacts | undefined>>
+      if ('fault' in answer) throw new NodeError(answer.fault)
+      return answer.value
+    }).catch(error => Promise.reject(diskError(error, 'read', paths[0] ?? '')))
+  }
+
   /** What is under way fails. */
   async stop(): Promise<void> {
     this.#isStopped = true
     await Promise.all(this.#threads.values().map(thread => thread.stop()))
   }
 
-  /** Another disk may be mounted inside a folder. */
-  async #placeByDisk(files: FileToPlace[]): Promise<BatchAnswer> {
-    const gates = await Promise.all(files.map(({ target }) => gateOf(target, false)))
-    const all: BatchAnswer = { answers: [], unmarked: [] }
-    for (const [gate, indexes] of Map.groupBy(files.keys(), i => gates[i])) {
-      const batch = indexes.map(i => ({ ...files[i]!, isOnNetwork: gate !== undefined }))
-      const { answers, unmarked } = (await this.#ask(gate, batch)) as BatchAnswer
-      for (const [i, answer] of answers.entries()) all.answers[indexes[i]!] = answer
-      all.unmarked.push(...unmarked)
-    }
-    return all
+  async #placeOn(gate: DiskGate | undefined, files: FileToPlace[]): Promise<BatchAnswer['answers']> {
+    const batch = files.map(file => ({ ...file, isOnNetwork: gate !== undefined }))
+    const { answers, unmarked } = (await this.#ask(gate, batch)) as BatchAnswer
+    for (const reason of new Set(unmarked))
+      this.#onError?.(new Error(`cannot mark a file as downloaded: ${reason}`))
+    return answers
   }
 
   #ask(gate: DiskGate | undefined, request: WriteRequest, transfer?: ArrayBuffer[]): Promise<WriteAnswer> {
@@ -120,4 +123,19 @@ export class WriteThread {
 /** The folder that receives the replaced file. */
 function trashOf({ onExists }: FileToPlace): string | undefined {
   return typeof onExists === 'string' ? undefined : onExists.replaces && dirname(onExists.replaces.trashed)
+}
+
+/** Another disk may be mounted inside a folder. @returns the answers in the order of the items */
+async function byDisk<Item, Answer>(
+  items: Item[],
+  pathOf: (item: Item) => string,
+  ask: (gate: DiskGate | undefined, some: Item[]) => Promise<Answer[]>
+): Promise<Answer[]> {
+  const gates = await Promise.all(items.map(item => gateOf(pathOf(item), false)))
+  const all: Answer[] = []
+  for (const [gate, indexes] of Map.groupBy(items.keys(), i => gates[i])) {
+    const some = indexes.map(i => items[i]!)
+    for (const [i, answer] of (await ask(gate, some)).entries()) all[indexes[i]!] = answer
+  }
+  return all
 }

@@ -35,7 +35,7 @@ import { HEAD_BYTES, PRIVATE_FILE_MODE, traitsToSet } from './file-traits.ts'
 import { roomFault } from './free-room.ts'
 import { OriginMarks } from './origin-marks.ts'
 import { placeFile } from './place-file.ts'
-import { stampAfterRename } from './stamp.ts'
+import { stampAfterRename, statsAt, targetFacts } from './stamp.ts'
 
 /** A block that came. It is written when its sha2-256 is `digest`. */
 export interface BlockToWrite {
@@ -67,7 +67,7 @@ export interface FileChange {
   args: [path: string, ...unknown[]]
 }
 
-export type WriteRequest = BlockToWrite | FileToPlace[] | FileChange
+export type WriteRequest = BlockToWrite | FileToPlace[] | FileChange | { lstat: string[] }
 export interface Fault {
   fault: NodeFault
 }
@@ -84,8 +84,17 @@ const marks = new OriginMarks()
 
 answerRequests(async (request: WriteRequest): Promise<WriteAnswer> => {
   if (Array.isArray(request)) return await placeAll(request)
+  if ('lstat' in request) return lstatAll(request.lstat)
   return 'change' in request ? await changeFile(request) : writeBlock(request)
 })
+
+function lstatAll(paths: string[]): Step<unknown> {
+  try {
+    return { value: paths.map(statsAt).map(stats => stats && targetFacts(stats)) }
+  } catch (error) {
+    return { fault: diskError(error, 'read', (error as NodeJS.ErrnoException).path ?? '').fault }
+  }
+}
 
 async function changeFile({ change, args }: FileChange): Promise<Step<unknown>> {
   try {

@@ -48,6 +48,7 @@ import { Planner, type Step } from './plan.ts'
 import { MAX_TRASH_BYTES, TRASH_FOLDER } from './trash-rules.ts'
 
 const CONCURRENT_FILES = 32
+const CHECKED_AT_ONCE = 250
 /** Dates pass through a double, and lose their last digits, ms. */
 const SAME_DATE_MS = 2
 
@@ -230,12 +231,17 @@ export class Placement {
     const { files, clock, onError } = this.#ports
     const changed: string[] = []
     await this.#restoreEdited([...this.#wanted.values()])
-    await forEachLimit([...this.#wanted.values()], CONCURRENT_FILES, async step => {
-      const { file } = step
-      if (file === undefined || (await this.#check(step, file))) return
-      // An update lists the edit in its report.
-      if (this.#record.update === undefined || step.action !== 'edited') changed.push(file.placed)
-    })
+    const placed = [...this.#wanted.values()].flatMap(step => (step.file ? { step, file: step.file } : []))
+    for (let first = 0; first < placed.length; first += CHECKED_AT_ONCE) {
+      const some = placed.slice(first, first + CHECKED_AT_ONCE)
+      const now = clock.now()
+      const facts = await files.lstatAll(some.map(({ file }) => file.placed))
+      await forEachLimit([...some.entries()], CONCURRENT_FILES, async ([i, { step, file }]) => {
+        if (await this.#check(step, file, facts[i], now)) return
+        // An update lists the edit in its report.
+        if (this.#record.update === undefined || step.action !== 'edited') changed.push(file.placed)
+      })
+    }
     if (changed.length > 0 && this.copy.follow === undefined) {
       const message = `${listed(changed.sort())} changed or disappeared on this disk during the download; download it again`
       throw new NodeError({ code: 'incomplete', message })
@@ -483,12 +489,14 @@ export class Placement {
   }
 
   /** A long download gives other programs time to touch its first files. @returns whether it is as it was placed */
-  async #check(step: Settled, file: FolderFile): Promise<boolean> {
-    const { files, clock } = this.#ports
+  async #check(
+    step: Settled,
+    file: FolderFile,
+    facts: TargetFacts | undefined,
+    now: number
+  ): Promise<boolean> {
     const { placed, manifest, placedAt, stamp } = file
     this.#signal.throwIfAborted()
-    const now = clock.now()
-    const facts = await files.lstat(placed)
     const isSame =
       stamp === undefined ? isUntouchedSince(facts, manifest.size, placedAt) : stamp === facts?.stamp
     // A later date alone proves nothing: the disk may have its own clock.
