@@ -361,7 +361,7 @@ export class DownloadItem {
     }
     if (record.isFolder) return new FolderJob(record, pool, ports)
     const checkpoints = checkpointsOf(record, ports.store)
-    return new DownloadJob(record, pool, ports, { flags: this.#flags, checkpoints, manifest: root?.manifest })
+    return new DownloadJob(record, pool, ports, { flags: this.#flags, checkpoints, ...root })
   }
 
   /** Ends its run, if it runs, and waits until it has ended. */

@@ -41,6 +41,8 @@ const WATCH_MS = 1_000
 const LIFE_BYTES = 512
 /** An answer that has taken this long is cut off when nobody wants it any more, ms. Otherwise it is skipped. */
 const SLOW_ANSWER_MS = 500
+/** Of one cancelled request: more than can be in flight. */
+const MAX_UNWANTED_BYTES = 32 * BLOCK_BYTES
 
 /** Bytes of a stream's room that a request for a block takes: a whole block's when nobody said how many it has. */
 export function costOf(length: number | undefined): number {
@@ -60,6 +62,8 @@ interface Pending {
   cost: number
   /** Not wanted any more; may still come. */
   cancelled: boolean
+  /** Bytes that have arrived since it was cancelled. */
+  unwanted?: number
   /** How many raw bytes follow this answer. Throws when it is no answer to this request. */
   lengthAfter(answer: FileAnswer): number
   onBytes(bytes: number): void
@@ -374,6 +378,9 @@ export class FileChannel {
     if (answer.type === 'packed') return await this.#unpack(answer)
     const bytes = await this.#readBytes(pending, answer)
     this.#onBytes(pending, 0)
+    if (pending.cancelled) pending.unwanted = (pending.unwanted ?? 0) + Math.max(bytes.length, LIFE_BYTES)
+    if ((pending.unwanted ?? 0) > MAX_UNWANTED_BYTES)
+      throw new SourceError({ code: 'closed', reason: 'cancelled' })
     if ('restricted' in answer && answer.restricted && !pending.cancelled) pending.onRestricted?.()
     const isLast = !(pending.cancelled && answer.type === 'node') && this.#take(pending, answer, bytes)
     if (isLast) this.#pending.delete(answer.id)

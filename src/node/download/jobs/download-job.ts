@@ -36,7 +36,9 @@ export interface JobOptions {
   flags?: Uint8Array | undefined
   checkpoints?: Checkpoints
   /** If the first node had all of it. */
-  manifest: Manifest | undefined
+  manifest?: Manifest | undefined
+  /** From the first node: a file that does not fit is refused before its manifest is fetched. */
+  size?: number | undefined
   /** For a file of a folder. The folder's job has checked the destination, and syncs its names. */
   folder?: {
     /** Other downloaders may follow it from before the file's turn. */
@@ -230,6 +232,8 @@ export class DownloadJob implements Job {
     const kept = this.#options.manifest ?? (await this.#options.checkpoints?.manifest())
     // What goes wrong with it ends the run by itself.
     if (kept !== undefined) await this.#prepareOnce(kept.size, kept).catch(() => undefined)
+    else if (this.#options.size !== undefined)
+      await this.#open(this.#options.size).catch(this.#complete.reject)
     if (!this.isEnding) this.#fetcher.start()
   }
 

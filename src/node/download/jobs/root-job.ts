@@ -15,7 +15,7 @@ import type { Job } from './job.ts'
 const RETRY_MS = 250
 
 /** Up to 1 GiB, the first node of a file is its whole manifest. */
-export type Root = { isFolder: boolean; manifest?: Manifest | undefined }
+export type Root = { isFolder: boolean; size?: number | undefined; manifest?: Manifest | undefined }
 
 export class RootJob implements Job {
   readonly state = 'finding'
@@ -86,5 +86,9 @@ export function rootOf(cid: string, node: Uint8Array): Root {
   if (cidText('dag-pb', sha256(node)) === cid && isDirectoryNode(node)) return { isFolder: true }
   const verifier = new ManifestVerifier(cid)
   verifier.add(node)
-  return { isFolder: false, manifest: verifier.done ? verifier.manifest() : undefined }
+  return {
+    isFolder: false,
+    size: verifier.size ?? undefined,
+    manifest: verifier.done ? verifier.manifest() : undefined
+  }
 }
