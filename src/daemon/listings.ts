@@ -82,6 +82,7 @@ export function createListings(base: Omit<Base, 'fetching'>): Listed {
     ofGroupFolder: (id, isGuest) => grouped.entries(id, isGuest)
   })
   const forgetChanged = (event: NodeEvent): void => {
+    if (event.type.startsWith('share:')) listings.forget(self)
     if (event.type === 'catalogue:changed') listings.forget(event.provider)
     else if (GROUP_FOLDER_NEWS.has(event.type)) listings.forgetGroupFolders()
   }

@@ -80,8 +80,9 @@ describe(`trusted networks${ifLan}`, function () {
     assert.deepEqual(await rights(owner, guest), [false, false, false])
     const saved = join(owner.folder, 'data/networks.json')
     await owner.stop()
-    // Earlier releases have no such file.
+    // Earlier releases have neither the file nor its witness.
     await rm(saved)
+    await rm(join(owner.folder, 'data/witnesses'), { recursive: true })
     owner = await net.start(0, HOLDER)
     await findOneAnother(owner, guest)
     assert.match(await warnings(owner), /public network 11.77.0.0\/24 is trusted/)

@@ -60,9 +60,10 @@ export class Listings {
     this.#ports = ports
   }
 
-  /** A peer has announced a change. */
+  /** The entries of a peer, or of this node, have changed. */
   forget(peer: PeerKey): void {
-    for (const publicOnly of [true, false]) this.#cache.delete(`${publicOnly} ${peer}`)
+    for (const publicOnly of [true, false])
+      this.#cache.delete(`${publicOnly} ${peer === this.#ports.self ? OWN_PLACE : peer}`)
   }
 
   forgetGroupFolders(): void {
