@@ -15,7 +15,7 @@ import { TEMPORARY_NOTICE } from '../../daemon/temporary-node.ts'
 import type { Audience, Served, Share, SharePreview, WaitingFile } from '../../node/api/api.ts'
 import { badValue } from '../../node/api/errors.ts'
 import { PEER_ID } from '../../node/api/typed-values.ts'
-import { ALSO_PUBLIC } from '../../node/share/share-summary.ts'
+import { ALSO_PUBLIC, DOWNLOADS_UNSHARED } from '../../node/share/share-summary.ts'
 import { peerName, peersNamed } from '../../typed/peer-name.ts'
 import type { Context, Runner } from '../context.ts'
 import { askAboutHome, holdsHome } from '../home-question.ts'
@@ -288,6 +288,8 @@ async function unshare(context: Context, targets: string[]) {
     const path = await pathOf(node, target, world)
     const share = await node.ask('DELETE /shares/:id', { params: { id: path } })
     out.result(share, () => `no longer shared: ${safe(share.path)}\n`)
+    if (share.remarks?.includes(DOWNLOADS_UNSHARED))
+      out.note(t`the downloads inside it are no longer offered either; to offer one: p2pnode share PATH`)
     if (share.configured)
       out.warn(
         t`the config file still lists ${safe(share.path)}, so it will be public again at the next start`

@@ -10,7 +10,7 @@ import type { Downloads } from '../download/downloads.ts'
 import { replacedBy } from '../download/owners.ts'
 import { entriesIn } from '../download/placing/local-changes.ts'
 import { isIntact, lookAt } from '../download/placing/on-disk.ts'
-import { type Copy, isFolderRow, newRow, placeOf, type Row } from '../placed/placed-index.ts'
+import { type Copy, isFolderRow, newRow, placeOf, type Row, UNKNOWN_SHARE } from '../placed/placed-index.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { SavedFollow } from './ports.ts'
@@ -57,8 +57,9 @@ export async function claimCopy(
     for (const row of placed.withState(id, ['pending', 'waiting'])) rows.push({ ...row, state: null })
   if (!saved.isNew) for (const row of unlistedRows(saved, id, ports)) rows.push(row)
   if (!isKept) {
+    const share = saved.isNew ? undefined : earlier ? earlier.share : { id: UNKNOWN_SHARE, real: saved.path }
     placed.drop(id)
-    placed.create({ id, target: saved.path, root: saved.path, isFolder: true })
+    placed.create({ id, target: saved.path, root: saved.path, isFolder: true, share })
   }
   const isAdopting = saved.isNew === true || (!isKept && saved.applied === version.root)
   const follow = { id: saved.id, cid: '', marks: [], keepsDeleted: saved.keepDeleted === true, isAdopting }

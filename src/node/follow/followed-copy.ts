@@ -63,6 +63,14 @@ export class FollowedCopy implements CopyObserver {
     return isSame && this.#ports.placed.withState(copy.id, ['pending', 'waiting'], 1).length === 0
   }
 
+  /** Ends the reshare of a folder that was public. */
+  onRestricted({ signer }: SignedVersion): void {
+    const copy = this.#copy()
+    if (copy?.origin !== 'public') return
+    this.#ports.placed.write(copy.id, { copy: { origin: `from ${signer}` }, isDurable: true })
+    this.#monitor?.changed()
+  }
+
   /** Call it before each update. @returns the id of the copy */
   async prepare(version: SignedVersion, signal: AbortSignal): Promise<string> {
     const { files, placed } = this.#ports

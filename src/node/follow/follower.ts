@@ -213,6 +213,7 @@ export class Follower {
     const { saved } = this
     const { confirmedAt } = this.watch
     let isUpdated = false
+    if (version.restricted) this.copy.onRestricted(version)
     // A new version comes first; checking all files takes longer than most updates.
     if (this.copy.has(version) || saved.applied === version.root) await this.copy.check(signal)
     if (!this.copy.has(version) || this.#hasUnfinishedUpdate()) {

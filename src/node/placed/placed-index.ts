@@ -23,9 +23,12 @@ export interface Copy {
   identity?: string | undefined
   /** It is or was a follow's. */
   follow?: FollowTerms | undefined
-  /** The reshare of its public files, and `root` without symlinks. It stays after `unshare`, so that no update makes a new one. */
+  /** The share or reshare that offers its files, and `root` without symlinks. It stays after `unshare`, so that no update makes a new one. */
   share?: { id: string; real: string } | undefined
 }
+
+/** The share of a copy whose record was lost. It may have been unshared, so only a reshare that is still listed offers it. */
+export const UNKNOWN_SHARE = 'unknown'
 
 export interface FollowTerms {
   /** Of the follow. */
@@ -176,6 +179,11 @@ export function isFolderRow({ source }: Pick<Row, 'source'>): boolean {
 export function isPublicFile(row: Row): boolean {
   const isPublic = row.origin === 'public' || row.origin === 'changed'
   return isPublic && row.written !== null && row.wanted !== null && !isFolderRow(row)
+}
+
+/** Its latest version is not public, although some of its files may have been. */
+export function isPrivateCopy({ origin = 'public' }: Copy): boolean {
+  return origin !== 'public'
 }
 
 /** Where the author's file is. */

@@ -6,8 +6,7 @@ import { problemOf } from '../../base/reasons.ts'
 import type { ListingState } from '../../wire/listing.ts'
 import type { Share, ShareError } from '../api/api.ts'
 import type { SeenFile } from '../download/placing/local-changes.ts'
-import type { Copy } from '../placed/placed-index.ts'
-import { isPublicFile, placeOf } from '../placed/placed-index.ts'
+import { type Copy, isPrivateCopy, isPublicFile, placeOf } from '../placed/placed-index.ts'
 import { type EntriesPorts, ShareEntries } from '../share/entries/share-entries.ts'
 import type { Arrival, Offer } from '../share/offer.ts'
 import { missingRoot, type RootPorts, ShareRoot } from '../share/scan/share-root.ts'
@@ -27,7 +26,7 @@ export interface ResharePorts extends MigrationPorts, Pick<SharePorts, 'destinat
   monitors: CopyMonitors
 }
 
-type Ports = ResharePorts & EntriesPorts & RootPorts & { isStarted(): boolean; onDeleted(): void }
+type Ports = ResharePorts & EntriesPorts & RootPorts & { isStarted(): boolean; onEnded(): void }
 
 export class Reshare implements Offer, CopyObserver {
   readonly saved: SavedShare
@@ -137,6 +136,7 @@ export class Reshare implements Offer, CopyObserver {
 
   async begin(): Promise<boolean> {
     const { scanner, files } = this.#ports
+    if (this.copies().length > 0 && this.copies().every(isPrivateCopy)) this.#ports.onEnded()
     const root = await this.#root.inspect()
     if (typeof root === 'string') return await this.#onMissing(root)
     if (!this.#root.isSame(root)) {
@@ -153,7 +153,8 @@ export class Reshare implements Offer, CopyObserver {
     return true
   }
 
-  async onSeen({ root, share }: Copy, files: SeenFile[]): Promise<void> {
+  async onSeen(copy: Copy, files: SeenFile[]): Promise<void> {
+    const { root, share } = copy
     const consider = async (seen: SeenFile): Promise<void> => {
       const absolute = join(root, placeOf(seen.row))
       if (!isPublicFile(seen.row) || !containsReal(this.real, absolute)) return
@@ -165,7 +166,7 @@ export class Reshare implements Offer, CopyObserver {
         this.#check.errors.push({ path: '', ...problemOf(error) })
       }
     }
-    if (share?.id === this.saved.id) await Promise.all(files.map(consider))
+    if (share?.id === this.saved.id && !isPrivateCopy(copy)) await Promise.all(files.map(consider))
   }
 
   async onChecked(checked: ReadonlySet<string>): Promise<void> {
@@ -245,7 +246,7 @@ export class Reshare implements Offer, CopyObserver {
       this.#storedFolders?.[Symbol.dispose]()
     }
     this.#report()
-    if (how === 'missing' && !this.isFolder && (await this.#root.isDeleted())) this.#ports.onDeleted()
+    if (how === 'missing' && !this.isFolder && (await this.#root.isDeleted())) this.#ports.onEnded()
     return false
   }
 

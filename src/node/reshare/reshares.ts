@@ -7,9 +7,9 @@ import { abortable } from '../../base/abort.ts'
 import { ContentError } from '../../content/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Reshared } from '../download/download-ports.ts'
-import { type Copy, isPublicFile, placeOf } from '../placed/placed-index.ts'
+import { type Copy, isPublicFile, placeOf, UNKNOWN_SHARE } from '../placed/placed-index.ts'
 import { cacheHashes } from '../share/hashing/cache-hashes.ts'
-import type { Arrival } from '../share/offer.ts'
+import type { Arrival, Offer } from '../share/offer.ts'
 import type { ShareList } from '../share/share-list.ts'
 import type { RootFacts, SavedShare } from '../share/share-ports.ts'
 import { containsReal, pathInside } from '../share/share-refusals.ts'
@@ -37,7 +37,7 @@ export class Reshares {
 
   /** Whether the rows of a copy are needed, in this run or a later one. */
   uses({ share }: Copy): boolean {
-    return share !== undefined && this.#list.hasId(share.id)
+    return share !== undefined && this.#list.hasId(share.id, 'download')
   }
 
   /** The public entries that are served without being announced. */
@@ -73,20 +73,26 @@ export class Reshares {
     )
     await cacheHashes(cached, this.#ports)
     const share = this.#list.all('share').find(each => containsReal(each.real, real))
+    const link = ({ saved: { id } }: Offer): boolean => {
+      const next = { id, real: copy.isFolder ? real : dirname(real) }
+      const isNew = copy.share?.id !== id || copy.share.real !== next.real
+      if (isNew) placed.write(copy.id, { copy: { share: next }, isDurable: true })
+      return isNew
+    }
+    if (share !== undefined && copy.share === undefined) link(share)
     if (share !== undefined) return await share.receive(arrival)
-    if (!this.#isEnabled || this.isUnshared(copy.id)) return
-    const reshare =
-      this.#reshareAt(root) ?? (overlapsShare ? undefined : await this.#create(root, name, copy))
+    const listed = this.#reshareAt(root)
+    const isRecovered = listed !== undefined && copy.share?.id === UNKNOWN_SHARE
+    if (!this.#isEnabled || (this.isUnshared(copy.id) && !isRecovered)) return
+    const reshare = listed ?? (overlapsShare ? undefined : await this.#create(root, name, copy))
     if (reshare === undefined) return
-    const link = { id: reshare.saved.id, real: copy.isFolder ? real : dirname(real) }
-    const isNew = copy.share?.id !== link.id || copy.share.real !== link.real
-    if (isNew) placed.write(copy.id, { copy: { share: link }, isDurable: true })
+    const isNew = link(reshare)
     // The reshare is saved, so stopping need not wait for its check.
     await abortable(reshare.receive(arrival, isNew), signal)
     if (isNew && reshare.isFolder) await this.#absorbInto(reshare)
   }
 
-  /** A copy keeps the id of a reshare that the user has ended, or that belongs to another network. */
+  /** A copy keeps the id of a share that the user has ended, or that belongs to another network. */
   isUnshared(copy: string): boolean {
     const share = this.#ports.placed.copy(copy)?.share
     return share !== undefined && this.#list.get(share.id) === undefined
@@ -124,10 +130,11 @@ export class Reshares {
         await this.#retire(other.saved)
   }
 
-  /** Unlike after `unshare`, an update offers its files again. */
+  /** Unlike after `unshare`, an update offers its files again, unless the user had narrowed its audience. */
   async #retire(saved: SavedShare): Promise<void> {
     const { placed } = this.#ports
-    for (const { id } of placed.copies({ share: saved.id })) placed.write(id, { copy: { share: undefined } })
+    for (const { id } of saved.to === 'all' ? placed.copies({ share: saved.id }) : [])
+      placed.write(id, { copy: { share: undefined } })
     await this.#list.remove(saved)
   }
 
@@ -137,6 +144,6 @@ export class Reshares {
 
   readonly #open = (saved: SavedShare): Reshare => {
     const ports = { ...this.#ports, ...this.#list.portsOf(saved) }
-    return new Reshare(saved, { ...ports, onDeleted: () => void this.#retire(saved).catch(ports.onError) })
+    return new Reshare(saved, { ...ports, onEnded: () => void this.#retire(saved).catch(ports.onError) })
   }
 }

@@ -105,8 +105,8 @@ export class ShareList {
   }
 
   /** Also a dormant one. */
-  hasId(id: string): boolean {
-    return this.#saved.has(id)
+  hasId(id: string, kind?: Kind): boolean {
+    return kind === undefined ? this.#saved.has(id) : this.#saved.get(id)?.kind === kind
   }
 
   /** A file may have changed without an event, as when it is written through another hard link. */

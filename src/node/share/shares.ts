@@ -9,6 +9,7 @@ import { reasonOf } from '../../base/reasons.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Audience, Share, SharePreview } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
+import type { Copy } from '../placed/placed-index.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { timersOf } from '../timing/timers.ts'
 import { HashQueue } from './hashing/hash-queue.ts'
@@ -37,6 +38,7 @@ import {
   refuseOverlap,
   shareable
 } from './share-refusals.ts'
+import { DOWNLOADS_UNSHARED } from './share-summary.ts'
 import { ShareSync } from './share-sync.ts'
 import { SharedContent } from './shared-content.ts'
 import { SharedFolders } from './shared-folders.ts'
@@ -381,6 +383,10 @@ export class Shares {
     const share = sync.view()
     await this.#list.remove(sync.saved)
     await this.#list.revoke(sync.saved)
+    const isEnded = ({ share: link }: Copy): boolean =>
+      link !== undefined && containsReal(sync.real, link.real) && !this.hasId(link.id)
+    if (!share.reshared && this.#ports.placed.copies().some(isEnded))
+      share.remarks = [...share.remarks, DOWNLOADS_UNSHARED]
     return this.configured.has(share.path) ? { ...share, configured: true } : share
   }
 

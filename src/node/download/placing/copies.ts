@@ -2,7 +2,7 @@
  * Which copy a download writes, and when a copy is forgotten.
  */
 import { basename, dirname, resolve } from 'node:path'
-import { type Copy, newRow, type PlacedIndex } from '../../placed/placed-index.ts'
+import { type Copy, newRow, type PlacedIndex, UNKNOWN_SHARE } from '../../placed/placed-index.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { Placement, type PlacementPorts } from './placement.ts'
@@ -16,9 +16,11 @@ export function openCopy(record: DownloadRecord, placed: PlacedIndex, folder?: s
   const root = resolve(folder ?? dirname(record.target))
   const fits = (copy: Copy | undefined): copy is Copy => copy?.isFolder === isFolder && copy.root === root
   const known = [record.copy ?? record.id, record.id].map(id => placed.copy(id)).find(fits)
+  const isLost = record.copy !== undefined && record.copy !== record.id && !placed.copy(record.copy)
+  const share = isLost ? { id: UNKNOWN_SHARE, real: root } : undefined
   record.copy = known?.id ?? record.id
   if (known !== undefined) return known
-  const copy = { id: record.id, target: record.target, root, isFolder, identity: record.identity }
+  const copy = { id: record.id, target: record.target, root, isFolder, identity: record.identity, share }
   placed.drop(copy.id)
   placed.create(copy)
   return copy
