@@ -138,26 +138,26 @@ export class GroupFolderFiles {
     })
   }
 
-  /** Only a subfolder that no index covers is scanned. */
+  /** Only a subfolder that no index knows is scanned, such as that of a former member whose downloads were cleared. */
   async #filesIn(root: string): Promise<Array<Pick<FoundFile, 'path' | 'file'>>> {
     const { placed, shared, scanner } = this.#ports
-    const [copy, another] = placed.copies({ target: root })
-    if (copy?.follow === undefined || another !== undefined)
-      return shared.filesAt(root) ?? (await this.#scan(root))
-    const files: Array<Pick<FoundFile, 'path' | 'file'>> = []
-    const rows = [...placed.rows(copy.id)].filter(row => !isFolderRow(row) && !/(^|\/)\./.test(row.path))
-    await forEachLimit(rows, CONCURRENT_READS, async row => {
-      const { state, written, placing } = row
-      for (const path of (written ?? placing) ? new Set([row.path, placeOf(row)]) : []) {
-        const absolute = join(root, path)
-        const file =
-          state === null && written?.stamp
-            ? factsOf(absolute, written, written.stamp)
-            : await scanner.facts(absolute)
-        if (file !== undefined) files.push({ path: path.normalize(), file })
-      }
-    })
-    return files
+    const copies = placed.copies().filter(copy => copy.isFolder && copy.root === root)
+    const own = shared.filesAt(root)
+    if (own !== undefined || !copies.some(({ follow }) => follow)) return own ?? (await this.#scan(root))
+    const current = copies.findLast(({ follow }) => follow)
+    const files = new Map<string, FileFacts | undefined>()
+    for (const copy of copies) {
+      const rows = [...placed.rows(copy.id)].filter(row => !isFolderRow(row) && !/(^|\/)\./.test(row.path))
+      await forEachLimit(rows, CONCURRENT_READS, async row => {
+        const { state, written, placing } = row
+        const stamp = copy === current && state === null && written?.stamp
+        for (const path of (written ?? placing) ? new Set([row.path, placeOf(row)]) : []) {
+          const at = join(root, path)
+          files.set(path.normalize(), stamp ? factsOf(at, written, stamp) : await scanner.facts(at))
+        }
+      })
+    }
+    return [...files].flatMap(([path, file]) => (file ? { path, file } : []))
   }
 
   /** As for a share, this skips hidden files, the trash and unfinished downloads. */

@@ -1,13 +1,15 @@
 /**
  * Offers one downloaded file or folder: the rows of the index that came from a public source, each for as long as it is intact.
  */
+
 import { dirname, join } from 'node:path'
 import { problemOf } from '../../base/reasons.ts'
 import type { ListingState } from '../../wire/listing.ts'
 import type { Share, ShareError } from '../api/api.ts'
 import type { SeenFile } from '../download/placing/local-changes.ts'
 import { type Copy, isPrivateCopy, isPublicFile, placeOf } from '../placed/placed-index.ts'
-import { type EntriesPorts, ShareEntries } from '../share/entries/share-entries.ts'
+import type { WholeFolder } from '../share/entries/fetched-folders.ts'
+import { type AnnouncedFolder, type EntriesPorts, ShareEntries } from '../share/entries/share-entries.ts'
 import type { Arrival, Offer } from '../share/offer.ts'
 import { missingRoot, type RootPorts, ShareRoot } from '../share/scan/share-root.ts'
 import { ShareFiles } from '../share/share-files.ts'
@@ -16,7 +18,7 @@ import { containsReal, pathInside } from '../share/share-refusals.ts'
 import { runInSlices } from '../timing/run-in-slices.ts'
 import type { CopyMonitor, CopyMonitors, CopyObserver } from './copy-monitor.ts'
 import { completeRows, type MigrationPorts } from './migration.ts'
-import { storedFolders } from './stored-folders.ts'
+import { editedFolders, storedFolders } from './stored-folders.ts'
 
 const CHANGED = 'it has changed since it was downloaded; to share it as it is now: p2pnode share PATH'
 /** So few new files are cheap to check again, which finds an edit made before the watch began. */
@@ -51,7 +53,7 @@ export class Reshare implements Offer, CopyObserver {
     this.#files = new ShareFiles(saved, ports.mimeOf)
     this.#root = new ShareRoot(saved, ports)
     const state = { saved, files: this.#files, signal: this.#closed.signal, onChange: () => this.#report() }
-    this.entries = new ShareEntries(state, { ...ports, isDownloaded: true })
+    this.entries = new ShareEntries(state, { ...ports, originals: fetched => this.#originals(fetched) })
     this.#monitor = ports.monitors.join(this.real, this)
   }
 
@@ -220,15 +222,26 @@ export class Reshare implements Offer, CopyObserver {
     await runInSlices(folder.tree.build())
     await this.#keepNodes(arrivals)
     if (this.#closed.signal.aborted) return
-    // With the author's directory nodes, other followers can fetch the intact files of an incomplete copy.
-    const folders = this.copies()
+    // With the author's directory nodes, peers can fetch the intact files of an incomplete copy.
+    const folders = this.#wholeCopies()
       .filter(
-        ({ follow, origin, only, cid }) => follow && origin === 'public' && !only && cid !== folder.tree.cid
+        ({ id, follow, cid }) => cid !== folder.tree.cid && (follow || placed.withState(id, ['edited'], 1)[0])
       )
       .flatMap(({ id }) => storedFolders(id, placed))
     using _before = this.#storedFolders
     this.#storedFolders = holdings.hold({ folders: this.#files.size > 0 ? folders : [] }, terms)
     await folder.build()
+  }
+
+  #wholeCopies(): Copy[] {
+    return this.copies().filter(({ isFolder, origin, only }) => isFolder && origin === 'public' && !only)
+  }
+
+  /** A folder with an edited file keeps its author's cid, so that a download gets that file elsewhere or reports it as missing. */
+  #originals(fetched: readonly WholeFolder[]): AnnouncedFolder[] {
+    const exact = fetched.findLast(({ path, files }) => path === '' && files === this.#files.size)
+    const copy = this.#wholeCopies().at(-1)
+    return exact ? [exact] : copy ? editedFolders(copy.id, this.#ports.placed) : []
   }
 
   async #keepNodes(arrivals: readonly Arrival[]): Promise<void> {

@@ -45,6 +45,13 @@ export class Reshares {
     return this.#all().flatMap(each => (each.isUnlisted && each.saved.to === 'all' ? each.entries.all() : []))
   }
 
+  /** Only folders: there may be thousands of single files. */
+  openRoots(): string[] {
+    return this.#all().flatMap(
+      each => (each.isFolder && each.saved.to === 'all' && each.entries.root?.cid) || []
+    )
+  }
+
   /** A reshare serves the files when this resolves. @throws ContentError `vanished`; NodeError `disk` */
   add(download: Reshared, signal: AbortSignal): Promise<void> {
     return this.#turns.run(download.path, () => this.#add(download, signal))

@@ -1,11 +1,13 @@
 /**
  * Serves the folders of a copy from the directory nodes in the index.
  */
+
 import { posix } from 'node:path'
 import { ContentError } from '../../content/index.ts'
 import type { ServedFile } from '../../swarm/index.ts'
 import { servedFolder } from '../holdings/verified-folder.ts'
 import type { PlacedIndex } from '../placed/placed-index.ts'
+import type { AnnouncedFolder } from '../share/entries/share-entries.ts'
 
 export function storedFolders(copy: string, placed: PlacedIndex): ServedFile[] {
   return placed.folders(copy).flatMap(({ source, wanted }) => {
@@ -16,5 +18,17 @@ export function storedFolders(copy: string, placed: PlacedIndex): ServedFile[] {
       throw new ContentError({ code: 'changed', name })
     }
     return { ...servedFolder(wanted.cid, name, []), innerNodes }
+  })
+}
+
+/** The folders above edited files, the root first. The size of a subfolder is that of its blocks. */
+export function editedFolders(copy: string, placed: PlacedIndex): AnnouncedFolder[] {
+  const sources = placed
+    .withState(copy, ['edited'])
+    .flatMap(({ source }) => source.split(/(?<=\/)/).map((_, i, parts) => parts.slice(0, i).join('')))
+  return [...new Set(sources)].flatMap(source => {
+    const { wanted, path = '' } = placed.row(copy, source) ?? {}
+    if (!wanted) return []
+    return { cid: wanted.cid, path: path.normalize(), size: source ? wanted.size : placed.totals(copy).bytes }
   })
 }

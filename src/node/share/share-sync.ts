@@ -64,7 +64,8 @@ export class ShareSync implements Offer {
       onProgress: () => this.#onProgress(),
       onChange: () => this.#onChange()
     }
-    this.entries = new ShareEntries(share, ports)
+    // A peer that learns the cid of a folder asks for its files next, so they must be served by then.
+    this.entries = new ShareEntries(share, { ...ports, onAnnounced: () => ports.batches.flush() })
     this.#hashing = new ShareHashing(share, ports, {
       add: (known, file, cid) => this.#onHashed(known, file, cid)
     })

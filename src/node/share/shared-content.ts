@@ -77,11 +77,10 @@ export class SharedContent {
       )
   }
 
-  /** The files of the user's share at a real path. Undefined if it may lack some. */
+  /** The files of the user's share at a real path. */
   filesAt(real: string): KnownFile[] | undefined {
     const offer = this.#list.all('share').find(each => each.real === real)
-    const { cid, errors } = offer?.view() ?? {}
-    return cid && errors?.length === 0 ? offer?.entries.files() : undefined
+    return offer?.entries.files()
   }
 
   /** Own entries that all may see. */
@@ -113,11 +112,10 @@ export class SharedContent {
     }
   }
 
-  /** Cids of whole shares that all may see. Of what was fetched only folders: there may be thousands of files. */
+  /** The cids of the user's public shares. */
   openRoots(): string[] {
-    return this.#list.all().flatMap(({ saved, entries: { root } }) => {
-      const isPassedOn = saved.kind === 'share' || root?.mime === FOLDER_MIME
-      return saved.to === 'all' && isPassedOn ? (root?.cid ?? []) : []
-    })
+    return this.#list
+      .all('share')
+      .flatMap(({ saved, entries }) => (saved.to === 'all' && entries.root?.cid) || [])
   }
 }

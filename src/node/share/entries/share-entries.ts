@@ -12,7 +12,7 @@ import { announcedName } from '../share-name.ts'
 import type { FileFacts } from '../share-ports.ts'
 import { ALSO_PUBLIC } from '../share-summary.ts'
 import type { EntryBatches, SharedEntry } from './entry-batches.ts'
-import { FetchedFolders, type FetchedPorts } from './fetched-folders.ts'
+import { FetchedFolders, type FetchedPorts, type WholeFolder } from './fetched-folders.ts'
 import { FolderTree } from './folder-tree.ts'
 import { ShareFolder } from './share-folder.ts'
 
@@ -21,9 +21,12 @@ export const FOLDER_MIME = 'inode/directory'
 
 export interface EntriesPorts extends FetchedPorts {
   batches: EntryBatches
-  /** Its files are served as they are added, and it has the cid of the downloaded folder if it holds exactly its files. */
-  isDownloaded?: boolean
+  /** Folders to announce under their author's cid, in place of the cid that the files yield. The root comes first. */
+  originals?(fetched: readonly WholeFolder[]): AnnouncedFolder[]
+  onAnnounced?(): void
 }
+
+export type AnnouncedFolder = Omit<WholeFolder, 'files'>
 
 type Owner = Pick<ShareState, 'saved' | 'files' | 'signal' | 'onChange'> &
   Partial<Pick<ShareState, 'published'>>
@@ -128,10 +131,12 @@ export class ShareEntries {
     const { cid, tree, isCurrent } = this.folder
     if (cid === undefined || !isCurrent || signal.aborted) return
     const fetched = this.fetched.refresh(tree)
-    const exact = this.#ports.isDownloaded
-      ? fetched.findLast(each => each.path === '' && each.files === files.size)
-      : undefined
-    const folders = new Set([exact ?? { cid, path: '', size: files.bytes - files.lateBytes }, ...fetched])
+    const [root, ...inner] = this.#ports.originals?.(fetched) ?? []
+    const folders = new Set([
+      root ?? { cid, path: '', size: files.bytes - files.lateBytes },
+      ...inner,
+      ...fetched
+    ])
     const modified = files.newest()
     const entries = [...folders].map(({ cid, path: inside, size }): Entry => {
       const path = this.#pathOf(inside)
@@ -139,8 +144,7 @@ export class ShareEntries {
     })
     this.#setFolders(files.size > files.late.size ? entries : [])
     onChange()
-    // Who has the cid of a folder asks for its files next: they are served before it is announced.
-    if (!this.#ports.isDownloaded) this.#ports.batches.flush()
+    this.#ports.onAnnounced?.()
   }
 
   #setFolders(entries: Entry[]): void {
