@@ -123,7 +123,7 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
       ...apiOf(downloads, 'list', 'get', 'served'),
       ...apiOf(fetching),
       ...apiOf(targets),
-      ...apiOf(new Lookups({ ...asking, ...search })),
+      ...apiOf(new Lookups({ ...asking, ...search, findCopies: downloaded.matching })),
       ...apiOf(new PeerRequests({ ...network, host: view, catalog: catalog.sync, targets, peerOf })),
       ...listed.api,
       downloads: () => downloads.list()

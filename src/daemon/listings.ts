@@ -24,7 +24,7 @@ const GROUP_FOLDER_NEWS = new Set<NodeEvent['type']>([
 
 interface Listed extends Feature {
   listings: Listings
-  downloaded: Pick<DownloadedFiles, 'open'>
+  downloaded: Pick<DownloadedFiles, 'open' | 'matching'>
   /** Dials the peer if necessary. */
   entriesOfPeer: ListingPorts['ofPeer']
 }
@@ -35,22 +35,16 @@ export function createListings(base: Omit<Base, 'fetching'>): Listed {
   const { client, providers } = base.search
   const { catalog, shares, targets } = base
   const stopping = new AbortController()
-  const downloaded = new DownloadedFiles({
-    ...base,
-    mimeOf: mimeType,
-    clock,
-    stopped: stopping.signal
-  })
+  const onError = (err: unknown): void => log.debug({ err }, 'listing of local files')
+  const local = { ...base, mimeOf: mimeType, clock, stopped: stopping.signal, onError }
+  const downloaded = new DownloadedFiles(local)
   const grouped = new GroupFolderFiles({
+    ...local,
     self: { peerId: self, name: nickname },
     folders: () => node().groupFolders.list(),
     scanner: new Scanner(),
-    placed: base.placed,
     shared: shares.content,
-    read: readRange,
-    mimeOf: mimeType,
-    stopped: stopping.signal,
-    onError: err => log.debug({ err }, 'listing of a group folder')
+    read: readRange
   })
   async function* ofPeer(peer: PeerKey, options: AskOptions): AsyncGenerator<ListedEntry> {
     const session = await client.open(peer, options).catch(cause => {
@@ -89,6 +83,7 @@ export function createListings(base: Omit<Base, 'fetching'>): Listed {
   return {
     listings,
     downloaded: {
+      matching: (query, signal) => downloaded.matching(query, signal),
       open: (file, isGuest) => (file.isGroupFolder ? grouped : downloaded).open(file, isGuest)
     },
     entriesOfPeer: (peer, options) =>

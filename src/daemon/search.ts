@@ -111,8 +111,7 @@ export function createSearch(
     seal: receiptSeal(context.privateKey),
     subfolder: cid =>
       network.access.isBlocked(cid) ? undefined : offers.all(offer => offer.publicSubfolder?.(cid))[0],
-    unlisted: () =>
-      offers.all(offer => offer.unlisted?.()).filter(({ cid }) => !network.access.isBlocked(cid)),
+    unlisted: () => offers.all(offer => offer.unlisted?.()),
     knownNodes: () => index.peersKnown,
     joiningMs: () => network.supervisor.joiningMs(),
     index: index.search,

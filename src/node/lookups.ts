@@ -6,10 +6,10 @@ import type { ProviderFinder } from './download/sources/provider-finder.ts'
 import type { ListingPorts } from './listings/listings.ts'
 import { hitFolderRows } from './search/folder-rows.ts'
 import type { ListedRows } from './search/listed-rows.ts'
-import type { Searches } from './search/searches.ts'
+import type { RunOptions, Searches } from './search/searches.ts'
 import type { Targets } from './targets.ts'
 
-export interface LookupsPorts {
+export interface LookupsPorts extends Pick<RunOptions, 'findCopies'> {
   searches: Searches
   finder: ProviderFinder
   targets: Targets
@@ -31,10 +31,10 @@ export class Lookups {
     options: SearchOptions,
     listed: ListedRows = this.#ports.rows
   ): AsyncGenerator<SearchEvent> {
-    const { searches } = this.#ports
+    const { searches, findCopies } = this.#ports
     const after = request.after === 'last' ? listed.nextOf(options.terminal) : request.after
     const from = request.from === undefined ? undefined : this.#ports.targets.peer(request.from)
-    const events = searches.search({ ...request, after, from }, options)
+    const events = searches.search({ ...request, after, from }, { ...options, findCopies })
     const rows = listed.begin(options.terminal, after)
     rows.noteSearch()
     const hits = new Map<number, Hit>()

@@ -116,6 +116,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
     '{} está compartida pero no se encuentra. Si la moviste, sus seguidores ya no reciben actualizaciones; envíales un enlace nuevo y ejecuta: p2pnode unshare {}',
   'the copies of {} are public; to delete them: p2pnode replicas --drop {}':
     'las copias de {} son públicas; para borrarlas: p2pnode replicas --drop {}',
+  'the downloads inside it are no longer offered either; to offer one: p2pnode share PATH':
+    'las descargas que contiene también dejan de ofrecerse; para ofrecer una: p2pnode share RUTA',
   'the config file still lists {}, so it will be public again at the next start':
     'el archivo de configuración aún incluye {}, así que volverá a ser público en el próximo arranque',
   '{} is still shared with everyone; to stop sharing it: p2pnode unshare {}':

@@ -7,7 +7,7 @@ import { abortable } from '../../base/abort.ts'
 import { ContentError } from '../../content/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Reshared } from '../download/download-ports.ts'
-import { type Copy, isPublicFile, placeOf, UNKNOWN_SHARE } from '../placed/placed-index.ts'
+import { type Copy, isPrivateCopy, isPublicFile, placeOf, UNKNOWN_SHARE } from '../placed/placed-index.ts'
 import { cacheHashes } from '../share/hashing/cache-hashes.ts'
 import type { Arrival, Offer } from '../share/offer.ts'
 import type { ShareList } from '../share/share-list.ts'
@@ -97,6 +97,10 @@ export class Reshares {
     // The reshare is saved, so stopping need not wait for its check.
     await abortable(reshare.receive(arrival, isNew), signal)
     if (isNew && reshare.isFolder) await this.#absorbInto(reshare)
+  }
+
+  isPublic(copy: Copy): boolean {
+    return !isPrivateCopy(copy) && this.#list.get(copy.share?.id ?? '')?.saved.to === 'all'
   }
 
   /** A copy keeps the id of a share that the user has ended, or that belongs to another network. */

@@ -4,10 +4,11 @@
 
 import { EventEmitter, on } from 'node:events'
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
+import { abortable } from '../../base/abort.ts'
 import { Counters } from '../../base/counters.ts'
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import { TokenBucket } from '../../base/token-bucket.ts'
-import type { EntryStore } from '../../catalog/index.ts'
+import type { EntryStore, ParsedQuery } from '../../catalog/index.ts'
 import {
   addStages,
   type Census,
@@ -24,7 +25,7 @@ import {
   SearchRun,
   StoreSearch
 } from '../../search/index.ts'
-import type { Entry } from '../../wire/entry.ts'
+import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import { encodeSearchMessage, type SearchMessage, type WireHit } from '../../wire/search-message.ts'
 import type { CatalogSync } from '../announce/catalog-sync.ts'
 import type { Hit, NodeEvent, SearchEvent, SearchOptions, SearchQuery } from '../api/api.ts'
@@ -102,6 +103,8 @@ export interface RunOptions extends Omit<SearchOptions, 'terminal'> {
   isBackground?: boolean | undefined
   /** The text must not leave this node. */
   isLocal?: boolean | undefined
+  /** This node's downloaded files that it does not offer. Not used with `publicOnly`. */
+  findCopies?: ((query: ParsedQuery, signal: AbortSignal) => Promise<ListedEntry[]>) | undefined
 }
 
 /** A search, over all its pages. */
@@ -229,16 +232,13 @@ export class Searches {
     this.#continuations.get(token, this.#options.clock.now()).progress.nextRow += count
   }
 
-  #begin(
-    request: SearchQuery,
-    { publicOnly, isBackground, isLocal, accepts }: Omit<RunOptions, 'signal'>
-  ): Search {
+  #begin(request: SearchQuery, options: Omit<RunOptions, 'signal'>): Search {
     const { store, clock, restricted } = this.#options
     const checked = checkSearch(request, clock.now(), wordFrequency(store, clock))
     const isPrivate = checked.isRestrictedLink || checked.query.cids.some(cid => restricted?.cids.get(cid))
-    if (isLocal) checked.options.isWithheld = true
+    if (options.isLocal) checked.options.isWithheld = true
     if (isPrivate) Object.assign(checked.options, { strategy: 'auto', from: undefined })
-    return { checked, progress: new SearchProgress(), isPrivate, publicOnly, isBackground, accepts }
+    return { ...options, checked, progress: new SearchProgress(), isPrivate }
   }
 
   #continue(token: string, request: SearchQuery, { publicOnly }: Omit<RunOptions, 'signal'>): Search {
@@ -290,6 +290,7 @@ export class Searches {
     signal: AbortSignal,
     onHit: (hit: Exclude<SearchEvent, SearchDone>) => SearchEvent
   ): AsyncGenerator<SearchEvent, { done: SearchDone; hasMore: boolean }> {
+    const unlisted = await this.#unlisted(search, signal)
     signal.throwIfAborted()
     this.#checkRoom()
     const { self, nickname, nicknameOf, isBlocked } = this.#options
@@ -311,6 +312,7 @@ export class Searches {
       progress,
       accepts,
       store: this.#store,
+      unlisted,
       nicknameOf,
       isBlocked,
       counts: this.#counts,
@@ -336,13 +338,18 @@ export class Searches {
     }
   }
 
+  async #unlisted(search: Search, signal: AbortSignal): Promise<ListedEntry[]> {
+    const { unlisted, isBlocked } = this.#options
+    if (search.progress.pages > 0) return []
+    const copies = search.publicOnly ? undefined : search.findCopies?.(search.checked.query, signal)
+    const all = [...(unlisted?.() ?? []), ...(copies ? await abortable(copies, signal) : [])]
+    return all.filter(({ cid }) => !isBlocked?.(cid))
+  }
+
   /** A restricted cid is saved as such before anybody sees it, so that it is never flooded. */
   #remember({ cid, name, path, size, mime, providers, restricted }: Hit): Promise<void> | undefined {
-    if (restricted)
-      return this.#options.restricted?.cids.add(
-        providers.map(({ peerId }) => peerId),
-        [{ cid, name }]
-      )
+    const others = providers.flatMap(({ peerId }) => (peerId === this.#options.self ? [] : peerId))
+    if (restricted && others.length > 0) return this.#options.restricted?.cids.add(others, [{ cid, name }])
     for (const { peerId, how, denied } of providers)
       if (how !== 'own' && !denied)
         this.found.add({ provider: peerId, entry: { cid, name, path, size, mime, modified: 0 } })

@@ -14,7 +14,7 @@ import {
   rank,
   type SearchRange
 } from '../../catalog/index.ts'
-import type { Entry } from '../../wire/entry.ts'
+import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import { MAX_HIT_PROVIDERS } from '../../wire/limits.ts'
 import type { WireHit } from '../../wire/search-message.ts'
 import type { Hit, RowProvider } from './results.ts'
@@ -27,8 +27,6 @@ export interface StoreSearchOptions {
   /** This node's own. */
   nickname: string
   store: Pick<EntryStore, 'search' | 'count'>
-  /** Own entries that are not in the store. Other nodes are not told of them. */
-  unlisted?: (() => Entry[]) | undefined
   /** Nickname of a peer, when it is known. */
   nicknameOf(peer: PeerKey): string | undefined
   /** Peers with a live link: what they announce reaches us at once, so they still have it. */
@@ -56,7 +54,7 @@ export class StoreSearch {
     ownOnly: boolean,
     cursor?: string,
     accepts: (entry: Entry) => boolean = () => true,
-    unlisted: readonly Entry[] = (cursor === undefined && this.#options.unlisted?.()) || []
+    unlisted: readonly Entry[] = []
   ): LocalHits {
     const provider = ownOnly ? this.#options.self : undefined
     const { offers, ...rest } = this.read(query, { limit: MAX_OFFERS, provider, cursor })
@@ -80,7 +78,7 @@ export class StoreSearch {
   answer(text: string, ownOnly: boolean, limit: number, onCut?: () => void): WireHit[] | undefined {
     const query = this.parse(text)
     if (query === undefined) return undefined
-    const { hits, cursor, isFailed } = this.find(query, ownOnly, undefined, undefined, [])
+    const { hits, cursor, isFailed } = this.find(query, ownOnly)
     if (hits.length > limit || cursor !== undefined || isFailed) onCut?.()
     return hits.slice(0, limit).map(({ entry, providers }) => ({
       entry,
@@ -105,7 +103,9 @@ export class StoreSearch {
   #group(offers: readonly Offer[]): Hit[] {
     const { self } = this.#options
     const live = this.#options.livePeers()
-    return Array.from(Map.groupBy(offers, ({ entry }) => entry.cid).values(), same => {
+    // A private name must not appear in a public hit.
+    const keyOf = ({ cid, restricted }: ListedEntry): string => (restricted ? `private ${cid}` : cid)
+    return Array.from(Map.groupBy(offers, ({ entry }) => keyOf(entry)).values(), same => {
       // Ourselves first: an answer names at most a few.
       const paths = new Map(same.map(({ provider, entry }) => [provider, entry.path]))
       const isOwn = paths.delete(self)
@@ -114,7 +114,8 @@ export class StoreSearch {
         ...(isOwn && { path })
       }))
       const providers = isOwn ? [this.#provider(self, live), ...others] : others
-      return { entry: bestNamed(same, self), providers, from: (same[0] as Offer).provider }
+      const { restricted, ...entry }: ListedEntry = bestNamed(same, self)
+      return { entry, providers, from: (same[0] as Offer).provider, ...(restricted && { restricted }) }
     })
   }
 
