@@ -2,6 +2,8 @@ import assert from 'node:assert/strict'
 import { appendFile, mkdir, readFile, rename, rm, symlink, unlink, writeFile } from 'node:fs/promises'
 import { Scanner } from '../../src/adapters/files/index.ts'
 import { SqliteHashCache } from '../../src/adapters/sqlite/index.ts'
+import type { GroupFolder } from '../../src/node/api/group-folder-shapes.ts'
+import { GroupFolderFiles } from '../../src/node/listings/group-folder-files.ts'
 import { cacheHashes, type PlacedFile } from '../../src/node/share/hashing/cache-hashes.ts'
 import type { SavedShare } from '../../src/node/share/share-ports.ts'
 import { troublesOf } from '../../src/node/share/share-summary.ts'
@@ -266,6 +268,30 @@ describe('Shares with a finished download', () => {
     await quiet.stop()
     await using net = await ShareFixture.start({ folder: before.folder })
     assert.equal(net.shares.list().length, 2)
+  })
+
+  it('lists an album from the indexes, also where two copies share a subfolder', async () => {
+    await using net = await ShareFixture.start()
+    const path = net.folder.join('album/ben')
+    for (const copy of ['old', 'new']) {
+      const placed = await net.folder.write(`album/ben/${copy}`, Buffer.alloc(5))
+      await net.downloaded(path, [{ placed, manifest: zeroManifest(5) }], { copy })
+      const follow = { id: copy, cid: '', marks: [], keepsDeleted: false, isAdopting: false }
+      net.placed.write(copy, { copy: { follow } })
+    }
+    const album = new GroupFolderFiles({
+      self: { peerId: 'ana', name: 'ana' },
+      folders: async () => [{ id: 'album', isJoined: true, members: [{ path }] } as GroupFolder],
+      scanner: Object.assign(new Scanner(), { scan: () => assert.fail('a subfolder was scanned') }),
+      placed: net.placed,
+      shared: net.shares.content,
+      read: absolute => readFile(absolute),
+      mimeOf: () => 'text/plain',
+      stopped: new AbortController().signal,
+      onError: assert.ifError
+    })
+    const entries = await album.entries('album', false)
+    assert.deepEqual(entries.map(entry => entry.path).sort(), ['ben', 'ben/new', 'ben/old'])
   })
 
   it('serves no edited, private, ignored or unshared file after an update, a restart or a change of network', async () => {

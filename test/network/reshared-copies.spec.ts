@@ -1,0 +1,130 @@
+import assert from 'node:assert/strict'
+import { readFile, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { RunningNode } from '../../src/daemon.ts'
+import type { Hit } from '../../src/node/api/api.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { writeTree } from '../support/file-tree.ts'
+import { getSent, SendNodes } from './send-nodes.ts'
+
+const never = { signal: new AbortController().signal }
+
+async function hits(node: Pick<RunningNode['node'], 'search'>, text: string): Promise<Hit[]> {
+  const events = await Array.fromAsync(node.search({ text, timeoutMs: 500 }, never))
+  return events.filter(event => event.type === 'hit')
+}
+
+describe('A copy of a folder', () => {
+  let nodes: SendNodes
+  let ana: RunningNode
+  let ben: RunningNode
+  let folder: string
+  let copy: string
+
+  const link = async (): Promise<string> => (await ana.node.link(folder)).plainLink
+  const offered = (): number[] => ben.node.shares().map(({ files }) => files)
+  const arrives = (text: string): Promise<unknown> =>
+    eventually(async () => {
+      assert.equal(await readFile(join(copy, 'note'), 'utf8'), text)
+      assert.equal(ben.node.follows.list()[0]?.state, 'up-to-date')
+    })
+  const follow = async (): Promise<void> => {
+    await ben.node.follows.add({ target: await link() })
+    await arrives('first')
+  }
+  const update = async (note: string): Promise<void> => {
+    await writeTree(folder, { note })
+    await ana.node.scan(undefined, never)
+    await arrives(note)
+  }
+
+  beforeEach(async () => {
+    nodes = await SendNodes.create()
+    ana = await nodes.start('ana')
+    ben = await nodes.start('ben', [ana])
+    folder = join(nodes.folder, 'Docs')
+    copy = join(nodes.folder, 'ben/downloads/Docs')
+    await writeTree(folder, { note: 'first', 'sub/plan': 'plan', 'sub/map': 'map' })
+    await ana.node.share(folder)
+    await ana.node.scan(undefined, never)
+  })
+  afterEach(() => nodes[Symbol.asyncDispose]())
+
+  it('is listed among the shares as soon as it has arrived', async () => {
+    assert.equal((await ben.node.list({ place: 'shares' }, never)).total, 0)
+    await getSent(ben, await link())
+    await ben.node.scan(undefined, never)
+    assert.equal((await ben.node.list({ place: 'shares' }, never)).total, 1)
+  })
+
+  it('is found only by its owner if it is restricted and the author is offline', async () => {
+    await ana.node.setAudience(folder, [ben.peerId])
+    await ana.node.scan(undefined, never)
+    await follow()
+    await ana.stop()
+    await rm(join(copy, 'sub/map'))
+    const found = await hits(ben.node, 'sub')
+    assert.deepEqual(
+      found.map(({ path, restricted }) => [path, restricted]),
+      [['Docs/sub/plan', true]]
+    )
+    const cai = await nodes.start('cai', [ben])
+    for (const other of [cai.node, ben.node.asGuest('guest')]) assert.deepEqual(await hits(other, 'sub'), [])
+  })
+
+  it('is not passed on as complete without an edited file, and what arrives of it can be found', async () => {
+    await getSent(ben, await link())
+    await writeTree(copy, { 'sub/plan': 'edited' })
+    await ben.node.scan(undefined, never)
+    const seesEdit = ({ node }: RunningNode): Promise<unknown> =>
+      eventually(async () => (await node.list({ place: ben.peerId, path: 'Docs/sub' }, never)).total === 1)
+    const cai = await nodes.start('cai', [ana, ben])
+    await seesEdit(cai)
+    for (const [path, file] of [
+      ['Docs/sub', 'plan'],
+      ['Docs', 'sub/plan']
+    ] as const) {
+      const saved = await getSent(cai, `${ben.peerId}/${path}`)
+      assert.equal(await readFile(join(saved.path, file), 'utf8'), 'plan')
+    }
+    await Promise.all([ana.stop(), cai.stop()])
+    const dan = await nodes.start('dan', [ben])
+    await seesEdit(dan)
+    await eventually(() => assert.rejects(getSent(dan, `${ben.peerId}/Docs`, 2_000), /1 of 3 files .* plan/))
+    await ben.stop()
+    await eventually(async () => (await hits(dan.node, 'map'))[0]?.providers[0]?.peerId === dan.peerId)
+  })
+
+  it('is unshared together with the share around it, which is reported', async () => {
+    const parent = join(copy, '..')
+    await writeTree(parent, { own: 'own' })
+    await ben.node.share(parent)
+    await follow()
+    const { remarks } = await ben.node.unshare(parent)
+    await update('second')
+    assert.deepEqual(offered(), [])
+    assert.match(remarks.join(), /downloads inside it are no longer offered/)
+  })
+
+  it('is not reshared while its author restricts it', async () => {
+    await follow()
+    await ana.node.setAudience(folder, [ben.peerId])
+    await eventually(() => assert.deepEqual(offered(), []))
+    await ana.node.setAudience(folder, 'all')
+    await update('second')
+    await eventually(() => assert.deepEqual(offered(), [3]))
+  })
+
+  it('is reshared after the loss of the index only if it was before', async () => {
+    await follow()
+    for (const isShared of [true, false]) {
+      if (!isShared) await ben.node.unshare(copy)
+      await ben.stop()
+      await rm(join(nodes.folder, 'ben/data/placed.db'))
+      ben = await nodes.start('ben', [ana])
+      await update(`shared: ${isShared}`)
+      await ben.node.scan(undefined, never)
+      assert.deepEqual(offered(), isShared ? [3] : [])
+    }
+  })
+})
