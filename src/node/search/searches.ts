@@ -290,11 +290,14 @@ export class Searches {
     signal: AbortSignal,
     onHit: (hit: Exclude<SearchEvent, SearchDone>) => SearchEvent
   ): AsyncGenerator<SearchEvent, { done: SearchDone; hasMore: boolean }> {
-    const unlisted = await this.#unlisted(search, signal)
+    const { checked, progress, accepts, publicOnly, findCopies } = search
+    const copies =
+      findCopies && !publicOnly && progress.pages === 0
+        ? await abortable(findCopies(checked.query, signal), signal)
+        : []
     signal.throwIfAborted()
     this.#checkRoom()
-    const { self, nickname, nicknameOf, isBlocked } = this.#options
-    const { checked, progress, accepts } = search
+    const { self, nickname, nicknameOf, isBlocked, unlisted } = this.#options
     const emitter = new EventEmitter()
     const events = on(emitter, 'event', { signal }) as AsyncIterable<[SearchEvent, Promise<void> | undefined]>
     const onEvent = (event: SearchEvent): void =>
@@ -312,7 +315,7 @@ export class Searches {
       progress,
       accepts,
       store: this.#store,
-      unlisted,
+      unlisted: [...(unlisted?.() ?? []), ...copies].filter(({ cid }) => !isBlocked?.(cid)),
       nicknameOf,
       isBlocked,
       counts: this.#counts,
@@ -336,14 +339,6 @@ export class Searches {
       run.stop()
       this.#keepTicking()
     }
-  }
-
-  async #unlisted(search: Search, signal: AbortSignal): Promise<ListedEntry[]> {
-    const { unlisted, isBlocked } = this.#options
-    if (search.progress.pages > 0) return []
-    const copies = search.publicOnly ? undefined : search.findCopies?.(search.checked.query, signal)
-    const all = [...(unlisted?.() ?? []), ...(copies ? await abortable(copies, signal) : [])]
-    return all.filter(({ cid }) => !isBlocked?.(cid))
   }
 
   /** A restricted cid is saved as such before anybody sees it, so that it is never flooded. */
