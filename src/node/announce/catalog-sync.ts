@@ -231,7 +231,7 @@ export class CatalogSync {
     this.#counts.add('refused-entries', refused.length)
     this.#changedAt = this.#timers.uptime()
     if (queued > MANY_QUEUED && this.#own.dirty) this.#isMidChange = true
-    if (this.#isWide()) this.onSharesChanged()
+    if (this.#isWide() || this.#toldListing() === 'scanning') this.onSharesChanged()
     if (this.#own.dirty && !this.#running.aborted && !this.#left) {
       // Additions wait for the announcement: each round may rewrite every page.
       if (gone.length > 0) this.#settling.within(SETTLE_PAUSE * this.#settleMs)

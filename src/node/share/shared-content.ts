@@ -45,6 +45,7 @@ export class SharedContent {
         .filter(({ saved }) => isMeant(saved))
         .map(({ listing }) => listing)
     )
+    if (peer === undefined && this.#list.batches.isBehind) return 'scanning'
     return states.has('scanning') ? 'scanning' : states.has('partial') ? 'partial' : 'whole'
   }
 

@@ -29,7 +29,7 @@ export interface SharedEntry {
   file: FileFacts | undefined
   /** Announced only when the audience is everyone. */
   terms: HoldTerms
-  /** Served, but not announced. */
+  /** A downloaded file that is served, but not announced. */
   isUnlisted?: boolean
   /** Peers would not take the entry, so that it is not announced. */
   onRefused?(reason: RefusedEntry['reason']): void
@@ -65,11 +65,18 @@ export class EntryBatches {
   #timer: NodeJS.Timeout | undefined
   #nextTurn: NodeJS.Immediate | undefined
   #flushedAt = -Infinity
+  /** Some of `#added` are served only once they are flushed. */
+  #hasUnserved = false
   /** Told once, not for each of many files. */
   #isCacheSilent = false
 
   constructor(ports: EntryBatchesPorts) {
     this.#ports = ports
+  }
+
+  /** Many downloaded files are not in the catalog yet. */
+  get isBehind(): boolean {
+    return !this.#hasUnserved && this.#added.size >= MAX_BATCH
   }
 
   remember(hashed: HashedFile): void {
@@ -95,7 +102,8 @@ export class EntryBatches {
     this.#withdraw(shared.entry.path)
     // It does not depend on the hash cache.
     if (shared.file?.written !== undefined) this.#hold(shared)
-    this.#added.set(addedKey(shared), shared)
+    else if (shared.file !== undefined) this.#hasUnserved = true
+    if (!shared.isUnlisted) this.#added.set(addedKey(shared), shared)
     this.#schedule()
   }
 
@@ -192,12 +200,13 @@ export class EntryBatches {
     this.#removed = new Map()
     this.#views = new Map()
     for (const shared of added) this.#hold(shared)
-    const announced = added.filter(shared => isPublic(shared) && !shared.isUnlisted).map(({ entry }) => entry)
+    const announced = added.filter(isPublic).map(({ entry }) => entry)
     if (announced.length > 0 || removed.length > 0) {
       for (const { entry, reason } of this.#announce(announced, removed))
         added.find(shared => shared.entry === entry)?.onRefused?.(reason)
     }
     for (const view of views) this.#ports.updated(view())
+    this.#hasUnserved &&= this.#added.size > 0
     if (this.#added.size > 0) this.#schedule()
     else for (const resolve of this.#onFlushed.splice(0)) resolve()
   }
@@ -246,8 +255,10 @@ export class EntryBatches {
   }
 
   #schedule(): void {
-    const waitMs = Math.max(FIRST_BATCH_MS, this.#flushedAt + BATCH_MS - performance.now())
-    if (this.#added.size >= MAX_BATCH) this.#nextTurn ??= setImmediate(() => this.#flushSome())
+    const isFull = this.#added.size >= MAX_BATCH
+    const waitMs = Math.max(FIRST_BATCH_MS, isFull ? 0 : this.#flushedAt + BATCH_MS - performance.now())
+    // Downloaded files are served already. A batch of them in every turn would stall the next download.
+    if (isFull && this.#hasUnserved) this.#nextTurn ??= setImmediate(() => this.#flushSome())
     else this.#timer ??= setTimeout(() => this.#flushSome(), waitMs)
   }
 }
