@@ -26,7 +26,7 @@ import { createGuests, createServed, createSettings, createSummary } from './dae
 import { createCore, systemClock } from './daemon/core.ts'
 import { type Base, createDownloads } from './daemon/downloads.ts'
 import { createDrops } from './daemon/drops.ts'
-import { type Feature, offline } from './daemon/feature.ts'
+import { type Feature, type Notify, offline } from './daemon/feature.ts'
 import { createFollows } from './daemon/follow.ts'
 import { Gate, nodeOf } from './daemon/gate.ts'
 import { createGroup } from './daemon/group.ts'
@@ -66,13 +66,17 @@ export interface Features {
 }
 
 /** Builds the core (discover, announce, search, transfer), then shares and downloads, then the other features. */
-async function assemble(lasting: Lasting, run: Run, featuresOf: typeof allFeatures) {
-  const core = await createCore(lasting, run)
+async function assemble(lasting: Lasting, run: Omit<Run, 'notify'>, featuresOf: typeof allFeatures) {
+  const features: Feature[] = []
+  const notify: Notify = react => {
+    for (const { on } of features) if (on !== undefined) react(on)
+  }
+  const core = await createCore(lasting, { ...run, notify })
   const shares = createShares(core)
   const downloads = createDownloads(core, shares)
   const base = { ...core, ...shares, ...downloads }
   const { list, ...controls } = featuresOf(base, shares, downloads)
-  const features = [...core.jobs, ...list, createSummary(base, [...core.jobs, ...list])]
+  features.push(...core.jobs, ...list, createSummary(base, [...core.jobs, ...list]))
   return { ...core, ...controls, features, node: nodeOf(features) }
 }
 

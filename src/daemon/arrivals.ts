@@ -26,14 +26,11 @@ export function createArrivals(
     onChange: () => queueMicrotask(() => events.emit({ type: 'arrivals:changed' })),
     onError
   })
-  const start = (signal: AbortSignal): Promise<void> => {
-    events.listen(event => arrivals.onEvent(event), signal)
-    return arrivals.start()
-  }
   // Before the downloads resume.
   return {
     arrivals,
     api: { arrivals: () => arrivals.list() },
-    services: { host: [{ start, stop: () => arrivals.stop() }] }
+    on: { event: event => arrivals.onEvent(event) },
+    services: { host: [arrivals] }
   }
 }

@@ -8,13 +8,11 @@ import { CatalogExchange } from '../adapters/libp2p/announce/catalog-exchange.ts
 import { EnvelopeSeal } from '../adapters/libp2p/announce/envelope.ts'
 import { ipOf } from '../adapters/libp2p/host/addresses.ts'
 import { SqliteEntryStore } from '../adapters/sqlite/index.ts'
-import type { PeerKey } from '../base/ports.ts'
 import { reasonOf, type Warning } from '../base/reasons.ts'
 import { AllEntries } from '../catalog/index.ts'
 import { CatalogSync, type CatalogSyncInit } from '../node/announce/catalog-sync.ts'
 import { AccessRequests } from '../node/peers/access-requests.ts'
 import { authorOf } from '../node/replicas/replica-name.ts'
-import type { Entry } from '../wire/entry.ts'
 import type { Feature } from './feature.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
@@ -24,15 +22,7 @@ const UNSAVED = 'the catalog cannot be saved, and is kept in memory'
 
 export interface CatalogParts extends Feature {
   store: AllEntries
-  hooks: CatalogHooks
   sync: CatalogSync
-}
-
-/** Later features add to these. */
-export interface CatalogHooks {
-  /** Entries of others were learned. */
-  onEntries: Array<(provider: PeerKey, entries: readonly Entry[]) => void>
-  onHints?: CatalogSyncInit['onHints']
 }
 
 export async function openCatalog(
@@ -44,7 +34,6 @@ export async function openCatalog(
   const { self, nickname, privateKey, inData, events, clock, log, closing } = context
   const { host, links, access, protocols } = network
   const isBlocked = (id: string): boolean => access.isBlocked(id)
-  const hooks: CatalogHooks = { onEntries: [] }
   const onTrouble = (err: unknown): void => log.warn({ err }, UNSAVED)
   let isOpen = false
   const onLost =
@@ -113,18 +102,13 @@ export async function openCatalog(
     onChange: (provider, entries) => events.emit({ type: 'catalogue:changed', provider, entries }),
     onEntries: (provider, entries) => {
       const shown = entries.filter(({ cid }) => !access.isHidden({ provider, cid }))
-      for (const listener of hooks.onEntries) listener(provider, shown)
+      context.notify(on => on.entries?.(provider, shown))
     },
-    onHints: (provider, entries) => hooks.onHints?.(provider, entries),
+    onHints: (provider, entries) => context.notify(on => on.hints?.(provider, entries)),
     listing: () => offers.all(offer => offer.listing?.()).find(state => state !== 'whole') ?? 'whole',
     browseRestricted,
     onError: err => log.debug({ err }, 'catalog')
   })
-  links.onJoin(peer => catalog.onNeighbourJoined(peer))
-  links.onLeave(peer => catalog.onNeighbourLeft(peer))
-  access.blocks.onChange(({ kind, target, peers = [] }) =>
-    catalog.onBlocksChanged(kind === 'peer' ? [target] : peers)
-  )
   const requests = new AccessRequests({
     self,
     access,
@@ -138,11 +122,18 @@ export async function openCatalog(
   })
   return {
     store,
-    hooks,
     sync: catalog,
     api: {
       access: requests,
       entries: () => catalog.entries().filter(entry => authorOf(entry) === undefined)
+    },
+    on: {
+      event(event) {
+        if (event.type === 'neighbour:joined') catalog.onNeighbourJoined(event.peerId)
+        if (event.type === 'neighbour:left') catalog.onNeighbourLeft(event.peerId)
+      },
+      access: block =>
+        block && catalog.onBlocksChanged(block.kind === 'peer' ? [block.target] : (block.peers ?? []))
     },
     services: { protocols: [exchange], work: [catalog] },
     stats: () => ({ exchange: exchange.counts.toJSON(), catalogue: catalog.stats() }),

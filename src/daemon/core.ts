@@ -91,5 +91,8 @@ async function openNetwork(lasting: Lasting, run: Run): Promise<Pick<Core, 'cont
     onCorrupt
   }
   network.members = context.group && createMembers(context, network, context.group)
+  events.listen(event => run.notify(on => on.event?.(event)), run.signal)
+  network.access.onChange(block => run.notify(on => on.access?.(block)))
+  context.group?.onChange(change => run.notify(on => on.group?.(change)))
   return { context, network }
 }

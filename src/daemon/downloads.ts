@@ -111,9 +111,6 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
     mimeOf: mimeType
   })
   offers.add({ partial: downloads })
-  access.blocks.onChange(({ kind, target }) => {
-    if (kind === 'cid' && isBlocked(target)) downloads.onBlocked(target)
-  })
   const migration = { start: () => downloadStore.adoptReplicas(join(inData('replicas'), 'downloads')) }
   return {
     downloads,
@@ -127,6 +124,9 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
       ...apiOf(new PeerRequests({ ...network, host: view, catalog: catalog.sync, targets, peerOf })),
       ...listed.api,
       downloads: () => downloads.list()
+    },
+    on: {
+      access: block => block?.kind === 'cid' && isBlocked(block.target) && downloads.onBlocked(block.target)
     },
     services: { work: [files, migration, previews, downloads, ...(listed.services.work ?? [])] },
     warnings: () => downloads.warnings()

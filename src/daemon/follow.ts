@@ -5,7 +5,7 @@
 import { JsonFollowStore, VersionSeqFile } from '../adapters/files/common/follow-files.ts'
 import { EnvelopeSeal, FOLDER_VERSION } from '../adapters/libp2p/announce/envelope.ts'
 import { FollowStreams } from '../adapters/libp2p/follow/follow-streams.ts'
-import type { NodeEvent } from '../node/api/api.ts'
+import type { Block, NodeEvent } from '../node/api/api.ts'
 import { Follows } from '../node/follow/follows.ts'
 import { Loops } from '../node/follow/loops.ts'
 import { OwnVersions } from '../node/follow/own-versions.ts'
@@ -78,13 +78,14 @@ export function createFollows(base: Base): Feature & { follows: Follows } {
       events.emit({ type: 'follow:updated', follow, ...(removed && { removed }) }),
     onError: err => log.debug({ err }, 'follow')
   })
-  network.access.onChange(() => versions.changes.notify())
   const onExclusions = (): void => {
     follows.onAccessChanged()
     peerChanges.notify()
   }
-  network.access.blocks.onChange(onExclusions)
-  context.group?.onChange(onExclusions)
+  const onAccess = (block?: Block): void => {
+    versions.changes.notify()
+    if (block !== undefined) onExclusions()
+  }
   const onEvent = ({ type }: NodeEvent): void => {
     if (type.startsWith('share:')) versions.changes.notify()
     if (type === 'peer:connected' || type === 'neighbour:joined') peerChanges.notify()
@@ -92,9 +93,9 @@ export function createFollows(base: Base): Feature & { follows: Follows } {
   return {
     follows,
     api: { follows },
+    on: { event: onEvent, access: onAccess, group: onExclusions },
     services: {
       load: [{ start: () => follows.load() }],
-      protocols: [{ start: signal => events.listen(onEvent, signal) }],
       // After the shares have loaded: until then, every folder would look withdrawn.
       work: [links],
       peers: [follows]

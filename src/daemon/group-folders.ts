@@ -42,10 +42,13 @@ export function createGroupFolders(base: Base, follows: Follows): Feature {
   const onEvent = ({ type }: NodeEvent): void => {
     if (type === 'group:changed' || type === 'share:removed') folders.wake()
   }
-  const load = async (signal: AbortSignal): Promise<void> => {
+  const load = async (): Promise<void> => {
     await folders.load()
     members?.publishFolders(folders.pointers())
-    events.listen(onEvent, signal)
   }
-  return { api: { groupFolders: folders }, services: { load: [{ start: load }], peers: [folders] } }
+  return {
+    api: { groupFolders: folders },
+    on: { event: onEvent },
+    services: { load: [{ start: load }], peers: [folders] }
+  }
 }

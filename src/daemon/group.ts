@@ -27,7 +27,7 @@ import { NodeError, nodeStops } from '../node/api/errors.ts'
 import type { GroupBackup, RestoredGroup, RestoreOptions } from '../node/api/group-shapes.ts'
 import { GroupRequests } from '../node/group/group-requests.ts'
 import { groupTopic } from '../node/group/internet-option.ts'
-import { Membership } from '../node/group/membership.ts'
+import { Membership, type MembershipChange } from '../node/group/membership.ts'
 import { Roster } from '../node/group/roster.ts'
 import { Statements } from '../node/group/statements.ts'
 import { inData } from '../node/stored-state.ts'
@@ -168,10 +168,10 @@ export function createGroup(base: Base): Feature & { isChanging(): boolean } {
   const backups = new GroupBackups(context.dataFolder, log)
   if (membership !== undefined)
     membership.isConnected = peer => network.contacts.connectedAt(peer) !== undefined
-  membership?.onChange(change => {
+  const onChange = (change: MembershipChange): void => {
     if (change === 'removals') for (const message of removal()) log.warn(message)
-    events.emit({ type: 'group:changed', group: membership.view() })
-  })
+    events.emit({ type: 'group:changed', group: requests.current() })
+  }
   const stopped = new AbortController()
   const requests = new GroupRequests({
     self,
@@ -248,6 +248,7 @@ export function createGroup(base: Base): Feature & { isChanging(): boolean } {
         ]
   return {
     api: { group: requests },
+    on: { group: onChange },
     services: { protocols: [twins], peers: [{ stop: () => stopped.abort(nodeStops()) }] },
     warnings: () => [
       ...switching(),

@@ -16,7 +16,7 @@ import { dhtName } from '../base/rendezvous-nodes.ts'
 import type { NodeEvent } from '../node/api/api.ts'
 import { listed, RANDOM_PORTS } from '../node/api/errors.ts'
 import { derived, groupTopic } from '../node/group/internet-option.ts'
-import type { Membership } from '../node/group/membership.ts'
+import type { Membership, MembershipChange } from '../node/group/membership.ts'
 import { Roster } from '../node/group/roster.ts'
 import { RosterSync } from '../node/group/roster-sync.ts'
 import type { InternetFacts } from '../node/reach/reach-view.ts'
@@ -148,10 +148,10 @@ export function createMembers(context: NodeContext, network: Network, membership
     return settle()
   }
 
-  membership.onChange(change => {
+  const onChange = (change: MembershipChange): void => {
     sync.wake()
     if (change !== 'devices') settle().catch(err => onDebug(err, 'DHT'))
-  })
+  }
   const onEvent = (event: NodeEvent): void => {
     if (event.type === 'neighbour:joined') sync.onNeighbour(event.peerId)
     else if (event.type === 'peer:disconnected') sync.onDisconnected(event.peerId)
@@ -214,13 +214,13 @@ export function createMembers(context: NodeContext, network: Network, membership
     },
     settle,
     api: {},
+    on: { event: onEvent, group: onChange },
     services: {
       protocols: [
         // Stops after the host, whose connections are then closed in order.
         { stop: () => run(false) },
         {
           start: async signal => {
-            events.listen(onEvent, signal)
             host.addEventListener('self:peer:update', () => sync.wake(), { signal })
             await sync.start(signal)
             await protocols.serve(MEMBERS, (message, { peer }) => sync.answer(peer, message))

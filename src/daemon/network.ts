@@ -134,6 +134,14 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     maxNeighbours: () => maxNeighbours ?? (reach.isPublic() ? MAX_PUBLIC_NEIGHBOURS : MAX_NEIGHBOURS),
     networkOf: peer => networkOf(host, peer),
     onStruckOut: peer => contacts.cut(peer, 'it violated the protocol three times'),
+    onJoin: peerId => {
+      events.emit({ type: 'neighbour:joined', peerId, nickname: links.nickname(peerId) ?? '' })
+      supervisor.onNeighbour(peerId)
+    },
+    onLeave: (peerId, nickname) => {
+      events.emit({ type: 'neighbour:left', peerId, nickname })
+      if (links.neighbours().length === 0) discovery.startOver()
+    },
     strikes: access.strikes,
     now,
     log: message => log.debug(message)
@@ -209,15 +217,6 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     onWarning: message => view.warn(message),
     onDebug: (err, what) => log.debug({ err }, what)
   })
-  links.onJoin(peerId => {
-    events.emit({ type: 'neighbour:joined', peerId, nickname: links.nickname(peerId) ?? '' })
-    supervisor.onNeighbour(peerId)
-  })
-  links.onLeave((peerId, nickname) => {
-    events.emit({ type: 'neighbour:left', peerId, nickname })
-    if (links.neighbours().length === 0) discovery.startOver()
-  })
-  access.blocks.onChange(() => supervisor.retry())
   const network: Network = {
     routes: new Map(),
     host,
@@ -250,6 +249,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
       })
     },
     api: { dht: new DhtView(host) },
+    on: { access: block => block && supervisor.retry() },
     services: {
       protocols: [
         group,

@@ -10,6 +10,7 @@ import type { NodeApi } from '../node/api/api.ts'
 import type { EventLog } from '../node/api/event-log.ts'
 import type { Membership } from '../node/group/membership.ts'
 import type { StateName } from '../node/stored-state.ts'
+import type { Notify } from './feature.ts'
 import type { Log, ParsedOptions, RunningNode } from './options.ts'
 import type { SavedSettings } from './saved-settings.ts'
 
@@ -48,6 +49,7 @@ export interface Run {
   /** Takes what must be closed after the features have stopped. */
   closing: AsyncDisposableStack
   signal: AbortSignal
+  notify: Notify
   listenedOn: readonly string[] | undefined
 }
 

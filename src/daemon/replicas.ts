@@ -106,15 +106,17 @@ export function createReplicas(base: Base, added: AddedFiles): Feature {
     linkTo: async cid => (await targets.link(cid)).plainLink
   })
   base.offers.add({ announced: () => entries.all() })
-  catalog.hooks.onEntries.push((provider, found) => replicas.onEntries(provider, found))
   for (const peer of options.pledge?.peers ?? []) access.named.add(peer)
-  access.onChange(() => replicas.onAccessChanged())
   const serve = async (): Promise<void> => {
     await replicas.serve()
     if (options.pledge !== undefined || replicas.files.active().length > 0) await access.lan.use()
   }
   return {
     api: { replicas: requests },
+    on: {
+      entries: (provider, found) => replicas.onEntries(provider, found),
+      access: () => replicas.onAccessChanged()
+    },
     services: { protocols: [{ start: serve }], work: [replicas] },
     warnings: () => replicas.warnings()
   }

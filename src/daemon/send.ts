@@ -37,7 +37,6 @@ export function createSend({
   const { self, dataFolder, nickname, clock, random, log, options, inData } = context
   const onError = (err: unknown): void => log.debug({ err }, 'send')
   const joins = new ChangeSignal()
-  links.onJoin(() => joins.notify())
   const streams = new SendStreams({ protocols, dialer })
   const nicknameOf = (peer: string): string | undefined => links.nickname(peer)
   const sends = new Sends({
@@ -102,6 +101,7 @@ export function createSend({
       },
       resume: id => receiving.reconnect(id).then(() => downloads.resume(id))
     },
+    on: { event: ({ type }) => type === 'neighbour:joined' && joins.notify() },
     services: { protocols: [internet, streams], work: [sends, outside, receiving] }
   }
 }

@@ -105,19 +105,20 @@ export function createWants({
     onRestricted: match => void listings.cids.add([match.peerId], [match]),
     onError: err => log.warn({ err }, 'wants')
   })
-  catalog.hooks.onEntries.push((provider, entries) => wants.onEntries(provider, entries))
-  catalog.hooks.onHints = (provider, entries) =>
-    pages.onHints(
-      provider,
-      visible(provider, entries).filter(entry => wants.isNewMatch(provider, entry))
-    )
-  streams.onNotice(peer => matching.request(peer))
   return {
     wants,
     api: {
       wants: () => wants.list(),
       addWant: (text, options) => wants.add(withoutLink(text), options),
       removeWant: id => wants.remove(id)
+    },
+    on: {
+      entries: (provider, entries) => wants.onEntries(provider, entries),
+      hints(provider, entries) {
+        const fresh = visible(provider, entries).filter(entry => wants.isNewMatch(provider, entry))
+        pages.onHints(provider, fresh)
+      },
+      notice: peer => matching.request(peer)
     },
     services: { work: [wants, coverage, matching, { start: matchAll }] }
   }

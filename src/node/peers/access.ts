@@ -3,7 +3,7 @@
  */
 
 import type { PeerKey } from '../../base/ports.ts'
-import type { Audience } from '../api/api.ts'
+import type { Audience, Block } from '../api/api.ts'
 import type { Membership } from '../group/membership.ts'
 import type { Blocks } from './blocks.ts'
 import type { LanTrust, LocalNetwork } from './lan-trust.ts'
@@ -112,7 +112,7 @@ export class Access {
   }
 
   /** Called when blocks, trust or members have changed, so that running work can be checked again. */
-  onChange(listener: () => void): void {
+  onChange(listener: (block?: Block) => void): void {
     this.blocks.onChange(listener)
     this.lan.onChange(listener)
     this.#ports.group?.onChange(change => change === 'removals' && listener())

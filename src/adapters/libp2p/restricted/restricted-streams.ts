@@ -39,11 +39,12 @@ export class RestrictedStreams implements ListingClient {
   readonly #absent = new Map<PeerKey, number>()
   #answer: Answer | undefined
   #listingFor: ((peer: PeerKey) => ListingState) | undefined
-  #onNotice: ((peer: PeerKey) => void) | undefined
+  readonly #onNotice: (peer: PeerKey) => void
 
-  constructor(host: Libp2p, protocols: Protocols) {
+  constructor(host: Libp2p, protocols: Protocols, onNotice: (peer: PeerKey) => void) {
     this.#host = host
     this.#protocols = protocols
+    this.#onNotice = onNotice
   }
 
   async start(signal: AbortSignal): Promise<void> {
@@ -64,10 +65,6 @@ export class RestrictedStreams implements ListingClient {
   serve(answer: Answer, listingFor?: (peer: PeerKey) => ListingState): void {
     this.#answer = answer
     this.#listingFor = listingFor
-  }
-
-  onNotice(listener: (peer: PeerKey) => void): void {
-    this.#onNotice = listener
   }
 
   /** Reports each new connection to a peer that supports the protocol. */
@@ -144,7 +141,7 @@ export class RestrictedStreams implements ListingClient {
       )
     else if (connection.status === 'open') {
       this.#providers.add(peer)
-      this.#onNotice?.(peer)
+      this.#onNotice(peer)
     }
     await frames.close({ signal })
   }

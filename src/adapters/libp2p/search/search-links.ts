@@ -46,6 +46,8 @@ export interface SearchLinksOptions {
   referrals?: (asker: PeerKey) => string[]
   /** A peer got its last strike: whatever connects us to it is to be cut. */
   onStruckOut?: (peer: PeerKey) => void
+  onJoin?: (peer: PeerKey) => void
+  onLeave?: (peer: PeerKey, nickname: string) => void
   /** Those of the access policy. */
   strikes?: StrikeList
   maxNeighbours?: number | (() => number)
@@ -70,7 +72,7 @@ interface Opening {
 export class SearchLinks implements SearchLinksPort {
   /** Why links ended or messages were not sent. */
   readonly drops = new Counters()
-  readonly #options: Required<SearchLinksOptions>
+  readonly #options: Required<Omit<SearchLinksOptions, 'onJoin' | 'onLeave'>>
   readonly #links = new Map<PeerKey, SearchLink>()
   readonly #opening = new Map<PeerKey, Opening>()
   /** Those who wait until a peer is a neighbour. */
@@ -85,7 +87,9 @@ export class SearchLinks implements SearchLinksPort {
   #protocols: Protocols | undefined
   #timer: NodeJS.Timeout | undefined
 
-  constructor(options: SearchLinksOptions) {
+  constructor({ onJoin, onLeave, ...options }: SearchLinksOptions) {
+    if (onJoin) this.onJoin(onJoin)
+    if (onLeave) this.onLeave(onLeave)
     this.#options = {
       strikes: new StrikeList(),
       referrals: () => [],
