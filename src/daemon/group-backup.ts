@@ -30,7 +30,7 @@ import { isGroupIdentity, loadIdentity } from '../adapters/libp2p/host/identity.
 import { writeAtomically } from '../adapters/os/atomic-write.ts'
 import { SqlitePublishedStore } from '../adapters/sqlite/index.ts'
 import type { PeerKey } from '../base/ports.ts'
-import { badInput, listed, NodeError } from '../node/api/errors.ts'
+import { badInput, conflict, listed, NodeError } from '../node/api/errors.ts'
 import type { GroupBackup, RestoredGroup, RestoreOptions } from '../node/api/group-shapes.ts'
 import type { GroupState } from '../node/group/group-ports.ts'
 import { supersedes } from '../node/group/internet-option.ts'
@@ -120,10 +120,9 @@ export class GroupBackups {
     })
     const current = await this.#folder.file.load().catch(err => void this.#log.debug({ err }, 'group file'))
     if (current !== undefined && current.id !== backup.group.id)
-      throw new NodeError({
-        code: 'conflict',
-        message: `this backup is of the group ${backup.group.name}, and this node is in another group, ${current.name}; leave it first (p2pnode group leave), or use another data folder (--data)`
-      })
+      throw conflict(
+        `this backup is of the group ${backup.group.name}, and this node is in another group, ${current.name}; leave it first (p2pnode group leave), or use another data folder (--data)`
+      )
     const isSelf = (await this.#identity()) === self
     const wasInGroup = current !== undefined || (isSelf && (await isGroupIdentity(this.#in('key'))))
     const isHome = isSelf && wasInGroup

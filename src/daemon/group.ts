@@ -23,7 +23,7 @@ import { probeGroup } from '../adapters/libp2p/join/probe.ts'
 import { DhtNode } from '../adapters/libp2p/rendezvous/dht-node.ts'
 import { type DataFolder, openDataFolder } from '../adapters/system/data-folder.ts'
 import type { Problem } from '../base/reasons.ts'
-import { NodeError, nodeStops } from '../node/api/errors.ts'
+import { conflict, nodeStops } from '../node/api/errors.ts'
 import type { GroupBackup, RestoredGroup, RestoreOptions } from '../node/api/group-shapes.ts'
 import { GroupRequests } from '../node/group/group-requests.ts'
 import { groupTopic } from '../node/group/internet-option.ts'
@@ -91,7 +91,7 @@ export async function backUpFolder(
   replace: boolean,
   log: Log
 ): Promise<GroupBackup> {
-  const notInGroup = new NodeError({ code: 'conflict', message: 'this data folder is not in a group' })
+  const notInGroup = conflict('this data folder is not in a group')
   if (!(await new GroupFolder(dataFolder).isInGroup())) throw notInGroup
   const data = await openDataFolder(dataFolder)
   try {

@@ -8,7 +8,7 @@ import { readText } from '../adapters/files/common/text-file.ts'
 import { JsonReplicaStore } from '../adapters/files/index.ts'
 import { GROUP_SEALS } from '../adapters/libp2p/group/group-seals.ts'
 import type { DataFolder } from '../adapters/system/data-folder.ts'
-import { NodeError } from '../node/api/errors.ts'
+import { conflict } from '../node/api/errors.ts'
 import { invitedTo } from '../node/group/internet-option.ts'
 import { Statements } from '../node/group/statements.ts'
 import { inData } from '../node/stored-state.ts'
@@ -33,10 +33,9 @@ export async function joinAtStart(data: DataFolder, options: ParsedOptions, log:
   const { group: id, name, ...link } = await statements.readLink(text)
   const { privateKey, group } = await openIdentity(data, options.shares ?? [], log)
   if (group !== undefined && group.state.id !== id)
-    throw new NodeError({
-      code: 'conflict',
-      message: `the invitation is for the group ${name}, but this node is in another group, ${group.state.name}; start without --join or --join-file, or use another data folder (--data)`
-    })
+    throw conflict(
+      `the invitation is for the group ${name}, but this node is in another group, ${group.state.name}; start without --join or --join-file, or use another data folder (--data)`
+    )
   if (group?.view().isRemoved === false) return
   if (group === undefined) await refuseStranding(data.path, log)
   const self = peerIdFromPrivateKey(privateKey).toString()
@@ -58,11 +57,9 @@ async function refuseStranding(data: string, log: Log): Promise<void> {
   const onCorrupt = (path: string, err: unknown): void =>
     log.error({ err }, `a damaged file was set aside as ${path}`)
   if ((await new JsonReplicaStore(inData(data, 'replicas.json'), { onCorrupt }).load()).length === 0) return
-  throw new NodeError({
-    code: 'conflict',
-    message:
-      'this node has replicas in the open network; start it without --join or --join-file, and then run: p2pnode group join LINK'
-  })
+  throw conflict(
+    'this node has replicas in the open network; start it without --join or --join-file, and then run: p2pnode group join LINK'
+  )
 }
 
 async function readLinkFile(path: string): Promise<string> {

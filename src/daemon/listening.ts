@@ -3,7 +3,7 @@
  */
 import { parseAddress } from '../adapters/libp2p/host/addresses.ts'
 import type { Host } from '../adapters/libp2p/host/host.ts'
-import { NodeError } from '../node/api/errors.ts'
+import { badInput } from '../node/api/errors.ts'
 import { DEFAULT_PORT } from '../node/api/typed-values.ts'
 
 const EXAMPLES = {
@@ -26,7 +26,7 @@ export function checkAddresses(field: keyof typeof EXAMPLES, addresses: readonly
     } catch (cause) {
       const why = (cause as Error).message
       const message = `${field} must be a multiaddr, got "${address}" (${why}); for example: ${EXAMPLES[field]}`
-      throw new NodeError({ code: 'bad-input', field, message }, { cause })
+      throw badInput(field, message, cause as Error)
     }
   }
 }
@@ -43,7 +43,7 @@ export async function startHost(host: Host, listen: string[] | undefined): Promi
   } catch (cause) {
     if ((cause as Error).name !== 'UnsupportedListenAddressesError') throw cause
     const message = `cannot listen on ${refusals((cause as Error).message) || listen?.join(', ')}`
-    throw new NodeError({ code: 'bad-input', field: 'listen', message }, { cause })
+    throw badInput('listen', message, cause as Error)
   }
 }
 

@@ -10,7 +10,7 @@ import { JsonFile } from '../adapters/files/common/state-files.ts'
 import { makeFolder } from '../adapters/files/common/sync-folder.ts'
 import { whyNotWritable } from '../adapters/system/machine-check.ts'
 import { MAX_RENDEZVOUS_NODES } from '../base/rendezvous-nodes.ts'
-import { badInput, badValue, NodeError } from '../node/api/errors.ts'
+import { badInput, badValue, conflict } from '../node/api/errors.ts'
 import type { SettingValue, SettingView } from '../node/api/setting-shapes.ts'
 import { isInside } from '../node/share/share-refusals.ts'
 import { inData } from '../node/stored-state.ts'
@@ -96,10 +96,7 @@ export class SavedSettings {
     const fixedBy = this.#fixedBy(row)
     const text = value === null ? undefined : await this.#checked(row, value)
     if (fixedBy !== undefined && text !== undefined)
-      throw new NodeError({
-        code: 'conflict',
-        message: `${row.name} is set by ${fixedBy}; to save a value, start the node without it`
-      })
+      throw conflict(`${row.name} is set by ${fixedBy}; to save a value, start the node without it`)
     const { [row.name]: before, ...others } = this.#texts
     this.#texts = text === undefined ? others : { ...others, [row.name]: text }
     await this.#file.save(this.#texts).catch(error => {

@@ -2,11 +2,11 @@
  * A temporary node runs for one `send` or `get`. It has the identity and the downloads of its data folder, but keeps that
  * folder's shares, copies and values offline.
  */
-import { NodeError } from '../node/api/errors.ts'
+import { conflict, type NodeError } from '../node/api/errors.ts'
 
 export const TEMPORARY_NOTICE =
   'this node runs only for a send or get, so shares and copies are offline; when it has ended, run: p2pnode start'
 
 export function temporaryNode(): NodeError {
-  return new NodeError({ code: 'conflict', message: TEMPORARY_NOTICE })
+  return conflict(TEMPORARY_NOTICE)
 }

@@ -1,6 +1,6 @@
 import type { ListedEntry } from '../wire/entry.ts'
 import type { AskOptions, Content, GetEvent, GetRequest } from './api/api.ts'
-import { NodeError } from './api/errors.ts'
+import { badInput } from './api/errors.ts'
 import type { ReadRequest } from './api/requests.ts'
 import { openContent } from './download/content-reader.ts'
 import type { PartFiles } from './download/download-ports.ts'
@@ -76,7 +76,7 @@ export class Fetching {
     // With `overwrite` it could be our key.
     if (output !== undefined && isInside(data, output) && !isInside(downloadsFolder, output)) {
       const message = `${output} is inside the data folder of this node`
-      throw new NodeError({ code: 'bad-input', field: 'output', reason: 'data-folder', message })
+      throw badInput('output', message, 'data-folder')
     }
   }
 

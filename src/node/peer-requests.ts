@@ -1,6 +1,6 @@
 import type { CatalogSync } from './announce/catalog-sync.ts'
 import type { Contact, Peer } from './api/api.ts'
-import { NodeError } from './api/errors.ts'
+import { NodeError, notFound } from './api/errors.ts'
 import { checkMultiaddr, EXAMPLE_ADDRESS } from './api/typed-values.ts'
 import type { HostView, NeighbourLinks } from './node-ports.ts'
 import type { Supervisor } from './peers/supervisor.ts'
@@ -60,11 +60,7 @@ export class PeerRequests {
     const peerId = this.#ports.targets.peer(peer)
     const contact = this.#ports.host.contacts().find(candidate => candidate.peer === peerId)
     if (contact === undefined) {
-      throw new NodeError({
-        code: 'not-found',
-        reason: 'peer-unreachable',
-        message: `${peer} is not connected`
-      })
+      throw notFound(`${peer} is not connected`, 'peer-unreachable')
     }
     await this.#ports.supervisor.disconnect(peerId)
     return { peerId, address: contact.address }

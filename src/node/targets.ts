@@ -21,7 +21,7 @@ import { distinctNames, peerName, peersNamed } from '../typed/peer-name.ts'
 import type { Entry } from '../wire/entry.ts'
 import type { FolderId, NamedFolder } from '../wire/follow-message.ts'
 import type { AskOptions, Download, Gap, Hit, LinkView } from './api/api.ts'
-import { badInput, hasFault, listed, NodeError } from './api/errors.ts'
+import { badInput, conflict, hasFault, listed, type NodeError, notFound } from './api/errors.ts'
 import type { Target } from './download/download-record.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
 import type { Listings } from './listings/listings.ts'
@@ -238,7 +238,7 @@ export class Targets {
       .find(({ provider }) => (from === undefined ? provider !== this.#ports.self : provider === from))
     if (offer !== undefined) return { peer: this.peer(offer.provider), path: offer.entry.path }
     const message = 'no known peer lists this content; use: p2pnode browse PEER'
-    throw new NodeError({ code: 'not-found', message })
+    throw notFound(message)
   }
 
   #row(text: string, { rows = this.#rows, terminal }: ResolveOptions): ReturnType<ListedRows['get']> {
@@ -393,7 +393,7 @@ export class Targets {
       [first, ...others].map(peerId => ({ peerId, nickname: this.nickname(peerId) }))
     )
     const message = `${names.length} peers are called ${text}; choose one: ${listed(names)}`
-    throw new NodeError({ code: 'conflict', reason: 'ambiguous-name', message })
+    throw conflict(message, 'ambiguous-name')
   }
 
   /** Peers that are known to be online come first: a stale catalog entry must not make their names ambiguous. */
@@ -423,7 +423,7 @@ export class Targets {
       : this.#ports.isRemovedFromGroup?.()
         ? `${text} cannot be reached: this node was removed from the group`
         : `no known peer is called ${text}; \`p2pnode peers\` lists them`
-    return new NodeError({ code: 'not-found', message })
+    return notFound(message)
   }
 }
 

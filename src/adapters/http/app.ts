@@ -12,7 +12,7 @@ import {
 } from 'fastify-type-provider-zod'
 import type { Role } from '../../node/api/account-shapes.ts'
 import type { NodeApi } from '../../node/api/api.ts'
-import { NodeError } from '../../node/api/errors.ts'
+import { conflict } from '../../node/api/errors.ts'
 import { MAX_BODY_BYTES, MAX_PARAM_LENGTH } from '../../node/api/limits.ts'
 import type { LoginApi } from '../../node/api/setting-shapes.ts'
 import { type Account, Accounts } from './accounts/accounts.ts'
@@ -241,10 +241,7 @@ export function buildApi(options: ApiOptions): Api {
           'GET /service': async () => (await options.login?.state()) ?? { available: false, on: false },
           'PUT /service': ({ body }) => {
             if (options.login !== undefined) return options.login.set(body.on)
-            throw new NodeError({
-              code: 'conflict',
-              message: 'only a node that runs as p2pnode start can start at login'
-            })
+            throw conflict('only a node that runs as p2pnode start can start at login')
           },
           'GET /openapi.json': () => app.swagger()
         }

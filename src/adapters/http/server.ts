@@ -2,7 +2,7 @@
  * Listening: on the asked port, or on one nearby when it was not asked for by name.
  */
 import type { AddressInfo } from 'node:net'
-import { NodeError } from '../../node/api/errors.ts'
+import { badInput } from '../../node/api/errors.ts'
 import { type ApiOptions, buildApi } from './app.ts'
 import { CLOSE_GRACE_MS, PORTS_TO_TRY } from './constants.ts'
 import type { Api } from './operations.ts'
@@ -47,10 +47,7 @@ async function listen(app: Api, { host, port, explicit }: ApiServerOptions): Pro
       const { code } = error as NodeJS.ErrnoException
       if (code === 'EADDRINUSE' && !explicit) continue
       await app.close()
-      throw new NodeError(
-        { code: 'bad-input', field: 'api', message: why(code, host, port, error) },
-        { cause: error }
-      )
+      throw badInput('api', why(code, host, port, error), error as Error)
     }
   }
   throw new Error('port 0 was taken')

@@ -4,7 +4,7 @@
 import { existsSync } from 'node:fs'
 import type { DatabaseSync, SQLInputValue, SQLOutputValue, StatementSync } from 'node:sqlite'
 import { cidText, sha256 } from '../../content/index.ts'
-import { NodeError } from '../../node/api/errors.ts'
+import { conflict, NodeError } from '../../node/api/errors.ts'
 import type { FolderNodes } from '../../node/holdings/ports.ts'
 import {
   type Copy,
@@ -130,11 +130,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
   write(id: string, change: IndexChange): void {
     const open = this.#opened()
     const entry = open.copies.get(id)
-    if (entry === undefined)
-      throw new NodeError({
-        code: 'conflict',
-        message: 'the record of the downloaded files was lost; try again'
-      })
+    if (entry === undefined) throw conflict('the record of the downloaded files was lost; try again')
     const { number } = entry
     const run = (sql: string, ...values: SQLInputValue[]): unknown =>
       statement(open, sql).run(number, ...values)

@@ -8,7 +8,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs'
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LevelDatastore } from 'datastore-level'
-import { NodeError } from '../../node/api/errors.ts'
+import { conflict, NodeError } from '../../node/api/errors.ts'
 import { inData } from '../../node/stored-state.ts'
 import { setAside } from '../os/atomic-write.ts'
 import { HeldFolder } from '../os/held-folder.ts'
@@ -97,7 +97,7 @@ export async function openDataFolder(path: string, onError?: (error: unknown) =>
 /** A `conflict`, because systemd does not restart the node after its exit code. */
 function folderLost(path: string): NodeError {
   const message = `the data folder ${path} was deleted, moved or replaced, so the node has stopped. Put it back to continue; otherwise the next start creates a new identity outside any group`
-  return new NodeError({ code: 'conflict', reason: 'data-folder-lost', message })
+  return conflict(message, 'data-folder-lost')
 }
 
 interface Store {
@@ -211,7 +211,7 @@ export async function explained(path: string, error: Error): Promise<NodeError> 
   const pid = (error instanceof StoreInUse ? error.pid : undefined) ?? (await pidOf(path))
   const owner = pid === undefined ? 'another node' : `another node (process ${pid})`
   const message = `${owner} uses the data folder ${path}: stop it, or choose another folder with --data`
-  return new NodeError({ code: 'conflict', message }, { cause: error })
+  return conflict(message, error as Error)
 }
 
 async function pidOf(path: string): Promise<number | undefined> {

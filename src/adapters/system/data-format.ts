@@ -2,7 +2,7 @@
  * `format.json`: the newest format that a data folder may contain. A program must not open a folder that it would misread.
  */
 import { readFile } from 'node:fs/promises'
-import { NodeError } from '../../node/api/errors.ts'
+import { conflict, NodeError } from '../../node/api/errors.ts'
 import { inData } from '../../node/stored-state.ts'
 import { writeAtomically } from '../os/atomic-write.ts'
 import { packageVersion } from './version.ts'
@@ -26,7 +26,7 @@ export async function checkFormat(folder: string): Promise<boolean> {
   const message =
     `the data folder ${folder} was written by a newer p2pnode: it has format ${format}, and version ${packageVersion()} ` +
     `reads up to ${DATA_FORMAT}; use the newer program, or choose another folder with --data`
-  throw new NodeError({ code: 'conflict', message })
+  throw conflict(message)
 }
 
 /** Call it while the folder is locked. */

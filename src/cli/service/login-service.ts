@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { isOlder, packageVersion } from '../../adapters/system/version.ts'
 import { CliError } from '../../client/errors.ts'
-import { NodeError } from '../../node/api/errors.ts'
+import { conflict, NodeError } from '../../node/api/errors.ts'
 import type { LoginApi, LoginState } from '../../node/api/setting-shapes.ts'
 import type { Context } from '../context.ts'
 import { PROGRAM } from '../invocation.ts'
@@ -98,8 +98,4 @@ export class LoginService {
     }
     return { state, set }
   }
-}
-
-function conflict(message: string): NodeError {
-  return new NodeError({ code: 'conflict', message })
 }

@@ -6,7 +6,7 @@ import type { CatalogLinks, HeadOpener } from '../../catalog/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Head } from '../../wire/head.ts'
 import { comparePageKeys, decodePage, pageHash, pageKey, pagesRoot } from '../../wire/page.ts'
-import { NodeError } from '../api/errors.ts'
+import { badContent, NodeError, notFound, unreachable } from '../api/errors.ts'
 
 /** Pages of one request: the first entries come soon, and who stops reading has asked for little. */
 const PAGES_PER_REQUEST = 8
@@ -47,11 +47,7 @@ export async function* browse(peer: PeerKey, init: BrowseInit, signal: AbortSign
     }
     if (hashes.every(hash => read.has(hash))) return
     // It keeps old pages for a minute only, which is not enough for a slow reader of a large list.
-    if (lists === MAX_LISTS)
-      throw new NodeError({
-        code: 'bad-content',
-        message: `${peer} sent an incomplete file list: try again`
-      })
+    if (lists === MAX_LISTS) throw badContent(`${peer} sent an incomplete file list: try again`)
   }
 }
 
@@ -108,16 +104,10 @@ async function check(
 ): Promise<Head> {
   const opened = await opener.open(list.envelope)
   if (opened.kind === 'bad' || opened.signed.head.provider !== peer) {
-    throw new NodeError({
-      code: 'bad-content',
-      message: `${peer} sent a file list without a valid signature`
-    })
+    throw badContent(`${peer} sent a file list without a valid signature`)
   }
   if (Buffer.compare(pagesRoot(list.hashes), opened.signed.head.pagesRoot) !== 0) {
-    throw new NodeError({
-      code: 'bad-content',
-      message: `${peer} sent pages that do not belong to its file list`
-    })
+    throw badContent(`${peer} sent pages that do not belong to its file list`)
   }
   return opened.signed.head
 }
@@ -131,9 +121,9 @@ async function pageListOf(peer: PeerKey, request: CatalogLinks['request'], signa
       break
     }
   } catch (error) {
-    throw unreachable(peer, signal, error)
+    throw requestFailed(peer, signal, error)
   }
-  throw new NodeError({ code: 'unreachable', message: `${peer} did not send its file list` })
+  throw unreachable(`${peer} did not send its file list`)
 }
 
 /** Pages in the order of `hashes`; ends early when the peer has one no more. */
@@ -151,7 +141,7 @@ async function* pagesOf(
     try {
       for (const hash of wanted) {
         const { value, done } = await answers.next().catch(error => {
-          throw unreachable(peer, signal, error)
+          throw requestFailed(peer, signal, error)
         })
         if (done === true || value.type !== 'page' || pageHash(value.bytes) !== hash) return
         yield value.bytes
@@ -166,15 +156,12 @@ function entriesOf(peer: PeerKey, page: Uint8Array): Entry[] {
   try {
     return decodePage(page)
   } catch (cause) {
-    throw new NodeError(
-      { code: 'bad-content', message: `${peer} sent a page that cannot be read` },
-      { cause }
-    )
+    throw badContent(`${peer} sent a page that cannot be read`, cause as Error)
   }
 }
 
 /** An abort of ours goes on as it is. */
-function unreachable(peer: PeerKey, signal: AbortSignal, cause: unknown): unknown {
+function requestFailed(peer: PeerKey, signal: AbortSignal, cause: unknown): unknown {
   if (signal.aborted) return cause
   return new NodeError(
     { code: 'unreachable', reason: 'peer-unreachable', message: `${peer} cannot be reached` },
@@ -195,5 +182,5 @@ export async function* below<E extends { path: string }>(
   }
   if (isFound) return
   const message = `${path} was not found; it may have been renamed or removed`
-  throw new NodeError({ code: 'not-found', reason: 'path-missing', message })
+  throw notFound(message, 'path-missing')
 }

@@ -56,7 +56,20 @@ export class NodeError extends Error {
  * @param why - the reason, or the error that caused this one
  */
 export function badInput(field: string, message: string, why?: Reason | Error): NodeError {
-  const fault = { code: 'bad-input', field, message } as const
+  return explained({ code: 'bad-input', field, message }, why)
+}
+
+export const badContent = errorWith('bad-content')
+export const conflict = errorWith('conflict')
+export const forbidden = errorWith('forbidden')
+export const notFound = errorWith('not-found')
+export const unreachable = errorWith('unreachable')
+
+function errorWith(code: Exclude<NodeFault['code'], 'bad-input'>) {
+  return (message: string, why?: Reason | Error): NodeError => explained({ code, message }, why)
+}
+
+function explained(fault: Category, why: Reason | Error | undefined): NodeError {
   if (typeof why === 'string') return new NodeError({ ...fault, reason: why })
   return new NodeError(fault, why === undefined ? undefined : { cause: why })
 }
@@ -127,12 +140,7 @@ export const RANDOM_PORTS =
 
 /** @param who - one who has it */
 export function noSource(name: string, trouble: SourceTrouble, who = 'somebody'): NodeError {
-  if (trouble === 'lied')
-    return new NodeError({
-      code: 'bad-content',
-      reason: 'corrupt-sources',
-      message: `every source of ${name} sent corrupt data`
-    })
+  if (trouble === 'lied') return badContent(`every source of ${name} sent corrupt data`, 'corrupt-sources')
   const messages = {
     refused: `${name} has changed or is not shared with you; search for it again`,
     'not-dialled': `this node does not dial the peers that have ${name} (for example, because of --no-dial); connect to one with: p2pnode connect ADDRESS`,
@@ -152,7 +160,7 @@ export function blockedContent(name: string): NodeError {
 /** Where a file is to be read, and the cid is that of a folder. */
 export function onlyFiles(cid: string): NodeError {
   const message = `${cid} is a folder, and only files can be read`
-  return new NodeError({ code: 'bad-input', field: 'target', message })
+  return badInput('target', message)
 }
 
 /** Paths spelled out in one message; the rest are counted. */

@@ -3,7 +3,7 @@
  */
 import { basename, join, relative, resolve, sep } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
-import { badInput, NodeError } from '../api/errors.ts'
+import { badInput, conflict } from '../api/errors.ts'
 import type { MovedStrays } from '../api/group-folder-shapes.ts'
 import { numbered } from '../download/owners.ts'
 import { isInside } from '../share/share-refusals.ts'
@@ -63,7 +63,7 @@ export class FolderDirectories {
       if (!own.has(id) && overlaps(await realPath(other))) used.push(`the followed folder ${name}`)
     if (used.length === 0) return
     const message = `${path} overlaps ${used[0]}; choose another folder with -o`
-    throw new NodeError({ code: 'conflict', reason: 'group-folder-place', message })
+    throw conflict(message, 'group-folder-place')
   }
 
   /** Another device never gets a directory that exists, because its files would be taken for that device's. */

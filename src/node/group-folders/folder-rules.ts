@@ -3,7 +3,7 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { FolderAnnouncement } from '../../wire/members-message.ts'
-import { listed, NodeError } from '../api/errors.ts'
+import { conflict, listed, notFound } from '../api/errors.ts'
 
 export interface AnnouncedFolder extends Omit<FolderAnnouncement, 'nonce'> {
   /** A hash of the creator and the announcement. */
@@ -51,14 +51,9 @@ export function folderNamed<Folder extends { id: string; name: string }>(
   const found = byId.length > 0 ? byId : folders.filter(({ name }) => nameKey(name) === nameKey(text.trim()))
   if (found.length === 1) return found[0] as Folder
   throw found.length === 0
-    ? new NodeError({
-        code: 'not-found',
-        reason: 'unknown-group-folder',
-        message: `there is no such group folder: ${text}; see: p2pnode group folder ls`
-      })
-    : new NodeError({
-        code: 'conflict',
-        reason: 'group-folder-name',
-        message: `several group folders are named ${text}; use the id of one: ${listed(found.map(shortFolderId))}`
-      })
+    ? notFound(`there is no such group folder: ${text}; see: p2pnode group folder ls`, 'unknown-group-folder')
+    : conflict(
+        `several group folders are named ${text}; use the id of one: ${listed(found.map(shortFolderId))}`,
+        'group-folder-name'
+      )
 }

@@ -10,7 +10,7 @@ import {
   MAX_GROUP_FOLDERS,
   NONCE_BYTES
 } from '../../wire/members-message.ts'
-import { badInput, NodeError, nodeStops } from '../api/errors.ts'
+import { badInput, conflict, NodeError, nodeStops, notFound } from '../api/errors.ts'
 import {
   type GroupFolder,
   type GroupFolderPlace,
@@ -93,11 +93,10 @@ export class GroupFolders implements GroupFoldersApi {
       if (name === undefined)
         throw badInput('name', `the name of a group folder: ${error.issues[0]?.message}`)
       if ((await this.#known()).some(other => nameKey(other.name) === nameKey(name)))
-        throw new NodeError({
-          code: 'conflict',
-          reason: 'group-folder-name',
-          message: `the group already has a folder named ${name}; join it, or choose another name`
-        })
+        throw conflict(
+          `the group already has a folder named ${name}; join it, or choose another name`,
+          'group-folder-name'
+        )
       const payload = encodeFolderAnnouncement({
         nonce: random.bytes(NONCE_BYTES),
         name,
@@ -125,21 +124,16 @@ export class GroupFolders implements GroupFoldersApi {
   move(named: string, paths?: readonly string[]): Promise<MovedStrays> {
     return this.#change(async () => {
       const [, { name, own, strays, problem }] = await this.#joinedNamed(named)
-      if (own === null)
-        throw new NodeError({
-          code: 'conflict',
-          message: `${name} is your inbox, so you have no subfolder in it`
-        })
+      if (own === null) throw conflict(`${name} is your inbox, so you have no subfolder in it`)
       if (problem?.reason === 'own-subfolder-unshared') throw new NodeError({ code: 'conflict', ...problem })
       const chosen = new Set<string>()
       for (const given of paths ?? strays) {
         const path = join(await this.#ports.realPath(dirname(given)), basename(given))
         if (!strays.includes(path))
-          throw new NodeError({
-            code: 'not-found',
-            reason: 'path-missing',
-            message: `${given} is not one of the unshared files in ${name}; see: p2pnode group folder ls`
-          })
+          throw notFound(
+            `${given} is not one of the unshared files in ${name}; see: p2pnode group folder ls`,
+            'path-missing'
+          )
         chosen.add(path)
       }
       const moved = await this.#directories.move([...chosen], own.path)
@@ -154,12 +148,10 @@ export class GroupFolders implements GroupFoldersApi {
       const group = this.#ports.membership?.view()
       if (!this.#isRunning) throw nodeStops()
       if (group === undefined || (group.isRemoved && !isExit))
-        throw new NodeError({
-          code: 'conflict',
-          reason: 'not-in-group',
-          message:
-            'this node is not a member of a group; first run p2pnode group create NAME, or p2pnode group join LINK'
-        })
+        throw conflict(
+          'this node is not a member of a group; first run p2pnode group create NAME, or p2pnode group join LINK',
+          'not-in-group'
+        )
       return await work()
     })
   }
@@ -195,7 +187,7 @@ export class GroupFolders implements GroupFoldersApi {
       if (yes !== true && (await this.#directories.hasFiles(own))) {
         const audience = isInbox ? (this.#device(creator).nickname ?? creator) : 'the group'
         const message = `${own} already contains files, which would be shared with ${audience}; add --yes to share them, or choose another folder with -o`
-        throw new NodeError({ code: 'conflict', reason: 'existing-files', message })
+        throw conflict(message, 'existing-files')
       }
       // After a crash, the next attempt finds the same directory.
       await this.#store({ ...folder, isJoined: false, share: undefined })
@@ -242,11 +234,10 @@ export class GroupFolders implements GroupFoldersApi {
     const path =
       (output === undefined ? earlier : undefined) ?? (await this.#directories.placeFor(name, output))
     if (before?.isJoined && path !== before.path)
-      throw new NodeError({
-        code: 'conflict',
-        reason: 'group-folder-place',
-        message: `${name} is already joined in ${before.path}; to move it, leave it, move that directory, and join it with -o`
-      })
+      throw conflict(
+        `${name} is already joined in ${before.path}; to move it, leave it, move that directory, and join it with -o`,
+        'group-folder-place'
+      )
     const subfolders =
       before?.subfolders ?? followed.map(each => ({ peer: each.author, name: basename(each.path) }))
     const group = membership?.view().id as string

@@ -7,7 +7,7 @@ import { problemOf, withReason } from '../../base/reasons.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { formatInvitation, MAX_INVITATION_ADDRESSES, MAX_INVITATIONS } from '../../wire/group-message.ts'
 import type { NodeApi, Replica } from '../api/api.ts'
-import { badInput, hasFault, listed, NodeError } from '../api/errors.ts'
+import { badInput, conflict, forbidden, hasFault, listed, NodeError } from '../api/errors.ts'
 import {
   type DhtChoice,
   type Group,
@@ -155,10 +155,9 @@ export class GroupRequests implements GroupApi {
     const place = isAlone && now?.answer && { secret: now.secret, nodes: now.answer.nodes }
     const state = place ? invitedTo(place, now, true) : undefined
     if (state !== undefined) return state
-    throw new NodeError({
-      code: 'forbidden',
-      message: `only the founder of ${name} can turn its Internet option on; if it is already on, ask the founder for a new invitation`
-    })
+    throw forbidden(
+      `only the founder of ${name} can turn its Internet option on; if it is already on, ask the founder for a new invitation`
+    )
   }
 
   /** Unless a DHT is named, here or in the setting, a group keeps the one that it is using. */
@@ -444,7 +443,7 @@ export class GroupRequests implements GroupApi {
     const membership = this.#membership()
     const { founder, name } = membership.state
     if (founder !== undefined) return { ...founder, membership }
-    throw new NodeError({ code: 'forbidden', message: `only the founder of ${name} can ${verb} members` })
+    throw forbidden(`only the founder of ${name} can ${verb} members`)
   }
 
   #refuseOtherGroup(id: PeerKey | undefined): void {
@@ -495,13 +494,6 @@ function checked<Value>(field: string, schema: z.ZodType<Value>, typed: unknown)
   return data
 }
 
-function conflict(message: string): NodeError {
-  return new NodeError({ code: 'conflict', message })
-}
-
 function revoked(name: string, outcome: string): NodeError {
-  return new NodeError({
-    code: 'forbidden',
-    message: `the founder of ${name} has revoked this invitation; ${outcome}`
-  })
+  return forbidden(`the founder of ${name} has revoked this invitation; ${outcome}`)
 }

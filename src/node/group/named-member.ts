@@ -2,7 +2,7 @@
  * Finds the invitation that a founder means. Pure.
  */
 import { peerName } from '../../typed/peer-name.ts'
-import { listed, NodeError } from '../api/errors.ts'
+import { conflict, listed, notFound } from '../api/errors.ts'
 import type { GroupMember } from '../api/group-shapes.ts'
 
 /** `group members` prints this many characters of an invitation's id, and of a PeerId. */
@@ -31,10 +31,9 @@ export function namedMember(members: readonly GroupMember[], typed: string, self
   if (found === undefined) return ownMember(members, typed, self)
   if (another === undefined) return found
   const names = matches.map(({ id, label }) => shortId(id) + (label === null ? '' : ` (${label})`))
-  throw new NodeError({
-    code: 'conflict',
-    message: `${typed} matches several invitations; use one of ${names.join(', ')} (see: p2pnode group members)`
-  })
+  throw conflict(
+    `${typed} matches several invitations; use one of ${names.join(', ')} (see: p2pnode group members)`
+  )
 }
 
 export function shortId(id: string): string {
@@ -52,10 +51,7 @@ function ownMember(members: readonly GroupMember[], typed: string, self: string 
     ({ member, device }) => `${peerName(device)} uses the invitation ${member.label ?? shortId(member.id)}`
   )
   const rest = hints.length > 0 ? `but ${listed(hints)}` : 'and no id or device matches it'
-  throw new NodeError({
-    code: 'not-found',
-    message: `no invitation has the label ${typed}, ${rest}; see: p2pnode group members`
-  })
+  throw notFound(`no invitation has the label ${typed}, ${rest}; see: p2pnode group members`)
 }
 
 function isSame(name: string | null, typed: string): boolean {

@@ -30,7 +30,7 @@ import type {
   Want,
   WantOptions
 } from '../api/api.ts'
-import { badInput, NodeError } from '../api/errors.ts'
+import { badInput, forbidden, type NodeError, notFound } from '../api/errors.ts'
 import type { ReadRequest } from '../api/requests.ts'
 import { parseDownloaded } from '../listings/downloaded-files.ts'
 import { ListedRows } from '../search/listed-rows.ts'
@@ -199,7 +199,7 @@ export class GuestNode implements GuestApi {
 
   async removeWant(id: string): Promise<Want> {
     if (this.#policy.owns(id)) return withPublicMatches(await this.#node.removeWant(id))
-    throw new NodeError({ code: 'not-found', message: `there is no saved search ${id}` })
+    throw notFound(`there is no saved search ${id}`)
   }
 
   async *events(options: { signal: AbortSignal; sinceId?: number }): AsyncGenerator<NumberedEvent> {
@@ -254,10 +254,9 @@ export class GuestNode implements GuestApi {
   }
 
   #own(id: string): string {
-    if (!this.downloads().some(download => download.id === id))
-      throw new NodeError({ code: 'not-found', message: `there is no download ${id}` })
+    if (!this.downloads().some(download => download.id === id)) throw notFound(`there is no download ${id}`)
     if (this.#policy.mayChange(id)) return id
-    throw new NodeError({ code: 'forbidden', message: `download ${id} was not started by your account` })
+    throw forbidden(`download ${id} was not started by your account`)
   }
 }
 
@@ -275,5 +274,5 @@ function withPublicMatches(want: Want): Want {
 }
 
 function unavailable(): NodeError {
-  return new NodeError({ code: 'not-found', message: 'this content is not available to your account' })
+  return notFound('this content is not available to your account')
 }

@@ -9,7 +9,7 @@ import { distinctNames, peerName, peersNamed } from '../../typed/peer-name.ts'
 import { WireError } from '../../wire/errors.ts'
 import { peerToBytes } from '../../wire/ids.ts'
 import type { AccessApi, Block, Lan } from '../api/access-shapes.ts'
-import { badInput, NodeError } from '../api/errors.ts'
+import { badInput, conflict, notFound } from '../api/errors.ts'
 import type { Access } from './access.ts'
 import { inSubnets, parseSubnet } from './subnet.ts'
 
@@ -63,7 +63,7 @@ export class AccessRequests implements AccessApi {
     // Unknown text is not repeated, because it may be a secret.
     const peers = this.#knownPeers().map(({ target, name }) => ({ peerId: target, nickname: name }))
     const name = target ?? (peersNamed(text, peers).map(peerName).join(', ') || 'that name')
-    throw new NodeError({ code: 'not-found', message: `there is no block for ${name}; see: p2pnode blocks` })
+    throw notFound(`there is no block for ${name}; see: p2pnode blocks`)
   }
 
   #knownPeers(): Named[] {
@@ -103,7 +103,7 @@ function resolve(typed: string, known: readonly Named[]): Named | undefined {
   const matches = peersNamed(text, peers)
   if (matches.length <= 1) return matches[0]?.named
   const message = `several peers are called ${text}; choose one: ${distinctNames(matches).join(', ')}`
-  throw new NodeError({ code: 'conflict', reason: 'ambiguous-name', message })
+  throw conflict(message, 'ambiguous-name')
 }
 
 function parsed<T>(parse: () => T): T | undefined {

@@ -4,7 +4,7 @@
 import type { Clock } from '../../base/ports.ts'
 import type { Problem } from '../../base/reasons.ts'
 import type { Lan } from '../api/access-shapes.ts'
-import { badInput, NodeError } from '../api/errors.ts'
+import { badInput, conflict, notFound } from '../api/errors.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { containsSubnet, parseSubnet } from './subnet.ts'
 
@@ -166,10 +166,7 @@ export class LanTrust {
         this.#configured.some(each => containsSubnet(each, subnet) || containsSubnet(subnet, each))
       )
       if (fixed !== undefined)
-        throw new NodeError({
-          code: 'conflict',
-          message: `${fixed} is trusted by --trust-lan; restart the node without it`
-        })
+        throw conflict(`${fixed} is trusted by --trust-lan; restart the node without it`)
       const kept = this.#saved.networks.filter(saved =>
         text === undefined
           ? !present.some(
@@ -179,10 +176,7 @@ export class LanTrust {
           : !containsSubnet(checked(text), saved.subnet)
       )
       if (text !== undefined && kept.length === this.#saved.networks.length)
-        throw new NodeError({
-          code: 'not-found',
-          message: `${text} is not a trusted network; see: p2pnode lan ls`
-        })
+        throw notFound(`${text} is not a trusted network; see: p2pnode lan ls`)
       return kept
     })
   }

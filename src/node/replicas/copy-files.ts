@@ -2,7 +2,7 @@
  * Copies on disk: fetched through the download queue, and served from the holdings.
  */
 import type { Order, OrderKey } from '../../wire/replica-message.ts'
-import { NodeError } from '../api/errors.ts'
+import { badContent, NodeError } from '../api/errors.ts'
 import type { DownloadResult } from '../download/download-ports.ts'
 import type { Downloads } from '../download/downloads.ts'
 import type { Holdings } from '../holdings/holdings.ts'
@@ -99,10 +99,7 @@ export class HeldCopies implements CopyFiles {
     for await (const { size, bytesDone } of downloads.watch(id, signal)) {
       if ((size ?? bytesDone) > order.size) {
         await this.#endDownload(order)
-        throw new NodeError({
-          code: 'bad-content',
-          message: `${order.name} is larger than its author declared`
-        })
+        throw badContent(`${order.name} is larger than its author declared`)
       }
       onBytes(bytesDone)
     }

@@ -5,7 +5,7 @@ import { basename } from 'node:path'
 import type { Random } from '../../base/ports.ts'
 import { ctrFrom, KEY_BYTES } from '../../encryption/index.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
-import { badInput, NodeError } from '../api/errors.ts'
+import { badInput, conflict } from '../api/errors.ts'
 import type { PartFiles } from '../download/download-ports.ts'
 import type { AddedFiles } from '../share/added-files.ts'
 import type { FileFacts, ShareScanner } from '../share/share-ports.ts'
@@ -88,10 +88,7 @@ export class EncryptedCopies {
       const bytes = await files.readBlock(absolute, block)
       const now = await scanner.facts(absolute)
       if (now?.size !== size || now.mtimeNs !== mtimeNs || now.inode !== inode)
-        throw new NodeError({
-          code: 'conflict',
-          message: `${absolute} changed while it was encrypted: put it again`
-        })
+        throw conflict(`${absolute} changed while it was encrypted: put it again`)
       yield cipher(bytes)
     }
   }

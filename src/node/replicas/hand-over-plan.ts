@@ -6,7 +6,7 @@ import type { PeerKey } from '../../base/ports.ts'
 import type { EntryStore } from '../../catalog/index.ts'
 import { type KeptFile, MAX_COPIES_HELD, SAMPLES } from '../../replicas/index.ts'
 import type { LeftOut, Share } from '../api/api.ts'
-import { NodeError } from '../api/errors.ts'
+import { conflict, NodeError } from '../api/errors.ts'
 import type { Shares } from '../share/shares.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import { isEncryptedName } from './encrypted-copies.ts'
@@ -173,8 +173,4 @@ export class HandOverPlan {
       else throw error
     }
   }
-}
-
-function conflict(message: string): NodeError {
-  return new NodeError({ code: 'conflict', message })
 }

@@ -9,7 +9,7 @@ import { cidText, DirectoryVerifier } from '../../content/index.ts'
 import type { BlockSource } from '../../swarm/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { LeftOut } from '../api/api.ts'
-import { badInput, NodeError } from '../api/errors.ts'
+import { badInput, conflict, NodeError, notFound } from '../api/errors.ts'
 import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
 import { RECEIVED_PRIVATELY } from '../share/privacy/verdicts.ts'
 import type { ShareScanner } from '../share/share-ports.ts'
@@ -125,8 +125,7 @@ export class Originals {
   async current(given: string, signal: AbortSignal): Promise<Original> {
     const { shares, scanner, own, self } = this.#ports
     const root = await scanner.inspect(given)
-    if (typeof root === 'string')
-      throw new NodeError({ code: 'not-found', message: `${given} is missing or cannot be read` })
+    if (typeof root === 'string') throw notFound(`${given} is missing or cannot be read`)
     const path = root.real
     const { cid, name, size } = await shares.settled(path, { signal }).catch(error => {
       if (reasonOf(error) === 'not-shared') throw error
@@ -140,8 +139,7 @@ export class Originals {
         'path',
         `${given} contains no files that can be shared; see: p2pnode share --dry-run PATH`
       )
-    if (served === undefined)
-      throw new NodeError({ code: 'conflict', message: `${given} keeps changing or cannot be read` })
+    if (served === undefined) throw conflict(`${given} keeps changing or cannot be read`)
     if (served.restricted === true)
       throw badInput(
         'path',
@@ -197,7 +195,7 @@ export class Originals {
     if (!this.#ports.shares.list().some(share => share.state === 'paused' && isInside(share.path, path)))
       return
     const message = `${path} cannot be hashed now: its disk is missing, or hashing is paused (p2pnode scan --resume)`
-    throw new NodeError({ code: 'conflict', message })
+    throw conflict(message)
   }
 
   /** Why the scanner or a share skips paths in a folder, by absolute path in NFC. */

@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { KeptFile } from '../../replicas/index.ts'
 import type { PutEvent, PutRequest, Replica } from '../api/api.ts'
-import { blockedContent, NodeError } from '../api/errors.ts'
+import { blockedContent, conflict } from '../api/errors.ts'
 import type { Access } from '../peers/access.ts'
 import type { EncryptedCopies } from './encrypted-copies.ts'
 import type { Originals } from './originals.ts'
@@ -66,8 +66,4 @@ export async function* put(
   }
   const isOriginalPublic = encrypt && (await originals.isPublic(path))
   yield { type: 'done', ...replica, ...outcome, ...(isOriginalPublic && { isOriginalPublic }) }
-}
-
-function conflict(message: string): NodeError {
-  return new NodeError({ code: 'conflict', message })
 }

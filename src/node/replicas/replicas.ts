@@ -19,7 +19,7 @@ import type { Entry } from '../../wire/entry.ts'
 import type { KeptItem, ReplicaMessage } from '../../wire/replica-message.ts'
 import { decodeOrder, decodeRevocation, encodeOrder, encodeRevocation } from '../../wire/replica-order.ts'
 import type { Replica, Replicas as ReplicaList } from '../api/api.ts'
-import { NodeError, nodeStops } from '../api/errors.ts'
+import { nodeStops, notFound } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { Caretaker } from './caretaker.ts'
 import { Copies } from './copies.ts'
@@ -239,7 +239,7 @@ export class Replicas implements ReplicaServer {
       )
     if (dropped.length === 0 && target !== 'all') {
       const message = `this node has no replica for ${target}; see: p2pnode replicas`
-      throw new NodeError({ code: 'not-found', message })
+      throw notFound(message)
     }
     const views: Replica[] = []
     for (const file of dropped) {

@@ -14,7 +14,7 @@ import {
 import { RateMeter } from '../../swarm/index.ts'
 import type { Receipt, SentItem } from '../../wire/send-message.ts'
 import type { SendProgress } from '../api/api.ts'
-import { listed, NodeError } from '../api/errors.ts'
+import { listed, NodeError, unreachable } from '../api/errors.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { emptyFolders } from './selection.ts'
 import type { SentFiles } from './sent-files.ts'
@@ -184,11 +184,7 @@ export class Sending {
     const why = isGuessed
       ? `${MAX_WRONG_TAGS} wrong codes were tried: somebody may be guessing`
       : 'it expired after 24 hours'
-    throw new NodeError({
-      code: 'unreachable',
-      reason: 'code-expired',
-      message: `the code no longer works, because ${why}; send again to get a new one`
-    })
+    throw unreachable(`the code no longer works, because ${why}; send again to get a new one`, 'code-expired')
   }
 
   /** @throws NodeError `incomplete` when the receiver has settled for less than everything */

@@ -15,7 +15,7 @@ import {
 } from '../../wire/aggregate-message.ts'
 import { MAX_QUESTION_NAMES } from '../../wire/limits.ts'
 import type { AggregateAnswer, AggregateRequest } from '../api/api.ts'
-import { NodeError } from '../api/errors.ts'
+import { conflict, type NodeError } from '../api/errors.ts'
 import { type Answered, aggregateAnswer, type CheckedAggregate, checkAggregate } from './aggregate-answer.ts'
 import type { AggregateLinks, Neighbours, StatementSeal } from './ports.ts'
 
@@ -131,7 +131,7 @@ export class Aggregates {
     this.#ended.signal.throwIfAborted()
     if (this.#options.links === undefined) {
       const message = 'this node does not take part in aggregates: it was started with --aggregate off'
-      throw new NodeError({ code: 'conflict', message })
+      throw conflict(message)
     }
     const earlier = this.#refusal() === undefined ? undefined : this.#recall(asked.name)
     const answered = earlier ?? (await abortable(this.#ask(asked), signal))
@@ -191,12 +191,12 @@ export class Aggregates {
   #refusal(): NodeError | undefined {
     if (this.#running.size >= MAX_RUNNING_QUESTIONS) {
       const message = `${MAX_RUNNING_QUESTIONS} aggregate queries are already running; wait for one to finish`
-      return new NodeError({ code: 'conflict', message })
+      return conflict(message)
     }
     const waitMs = this.#engine.waitMs(this.#now())
     if (waitMs === 0) return undefined
     const message = `too many aggregate queries: neighbours answer one per second; try again in ${Math.ceil(waitMs / 1_000)} s`
-    return new NodeError({ code: 'conflict', message })
+    return conflict(message)
   }
 
   #begin(running: Running): void {

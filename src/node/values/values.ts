@@ -13,7 +13,7 @@ import {
 import type { Figure } from '../../wire/aggregate-message.ts'
 import { MAX_NODE_VALUES, MAX_VALUE_NAME_BYTES } from '../../wire/limits.ts'
 import type { NamedValue } from '../api/api.ts'
-import { badInput, NodeError } from '../api/errors.ts'
+import { badInput, notFound } from '../api/errors.ts'
 import type { ValueStore } from './ports.ts'
 
 /** The name of values that are given none. */
@@ -164,7 +164,7 @@ function find(held: readonly Held[], name: string, value: Decimal, found: readon
   )
   if (one !== undefined) return one
   const message = `there is no value ${shown(formatDecimal(value))} named ${name}`
-  throw new NodeError({ code: 'not-found', message })
+  throw notFound(message)
 }
 
 /** In an error. Ten thousand digits help nobody. */

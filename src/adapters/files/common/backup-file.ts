@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import * as z from 'zod'
 import { blockSchema } from '../../../node/api/access-shapes.ts'
-import { badInput, NodeError } from '../../../node/api/errors.ts'
+import { badInput, conflict, NodeError, notFound } from '../../../node/api/errors.ts'
 import { syncFolder } from '../../os/atomic-write.ts'
 import { renameFile } from '../../os/rename.ts'
 import { diskError, isMissing } from './disk-error.ts'
@@ -65,11 +65,9 @@ export async function writeBackup(path: string, backup: Backup, replace: boolean
     .toString('base64')
     .replace(/.{1,64}/g, '$&\n')
   if (lines.length > MAX_BYTES - 1024)
-    throw new NodeError({
-      code: 'conflict',
-      message:
-        'the backup would exceed 256 MiB, because this node shares too many files; unshare some folders first'
-    })
+    throw conflict(
+      'the backup would exceed 256 MiB, because this node shares too many files; unshare some folders first'
+    )
   const written = replace ? `${path}.${randomBytes(4).toString('hex')}.tmp` : path
   const file = await open(written, 'wx', 0o600).catch(error => {
     if (isMissing(error))
@@ -105,7 +103,7 @@ export async function readBackup(path: string): Promise<Backup> {
     if (facts.isFile() && facts.size <= MAX_BYTES) text = await readFile(path, 'latin1')
   } catch (error) {
     if (!isMissing(error)) throw diskError(error, 'read', path)
-    throw new NodeError({ code: 'not-found', message: `${path} does not exist` }, { cause: error })
+    throw notFound(`${path} does not exist`, error as Error)
   }
   const [begin, end] = [text.indexOf(BEGIN), text.indexOf(END)]
   if (begin < 0)

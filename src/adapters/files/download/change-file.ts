@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto'
 import { lstatSync, renameSync, type Stats, unlinkSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { numberedName } from '../../../content/safe-name.ts'
-import { NodeError } from '../../../node/api/errors.ts'
+import { conflict } from '../../../node/api/errors.ts'
 import type { ExpectedFile, MoveOptions, OldFile, Placed } from '../../../node/download/download-ports.ts'
 import { syncFolderSync } from '../../os/atomic-write.ts'
 import { renameFileSync, retryWhileOpen } from '../../os/rename.ts'
@@ -77,8 +77,7 @@ export function remove(path: string, expected: ExpectedFile, trashed?: string): 
 export function move(from: string, to: string, { expected, replaces }: MoveOptions): Placed | undefined {
   const before = expected === undefined ? lstatSync(from) : statsIfExpected(from, expected)
   if (before === undefined) return undefined
-  if (replaces === undefined && !renameIfFree(from, to))
-    throw new NodeError({ code: 'conflict', message: `${to} exists already` })
+  if (replaces === undefined && !renameIfFree(from, to)) throw conflict(`${to} exists already`)
   const path = replaces === undefined ? to : replace(from, to, replaces)
   if (path === undefined) return undefined
   const stamp = stampAfterRename(path, before)

@@ -7,7 +7,7 @@ import { basename, dirname, join } from 'node:path'
 import { isMainThread } from 'node:worker_threads'
 import { numberedName } from '../../../content/safe-name.ts'
 import type { OnExists } from '../../../node/api/api.ts'
-import { NodeError } from '../../../node/api/errors.ts'
+import { conflict } from '../../../node/api/errors.ts'
 import type { Placed } from '../../../node/download/download-ports.ts'
 import { retryWhileOpen } from '../../os/rename.ts'
 import { link, rename, unlink, writeFile } from '../../os/user-fs.ts'
@@ -43,16 +43,13 @@ export async function placeFile(
   for (let number = 1; number <= MAX_NUMBER; number++) {
     const path = number === 1 ? target : join(dirname(target), numberedName(basename(target), number))
     if (isReserved?.(path) !== true && (await moveIfFree(from, path))) return { path, placed: true }
-    if (onExists === 'fail') throw new NodeError({ code: 'conflict', message: `${target} exists already` })
+    if (onExists === 'fail') throw conflict(`${target} exists already`)
     if (onExists === 'skip') {
       await retryWhileOpen(() => disk.unlink(from))
       return { path: target, placed: false }
     }
   }
-  throw new NodeError({
-    code: 'conflict',
-    message: `${target} already exists, and so do ${MAX_NUMBER} numbered copies`
-  })
+  throw conflict(`${target} already exists, and so do ${MAX_NUMBER} numbered copies`)
 }
 
 /** Unlike rename, link never replaces what is there. */

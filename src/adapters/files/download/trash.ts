@@ -3,7 +3,7 @@
  */
 
 import { dirname, join, relative, sep } from 'node:path'
-import { NodeError } from '../../../node/api/errors.ts'
+import { conflict } from '../../../node/api/errors.ts'
 import type { OldFile, Trash } from '../../../node/download/download-ports.ts'
 import {
   expired,
@@ -90,11 +90,7 @@ export class DiskTrash implements Trash {
 async function create(trash: string): Promise<void> {
   await unlessExists(mkdir(trash, PRIVATE_FOLDER_MODE))
   if (!(await lstat(trash)).isDirectory())
-    throw new NodeError({
-      code: 'conflict',
-      reason: 'not-a-folder',
-      message: `${trash} is not a folder; move it away to allow updates`
-    })
+    throw conflict(`${trash} is not a folder; move it away to allow updates`, 'not-a-folder')
   await writeFile(join(trash, '.p2pignore'), '*\n')
 }
 

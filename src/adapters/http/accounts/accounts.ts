@@ -5,7 +5,7 @@ import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypt
 import { isIPv6 } from 'node:net'
 import { PeerBuckets } from '../../../base/peer-buckets.ts'
 import type { Role } from '../../../node/api/account-shapes.ts'
-import { NodeError } from '../../../node/api/errors.ts'
+import { conflict, notFound } from '../../../node/api/errors.ts'
 import { HttpError } from '../errors.ts'
 import { Passwords } from './passwords.ts'
 
@@ -81,12 +81,9 @@ export class Accounts {
   async add(name: string, password: string, role: Role): Promise<Account> {
     const hash = await this.#passwords.hash(password)
     if (this.#accounts.some(account => account.name === name))
-      throw new NodeError({ code: 'conflict', message: `account ${name} already exists` })
+      throw conflict(`account ${name} already exists`)
     if (this.#accounts.length >= MAX_ACCOUNTS)
-      throw new NodeError({
-        code: 'conflict',
-        message: `the limit of ${MAX_ACCOUNTS} accounts is reached: remove one first`
-      })
+      throw conflict(`the limit of ${MAX_ACCOUNTS} accounts is reached: remove one first`)
     const account = { name, role, createdAt: this.#now(), password: hash }
     await this.#save([...this.#accounts, account])
     return shown(account)
@@ -137,7 +134,7 @@ export class Accounts {
 
   #find(name: string): SavedAccount {
     const account = this.#accounts.find(account => account.name === name)
-    if (account === undefined) throw new NodeError({ code: 'not-found', message: `no account named ${name}` })
+    if (account === undefined) throw notFound(`no account named ${name}`)
     return account
   }
 

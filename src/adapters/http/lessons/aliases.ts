@@ -10,7 +10,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import * as z from 'zod'
 import { credentialsSchema } from '../../../node/api/account-shapes.ts'
 import type { FileToAdd, GuestApi, NodeApi, Peer } from '../../../node/api/api.ts'
-import { badInput, NodeError } from '../../../node/api/errors.ts'
+import { badInput, notFound } from '../../../node/api/errors.ts'
 import { MAX_BODY_BYTES } from '../../../node/api/limits.ts'
 import {
   connectBodySchema,
@@ -306,11 +306,7 @@ async function targetOf(
   if (['link', 'encrypted', 'peer'].includes(parseText(wanted).kind)) return { target: wanted }
   const [first, ...others] = (await filesNamed(node, wanted, signal)).files
   if (first === undefined)
-    throw new NodeError({
-      code: 'not-found',
-      reason: 'sources-unreachable',
-      message: `no reachable node has a file named ${wanted}`
-    })
+    throw notFound(`no reachable node has a file named ${wanted}`, 'sources-unreachable')
   return {
     target: first.link,
     first,

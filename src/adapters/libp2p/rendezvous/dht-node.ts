@@ -4,7 +4,7 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { abortable } from '../../../base/abort.ts'
 import { dhtName } from '../../../base/rendezvous-nodes.ts'
-import { NodeError, RANDOM_PORTS } from '../../../node/api/errors.ts'
+import { NodeError, RANDOM_PORTS, unreachable } from '../../../node/api/errors.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { explainSilence } from './dht-silence.ts'
 import { type DhtQuery, type DhtServer, type DhtStream, type HyperDht, loadHyperDht } from './hyperdht.ts'
@@ -47,7 +47,7 @@ export class DhtNode implements AsyncDisposable {
     if (nodes.length === 0 && process.env.P2PNODE_NO_PUBLIC_DHT) {
       const message =
         'P2PNODE_NO_PUBLIC_DHT disables the public DHT; unset it, or choose a private DHT with --rendezvous HOST:PORT'
-      throw new NodeError({ code: 'unreachable', reason: 'rendezvous-unreachable', message })
+      throw unreachable(message, 'rendezvous-unreachable')
     }
     this.#options = options
     this.#dht = new (loadHyperDht())({

@@ -4,7 +4,7 @@
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import { NodeError } from '../../../node/api/errors.ts'
+import { type NodeError, unreachable } from '../../../node/api/errors.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import type { Endpoint } from './hyperdht.ts'
 
@@ -22,7 +22,7 @@ export async function explainSilence(nodes: readonly Endpoint[], dht: string): P
   const isBlocked = udp === 'EPERM' || (udp === 'ABORT_ERR' && (tcp === undefined || tcp === 'ECONNREFUSED'))
   if (isBlocked) {
     const message = `${dht} does not answer over UDP, so a firewall probably blocks UDP; allow outgoing UDP, or use another network`
-    return new NodeError({ code: 'unreachable', reason: 'udp-blocked', message })
+    return unreachable(message, 'udp-blocked')
   }
   const causes: Record<string, string> = {
     ECONNREFUSED: 'no DHT node is running there',
@@ -34,7 +34,7 @@ export async function explainSilence(nodes: readonly Endpoint[], dht: string): P
   const cause =
     causes[udp ?? ''] ?? 'check the Internet connection, and that this network allows outgoing UDP'
   const message = `${dht} cannot be reached: ${cause}`
-  return new NodeError({ code: 'unreachable', reason: 'rendezvous-unreachable', message })
+  return unreachable(message, 'rendezvous-unreachable')
 }
 
 /** The code of the error that one datagram causes; ABORT_ERR if there is none. */

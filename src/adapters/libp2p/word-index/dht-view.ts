@@ -7,7 +7,7 @@ import type { SingleKadDHT } from '@libp2p/kad-dht'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { CID } from 'multiformats/cid'
 import type { DhtApi, DhtPeer, DhtTable, Ring } from '../../../node/api/api.ts'
-import { badInput, NodeError } from '../../../node/api/errors.ts'
+import { badInput, conflict } from '../../../node/api/errors.ts'
 import { refuseSecrets } from '../../../node/secrets.ts'
 import type { Host } from '../host/host.ts'
 
@@ -76,7 +76,7 @@ export class DhtView implements DhtApi {
   #dht(): SingleKadDHT {
     const { dht } = this.#host.services
     if (dht !== undefined) return dht
-    throw new NodeError({ code: 'conflict', message: 'this node has not joined the DHT (--no-dht)' })
+    throw conflict('this node has not joined the DHT (--no-dht)')
   }
 }
 
