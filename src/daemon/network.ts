@@ -179,7 +179,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     },
     onError: err => log.warn({ err }, 'own addresses')
   })
-  const movedPeers = new MovedPeers(host)
+  const movedPeers = new MovedPeers({ host })
   const guard = new ConnectionGuard({
     host,
     isNeighbour: peer => links.isNeighbour(peer),

@@ -26,7 +26,11 @@ export function createRestricted(
   catalog: CatalogParts
 ): Restricted {
   const { inData, log } = context
-  const streams = new RestrictedStreams(host, protocols, peer => context.notify(on => on.notice?.(peer)))
+  const streams = new RestrictedStreams({
+    host,
+    protocols,
+    onNotice: peer => context.notify(on => on.notice?.(peer))
+  })
   const cids = new RestrictedCids({
     store: new JsonRestrictedCidStore(inData('restricted.json'), context),
     catalog: catalog.store,

@@ -207,7 +207,7 @@ describe('the connection guard', () => {
         [0, 1, 6, 7]
       )
     } finally {
-      guard.stop()
+      await guard.stop()
       await Promise.all(crowd.map(host => host[Symbol.asyncDispose]()))
     }
   })

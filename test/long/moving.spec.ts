@@ -56,7 +56,7 @@ describe('a node whose machine moves from Wi-Fi to a cable', () => {
 
   it('calls its peers from the new address, and they drop the silent connection with the old one', async () => {
     const [ann, bob] = [await startHost(), await startHost()]
-    const movedPeers = new MovedPeers(ann)
+    const movedPeers = new MovedPeers({ host: ann })
     movedPeers.start()
     test.use({ [Symbol.asyncDispose]: async () => movedPeers.stop() })
     const [ipv4, ipv6] = ann.getMultiaddrs()

@@ -64,7 +64,7 @@ class Pair implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.reservations.stop()
+    await this.reservations.stop()
     await Promise.all(this.#hosts.map(host => host.stop()))
   }
 

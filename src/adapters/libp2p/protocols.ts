@@ -30,6 +30,9 @@ export interface Inbound {
   signal: AbortSignal
 }
 
+export type StreamHandler = (frames: FrameStream, inbound: Inbound) => Promise<void> | void
+export type Responder<Message> = (request: Message, inbound: Inbound) => Promise<Message | undefined>
+
 export interface ProtocolsOptions {
   host: Pick<Libp2p, 'handle' | 'unhandle'>
   admits(connection: Connection): boolean
@@ -46,10 +49,7 @@ export class Protocols {
   }
 
   /** The stream is reset if `handler` rejects, and otherwise left to it. */
-  async handle(
-    protocol: Protocol,
-    handler: (frames: FrameStream, inbound: Inbound) => Promise<void> | void
-  ): Promise<void> {
+  async handle(protocol: Protocol, handler: StreamHandler): Promise<void> {
     const { id, maxStreams, maxOutboundStreams = maxStreams } = protocol
     const registered = new AbortController()
     this.#registered.set(id, registered)
@@ -71,10 +71,7 @@ export class Protocols {
     })
   }
 
-  async serve<Message>(
-    protocol: RequestProtocol<Message>,
-    answer: (request: Message, inbound: Inbound) => Promise<Message | undefined>
-  ): Promise<void> {
+  async serve<Message>(protocol: RequestProtocol<Message>, answer: Responder<Message>): Promise<void> {
     await this.handle(protocol, async (frames, inbound) => {
       const limit = { signal: inbound.signal, timeoutMs: protocol.timeoutMs }
       const bytes = await frames.read(limit)

@@ -3,7 +3,9 @@
  * a stream's events: js-libp2p 3 loses data or memory in many other orders of the same calls (attaching a
  * reader late, taking a `drain` for room, taking an end for success).
  */
+
 import type { Stream, StreamCloseEvent, StreamMessageEvent } from '@libp2p/interface'
+import { varint } from 'multiformats'
 import { Uint8ArrayList } from 'uint8arraylist'
 import { moveInto } from '../../base/read-buffers.ts'
 import { WireError } from '../../wire/errors.ts'
@@ -338,12 +340,8 @@ export class FrameStream {
 
 /** `payload` with its length before it, in one piece. */
 export function frame(payload: Uint8Array): Uint8Array {
-  const header: number[] = []
-  let rest = payload.byteLength
-  for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) header.push((rest & 0x7f) | 0x80)
-  header.push(rest)
-  const bytes = new Uint8Array(header.length + payload.byteLength)
-  bytes.set(header)
-  bytes.set(payload, header.length)
+  const start = varint.encodingLength(payload.byteLength)
+  const bytes = varint.encodeTo(payload.byteLength, new Uint8Array(start + payload.byteLength))
+  bytes.set(payload, start)
   return bytes
 }

@@ -1,6 +1,7 @@
 /**
  * Applies the access policy to open connections, and tells it when the network may have changed.
  */
+
 import type {
   Connection,
   ConnectionGater,
@@ -11,6 +12,7 @@ import type {
 import type { Access } from '../../../node/peers/access.ts'
 import { inSubnets } from '../../../node/peers/subnet.ts'
 import { ipOf } from '../host/addresses.ts'
+import { HostService } from '../host-service.ts'
 import type { LocalNetworks } from './local-networks.ts'
 
 /** How often the interfaces are checked, ms. */
@@ -22,33 +24,27 @@ export interface AccessWatchOptions {
   networks: LocalNetworks
 }
 
-export class AccessWatch {
-  readonly #options: AccessWatchOptions
+export class AccessWatch extends HostService<AccessWatchOptions> {
   /** Other addresses that a peer claims on the same LAN. Without them, IPv6 would bypass the block of an IPv4 address. */
   readonly #aliases = new WeakMap<Connection, string[]>()
-  #timer: NodeJS.Timeout | undefined
-
-  constructor(options: AccessWatchOptions) {
-    this.#options = options
-  }
 
   async start(): Promise<void> {
-    const { host, access, networks } = this.#options
+    const { host, access, networks } = this.options
     access.blocks.onChange(() => {
       for (const connection of host().getConnections()) this.#enforce(connection)
     })
-    this.#timer = setInterval(() => {
+    this.every(CHECK_MS, () => {
       networks.check()
       if (networks.isDue()) void access.lan.refresh()
-    }, CHECK_MS).unref()
-    host().addEventListener('connection:open', this.#onOpen)
-    host().addEventListener('peer:identify', this.#onIdentify)
+    })
+    this.listen(host(), 'connection:open', this.#onOpen)
+    this.listen(host(), 'peer:identify', this.#onIdentify)
     await access.lan.refresh()
   }
 
   /** Denies nothing. It delays a connection from a LAN until the network is identified, so that its first request is not refused. */
   gater(): ConnectionGater {
-    const { access, networks } = this.#options
+    const { access, networks } = this.options
     const delay = async (_peer: unknown, { remoteAddr }: MultiaddrConnection): Promise<boolean> => {
       const ip = ipOf(remoteAddr)
       if (ip !== undefined && networks.needsReadingFor(ip)) await access.lan.refresh()
@@ -57,14 +53,8 @@ export class AccessWatch {
     return { denyInboundEncryptedConnection: delay, denyOutboundEncryptedConnection: delay }
   }
 
-  stop(): void {
-    clearInterval(this.#timer)
-    this.#options.host().removeEventListener('connection:open', this.#onOpen)
-    this.#options.host().removeEventListener('peer:identify', this.#onIdentify)
-  }
-
   admits({ remotePeer, remoteAddr }: Connection): boolean {
-    const { access } = this.#options
+    const { access } = this.options
     return (
       access.mayConnect(remotePeer.toString(), ipOf(remoteAddr)) && access.isAdmitted(remotePeer.toString())
     )
@@ -72,20 +62,20 @@ export class AccessWatch {
 
   #enforce(connection: Connection): void {
     for (const ip of this.#aliases.get(connection) ?? [])
-      this.#options.access.blocks.locate(connection.remotePeer.toString(), ip)
+      this.options.access.blocks.locate(connection.remotePeer.toString(), ip)
     if (connection.status === 'open' && !this.admits(connection))
       connection.abort(new Error('the peer is blocked'))
   }
 
   readonly #onOpen = ({ detail }: CustomEvent<Connection>): void => {
-    const { access, networks } = this.#options
+    const { access, networks } = this.options
     if (networks.subnetsOf(detail).length === 0) return
     networks.check()
     if (networks.isDue()) void access.lan.refresh()
   }
 
   readonly #onIdentify = ({ detail: { connection, listenAddrs } }: CustomEvent<IdentifyResult>): void => {
-    const subnets = this.#options.networks.subnetsOf(connection)
+    const subnets = this.options.networks.subnetsOf(connection)
     if (subnets.length === 0) return
     this.#aliases.set(
       connection,

@@ -14,6 +14,7 @@ import {
 import { WireError } from '../../../wire/errors.ts'
 import { MAX_CATALOG_FRAME_BYTES } from '../../../wire/limits.ts'
 import { openStream } from '../connected.ts'
+import { HostService } from '../host-service.ts'
 import type { Inbound, Protocol, Protocols } from '../protocols.ts'
 import { type FrameStream, isMalformed, StreamError } from '../streams.ts'
 
@@ -40,31 +41,22 @@ export interface CatalogExchangeInit {
   protocols: Protocols
 }
 
-export class CatalogExchange implements CatalogLinks {
-  readonly #init: CatalogExchangeInit
+export class CatalogExchange extends HostService<CatalogExchangeInit> implements CatalogLinks {
   #server: CatalogServer | undefined
   readonly counts = new Counters<
     'bytes-in' | 'bytes-out' | 'frames-in' | 'frames-out' | 'malformed' | 'broken'
   >()
 
-  constructor(init: CatalogExchangeInit) {
-    this.#init = init
-  }
-
   async start(): Promise<void> {
-    await this.#init.protocols.handle(CATALOG, (frames, inbound) => this.#onStream(frames, inbound))
-  }
-
-  async stop(): Promise<void> {
-    await this.#init.protocols.unhandle(CATALOG)
+    await this.accept(this.options.protocols, CATALOG, (frames, inbound) => this.#onStream(frames, inbound))
   }
 
   neighbours(): PeerKey[] {
-    return this.#init.neighbours()
+    return this.options.neighbours()
   }
 
   hasLibrary(neighbour: PeerKey): boolean {
-    return this.#init.hasLibrary(neighbour)
+    return this.options.hasLibrary(neighbour)
   }
 
   serve(server: CatalogServer | undefined): void {
@@ -72,7 +64,7 @@ export class CatalogExchange implements CatalogLinks {
   }
 
   async push(peer: PeerKey, message: CatalogMessage, signal: AbortSignal): Promise<void> {
-    const frames = await openStream(this.#init.host, peer, CATALOG, signal)
+    const frames = await openStream(this.options.host, peer, CATALOG, signal)
     try {
       await this.#send(frames, message, signal)
       await frames.close({ signal })
@@ -91,7 +83,7 @@ export class CatalogExchange implements CatalogLinks {
     message: CatalogMessage,
     signal: AbortSignal
   ): AsyncGenerator<CatalogMessage> {
-    const frames = await openStream(this.#init.host, peer, CATALOG, signal)
+    const frames = await openStream(this.options.host, peer, CATALOG, signal)
     let ended = false
     try {
       await this.#send(frames, message, signal)
@@ -158,6 +150,6 @@ export class CatalogExchange implements CatalogLinks {
 
   #onFailure(peer: PeerKey, error: unknown): void {
     if (isMalformed(error)) this.counts.add('malformed')
-    this.#init.protocols.report(CATALOG, peer, error)
+    this.options.protocols.report(CATALOG, peer, error)
   }
 }

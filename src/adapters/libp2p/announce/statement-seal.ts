@@ -9,14 +9,7 @@ import type { PeerKey } from '../../../base/ports.ts'
 import type { ReceiptSeal } from '../../../node/search/ports.ts'
 import type { StatementSeal } from '../../../node/values/ports.ts'
 
-const verifyAside = promisify(
-  (
-    key: KeyObject,
-    bytes: Uint8Array,
-    signature: Uint8Array,
-    done: (err: Error | null, isRight: boolean) => void
-  ) => verify(null, bytes, key, signature, done)
-)
+const verifyAside = promisify(verify)
 
 export class Ed25519Seal implements StatementSeal {
   readonly #privateKey: PrivateKey
@@ -34,7 +27,7 @@ export class Ed25519Seal implements StatementSeal {
   async verify(peer: PeerKey, bytes: Uint8Array, signature: Uint8Array): Promise<boolean> {
     try {
       const key = publicKeyOf(peer)
-      return key !== undefined && (await verifyAside(key, bytes, signature))
+      return key !== undefined && (await verifyAside(null, bytes, key, signature))
     } catch {
       // What is no key, or no signature, throws errors of many kinds; they all mean the same here.
       return false

@@ -1,6 +1,7 @@
 /**
  * `/p2pnode/follow/1.0.0` over libp2p: one request and one response per stream.
  */
+
 import type { Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { PeerKey } from '../../../base/ports.ts'
@@ -15,6 +16,7 @@ import {
   type VersionRequest
 } from '../../../wire/follow-message.ts'
 import { MAX_FOLLOW_FRAME_BYTES } from '../../../wire/limits.ts'
+import { HostService } from '../host-service.ts'
 import type { Protocols, RequestProtocol } from '../protocols.ts'
 
 export const FOLLOW: RequestProtocol<FollowMessage> = {
@@ -32,26 +34,16 @@ export interface FollowStreamsOptions {
   answer(request: VersionRequest, asker: PeerKey, signal: AbortSignal): Promise<VersionAnswer>
 }
 
-export class FollowStreams implements VersionLinks {
-  readonly #options: FollowStreamsOptions
-
-  constructor(options: FollowStreamsOptions) {
-    this.#options = options
-  }
-
+export class FollowStreams extends HostService<FollowStreamsOptions> implements VersionLinks {
   async start(): Promise<void> {
-    await this.#options.protocols.serve(FOLLOW, async (message, { peer, signal }) => {
+    await this.respond(this.options.protocols, FOLLOW, async (message, { peer, signal }) => {
       if (message.type !== 'ask') throw new WireError({ code: 'unknown-message', field: 'frame' })
-      return await this.#options.answer(message, peer, signal)
+      return await this.options.answer(message, peer, signal)
     })
   }
 
-  async stop(): Promise<void> {
-    await this.#options.protocols.unhandle(FOLLOW)
-  }
-
   async ask(peer: PeerKey, request: VersionRequest, signal: AbortSignal): ReturnType<VersionLinks['ask']> {
-    const { dial, protocols } = this.#options
+    const { dial, protocols } = this.options
     const remotePeer = peerIdFromString(peer)
     const newStream = (): ReturnType<typeof dial> => dial(remotePeer, FOLLOW.id, { signal })
     try {

@@ -1,6 +1,7 @@
 /**
  * Admission to a group: after the encryption handshake and before the muxer, both sides show their tickets.
  */
+
 import {
   type ConnectionEncrypter,
   type MessageStream,
@@ -8,7 +9,6 @@ import {
   serviceCapabilities
 } from '@libp2p/interface'
 import { byteStream } from '@libp2p/utils'
-import { varint } from 'multiformats'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { Membership, Verdict } from '../../../node/group/membership.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
@@ -19,6 +19,7 @@ import {
   MAX_GROUP_FRAME_BYTES,
   MAX_TICKET_FRAME_BYTES
 } from '../../../wire/group-message.ts'
+import { frame } from '../streams.ts'
 
 /** Precedes the id of an encrypter, so that a ticket never goes to a peer that does not expect one. */
 export const ADMISSION_PREFIX = '/p2pnode/admission/1.0.0'
@@ -150,9 +151,7 @@ class AdmissionFrames {
   }
 
   async write(message: GroupMessage): Promise<void> {
-    const body = encodeGroupMessage(message)
-    const length = varint.encodeTo(body.length, new Uint8Array(varint.encodingLength(body.length)))
-    await this.#bytes.write(Buffer.concat([length, body]), { signal: this.#signal })
+    await this.#bytes.write(frame(encodeGroupMessage(message)), { signal: this.#signal })
   }
 
   async read(maxBytes: number): Promise<GroupMessage> {

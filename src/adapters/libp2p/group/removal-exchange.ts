@@ -1,7 +1,8 @@
 /**
  * Forwards new removals to every connected peer, and closes the connections of removed members.
  */
-import type { Connection, Libp2p, PeerId } from '@libp2p/interface'
+
+import type { Connection, Libp2p } from '@libp2p/interface'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { Membership } from '../../../node/group/membership.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
@@ -11,6 +12,7 @@ import {
   type GroupMessage,
   MAX_GROUP_FRAME_BYTES
 } from '../../../wire/group-message.ts'
+import { HostService } from '../host-service.ts'
 import type { Protocols, RequestProtocol } from '../protocols.ts'
 import type { Admission } from './admission.ts'
 
@@ -33,26 +35,19 @@ export interface RemovalExchangeOptions {
   admission: Admission
 }
 
-export class RemovalExchange {
-  readonly #options: RemovalExchangeOptions
+export class RemovalExchange extends HostService<RemovalExchangeOptions> {
   /** The digest that each peer is known to have. */
   readonly #digests = new Map<PeerKey, string>()
   readonly #pushing = new Set<PeerKey>()
-  readonly #stopped = new AbortController()
-  #timer: NodeJS.Timeout | undefined
-
-  constructor(options: RemovalExchangeOptions) {
-    this.#options = options
-  }
 
   async start(): Promise<void> {
-    const { host, protocols, membership, admission } = this.#options
+    const { host, protocols, membership, admission } = this.options
     admission.onAdmitted = (peer, digest) => this.#note(peer, digest)
     membership.onChange(change => change === 'removals' && this.#syncAll())
-    host.addEventListener('connection:open', this.#onOpen)
-    host.addEventListener('peer:disconnect', this.#onDisconnect)
-    this.#timer = setInterval(() => this.#syncAll(), RETRY_MS).unref()
-    await protocols.serve(GROUP, async ({ digest, removals }, { peer }) => {
+    this.listen(host, 'connection:open', ({ detail }) => this.#sync(detail))
+    this.listen(host, 'peer:disconnect', ({ detail }) => this.#digests.delete(detail.toString()))
+    this.every(RETRY_MS, () => this.#syncAll())
+    await this.respond(protocols, GROUP, async ({ digest, removals }, { peer }) => {
       if (digest !== undefined) this.#digests.set(peer, digest)
       await membership.merge(removals)
       if (digest !== undefined) membership.noteDigest(peer, digest)
@@ -62,31 +57,18 @@ export class RemovalExchange {
     })
   }
 
-  async stop(): Promise<void> {
-    const { host, protocols } = this.#options
-    clearInterval(this.#timer)
-    this.#stopped.abort()
-    host.removeEventListener('connection:open', this.#onOpen)
-    host.removeEventListener('peer:disconnect', this.#onDisconnect)
-    await protocols.unhandle(GROUP)
-  }
-
-  readonly #onOpen = ({ detail }: CustomEvent<Connection>): void => this.#sync(detail)
-  readonly #onDisconnect = ({ detail }: CustomEvent<PeerId>): void =>
-    void this.#digests.delete(detail.toString())
-
   #note(peer: PeerKey, digest: string): void {
     this.#digests.set(peer, digest)
-    this.#options.membership.noteDigest(peer, digest)
+    this.options.membership.noteDigest(peer, digest)
   }
 
   #syncAll(): void {
-    for (const connection of this.#options.host.getConnections()) this.#sync(connection)
+    for (const connection of this.options.host.getConnections()) this.#sync(connection)
   }
 
   #sync(connection: Connection): void {
-    const { membership } = this.#options
-    if (connection.status !== 'open' || this.#stopped.signal.aborted) return
+    const { membership } = this.options
+    if (connection.status !== 'open' || this.stopped.aborted) return
     const peer = connection.remotePeer.toString()
     if (!membership.isMember(peer))
       void this.#push(connection, NOTICE_MS).then(() => connection.abort(new Error('removed from the group')))
@@ -100,9 +82,9 @@ export class RemovalExchange {
   }
 
   async #push(connection: Connection, withinMs: number): Promise<boolean> {
-    const { protocols, membership } = this.#options
+    const { protocols, membership } = this.options
     const { digest, removals } = membership
-    using limit = timeLimit(withinMs, this.#stopped.signal)
+    using limit = timeLimit(withinMs, this.stopped)
     try {
       await protocols.request(connection, GROUP, { digest, removals }, limit.signal)
       this.#note(connection.remotePeer.toString(), digest)

@@ -4,6 +4,7 @@
  * A peer that has several connections from one PeerId tells each of them. A node then sends a fresh nonce, which the peer forwards on
  * the other connections. A node signs any nonce but its own, so a signature can come only from a twin that is running now.
  */
+
 import { randomBytes } from 'node:crypto'
 import type { Connection, Libp2p, PrivateKey } from '@libp2p/interface'
 import { PeerBuckets } from '../../../base/peer-buckets.ts'
@@ -18,6 +19,7 @@ import {
   type TwinMessage
 } from '../../../wire/twin-message.ts'
 import { EnvelopeSeal, type Purpose } from '../announce/envelope.ts'
+import { HostService } from '../host-service.ts'
 import type { Protocols, RequestProtocol } from '../protocols.ts'
 
 export const TWIN: RequestProtocol<TwinMessage> = {
@@ -47,19 +49,16 @@ export interface TwinWatchOptions {
   onGone(): void
 }
 
-export class TwinWatch {
-  readonly #options: TwinWatchOptions
+export class TwinWatch extends HostService<TwinWatchOptions> {
   readonly #seal: EnvelopeSeal
   readonly #rates = new PeerBuckets(REQUEST_RATE, MAX_LIMITED_PEERS)
   /** The nonce of each check in progress. */
   readonly #checks = new Map<Connection, Buffer>()
   /** Connections on which the last check found a twin. */
   readonly #witnesses = new Set<Connection>()
-  readonly #stopped = new AbortController()
-  #timer: NodeJS.Timeout | undefined
 
   constructor(options: TwinWatchOptions) {
-    this.#options = options
+    super(options)
     this.#seal = new EnvelopeSeal(options.privateKey, TWIN_PROOF)
   }
 
@@ -68,22 +67,15 @@ export class TwinWatch {
   }
 
   async start(): Promise<void> {
-    const { host, protocols } = this.#options
-    await protocols.serve(TWIN, async (message, { peer, connection }) => {
+    const { host, protocols } = this.options
+    await this.respond(protocols, TWIN, async (message, { peer, connection }) => {
       const proof = await this.#answer(message, peer, connection)
       return { type: 'answer' as const, proof }
     })
-    host.addEventListener('connection:open', this.#onOpen)
-    this.#timer = setInterval(() => {
+    this.listen(host, 'connection:open', this.#onOpen)
+    this.every(RECHECK_MS, () => {
       for (const connection of this.#witnesses) void this.#check(connection)
-    }, RECHECK_MS).unref()
-  }
-
-  async stop(): Promise<void> {
-    clearInterval(this.#timer)
-    this.#stopped.abort()
-    this.#options.host.removeEventListener('connection:open', this.#onOpen)
-    await this.#options.protocols.unhandle(TWIN)
+    })
   }
 
   readonly #onOpen = ({ detail: connection }: CustomEvent<Connection>): void => {
@@ -116,11 +108,11 @@ export class TwinWatch {
     const proof = await this.#request(connection, { type: 'ask', nonce }, 2 * TWIN.timeoutMs)
     const opened = proof && (await this.#seal.open(proof))
     this.#checks.delete(connection)
-    if (opened?.signer !== this.#options.host.peerId.toString() || !nonce.equals(opened.payload)) {
-      if (this.#witnesses.delete(connection) && !this.hasTwin) this.#options.onGone()
+    if (opened?.signer !== this.options.host.peerId.toString() || !nonce.equals(opened.payload)) {
+      if (this.#witnesses.delete(connection) && !this.hasTwin) this.options.onGone()
       return
     }
-    if (!this.hasTwin) this.#options.onFound()
+    if (!this.hasTwin) this.options.onFound()
     this.#witnesses.add(connection)
   }
 
@@ -130,9 +122,9 @@ export class TwinWatch {
     message: TwinMessage,
     withinMs = TWIN.timeoutMs
   ): Promise<Uint8Array | undefined> {
-    using limit = timeLimit(withinMs, this.#stopped.signal)
+    using limit = timeLimit(withinMs, this.stopped)
     try {
-      const answer = await this.#options.protocols.request(connection, TWIN, message, limit.signal)
+      const answer = await this.options.protocols.request(connection, TWIN, message, limit.signal)
       return answer.type === 'answer' ? answer.proof : undefined
     } catch {
       // `request` has logged it.
@@ -141,7 +133,7 @@ export class TwinWatch {
   }
 
   #siblingsOf(connection: Connection): Connection[] {
-    return this.#options.host
+    return this.options.host
       .getConnections(connection.remotePeer)
       .filter(other => other !== connection && other.status === 'open')
   }

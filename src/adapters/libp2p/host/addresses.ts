@@ -1,11 +1,13 @@
 /**
  * Which addresses lie where: our own machine, a LAN that we are on, or the Internet.
  */
+
 import { BlockList, isIPv4 } from 'node:net'
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
 import { type Multiaddr, multiaddr, registry } from '@multiformats/multiaddr'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { Reach } from '../../../node/peers/nearness.ts'
+import { brieflyCached } from '../../../node/timing/briefly-cached.ts'
 
 // Suffixes of our own, from the private range of the multicodec table. They mark the remote end of an open connection, and
 // are sent only to that peer, as the address at which it is observed.
@@ -151,17 +153,10 @@ export function isLinkLocal(ip: string): boolean {
   return LINK_LOCAL.check(ip, isIPv4(ip) ? 'ipv4' : 'ipv6')
 }
 
-let known: { at: number; interfaces: Interface[] } | undefined
-
 /** Addresses of this machine, at most INTERFACES_AGE_MS old. */
-export function interfaces(): Interface[] {
-  const now = performance.now()
-  if (known === undefined || now - known.at > INTERFACES_AGE_MS) {
-    const all = Object.entries(networkInterfaces())
-    known = { at: now, interfaces: all.flatMap(([name, list = []]) => list.map(i => ({ ...i, name }))) }
-  }
-  return known.interfaces
-}
+export const interfaces = brieflyCached(INTERFACES_AGE_MS, (): Interface[] =>
+  Object.entries(networkInterfaces()).flatMap(([name, list = []]) => list.map(i => ({ ...i, name })))
+)
 
 /** Of this machine's interfaces: building one costs more than checking a hundred addresses. */
 const SUBNETS = new Map<string, BlockList>()

@@ -2,10 +2,12 @@
  * Keeps room for newcomers. The library refuses everybody once it holds its greatest number of connections, so whoever
  * opens that many and says nothing would lock all others out.
  */
+
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { Counters } from '../../../base/counters.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { fairRoom } from '../../../reach/fair-share.ts'
+import { HostService } from '../host-service.ts'
 import { networkOfAddress } from './networks.ts'
 
 /** Connections from which on idle ones make room. Below what the library takes by a second's worth of one IP. */
@@ -24,34 +26,23 @@ export interface ConnectionGuardOptions {
   maxConnections?: number
 }
 
-export class ConnectionGuard {
-  readonly #options: ConnectionGuardOptions
-  readonly #maxConnections: number
+export class ConnectionGuard extends HostService<ConnectionGuardOptions> {
   /** Why connections were closed. */
   readonly drops = new Counters<'idle' | 'gave-way' | 'too-many-of-peer'>()
 
-  constructor(options: ConnectionGuardOptions) {
-    this.#options = options
-    this.#maxConnections = options.maxConnections ?? MAX_GUARDED_CONNECTIONS
-  }
-
   start(): void {
-    this.#options.host.addEventListener('connection:open', this.#onOpen)
-  }
-
-  stop(): void {
-    this.#options.host.removeEventListener('connection:open', this.#onOpen)
+    this.listen(this.options.host, 'connection:open', this.#onOpen)
   }
 
   readonly #onOpen = ({ detail: connection }: CustomEvent<Connection>): void => {
-    const { host } = this.#options
+    const { host, maxConnections = MAX_GUARDED_CONNECTIONS } = this.options
     const ofPeer = host.getConnections(connection.remotePeer).filter(isOpen)
     if (ofPeer.length > MAX_CONNECTIONS_PER_PEER && connection.direction === 'inbound') {
       this.#close(connection, 'too-many-of-peer')
       return
     }
     const all = host.getConnections().filter(isOpen)
-    if (all.length <= this.#maxConnections) return
+    if (all.length <= maxConnections) return
     const idle = this.#mostDispensable(all)
     // A newcomer is idle at first. It must not lose against an address that keeps all its connections in use.
     const inbound = all
@@ -66,19 +57,15 @@ export class ConnectionGuard {
 
   /** Of the IP that holds most of the idle ones, the oldest: it had time to become of use. */
   #mostDispensable(connections: readonly Connection[]): Connection | undefined {
-    const byIp = new Map<string, Connection[]>()
-    for (const connection of connections) {
-      if (connection.direction !== 'inbound' || this.isInUse(connection)) continue
-      const ip = networkOfAddress(connection.remoteAddr)
-      byIp.set(ip, [...(byIp.get(ip) ?? []), connection])
-    }
+    const idle = connections.filter(each => each.direction === 'inbound' && !this.isInUse(each))
+    const byIp = Map.groupBy(idle, ({ remoteAddr }) => networkOfAddress(remoteAddr))
     const [most = []] = [...byIp.values()].sort((a, b) => b.length - a.length)
     return most.sort((a, b) => a.timeline.open - b.timeline.open)[0]
   }
 
   /** Whether it is the connection of a neighbour, or carries something of those protocols. */
   isInUse({ remotePeer, streams }: Connection): boolean {
-    const { protocols, isNeighbour } = this.#options
+    const { protocols, isNeighbour } = this.options
     return isNeighbour(remotePeer.toString()) || streams.some(({ protocol }) => protocols.includes(protocol))
   }
 

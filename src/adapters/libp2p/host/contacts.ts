@@ -1,6 +1,7 @@
 /**
  * Open connections of the host, in the words of the node: implements the supervisor's `Contacts`.
  */
+
 import type { Connection, IdentifyResult, PeerId } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
@@ -10,6 +11,7 @@ import type { ContactView } from '../../../node/node-ports.ts'
 import type { Reach } from '../../../node/peers/nearness.ts'
 import type { Contacts } from '../../../node/peers/ports.ts'
 import { MAX_SOURCE_ADDRESSES } from '../../../wire/limits.ts'
+import { HostService } from '../host-service.ts'
 import { hasZone, ipOf, isCircuit, isNear, isPath, isPublicPlace, reachOf } from './addresses.ts'
 import { dialFailure } from './dial-failure.ts'
 import { type DialPolicy, peerAtEnd } from './dial-policy.ts'
@@ -30,57 +32,37 @@ export interface ContactEvents {
   onIdentified(peer: PeerKey): void
 }
 
-export class HostContacts implements Contacts {
-  readonly #host: Host
-  readonly #policy: DialPolicy
+interface HostContactsOptions {
+  host: Host
+  policy: DialPolicy
   /** A peer that speaks it is one of us. */
-  readonly #protocol: string
-  readonly #events: ContactEvents
-  readonly #relayProtocol: string | undefined
+  protocol: string
+  relayProtocol?: string
+  events: ContactEvents
+}
+
+export class HostContacts extends HostService<HostContactsOptions> implements Contacts {
   readonly #speakers = new Set<PeerKey>()
   /** A superpeer lists hundreds of connections whenever one opens. */
   readonly #places = new WeakMap<Connection, Pick<ContactView, 'address' | 'path'>>()
   /** The public addresses of connected relays. */
   readonly #relays = new Map<PeerKey, string>()
-  #timer: NodeJS.Timeout | undefined
-
-  constructor(options: {
-    host: Host
-    policy: DialPolicy
-    protocol: string
-    relayProtocol?: string
-    events: ContactEvents
-  }) {
-    this.#relayProtocol = options.relayProtocol
-    this.#host = options.host
-    this.#policy = options.policy
-    this.#protocol = options.protocol
-    this.#events = options.events
-  }
 
   async start(): Promise<void> {
-    await forgetOldest(this.#host)
-    this.#host.addEventListener('peer:connect', this.#onConnect)
-    this.#host.addEventListener('peer:disconnect', this.#onDisconnect)
-    this.#host.addEventListener('peer:identify', this.#onIdentify)
-    this.#timer = setInterval(() => {
-      for (const id of this.#host.getPeers()) this.#met(id)
-      forgetOldest(this.#host).catch(() => undefined)
-    }, MEETING_INTERVAL_MS)
-    this.#timer.unref()
-  }
-
-  stop(): void {
-    clearInterval(this.#timer)
-    this.#host.removeEventListener('peer:connect', this.#onConnect)
-    this.#host.removeEventListener('peer:disconnect', this.#onDisconnect)
-    this.#host.removeEventListener('peer:identify', this.#onIdentify)
+    await forgetOldest(this.options.host)
+    this.listen(this.options.host, 'peer:connect', this.#onConnect)
+    this.listen(this.options.host, 'peer:disconnect', this.#onDisconnect)
+    this.listen(this.options.host, 'peer:identify', this.#onIdentify)
+    this.every(MEETING_INTERVAL_MS, () => {
+      for (const id of this.options.host.getPeers()) this.#met(id)
+      forgetOldest(this.options.host).catch(() => undefined)
+    })
   }
 
   /** One contact for each peer: its oldest open connection, a direct one before a relayed one. */
   list(): ContactView[] {
     const byPeer = new Map<PeerKey, Connection>()
-    for (const connection of this.#host.getConnections()) {
+    for (const connection of this.options.host.getConnections()) {
       if (connection.status !== 'open') continue
       const peer = connection.remotePeer.toString()
       const known = byPeer.get(peer)
@@ -95,8 +77,9 @@ export class HostContacts implements Contacts {
   }
 
   connectedAt(peer: PeerKey): number | undefined {
-    return this.#host.getConnections(peerIdFromString(peer)).findLast(({ status }) => status === 'open')
-      ?.timeline.open
+    return this.options.host
+      .getConnections(peerIdFromString(peer))
+      .findLast(({ status }) => status === 'open')?.timeline.open
   }
 
   async dial(
@@ -105,15 +88,16 @@ export class HostContacts implements Contacts {
   ): Promise<PeerKey> {
     const address = target.address === undefined ? undefined : multiaddr(target.address)
     const isPlace = address !== undefined && address.getComponents()[0]?.name !== 'p2p'
-    if (address && this.#policy.isBlocked(address)) throw new Error('it is blocked; see: p2pnode blocks')
-    if (isPlace) this.#policy.name(address)
+    if (address && this.options.policy.isBlocked(address))
+      throw new Error('it is blocked; see: p2pnode blocks')
+    if (isPlace) this.options.policy.name(address)
     const peer = target.peer ?? (address && peerAtEnd(address))
     try {
       const place = isPlace ? address : peerIdFromString(peer as PeerKey)
-      const { remotePeer } = await this.#host.dial(place, { signal }).catch((error: Error) => {
+      const { remotePeer } = await this.options.host.dial(place, { signal }).catch((error: Error) => {
         // libp2p joins concurrent dials of one peer, and fails them all if the first has no usable address.
         if (!isPlace || !NO_ADDRESS_ERRORS.includes(error.name)) throw error
-        return this.#host.dial(place, { signal })
+        return this.options.host.dial(place, { signal })
       })
       return remotePeer.toString()
     } catch (error) {
@@ -122,31 +106,31 @@ export class HostContacts implements Contacts {
   }
 
   async hangUp(peer: PeerKey): Promise<void> {
-    await this.#host.hangUp(peerIdFromString(peer), { signal: AbortSignal.timeout(5_000) })
+    await this.options.host.hangUp(peerIdFromString(peer), { signal: AbortSignal.timeout(5_000) })
   }
 
   /** Ends all connections with a peer at once, without a word. */
   cut(peer: PeerKey, reason: string): void {
-    for (const connection of this.#host.getConnections(peerIdFromString(peer)))
+    for (const connection of this.options.host.getConnections(peerIdFromString(peer)))
       connection.abort(new Error(reason))
   }
 
   async remembered(): Promise<PeerKey[]> {
-    return (await lastMet(this.#host, MAX_REMEMBERED)).map(({ id }) => id.toString())
+    return (await lastMet(this.options.host, MAX_REMEMBERED)).map(({ id }) => id.toString())
   }
 
   async remember(peer: PeerKey, addresses: string[]): Promise<void> {
     const multiaddrs = addresses.map(text => multiaddr(text))
-    for (const address of multiaddrs) this.#policy.name(address)
-    await this.#host.peerStore.merge(peerIdFromString(peer), { multiaddrs })
+    for (const address of multiaddrs) this.options.policy.name(address)
+    await this.options.host.peerStore.merge(peerIdFromString(peer), { multiaddrs })
   }
 
   async learn(peer: PeerKey, addresses: string[], from: PeerKey | 'lan'): Promise<boolean> {
-    return await keepTold(this.#host, { peer, addresses }, from)
+    return await keepTold(this.options.host, { peer, addresses }, from)
   }
 
   async forget(peer: PeerKey): Promise<void> {
-    await forgetStranger(this.#host, peerIdFromString(peer))
+    await forgetStranger(this.options.host, peerIdFromString(peer))
   }
 
   /**
@@ -154,7 +138,7 @@ export class HostContacts implements Contacts {
    * spread over them. Addresses of our LAN go only to a peer on it.
    */
   referrals(count: number, asker: PeerKey): string[] {
-    const reaches = reachesFor(this.#host, asker)
+    const reaches = reachesFor(this.options.host, asker)
     const relays = [...this.#relays].filter(([peer]) => peer !== asker).slice(0, count)
     for (const [peer, address] of relays) setMostRecent(this.#relays, peer, address, Number.POSITIVE_INFINITY)
     const dialled = this.list()
@@ -170,9 +154,9 @@ export class HostContacts implements Contacts {
    * too.
    */
   async addressesFor(asker: PeerKey, peer: PeerKey): Promise<string[]> {
-    const reaches = reachesFor(this.#host, asker)
+    const reaches = reachesFor(this.options.host, asker)
     try {
-      const { addresses } = await this.#host.peerStore.get(peerIdFromString(peer))
+      const { addresses } = await this.options.host.peerStore.get(peerIdFromString(peer))
       return addresses
         .map(({ multiaddr: address }) => address)
         .filter(address => mayTell(address, reaches))
@@ -203,40 +187,40 @@ export class HostContacts implements Contacts {
 
   /** What cannot be written down is no loss while we are connected. */
   #met(id: PeerId, addresses?: Multiaddr[]): void {
-    noteMeeting(this.#host, id, addresses).catch(() => undefined)
+    noteMeeting(this.options.host, id, addresses).catch(() => undefined)
   }
 
   readonly #onConnect = ({ detail }: CustomEvent<PeerId>): void => {
-    const connection = this.#host.getConnections(detail)[0]
+    const connection = this.options.host.getConnections(detail)[0]
     const address = connection === undefined ? '' : withPeer(connection.remoteAddr, detail.toString())
-    this.#events.onConnected(detail.toString(), address)
+    this.options.events.onConnected(detail.toString(), address)
   }
 
   readonly #onDisconnect = ({ detail }: CustomEvent<PeerId>): void => {
     this.#speakers.delete(detail.toString())
     this.#relays.delete(detail.toString())
-    this.#events.onDisconnected(detail.toString())
+    this.options.events.onDisconnected(detail.toString())
   }
 
   readonly #onIdentify = ({ detail }: CustomEvent<IdentifyResult>): void => {
     const { peerId, connection } = detail
     // What a peer said at last is sometimes read after it has gone.
-    if (this.#host.getConnections(peerId).length === 0) return
+    if (this.options.host.getConnections(peerId).length === 0) return
     const peer = peerId.toString()
     // Of itself, too, it is believed only so far; where we reached it is beyond doubt.
     const said = (detail.signedPeerRecord?.addresses ?? detail.listenAddrs).map(String)
     const isPlace = connection.direction === 'outbound' && !isPath(connection.remoteAddr)
     const reached = isPlace ? [connection.remoteAddr] : []
-    const addresses = [...reached, ...believed(this.#host, { peer, addresses: said }, peer)]
+    const addresses = [...reached, ...believed(this.options.host, { peer, addresses: said }, peer)]
     this.#met(peerId, addresses)
     // Only at the IP that it connects from: otherwise a peer could send every newcomer to a third machine.
     const relay = addresses.find(each => isPublicPlace(each) && ipOf(each) === ipOf(connection.remoteAddr))
-    if (relay !== undefined && detail.protocols.some(each => each === this.#relayProtocol))
+    if (relay !== undefined && detail.protocols.some(each => each === this.options.relayProtocol))
       this.#relays.set(peer, withPeer(relay, peer))
     else if (!isCircuit(connection.remoteAddr)) this.#relays.delete(peer)
-    if (!detail.protocols.includes(this.#protocol)) return
+    if (!detail.protocols.includes(this.options.protocol)) return
     this.#speakers.add(peer)
-    this.#events.onIdentified(peer)
+    this.options.events.onIdentified(peer)
   }
 }
 

@@ -8,6 +8,7 @@ import type { Problem, Reason } from '../../../base/reasons.ts'
 import type { ContactView, HostView } from '../../../node/node-ports.ts'
 import type { HostFacts } from '../../../node/reach/reach-view.ts'
 import { type DhtRole, DhtRoleRule, ROLE_INTERVAL_MS } from '../../../node/word-index/dht-role.ts'
+import { HostService } from '../host-service.ts'
 import { interfaces, ipOf, isLinkLocal, isPublicPlace, reachOf } from './addresses.ts'
 import type { HostContacts } from './contacts.ts'
 import { defaultGateway, defaultRouteFirst } from './default-route.ts'
@@ -20,32 +21,20 @@ import { lastMet } from './met-peers.ts'
 const MAX_LOOKED_AT = 20
 const PROXY_VARIABLES = ['HTTPS_PROXY', 'HTTP_PROXY', 'ALL_PROXY'].flatMap(name => [name, name.toLowerCase()])
 
-export class Libp2pHostView implements HostView {
-  readonly #host: Host
-  readonly #contacts: HostContacts
-  readonly #clock: Clock
-  readonly #bootstrap: readonly string[]
+interface HostViewOptions {
+  host: Host
+  contacts: HostContacts
+  clock: Clock
+  /** Addresses that are dialled from the start. */
+  bootstrap: readonly string[]
+  onDebug?: (error: unknown, what: string) => void
+}
+
+export class Libp2pHostView extends HostService<HostViewOptions> implements HostView {
   #onRole: (role: DhtRole) => Promise<void> = async () => {}
   readonly #rule = new DhtRoleRule()
   readonly #warnings: Problem[] = []
-  readonly #onDebug: (error: unknown, what: string) => void
   #gateway: string | undefined
-  #timer: NodeJS.Timeout | undefined
-
-  constructor(options: {
-    host: Host
-    contacts: HostContacts
-    clock: Clock
-    /** Addresses that are dialled from the start. */
-    bootstrap: readonly string[]
-    onDebug?: (error: unknown, what: string) => void
-  }) {
-    this.#onDebug = options.onDebug ?? (() => {})
-    this.#host = options.host
-    this.#contacts = options.contacts
-    this.#clock = options.clock
-    this.#bootstrap = options.bootstrap
-  }
 
   /** `told` hears the role every minute, whether or not it changed. */
   onRole(told: (role: DhtRole) => Promise<void>): void {
@@ -56,39 +45,36 @@ export class Libp2pHostView implements HostView {
   async start(): Promise<void> {
     await this.#decideRole(await this.#willMeetPublicPeers())
     await this.readRoute()
-    this.#timer = setInterval(() => {
+    this.every(ROLE_INTERVAL_MS, () => {
       void this.readRoute()
       this.#decideRole().catch(err =>
         this.warn(`the role in the DHT and the word index cannot be changed: ${(err as Error).message}`)
       )
-    }, ROLE_INTERVAL_MS)
-    this.#timer.unref()
-  }
-
-  stop(): void {
-    clearInterval(this.#timer)
+    })
   }
 
   /** Reads the default route, which determines the order of `addresses`. Never rejects. */
   async readRoute(): Promise<void> {
-    if (!listenAddresses(this.#host).some(address => reachOf(address) === 'private')) return
-    this.#gateway = await defaultGateway().catch(error => void this.#onDebug(error, 'default gateway'))
+    if (!listenAddresses(this.options.host).some(address => reachOf(address) === 'private')) return
+    this.#gateway = await defaultGateway().catch(
+      error => void this.options.onDebug?.(error, 'default gateway')
+    )
   }
 
   /** The interface with the default route comes first. */
   addresses(): string[] {
-    return defaultRouteFirst(this.#host.getMultiaddrs(), this.#gateway, interfaces()).map(String)
+    return defaultRouteFirst(this.options.host.getMultiaddrs(), this.#gateway, interfaces()).map(String)
   }
 
   /** @param failures - why bootstrap addresses could not be dialled */
   facts(failures: ReadonlyMap<string, string> = new Map()): HostFacts {
-    const own = listenAddresses(this.#host)
+    const own = listenAddresses(this.options.host)
     const outward = interfaces().filter(({ internal, address }) => !internal && !isLinkLocal(address))
     return {
       isIPv6Only: outward.length > 0 && outward.every(({ family }) => family === 'IPv6'),
       isLoopbackOnly: own.length > 0 && own.every(address => reachOf(address) === 'loopback'),
-      bootstrap: this.#bootstrap
-        .filter(address => !address.endsWith(this.#host.peerId.toString()))
+      bootstrap: this.options.bootstrap
+        .filter(address => !address.endsWith(this.options.host.peerId.toString()))
         .map(address => {
           const failure = failures.get(address) ?? ''
           return {
@@ -102,15 +88,15 @@ export class Libp2pHostView implements HostView {
   }
 
   contacts(): ContactView[] {
-    return this.#contacts.list()
+    return this.options.contacts.list()
   }
 
   dht(): 'off' | 'client' | 'server' {
-    return this.#host.services.dht?.getMode() ?? 'off'
+    return this.options.host.services.dht?.getMode() ?? 'off'
   }
 
   isPublic(): boolean {
-    return this.#host.getMultiaddrs().some(isPublicPlace)
+    return this.options.host.getMultiaddrs().some(isPublicPlace)
   }
 
   warnings(): Problem[] {
@@ -124,7 +110,7 @@ export class Libp2pHostView implements HostView {
   }
 
   stats(): Record<string, Record<string, number>> {
-    const { pubsub } = this.#host.services
+    const { pubsub } = this.options.host.services
     const topics = pubsub.getTopics()
     const subscribers = topics.reduce((sum, topic) => sum + pubsub.getSubscribers(topic).length, 0)
     return { gossip: { topics: topics.length, subscribers } }
@@ -133,7 +119,7 @@ export class Libp2pHostView implements HostView {
   #isConnected(text: string): boolean {
     const address = multiaddr(text)
     const peer = peerAtEnd(address)
-    return this.#host.getConnections().some(({ remotePeer, remoteAddr, direction }) => {
+    return this.options.host.getConnections().some(({ remotePeer, remoteAddr, direction }) => {
       if (peer !== undefined) return remotePeer.toString() === peer
       // Without a PeerId the connection may be inbound, from another port. A host name is not resolved here.
       return ipOf(address) === undefined ? direction === 'outbound' : ipOf(remoteAddr) === ipOf(address)
@@ -142,20 +128,20 @@ export class Libp2pHostView implements HostView {
 
   /** Nobody is connected yet, so it goes by who is to be dialled. Where a name leads shows only then. */
   async #willMeetPublicPeers(): Promise<boolean> {
-    const met = await lastMet(this.#host, MAX_LOOKED_AT)
+    const met = await lastMet(this.options.host, MAX_LOOKED_AT)
     const known = met.flatMap(({ addresses }) => addresses.map(({ multiaddr: address }) => address))
-    return [...this.#bootstrap.map(text => multiaddr(text)), ...known].some(
+    return [...this.options.bootstrap.map(text => multiaddr(text)), ...known].some(
       address => ipOf(address) !== undefined && reachOf(address) === 'public'
     )
   }
 
   async #decideRole(willMeetPublicPeers = false): Promise<void> {
-    const { dht } = this.#host.services
+    const { dht } = this.options.host.services
     const hasPublicAddress = this.isPublic()
     const knowsPublicPeer =
       willMeetPublicPeers ||
-      this.#contacts.list().some(({ address }) => reachOf(multiaddr(address)) === 'public')
-    const role = this.#rule.decide({ hasPublicAddress, knowsPublicPeer }, this.#clock.now())
+      this.options.contacts.list().some(({ address }) => reachOf(multiaddr(address)) === 'public')
+    const role = this.#rule.decide({ hasPublicAddress, knowsPublicPeer }, this.options.clock.now())
     if (dht !== undefined && dht.getMode() !== role) await dht.setMode(role)
     await this.#onRole(role)
   }

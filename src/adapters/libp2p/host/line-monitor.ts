@@ -2,9 +2,11 @@
  * Closes dead connections, and replaces those on which a transfer has stalled. TCP doubles its retransmission timeout during an
  * outage, so an old connection can stay silent for as long again after the line is back.
  */
+
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { Liveness } from '../../../node/line/liveness.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
+import { HostService } from '../host-service.ts'
 import { type Line, lineOf } from '../line/line.ts'
 import { isCircuit, isPath } from './addresses.ts'
 import { socketOf } from './own-addresses.ts'
@@ -28,27 +30,14 @@ export interface LineMonitorOptions {
   onDebug(error: unknown, what: string): void
 }
 
-export class LineMonitor {
-  readonly #options: LineMonitorOptions
+export class LineMonitor extends HostService<LineMonitorOptions> {
   readonly #liveness = new WeakMap<Line, Liveness>()
   readonly #redialing = new Set<Connection>()
-  #stopped = new AbortController()
-  #timer: NodeJS.Timeout | undefined
-
-  constructor(options: LineMonitorOptions) {
-    this.#options = options
-  }
 
   start(): void {
-    this.#stopped = new AbortController()
-    this.#timer = setInterval(() => {
-      for (const connection of this.#options.host.getConnections()) this.#check(connection)
-    }, CHECK_MS).unref()
-  }
-
-  stop(): void {
-    clearInterval(this.#timer)
-    this.#stopped.abort()
+    this.every(CHECK_MS, () => {
+      for (const connection of this.options.host.getConnections()) this.#check(connection)
+    })
   }
 
   #check(connection: Connection): void {
@@ -72,11 +61,11 @@ export class LineMonitor {
     this.#redialing.add(stalled)
     const { bytesRead } = line
     try {
-      using limit = timeLimit(REDIAL_MS + 4 * (line.rttMs ?? 0), this.#stopped.signal)
+      using limit = timeLimit(REDIAL_MS + 4 * (line.rttMs ?? 0), this.stopped)
       await redial(limit.signal)
       if (line.bytesRead === bytesRead) this.#close(stalled, 'replaced after a stall')
     } catch (error) {
-      this.#options.onDebug(error, `redialing ${stalled.remotePeer}`)
+      this.options.onDebug(error, `redialing ${stalled.remotePeer}`)
     } finally {
       this.#redialing.delete(stalled)
     }
@@ -86,12 +75,12 @@ export class LineMonitor {
   #redialOf(stalled: Connection): Redial | undefined {
     const { direction, remoteAddr } = stalled
     if (direction !== 'outbound' || socketOf(stalled) === undefined || isPath(remoteAddr)) return undefined
-    return signal => this.#options.host.dial(remoteAddr, { force: true, signal })
+    return signal => this.options.host.dial(remoteAddr, { force: true, signal })
   }
 
   /** A direct connection to the same peer was opened after the unanswered ping, so the line itself works. */
   #hasLivePartner(stalled: Connection, { probedAt = 0 }: Line): boolean {
-    return this.#options.host
+    return this.options.host
       .getConnections(stalled.remotePeer)
       .some(
         other =>
@@ -101,7 +90,7 @@ export class LineMonitor {
 
   #close(connection: Connection, reason: string): void {
     const error = new Error(reason)
-    this.#options.onDebug(error, `connection with ${connection.remotePeer}`)
+    this.options.onDebug(error, `connection with ${connection.remotePeer}`)
     connection.abort(error)
   }
 }

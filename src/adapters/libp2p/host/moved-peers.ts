@@ -2,7 +2,9 @@
  * Ends connections with the former address of a peer, which does not end them itself: its machine has that address no more.
  * All that we see is that the peer calls again from elsewhere.
  */
+
 import type { Connection, Libp2p } from '@libp2p/interface'
+import { HostService } from '../host-service.ts'
 import { ipOf } from './addresses.ts'
 import { socketOf } from './own-addresses.ts'
 
@@ -13,23 +15,13 @@ const PATIENCE_MS = 1_500
 
 type Connected = Pick<Libp2p, 'getConnections' | 'addEventListener' | 'removeEventListener'>
 
-export class MovedPeers {
-  readonly #host: Connected
-
-  constructor(host: Connected) {
-    this.#host = host
-  }
-
+export class MovedPeers extends HostService<{ host: Connected }> {
   start(): void {
-    this.#host.addEventListener('connection:open', this.#onOpen)
-  }
-
-  stop(): void {
-    this.#host.removeEventListener('connection:open', this.#onOpen)
+    this.listen(this.options.host, 'connection:open', this.#onOpen)
   }
 
   readonly #onOpen = ({ detail: latest }: CustomEvent<Connection>): void => {
-    for (const earlier of this.#host.getConnections(latest.remotePeer)) {
+    for (const earlier of this.options.host.getConnections(latest.remotePeer)) {
       if (ipOf(earlier.remoteAddr) !== ipOf(latest.remoteAddr)) void endIfSilent(earlier)
     }
   }

@@ -4,8 +4,10 @@
  * Nobody tells a TCP connection that its own address has gone: it repeats itself for half a minute and more before it
  * gives up. So such connections are cut, and peers hear of the addresses that came.
  */
+
 import { Socket } from 'node:net'
 import type { Connection } from '@libp2p/interface'
+import { HostService } from '../host-service.ts'
 import { interfaces } from './addresses.ts'
 import type { Host } from './host.ts'
 import { withoutPeer } from './told-addresses.ts'
@@ -18,51 +20,36 @@ export interface OwnAddressesOptions {
   /** There is an address that was not there before: peers may be in reach that were not. */
   onNew: () => void
   onError: (error: Error) => void
-  /** IP addresses of this machine now. */
-  current?: () => ReadonlySet<string>
 }
 
-export class OwnAddresses {
-  readonly #options: OwnAddressesOptions
-  readonly #current: () => ReadonlySet<string>
+export class OwnAddresses extends HostService<OwnAddressesOptions> {
   #known: ReadonlySet<string> = new Set()
-  #timer: NodeJS.Timeout | undefined
-
-  constructor(options: OwnAddressesOptions) {
-    this.#options = options
-    this.#current = options.current ?? currentAddresses
-  }
 
   /** After the host has started. */
   async start(): Promise<void> {
-    this.#known = this.#current()
+    this.#known = currentAddresses()
     await this.#tellPeers()
-    this.#timer = setInterval(() => this.#look().catch(this.#options.onError), LOOK_INTERVAL_MS)
-    this.#timer.unref()
-  }
-
-  stop(): void {
-    clearInterval(this.#timer)
+    this.every(LOOK_INTERVAL_MS, () => this.#look().catch(this.options.onError))
   }
 
   async #look(): Promise<void> {
     const before = this.#known
-    const now = this.#current()
+    const now = currentAddresses()
     const gone = before.difference(now)
     const isNew = !now.isSubsetOf(before)
     if (gone.size === 0 && !isNew) return
     this.#known = now
-    for (const connection of this.#options.host.getConnections()) {
+    for (const connection of this.options.host.getConnections()) {
       const address = socketOf(connection)?.localAddress?.split('%')[0]
       if (address !== undefined && gone.has(address))
         connection.abort(new Error(`this machine is no longer ${address}`))
     }
     await this.#tellPeers()
-    if (isNew) this.#options.onNew()
+    if (isNew) this.options.onNew()
   }
 
   async #tellPeers(): Promise<void> {
-    const { host } = this.#options
+    const { host } = this.options
     const { addressManager } = host.services
     for (const { multiaddr, type, verified } of addressManager.getAddressesWithMetadata()) {
       // A public address on an interface of ours needs nobody else's word.

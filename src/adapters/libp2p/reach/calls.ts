@@ -18,6 +18,7 @@ import {
 import { MAX_CALL_ADDRESSES, MAX_CALL_FRAME_BYTES } from '../../../wire/limits.ts'
 import { ipOf, reachOf } from '../host/addresses.ts'
 import { parsed } from '../host/told-addresses.ts'
+import { HostService } from '../host-service.ts'
 import type { Protocols, RequestProtocol } from '../protocols.ts'
 import { directTo } from './circuits.ts'
 
@@ -45,23 +46,14 @@ export interface CallsOptions {
   protocols: Protocols
 }
 
-export class Calls {
-  readonly #options: CallsOptions
+export class Calls extends HostService<CallsOptions> {
   readonly #limits = new CallLimits()
 
-  constructor(options: CallsOptions) {
-    this.#options = options
-  }
-
   async start(): Promise<void> {
-    await this.#options.protocols.serve(CALL, async (message, { peer }): Promise<CallMessage> => {
+    await this.respond(this.options.protocols, CALL, async (message, { peer }): Promise<CallMessage> => {
       const verdict = message.type === 'call' ? await this.#call(peer, message.addresses) : 'unwilling'
       return verdict === 'called' ? { type: 'called' } : { type: 'declined', reason: verdict }
     })
-  }
-
-  async stop(): Promise<void> {
-    await this.#options.protocols.unhandle(CALL)
   }
 
   /**
@@ -77,7 +69,7 @@ export class Calls {
   ): Promise<'called' | CallRefusal> {
     using limit = timeLimit(ANSWER_MS, signal)
     const addresses = own.slice(0, MAX_CALL_ADDRESSES).map(String)
-    const answer = await this.#options.protocols.request(
+    const answer = await this.options.protocols.request(
       connection,
       CALL,
       { type: 'call', addresses },
@@ -87,7 +79,7 @@ export class Calls {
   }
 
   async #call(peer: PeerKey, told: readonly string[]): Promise<'called' | CallRefusal> {
-    const { host, clock, dial } = this.#options
+    const { host, clock, dial } = this.options
     const addresses = told.flatMap(text => parsed(text, peer))
     const places = addresses.map(address => ({ ip: publicIpOf(address) ?? '', port: portOf(address) }))
     if (!dial || places.some(({ ip }) => ip === '')) return 'unwilling'
@@ -102,7 +94,7 @@ export class Calls {
       if (hadDirect) await connection.close({ signal: limit.signal })
       return 'called'
     } catch (error) {
-      this.#options.protocols.report(CALL, peer, error)
+      this.options.protocols.report(CALL, peer, error)
       return 'unreachable'
     }
   }

@@ -2,7 +2,7 @@
  * How peers reach this node: at a public address, or through relays. A node with a public address is a relay for others.
  */
 
-import type { Connection, IdentifyResult, PeerId } from '@libp2p/interface'
+import type { IdentifyResult } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { quotaWarnings, type ReachFacts } from '../../../node/reach/reach-view.ts'
@@ -12,6 +12,7 @@ import { ipOf, isPublicPlace } from '../host/addresses.ts'
 import type { DialPolicy } from '../host/dial-policy.ts'
 import { composeGaters } from '../host/gaters.ts'
 import { type Host, listenAddresses, type ReachComponents, type RelayParts } from '../host/host.ts'
+import { HostService } from '../host-service.ts'
 import type { Protocols } from '../protocols.ts'
 import { AddressTests, type OwnAddress } from './address-tests.ts'
 import { Calls } from './calls.ts'
@@ -46,28 +47,25 @@ export interface ReachOptions {
   onError(error: unknown): void
 }
 
-export class Reach {
+export class Reach extends HostService<ReachOptions> {
   readonly #reservations: RelayReservations
   readonly #server: RelayServer
   readonly #quota: RelayQuota | undefined
   readonly #mapping: PortMapping
   readonly #stun: StunServer
-  readonly #options: ReachOptions
   #host: Host | undefined
   #components: ReachComponents | undefined
   #calls: Calls | undefined
   #punches: TcpPunches | undefined
   #paths: DirectPaths | undefined
   #dialer: PeerDialer | undefined
-  #timer: NodeJS.Timeout | undefined
   #tests: AddressTests | undefined
   #testing: Promise<void> | undefined
-  readonly #stopping = new AbortController()
   #looking = false
 
   constructor(options: ReachOptions) {
+    super(options)
     const { clock, relayBytes, isOurs, isNeighbour, onError, onDebug } = options
-    this.#options = options
     const isKnown = (peer: PeerKey): boolean => isNeighbour(peer) || isOurs(peer)
     const onPlace = (): void => void this.#dialer?.renewPaths()
     this.#reservations = new RelayReservations({ clock, isKnown, onPlace, onError, onDebug })
@@ -94,7 +92,7 @@ export class Reach {
 
   /** What dials for those who move files. */
   attach(host: Host, policy: DialPolicy, protocols: Protocols): PeerDialer {
-    const { clock, dial, bulk, meet, onDebug } = this.#options
+    const { clock, dial, bulk, meet, onDebug } = this.options
     this.#host = host
     this.#calls = new Calls({ host, clock, dial, protocols })
     const components = this.#components as ReachComponents
@@ -130,21 +128,16 @@ export class Reach {
     await this.#punches?.start()
     await this.#paths?.start()
     this.#reservations.start(host)
-    host.addEventListener('connection:open', this.#onOpen)
-    host.addEventListener('peer:disconnect', this.#onDisconnect)
-    host.addEventListener('peer:identify', this.#onIdentify)
-    this.#timer = setInterval(this.#onNews, LOOK_MS)
-    this.#timer.unref()
+    this.listen(host, 'connection:open', ({ detail }) => this.#dialer?.onConnection(detail))
+    this.listen(host, 'peer:disconnect', ({ detail }) => this.#server.onGone(detail))
+    this.listen(host, 'peer:identify', this.#onIdentify)
+    this.every(LOOK_MS, this.#onNews)
   }
 
-  async stop(): Promise<void> {
-    clearInterval(this.#timer)
-    this.#host?.removeEventListener('connection:open', this.#onOpen)
-    this.#host?.removeEventListener('peer:disconnect', this.#onDisconnect)
-    this.#host?.removeEventListener('peer:identify', this.#onIdentify)
-    this.#stopping.abort()
+  override async stop(): Promise<void> {
+    await super.stop()
     await this.#testing
-    this.#reservations.stop()
+    await this.#reservations.stop()
     await this.#mapping.stop()
     this.#stun.stop()
     await this.#server.turn('off')
@@ -173,7 +166,7 @@ export class Reach {
   }
 
   warnings(): string[] {
-    return this.#quota === undefined ? [] : quotaWarnings(this.#quota.use(this.#options.clock.now()))
+    return this.#quota === undefined ? [] : quotaWarnings(this.#quota.use(this.options.clock.now()))
   }
 
   /** Whether peers can dial this node, as far as it knows. A DNS name that was announced is not tested. */
@@ -208,34 +201,26 @@ export class Reach {
     if (this.#looking) return
     this.#looking = true
     this.#look()
-      .catch(this.#options.onError)
+      .catch(this.options.onError)
       .finally(() => {
         this.#looking = false
       })
   }
 
-  readonly #onOpen = ({ detail }: CustomEvent<Connection>): void => {
-    this.#dialer?.onConnection(detail)
-  }
-
-  readonly #onDisconnect = ({ detail }: CustomEvent<PeerId>): void => {
-    this.#server.onGone(detail)
-  }
-
   async #look(): Promise<void> {
     if (this.#host?.status !== 'started') return
     this.#dialer?.retryRelayed()
-    if (this.#options.mapPorts) this.#mapping.follow(this.#host, this.#options.clock.now())
+    if (this.options.mapPorts) this.#mapping.follow(this.#host, this.options.clock.now())
     // Not awaited: a test takes seconds, and guests must be served meanwhile.
     this.#testing ??= this.#tests
-      ?.run(this.#stopping.signal)
-      .catch(this.#options.onError)
+      ?.run(this.stopped)
+      .catch(this.options.onError)
       .finally(() => {
         this.#testing = undefined
       })
     const isPublic = this.isPublic()
     await this.#server.turn(isPublic ? 'on' : 'off')
-    await this.#answerStun(isPublic && this.#options.relayBytes > 0)
+    await this.#answerStun(isPublic && this.options.relayBytes > 0)
     await this.#reservations.follow(!this.#needsRelay())
   }
 
@@ -244,6 +229,6 @@ export class Reach {
     const [, tcp] = listenAddresses(this.#host as Host)[0]?.getComponents() ?? []
     if (!isWanted || tcp?.name !== 'tcp') this.#stun.stop()
     // Where another program has the port, they go on over us.
-    else await this.#stun.start(Number(tcp.value)).catch(error => this.#options.onDebug(error, 'STUN server'))
+    else await this.#stun.start(Number(tcp.value)).catch(error => this.options.onDebug(error, 'STUN server'))
   }
 }

@@ -4,6 +4,7 @@
  * Reservations are requested and renewed here, not by the library (see reserve.ts). The library would also advertise whatever
  * addresses a relay reports; ours are built from the address at which we reached the relay.
  */
+
 import { circuitRelayTransport } from '@libp2p/circuit-relay-v2'
 import type {
   Connection,
@@ -23,6 +24,7 @@ import { isPath, reachOf } from '../host/addresses.ts'
 import type { Host } from '../host/host.ts'
 import { socketOf, tellAddresses } from '../host/own-addresses.ts'
 import { withoutPeer } from '../host/told-addresses.ts'
+import { HostService } from '../host-service.ts'
 import { directTo, HOP_PROTOCOL } from './circuits.ts'
 import { reserve } from './reserve.ts'
 
@@ -50,34 +52,26 @@ interface Reservation {
   renewedAt: number
 }
 
-export class RelayReservations {
-  readonly #clock: Clock
-  readonly #isKnown: (peer: PeerKey) => boolean
-  readonly #onPlace: () => void
-  readonly #onDebug: (error: unknown, what: string) => void
-  readonly #onError: (error: unknown) => void
+interface RelayReservationsOptions {
+  clock: Clock
+  isKnown(peer: PeerKey): boolean
+  onPlace(): void
+  onDebug(error: unknown, what: string): void
+  onError(error: unknown): void
+}
+
+export class RelayReservations extends HostService<RelayReservationsOptions> {
   readonly #callers: TokenBucket
   /** Connected peers that offer places, and when they may be asked. */
   readonly #offers = new Map<PeerKey, number>()
   readonly #places = new Map<PeerKey, Reservation>()
-  readonly #stopped = new AbortController()
   #host: Host | undefined
   #isNeeded = false
   #asking = false
 
   /** @param options.isKnown - no stranger: it may call as often as it likes */
-  constructor(options: {
-    clock: Clock
-    isKnown(peer: PeerKey): boolean
-    onPlace(): void
-    onDebug(error: unknown, what: string): void
-    onError(error: unknown): void
-  }) {
-    this.#clock = options.clock
-    this.#isKnown = options.isKnown
-    this.#onPlace = options.onPlace
-    this.#onDebug = options.onDebug
-    this.#onError = options.onError
+  constructor(options: RelayReservationsOptions) {
+    super(options)
     this.#callers = new TokenBucket(RELAYED_STRANGERS, options.clock.now())
   }
 
@@ -96,24 +90,21 @@ export class RelayReservations {
     return {
       denyInboundRelayedConnection: (relay, caller) => {
         if (!this.#places.has(relay.toString())) return true
-        return !this.#isKnown(caller.toString()) && !this.#callers.take(1, this.#clock.now())
+        return !this.options.isKnown(caller.toString()) && !this.#callers.take(1, this.options.clock.now())
       }
     }
   }
 
   start(host: Host): void {
     this.#host = host
-    host.addEventListener('peer:identify', this.#onIdentify)
-    host.addEventListener('connection:close', this.#onNews)
-    host.addEventListener('peer:disconnect', this.#onDisconnect)
+    this.listen(host, 'peer:identify', this.#onIdentify)
+    this.listen(host, 'connection:close', this.#onNews)
+    this.listen(host, 'peer:disconnect', this.#onDisconnect)
   }
 
-  stop(): void {
-    this.#host?.removeEventListener('peer:identify', this.#onIdentify)
-    this.#host?.removeEventListener('peer:disconnect', this.#onDisconnect)
-    this.#host?.removeEventListener('connection:close', this.#onNews)
-    this.#stopped.abort()
+  override async stop(): Promise<void> {
     this.#host = undefined
+    await super.stop()
   }
 
   /** Our addresses over relays, with PeerId. */
@@ -159,33 +150,34 @@ export class RelayReservations {
   async #reserve(): Promise<void> {
     for (const [peer, { address, connection, renewedAt }] of this.#places) {
       // The local clock may have been set back.
-      if (Math.abs(this.#clock.now() - renewedAt) >= RENEW_MS) await this.#request(peer, address, connection)
+      if (Math.abs(this.options.clock.now() - renewedAt) >= RENEW_MS)
+        await this.#request(peer, address, connection)
     }
     for (const [peer, at] of this.#offers) {
       const host = this.#host
       if (host === undefined || !this.#isNeeded || this.#places.size >= RESERVATIONS_PER_GUEST) return
       const connection = directTo(host, peer)
       const [address] = connection === undefined ? [] : placeOn(connection)
-      if (address === undefined || this.#places.has(peer) || at > steadyNow(this.#clock)) continue
-      if (await this.#request(peer, address, connection as Connection)) this.#onPlace()
+      if (address === undefined || this.#places.has(peer) || at > steadyNow(this.options.clock)) continue
+      if (await this.#request(peer, address, connection as Connection)) this.options.onPlace()
     }
   }
 
   /** @returns whether the relay granted the reservation */
   async #request(peer: PeerKey, address: Multiaddr, connection: Connection): Promise<boolean> {
-    using limit = timeLimit(RESERVE_TIMEOUT_MS, this.#stopped.signal)
+    using limit = timeLimit(RESERVE_TIMEOUT_MS, this.stopped)
     try {
       await reserve(connection, limit.signal)
-      this.#places.set(peer, { address, connection, renewedAt: this.#clock.now() })
+      this.#places.set(peer, { address, connection, renewedAt: this.options.clock.now() })
       socketOf(connection)?.setKeepAlive(true, KEEP_ALIVE_MS)
       await this.#host?.peerStore.merge(connection.remotePeer, { tags: RELAY_TAG }, { signal: limit.signal })
       return true
     } catch (error) {
-      this.#onDebug(error, `reservation at ${peer}`)
+      this.options.onDebug(error, `reservation at ${peer}`)
       this.#places.delete(peer)
       const at = this.#offers.get(peer)
       if (at !== undefined)
-        this.#offers.set(peer, steadyNow(this.#clock) + (at === 0 ? FIRST_REFUSED_MS : REFUSED_MS))
+        this.#offers.set(peer, steadyNow(this.options.clock) + (at === 0 ? FIRST_REFUSED_MS : REFUSED_MS))
       if (at === 0) setTimeout(this.#onNews, 2 * FIRST_REFUSED_MS).unref()
       return false
     }
@@ -204,7 +196,7 @@ export class RelayReservations {
   }
 
   readonly #onNews = (): void => {
-    this.#look().catch(this.#onError)
+    this.#look().catch(this.options.onError)
   }
 }
 

@@ -102,7 +102,7 @@ export class CodeHost implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#monitor.stop()
+    await this.#monitor.stop()
     await this.#host.stop()
     await this.#rendezvous[Symbol.asyncDispose]()
   }

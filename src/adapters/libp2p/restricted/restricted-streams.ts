@@ -1,6 +1,7 @@
 /**
  * `/p2pnode/restricted/1.0.0` over libp2p: one stream per notice or listing, on existing connections only.
  */
+
 import type { Libp2p, PeerId } from '@libp2p/interface'
 import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
@@ -16,6 +17,7 @@ import {
   type RestrictedMessage
 } from '../../../wire/restricted-message.ts'
 import { openStream } from '../connected.ts'
+import { HostService } from '../host-service.ts'
 import type { Inbound, Protocol, Protocols } from '../protocols.ts'
 import { type FrameStream, StreamError } from '../streams.ts'
 
@@ -31,34 +33,25 @@ const MAX_ABSENT = 256
 
 type Answer = (peer: PeerKey, request: ListRequest, signal: AbortSignal) => AsyncIterable<Entry>
 
-export class RestrictedStreams implements ListingClient {
-  readonly #host: Libp2p
-  readonly #protocols: Protocols
+interface RestrictedStreamsOptions {
+  host: Libp2p
+  protocols: Protocols
+  onNotice(peer: PeerKey): void
+}
+
+export class RestrictedStreams extends HostService<RestrictedStreamsOptions> implements ListingClient {
   readonly #providers = new Set<PeerKey>()
   /** When each disconnected. */
   readonly #absent = new Map<PeerKey, number>()
   #answer: Answer | undefined
   #listingFor: ((peer: PeerKey) => ListingState) | undefined
-  readonly #onNotice: (peer: PeerKey) => void
 
-  constructor(host: Libp2p, protocols: Protocols, onNotice: (peer: PeerKey) => void) {
-    this.#host = host
-    this.#protocols = protocols
-    this.#onNotice = onNotice
-  }
-
-  async start(signal: AbortSignal): Promise<void> {
-    this.#host.addEventListener('peer:disconnect', ({ detail }) => this.#onDisconnect(String(detail)), {
-      signal
-    })
-    this.#host.addEventListener('peer:connect', ({ detail }) => this.#absent.delete(String(detail)), {
-      signal
-    })
-    await this.#protocols.handle(RESTRICTED, (frames, inbound) => this.#onStream(frames, inbound))
-  }
-
-  async stop(): Promise<void> {
-    await this.#protocols.unhandle(RESTRICTED)
+  async start(): Promise<void> {
+    this.listen(this.options.host, 'peer:disconnect', ({ detail }) => this.#onDisconnect(String(detail)))
+    this.listen(this.options.host, 'peer:connect', ({ detail }) => this.#absent.delete(String(detail)))
+    await this.accept(this.options.protocols, RESTRICTED, (frames, inbound) =>
+      this.#onStream(frames, inbound)
+    )
   }
 
   /** Until this is called, every listing is empty. */
@@ -69,7 +62,7 @@ export class RestrictedStreams implements ListingClient {
 
   /** Reports each new connection to a peer that supports the protocol. */
   onPeer(listener: (peer: PeerKey) => void, signal: AbortSignal): void {
-    this.#host.addEventListener(
+    this.options.host.addEventListener(
       'peer:identify',
       ({ detail }) => detail.protocols.includes(RESTRICTED.id) && listener(detail.peerId.toString()),
       { signal }
@@ -110,7 +103,7 @@ export class RestrictedStreams implements ListingClient {
       if (listing !== undefined) onListing?.(listing)
     } catch (error) {
       if ((error as Error).name === 'UnsupportedProtocolError') return
-      this.#protocols.report(RESTRICTED, peer, error)
+      this.options.protocols.report(RESTRICTED, peer, error)
       throw error
     } finally {
       frames?.abort('the listing has ended')
@@ -123,7 +116,7 @@ export class RestrictedStreams implements ListingClient {
 
   /** Prefers the newest connection: after a peer has restarted, an older one can look open for a while. */
   #open(peer: PeerKey, signal: AbortSignal): Promise<FrameStream> {
-    const newestFirst = { getConnections: (id?: PeerId) => this.#host.getConnections(id).toReversed() }
+    const newestFirst = { getConnections: (id?: PeerId) => this.options.host.getConnections(id).toReversed() }
     return openStream(newestFirst, peer, RESTRICTED, signal)
   }
 
@@ -141,7 +134,7 @@ export class RestrictedStreams implements ListingClient {
       )
     else if (connection.status === 'open') {
       this.#providers.add(peer)
-      this.#onNotice(peer)
+      this.options.onNotice(peer)
     }
     await frames.close({ signal })
   }

@@ -1,6 +1,7 @@
 /**
  * `/p2pnode/library/1.0.0` over libp2p: one request and its answer for each stream.
  */
+
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { Counters } from '../../../base/counters.ts'
 import type { PeerKey } from '../../../base/ports.ts'
@@ -15,6 +16,7 @@ import {
 } from '../../../wire/library-message.ts'
 import { MAX_LIBRARY_FRAME_BYTES } from '../../../wire/limits.ts'
 import { directConnection } from '../connected.ts'
+import { HostService } from '../host-service.ts'
 import { lineOf } from '../line/line.ts'
 import type { Inbound, Protocols, RequestProtocol } from '../protocols.ts'
 import { type FrameStream, frame } from '../streams.ts'
@@ -40,22 +42,13 @@ export interface LibraryStreamsInit {
   connect: ((peer: PeerKey, signal: AbortSignal) => Promise<Connection>) | undefined
 }
 
-export class LibraryStreams implements LibraryLinks {
+export class LibraryStreams extends HostService<LibraryStreamsInit> implements LibraryLinks {
   readonly counts = new Counters<'requests-in' | 'requests-out' | 'bytes-in' | 'bytes-out' | 'dials'>()
-  readonly #init: LibraryStreamsInit
   readonly #answering = new Set<{ peer: PeerKey }>()
   #server: LibraryServer | undefined
 
-  constructor(init: LibraryStreamsInit) {
-    this.#init = init
-  }
-
   async start(): Promise<void> {
-    await this.#init.protocols.handle(LIBRARY, (frames, inbound) => this.#onStream(frames, inbound))
-  }
-
-  async stop(): Promise<void> {
-    await this.#init.protocols.unhandle(LIBRARY)
+    await this.accept(this.options.protocols, LIBRARY, (frames, inbound) => this.#onStream(frames, inbound))
   }
 
   serve(server: LibraryServer | undefined): void {
@@ -63,11 +56,11 @@ export class LibraryStreams implements LibraryLinks {
   }
 
   get canDial(): boolean {
-    return this.#init.connect !== undefined
+    return this.options.connect !== undefined
   }
 
   isConnected(peer: PeerKey): boolean {
-    return directConnection(this.#init.host, peer) !== undefined
+    return directConnection(this.options.host, peer) !== undefined
   }
 
   async find(
@@ -75,7 +68,7 @@ export class LibraryStreams implements LibraryLinks {
     request: FindRequest,
     { signal, onSent, dialMs }: Omit<FindHandlers, 'onAnswered'> & { dialMs: number }
   ): Promise<FindAnswer> {
-    const connection = directConnection(this.#init.host, peer) ?? (await this.#dial(peer, dialMs, signal))
+    const connection = directConnection(this.options.host, peer) ?? (await this.#dial(peer, dialMs, signal))
     if (connection === undefined) return { kind: 'unreachable' }
     const message = { type: 'find' as const, ...request }
     let bytes = 0
@@ -87,7 +80,7 @@ export class LibraryStreams implements LibraryLinks {
     try {
       this.counts.add('requests-out')
       onSent(frame(encodeLibraryMessage(message)).length)
-      const answer = await this.#init.protocols.request(
+      const answer = await this.options.protocols.request(
         connection,
         { ...LIBRARY, decode },
         message,
@@ -106,7 +99,7 @@ export class LibraryStreams implements LibraryLinks {
   }
 
   async #dial(peer: PeerKey, dialMs: number, signal: AbortSignal): Promise<Connection | undefined> {
-    const { connect, protocols } = this.#init
+    const { connect, protocols } = this.options
     if (connect === undefined) return undefined
     this.counts.add('dials')
     using limit = timeLimit(dialMs, signal)

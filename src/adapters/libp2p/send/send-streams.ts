@@ -9,6 +9,7 @@ import type { SendLinks, SendStream } from '../../../node/send/send-ports.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { MAX_SEND_FRAME_BYTES } from '../../../wire/limits.ts'
 import { decodeSendMessage, encodeSendMessage, type SendMessage } from '../../../wire/send-message.ts'
+import { HostService } from '../host-service.ts'
 import type { Protocol, Protocols } from '../protocols.ts'
 import { FrameStream } from '../streams.ts'
 
@@ -27,37 +28,28 @@ export interface SendStreamsOptions {
   dialer: Pick<Libp2p, 'dialProtocol'>
 }
 
-export class SendStreams implements SendLinks {
-  readonly #options: SendStreamsOptions
+export class SendStreams extends HostService<SendStreamsOptions> implements SendLinks {
   #handler: (peer: PeerKey, stream: SendStream) => Promise<void> = async () => {}
-
-  constructor(options: SendStreamsOptions) {
-    this.#options = options
-  }
 
   serve(handler: (peer: PeerKey, stream: SendStream) => Promise<void>): void {
     this.#handler = handler
   }
 
   async start(): Promise<void> {
-    await this.#options.protocols.handle(SEND, (frames, { peer }) =>
+    await this.accept(this.options.protocols, SEND, (frames, { peer }) =>
       this.#serve(new MessageStream(frames), peer)
     )
   }
 
-  async stop(): Promise<void> {
-    await this.#options.protocols.unhandle(SEND)
-  }
-
   open(peer: PeerKey, signal: AbortSignal): Promise<SendStream> {
-    return openSendStream(this.#options.dialer, peer, signal)
+    return openSendStream(this.options.dialer, peer, signal)
   }
 
   async #serve(messages: MessageStream, peer: PeerKey): Promise<void> {
     try {
       await this.#handler(peer, messages)
     } catch (error) {
-      this.#options.protocols.report(SEND, peer, error)
+      this.options.protocols.report(SEND, peer, error)
     } finally {
       await messages.close()
     }

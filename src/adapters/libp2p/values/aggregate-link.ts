@@ -1,8 +1,3 @@
-/**
- * Messages about questions to one neighbour and from it. There is no stream until there is something to say; then one
- * that either side has opened serves both directions, and its opener ends it after a while of silence.
- */
-import type { PeerKey } from '../../../base/ports.ts'
 import {
   type AggregateMessage,
   decodeAggregateMessage,
@@ -17,7 +12,6 @@ export const IDLE_MS = 60_000
 const WRITE_TIMEOUT_MS = 10_000
 
 export interface AggregateLinkOptions {
-  peer: PeerKey
   /** Opens a stream to the peer. */
   open: () => Promise<FrameStream>
   /** ms, monotonic. */
@@ -75,12 +69,7 @@ export class AggregateLink {
 
   end(): void {
     this.#hasEnded = true
-    this.#queue = []
-    const [ours, theirs] = [this.#ours, this.#theirs]
-    this.#ours = undefined
-    this.#theirs = undefined
-    ours?.abort('no neighbour any more')
-    theirs?.abort('no neighbour any more')
+    this.#reset('no neighbour any more')
   }
 
   async #write(): Promise<void> {
@@ -145,12 +134,15 @@ export class AggregateLink {
 
   #break(reason: 'broken' | 'malformed', error: unknown): void {
     if (this.#hasEnded) return
+    this.#reset('broken')
+    this.#options.onBroken(reason, error)
+  }
+
+  #reset(reason: string): void {
+    const streams = [this.#ours, this.#theirs]
     this.#queue = []
-    const [ours, theirs] = [this.#ours, this.#theirs]
     this.#ours = undefined
     this.#theirs = undefined
-    ours?.abort('broken')
-    theirs?.abort('broken')
-    this.#options.onBroken(reason, error)
+    for (const frames of streams) frames?.abort(reason)
   }
 }

@@ -11,6 +11,7 @@ import type { AggregateLinks as AggregateLinksPort } from '../../../node/values/
 import type { AggregateMessage } from '../../../wire/aggregate-message.ts'
 import { MAX_CONTROL_FRAME_BYTES } from '../../../wire/limits.ts'
 import { openStream } from '../connected.ts'
+import { HostService } from '../host-service.ts'
 import type { Protocol, Protocols } from '../protocols.ts'
 import type { SearchLinks } from '../search/search-links.ts'
 import type { FrameStream } from '../streams.ts'
@@ -38,8 +39,7 @@ export interface AggregateLinksInit {
   log?: (message: string) => void
 }
 
-export class AggregateLinks implements AggregateLinksPort {
-  readonly #init: AggregateLinksInit
+export class AggregateLinks extends HostService<AggregateLinksInit> implements AggregateLinksPort {
   readonly #timers: Timers
   readonly #links = new Map<PeerKey, AggregateLink>()
   readonly #onMessage = new Set<(peer: PeerKey, message: AggregateMessage) => void>()
@@ -47,29 +47,26 @@ export class AggregateLinks implements AggregateLinksPort {
   readonly counts = new Counters<
     'streams-opened' | 'broken' | 'malformed' | 'not-neighbour' | 'handler-failed'
   >()
-  #stopping = new AbortController()
   #stopTicks: (() => void) | undefined
 
   constructor(init: AggregateLinksInit) {
-    this.#init = init
+    super(init)
     this.#timers = init.timers ?? systemTimers
   }
 
   async start(): Promise<void> {
-    const { protocols, neighbours } = this.#init
-    this.#stopping = new AbortController()
+    const { protocols, neighbours } = this.options
     neighbours.onLeave(peer => {
       this.#links.get(peer)?.end()
       this.#links.delete(peer)
     })
-    await protocols.handle(AGGREGATE, (frames, { peer }) => this.#onStream(frames, peer))
+    await this.accept(protocols, AGGREGATE, (frames, { peer }) => this.#onStream(frames, peer))
     this.#stopTicks = this.#timers.every(TICK_MS, () => this.#tick())
   }
 
-  async stop(): Promise<void> {
+  override async stop(): Promise<void> {
+    await super.stop()
     this.#stopTicks?.()
-    this.#stopping.abort(new Error('the node is stopping'))
-    await this.#init.protocols.unhandle(AGGREGATE)
     for (const link of this.#links.values()) link.end()
     this.#links.clear()
   }
@@ -87,14 +84,13 @@ export class AggregateLinks implements AggregateLinksPort {
   }
 
   #isNeighbour(peer: PeerKey): boolean {
-    return !this.#stopping.signal.aborted && this.#init.neighbours.isNeighbour(peer)
+    return !this.stopped.aborted && this.options.neighbours.isNeighbour(peer)
   }
 
   #link(peer: PeerKey): AggregateLink {
     const known = this.#links.get(peer)
     if (known !== undefined) return known
     const link = new AggregateLink({
-      peer,
       open: () => this.#open(peer),
       now: () => this.#timers.uptime(),
       onMessage: message => this.#onLinkMessage(peer, message),
@@ -105,13 +101,13 @@ export class AggregateLinks implements AggregateLinksPort {
   }
 
   async #open(peer: PeerKey): Promise<FrameStream> {
-    const frames = await openStream(this.#init.host, peer, AGGREGATE, this.#stopping.signal)
+    const frames = await openStream(this.options.host, peer, AGGREGATE, this.stopped)
     this.counts.add('streams-opened')
     return frames
   }
 
   async #onStream(frames: FrameStream, peer: PeerKey): Promise<void> {
-    await this.#init.neighbours.becomesNeighbour(peer, NEIGHBOUR_WITHIN_MS)
+    await this.options.neighbours.becomesNeighbour(peer, NEIGHBOUR_WITHIN_MS)
     if (this.#isNeighbour(peer)) await this.#link(peer).accept(frames)
     else {
       this.counts.add('not-neighbour')
@@ -127,8 +123,8 @@ export class AggregateLinks implements AggregateLinksPort {
 
   #onLinkBroken(peer: PeerKey, reason: 'broken' | 'malformed', error: unknown): void {
     this.counts.add(reason)
-    this.#init.log?.(`aggregate stream with ${peer}: ${(error as Error).message}`)
-    if (reason === 'malformed') this.#init.neighbours.strike(peer, reason)
+    this.options.log?.(`aggregate stream with ${peer}: ${(error as Error).message}`)
+    if (reason === 'malformed') this.options.neighbours.strike(peer, reason)
     this.#guarded(peer, () => {
       for (const handler of this.#onBroken) handler(peer)
     })
@@ -140,7 +136,7 @@ export class AggregateLinks implements AggregateLinksPort {
     } catch (error) {
       // Our mistake, not the peer's: it must cost neither the stream nor a strike.
       this.counts.add('handler-failed')
-      this.#init.log?.(`questions with ${peer}: ${(error as Error).message}`)
+      this.options.log?.(`questions with ${peer}: ${(error as Error).message}`)
     }
   }
 

@@ -1,7 +1,7 @@
 /**
  * What this node knows of the DHT, and what others answer, for people who look at how it works.
  */
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import type { PeerId } from '@libp2p/interface'
 import type { SingleKadDHT } from '@libp2p/kad-dht'
 import { peerIdFromString } from '@libp2p/peer-id'
@@ -21,11 +21,12 @@ interface Buckets {
 
 export class DhtView implements DhtApi {
   readonly #host: Host
+  /** The place in the key space of Kademlia. */
   readonly #id: Buffer
 
   constructor(host: Host) {
     this.#host = host
-    this.#id = idOf(bytesOf(host.peerId))
+    this.#id = hash('sha256', bytesOf(host.peerId), 'buffer')
   }
 
   table(): DhtTable {
@@ -69,7 +70,7 @@ export class DhtView implements DhtApi {
   }
 
   #shown(peer: PeerId): DhtPeer {
-    const id = idOf(bytesOf(peer))
+    const id = hash('sha256', bytesOf(peer), 'buffer')
     return { peerId: peer.toString(), id: id.toString('hex'), sharedBits: sharedBits(id, this.#id) }
   }
 
@@ -78,11 +79,6 @@ export class DhtView implements DhtApi {
     if (dht !== undefined) return dht
     throw conflict('this node has not joined the DHT (--no-dht)')
   }
-}
-
-/** The place in the key space of Kademlia. */
-function idOf(key: Uint8Array): Buffer {
-  return createHash('sha256').update(key).digest()
 }
 
 function bytesOf(peer: PeerId): Uint8Array {

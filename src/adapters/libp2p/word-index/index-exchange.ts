@@ -16,6 +16,7 @@ import {
 import { MAX_CONTROL_FRAME_BYTES } from '../../../wire/limits.ts'
 import { directConnection } from '../connected.ts'
 import { keepTold } from '../host/told-addresses.ts'
+import { HostService } from '../host-service.ts'
 import type { Protocol, Protocols } from '../protocols.ts'
 import { FrameStream, frame, isMalformed, StreamError } from '../streams.ts'
 import { IndexContacts } from './index-contacts.ts'
@@ -46,41 +47,34 @@ export interface IndexExchangeInit {
   protocols: Protocols
 }
 
-export class IndexExchange implements IndexLinks {
+export class IndexExchange extends HostService<IndexExchangeInit> implements IndexLinks {
   readonly counts = new Counters<
     'requests-in' | 'requests-out' | 'bytes-in' | 'bytes-out' | 'dials' | 'malformed' | 'broken'
   >()
-  readonly #init: IndexExchangeInit
   readonly #contacts: IndexContacts
   /** Connections that we dialled, and when they were used last. */
   readonly #dialled = new Map<Connection, number>()
   readonly #onServer = new Set<(peer: PeerKey, isServer: boolean) => void>()
   #server: IndexServer | undefined
-  #stopping = new AbortController()
-  #timer: NodeJS.Timeout | undefined
 
   constructor(init: IndexExchangeInit) {
-    this.#init = init
+    super(init)
     this.#contacts = new IndexContacts(init.host)
   }
 
   start(): void {
-    this.#stopping = new AbortController()
-    this.#init.host.addEventListener('peer:update', this.#onUpdate)
-    this.#init.host.addEventListener('peer:identify', this.#onIdentify)
-    this.#timer = setInterval(() => this.#closeIdle(), TICK_MS).unref()
+    this.listen(this.options.host, 'peer:update', this.#onUpdate)
+    this.listen(this.options.host, 'peer:identify', ({ detail }) => this.#tellServer(detail))
+    this.every(TICK_MS, () => this.#closeIdle())
   }
 
-  async stop(): Promise<void> {
-    clearInterval(this.#timer)
-    this.#stopping.abort(new Error('the node is stopping'))
-    this.#init.host.removeEventListener('peer:update', this.#onUpdate)
-    this.#init.host.removeEventListener('peer:identify', this.#onIdentify)
+  override async stop(): Promise<void> {
+    await super.stop()
     await this.serve(undefined)
   }
 
   async serve(server: IndexServer | undefined): Promise<void> {
-    const { protocols } = this.#init
+    const { protocols } = this.options
     const isServing = this.#server !== undefined
     this.#server = server
     if (server === undefined && isServing) await protocols.unhandle(INDEX)
@@ -93,7 +87,7 @@ export class IndexExchange implements IndexLinks {
     message: IndexMessage,
     options: { signal: AbortSignal; onSent?: ((bytes: number) => void) | undefined }
   ): Promise<IndexReply> {
-    const signal = AbortSignal.any([options.signal, this.#stopping.signal])
+    const signal = AbortSignal.any([options.signal, this.stopped])
     const connection = this.#open(peer) ?? (await this.#dial(peer, signal))
     const stream = await connection.newStream(INDEX_PROTOCOL, {
       signal,
@@ -111,7 +105,7 @@ export class IndexExchange implements IndexLinks {
     } catch (error) {
       frames.abort('the request failed')
       if (isMalformed(error)) this.counts.add('malformed')
-      this.#init.protocols.report(INDEX, peer, error)
+      this.options.protocols.report(INDEX, peer, error)
       throw error
     } finally {
       if (this.#dialled.has(connection)) this.#dialled.set(connection, performance.now())
@@ -128,7 +122,7 @@ export class IndexExchange implements IndexLinks {
   }
 
   canReach(peer: PeerKey): boolean {
-    return this.isConnected(peer) || (this.#init.dial && this.#contacts.isDialable(peer))
+    return this.isConnected(peer) || (this.options.dial && this.#contacts.isDialable(peer))
   }
 
   rttMs(peer: PeerKey): number | null {
@@ -154,11 +148,11 @@ export class IndexExchange implements IndexLinks {
   async introduce(contact: Contact, from: PeerKey): Promise<void> {
     if (contact.addresses.length === 0 || this.isConnected(contact.peer)) return
     this.#contacts.learn(contact, from)
-    await keepTold(this.#init.host, contact, from)
+    await keepTold(this.options.host, contact, from)
   }
 
   async remembered(): Promise<PeerKey[]> {
-    const peers = await this.#init.host.peerStore.all({
+    const peers = await this.options.host.peerStore.all({
       filters: [({ protocols }) => protocols.includes(INDEX_PROTOCOL)]
     })
     for (const peer of peers) this.#learnOf(peer)
@@ -168,8 +162,8 @@ export class IndexExchange implements IndexLinks {
   /** What the host knows of a peer, as a download would dial it. False: nothing. */
   async recall(peer: PeerKey): Promise<boolean> {
     const id = peerIdFromString(peer)
-    if (!(await this.#init.host.peerStore.has(id))) return false
-    this.#learnOf(await this.#init.host.peerStore.get(id))
+    if (!(await this.options.host.peerStore.has(id))) return false
+    this.#learnOf(await this.options.host.peerStore.get(id))
     return this.canReach(peer)
   }
 
@@ -183,22 +177,22 @@ export class IndexExchange implements IndexLinks {
   }
 
   #open(peer: PeerKey): Connection | undefined {
-    return directConnection(this.#init.host, peer)
+    return directConnection(this.options.host, peer)
   }
 
   async #dial(peer: PeerKey, signal: AbortSignal): Promise<Connection> {
-    const addresses = this.#init.dial ? this.#contacts.dialable(peer) : []
+    const addresses = this.options.dial ? this.#contacts.dialable(peer) : []
     if (addresses.length === 0) {
       throw new StreamError({ code: 'closed', message: `${peer} is not connected and may not be dialled` })
     }
     this.counts.add('dials')
-    const connection = await this.#init.host.dial(addresses, { signal })
+    const connection = await this.options.host.dial(addresses, { signal })
     this.#dialled.set(connection, performance.now())
     return connection
   }
 
   async #onStream(frames: FrameStream, from: PeerKey): Promise<void> {
-    const { signal } = this.#stopping
+    const signal = this.stopped
     try {
       const bytes = await frames.read({ signal, timeoutMs: REQUEST_TIMEOUT_MS })
       if (bytes !== undefined) {
@@ -233,13 +227,11 @@ export class IndexExchange implements IndexLinks {
   }
 
   /** Not the peer store: libp2p records a protocol there for every peer that uses it, including clients. */
-  readonly #onIdentify = ({ detail: { peerId, protocols } }: CustomEvent<IdentifyResult>): void =>
-    this.#tellServer(peerId.toString(), protocols)
 
-  #tellServer(peer: PeerKey, protocols: readonly string[]): void {
+  #tellServer({ peerId, protocols }: IdentifyResult): void {
     // Before it has told anything it is neither.
     if (protocols.length === 0) return
-    for (const handler of this.#onServer) handler(peer, protocols.includes(INDEX_PROTOCOL))
+    for (const handler of this.#onServer) handler(String(peerId), protocols.includes(INDEX_PROTOCOL))
   }
 
   #closeIdle(): void {
@@ -247,7 +239,7 @@ export class IndexExchange implements IndexLinks {
       const isGone = connection.status !== 'open'
       if (!isGone && performance.now() - usedAt < IDLE_MS) continue
       this.#dialled.delete(connection)
-      if (isGone || this.#init.isInUse(connection)) continue
+      if (isGone || this.options.isInUse(connection)) continue
       connection
         .close({ signal: AbortSignal.timeout(CLOSE_TIMEOUT_MS) })
         .catch(err => connection.abort(err as Error))

@@ -20,6 +20,7 @@ import {
 } from '../../../../wire/direct-message.ts'
 import { MAX_DIRECT_FRAME_BYTES } from '../../../../wire/limits.ts'
 import { isCircuit } from '../../host/addresses.ts'
+import { HostService } from '../../host-service.ts'
 import type { Protocols, RequestProtocol } from '../../protocols.ts'
 import type { FrameStream } from '../../streams.ts'
 import { relayPlaceOf } from '../circuits.ts'
@@ -75,21 +76,18 @@ export function canFindPaths(from: string = import.meta.url): boolean {
   return main !== undefined && binaries.some(name => resolve(name, main) !== undefined)
 }
 
-export class DirectPaths {
-  readonly #options: DirectPathsOptions
+export class DirectPaths extends HostService<DirectPathsOptions> {
   readonly #limits = new CallLimits()
   readonly #ends = new Set<NearEnd>()
 
-  constructor(options: DirectPathsOptions) {
-    this.#options = options
-  }
-
   async start(): Promise<void> {
-    await this.#options.protocols.handle(DIRECT, (frames, { connection }) => this.#serve(frames, connection))
+    await this.accept(this.options.protocols, DIRECT, (frames, { connection }) =>
+      this.#serve(frames, connection)
+    )
   }
 
-  async stop(): Promise<void> {
-    await this.#options.protocols.unhandle(DIRECT)
+  override async stop(): Promise<void> {
+    await super.stop()
     for (const end of this.#ends) end.end()
   }
 
@@ -101,7 +99,7 @@ export class DirectPaths {
       const answer = await this.#ask(relayed, await near.offer(limit.signal), limit.signal)
       near.meet(answer, placesOf(answer))
       const connection = await this.#connect(near, relayed, 'outbound', limit.signal)
-      return await this.#options.components.upgrader.upgradeOutbound(connection, {
+      return await this.options.components.upgrader.upgradeOutbound(connection, {
         ...asProved(relayed),
         signal: limit.signal
       })
@@ -112,7 +110,7 @@ export class DirectPaths {
   }
 
   async #ask(relayed: Connection, end: PathEnd, signal: AbortSignal): Promise<PathEnd> {
-    const answer = await this.#options.protocols.request(relayed, DIRECT, { type: 'offer', end }, signal)
+    const answer = await this.options.protocols.request(relayed, DIRECT, { type: 'offer', end }, signal)
     if (answer.type === 'answer') return answer.end
     throw new Error(`no path: ${answer.type === 'declined' ? answer.reason : answer.type}`)
   }
@@ -136,7 +134,7 @@ export class DirectPaths {
       await frames.write(encodeDirectMessage({ type: 'answer', end }), { timeoutMs: OPEN_MS })
       await frames.close()
       const connection = await this.#connect(near, relayed, 'inbound', limit.signal)
-      await this.#options.components.upgrader.upgradeInbound(connection, {
+      await this.options.components.upgrader.upgradeInbound(connection, {
         ...asProved(relayed),
         signal: limit.signal
       })
@@ -148,10 +146,10 @@ export class DirectPaths {
 
   /** Where that peer may have us send packets: the rules for those who ask to be called. */
   #allowed(relayed: Connection, offer: PathEnd): Place[] | DirectRefusal {
-    if (!this.#options.dial || !isCircuit(relayed.remoteAddr)) return 'unwilling'
+    if (!this.options.dial || !isCircuit(relayed.remoteAddr)) return 'unwilling'
     const verdicts = placesOf(offer).map(place => ({
       place,
-      verdict: this.#limits.take([place], this.#options.clock.now())
+      verdict: this.#limits.take([place], this.options.clock.now())
     }))
     const allowed = verdicts.filter(({ verdict }) => verdict === 'call').map(({ place }) => place)
     if (allowed.length > 0) return allowed
@@ -160,7 +158,7 @@ export class DirectPaths {
 
   async #near(relayed: Connection): Promise<NearEnd> {
     // A relay answers STUN on the UDP port with the number of its TCP port.
-    const relay = await relayPlaceOf(this.#options.host, relayed)
+    const relay = await relayPlaceOf(this.options.host, relayed)
     const near = new NearEnd(
       await import('node-datachannel'),
       relay && { hostname: relay.ip, port: relay.port }
@@ -182,7 +180,7 @@ export class DirectPaths {
       channel,
       direction,
       remoteAddr: multiaddr(`/ip${ip.includes(':') ? 6 : 4}/${ip}/udp/${port}/webrtc/p2p/${remotePeer}`),
-      log: this.#options.components.logger.forComponent('p2pnode:direct'),
+      log: this.options.components.logger.forComponent('p2pnode:direct'),
       end: near.end
     })
     near.onEnd = () => {

@@ -2,6 +2,7 @@
  * `/p2pnode/punch/1.0.0`: two peers that are connected through a relay exchange the public addresses of two fresh TCP ports, and
  * dial each other from those ports. The socket is then secured like any other, with the initiator as the dialer.
  */
+
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { abortable } from '../../../../base/abort.ts'
 import type { Clock, PeerKey } from '../../../../base/ports.ts'
@@ -20,6 +21,7 @@ import { MAX_DIRECT_FRAME_BYTES } from '../../../../wire/limits.ts'
 import { isCircuit } from '../../host/addresses.ts'
 import type { DialPolicy } from '../../host/dial-policy.ts'
 import { parsed } from '../../host/told-addresses.ts'
+import { HostService } from '../../host-service.ts'
 import type { Inbound, Protocols, RequestProtocol } from '../../protocols.ts'
 import { FrameStream } from '../../streams.ts'
 import { directTo, relayPlaceOf } from '../circuits.ts'
@@ -50,31 +52,20 @@ export interface TcpPunchesOptions {
   protocols: Protocols
 }
 
-export class TcpPunches {
-  readonly #options: TcpPunchesOptions
+export class TcpPunches extends HostService<TcpPunchesOptions> {
   /** Not shared with WebRTC, which must still be allowed after a failure here. */
   readonly #limits = new CallLimits()
   readonly #observations = new TaskLanes<'all'>(MAX_OBSERVATIONS)
   /** For a relayed connection: whose router had random ports at the last attempt. */
   readonly #obstacles = new WeakMap<Connection, RandomPorts['router']>()
-  readonly #stopped = new AbortController()
-
-  constructor(options: TcpPunchesOptions) {
-    this.#options = options
-  }
 
   async start(): Promise<void> {
-    await this.#options.protocols.handle(PUNCH, (frames, inbound) => this.#serve(frames, inbound))
-  }
-
-  async stop(): Promise<void> {
-    this.#stopped.abort()
-    await this.#options.protocols.unhandle(PUNCH)
+    await this.accept(this.options.protocols, PUNCH, (frames, inbound) => this.#serve(frames, inbound))
   }
 
   /** A peer that is still relayed because of random ports. Our own router comes first, since the user can change it. */
   obstacle(): RandomPorts | undefined {
-    const { host } = this.#options
+    const { host } = this.options
     const found = host.getConnections().flatMap(relayed => {
       const router = this.#obstacles.get(relayed)
       if (router === undefined) return []
@@ -86,8 +77,8 @@ export class TcpPunches {
 
   /** @throws when no path was found; after one round trip if the peer does not support the protocol */
   async open(relayed: Connection, signal: AbortSignal): Promise<Connection> {
-    if (!this.#options.dial) throw new Error('no TCP path: this node dials only named addresses')
-    using limit = timeLimit(4 * STEP_MS, signal, this.#stopped.signal)
+    if (!this.options.dial) throw new Error('no TCP path: this node dials only named addresses')
+    using limit = timeLimit(4 * STEP_MS, signal, this.stopped)
     const { own, answer } = await this.#ask(relayed, limit.signal)
     if (own.hasRandomPorts) throw new Error('no TCP path: our router picks random ports')
     if (answer.type !== 'answer')
@@ -111,7 +102,7 @@ export class TcpPunches {
     using limit = timeLimit(STEP_MS, signal)
     const opened = { remotePeer: relayed.remotePeer, newStream: async () => stream }
     const offer: PunchMessage = { type: 'offer', end: endOf(own) }
-    return { own, answer: await this.#options.protocols.request(opened, PUNCH, offer, limit.signal) }
+    return { own, answer: await this.options.protocols.request(opened, PUNCH, offer, limit.signal) }
   }
 
   async #serve(frames: FrameStream, { connection: relayed, signal }: Inbound): Promise<void> {
@@ -131,25 +122,25 @@ export class TcpPunches {
 
   /** Where the initiator may have us connect, by the rules for dial-backs. */
   #allowed(relayed: Connection, message: PunchMessage): Place | DirectRefusal {
-    if (!this.#options.dial || !isCircuit(relayed.remoteAddr) || message.type !== 'offer') return 'unwilling'
+    if (!this.options.dial || !isCircuit(relayed.remoteAddr) || message.type !== 'offer') return 'unwilling'
     if (message.end.hasRandomPorts) {
       if (!this.#obstacles.has(relayed)) this.#obstacles.set(relayed, 'peer')
       return 'unable'
     }
     const place = this.#placeOf(message.end, relayed.remotePeer.toString())
     if (place === undefined) return 'unwilling'
-    const verdict = this.#limits.take([place], this.#options.clock.now())
+    const verdict = this.#limits.take([place], this.options.clock.now())
     return verdict === 'call' ? place : verdict
   }
 
   #placeOf(end: PunchEnd, peer: PeerKey): Place | undefined {
     const [address] = parsed(end.address, peer)
-    const place = address && !this.#options.policy.isBlocked(address) ? tcpPlace(address) : undefined
+    const place = address && !this.options.policy.isBlocked(address) ? tcpPlace(address) : undefined
     return place !== undefined && isFreePort(place.port) ? place : undefined
   }
 
   async #observe(relayed: Connection, signal: AbortSignal): Promise<ObservedPort> {
-    const { host, components } = this.#options
+    const { host, components } = this.options
     const relay = await relayPlaceOf(host, relayed)
     if (relay === undefined) throw new Error('no TCP path: the relay has no public IPv4 address')
     using limit = timeLimit(STEP_MS, signal)
@@ -168,7 +159,7 @@ export class TcpPunches {
     direction: 'inbound' | 'outbound',
     signal: AbortSignal
   ): Promise<Connection | undefined> {
-    const { upgrader, logger } = this.#options.components
+    const { upgrader, logger } = this.options.components
     const raw = await openSimultaneously(localPort, place, logger, signal)
     // The upgrader requires the PeerId in the address, in both directions, and the muxer takes its role from the direction.
     Object.assign(raw, { direction, remoteAddr: tcpAddress(place).encapsulate(`/punched/p2p/${remotePeer}`) })

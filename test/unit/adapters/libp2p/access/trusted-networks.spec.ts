@@ -73,7 +73,7 @@ class Laptop {
   }
 
   async start(configured: string[] = []): Promise<this> {
-    this.watch?.stop()
+    await this.watch?.stop()
     const networks = new LocalNetworks({
       connections: () => this.#connections,
       mayProbe: false,
