@@ -32,7 +32,10 @@ export interface CommonFlags {
 }
 
 /** A command: its arguments, then its flags. The number is the exit code; none means done. */
-export type Action<Args extends unknown[]> = (context: Context, ...args: Args) => Promise<number | undefined>
+export type Action<Args extends unknown[]> = (
+  context: Context,
+  ...args: Args
+) => Promise<number | undefined> | Promise<void>
 
 /** Makes a command of an action, for commander. `stream`: it prints a stream, which ends in `done` or `error`. */
 export type Runner = <Args extends unknown[]>(

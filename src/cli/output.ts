@@ -8,6 +8,7 @@ import { withInvocation } from './invocation.ts'
 import { t } from './language/language.ts'
 import { logLine } from './render/log-line.ts'
 import { jsonLine, safe } from './render/safe-text.ts'
+import { type Column, table } from './render/table.ts'
 import type { World } from './world.ts'
 
 export interface OutputOptions {
@@ -34,6 +35,11 @@ export class Output {
   /** The answer: as one line of JSON, or as `text` makes it. `text` gives safe text with its line ends. */
   result(value: unknown, text: () => string): void {
     this.#world.stdout.write(this.json ? jsonLine(value) : text())
+  }
+
+  /** A result whose text is a table that fits the terminal. */
+  table<Row>(value: unknown, rows: readonly Row[], columns: readonly Column<Row>[]): void {
+    this.result(value, () => table(rows, columns, this.#world.stdout))
   }
 
   /** One object of a stream; for people nothing. */

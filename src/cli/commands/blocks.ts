@@ -2,11 +2,9 @@
  * block, unblock, blocks.
  */
 import type { Command } from 'commander'
-import { EXIT } from '../../client/exit-codes.ts'
 import type { Block } from '../../node/api/api.ts'
 import type { Context, Runner } from '../context.ts'
 import { safe } from '../render/safe-text.ts'
-import { table } from '../render/table.ts'
 
 export function addBlockCommands(program: Command, run: Runner): void {
   program
@@ -17,7 +15,7 @@ export function addBlockCommands(program: Command, run: Runner): void {
   program.command('blocks').description('list blocked peers, subnets and files').action(run(list))
 }
 
-async function block({ client, out }: Context, target: string): Promise<number> {
+async function block({ client, out }: Context, target: string): Promise<void> {
   const added = await (await client()).ask('POST /blocks', { body: { target } })
   out.result(added, () => `blocked ${describe(added)}\n`)
   out.note(
@@ -25,30 +23,21 @@ async function block({ client, out }: Context, target: string): Promise<number> 
       ? 'nothing is deleted; the files inside a folder have their own cids, which are not blocked'
       : 'blocked peers can still get public files from other nodes'
   )
-  return EXIT.done
 }
 
-async function unblock({ client, out }: Context, target: string): Promise<number> {
+async function unblock({ client, out }: Context, target: string): Promise<void> {
   const removed = await (await client()).ask('DELETE /blocks/:target', { params: { target } })
   out.result(removed, () => `unblocked ${describe(removed)}\n`)
-  return EXIT.done
 }
 
-async function list({ client, out, world }: Context): Promise<number> {
+async function list({ client, out }: Context): Promise<void> {
   const all = await (await client()).ask('GET /blocks')
-  out.result(all, () =>
-    table(
-      all.blocks,
-      [
-        { title: 'KIND', of: ({ kind }) => kind },
-        { title: 'TARGET', of: ({ target }) => target },
-        { title: 'NAME', of: ({ name = '' }) => name, spare: true }
-      ],
-      world.stdout
-    )
-  )
+  out.table(all, all.blocks, [
+    { title: 'KIND', of: ({ kind }) => kind },
+    { title: 'TARGET', of: ({ target }) => target },
+    { title: 'NAME', of: ({ name = '' }) => name, spare: true }
+  ])
   if (all.blocks.length === 0) out.note('nothing is blocked')
-  return EXIT.done
 }
 
 function describe({ kind, target, name }: Block): string {

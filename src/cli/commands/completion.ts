@@ -18,7 +18,6 @@ export function addCompletionCommand(program: Command, run: Runner): void {
     .action(
       run(async ({ world }: Context, shell: string) => {
         world.stdout.write(completionScript(parseChoice('shell', shell, SHELLS), wordsOf(program)))
-        return undefined
       })
     )
 }

@@ -4,7 +4,6 @@
 
 import type { Command } from 'commander'
 import { checkFormat } from '../../adapters/system/data-format.ts'
-import { EXIT } from '../../client/exit-codes.ts'
 import { type DaemonOptions, nicknameOf, settingsOf } from '../../daemon/options.ts'
 import type { SavedSettings } from '../../daemon/saved-settings.ts'
 import { hostPort, type NamedSetting, SETTING_ROWS, type SettingKey } from '../../daemon/settings.ts'
@@ -51,7 +50,7 @@ export function addConfigCommand(program: Command, run: Runner): void {
     .action(run((context: Context, name: string) => set(context, name, null)))
 }
 
-async function set(context: Context, name: string, words: string[] | null): Promise<number> {
+async function set(context: Context, name: string, words: string[] | null): Promise<void> {
   const { out, world } = context
   const isPath = SETTING_ROWS.some(row => row.name === name && row.isPath)
   const text = words?.join(' ') ?? null
@@ -62,7 +61,6 @@ async function set(context: Context, name: string, words: string[] | null): Prom
     (await setOffline(context, name, value))
   out.result(setting, () => `${setting.name}: ${safe([setting.value ?? 'none'].flat().join(', '))}\n`)
   if (setting.needsRestart) out.note(t`saved; to apply it now: p2pnode restart`)
-  return EXIT.done
 }
 
 async function setOffline(
@@ -109,7 +107,6 @@ async function show(
         ])
       : pairs(rows.filter(isListed).map(({ name, value }) => [name, text(value)]))
   )
-  return EXIT.done
 }
 
 function shown({ key, isSecret }: NamedSetting, options: DaemonOptions): unknown {

@@ -2,7 +2,6 @@
  * demo: a few real nodes, each a process of its own, that share, search and fetch before the user's eyes.
  */
 import type { Command } from 'commander'
-import { EXIT } from '../../client/exit-codes.ts'
 import type { Context, Runner } from '../context.ts'
 import { parseWhole } from '../input/values.ts'
 
@@ -27,5 +26,4 @@ async function demo({ out, world, signal }: Context, given: string | undefined) 
     signal
   })
   signal.throwIfAborted()
-  return EXIT.done
 }

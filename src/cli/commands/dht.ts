@@ -81,5 +81,4 @@ async function show(
     ])
   )
   if (peers.length === 0) out.note('no peers are known yet')
-  return EXIT.done
 }

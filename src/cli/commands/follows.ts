@@ -5,7 +5,6 @@
 import { existsSync } from 'node:fs'
 import { type Command, Option } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
-import { EXIT } from '../../client/exit-codes.ts'
 import type { Follow } from '../../node/api/api.ts'
 import { badInput } from '../../node/api/errors.ts'
 import { peerName } from '../../typed/peer-name.ts'
@@ -60,7 +59,7 @@ async function follow(
   context: Context,
   words: string[],
   flags: { output?: string; only?: string[]; keepDeleted?: boolean }
-): Promise<number> {
+): Promise<void> {
   const { client, out, world } = context
   const { typedTarget } = await import('../input/pasted.ts')
   const target = (await typedTarget(words, world, 'link: ')).target.text
@@ -74,13 +73,12 @@ async function follow(
   )
   out.note('this copy is read-only: your changes are not sent to the author')
   out.note('the node updates it in the background; see: p2pnode follows')
-  return EXIT.done
 }
 
 async function list(
   { client, out, world }: Context,
   flags: { confirm?: string; resolve?: string; keep?: 'mine' | 'theirs' }
-): Promise<number> {
+): Promise<void> {
   const { resolve, keep } = flags
   if ((resolve === undefined) !== (keep === undefined))
     throw badInput('keep', 'use --resolve PATH together with --keep mine or --keep theirs')
@@ -102,10 +100,9 @@ async function list(
   if (follows.length > 0 && !out.json && (await node.ask('GET /status')).group?.isRemoved)
     out.note('this node was removed from its group, so it gets no more updates; see: p2pnode group')
   if (follows.length === 0) out.note('no folders are followed; follow one with: p2pnode follow LINK')
-  return EXIT.done
 }
 
-async function unfollow({ client, out, world }: Context, named: string): Promise<number> {
+async function unfollow({ client, out, world }: Context, named: string): Promise<void> {
   const id = /[/\\]/.test(named) ? typedPath('id', named, world).replace(/(?<=.)[/\\]$/, '') : named
   const removed = await (await client()).ask('DELETE /follows/:id', { params: { id } })
   out.result(
@@ -113,7 +110,6 @@ async function unfollow({ client, out, world }: Context, named: string): Promise
     () => `no longer following ${safe(removed.name)}; its files stay in ${safe(removed.path)}\n`
   )
   if (removed.pending !== null) out.warn('an update was cancelled, so the folder may be incomplete')
-  return EXIT.done
 }
 
 function followText(follow: Follow): string {

@@ -3,7 +3,6 @@
  */
 import { basename } from 'node:path'
 import type { Command } from 'commander'
-import { EXIT } from '../../client/exit-codes.ts'
 import type { GroupFolder, GroupFolderPlace } from '../../node/api/group-folder-shapes.ts'
 import { shortFolderId } from '../../node/group-folders/folder-rules.ts'
 import { peerName } from '../../typed/peer-name.ts'
@@ -52,20 +51,18 @@ async function create(
   context: Context,
   name: string,
   flags: GroupFolderPlace & { inbox?: boolean }
-): Promise<number> {
+): Promise<void> {
   const body = { name, inbox: flags.inbox, ...placeOf(context, flags) }
   const folder = await (await context.client()).ask('POST /group/folders', { body })
   printJoined(context, 'created', folder)
   context.out.note(
     `the other members join it on their page, or with: p2pnode group folder join ${shortFolderId(folder)}`
   )
-  return EXIT.done
 }
 
-async function join(context: Context, id: string, flags: GroupFolderPlace): Promise<number> {
+async function join(context: Context, id: string, flags: GroupFolderPlace): Promise<void> {
   const request = { params: { id }, body: placeOf(context, flags) }
   printJoined(context, 'joined', await (await context.client()).ask('POST /group/folders/:id/join', request))
-  return EXIT.done
 }
 
 function printJoined({ out }: Context, verb: string, folder: GroupFolder): void {
@@ -75,15 +72,14 @@ function printJoined({ out }: Context, verb: string, folder: GroupFolder): void 
   )
 }
 
-async function leave({ client, out }: Context, id: string): Promise<number> {
+async function leave({ client, out }: Context, id: string): Promise<void> {
   const folder = await (await client()).ask('POST /group/folders/:id/leave', { params: { id } })
   out.result(folder, () => `${safe(`left ${folder.name}; its files stay in ${folder.path}`)}\n`)
   if (folder.own !== null)
     out.warn('files that have not been fetched yet are no longer delivered; the others keep what they have')
-  return EXIT.done
 }
 
-async function move({ client, out, world }: Context, id: string, typed: string[]): Promise<number> {
+async function move({ client, out, world }: Context, id: string, typed: string[]): Promise<void> {
   const paths = typed.length === 0 ? undefined : typed.map(path => typedPath('path', path, world))
   const { moved } = await (await client()).ask('POST /group/folders/:id/move', {
     params: { id },
@@ -91,10 +87,9 @@ async function move({ client, out, world }: Context, id: string, typed: string[]
   })
   out.result({ moved }, () => moved.map(({ from, to }) => `${safe(`moved ${from} to ${to}`)}\n`).join(''))
   if (moved.length === 0) out.note('there is nothing to move')
-  return EXIT.done
 }
 
-async function list({ client, out }: Context): Promise<number> {
+async function list({ client, out }: Context): Promise<void> {
   const node = await client()
   const { folders } = await node.ask('GET /group/folders')
   out.result({ folders }, () => folders.map(folderText).join('\n'))
@@ -110,7 +105,6 @@ async function list({ client, out }: Context): Promise<number> {
       )
   if (folders.length === 0)
     out.note('there are no group folders; a member creates one with: p2pnode group folder create NAME')
-  return EXIT.done
 }
 
 function purposeText({ own, isInbox, creator }: GroupFolder): string {

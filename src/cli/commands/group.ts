@@ -4,7 +4,6 @@
 import type { Command } from 'commander'
 import { dhtName } from '../../base/rendezvous-nodes.ts'
 import { CliError } from '../../client/errors.ts'
-import { EXIT } from '../../client/exit-codes.ts'
 import type { Log } from '../../daemon/options.ts'
 import type { Group, GroupMember, Share } from '../../node/api/api.ts'
 import { parseYesNo } from '../../node/api/typed-values.ts'
@@ -21,7 +20,6 @@ import { networkName } from '../render/network-name.ts'
 import { presenceText } from '../render/presence.ts'
 import { qrCode } from '../render/qr-code.ts'
 import { safe } from '../render/safe-text.ts'
-import { table } from '../render/table.ts'
 import { count } from '../render/units.ts'
 import { addGroupFolderCommands } from './group-folders.ts'
 
@@ -107,20 +105,19 @@ export function addGroupCommands(program: Command, run: Runner): void {
     .action(run(leave))
 }
 
-async function show({ client, out }: Context): Promise<number> {
+async function show({ client, out }: Context): Promise<void> {
   const { group = null, warningDetails = [] } = await (await client()).ask('GET /status')
   const isSwitching = warningDetails.some(({ reason }) => reason === 'switching-networks')
   const note = isSwitching ? t` (a change of network is in progress)` : ''
   out.result({ group, ...(isSwitching && { isSwitching }) }, () => `${networkName(group)}${note}\n`)
   if (group?.internet !== undefined) out.note(internetText(group))
-  return EXIT.done
 }
 
 async function create(
   context: Context,
   name: string,
   flags: SwitchFlags & DhtFlags & { internet?: boolean }
-): Promise<number> {
+): Promise<void> {
   const { force, internet } = flags
   if (!internet && flags.rendezvous !== undefined)
     throw new CliError('usage', '--rendezvous needs --internet, too', { field: 'rendezvous' })
@@ -138,10 +135,9 @@ async function create(
   context.out.note(
     t`if this data folder is lost, nobody can be invited or removed; back it up with: p2pnode group backup FILE`
   )
-  return EXIT.done
 }
 
-async function internet(context: Context, typed: string, flags: DhtFlags): Promise<number> {
+async function internet(context: Context, typed: string, flags: DhtFlags): Promise<void> {
   const { client, out } = context
   const on = parseYesNo('internet', typed || '?') === true
   const group = await (await client()).ask('PUT /group/internet', {
@@ -160,7 +156,6 @@ async function internet(context: Context, typed: string, flags: DhtFlags): Promi
       t`members that are offline keep using the DHT until they connect to another member, or until they run: p2pnode group internet off`
     )
   }
-  return EXIT.done
 }
 
 function internetText({ internet }: Group): string {
@@ -172,7 +167,7 @@ function internetText({ internet }: Group): string {
     : t`the group uses ${dht}, but this node does not; to allow it: p2pnode group internet on`
 }
 
-async function invite({ client, out, world }: Context, label: string): Promise<number> {
+async function invite({ client, out, world }: Context, label: string): Promise<void> {
   const invitation = await (await client()).ask('POST /group/invitations', { body: { label } })
   out.result(invitation, () => `${invitation.link}\n`)
   if (!out.json && !out.quiet && world.stdout.isTTY === true) {
@@ -191,10 +186,9 @@ async function invite({ client, out, world }: Context, label: string): Promise<n
     out.warn(
       t`this link works only on this network; for someone elsewhere, replace it: p2pnode group internet on; p2pnode group remove ${word}; p2pnode group invite ${word}`
     )
-  return EXIT.done
 }
 
-async function join(context: Context, words: string[], { force }: SwitchFlags): Promise<number> {
+async function join(context: Context, words: string[], { force }: SwitchFlags): Promise<void> {
   const { out } = context
   const node = await context.client()
   const link = words.join(' ') === '-' ? await readLink(context) : words.join(' ')
@@ -218,7 +212,6 @@ async function join(context: Context, words: string[], { force }: SwitchFlags): 
       t`if the members are on another network, ask the founder to run p2pnode group internet on and send you a new invitation`
     )
   await notePaused(context)
-  return EXIT.done
 }
 
 /** Ctrl-C ends only the wait: the node does not abandon a change of network. */
@@ -258,24 +251,17 @@ async function notePaused({ client, out }: Context): Promise<void> {
     )
 }
 
-async function members({ client, out, world }: Context): Promise<number> {
+async function members({ client, out }: Context): Promise<void> {
   const list = await (await client()).ask('GET /group/members')
   const devicesOf = ({ devices }: GroupMember): string =>
     devices.map(device => `${peerName(device)} (${presenceText(device, Date.now())})`).join(', ') ||
     t`none seen`
-  out.result(list, () =>
-    table(
-      list.members,
-      [
-        { title: 'INVITATION', of: invitationName },
-        { title: 'STATE', of: stateOf },
-        { title: 'DEVICES', of: devicesOf },
-        { title: 'ID', of: ({ id }) => shortId(id) }
-      ],
-      world.stdout
-    )
-  )
-  return EXIT.done
+  out.table(list, list.members, [
+    { title: 'INVITATION', of: invitationName },
+    { title: 'STATE', of: stateOf },
+    { title: 'DEVICES', of: devicesOf },
+    { title: 'ID', of: ({ id }) => shortId(id) }
+  ])
 }
 
 function invitationName({ label, id }: GroupMember): string {
@@ -288,7 +274,7 @@ function stateOf({ isRemoved, confirmations }: GroupMember): string {
   return t`removed (${confirmations.confirmed} of ${confirmations.members} confirmed)`
 }
 
-async function remove({ client, out }: Context, label: string, { force }: SwitchFlags): Promise<number> {
+async function remove({ client, out }: Context, label: string, { force }: SwitchFlags): Promise<void> {
   const member = await (await client()).ask('DELETE /group/members/:label', {
     params: { label },
     query: { force }
@@ -306,7 +292,7 @@ async function remove({ client, out }: Context, label: string, { force }: Switch
         ? t`${name} held the last copy of ${safe(put)}; keep the original until it has new copies; see: p2pnode replicas`
         : t`${name} holds the last copy of ${safe(put)}, which is now out of reach; to get it back, invite that device again`
     )
-  if (wasRemoved) return EXIT.done
+  if (wasRemoved) return
   if (devices.length === 0)
     out.warn(
       t`this node has seen no device with that invitation; to see which invitation each device uses, run: p2pnode group members`
@@ -315,7 +301,6 @@ async function remove({ client, out }: Context, label: string, { force }: Switch
   out.note(
     t`members that are offline learn of this when they next connect; the removed devices keep the files that they have downloaded`
   )
-  return EXIT.done
 }
 
 function noteConfirmations(
@@ -331,7 +316,7 @@ function noteConfirmations(
     )
 }
 
-async function backup(context: Context, typed: string, { force = false }: SwitchFlags): Promise<number> {
+async function backup(context: Context, typed: string, { force = false }: SwitchFlags): Promise<void> {
   const { out, dataFolder } = context
   const path = typedPath('file', typed, context.world)
   const node = await runningNode(context)
@@ -344,10 +329,9 @@ async function backup(context: Context, typed: string, { force = false }: Switch
   out.note(
     t`it does not contain your files, follows, settings or accounts; repeat the backup after you invite, share, unshare or put`
   )
-  return EXIT.done
 }
 
-async function restore(context: Context, typed: string, flags: RestoreFlags): Promise<number> {
+async function restore(context: Context, typed: string, flags: RestoreFlags): Promise<void> {
   const { out, dataFolder, world } = context
   const path = typedPath('file', typed, world)
   const moved = flags.moved?.map(text => {
@@ -382,7 +366,6 @@ async function restore(context: Context, typed: string, flags: RestoreFlags): Pr
   out.note(t`stop the node on the old machine: two nodes must not use the same identity`)
   if (node === undefined) out.note(t`start this node with: p2pnode start`)
   else await notePaused(context)
-  return EXIT.done
 }
 
 /** For work on the data folder of a stopped node. */
@@ -399,7 +382,7 @@ function logTo(out: Context['out']): Log {
   return { debug, info: debug, warn, error: warn }
 }
 
-async function leave(context: Context, { force }: SwitchFlags): Promise<number> {
+async function leave(context: Context, { force }: SwitchFlags): Promise<void> {
   const { out, world } = context
   if (force === true && (await runningNode(context)) === undefined) return await leaveStopped(context)
   const node = await context.client()
@@ -415,11 +398,10 @@ async function leave(context: Context, { force }: SwitchFlags): Promise<number> 
       t`the group key is kept in the data folder; joining with any invitation makes this node the founder again`
     )
   await notePaused(context)
-  return EXIT.done
 }
 
 /** The way out for a node that cannot start because its group file is damaged. */
-async function leaveStopped({ dataFolder, out }: Context): Promise<number> {
+async function leaveStopped({ dataFolder, out }: Context): Promise<void> {
   const { GroupFolder } = await import('../../daemon/group-folder.ts')
   const { openDataFolder } = await import('../../adapters/system/data-folder.ts')
   const folder = new GroupFolder(dataFolder)
@@ -430,5 +412,4 @@ async function leaveStopped({ dataFolder, out }: Context): Promise<number> {
     { left: true },
     () => `${t`left the group; the node will start in the open network, with nothing shared`}\n`
   )
-  return EXIT.done
 }

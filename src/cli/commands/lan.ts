@@ -3,10 +3,8 @@
  */
 import type { Command } from 'commander'
 import { CliError, errorReport } from '../../client/errors.ts'
-import { EXIT } from '../../client/exit-codes.ts'
 import type { Lan } from '../../node/api/api.ts'
 import type { Context, Runner } from '../context.ts'
-import { table } from '../render/table.ts'
 
 export function addLanCommands(program: Command, run: Runner): void {
   const lan = program
@@ -45,7 +43,7 @@ async function change(
   context: Context,
   action: 'trust' | 'forget',
   subnet: string | undefined
-): Promise<number> {
+): Promise<void> {
   if (action === 'trust' && subnet === 'any')
     throw new CliError(
       'bad-input',
@@ -55,19 +53,12 @@ async function change(
   return print(context, await (await context.client()).ask(`POST /lan/${action}`, { body: { subnet } }))
 }
 
-function print({ out, world }: Context, lan: Lan): number {
-  out.result(lan, () =>
-    table(
-      lan.networks,
-      [
-        { title: 'SUBNET', of: ({ subnet }) => subnet },
-        { title: 'GATEWAY', of: ({ gateway }) => gateway ?? '' },
-        { title: 'PRESENT', of: ({ isPresent }) => (isPresent ? 'yes' : 'no') },
-        { title: 'TRUSTED', of: ({ isTrusted }) => (isTrusted ? 'yes' : 'no') }
-      ],
-      world.stdout
-    )
-  )
+function print({ out }: Context, lan: Lan): void {
+  out.table(lan, lan.networks, [
+    { title: 'SUBNET', of: ({ subnet }) => subnet },
+    { title: 'GATEWAY', of: ({ gateway }) => gateway ?? '' },
+    { title: 'PRESENT', of: ({ isPresent }) => (isPresent ? 'yes' : 'no') },
+    { title: 'TRUSTED', of: ({ isTrusted }) => (isTrusted ? 'yes' : 'no') }
+  ])
   if (lan.networks.length === 0) out.note('this machine is not on a local network')
-  return EXIT.done
 }

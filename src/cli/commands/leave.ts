@@ -1,16 +1,18 @@
 /**
  * leave: gives others what would go with this node, then stops it.
  */
+
 import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import type { HandOverEvent, HandOverRequest } from '../../node/api/api.ts'
+import { listed } from '../../node/api/errors.ts'
 import type { Context, Runner } from '../context.ts'
 import { parseDurationMs } from '../input/values.ts'
 import { untilGone } from '../node-process.ts'
 import { leftOutLines } from '../render/left-out.ts'
-import { openProgressOf, type Progress, SILENT } from '../render/progress.ts'
+import { commandProgress, type Described } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
 import { explainSlowStart } from '../render/slow-start.ts'
 import { count, formatDuration } from '../render/units.ts'
@@ -47,30 +49,25 @@ async function leave(context: Context, flags: LeaveFlags) {
     flags.within === undefined ? undefined : parseDurationMs('--within', flags.within, MAX_WITHIN_MS)
   const { missing, leftOut = [] }: Outcome =
     flags.now === true ? NOTHING : await handOver(context, { allShares: flags.allShares === true, withinMs })
+  const names = listed(missing.slice(0, MAX_NAMED), missing.length)
   const named = { ...(missing.length > 0 && { missing }), ...(leftOut.length > 0 && { leftOut }) }
   if (!out.json) world.stderr.write(leftOutLines('not handed over:', leftOut))
   if (missing.length > 0 && withinMs === undefined) {
     out.result({ left: false, ...named }, () => '')
-    const message = `no other node has confirmed a copy of ${namesOf(missing)}; nodes offer space with: p2pnode start --pledge SIZE\nthe node keeps running; to stop it anyway: p2pnode leave --now`
+    const message = `no other node has confirmed a copy of ${names}; nodes offer space with: p2pnode start --pledge SIZE\nthe node keeps running; to stop it anyway: p2pnode leave --now`
     throw new CliError('no-room', message)
   }
   const node = await client()
   await node.ask('POST /leave')
   await untilGone(node, signal)
-  if (missing.length > 0) out.note(`no other node has confirmed a copy of ${safe(namesOf(missing))}`)
+  if (missing.length > 0) out.note(`no other node has confirmed a copy of ${safe(names)}`)
   out.result({ left: true, ...named }, () => 'the node has left the network and stopped\n')
   return missing.length > 0 ? EXIT.partlyDone : EXIT.done
 }
 
-function namesOf(names: readonly string[]): string {
-  const more = names.length - MAX_NAMED
-  return names.slice(0, MAX_NAMED).join(', ') + (more > 0 ? ` and ${more} more` : '')
-}
-
 async function handOver({ client, out, world }: Context, body: HandOverRequest): Promise<Outcome> {
   const node = await client()
-  const progress: Progress<Shown> =
-    out.json || out.quiet ? SILENT : await openProgressOf<Shown>(world.stderr, ({ text }) => text)
+  const progress = await commandProgress<Described>({ out, world }, ({ text }) => text)
   let last: HandOverEvent | undefined
   try {
     const events = node.events('POST /hand-over', { body })
@@ -96,15 +93,7 @@ async function handOver({ client, out, world }: Context, body: HandOverRequest):
   return last
 }
 
-interface Shown {
-  name: string
-  size: number
-  bytesDone: number
-  state: string
-  text: string
-}
-
-function shownOf(event: HandOverEvent): Shown {
+function shownOf(event: HandOverEvent): Described {
   const { files, filesDone, bytes, bytesDone, etaS, type } = event
   const reason = event.type === 'progress' && event.reason !== undefined ? `, ${safe(event.reason)}` : ''
   const left = etaS === null ? '' : `, ${formatDuration(etaS * 1_000)} left`

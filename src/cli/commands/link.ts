@@ -5,7 +5,6 @@ import { sep } from 'node:path'
 import type { Command } from 'commander'
 import type { ApiClient } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
-import { EXIT } from '../../client/exit-codes.ts'
 import type { LinkView } from '../../node/api/api.ts'
 import type { Context, Runner } from '../context.ts'
 import { t } from '../language/language.ts'
@@ -45,11 +44,10 @@ async function link({ client, out, world }: Context, typed: string) {
       `this content is blocked, so this node does not serve it; to undo that: p2pnode unblock ${view.cid}`
     )
   if (!out.json && !out.quiet) await noteOnlyLan(node, out, view.addresses)
-  if (out.json || out.quiet || world.stdout.isTTY !== true) return EXIT.done
+  if (out.json || out.quiet || world.stdout.isTTY !== true) return
   const code = await qrCode([plainLink, ...(await shorterLinks(plainLink))], world.stdout)
   if (code !== undefined) world.stdout.write(code)
   else out.note('the terminal is too small for a QR code of this link')
-  return EXIT.done
 }
 
 /** Refuses a code, a key or an invitation without repeating it, unless something shared has that name. */

@@ -46,7 +46,6 @@ async function id({ client, out }: Context) {
   out.result({ peerId, nickname, addresses }, () =>
     pairs([['name', peerName({ peerId, nickname })], ['id', peerId], ...rows])
   )
-  return EXIT.done
 }
 
 async function status(context: Context) {
@@ -54,7 +53,6 @@ async function status(context: Context) {
   const it = await (await client()).ask('GET /status')
   out.result(it, () => withInvocation(statusText(it, Date.now()), world))
   await warnOfOlderNode(context)
-  return EXIT.done
 }
 
 function completeness({ complete, partial }: Status['catalogue']): string {
@@ -103,7 +101,6 @@ async function stats({ client, out }: Context) {
       { title: 'COUNT', of: row => row.value.toLocaleString('en'), right: true }
     ])
   )
-  return EXIT.done
 }
 
 async function events({ client, out, world }: Context) {
@@ -112,7 +109,6 @@ async function events({ client, out, world }: Context) {
     if (!out.json) world.stdout.write(`${new Date(event.at).toISOString()}  ${eventLine(event)}\n`)
   }
   out.event({ type: 'done' })
-  return EXIT.done
 }
 
 async function doctor({ client, out, world }: Context) {
@@ -138,11 +134,9 @@ async function restart(context: Context, flags: { upgrade?: boolean; yes?: boole
   for (const { name } of served?.sends ?? [])
     out.warn(`the send of ${safe(name)} has ended; send it again for a new code`)
   await warnOfOlderNode(context)
-  return EXIT.done
 }
 
 async function stop({ client, out, signal }: Context) {
   await stopNode(await client(), signal)
   out.result({ left: true }, () => 'the node has left the network and stopped\n')
-  return EXIT.done
 }

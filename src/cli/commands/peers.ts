@@ -83,7 +83,6 @@ async function peers({ client, out, world }: Context) {
         ? t`no member is connected; see: p2pnode doctor`
         : t`no peers yet; connect to one with: p2pnode connect HOST:PORT`
     )
-  return EXIT.done
 }
 
 /** The devices of the group without a connection; undefined in the open network. */
@@ -111,7 +110,6 @@ async function connect({ client, out }: Context, address: string) {
   const body = { address: checkMultiaddr('address', address, '192.168.1.5:4801') }
   const contact = await (await client()).ask('POST /peers', { body })
   out.result(contact, () => `connected to ${safe(contact.peerId)}\n`)
-  return EXIT.done
 }
 
 async function disconnect({ client, out }: Context, peer: string) {
@@ -120,7 +118,6 @@ async function disconnect({ client, out }: Context, peer: string) {
   out.result(contact, () => `disconnected from ${id}\n`)
   out.note('it stays disconnected until this node restarts, or until you connect again:')
   out.note(`  p2pnode connect /p2p/${id}`)
-  return EXIT.done
 }
 
 /** For people a row as soon as its entry comes; for programs all in one list. */

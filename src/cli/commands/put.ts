@@ -16,7 +16,7 @@ import { typedPath } from '../input/paths.ts'
 import { parseWhole } from '../input/values.ts'
 import { suggestedPath } from '../invocation.ts'
 import { leftOutLines } from '../render/left-out.ts'
-import { openProgressOf, type Progress, SILENT } from '../render/progress.ts'
+import { commandProgress, type Described } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
 import { explainSlowStart } from '../render/slow-start.ts'
 import { count } from '../render/units.ts'
@@ -65,8 +65,7 @@ async function put(
     out.warn(
       `anyone in this network will be able to find and read ${safe(path)}; --encrypt keeps a file private`
     )
-  const progress: Progress<Shown> =
-    out.json || out.quiet ? SILENT : await openProgressOf<Shown>(world.stderr, ({ text }) => text)
+  const progress = await commandProgress<Described>({ out, world }, ({ text }) => text)
   const events = node.events('POST /replicas', { body })
   const preparing = `${flags.encrypt === true ? 'encrypting' : 'hashing'} ${safe(path)}; see: p2pnode shares`
   const plainName = flags.encrypt === true ? { name: basename(path) } : {}
@@ -112,15 +111,7 @@ async function put(
   throw new CliError('not-running', 'the node stopped; it resumes copying when it starts again')
 }
 
-interface Shown {
-  name: string
-  size: number
-  bytesDone: number
-  state: string
-  text: string
-}
-
-function shownOf({ name, size, wanted, copies, holders, state, reason }: Replica): Shown {
+function shownOf({ name, size, wanted, copies, holders, state, reason }: Replica): Described {
   const bytesDone = holders.reduce((sum, { bytes }) => sum + bytes, 0)
   const text = `${copies} of ${wanted} copies, ${formatBytes(bytesDone)} of ${formatBytes(size * wanted)}${reason === undefined ? '' : `, ${safe(reason)}`}`
   return { name, size: size * wanted, bytesDone, state: reason ?? state, text }

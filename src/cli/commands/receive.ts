@@ -5,7 +5,6 @@ import type { Command } from 'commander'
 import { isLoopback } from '../../adapters/http/loopback.ts'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { CliError } from '../../client/errors.ts'
-import { EXIT } from '../../client/exit-codes.ts'
 import type { ReceiveEvent, Share } from '../../node/api/api.ts'
 import { listed } from '../../node/api/errors.ts'
 import { isInside } from '../../node/share/share-refusals.ts'
@@ -13,7 +12,7 @@ import type { Context, Runner } from '../context.ts'
 import { typedPath } from '../input/paths.ts'
 import { t } from '../language/language.ts'
 import { addOwnNodeOptions, type CommandNode, type OwnNodeFlags, withNode } from '../own-node.ts'
-import { openProgressOf, type Progress, SILENT } from '../render/progress.ts'
+import { commandProgress } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
 import { percent } from '../render/units.ts'
 import { showAddress } from './send.ts'
@@ -58,7 +57,6 @@ async function receive(context: Context, dir: string | undefined, flags: OwnNode
   const done = { type: 'done', ...totals }
   context.out.event(done)
   context.out.note(t`files received: ${totals.files} (${formatBytes(totals.bytes)})`)
-  return EXIT.done
 }
 
 /** Returns at Ctrl-C, unless that cuts an upload. */
@@ -69,8 +67,7 @@ async function follow(
   totals: { files: number; bytes: number; refused: number }
 ): Promise<void> {
   const { out, world, signal } = context
-  const progress: Progress<Shown> =
-    out.json || out.quiet ? SILENT : await openProgressOf<Shown>(world.stderr, progressText)
+  using progress = await commandProgress({ out, world }, progressText)
   const unfinished = new Set<string>()
   const { shares } = await client.ask('GET /shares')
   try {
@@ -103,8 +100,6 @@ async function follow(
     if (unfinished.size === 0) return
     const message = `interrupted during the upload of ${listed([...unfinished])}; incomplete files are deleted`
     throw new CliError('interrupted', message)
-  } finally {
-    progress.stop()
   }
   throw new CliError('not-running', 'the node stopped, so the upload page is closed')
 }

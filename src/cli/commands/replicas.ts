@@ -87,20 +87,21 @@ function holderLines(replicas: readonly Replica[], now: number): string {
     .map(each => {
       const whose = each.isOwn ? 'yours' : `of ${safe(authorName(each))}, kept here`
       const head = `${safe(nameOf(each))}, ${whose}: ${each.copies} of ${each.wanted} copies, ${each.state}\n${detailLines(each)}`
-      const rows = each.holders.map(holder => ({
-        peer: peerName(holder),
-        state: holder.isDamaged === true && holder.state !== 'away' ? 'damaged' : holder.state,
-        since: formatDuration(now - holder.since),
-        checked: holder.checkedAt === null ? 'not yet' : `${formatDuration(now - holder.checkedAt)} ago`
-      }))
-      if (rows.length === 0) return head
-      const columns = [
-        { title: 'PEER', of: (row: (typeof rows)[number]) => row.peer },
-        { title: 'STATE', of: (row: (typeof rows)[number]) => row.state },
-        { title: 'FOR', of: (row: (typeof rows)[number]) => row.since },
-        { title: 'CHECKED', of: (row: (typeof rows)[number]) => row.checked }
-      ]
-      return head + table(rows, columns)
+      return (
+        head +
+        table(each.holders, [
+          { title: 'PEER', of: holder => peerName(holder) },
+          {
+            title: 'STATE',
+            of: ({ isDamaged, state }) => (isDamaged && state !== 'away' ? 'damaged' : state)
+          },
+          { title: 'FOR', of: ({ since }) => formatDuration(now - since) },
+          {
+            title: 'CHECKED',
+            of: ({ checkedAt: at }) => (at === null ? 'not yet' : `${formatDuration(now - at)} ago`)
+          }
+        ])
+      )
     })
     .join('\n')
 }

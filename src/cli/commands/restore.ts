@@ -7,7 +7,7 @@ import { EXIT } from '../../client/exit-codes.ts'
 import type { RestoreEvent } from '../../node/api/api.ts'
 import type { Context } from '../context.ts'
 import { typedPath } from '../input/paths.ts'
-import { openProgressOf, type Progress, SILENT } from '../render/progress.ts'
+import { commandProgress } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
 import { savedNotes } from '../render/saved-notes.ts'
 import { explainSlowStart } from '../render/slow-start.ts'
@@ -20,23 +20,16 @@ export async function restore(context: Context, typed: string): Promise<number> 
   out.streaming = true
   const body = { folder: typedPath('--restore', typed, world) }
   const events = (await client()).events('POST /replicas/restore', { body })
-  const progress: Progress<Of<'progress'>> =
-    out.json || out.quiet ? SILENT : await openProgressOf(world.stderr, progressText)
-  try {
-    for await (const event of explainSlowStart(events, () =>
-      out.note('asking the holders for their lists')
-    )) {
-      out.event(event)
-      if (event.type === 'progress') {
-        progress.show(event)
-        continue
-      }
-      progress.stop()
-      if (event.type === 'done') return conclude(context, event)
-      if (!out.json) report(context, event)
+  using progress = await commandProgress({ out, world }, progressText)
+  for await (const event of explainSlowStart(events, () => out.note('asking the holders for their lists'))) {
+    out.event(event)
+    if (event.type === 'progress') {
+      progress.show(event)
+      continue
     }
-  } finally {
     progress.stop()
+    if (event.type === 'done') return conclude(context, event)
+    if (!out.json) report(context, event)
   }
   throw new CliError('not-running', 'the node stopped; run the same command again to resume')
 }

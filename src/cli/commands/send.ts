@@ -30,7 +30,7 @@ import {
   rendezvousOf
 } from '../own-node.ts'
 import { bootstrapWarning } from '../reach-notes.ts'
-import { hashProgressText, openProgressOf, type Progress, SILENT } from '../render/progress.ts'
+import { commandProgress, type Described, hashProgressText } from '../render/progress.ts'
 import { qrCode } from '../render/qr-code.ts'
 import { safe } from '../render/safe-text.ts'
 import { formatRate, percent } from '../render/units.ts'
@@ -82,8 +82,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
     throw new CliError('usage', '--rendezvous needs --internet, too', { field: 'rendezvous' })
   const across = internet && { internet, ...rendezvousOf(context, flags) }
   await using node = await nodeForSend(context, internet ? { ...flags, outside: false } : flags)
-  const progress: Progress<Shown> =
-    out.json || out.quiet ? SILENT : await openProgressOf<Shown>(world.stderr, ({ text }) => text)
+  using progress = await commandProgress<Described>({ out, world }, ({ text }) => text)
   const news = new News(note => {
     progress.stop()
     out.note(note)
@@ -137,8 +136,6 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
     if (!(keep || hasSentAll) || !signal.aborted) throw error
     out.event({ type: 'done' })
     return EXIT.done
-  } finally {
-    progress.stop()
   }
   throw new CliError('not-running', 'the node stopped, so the code is no longer valid')
 }
@@ -179,19 +176,11 @@ export async function showAddress({ out, world }: Context, url: string): Promise
   out.note(t`it is not encrypted: anyone on this network can intercept it`)
 }
 
-interface Shown {
-  name: string
-  size: number | null
-  bytesDone: number
-  state: string
-  text: string
-}
-
 /** The one to whom it goes now, or what is waited for. */
 function shownOf(
   { name, size, state, hashing, isPaused, receivers }: SendProgress,
   { keep, web }: SendFlags
-): Shown {
+): Described {
   const receiver = receivers.find(({ hasAll, isThere }) => isThere && !hasAll)
   const shown = { name, size, bytesDone: receiver?.bytes ?? 0, state }
   if (receiver !== undefined && size !== null) {

@@ -43,7 +43,7 @@ export function addServiceCommands(program: Command, run: Runner): void {
   service.command('run', { hidden: true }).action(run(atLogin))
 }
 
-async function install(context: Context, flags: StartFlags): Promise<number> {
+async function install(context: Context, flags: StartFlags): Promise<void> {
   const { dataFolder, out, world } = context
   const options = daemonOptions(flags, dataFolder, world)
   if (options.join !== undefined)
@@ -79,10 +79,9 @@ async function install(context: Context, flags: StartFlags): Promise<number> {
   if (world.platform === 'linux')
     out.note('it runs while you are logged in; to keep it running after you log out: loginctl enable-linger')
   out.note(undo)
-  return EXIT.done
 }
 
-async function uninstall(context: Context): Promise<number> {
+async function uninstall(context: Context): Promise<void> {
   const service = new LoginService(context)
   const { installed } = await service.manager.state()
   await service.manager.stop()
@@ -92,7 +91,6 @@ async function uninstall(context: Context): Promise<number> {
       ? 'the service was stopped and removed; your data and downloads are kept\n'
       : 'the service is not installed\n'
   )
-  return EXIT.done
 }
 
 async function status(context: Context): Promise<number> {

@@ -334,7 +334,6 @@ async function shares({ client, out, world, dataFolder }: Context, flags: Shares
   if ((await readApiFile(dataFolder))?.temporary) out.note(`note: ${TEMPORARY_NOTICE}`)
   else if (list.shares.length + Object.keys(served).length === 0)
     out.note('nothing is shared; share a folder with: p2pnode share PATH')
-  return EXIT.done
 }
 
 /** The lists that are not empty. None from a node of an earlier version, or for an account that may not see them. */
@@ -373,7 +372,7 @@ async function scan(context: Context, target: string | undefined, flags: ScanFla
     out.note(
       flags.pause === true ? 'hashing is paused; resume it with: p2pnode scan --resume' : 'hashing continues'
     )
-    return EXIT.done
+    return
   }
   const body = target === undefined ? {} : { id: await pathOf(node, target, world) }
   const over = new AbortController()
@@ -384,7 +383,6 @@ async function scan(context: Context, target: string | undefined, flags: ScanFla
     await told
   })
   out.result({ type: 'done', ...list }, () => shareTable(list.shares, world.stdout, known))
-  return EXIT.done
 }
 
 /** Tells how a scan goes on, whenever that has changed. */

@@ -2,7 +2,6 @@
  * simulate --replicas: how long files last that nodes keep for one another.
  */
 import { setImmediate as rest } from 'node:timers/promises'
-import { EXIT } from '../../client/exit-codes.ts'
 import type { MonthReport } from '../../sim/replicas/month.ts'
 import { MAX_COPIES } from '../../wire/limits.ts'
 import type { Context } from '../context.ts'
@@ -17,7 +16,7 @@ interface Flags {
 
 const MAX_NODES = 100_000
 
-export async function simulateReplicas({ out, world, signal }: Context, flags: Flags): Promise<number> {
+export async function simulateReplicas({ out, world, signal }: Context, flags: Flags): Promise<void> {
   const { MONTH_DEFAULTS, replicaMonth } = await import('../../sim/replicas/month.ts')
   const { nodes = String(MONTH_DEFAULTS.nodes), seed = String(MONTH_DEFAULTS.seed) } = flags
   const given = {
@@ -42,7 +41,6 @@ export async function simulateReplicas({ out, world, signal }: Context, flags: F
     }
   }
   out.result({ ...given, months: rows }, () => render(rows, world.stdout))
-  return EXIT.done
 }
 
 function render(rows: readonly MonthReport[], screen: Parameters<typeof table>[2]): string {

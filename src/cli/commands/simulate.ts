@@ -7,7 +7,6 @@ import { join } from 'node:path'
 import { setImmediate as rest } from 'node:timers/promises'
 import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
-import { EXIT } from '../../client/exit-codes.ts'
 import { badValue } from '../../node/api/errors.ts'
 import { parseChoice } from '../../node/api/typed-values.ts'
 import type { ClassReport, SimReport, SimulationOptions } from '../../sim/index.ts'
@@ -96,7 +95,6 @@ async function simulateCommand(context: Context, flags: SimulateFlags) {
     const searches = render(report, world.stdout)
     return report.nat === undefined ? searches : `${searches}\n${renderNat(report, report.nat, world.stdout)}`
   })
-  return EXIT.done
 }
 
 function optionsOf(flags: SimulateFlags): SimulationOptions {

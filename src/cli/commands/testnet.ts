@@ -5,7 +5,6 @@ import type { Command } from 'commander'
 import { readApiFile } from '../../adapters/http/api-file.ts'
 import { aborted } from '../../base/abort.ts'
 import { CliError } from '../../client/errors.ts'
-import { EXIT } from '../../client/exit-codes.ts'
 import { parseChoice } from '../../node/api/typed-values.ts'
 import { MAX_CHOSEN_NEIGHBOURS } from '../../node/peers/supervisor.ts'
 import type { ProcessNode } from '../../testnet/process-node.ts'
@@ -38,7 +37,7 @@ export function addTestnetCommand(program: Command, run: Runner): void {
     .action(run(testnet, { stream: true }))
 }
 
-async function testnet(context: Context, given: string, flags: { topology?: string }): Promise<number> {
+async function testnet(context: Context, given: string, flags: { topology?: string }): Promise<void> {
   const { out, world, signal } = context
   const count = parseWhole('nodes', given, { min: 1, max: MAX_NODES })
   const shape = parseChoice('--topology', flags.topology ?? 'complete', SHAPES)
@@ -69,7 +68,6 @@ async function testnet(context: Context, given: string, flags: { topology?: stri
     await Promise.race([aborted(signal), Promise.all(reports).then(() => aborted(signal))])
   }
   out.event({ type: 'done' })
-  return EXIT.done
 }
 
 function listed({ index, peerId, address, api, data }: ProcessNode): ListedNode {

@@ -27,7 +27,7 @@ import {
 } from '../own-node.ts'
 import { noteRelayed } from '../reach-notes.ts'
 import { causeOf } from '../render/coverage.ts'
-import { openProgress, progressText, queuePlace, SILENT, sourceCount } from '../render/progress.ts'
+import { commandProgress, progressText, queuePlace, sourceCount } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
 import { savedNotes } from '../render/saved-notes.ts'
 import { table } from '../render/table.ts'
@@ -210,7 +210,7 @@ async function download(
       )
     : undefined
   if (code) out.note(code === 'lan' ? t`looking for the sender` : t`looking for the sender through the DHT`)
-  const progress = out.json || out.quiet ? SILENT : await openProgress(world.stderr)
+  using progress = await commandProgress({ out, world }, progressText)
   let running: Extract<GetEvent, { type: 'progress' }> | undefined
   let told: string | null = null
   let isWayKnown = out.json || out.quiet
@@ -260,8 +260,6 @@ async function download(
       out.note(t`cancel it with: p2pnode cancel ${running.id}`)
     }
     throw error
-  } finally {
-    progress.stop()
   }
   throw new CliError(
     'not-running',
@@ -285,7 +283,6 @@ async function downloads({ client, out, world }: Context) {
   out.result(list, () => downloadTable(list.downloads, world.stdout))
   if (list.downloads.length === 0) out.note(t`no downloads`)
   await noteLimits(await client(), out, ({ download }) => ({ download }))
-  return EXIT.done
 }
 
 function downloadTable(downloads: readonly Download[], screen: Screen): string {
@@ -324,7 +321,6 @@ const change =
     const download = await node.ask(operation, { params: { id } })
     const describe = operation.startsWith('DELETE') ? removalText : progressText
     out.result(download, () => `${safe(download.name)}: ${describe(download)}\n`)
-    return EXIT.done
   }
 
 function removalText({ state, isFolder, bytesDone, path }: Download): string {
@@ -357,35 +353,28 @@ async function downloadCalled(
   throw new CliError('conflict', message)
 }
 
-async function uploads({ client, out, world }: Context) {
+async function uploads({ client, out }: Context) {
   const node = await client()
   const list = await node.ask('GET /uploads')
   const names = await nicknames(node)
   const isOver = ({ state }: Upload) => state === 'sent' || state === 'arrived'
   const over = list.uploads.filter(isOver)
   const shown = [...over.slice(-SHOWN_OVER), ...list.uploads.filter(upload => !isOver(upload))]
-  out.result(list, () =>
-    table(
-      shown,
-      [
-        { title: 'PEER', of: ({ peerId }) => peerName({ peerId, nickname: names.get(peerId) }) },
-        { title: 'SENT', of: upload => formatBytes(upload.bytes), right: true },
-        {
-          title: 'RATE',
-          of: upload => (upload.state === 'sending' ? formatRate(upload.rate) : ''),
-          right: true
-        },
-        { title: 'STATE', of: upload => uploadState(upload, Date.now()) },
-        { title: 'NAME', of: upload => upload.name, cut: 'end' }
-      ],
-      world.stdout
-    )
-  )
+  out.table(list, shown, [
+    { title: 'PEER', of: ({ peerId }) => peerName({ peerId, nickname: names.get(peerId) }) },
+    { title: 'SENT', of: upload => formatBytes(upload.bytes), right: true },
+    {
+      title: 'RATE',
+      of: upload => (upload.state === 'sending' ? formatRate(upload.rate) : ''),
+      right: true
+    },
+    { title: 'STATE', of: upload => uploadState(upload, Date.now()) },
+    { title: 'NAME', of: upload => upload.name, cut: 'end' }
+  ])
   if (over.length > SHOWN_OVER)
     out.note(`and ${over.length - SHOWN_OVER} earlier ones: p2pnode uploads --json`)
   if (list.uploads.length === 0) out.note('no uploads')
   await noteLimits(node, out, ({ upload, peerUpload }) => ({ upload, peerUpload }))
-  return EXIT.done
 }
 
 function uploadState({ state, position, sentAt }: Upload, now: number): string {

@@ -3,7 +3,6 @@
  */
 
 import type { Command } from 'commander'
-import { EXIT } from '../../client/exit-codes.ts'
 import type { Role } from '../../node/api/account-shapes.ts'
 import type { Context, Runner } from '../context.ts'
 import { readNewPassword } from '../input/secret.ts'
@@ -36,7 +35,6 @@ async function add({ client, out, world }: Context, name: string, { role }: { ro
   const password = await readNewPassword(world)
   const user = await node.ask('POST /users', { body: { name, password, role } })
   out.result(user, () => `added ${safe(user.name)} as ${user.role}\n`)
-  return EXIT.done
 }
 
 async function list({ client, out }: Context) {
@@ -49,7 +47,6 @@ async function list({ client, out }: Context) {
     ])
   )
   if (all.users.length === 0) out.note('no accounts; add one with: p2pnode user add NAME')
-  return EXIT.done
 }
 
 async function remove({ client, out }: Context, name: string) {
@@ -62,7 +59,6 @@ async function remove({ client, out }: Context, name: string) {
     for (const path of stillShared) out.note(`  ${safe(path)}`)
     out.note('to withdraw one, run p2pnode unshare PATH, or delete it if it is inside a shared folder')
   }
-  return EXIT.done
 }
 
 async function setPassword({ client, out, world }: Context, name: string) {
@@ -70,5 +66,4 @@ async function setPassword({ client, out, world }: Context, name: string) {
   const body = { password: await readNewPassword(world) }
   const user = await node.ask('PUT /users/:name/password', { params: { name }, body })
   out.result(user, () => `${safe(user.name)} has a new password\n`)
-  return EXIT.done
 }

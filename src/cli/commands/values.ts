@@ -95,14 +95,12 @@ async function add(
   const body = { values, ...(name === undefined ? {} : { name }) }
   const added = await (await client()).ask('POST /values', { body })
   out.result(added, () => valueTable(added))
-  return EXIT.done
 }
 
 async function list({ client, out }: Context, { as: name }: NameFlags) {
   const all = await (await client()).ask('GET /values', { query: { name } })
   out.result(all, () => valueTable(all))
   if (all.values.length === 0) out.note(t`no values; add some with: p2pnode value add 12 -3.5`)
-  return EXIT.done
 }
 
 async function remove(
@@ -117,7 +115,6 @@ async function remove(
   const removed = await (await client()).ask('DELETE /values', { body })
   out.result(removed, () => valueTable(removed))
   out.note(`removed ${count(removed.values.length, 'value')}`)
-  return EXIT.done
 }
 
 const ask =

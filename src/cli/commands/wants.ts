@@ -5,7 +5,6 @@
 import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { nicknames } from '../../client/client.ts'
-import { EXIT } from '../../client/exit-codes.ts'
 import type { Want, WantOptions } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { Context, Runner } from '../context.ts'
@@ -43,7 +42,6 @@ async function add({ client, out, world }: Context, words: string[], { get, netw
   const names = await nicknames(node)
   out.result(want, () => wantLines([want], names, world.stdout))
   noteGaps(out, [want])
-  return EXIT.done
 }
 
 async function list({ client, out, world }: Context) {
@@ -53,13 +51,11 @@ async function list({ client, out, world }: Context) {
   out.result(all, () => wantLines(all.wants, names, world.stdout))
   noteGaps(out, all.wants)
   if (all.wants.length === 0) out.note('no saved searches; save one with: p2pnode want add WORDS')
-  return EXIT.done
 }
 
 async function remove({ client, out }: Context, id: string) {
   const want = await (await client()).ask('DELETE /wants/:id', { params: { id } })
   out.result(want, () => `deleted the saved search: ${safe(want.text)}\n`)
-  return EXIT.done
 }
 
 function noteGaps(out: Context['out'], wants: readonly Want[]): void {

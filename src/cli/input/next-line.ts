@@ -8,11 +8,7 @@ import type { World } from '../world.ts'
 /** What is typed next; empty when there will be nothing. */
 export async function nextLine({ stdin, signal }: Pick<World, 'stdin' | 'signal'>): Promise<string> {
   // The terminal edits the line by itself, and Ctrl-C stays a signal.
-  const reader = createInterface({ input: stdin, terminal: false })
-  try {
-    const [line] = await Promise.race([once(reader, 'line', { signal }), once(reader, 'close', { signal })])
-    return line ?? ''
-  } finally {
-    reader.close()
-  }
+  using reader = createInterface({ input: stdin, terminal: false })
+  const [line] = await Promise.race([once(reader, 'line', { signal }), once(reader, 'close', { signal })])
+  return line ?? ''
 }

@@ -13,7 +13,7 @@ export async function readNewPassword(world: World): Promise<string> {
   const isTyped = stdin.isTTY === true
   // What readline would show of the line goes nowhere.
   const output = new Writable({ write: (_chunk, _encoding, done) => done() })
-  const reader = createInterface({ input: stdin, output, terminal: isTyped, historySize: 0 })
+  using reader = createInterface({ input: stdin, output, terminal: isTyped, historySize: 0 })
   const interrupted = new AbortController()
   reader.on('SIGINT', () => interrupted.abort())
   const lines = reader[Symbol.asyncIterator]()
@@ -27,13 +27,9 @@ export async function readNewPassword(world: World): Promise<string> {
     if (line === undefined) throw new CliError('interrupted', 'interrupted')
     return line.done === true ? '' : line.value
   }
-  try {
-    const password = await ask('password: ')
-    if (password === '') throw new CliError('usage', 'no password was given', { field: 'password' })
-    if (isTyped && (await ask('once more: ')) !== password)
-      throw new CliError('usage', 'the two passwords differ', { field: 'password' })
-    return password
-  } finally {
-    reader.close()
-  }
+  const password = await ask('password: ')
+  if (password === '') throw new CliError('usage', 'no password was given', { field: 'password' })
+  if (isTyped && (await ask('once more: ')) !== password)
+    throw new CliError('usage', 'the two passwords differ', { field: 'password' })
+  return password
 }

@@ -1,8 +1,10 @@
 /**
  * The progress of a download for people: a bar on a terminal, now and then a line elsewhere.
  */
+
 import { formatBytes } from '../../base/format-bytes.ts'
 import type { Download, HashProgress } from '../../node/api/api.ts'
+import type { Context } from '../context.ts'
 import { t } from '../language/language.ts'
 import type { Screen } from '../world.ts'
 import { safe, shorten, width } from './safe-text.ts'
@@ -27,14 +29,22 @@ const LINE_EVERY_MS = 5_000
 /** Bytes/s below which a rate is only the fading average of earlier data, and gives no useful estimate. */
 const STALLED_RATE = 1_000
 
-export const SILENT: Progress<Moving> = { show: () => undefined, stop: () => undefined }
+const SILENT: Progress<Moving> = { show: () => undefined, stop: () => undefined }
 
-export function openProgress(screen: Screen): Promise<Progress> {
-  return openProgressOf<Download>(screen, progressText)
+/** With a ready-made description. */
+export type Described = Moving & { text: string }
+
+/** A command's progress, on stderr. Nothing is shown with `--json` or `--quiet`. */
+export async function commandProgress<Item extends Moving>(
+  { out, world }: Pick<Context, 'out' | 'world'>,
+  textOf: (item: Item) => string
+): Promise<Progress<Item> & Disposable> {
+  const progress = out.json || out.quiet ? SILENT : await openProgress(world.stderr, textOf)
+  return { ...progress, [Symbol.dispose]: progress.stop }
 }
 
 /** cli-progress is loaded only where there is a terminal for it. @param textOf - what stands beside name and bar */
-export async function openProgressOf<Item extends Moving>(
+export async function openProgress<Item extends Moving>(
   screen: Screen,
   textOf: (item: Item) => string
 ): Promise<Progress<Item>> {

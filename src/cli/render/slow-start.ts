@@ -8,13 +8,9 @@ export async function* explainSlowStart<Event>(
   events: AsyncIterable<Event>,
   explain: () => void
 ): AsyncGenerator<Event> {
-  const timer = setTimeout(explain, PATIENCE_MS)
-  try {
-    for await (const event of events) {
-      clearTimeout(timer)
-      yield event
-    }
-  } finally {
+  using timer = setTimeout(explain, PATIENCE_MS)
+  for await (const event of events) {
     clearTimeout(timer)
+    yield event
   }
 }

@@ -253,7 +253,7 @@ describe('rendering', () => {
       aDownload({ state: 'downloading', name: '\x1b[31mfilm.mp4', size: 2_048, rate: 512, ...facts })
 
     it('stays in its line, says how far it is, and leaves nothing behind', async () => {
-      const progress = await openProgress(screen(true))
+      const progress = await openProgress(screen(true), progressText)
       progress.show(aDownload({ name: 'film.mp4', size: null }))
       assert.equal(line(), `film.mp4 [${' '.repeat(24)}] finding`)
       progress.show(running({ bytesDone: 512, etaS: 3 }))
@@ -281,7 +281,7 @@ describe('rendering', () => {
       }
       const text = progressText(running(facts))
       for (const columns of [80, 60]) {
-        const progress = await openProgress(Object.assign(screen(true), { columns }))
+        const progress = await openProgress(Object.assign(screen(true), { columns }), progressText)
         progress.show(running(facts))
         const shown = line()
         progress.stop()
@@ -292,7 +292,7 @@ describe('rendering', () => {
     })
 
     it('has room for the facts beside a long name', async () => {
-      const progress = await openProgress(screen(true))
+      const progress = await openProgress(screen(true), progressText)
       progress.show(running({ name: '映画'.repeat(40), bytesDone: 2_048 }))
       const name = line().slice(0, line().indexOf(' ['))
       progress.stop()
@@ -300,10 +300,10 @@ describe('rendering', () => {
     })
 
     it('shows nothing where there was nothing to show, and is lines where there is no terminal', async () => {
-      const silent = await openProgress(screen(true))
+      const silent = await openProgress(screen(true), progressText)
       silent.stop()
       assert.equal(shown, '')
-      const progress = await openProgress(screen(false))
+      const progress = await openProgress(screen(false), progressText)
       progress.show(aDownload({ name: 'film.mp4' }))
       for (const bytesDone of [512, 1_024]) progress.show(running({ bytesDone, etaS: 3 }))
       progress.stop()
