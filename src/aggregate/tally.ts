@@ -1,7 +1,9 @@
 /**
  * What came in for one question: signed contributions while they are few, a subtotal of them beyond.
  */
+
 import type { PeerKey } from '../base/ports.ts'
+import { unless } from '../base/unless.ts'
 import {
   type Answer,
   answerBytes,
@@ -144,10 +146,5 @@ export class Tally {
 }
 
 function statementOf({ statement }: Contribution): Figure[] | undefined {
-  try {
-    return decodeStatement(statement)
-  } catch (error) {
-    if (error instanceof WireError) return undefined
-    throw error
-  }
+  return unless(WireError, () => decodeStatement(statement))
 }

@@ -27,3 +27,10 @@ export interface Random {
   /** `length` bytes. From the operating system's generator in the daemon. */
   bytes(length: number): Uint8Array
 }
+
+/** A list that outlasts a restart. */
+export interface StoredList<Item> {
+  load(): Promise<Item[]>
+  /** Replaces the whole list, in the order of the calls. */
+  save(items: readonly Item[]): Promise<void>
+}

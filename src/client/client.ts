@@ -12,7 +12,7 @@ import { EventParser } from '../base/event-parser.ts'
 import { operationUrl, splitOperation, type UrlParts } from '../base/operation-url.ts'
 import { asReason } from '../base/reasons.ts'
 import type { Arguments, EventOf, Input, Output, With } from '../node/api/operations.ts'
-import { CliError } from './errors.ts'
+import { CliError, type ErrorReport } from './errors.ts'
 
 type Call = UrlParts & { body?: unknown }
 
@@ -196,21 +196,13 @@ export async function openClient(
   return new ApiClient(access, advice, signal, terminal)
 }
 
-interface ErrorBody {
-  type: 'error'
-  code: string
-  message: string
-  field?: string
-  reason?: string
-}
-
-function remoteError({ code, message, field, reason }: ErrorBody): CliError {
+function remoteError({ code, message, field, reason }: ErrorReport): CliError {
   return new CliError(code, message, { field, reason: asReason(reason) })
 }
 
 function errorOf(text: string, status: number | undefined): CliError {
   try {
-    const body = JSON.parse(text) as ErrorBody
+    const body = JSON.parse(text) as ErrorReport
     if (body.type === 'error') return remoteError(body)
   } catch {
     // Not ours: another program has taken the port.

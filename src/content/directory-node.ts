@@ -3,7 +3,9 @@
  *
  * Written in one way, that of the profile; read as others may write it, too (with modes and times, which are skipped).
  */
+
 import type * as dagPb from '@ipld/dag-pb'
+import { varint } from 'multiformats'
 import { MAX_DIRECTORY_NODE_BYTES } from '../wire/limits.ts'
 import { type Codec, readCid } from './cid.ts'
 import { decodeDagPb, NodeFlawError, TYPE_DIRECTORY, TYPE_HAMT_SHARD } from './inner-node.ts'
@@ -133,8 +135,8 @@ function encode(data: Uint8Array, links: readonly DirectoryLink[]): Uint8Array {
   }))
   named.sort((a, b) => Buffer.compare(a.bytes, b.bytes))
   const lengths = named.map(linkLength)
-  const size = lengths.reduce((sum, length) => sum + 1 + varintBytes(length) + length, 0)
-  const out = Buffer.allocUnsafe(size + 1 + varintBytes(data.length) + data.length)
+  const size = lengths.reduce((sum, length) => sum + 1 + varint.encodingLength(length) + length, 0)
+  const out = Buffer.allocUnsafe(size + 1 + varint.encodingLength(data.length) + data.length)
   let at = 0
   named.forEach(({ bytes, codec, digest, dagSize }, i) => {
     out[at++] = 0x12
@@ -158,20 +160,23 @@ function encode(data: Uint8Array, links: readonly DirectoryLink[]): Uint8Array {
 }
 
 function linkLength({ bytes, dagSize }: { bytes: Uint8Array; dagSize: number }): number {
-  return 2 + CID_BYTES + 1 + varintBytes(bytes.length) + bytes.length + 1 + varintBytes(dagSize)
+  return (
+    2 +
+    CID_BYTES +
+    1 +
+    varint.encodingLength(bytes.length) +
+    bytes.length +
+    1 +
+    varint.encodingLength(dagSize)
+  )
 }
 
 /** Bytes of a link in a node, with its key and length. */
 export function linkBytes({ name, dagSize }: Pick<DirectoryLink, 'name' | 'dagSize'>): number {
   const nameBytes = Buffer.byteLength(name)
-  const length = 2 + CID_BYTES + 1 + varintBytes(nameBytes) + nameBytes + 1 + varintBytes(dagSize)
-  return 1 + varintBytes(length) + length
-}
-
-function varintBytes(value: number): number {
-  let bytes = 1
-  for (let rest = value; rest >= 0x80; rest = Math.floor(rest / 0x80)) bytes++
-  return bytes
+  const length =
+    2 + CID_BYTES + 1 + varint.encodingLength(nameBytes) + nameBytes + 1 + varint.encodingLength(dagSize)
+  return 1 + varint.encodingLength(length) + length
 }
 
 function writeVarint(out: Uint8Array, value: number, at: number): number {

@@ -4,7 +4,9 @@
  * The UnixFS message is four fields of protobuf and is written by hand, so that there is one way to write it and
  * every other one is refused. https://specs.ipfs.tech/unixfs/#dag-pb-node
  */
+
 import * as dagPb from '@ipld/dag-pb'
+import { writer } from 'protons-runtime'
 import { MAX_NODE_LINKS } from '../wire/limits.ts'
 import { type Codec, readCid, toCid } from './cid.ts'
 import type { NodeFlaw } from './errors.ts'
@@ -82,16 +84,10 @@ export function decodeDagPb(bytes: Uint8Array): dagPb.PBNode {
 }
 
 function encodeSizes(sizes: readonly number[]): Uint8Array {
-  const out = [KEY_TYPE, TYPE_FILE, KEY_FILE_SIZE]
-  pushVarint(
-    out,
-    sizes.reduce((sum, size) => sum + size, 0)
-  )
-  for (const size of sizes) {
-    out.push(KEY_BLOCK_SIZE)
-    pushVarint(out, size)
-  }
-  return Uint8Array.from(out)
+  const total = sizes.reduce((sum, size) => sum + size, 0)
+  const out = writer().uint32(KEY_TYPE).uint32(TYPE_FILE).uint32(KEY_FILE_SIZE).uint64Number(total)
+  for (const size of sizes) out.uint32(KEY_BLOCK_SIZE).uint64Number(size)
+  return out.finish()
 }
 
 function decodeSizes(data: Uint8Array): number[] {
@@ -115,12 +111,6 @@ function decodeSizes(data: Uint8Array): number[] {
   if (sum !== fileSize)
     throw new NodeFlawError('not-this-profile', `sizes of ${sum} in a file of ${fileSize} bytes`)
   return sizes
-}
-
-function pushVarint(out: number[], value: number): void {
-  let rest = value
-  for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) out.push((rest % 0x80) | 0x80)
-  out.push(rest)
 }
 
 /** One varint, in its shortest form and no larger than a safe integer. */

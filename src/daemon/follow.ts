@@ -2,7 +2,8 @@
  * Wires both sides of following: the versions of this node's folders, and the folders that it follows.
  */
 
-import { JsonFollowStore, VersionSeqFile } from '../adapters/files/common/follow-files.ts'
+import { JsonFollowStore } from '../adapters/files/common/follow-files.ts'
+import { SeqFile } from '../adapters/files/index.ts'
 import { EnvelopeSeal, FOLDER_VERSION } from '../adapters/libp2p/announce/envelope.ts'
 import { FollowStreams } from '../adapters/libp2p/follow/follow-streams.ts'
 import type { Block, NodeEvent } from '../node/api/api.ts'
@@ -24,7 +25,7 @@ export function createFollows(base: Base): Feature & { follows: Follows } {
     self,
     shares: shares.folders,
     seal,
-    seqStore: new VersionSeqFile(inData('version-seq.json'), context),
+    seqStore: new SeqFile(inData('version-seq.json'), context),
     forwarded: request => follows.forwarded(request),
     onAsked: folder => loops.onAsked(folder, folder.root),
     safeName: base.files.safeName,

@@ -11,7 +11,6 @@ import { privateKeyFromProtobuf, privateKeyToProtobuf } from '@libp2p/crypto/key
 import type { PeerStore } from '@libp2p/interface'
 import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id'
 import { type Backup, damagedBackup, readBackup, writeBackup } from '../adapters/files/common/backup-file.ts'
-import { VersionSeqFile } from '../adapters/files/common/follow-files.ts'
 import type { SavedGroup } from '../adapters/files/common/group-file.ts'
 import { GroupFolderFile } from '../adapters/files/common/group-folder-file.ts'
 import { makeFolder } from '../adapters/files/common/sync-folder.ts'
@@ -22,7 +21,8 @@ import {
   JsonReplicaStore,
   JsonShareStore,
   PutKeyFiles,
-  Scanner
+  Scanner,
+  SeqFile
 } from '../adapters/files/index.ts'
 import { GROUP_SEALS } from '../adapters/libp2p/group/group-seals.ts'
 import { hasZone } from '../adapters/libp2p/host/addresses.ts'
@@ -384,8 +384,8 @@ export class GroupBackups {
     })
   }
 
-  #seqFile(): VersionSeqFile {
-    return new VersionSeqFile(this.#in('version-seq.json'), this.#files)
+  #seqFile(): SeqFile {
+    return new SeqFile(this.#in('version-seq.json'), this.#files)
   }
 
   #realPath(path: string): Promise<string> {

@@ -2,8 +2,7 @@
  * What the node as a whole needs from outside, beyond the ports of its services.
  */
 
-import type { PeerKey } from '../base/ports.ts'
-import type { Warning } from '../base/reasons.ts'
+import type { PeerKey, StoredList } from '../base/ports.ts'
 import type { DoctorCheck } from './api/api.ts'
 import type { Contact } from './peers/ports.ts'
 
@@ -21,15 +20,11 @@ export interface HostView {
   contacts(): ContactView[]
   dht(): 'off' | 'client' | 'server'
   isPublic(): boolean
-  warnings(): Warning[]
-  /** Messages and bytes by protocol. */
-  stats(): Record<string, Record<string, number>>
 }
 
 /** Links to neighbours, as they are shown. */
 export interface NeighbourLinks {
   neighbours(): Array<{ peer: PeerKey; rttMs: number | null }>
-  nickname(peer: PeerKey): string | undefined
 }
 
 /** A row of a search, as far as `get N` needs it. */
@@ -46,10 +41,7 @@ export interface SavedRow {
 }
 
 /** The rows that were listed last, across restarts. */
-export interface RowStore {
-  load(): Promise<SavedRow[]>
-  save(rows: readonly SavedRow[]): Promise<void>
-}
+export type RowStore = StoredList<SavedRow>
 
 /** Looks at the machine: disk, folders, limits. */
 export interface MachineCheck {

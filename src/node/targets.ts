@@ -6,6 +6,7 @@ import { isAbsolute } from 'node:path'
 import { linkAddresses } from '../base/join-addresses.ts'
 import type { PeerKey } from '../base/ports.ts'
 import { reasonOf } from '../base/reasons.ts'
+import { unless } from '../base/unless.ts'
 import type { EntryStore } from '../catalog/index.ts'
 import {
   ContentError,
@@ -437,11 +438,5 @@ function checkedLink(text: string, advice = ''): Link {
 
 /** A cid in a rare encoding looks like any other word. */
 function isCid(text: string): boolean {
-  try {
-    parseCid(text)
-    return true
-  } catch (error) {
-    if (error instanceof ContentError) return false
-    throw error
-  }
+  return unless(ContentError, () => parseCid(text)) !== undefined
 }

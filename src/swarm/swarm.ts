@@ -107,10 +107,6 @@ export class Swarm {
     )
   }
 
-  has(block: number): boolean {
-    return this.#table.isDone(block)
-  }
-
   /** False: it is one already, or there are enough. */
   addSource(peer: PeerKey, have: Have, now: number): boolean {
     if (this.#sources.has(peer) || this.#sources.size >= MAX_SOURCES) return false

@@ -61,10 +61,6 @@ export async function eventually<T>(
 /** The timer keeps the process alive, so that a check that never settles is reported. */
 async function settled<T>(check: () => T | Promise<T>, ms: number, signal?: AbortSignal): Promise<T> {
   const late = Promise.withResolvers<never>()
-  const timer = setTimeout(() => late.reject(new Error(`the check did not finish in ${ms} ms`)), ms)
-  try {
-    return await abortable(Promise.race([check(), late.promise]), signal)
-  } finally {
-    clearTimeout(timer)
-  }
+  using _timer = setTimeout(() => late.reject(new Error(`the check did not finish in ${ms} ms`)), ms)
+  return await abortable(Promise.race([check(), late.promise]), signal)
 }

@@ -93,13 +93,11 @@ export class ProgramRun implements AsyncDisposable {
    */
   async line<T = Printed>(isWanted: (line: Printed) => boolean, within: number): Promise<T> {
     const late = Promise.withResolvers<never>()
-    const timer = setTimeout(() => late.reject(new Error(`no such line within ${within} ms`)), within)
+    using _timer = setTimeout(() => late.reject(new Error(`no such line within ${within} ms`)), within)
     try {
       return (await Promise.race([this.#first(isWanted), late.promise])) as T
     } catch (cause) {
       throw new Error(`${(cause as Error).message}: ${this.stderr}`, { cause })
-    } finally {
-      clearTimeout(timer)
     }
   }
 
@@ -107,12 +105,8 @@ export class ProgramRun implements AsyncDisposable {
   async end(signal: NodeJS.Signals): Promise<Ending> {
     if (this.#isOver) return await this.ended
     this.#child.kill(signal)
-    const force = setTimeout(() => this.#child.kill('SIGKILL'), END_TIMEOUT_MS)
-    try {
-      return await this.ended
-    } finally {
-      clearTimeout(force)
-    }
+    using _force = setTimeout(() => this.#child.kill('SIGKILL'), END_TIMEOUT_MS)
+    return await this.ended
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

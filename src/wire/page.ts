@@ -2,7 +2,9 @@
  * Pages: the canonical encoding of up to 256 entries of one provider. Equal entries give equal bytes, so the hash of a
  * page says whether two nodes know the same. SPEC.md, "Pages".
  */
+
 import { hash } from 'node:crypto'
+import { varint } from 'multiformats'
 import { checkEntry, checkOwnPath, type Entry, type EntryKey, entryFromWire } from './entry.ts'
 import { WireError } from './errors.ts'
 import { checkCount, checkLength, hashesToBytes } from './fields.ts'
@@ -82,7 +84,7 @@ export function decodePage(bytes: Uint8Array): Entry[] {
  */
 function writePage(entries: readonly pb.Entry[]): Uint8Array {
   const lengths = entries.map(entryLength)
-  const total = lengths.reduce((sum, length) => sum + 1 + varintLength(length) + length, 0)
+  const total = lengths.reduce((sum, length) => sum + 1 + varint.encodingLength(length) + length, 0)
   const page = new Uint8Array(total)
   checkLength(page, RULES.field, RULES.maxBytes)
   let at = 0
@@ -98,15 +100,10 @@ function writePage(entries: readonly pb.Entry[]): Uint8Array {
 }
 
 function entryLength({ cid, path, size, mime, modified }: pb.Entry): number {
-  const ofBytes = ({ length }: Uint8Array): number => (length > 0 ? 1 + varintLength(length) + length : 0)
-  const ofNumber = (value: number): number => (value > 0 ? 1 + varintLength(value) : 0)
+  const ofBytes = ({ length }: Uint8Array): number =>
+    length > 0 ? 1 + varint.encodingLength(length) + length : 0
+  const ofNumber = (value: number): number => (value > 0 ? 1 + varint.encodingLength(value) : 0)
   return ofBytes(cid) + ofBytes(path) + ofNumber(size) + ofBytes(mime) + ofNumber(modified)
-}
-
-function varintLength(value: number): number {
-  let length = 1
-  for (let rest = value; rest >= 0x80; rest = Math.floor(rest / 0x80)) length++
-  return length
 }
 
 /** Empty bytes are left out, as proto3 does. */

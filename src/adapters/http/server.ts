@@ -70,10 +70,6 @@ function portsFrom(port: number): number[] {
 
 /** Lets answers finish for a moment, then cuts. */
 export async function close(app: Pick<Api, 'server' | 'close'>): Promise<void> {
-  const cut = setTimeout(() => app.server.closeAllConnections(), CLOSE_GRACE_MS)
-  try {
-    await app.close()
-  } finally {
-    clearTimeout(cut)
-  }
+  using _cut = setTimeout(() => app.server.closeAllConnections(), CLOSE_GRACE_MS)
+  await app.close()
 }

@@ -3,7 +3,7 @@
  * own: it can be thrown away, and is when it is damaged.
  */
 import { existsSync } from 'node:fs'
-import type { DatabaseSync, StatementSync } from 'node:sqlite'
+import type { DatabaseSync } from 'node:sqlite'
 import { parseCid } from '../../content/index.ts'
 import type { BlockPlace } from '../../node/holdings/ports.ts'
 import type { FileFacts, HashCache, HashedFile } from '../../node/share/share-ports.ts'
@@ -39,22 +39,7 @@ const SCHEMA = `
 const PATH_ROWS = 'select stamp, root, gone_at, status, path from file left join file_status using (path)'
 type PathRow = [stamp: string, root: string, goneAt: number | null, status: string | null, path: string]
 
-interface Statements {
-  byPath: StatementSync
-  following: StatementSync
-  byStamp: StatementSync
-  digests: StatementSync
-  put: StatementSync
-  putStatus: StatementSync
-  pruneStatus: StatementSync
-  copy: StatementSync
-  shared: StatementSync
-  forget: StatementSync
-  revive: StatementSync
-  prunable: StatementSync
-  prune: StatementSync
-  blocks: BlockIndex
-}
+type Statements = ReturnType<typeof prepare>
 
 export interface HashCacheOptions {
   /** The file lies on a network disk. */
@@ -193,34 +178,7 @@ export class SqliteHashCache implements HashCache {
     // Who is alone with the file needs no shared memory for the log, which a network disk may not have.
     if (this.#options.onNetwork === true) database.exec('pragma locking_mode = exclusive')
     database.exec(SCHEMA)
-    // `+?`: with a bare parameter, SQLite would compile these queries again for every value.
-    this.#prepared = {
-      byPath: database.prepare(`${PATH_ROWS} where path = +?`, { returnArrays: true }),
-      following: database.prepare(`${PATH_ROWS} where path > ? order by path limit ${READ_AHEAD}`, {
-        returnArrays: true
-      }),
-      byStamp: database.prepare(`${PATH_ROWS} where stamp = +? limit 1`, { returnArrays: true }),
-      // Also under an earlier name: a full disk may have kept the new one from being written.
-      digests: database.prepare(
-        'select root, digests from file where stamp = +? order by path = +? desc limit 1'
-      ),
-      put: database.prepare('insert or replace into file values (?, ?, ?, ?, null)'),
-      putStatus: database.prepare('insert or replace into file_status values (?, ?)'),
-      pruneStatus: database.prepare(
-        'delete from file_status where path in (select path from file where gone_at < ?)'
-      ),
-      copy: database.prepare(
-        'insert or replace into file select ?, stamp, root, digests, null from file where path = ?'
-      ),
-      shared: database.prepare(
-        `select path, root from file where path > ? and gone_at is null order by path limit ${SOME_FILES}`
-      ),
-      forget: database.prepare('update file set gone_at = ? where path = ?'),
-      revive: database.prepare('update file set gone_at = null where path = ?'),
-      prunable: database.prepare('select path from file where gone_at < ? and digests is not null'),
-      prune: database.prepare('delete from file where gone_at < ?'),
-      blocks: new BlockIndex(database)
-    }
+    this.#prepared = prepare(database)
     return this.#prepared
   }
 
@@ -251,4 +209,35 @@ function mayBeRewritten(before: string | null, now: string | undefined): boolean
 
 function stampOf({ size, mtimeNs, inode, birthtimeNs }: FileFacts): string {
   return `${size}-${mtimeNs}-${inode}-${birthtimeNs}`
+}
+
+function prepare(database: DatabaseSync) {
+  // `+?`: with a bare parameter, SQLite would compile these queries again for every value.
+  return {
+    byPath: database.prepare(`${PATH_ROWS} where path = +?`, { returnArrays: true }),
+    following: database.prepare(`${PATH_ROWS} where path > ? order by path limit ${READ_AHEAD}`, {
+      returnArrays: true
+    }),
+    byStamp: database.prepare(`${PATH_ROWS} where stamp = +? limit 1`, { returnArrays: true }),
+    // Also under an earlier name: a full disk may have kept the new one from being written.
+    digests: database.prepare(
+      'select root, digests from file where stamp = +? order by path = +? desc limit 1'
+    ),
+    put: database.prepare('insert or replace into file values (?, ?, ?, ?, null)'),
+    putStatus: database.prepare('insert or replace into file_status values (?, ?)'),
+    pruneStatus: database.prepare(
+      'delete from file_status where path in (select path from file where gone_at < ?)'
+    ),
+    copy: database.prepare(
+      'insert or replace into file select ?, stamp, root, digests, null from file where path = ?'
+    ),
+    shared: database.prepare(
+      `select path, root from file where path > ? and gone_at is null order by path limit ${SOME_FILES}`
+    ),
+    forget: database.prepare('update file set gone_at = ? where path = ?'),
+    revive: database.prepare('update file set gone_at = null where path = ?'),
+    prunable: database.prepare('select path from file where gone_at < ? and digests is not null'),
+    prune: database.prepare('delete from file where gone_at < ?'),
+    blocks: new BlockIndex(database)
+  }
 }

@@ -4,7 +4,7 @@
 import { existsSync } from 'node:fs'
 import type { DatabaseSync, SQLInputValue, SQLOutputValue, StatementSync } from 'node:sqlite'
 import { cidText, sha256 } from '../../content/index.ts'
-import { conflict, NodeError } from '../../node/api/errors.ts'
+import { conflict, NodeError, nodeStops } from '../../node/api/errors.ts'
 import type { FolderNodes } from '../../node/holdings/ports.ts'
 import {
   type Copy,
@@ -264,7 +264,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
   }
 
   #opened(): Open {
-    if (this.#isClosed) throw new NodeError({ code: 'stopping', message: 'the node is stopping' })
+    if (this.#isClosed) throw nodeStops()
     this.#open ??= this.#guarded(() => {
       try {
         return openIndex(this.#path)

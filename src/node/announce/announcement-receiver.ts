@@ -6,6 +6,7 @@ import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import { Counters } from '../../base/counters.ts'
 import { PeerBuckets } from '../../base/peer-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
+import { unless } from '../../base/unless.ts'
 import {
   AnnounceBudget,
   type HeadOpener,
@@ -13,7 +14,7 @@ import {
   type KnownCatalog,
   type TopicVerdict
 } from '../../catalog/index.ts'
-import { type Announcement, decodeAnnouncement } from '../../wire/announcement.ts'
+import { decodeAnnouncement } from '../../wire/announcement.ts'
 import type { HeadNotice } from '../../wire/catalog-message.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { WireError } from '../../wire/errors.ts'
@@ -88,7 +89,7 @@ export class AnnouncementReceiver {
       return this.#count('announcement-over-rate', 'unread')
     }
     if (bytes.length > MAX_ANNOUNCEMENT_BYTES) return this.#count('announcement-too-long', 'reject')
-    const announcement = read(bytes)
+    const announcement = unless(WireError, () => decodeAnnouncement(bytes))
     if (announcement == null) return this.#count('announcement-malformed', 'reject')
     const opened = await opener.open(announcement.head)
     if (opened.kind === 'bad') return this.#count(`announcement-${opened.reason}`, 'reject')
@@ -120,14 +121,5 @@ export class AnnouncementReceiver {
   #count(reason: string, verdict: TopicVerdict): TopicVerdict {
     this.counts.add(reason)
     return verdict
-  }
-}
-
-function read(bytes: Uint8Array): Announcement | undefined {
-  try {
-    return decodeAnnouncement(bytes)
-  } catch (error) {
-    if (error instanceof WireError) return undefined
-    throw error
   }
 }

@@ -43,7 +43,6 @@ export const removedUserSchema = userSchema.extend({
   /** Paths of its uploads that remain shared. */
   stillShared: z.array(z.string())
 })
-export type RemovedUser = z.infer<typeof removedUserSchema>
 export const addUserBodySchema = z.object({ name, password: newPassword, role: role.default('user') })
 export const passwordBodySchema = addUserBodySchema.pick({ password: true })
 export const userParamsSchema = addUserBodySchema.pick({ name: true })

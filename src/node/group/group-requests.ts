@@ -365,10 +365,8 @@ export class GroupRequests implements GroupApi {
   }
 
   backup(path: string, { force = false }: SwitchOptions = {}): Promise<GroupBackup> {
-    return this.#turns.run('all', async () => {
+    return this.#inTurn(async () => {
       refuseInvitation('path', path)
-      if (this.#activity !== undefined)
-        throw conflict('the node has just changed its network; see: p2pnode group')
       return await this.#ports.backup(path, this.#membership(), force)
     })
   }

@@ -1,6 +1,7 @@
 /**
  * Records which account started a download or uploaded a file.
  */
+import type { StoredList } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 
 /** Of each kind; above the number of downloads that a node lists. The oldest record goes. */
@@ -17,18 +18,13 @@ export interface GuestItem {
   isUpload?: boolean | undefined
 }
 
-export interface GuestItemStore {
-  load(): Promise<GuestItem[]>
-  save(items: readonly GuestItem[]): Promise<void>
-}
-
 export class GuestItems {
-  readonly #store: GuestItemStore
+  readonly #store: StoredList<GuestItem>
   readonly #items = new Map<string, GuestItem>()
   /** By path. */
   readonly #uploads = new Map<string, GuestItem>()
 
-  constructor(store: GuestItemStore) {
+  constructor(store: StoredList<GuestItem>) {
     this.#store = store
   }
 

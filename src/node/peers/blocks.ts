@@ -1,7 +1,7 @@
 /**
  * The peers, subnets and cids that the owner has blocked.
  */
-import type { PeerKey } from '../../base/ports.ts'
+import type { PeerKey, StoredList } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import type { Block } from '../api/access-shapes.ts'
 import { badInput } from '../api/errors.ts'
@@ -11,14 +11,8 @@ import { inSubnets } from './subnet.ts'
 /** The list is rewritten on every change. */
 const MAX_BLOCKS = 2_000
 
-export interface BlockStore {
-  load(): Promise<Block[]>
-  /** Durable when it resolves. @throws NodeError `disk` */
-  save(blocks: Block[]): Promise<void>
-}
-
 export class Blocks {
-  readonly #store: BlockStore
+  readonly #store: StoredList<Block>
   readonly #changes = new TaskLanes<'list'>(1)
   readonly #listeners: Array<(block: Block) => void> = []
   /** LAN peers that are known to have a blocked address, with that block. */
@@ -27,7 +21,7 @@ export class Blocks {
   #ids = new Set<string>()
   #hasIp = inSubnets([])
 
-  constructor(store: BlockStore) {
+  constructor(store: StoredList<Block>) {
     this.#store = store
   }
 

@@ -1,6 +1,7 @@
 /**
  * The holder's side: accepts offers, answers polls, and ends copies.
  */
+
 import type { PeerKey } from '../../base/ports.ts'
 import {
   addHolder,
@@ -26,9 +27,10 @@ import type {
 } from '../../wire/replica-message.ts'
 import type { Order, OrderKey } from '../../wire/replica-order.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
+import type { CopyFiles } from './copy-files.ts'
 import { CopyJobs } from './copy-jobs.ts'
 import type { KeptCopy } from './kept-files.ts'
-import type { CopyFiles } from './ports.ts'
+import type {} from './ports.ts'
 import type { ReplicaContext } from './replica-context.ts'
 import type { Tombstones } from './tombstones.ts'
 

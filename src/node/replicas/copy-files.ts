@@ -1,6 +1,9 @@
 /**
  * Copies on disk: fetched through the download queue, and served from the holdings.
  */
+
+import type { PeerKey } from '../../base/ports.ts'
+import type { KeptFile } from '../../replicas/index.ts'
 import type { Order, OrderKey } from '../../wire/replica-message.ts'
 import { badContent, NodeError } from '../api/errors.ts'
 import type { DownloadResult } from '../download/download-ports.ts'
@@ -9,7 +12,8 @@ import type { Holdings } from '../holdings/holdings.ts'
 import { cacheHashes } from '../share/hashing/cache-hashes.ts'
 import { isSameState } from '../share/share-files.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
-import type { CopyFiles } from './ports.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
+import type {} from './ports.ts'
 import type { ReplicaEntries } from './replica-entries.ts'
 import { nameOnDisk } from './replica-name.ts'
 import { copyId, type ReadOptions, readCopy, type StoredCopy, type StoredCopyPorts } from './stored-copy.ts'
@@ -28,38 +32,58 @@ export interface CopyFilesPorts extends StoredCopyPorts {
   entries: ReplicaEntries
 }
 
-export class HeldCopies implements CopyFiles {
+interface FetchOptions {
+  envelope: Uint8Array
+  sources: readonly PeerKey[]
+  onBytes: (bytes: number) => void
+  signal: AbortSignal
+}
+
+export type CopyFiles = Pick<HeldCopies, keyof HeldCopies>
+
+export class HeldCopies {
   readonly #ports: CopyFilesPorts
   readonly #copies = new Map<string, StoredCopy & { order: Order; held: Disposable }>()
-  /** The last operation on each copy. They run in turn, so that a slow one cannot revive a removed copy. */
-  readonly #turns = new Map<string, Promise<unknown>>()
+  /** Operations on one copy run in turn, so that a slow one cannot revive a removed copy. */
+  readonly #turns = new TaskLanes(1)
 
   constructor(ports: CopyFilesPorts) {
     this.#ports = ports
   }
 
-  async start(known: Parameters<CopyFiles['start']>[0], signal: AbortSignal): Promise<Uint8Array[]> {
+  /**
+   * Resolves when what an earlier run left is served again.
+   *
+   * @returns the unverified envelopes of copies on disk that are not in `known`. Nothing is deleted
+   */
+  async start(
+    known: ReadonlyArray<Pick<KeptFile, 'order' | 'envelope'>>,
+    signal: AbortSignal
+  ): Promise<Uint8Array[]> {
     const { disk, entries, onError } = this.#ports
     const stored = await disk.orders()
     await forEachLimit(known, CONCURRENT_READS, async ({ order, envelope }) => {
       const isSaved = Buffer.compare(stored.get(copyId(order)) ?? new Uint8Array(), envelope) === 0
       stored.delete(copyId(order))
-      await this.#inTurn(order, async () => {
-        await this.#load(order, { signal })
-        if (!isSaved) await disk.saveOrder(order, envelope)
-      }).catch(error => {
-        signal.throwIfAborted()
-        onError(error)
-      })
+      await this.#turns
+        .run(copyId(order), async () => {
+          await this.#load(order, { signal })
+          if (!isSaved) await disk.saveOrder(order, envelope)
+        })
+        .catch(error => {
+          signal.throwIfAborted()
+          onError(error)
+        })
     })
     entries.reconcile()
     return [...stored.values()]
   }
 
   async stop(): Promise<void> {
-    await Promise.allSettled(this.#turns.values())
+    await this.#turns.idle()
   }
 
+  /** Whether it is whole, as far as the sizes and dates of its files tell. */
   async has(key: OrderKey): Promise<boolean> {
     const copy = this.#copies.get(copyId(key))
     let isWhole = copy?.isWhole === true
@@ -70,20 +94,24 @@ export class HeldCopies implements CopyFiles {
     return isWhole
   }
 
+  /** Rehashes every byte, and stops serving damaged files. @returns whether the copy is whole */
   async verify(key: OrderKey, signal: AbortSignal): Promise<boolean> {
-    return await this.#inTurn(key, async () => {
+    return await this.#turns.run(copyId(key), async () => {
       const copy = this.#copies.get(copyId(key))
       return copy !== undefined && (await this.#load(copy.order, { signal, rehash: true }))
     })
   }
 
-  async fetch(
-    order: Order,
-    { envelope, sources, onBytes, signal }: Parameters<CopyFiles['fetch']>[1]
-  ): Promise<void> {
+  /**
+   * Fetches whatever is not intact on disk, and serves it.
+   *
+   * @param options.sources - asked first; whoever else has it when these give nothing
+   * @throws NodeError when it cannot be what was ordered
+   */
+  async fetch(order: Order, { envelope, sources, onBytes, signal }: FetchOptions): Promise<void> {
     const { disk, downloads, reserveMs } = this.#ports
     const patienceMs = Math.min(PATIENCE_MS, PATIENCE_OF_RESERVATION * reserveMs)
-    const id = await this.#inTurn(order, async () => {
+    const id = await this.#turns.run(copyId(order), async () => {
       signal.throwIfAborted()
       await disk.saveOrder(order, envelope)
       if (await this.#load(order, { signal })) return void (await this.#endDownload(order))
@@ -103,13 +131,14 @@ export class HeldCopies implements CopyFiles {
       }
       onBytes(bytesDone)
     }
-    await this.#inTurn(order, () => this.#adopt(order, downloads.resultOf(id), signal))
+    await this.#turns.run(copyId(order), () => this.#adopt(order, downloads.resultOf(id), signal))
   }
 
+  /** Also what has come of it in part. */
   async remove(key: OrderKey): Promise<void> {
     const { disk, folders, entries } = this.#ports
     const id = copyId(key)
-    await this.#inTurn(key, async () => {
+    await this.#turns.run(copyId(key), async () => {
       await this.#endDownload(key)
       this.#copies.get(id)?.held[Symbol.dispose]()
       this.#copies.delete(id)
@@ -119,6 +148,7 @@ export class HeldCopies implements CopyFiles {
     })
   }
 
+  /** On their disk. */
   freeBytes(): Promise<number> {
     return this.#ports.disk.freeBytes()
   }
@@ -150,16 +180,5 @@ export class HeldCopies implements CopyFiles {
 
   async #endDownload(key: OrderKey): Promise<void> {
     await this.#ports.downloads.cancelReplicas(key.cid, this.#ports.disk.pathOf(key))
-  }
-
-  async #inTurn<T>(key: OrderKey, work: () => Promise<T>): Promise<T> {
-    const id = copyId(key)
-    const turn = (this.#turns.get(id) ?? Promise.resolve()).then(work, work)
-    this.#turns.set(id, turn)
-    try {
-      return await turn
-    } finally {
-      if (this.#turns.get(id) === turn) this.#turns.delete(id)
-    }
   }
 }

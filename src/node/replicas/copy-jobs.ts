@@ -1,13 +1,15 @@
 /**
  * Disk work on the copies that this node keeps: fetching, rehashing and repairing them.
  */
+
 import { setTimeout as wait } from 'node:timers/promises'
 import type { PeerKey } from '../../base/ports.ts'
 import type { KeptFile } from '../../replicas/index.ts'
 import type { RehashState } from '../../wire/replica-message.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
+import type { CopyFiles } from './copy-files.ts'
 import type { KeptCopy } from './kept-files.ts'
-import type { CopyFiles } from './ports.ts'
+import type {} from './ports.ts'
 import type { ReplicaContext } from './replica-context.ts'
 
 /** Larger copies are rehashed in a lane of their own, so that small ones do not wait for them. */

@@ -9,7 +9,7 @@ import { cidText, DirectoryVerifier } from '../../content/index.ts'
 import type { BlockSource } from '../../swarm/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { LeftOut } from '../api/api.ts'
-import { badInput, conflict, NodeError, notFound } from '../api/errors.ts'
+import { badInput, conflict, hasFault, NodeError, notFound } from '../api/errors.ts'
 import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
 import { RECEIVED_PRIVATELY } from '../share/privacy/verdicts.ts'
 import type { ShareScanner } from '../share/share-ports.ts'
@@ -105,7 +105,7 @@ export class Originals {
     try {
       return await this.current(path, signal)
     } catch (error) {
-      if (!isNotFound(error)) throw error
+      if (!hasFault(error, 'not-found')) throw error
     }
     try {
       await this.#ports.shares.share(path)
@@ -223,8 +223,4 @@ export class Originals {
     for (const node of await folder.innerNodes()) verifier.add(node)
     return new Map(verifier.entries.map(({ name, codec, digest }) => [name, cidText(codec, digest)]))
   }
-}
-
-function isNotFound(error: unknown): error is NodeError {
-  return error instanceof NodeError && error.fault.code === 'not-found'
 }

@@ -3,7 +3,7 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { BlockRef, Candidate, KeptFile, Sample } from '../../replicas/index.ts'
-import type { HolderContact, Order, OrderKey, ReplicaMessage } from '../../wire/replica-message.ts'
+import type { HolderContact, ReplicaMessage } from '../../wire/replica-message.ts'
 
 export interface ReplicaLinks {
   /** Takes requests of others, or no more of them. Peers see by the protocols that we speak whether we do. */
@@ -51,43 +51,6 @@ export interface Reporting {
   onError(error: unknown): void
   /** An expected failure, such as a peer that does not answer. */
   onDebug(error: unknown, what: string): void
-}
-
-/** Copies on the disk of this node, and served from there. */
-export interface CopyFiles {
-  /**
-   * Resolves when what an earlier run left is served again.
-   *
-   * @returns the unverified envelopes of copies on disk that are not in `known`. Nothing is deleted
-   */
-  start(
-    known: ReadonlyArray<Pick<KeptFile, 'order' | 'envelope'>>,
-    signal: AbortSignal
-  ): Promise<Uint8Array[]>
-  stop(): Promise<void>
-  /**
-   * Fetches whatever is not intact on disk, and serves it.
-   *
-   * @param options.sources - asked first; whoever else has it when these give nothing
-   * @throws NodeError when it cannot be what was ordered
-   */
-  fetch(
-    order: Order,
-    options: {
-      envelope: Uint8Array
-      sources: readonly PeerKey[]
-      onBytes: (bytes: number) => void
-      signal: AbortSignal
-    }
-  ): Promise<void>
-  /** Rehashes every byte, and stops serving damaged files. @returns whether the copy is whole */
-  verify(key: OrderKey, signal: AbortSignal): Promise<boolean>
-  /** Whether it is whole, as far as the sizes and dates of its files tell. */
-  has(key: OrderKey): Promise<boolean>
-  /** Also what has come of it in part. */
-  remove(key: OrderKey): Promise<void>
-  /** On their disk. */
-  freeBytes(): Promise<number>
 }
 
 /** `unsure`: the peer is busy or unreachable. */

@@ -23,11 +23,11 @@ import { nodeStops, notFound } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { Caretaker } from './caretaker.ts'
 import { Copies } from './copies.ts'
+import type { CopyFiles } from './copy-files.ts'
 import { KeptFiles } from './kept-files.ts'
 import { OrderLists } from './order-lists.ts'
 import { OwnOrders } from './own-orders.ts'
 import type {
-  CopyFiles,
   KeptFileStore,
   ListStore,
   OrderSeal,

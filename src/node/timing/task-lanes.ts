@@ -16,6 +16,11 @@ export class TaskLanes<Key = string> {
     this.#width = width
   }
 
+  /** Tasks that run or wait. */
+  get size(): number {
+    return this.#tasks.size
+  }
+
   isBusy(key: Key): boolean {
     return this.#lanes.has(key)
   }

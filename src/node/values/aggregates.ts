@@ -244,13 +244,9 @@ export class Aggregates {
     let index = 0
     for (const [name, { resolve }] of running.names) {
       const answered = { outcome, index: index++, at, elapsedMs: at - running.askedAt }
-      if (isComplete && isCurrent) this.#remember(name, answered)
+      if (isComplete && isCurrent) setMostRecent(this.#remembered, name, answered, MAX_REMEMBERED)
       resolve(answered)
     }
-  }
-
-  #remember(name: string, answered: Answered): void {
-    setMostRecent(this.#remembered, name, answered, MAX_REMEMBERED)
   }
 
   /** One timer, and only while something waits for the time. */

@@ -5,7 +5,6 @@ import type { StrikeReason } from '../../aggregate/index.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { NeighbourView } from '../../search/index.ts'
 import type { AggregateMessage } from '../../wire/aggregate-message.ts'
-import type { NamedValue } from '../api/api.ts'
 
 /** Whom this node asks, and who asks it. */
 export interface Neighbours {
@@ -29,11 +28,4 @@ export interface StatementSeal {
   sign(bytes: Uint8Array): Uint8Array
   /** Never rejects. */
   verify(peer: PeerKey, bytes: Uint8Array, signature: Uint8Array): Promise<boolean>
-}
-
-export interface ValueStore {
-  /** What was saved last; values are decimals. */
-  load(): Promise<NamedValue[]>
-  /** Durable when it resolves. */
-  save(values: readonly NamedValue[]): Promise<void>
 }

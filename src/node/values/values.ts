@@ -1,6 +1,7 @@
 /**
  * The numbers that this node holds, each under a name, across restarts.
  */
+
 import { figureOf } from '../../aggregate/index.ts'
 import {
   compareDecimals,
@@ -10,11 +11,11 @@ import {
   MAX_VALUE_DIGITS,
   parseDecimal
 } from '../../base/decimal.ts'
+import type { StoredList } from '../../base/ports.ts'
 import type { Figure } from '../../wire/aggregate-message.ts'
 import { MAX_NODE_VALUES, MAX_VALUE_NAME_BYTES } from '../../wire/limits.ts'
 import type { NamedValue } from '../api/api.ts'
 import { badInput, notFound } from '../api/errors.ts'
-import type { ValueStore } from './ports.ts'
 
 /** The name of values that are given none. */
 export const DEFAULT_VALUE_NAME = 'value'
@@ -22,7 +23,7 @@ export const DEFAULT_VALUE_NAME = 'value'
 export const FACT_NAMES = ['nodes', 'files', 'bytes'] as const
 
 export interface ValuesOptions {
-  store: ValueStore
+  store: StoredList<NamedValue>
   /** Values were added or removed. */
   onChanged?: () => void
 }

@@ -6,7 +6,6 @@ import { Counters } from '../../base/counters.ts'
 import { PeerBuckets } from '../../base/peer-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import {
-  HOLDERS_PER_KEY,
   type IndexPublisher,
   IndexWalk,
   MAX_LOOKUP_REQUESTS,
@@ -28,6 +27,8 @@ const MAX_REQUESTS = 16
 const MAX_WALKS = 8
 /** Requests that may wait for their turn before nothing more is begun. */
 const MAX_WAITING = 64
+
+type Command<Kind> = Extract<PublishCommand<PeerKey, WordKey, Entry>, { kind: Kind }>
 
 export interface IndexPublishingOptions {
   nickname: string
@@ -84,8 +85,6 @@ export class IndexPublishing {
   locate(key: WordKey, onDone: (nearest: PeerKey[]) => void): void {
     const walk = new IndexWalk({
       ...this.#options.walkOptions(key),
-      closest: HOLDERS_PER_KEY,
-      extra: 0,
       maxRequests: MAX_LOOKUP_REQUESTS
     })
     const run = new IndexRun({
@@ -139,19 +138,13 @@ export class IndexPublishing {
     }
   }
 
-  #locate({ key }: Extract<PublishCommand<PeerKey, WordKey, Entry>, { kind: 'locate' }>): void {
+  #locate({ key }: Command<'locate'>): void {
     this.counts.add('locates')
     this.locate(key, nearest => this.#perform(this.#options.publisher.onLocated(key, nearest, this.#now())))
   }
 
   /** Never rejects. */
-  async #store({
-    to,
-    key,
-    words,
-    items,
-    lifeMs
-  }: Extract<PublishCommand<PeerKey, WordKey, Entry>, { kind: 'store' }>): Promise<void> {
+  async #store({ to, key, words, items, lifeMs }: Command<'store'>): Promise<void> {
     const { publisher, links, nickname, signal, isUsable } = this.#options
     using limit = timeLimit(STORE_TIMEOUT_MS, signal())
     try {
@@ -186,11 +179,7 @@ export class IndexPublishing {
   }
 
   /** Never rejects. */
-  async #withdraw({
-    to,
-    words,
-    items
-  }: Extract<PublishCommand<PeerKey, WordKey, Entry>, { kind: 'withdraw' }>): Promise<void> {
+  async #withdraw({ to, words, items }: Command<'withdraw'>): Promise<void> {
     const { links, signal } = this.#options
     this.counts.add('sent-withdraws')
     const entries = items.map(({ cid, path }) => ({ cid, path }))

@@ -2,6 +2,7 @@
  * The word index at this node: which servers it knows, what it publishes, what it keeps for others, and how a search
  * asks. Drives the rules of search/word-index with real time.
  */
+
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import { type EntryStore, matchingOffers, parseQuery } from '../../catalog/index.ts'
 import {
@@ -26,6 +27,7 @@ import type { Entry, EntryKey } from '../../wire/entry.ts'
 import { partBytes } from '../../wire/index-message.ts'
 import { AnswerCpuBudget } from '../peers/answer-cpu-budget.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { systemTimers } from '../timing/timers.ts'
 import { IndexAnswers } from './index-answers.ts'
 import { IndexPublishing } from './index-publishing.ts'
 import type { RunOptions } from './index-run.ts'
@@ -242,9 +244,7 @@ export class WordIndex {
   }
 
   #every(ms: number, task: () => void): () => void {
-    if (this.#options.every !== undefined) return this.#options.every(ms, task)
-    const timer = setInterval(task, ms).unref()
-    return () => clearInterval(timer)
+    return (this.#options.every ?? systemTimers.every)(ms, task)
   }
 
   /** Providers or servers of the index, whichever are more. */

@@ -5,6 +5,7 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Audience } from '../../node/api/api.ts'
+import type { Folder } from '../../node/api/file-shapes.ts'
 import { ask, isOwnMachine } from '../api/client.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
 import { Badge, Dialog } from '../ui/parts.tsx'
@@ -16,20 +17,10 @@ import { FileButton } from './file-button.tsx'
 import { picking } from './picking.ts'
 import { send, takeRecipient } from './sending.ts'
 
-interface Listing {
-  path: string
-  name: string
-  /** None at the top. */
-  parent: string | null
-  holdsHome: boolean
-  entries: { name: string; path: string; isFolder: boolean; size: number }[]
-  more: number
-}
-
 export function FolderPicker() {
   const w = words.value
   const isSend = picking.value === 'send'
-  const [chosen, setChosen] = useState<Listing>()
+  const [chosen, setChosen] = useState<Folder>()
   const close = (): void => {
     picking.value = undefined
   }
@@ -77,7 +68,7 @@ interface PlacePickerProps {
   /** Of the button that chooses the open folder. */
   label(name: string): string
   /** The dialog shows its failure. */
-  onFolder(folder: Listing): Promise<void> | void
+  onFolder(folder: Folder): Promise<void> | void
   /** Without it, files are not listed. */
   onFile?: ((path: string) => void) | undefined
   onClose(): void
@@ -88,7 +79,7 @@ interface PlacePickerProps {
 export function PlacePicker({ title, label, onFolder, onFile, onClose, children }: PlacePickerProps) {
   const w = words.value
   const [path, setPath] = useState<string>()
-  const [listing, setListing] = useState<Listing>()
+  const [listing, setListing] = useState<Folder>()
   const [trouble, setTrouble] = useState<Explanation>('')
   const list = useRef<HTMLUListElement>(null)
   useEffect(() => {

@@ -21,10 +21,6 @@ export class Absences {
   readonly #absent = new Map<PeerKey, Absence & { since: number; retries: number; retryAt: number }>()
   readonly #failedDials = new Map<PeerKey, number>()
 
-  get size(): number {
-    return this.#absent.size
-  }
-
   of(peer: PeerKey, seq: number): Absence | undefined {
     const absence = this.#absent.get(peer)
     return absence?.seq === seq ? absence : undefined

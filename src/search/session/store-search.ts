@@ -1,7 +1,9 @@
 /**
  * Looks a query up among the entries that this node knows: for its own searches and for those of others.
  */
+
 import type { Clock, PeerKey } from '../../base/ports.ts'
+import { unless } from '../../base/unless.ts'
 import {
   type EntryStore,
   type FoundOffers,
@@ -92,12 +94,7 @@ export class StoreSearch {
 
   /** Undefined: the text cannot be read. */
   parse(text: string): ParsedQuery | undefined {
-    try {
-      return parseQuery(text, this.#options.clock.now())
-    } catch (err) {
-      if (err instanceof QueryError) return undefined
-      throw err
-    }
+    return unless(QueryError, () => parseQuery(text, this.#options.clock.now()))
   }
 
   #group(offers: readonly Offer[]): Hit[] {

@@ -1,9 +1,9 @@
 /**
- * The followed folders, and the last sequence number that this node has signed for its own.
+ * The followed folders.
  */
 import * as z from 'zod'
 import type { FollowStore, SavedFollow } from '../../../node/follow/ports.ts'
-import { JsonFile, JsonList, type StateFileOptions } from './state-files.ts'
+import { JsonList, type StateFileOptions } from './state-files.ts'
 
 const FOLLOW = z.object({
   id: z.string(),
@@ -41,11 +41,5 @@ export class JsonFollowStore extends JsonList<SavedFollow> implements FollowStor
       },
       options
     )
-  }
-}
-
-export class VersionSeqFile extends JsonFile<number> {
-  constructor(path: string, options?: StateFileOptions) {
-    super(path, { schema: z.int().min(0), empty: 0 }, options)
   }
 }

@@ -18,22 +18,8 @@ const ENTRIES = z.array(
   z.object({ peer: z.string(), record: RECORD.optional(), seenAt: z.number().optional() })
 )
 
-export class RosterFile {
-  readonly #reader: JsonFile<RosterEntry[]>
-  readonly #writer: JsonFile<unknown>
-
+export class RosterFile extends JsonFile<RosterEntry[]> {
   constructor(path: string, options: StateFileOptions) {
-    this.#reader = new JsonFile<RosterEntry[]>(path, { schema: ENTRIES, empty: [] }, options)
-    this.#writer = new JsonFile(path, { schema: z.unknown(), empty: undefined })
-  }
-
-  /** @throws NodeError `disk` */
-  load(): Promise<RosterEntry[]> {
-    return this.#reader.load()
-  }
-
-  /** @throws NodeError `disk` */
-  save(entries: RosterEntry[]): Promise<void> {
-    return this.#writer.save(ENTRIES.encode(entries))
+    super(path, { schema: ENTRIES, empty: [], encode: entries => ENTRIES.encode(entries) }, options)
   }
 }

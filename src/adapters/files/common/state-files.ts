@@ -7,11 +7,11 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import * as z from 'zod'
 import { DecimalError, parseDecimal } from '../../../base/decimal.ts'
+import { unless } from '../../../base/unless.ts'
 import type { NamedValue } from '../../../node/api/api.ts'
 import type { RowStore, SavedRow } from '../../../node/node-ports.ts'
 import type { SavedWant, WantStore } from '../../../node/search/ports.ts'
 import { isDurable } from '../../../node/stored-state.ts'
-import type { ValueStore } from '../../../node/values/ports.ts'
 import { MAX_NODE_VALUES } from '../../../wire/limits.ts'
 import { setAside, writeAtomically } from '../../os/atomic-write.ts'
 import { HeldFolder } from '../../os/held-folder.ts'
@@ -25,25 +25,26 @@ export interface StateFileOptions {
   onOutdated?: () => void
 }
 
+interface FileKind<Value> {
+  schema: z.ZodType<Value>
+  empty: Value
+  /** For a value that is not plain JSON. */
+  encode?(value: Value): unknown
+}
+
 /** One value in a file. What is damaged is set aside, and the value is `empty` again. */
 export class JsonFile<Value> {
   readonly #path: string
-  readonly #schema: z.ZodType<Value>
-  readonly #empty: Value
+  readonly #kind: FileKind<Value>
   readonly #durable: boolean
   readonly #witness: Witness | undefined
   readonly #versions: Witness | undefined
   readonly #options: StateFileOptions
   #last: Promise<void> = Promise.resolve()
 
-  constructor(
-    path: string,
-    kind: { schema: z.ZodType<Value>; empty: Value },
-    options: StateFileOptions = {}
-  ) {
+  constructor(path: string, kind: FileKind<Value>, options: StateFileOptions = {}) {
     this.#path = path
-    this.#schema = kind.schema
-    this.#empty = kind.empty
+    this.#kind = kind
     this.#durable = isDurable(path)
     this.#witness = Witness.of(path)
     this.#versions = options.onOutdated && Witness.of(path, '.versions')
@@ -55,17 +56,17 @@ export class JsonFile<Value> {
     const text = await this.#read().catch(error => {
       throw diskError(error, 'read', this.#path)
     })
-    if (text === undefined) return this.#empty
+    if (text === undefined) return this.#kind.empty
     if (this.#versions?.isSuperseded(text)) this.#options.onOutdated?.()
     try {
-      const value = this.#schema.parse(JSON.parse(text))
+      const value = this.#kind.schema.parse(JSON.parse(text))
       await this.#witness?.expect(1)
       await this.#versions?.noteVersion(text)
       return value
     } catch (error) {
       await this.#witness?.release()
       this.setAside(error)
-      return this.#empty
+      return this.#kind.empty
     }
   }
 
@@ -84,7 +85,7 @@ export class JsonFile<Value> {
 
   /** In the order of the calls. @throws NodeError `disk` */
   async save(value: Value): Promise<void> {
-    const text = `${JSON.stringify(value, undefined, 2)}\n`
+    const text = `${JSON.stringify(this.#kind.encode?.(value) ?? value, undefined, 2)}\n`
     const write = async (): Promise<void> => {
       HeldFolder.checkWritable(this.#path)
       try {
@@ -190,7 +191,7 @@ export class JsonList<Item extends object> {
 
 const VALUE = z.object({ name: z.string().min(1), value: z.string().refine(isDecimal) })
 
-export class JsonValueStore extends JsonList<NamedValue> implements ValueStore {
+export class JsonValueStore extends JsonList<NamedValue> {
   constructor(path: string, options?: StateFileOptions) {
     const keyOf = ({ name, value }: NamedValue): string => `${value} ${name}`
     super(path, { schema: VALUE, keyOf, most: MAX_NODE_VALUES }, options)
@@ -257,7 +258,7 @@ export class JsonRowStore extends JsonFile<SavedRow[]> implements RowStore {
   }
 }
 
-/** The `seq` of the last head, so that a clock set back does not make new heads look old. 0: there was none. */
+/** The `seq` of the last head or folder version, so that a clock set back does not make new ones look old. 0: there was none. */
 export class SeqFile extends JsonFile<number> {
   constructor(path: string, options?: StateFileOptions) {
     super(path, { schema: z.int().min(0), empty: 0 }, options)
@@ -265,11 +266,5 @@ export class SeqFile extends JsonFile<number> {
 }
 
 function isDecimal(text: string): boolean {
-  try {
-    parseDecimal(text)
-    return true
-  } catch (error) {
-    if (error instanceof DecimalError) return false
-    throw error
-  }
+  return unless(DecimalError, () => parseDecimal(text)) !== undefined
 }

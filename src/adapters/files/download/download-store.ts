@@ -2,6 +2,7 @@
  * Downloads across restarts: a record and a bitmap of verified blocks for each, in files of their own, so that one
  * that is damaged harms no other.
  */
+
 import { existsSync } from 'node:fs'
 import { readdir, readFile, rm, unlink } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -11,6 +12,7 @@ import type {
   SavedDownload
 } from '../../../node/download/download-ports.ts'
 import type { DownloadRecord } from '../../../node/download/download-record.ts'
+import { TaskLanes } from '../../../node/timing/task-lanes.ts'
 import { setAside, TEMPORARY_SUFFIX, writeAtomically } from '../../os/atomic-write.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
 import { makeFolder } from '../common/sync-folder.ts'
@@ -24,8 +26,8 @@ const VALID_ID = /^[A-Za-z0-9_-]{1,64}$/
 export class DownloadStore implements DownloadStorePort {
   readonly #folder: string
   readonly #onCorrupt: (path: string, error: unknown) => void
-  /** Last operation on each id: files of one id are written one after the other. */
-  readonly #last = new Map<string, Promise<void>>()
+  /** Files of one id are written one after the other. */
+  readonly #turns = new TaskLanes(1)
 
   /**
    * @param folder - `<data>/downloads`; made on first use
@@ -150,13 +152,6 @@ export class DownloadStore implements DownloadStorePort {
 
   async #inTurn(id: string, run: () => Promise<void>): Promise<void> {
     if (!VALID_ID.test(id)) throw new TypeError(`download id ${JSON.stringify(id)}`)
-    const before = this.#last.get(id) ?? Promise.resolve()
-    const turn = before.then(run, run)
-    this.#last.set(id, turn)
-    try {
-      await turn
-    } finally {
-      if (this.#last.get(id) === turn) this.#last.delete(id)
-    }
+    await this.#turns.run(id, run)
   }
 }

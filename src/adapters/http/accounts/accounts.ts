@@ -1,9 +1,11 @@
 /**
  * People who may use this node from elsewhere, each with a password and a role.
  */
+
 import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 import { isIPv6 } from 'node:net'
 import { PeerBuckets } from '../../../base/peer-buckets.ts'
+import type { StoredList } from '../../../base/ports.ts'
 import type { Role } from '../../../node/api/account-shapes.ts'
 import { conflict, notFound } from '../../../node/api/errors.ts'
 import { HttpError } from '../errors.ts'
@@ -28,13 +30,8 @@ export interface SavedAccount extends Account {
   password: string
 }
 
-export interface AccountStore {
-  load(): Promise<SavedAccount[]>
-  save(accounts: readonly SavedAccount[]): Promise<void>
-}
-
 export class Accounts {
-  readonly #store: AccountStore
+  readonly #store: StoredList<SavedAccount>
   readonly #now: () => number
   readonly #passwords: Passwords
   readonly #byAccount = new PeerBuckets(TRIES, MAX_REMEMBERED)
@@ -45,7 +42,7 @@ export class Accounts {
   #accounts: SavedAccount[]
 
   constructor(
-    store: AccountStore,
+    store: StoredList<SavedAccount>,
     saved: readonly SavedAccount[] = [],
     passwords = new Passwords(),
     now: () => number = Date.now
@@ -56,7 +53,7 @@ export class Accounts {
     this.#accounts = [...saved]
   }
 
-  static async open(store: AccountStore): Promise<Accounts> {
+  static async open(store: StoredList<SavedAccount>): Promise<Accounts> {
     return new Accounts(store, await store.load())
   }
 

@@ -1,8 +1,10 @@
 /**
  * Passwords as they are stored: scrypt (RFC 7914), in the form that the PHC string format gives to hashes.
  */
+
 import { randomBytes, type ScryptOptions, scrypt, timingSafeEqual } from 'node:crypto'
 import { promisify } from 'node:util'
+import { TaskLanes } from '../../../node/timing/task-lanes.ts'
 import { HttpError } from '../errors.ts'
 
 /** One hash takes 32 MiB, and room besides. */
@@ -20,8 +22,7 @@ const derive = promisify<string, Buffer, number, ScryptOptions, Buffer>(scrypt)
 export class Passwords {
   readonly #cost: typeof COST
   readonly #prefix: string
-  #running = 0
-  readonly #waiting: (() => void)[] = []
+  readonly #lanes = new TaskLanes<'all'>(MAX_RUNNING)
 
   constructor(cost = COST) {
     this.#cost = cost
@@ -44,20 +45,10 @@ export class Passwords {
   }
 
   async #derive(password: string, salt: Buffer): Promise<Buffer> {
-    if (this.#running < MAX_RUNNING) this.#running++
-    else {
-      if (this.#waiting.length >= MAX_WAITING)
-        throw new HttpError('too-many-tries', 'too many logins at once: try again in a few seconds')
-      // Whoever ends hands its place on.
-      await new Promise<void>(resolve => this.#waiting.push(resolve))
-    }
-    try {
-      return await derive(password.normalize('NFKC'), salt, HASH_BYTES, { ...this.#cost, maxmem: MAX_MEMORY })
-    } finally {
-      const next = this.#waiting.shift()
-      if (next === undefined) this.#running--
-      else next()
-    }
+    if (this.#lanes.size >= MAX_RUNNING + MAX_WAITING)
+      throw new HttpError('too-many-tries', 'too many logins at once: try again in a few seconds')
+    const options = { ...this.#cost, maxmem: MAX_MEMORY }
+    return await this.#lanes.run('all', () => derive(password.normalize('NFKC'), salt, HASH_BYTES, options))
   }
 }
 

@@ -26,7 +26,7 @@ import { isInside } from '../../../node/share/share-refusals.ts'
 import { parseText } from '../../../typed/parse-target.ts'
 import type { ListedEntry } from '../../../wire/entry.ts'
 import { checkRole, isAtLeast } from '../accounts/rights.ts'
-import { type Answers, collectSearch, startDownload } from '../answers.ts'
+import { type Answers, collectSearch, each, startDownload } from '../answers.ts'
 import { HttpError } from '../errors.ts'
 import type { Api } from '../operations.ts'
 import { type Callers, logout } from '../page/session-routes.ts'
@@ -255,15 +255,11 @@ async function put(
   signal: AbortSignal
 ): Promise<object> {
   const bytes = Buffer.from(content)
-  const added = await caller.addFile({ path: name, bytes: each(bytes), size: bytes.length }, { signal })
+  const added = await caller.addFile({ path: name, bytes: each([bytes]), size: bytes.length }, { signal })
   const share = node.shares().find(({ path }) => isInside(path, added.path))
   if (share !== undefined) await node.scan(share.id, { signal })
   const { cid } = await node.link(added.path)
   return { name: basename(added.path), size: added.size, cid }
-}
-
-async function* each(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
-  yield bytes
 }
 
 async function read(node: GuestApi, wanted: string, signal: AbortSignal): Promise<object> {

@@ -71,16 +71,12 @@ async function ordered(
 /** @param chunks - a stream that `body` is piped into @throws HttpError when the sender has gone silent */
 export async function* whileMoving(body: Readable, chunks = body): AsyncGenerator<Uint8Array> {
   const still = new HttpError('bad-input', `no data arrived for ${STILL_MS / 1_000} s`)
-  const timer = setTimeout(() => body.destroy(still), STILL_MS)
-  try {
-    for await (const chunk of chunks) {
-      timer.refresh()
-      yield chunk as Buffer
-      // The disk may have been slow.
-      timer.refresh()
-    }
-  } finally {
-    clearTimeout(timer)
+  using timer = setTimeout(() => body.destroy(still), STILL_MS)
+  for await (const chunk of chunks) {
+    timer.refresh()
+    yield chunk as Buffer
+    // The disk may have been slow.
+    timer.refresh()
   }
 }
 

@@ -4,10 +4,11 @@
 
 import { readFile } from 'node:fs/promises'
 import * as z from 'zod'
+import type { StoredList } from '../../../base/ports.ts'
 import { ROLES } from '../../../node/api/account-shapes.ts'
 import { inData } from '../../../node/stored-state.ts'
 import { writeAtomically } from '../../os/atomic-write.ts'
-import { MAX_ALL_SESSIONS, type SavedSession, type SessionStore } from './sessions.ts'
+import { MAX_ALL_SESSIONS, type SavedSession } from './sessions.ts'
 
 const sessionsSchema = z
   .array(
@@ -21,7 +22,7 @@ const sessionsSchema = z
   )
   .max(MAX_ALL_SESSIONS)
 
-export class SessionsFile implements SessionStore {
+export class SessionsFile implements StoredList<SavedSession> {
   readonly #path: string
   #last: Promise<void> = Promise.resolve()
 

@@ -3,7 +3,9 @@
  *
  * No cookie: a browser sends it to every port of the host. Of a token only the hash is kept.
  */
+
 import { createHash, randomBytes } from 'node:crypto'
+import type { StoredList } from '../../../base/ports.ts'
 import type { Role } from '../../../node/api/account-shapes.ts'
 import { type Accounts, MAX_ACCOUNTS } from '../accounts/accounts.ts'
 import { TOKEN_BYTES } from '../constants.ts'
@@ -41,26 +43,25 @@ export interface NewSession {
   role: Role
 }
 
-export interface SessionStore {
-  load(): Promise<SavedSession[]>
-  save(sessions: readonly SavedSession[]): Promise<void>
-}
-
 export class Sessions {
-  readonly #store: SessionStore
+  readonly #store: StoredList<SavedSession>
   readonly #now: () => number
   /** When each code ends, by its hash: nothing that opens the node is compared letter by letter. */
   readonly #codes = new Map<string, number>()
   #sessions: SavedSession[]
   #onChange: (() => void) | undefined
 
-  constructor(store: SessionStore, saved: readonly SavedSession[] = [], now: () => number = Date.now) {
+  constructor(
+    store: StoredList<SavedSession>,
+    saved: readonly SavedSession[] = [],
+    now: () => number = Date.now
+  ) {
     this.#store = store
     this.#now = now
     this.#sessions = [...saved]
   }
 
-  static async open(store: SessionStore): Promise<Sessions> {
+  static async open(store: StoredList<SavedSession>): Promise<Sessions> {
     return new Sessions(store, await store.load())
   }
 

@@ -1,13 +1,10 @@
 /**
  * Nodes that keep files for one another, without a network or disks: what one asks, the other answers at once.
  */
+
 import { seededRandom } from '../../../../src/base/random.ts'
-import type {
-  CopyFiles,
-  KeptFileStore,
-  OrderSeal,
-  ReplicaServer
-} from '../../../../src/node/replicas/ports.ts'
+import type { CopyFiles } from '../../../../src/node/replicas/copy-files.ts'
+import type { KeptFileStore, OrderSeal, ReplicaServer } from '../../../../src/node/replicas/ports.ts'
 import { Replicas, type ReplicasPorts } from '../../../../src/node/replicas/replicas.ts'
 import { type KeptFile, keyOf } from '../../../../src/replicas/index.ts'
 import { eventually } from '../../../../src/testnet/eventually.ts'
