@@ -1,6 +1,3 @@
-/**
- * Messages of `/p2pnode/aggregate/1.0.0`: questions to the whole network, and what comes back.
- */
 import { createHash } from 'node:crypto'
 import {
   compareDecimals,
@@ -14,24 +11,10 @@ import {
 } from '../base/decimal.ts'
 import type { PeerKey } from '../base/ports.ts'
 import { WireError } from './errors.ts'
-import {
-  type Bytes,
-  bytesToHex,
-  checkCount,
-  exactly,
-  MAX_UINT32,
-  queryIdFromBytes,
-  queryIdToBytes,
-  some,
-  textFromBytes,
-  textToBytes,
-  whole,
-  wordFromNumber,
-  wordToNumber
-} from './fields.ts'
-import { type FrameRules, parseFrame, writeFrame } from './frame.ts'
+import { type Bytes, bytesToHex, checkCount, textFromBytes, textToBytes, whole } from './fields.ts'
+import * as form from './form.ts'
+import { codecOf, type FrameRules, parseFrame, writeFrame } from './frame.ts'
 import * as pb from './generated/aggregate.js'
-import { peerFromBytes, peerToBytes } from './ids.ts'
 import {
   MAX_CONTROL_FRAME_BYTES,
   MAX_COUNTED_NODES,
@@ -115,18 +98,6 @@ export type AggregateMessage =
   /** Nothing comes from there. `counted`: it is in the count already, by another way. */
   | { type: 'declined'; id: string; reason: 'counted' | 'over-rate' | 'busy' }
 
-const RULES: FrameRules<pb.AggregateMessage> = {
-  field: 'frame',
-  maxBytes: MAX_CONTROL_FRAME_BYTES,
-  lists: {
-    question: { names: MAX_QUESTION_NAMES },
-    answer: {
-      contributions: MAX_SIGNED_NODES,
-      failed: MAX_FAILED_LINKS,
-      subtotal: { figures: MAX_QUESTION_NAMES }
-    }
-  }
-}
 const STATEMENT_RULES: FrameRules<pb.Statement> = {
   field: 'statement',
   maxBytes: MAX_STATEMENT_BYTES,
@@ -140,11 +111,58 @@ const REASONS = ['counted', 'over-rate', 'busy'] as const
 /** What is signed begins with it, so that no other signature of the same key passes for one of a statement. */
 const SIGNED_PREFIX = new TextEncoder().encode('/p2pnode/aggregate/1.0.0\n')
 
+const { queryId: id, peer } = form
+const NAME = form.checked(form.text(MAX_VALUE_NAME_BYTES), name => name !== '')
+const QUESTION = form.record<Omit<Question, 'id'>, pb.Question>({
+  nonce: form.exactly(QUERY_ID_BYTES),
+  names: form.checked(form.list(NAME, MAX_QUESTION_NAMES, 1), all => new Set(all).size === all.length),
+  hops: form.whole(0, MAX_QUESTION_HOPS - 1),
+  timeLeftMs: form.whole(1, MAX_QUESTION_MS)
+})
+const CONTRIBUTION = form.record<Contribution, pb.Contribution>({
+  peer,
+  statement: form.bytes(MAX_STATEMENT_BYTES),
+  signature: form.exactly(SIGNATURE_BYTES)
+})
+const FAILED = form.record<FailedLink, pb.FailedLink>({ from: peer, to: peer, reason: form.word(FAILURES) })
+
+const MESSAGE = form.oneOf<AggregateMessage, pb.AggregateMessage>({
+  question: {
+    ...QUESTION,
+    fromWire(wire, field) {
+      const question = QUESTION.fromWire(wire, field)
+      return { id: questionId(question.nonce, question.names), ...question }
+    }
+  },
+  answer: form.record(
+    {
+      id,
+      contributions: form.list(CONTRIBUTION, MAX_SIGNED_NODES),
+      subtotal: {
+        toWire: subtotal => (subtotal === null ? undefined : subtotalToWire(subtotal)),
+        fromWire: wire => (wire == null ? null : subtotalFromWire(wire)),
+        limits: { figures: MAX_QUESTION_NAMES }
+      },
+      failed: form.list(FAILED, MAX_FAILED_LINKS),
+      moreFailed: form.uint32
+    },
+    checkAnswer
+  ),
+  declined: form.record({ id, reason: form.word(REASONS) })
+})
+
+/** @throws WireError `too-long` with the field `frame` for more contributions than fit; `answerBytes` tells before */
+export const [encodeAggregateMessage, decodeAggregateMessage] = codecOf(
+  pb.AggregateMessage,
+  MESSAGE,
+  MAX_CONTROL_FRAME_BYTES
+)
+
 /** Id of a question: it cannot be given to other names. */
 export function questionId(nonce: Uint8Array, names: readonly string[]): string {
   const hash = createHash('sha256').update(nonce)
   for (const name of names) {
-    const bytes = nameToBytes(name)
+    const bytes = NAME.toWire(name, 'names')
     hash.update(Uint8Array.of(bytes.length)).update(bytes)
   }
   return bytesToHex(hash.digest().subarray(0, QUERY_ID_BYTES))
@@ -154,7 +172,7 @@ export function questionId(nonce: Uint8Array, names: readonly string[]): string 
 export function bytesToSign(id: string, statement: Uint8Array): Uint8Array {
   const bytes = new Uint8Array(SIGNED_PREFIX.length + QUERY_ID_BYTES + statement.length)
   bytes.set(SIGNED_PREFIX)
-  bytes.set(queryIdToBytes(id), SIGNED_PREFIX.length)
+  bytes.set(form.queryId.toWire(id, 'id'), SIGNED_PREFIX.length)
   bytes.set(statement, SIGNED_PREFIX.length + QUERY_ID_BYTES)
   return bytes
 }
@@ -169,22 +187,6 @@ export function encodeStatement(figures: readonly Figure[]): Uint8Array {
 export function decodeStatement(bytes: Uint8Array): Figure[] {
   const { figures } = parseFrame(pb.Statement, bytes, STATEMENT_RULES)
   return figures.map(figure => figureFromWire(figure, MAX_NODE_VALUES))
-}
-
-/** @throws WireError `too-long` with the field `frame` for more contributions than fit; `answerBytes` tells before */
-export function encodeAggregateMessage(message: AggregateMessage): Uint8Array {
-  return writeFrame(pb.AggregateMessage, toWire(message), RULES)
-}
-
-export function decodeAggregateMessage(bytes: Uint8Array): AggregateMessage {
-  const wire = parseFrame(pb.AggregateMessage, bytes, RULES)
-  if (wire.question != null) return { type: 'question', ...questionFromWire(wire.question) }
-  if (wire.answer != null) return { type: 'answer', ...answerFromWire(wire.answer) }
-  if (wire.declined != null) {
-    const reason = wordFromNumber(REASONS, wire.declined.reason, 'reason')
-    return { type: 'declined', id: queryIdFromBytes(wire.declined.id), reason }
-  }
-  throw new WireError({ code: 'unknown-message', field: 'frame' })
 }
 
 /** Bytes that a contribution takes in an answer, at most: the text of a PeerId is longer than its bytes. */
@@ -204,103 +206,7 @@ function figureBytes({ sum, min, max }: Figure): number {
   return 32 + digits(sum) + digits(min) + digits(max)
 }
 
-function toWire(message: AggregateMessage): Partial<pb.AggregateMessage> {
-  switch (message.type) {
-    case 'question':
-      return { question: questionToWire(message) }
-    case 'answer':
-      return { answer: answerToWire(message) }
-    case 'declined': {
-      const reason = wordToNumber(REASONS, message.reason, 'reason')
-      return { declined: { id: queryIdToBytes(message.id), reason } }
-    }
-  }
-}
-
-function questionToWire(question: Question): pb.Question {
-  checkQuestion(question)
-  return {
-    nonce: exactly(question.nonce, 'nonce', QUERY_ID_BYTES),
-    names: question.names.map(nameToBytes),
-    hops: question.hops,
-    timeLeftMs: question.timeLeftMs
-  }
-}
-
-function questionFromWire(wire: pb.Question): Question {
-  const { hops, timeLeftMs } = wire
-  const nonce = exactly(wire.nonce, 'nonce', QUERY_ID_BYTES)
-  const names = wire.names.map(nameFromBytes)
-  checkQuestion({ names, hops, timeLeftMs })
-  return { id: questionId(nonce, names), nonce, names, hops, timeLeftMs }
-}
-
-function checkQuestion({ names, hops, timeLeftMs }: Omit<Question, 'id' | 'nonce'>): void {
-  checkCount(names, 'names', MAX_QUESTION_NAMES)
-  if (names.length === 0) throw new WireError({ code: 'out-of-range', field: 'names', limit: 1 })
-  if (new Set(names).size < names.length) throw new WireError({ code: 'malformed', field: 'names' })
-  whole(hops, 'hops', 0, MAX_QUESTION_HOPS - 1)
-  whole(timeLeftMs, 'timeLeftMs', 1, MAX_QUESTION_MS)
-}
-
-function nameToBytes(name: string): Bytes {
-  checkName(name)
-  return textToBytes(name, 'names', MAX_VALUE_NAME_BYTES)
-}
-
-function nameFromBytes(bytes: Uint8Array): string {
-  const name = textFromBytes(bytes, 'names', MAX_VALUE_NAME_BYTES)
-  checkName(name)
-  return name
-}
-
-function checkName(name: string): void {
-  if (name === '') throw new WireError({ code: 'malformed', field: 'names' })
-}
-
-function answerToWire(answer: Answer): pb.Answer {
-  checkAnswer(answer)
-  return {
-    id: queryIdToBytes(answer.id),
-    contributions: answer.contributions.map(({ peer, statement, signature }) => ({
-      peer: peerToBytes(peer),
-      statement: some(statement, 'statement', MAX_STATEMENT_BYTES),
-      signature: exactly(signature, 'signature', SIGNATURE_BYTES)
-    })),
-    ...(answer.subtotal === null ? {} : { subtotal: subtotalToWire(answer.subtotal) }),
-    failed: answer.failed.map(({ from, to, reason }) => ({
-      from: peerToBytes(from),
-      to: peerToBytes(to),
-      reason: wordToNumber(FAILURES, reason, 'reason')
-    })),
-    moreFailed: answer.moreFailed
-  }
-}
-
-function answerFromWire(wire: pb.Answer): Answer {
-  const answer: Answer = {
-    id: queryIdFromBytes(wire.id),
-    contributions: wire.contributions.map(({ peer, statement, signature }) => ({
-      peer: peerFromBytes(peer),
-      statement: some(statement, 'statement', MAX_STATEMENT_BYTES),
-      signature: exactly(signature, 'signature', SIGNATURE_BYTES)
-    })),
-    subtotal: wire.subtotal == null ? null : subtotalFromWire(wire.subtotal),
-    failed: wire.failed.map(({ from, to, reason }) => ({
-      from: peerFromBytes(from),
-      to: peerFromBytes(to),
-      reason: wordFromNumber(FAILURES, reason, 'reason')
-    })),
-    moreFailed: wire.moreFailed
-  }
-  checkAnswer(answer)
-  return answer
-}
-
-function checkAnswer({ contributions, subtotal, failed, moreFailed }: Answer): void {
-  checkCount(contributions, 'contributions', MAX_SIGNED_NODES)
-  checkCount(failed, 'failed', MAX_FAILED_LINKS)
-  whole(moreFailed, 'moreFailed', 0, MAX_UINT32)
+function checkAnswer({ contributions, subtotal }: Answer): void {
   // Who answers counts itself.
   if (contributions.length === 0 && subtotal === null) {
     throw new WireError({ code: 'out-of-range', field: 'contributions', limit: 1 })

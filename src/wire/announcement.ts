@@ -1,17 +1,7 @@
-/**
- * Announcements: what goes over the topic `/p2pnode/announce/1`.
- */
-import {
-  type Entry,
-  type EntryKey,
-  entryFromWire,
-  entryKeyFromWire,
-  entryKeyToWire,
-  entryToWire
-} from './entry.ts'
+import { ENTRY, ENTRY_KEY, type Entry, type EntryKey } from './entry.ts'
 import { WireError } from './errors.ts'
-import { checkCount, count, some } from './fields.ts'
-import { type FrameRules, parseFrame, writeFrame } from './frame.ts'
+import * as form from './form.ts'
+import { codecOf } from './frame.ts'
 import * as pb from './generated/catalog.js'
 import { MAX_ANNOUNCEMENT_BYTES, MAX_DELTA_ENTRIES, MAX_ENVELOPE_BYTES } from './limits.ts'
 
@@ -25,43 +15,28 @@ export interface Announcement {
   removed: EntryKey[]
 }
 
-const RULES: FrameRules<pb.Announcement> = {
-  field: 'announcement',
-  maxBytes: MAX_ANNOUNCEMENT_BYTES,
-  lists: { added: MAX_DELTA_ENTRIES, removed: MAX_DELTA_ENTRIES }
-}
+const ANNOUNCEMENT = form.record<Announcement, pb.Announcement>(
+  {
+    head: form.bytes(MAX_ENVELOPE_BYTES),
+    baseSeq: form.count,
+    added: form.list(ENTRY, MAX_DELTA_ENTRIES),
+    removed: form.list(ENTRY_KEY, MAX_DELTA_ENTRIES)
+  },
+  checkBase
+)
 
 /**
  * @throws WireError `too-many` or `too-long` when the delta is too big for the topic; then it goes out with `baseSeq` 0 and
  * without a delta
  */
-export function encodeAnnouncement(announcement: Announcement): Uint8Array {
-  checkCount(announcement.added, 'added', MAX_DELTA_ENTRIES)
-  checkCount(announcement.removed, 'removed', MAX_DELTA_ENTRIES)
-  checkBase(announcement)
-  const wire: pb.Announcement = {
-    head: some(announcement.head, 'head', MAX_ENVELOPE_BYTES),
-    baseSeq: announcement.baseSeq,
-    added: announcement.added.map(entryToWire),
-    removed: announcement.removed.map(entryKeyToWire)
-  }
-  return writeFrame(pb.Announcement, wire, RULES)
-}
-
-export function decodeAnnouncement(bytes: Uint8Array): Announcement {
-  const wire = parseFrame(pb.Announcement, bytes, RULES)
-  const announcement = {
-    head: some(wire.head, 'head', MAX_ENVELOPE_BYTES),
-    baseSeq: wire.baseSeq,
-    added: wire.added.map(entryFromWire),
-    removed: wire.removed.map(entryKeyFromWire)
-  }
-  checkBase(announcement)
-  return announcement
-}
+export const [encodeAnnouncement, decodeAnnouncement] = codecOf(
+  pb.Announcement,
+  ANNOUNCEMENT,
+  MAX_ANNOUNCEMENT_BYTES,
+  'announcement'
+)
 
 function checkBase({ baseSeq, added, removed }: Announcement): void {
-  count(baseSeq, 'baseSeq')
   if (baseSeq === 0 && added.length + removed.length > 0) {
     throw new WireError({ code: 'malformed', field: 'baseSeq' })
   }

@@ -1,12 +1,8 @@
-/**
- * Messages of `/p2pnode/catalog/1.0.0`: one request per stream, answered on it.
- */
 import type { PeerKey } from '../base/ports.ts'
-import { WireError } from './errors.ts'
-import { checkCount, hashesFromBytes, hashesToBytes, some, whole } from './fields.ts'
-import { type FrameRules, parseFrame, writeFrame } from './frame.ts'
+import { hashesFromBytes, hashesToBytes, some } from './fields.ts'
+import * as form from './form.ts'
+import { codecOf } from './frame.ts'
 import * as pb from './generated/catalog.js'
-import { peerFromBytes, peerToBytes } from './ids.ts'
 import {
   MAX_CATALOG_FRAME_BYTES,
   MAX_ENVELOPE_BYTES,
@@ -39,84 +35,34 @@ export type CatalogMessage =
   | { type: 'end' }
   | { type: 'unknown' }
 
-const RULES: FrameRules<pb.CatalogMessage> = {
-  field: 'frame',
-  maxBytes: MAX_CATALOG_FRAME_BYTES,
-  lists: { heads: { heads: MAX_HEADS_PER_FRAME }, getPages: { single: MAX_SINGLE_PAGES } }
-}
+const envelope = form.bytes(MAX_ENVELOPE_BYTES)
+const hashes = { toWire: hashesToBytes, fromWire: hashesFromBytes }
+const NOTICE = form.record<HeadNotice, pb.HeadNotice>({
+  envelope,
+  hops: form.whole(0, MAX_HEAD_HOPS),
+  noPages: form.flag
+})
 
-/** Takes at most MAX_HEADS_PER_FRAME heads: more go out as several messages. */
-export function encodeCatalogMessage(message: CatalogMessage): Uint8Array {
-  return writeFrame(pb.CatalogMessage, toWire(message), RULES)
-}
+const MESSAGE = form.oneOf<CatalogMessage, pb.CatalogMessage>({
+  heads: form.record({ heads: form.list(NOTICE, MAX_HEADS_PER_FRAME), last: form.flag }),
+  'get-page-list': form.record({ provider: form.peer }),
+  'page-list': form.record({ envelope, hashes }),
+  'get-pages': form.record({
+    provider: form.peer,
+    hashes,
+    single: form.orEmpty(form.list(form.peer, MAX_SINGLE_PAGES), [])
+  }),
+  page: {
+    toWire: ({ bytes }) => ({ encoded: some(bytes, 'page', MAX_PAGE_BYTES) }),
+    fromWire: ({ encoded }) => ({ bytes: some(encoded, 'page', MAX_PAGE_BYTES) })
+  },
+  end: form.record({}),
+  unknown: form.record({})
+})
 
-/** Heads and pages inside come as they are: their own decoders check them. */
-export function decodeCatalogMessage(bytes: Uint8Array): CatalogMessage {
-  const wire = parseFrame(pb.CatalogMessage, bytes, RULES)
-  if (wire.heads != null) {
-    const heads = wire.heads.heads.map(each => ({
-      ...checkNotice(each),
-      ...(each.noPages && { noPages: each.noPages })
-    }))
-    return { type: 'heads', heads, ...(wire.heads.last && { last: true }) }
-  }
-  if (wire.getPageList != null) {
-    return { type: 'get-page-list', provider: peerFromBytes(wire.getPageList.provider, 'provider') }
-  }
-  if (wire.pageList != null) {
-    const envelope = some(wire.pageList.envelope, 'envelope', MAX_ENVELOPE_BYTES)
-    return { type: 'page-list', envelope, hashes: hashesFromBytes(wire.pageList.hashes) }
-  }
-  if (wire.getPages != null) {
-    const provider = peerFromBytes(wire.getPages.provider, 'provider')
-    const single = wire.getPages.single.map(each => peerFromBytes(each, 'single'))
-    return {
-      type: 'get-pages',
-      provider,
-      hashes: hashesFromBytes(wire.getPages.hashes),
-      ...(single.length > 0 && { single })
-    }
-  }
-  if (wire.page != null) return { type: 'page', bytes: some(wire.page.encoded, 'page', MAX_PAGE_BYTES) }
-  if (wire.end != null) return { type: 'end' }
-  if (wire.unknown != null) return { type: 'unknown' }
-  throw new WireError({ code: 'unknown-message', field: 'frame' })
-}
-
-function toWire(message: CatalogMessage): pb.CatalogMessage {
-  switch (message.type) {
-    case 'heads':
-      checkCount(message.heads, 'heads', MAX_HEADS_PER_FRAME)
-      return {
-        heads: {
-          heads: message.heads.map(each => ({ ...checkNotice(each), noPages: each.noPages === true })),
-          last: message.last === true
-        }
-      }
-    case 'get-page-list':
-      return { getPageList: { provider: peerToBytes(message.provider, 'provider') } }
-    case 'page-list': {
-      const envelope = some(message.envelope, 'envelope', MAX_ENVELOPE_BYTES)
-      return { pageList: { envelope, hashes: hashesToBytes(message.hashes) } }
-    }
-    case 'get-pages': {
-      const provider = peerToBytes(message.provider, 'provider')
-      const single = (message.single ?? []).map(each => peerToBytes(each, 'single'))
-      checkCount(single, 'single', MAX_SINGLE_PAGES)
-      return { getPages: { provider, hashes: hashesToBytes(message.hashes), single } }
-    }
-    case 'page':
-      return { page: { encoded: some(message.bytes, 'page', MAX_PAGE_BYTES) } }
-    case 'end':
-      return { end: {} }
-    case 'unknown':
-      return { unknown: {} }
-  }
-}
-
-function checkNotice({ envelope, hops }: Omit<HeadNotice, 'noPages'>): Omit<pb.HeadNotice, 'noPages'> {
-  return {
-    envelope: some(envelope, 'envelope', MAX_ENVELOPE_BYTES),
-    hops: whole(hops, 'hops', 0, MAX_HEAD_HOPS)
-  }
-}
+/** More heads go out as several messages. Heads and pages come as they are: their own decoders check them. */
+export const [encodeCatalogMessage, decodeCatalogMessage] = codecOf(
+  pb.CatalogMessage,
+  MESSAGE,
+  MAX_CATALOG_FRAME_BYTES
+)

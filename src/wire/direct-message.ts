@@ -1,18 +1,7 @@
-/**
- * Messages of `/p2pnode/punch/1.0.0` and `/p2pnode/direct/1.0.0`: two peers that nobody can call agree on a path between them.
- */
 import { WireError } from './errors.ts'
-import {
-  addressesFromBytes,
-  addressesToBytes,
-  bytesToHex,
-  hexToBytes,
-  textFromBytes,
-  textToBytes,
-  wordFromNumber,
-  wordToNumber
-} from './fields.ts'
-import { type FrameRules, parseFrame, writeFrame } from './frame.ts'
+import { textFromBytes } from './fields.ts'
+import * as form from './form.ts'
+import { codecOf } from './frame.ts'
 import * as pb from './generated/direct.js'
 import { HASH_BYTES, MAX_DIRECT_FRAME_BYTES, MAX_END_ADDRESSES, MAX_ICE_CHARS } from './limits.ts'
 
@@ -50,81 +39,44 @@ export type PunchMessage =
   | { type: 'offer' | 'answer'; end: PunchEnd }
   | { type: 'declined'; reason: DirectRefusal }
 
-const PUNCH_RULES: FrameRules<pb.PunchMessage> = {
-  field: 'frame',
-  maxBytes: MAX_DIRECT_FRAME_BYTES,
-  lists: {}
+const ICE_TEXT = form.text(MAX_ICE_CHARS)
+const END = form.record<PathEnd, pb.End>({
+  ufrag: { ...ICE_TEXT, fromWire: (bytes, field) => iceText(bytes, field, UFRAG) },
+  password: { ...ICE_TEXT, fromWire: (bytes, field) => iceText(bytes, field, PASSWORD) },
+  fingerprint: form.hex(HASH_BYTES),
+  addresses: form.list(form.address, MAX_END_ADDRESSES)
+})
+const PATH: form.Form<{ end: PathEnd }, pb.End> = {
+  ...END,
+  toWire: ({ end }, field) => END.toWire(end, field),
+  fromWire: (wire, field) => ({ end: END.fromWire(wire, field) })
 }
-
-const RULES: FrameRules<pb.DirectMessage> = {
-  field: 'frame',
-  maxBytes: MAX_DIRECT_FRAME_BYTES,
-  lists: { offer: { addresses: MAX_END_ADDRESSES }, answer: { addresses: MAX_END_ADDRESSES } }
+const PORT: form.Form<{ end: PunchEnd }, pb.PunchEnd> = {
+  toWire: ({ end }) => ({
+    address: form.address.toWire(end.address, 'addresses'),
+    randomPorts: end.hasRandomPorts
+  }),
+  fromWire: ({ address, randomPorts }) => ({
+    end: { address: form.address.fromWire(address, 'addresses'), hasRandomPorts: randomPorts }
+  })
 }
+const declined = form.record<{ reason: DirectRefusal }, pb.Declined>({ reason: form.word(REASONS) })
+const DIRECT = form.oneOf<DirectMessage, pb.DirectMessage>({ offer: PATH, answer: PATH, declined })
+const PUNCH = form.oneOf<PunchMessage, pb.PunchMessage>({ offer: PORT, answer: PORT, declined })
 
-export function encodeDirectMessage(message: DirectMessage): Uint8Array {
-  const wire =
-    message.type === 'declined'
-      ? { declined: { reason: wordToNumber(REASONS, message.reason, 'reason') } }
-      : { [message.type]: endToWire(message.end) }
-  return writeFrame(pb.DirectMessage, wire, RULES)
-}
+export const [encodeDirectMessage, decodeDirectMessage] = codecOf(
+  pb.DirectMessage,
+  DIRECT,
+  MAX_DIRECT_FRAME_BYTES
+)
+export const [encodePunchMessage, decodePunchMessage] = codecOf(
+  pb.PunchMessage,
+  PUNCH,
+  MAX_DIRECT_FRAME_BYTES
+)
 
-export function decodeDirectMessage(bytes: Uint8Array): DirectMessage {
-  const { offer, answer, declined } = parseFrame(pb.DirectMessage, bytes, RULES)
-  if (offer != null) return { type: 'offer', end: endFromWire(offer) }
-  if (answer != null) return { type: 'answer', end: endFromWire(answer) }
-  if (declined != null)
-    return { type: 'declined', reason: wordFromNumber(REASONS, declined.reason, 'reason') }
-  throw new WireError({ code: 'unknown-message', field: 'frame' })
-}
-
-export function encodePunchMessage(message: PunchMessage): Uint8Array {
-  const wire =
-    message.type === 'declined'
-      ? { declined: { reason: wordToNumber(REASONS, message.reason, 'reason') } }
-      : { [message.type]: punchEndToWire(message.end) }
-  return writeFrame(pb.PunchMessage, wire, PUNCH_RULES)
-}
-
-export function decodePunchMessage(bytes: Uint8Array): PunchMessage {
-  const { offer, answer, declined } = parseFrame(pb.PunchMessage, bytes, PUNCH_RULES)
-  if (offer != null) return { type: 'offer', end: punchEndFromWire(offer) }
-  if (answer != null) return { type: 'answer', end: punchEndFromWire(answer) }
-  if (declined != null)
-    return { type: 'declined', reason: wordFromNumber(REASONS, declined.reason, 'reason') }
-  throw new WireError({ code: 'unknown-message', field: 'frame' })
-}
-
-function punchEndToWire({ address, hasRandomPorts }: PunchEnd): pb.PunchEnd {
-  return { address: addressesToBytes([address], 1)[0] as pb.PunchEnd['address'], randomPorts: hasRandomPorts }
-}
-
-function punchEndFromWire({ address, randomPorts }: pb.PunchEnd): PunchEnd {
-  return { address: addressesFromBytes([address])[0] as string, hasRandomPorts: randomPorts }
-}
-
-function endToWire({ ufrag, password, fingerprint, addresses }: PathEnd): pb.End {
-  return {
-    ufrag: textToBytes(ufrag, 'ufrag', MAX_ICE_CHARS),
-    password: textToBytes(password, 'password', MAX_ICE_CHARS),
-    fingerprint: hexToBytes(fingerprint, 'fingerprint', HASH_BYTES),
-    addresses: addressesToBytes(addresses, MAX_END_ADDRESSES)
-  }
-}
-
-function endFromWire({ ufrag, password, fingerprint, addresses }: pb.End): PathEnd {
-  if (fingerprint.length !== HASH_BYTES) throw new WireError({ code: 'malformed', field: 'fingerprint' })
-  return {
-    ufrag: iceText(ufrag, 'ufrag', UFRAG),
-    password: iceText(password, 'password', PASSWORD),
-    fingerprint: bytesToHex(fingerprint),
-    addresses: addressesFromBytes(addresses)
-  }
-}
-
-function iceText(bytes: Uint8Array, field: string, form: RegExp): string {
+function iceText(bytes: Uint8Array, field: string, pattern: RegExp): string {
   const text = textFromBytes(bytes, field, MAX_ICE_CHARS)
-  if (!form.test(text)) throw new WireError({ code: 'malformed', field })
+  if (!pattern.test(text)) throw new WireError({ code: 'malformed', field })
   return text
 }

@@ -1,8 +1,6 @@
-/**
- * An entry, in the form that the catalog and the search carry.
- */
 import { WireError } from './errors.ts'
 import { type Bytes, checkText, count, textFromBytes, textToBytes } from './fields.ts'
+import * as form from './form.ts'
 import type * as pb from './generated/catalog.js'
 import { cidFromBytes, cidToBytes } from './ids.ts'
 import { MAX_MIME_BYTES, MAX_NAME_BYTES, MAX_PATH_BYTES, MAX_PATH_DEPTH } from './limits.ts'
@@ -31,6 +29,14 @@ export interface ListedEntry extends Entry {
 
 /** What tells two entries of one provider apart. */
 export type EntryKey = Pick<Entry, 'cid' | 'path'>
+
+/** A path of one part. */
+export const NAME = form.checked(form.text(MAX_PATH_BYTES), name => {
+  checkPath(name)
+  return !name.includes('/')
+})
+export const ENTRY = { toWire: entryToWire, fromWire: entryFromWire }
+export const ENTRY_KEY = { toWire: entryKeyToWire, fromWire: entryKeyFromWire }
 
 /**
  * Tells whether peers would take this entry. Not every file has a name that they do.

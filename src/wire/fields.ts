@@ -3,7 +3,7 @@
  */
 import { bytes as multiBytes } from 'multiformats'
 import { WireError } from './errors.ts'
-import { HASH_BYTES, MAX_ADDRESS_BYTES, MAX_NICKNAME_BYTES, MAX_PAGES, QUERY_ID_BYTES } from './limits.ts'
+import { HASH_BYTES, MAX_PAGES } from './limits.ts'
 
 /** Bytes of a buffer that is not shared between threads, as the generated codecs want them. */
 export type Bytes = Uint8Array<ArrayBuffer>
@@ -48,35 +48,6 @@ export function textFromBytes(bytes: Uint8Array, field: string, maxBytes: number
   }
 }
 
-export function nicknameToBytes(nickname: string): Bytes {
-  return textToBytes(nickname, 'nickname', MAX_NICKNAME_BYTES)
-}
-
-export function nicknameFromBytes(bytes: Uint8Array): string {
-  return textFromBytes(bytes, 'nickname', MAX_NICKNAME_BYTES)
-}
-
-/** Multiaddrs as text. They are not parsed here: who dials one does. */
-export function addressesToBytes(addresses: readonly string[], max: number): Bytes[] {
-  checkCount(addresses, 'addresses', max)
-  return addresses.map(address => {
-    checkAddress(address)
-    return textToBytes(address, 'addresses', MAX_ADDRESS_BYTES)
-  })
-}
-
-export function addressesFromBytes(list: readonly Uint8Array[]): string[] {
-  return list.map(bytes => {
-    const address = textFromBytes(bytes, 'addresses', MAX_ADDRESS_BYTES)
-    checkAddress(address)
-    return address
-  })
-}
-
-function checkAddress(address: string): void {
-  if (!address.startsWith('/')) throw new WireError({ code: 'malformed', field: 'addresses' })
-}
-
 /** Digests, written one after the other, from their hex. */
 export function hashesToBytes(hashes: readonly string[]): Bytes {
   checkCount(hashes, 'hashes', MAX_PAGES)
@@ -92,14 +63,6 @@ export function hashesFromBytes(bytes: Uint8Array): string[] {
   const length = bytes.length / HASH_BYTES
   if (length > MAX_PAGES) throw new WireError({ code: 'too-many', field: 'hashes', limit: MAX_PAGES })
   return Array.from({ length }, (_, i) => bytesToHex(bytes.subarray(i * HASH_BYTES, (i + 1) * HASH_BYTES)))
-}
-
-export function queryIdToBytes(id: string): Bytes {
-  return hexToBytes(id, 'id', QUERY_ID_BYTES)
-}
-
-export function queryIdFromBytes(bytes: Uint8Array): string {
-  return bytesToHex(exactly(bytes, 'id', QUERY_ID_BYTES))
 }
 
 /** Lower-case hex. */

@@ -1,21 +1,16 @@
-/**
- * Messages of `/p2pnode/follow/1.0.0`, and the version of a folder that its author signs.
- */
 import type { PeerKey } from '../base/ports.ts'
 import { WireError } from './errors.ts'
 import {
-  bytesToHex,
   checkCount,
   count,
-  exactly,
-  hexToBytes,
   some,
   textFromBytes,
   textToBytes,
   wordFromNumber,
   wordToNumber
 } from './fields.ts'
-import { type FrameRules, parseFrame, writeFrame } from './frame.ts'
+import * as form from './form.ts'
+import { codecOf, type FrameRules, parseFrame, writeFrame } from './frame.ts'
 import * as pb from './generated/follow.js'
 import { cidFromBytes, cidToBytes, peerFromBytes, peerToBytes } from './ids.ts'
 import {
@@ -94,11 +89,18 @@ const RULES: FrameRules<pb.FollowMessage> = {
   maxBytes: MAX_FOLLOW_FRAME_BYTES,
   lists: { noNewer: { upstream: MAX_UPSTREAM_FOLDERS } }
 }
-const VERSION_RULES: FrameRules<pb.Version> = {
-  field: 'version',
-  maxBytes: MAX_VERSION_BYTES,
-  lists: { unreadable: MAX_UNREADABLE_PATHS }
-}
+
+const VERSION = form.record<Version, pb.Version>({
+  share: form.checked(form.text(MAX_SHARE_ID_BYTES), id => id !== ''),
+  path: form.text(MAX_FOLLOWED_PATH_BYTES),
+  seq: form.count,
+  root: form.cid,
+  issuedAt: form.count,
+  restricted: form.bool,
+  unreadable: form.list(form.hex(UNREADABLE_HASH_BYTES), MAX_UNREADABLE_PATHS)
+})
+
+export const [encodeVersion, decodeVersion] = codecOf(pb.Version, VERSION, MAX_VERSION_BYTES, 'version')
 
 export function encodeFollowMessage(message: FollowMessage): Uint8Array {
   return writeFrame(pb.FollowMessage, toWire(message), RULES)
@@ -137,32 +139,6 @@ export function decodeFollowMessage(bytes: Uint8Array): FollowMessage {
     ...held,
     ...limit,
     ...(ask.trace && { trace: true })
-  }
-}
-
-export function encodeVersion(version: Version): Uint8Array {
-  checkCount(version.unreadable, 'unreadable', MAX_UNREADABLE_PATHS)
-  const wire = {
-    ...folderToWire(version),
-    seq: count(version.seq, 'seq'),
-    root: cidToBytes(version.root, 'root'),
-    issuedAt: count(version.issuedAt, 'issuedAt'),
-    restricted: version.restricted,
-    unreadable: version.unreadable.map(hash => hexToBytes(hash, 'unreadable', UNREADABLE_HASH_BYTES))
-  }
-  return writeFrame(pb.Version, wire, VERSION_RULES)
-}
-
-export function decodeVersion(bytes: Uint8Array): Version {
-  const wire = parseFrame(pb.Version, bytes, VERSION_RULES)
-  if (wire.share.length === 0) throw new WireError({ code: 'malformed', field: 'share' })
-  return {
-    ...folderFromWire(wire),
-    seq: count(wire.seq, 'seq'),
-    root: cidFromBytes(wire.root, 'root'),
-    issuedAt: count(wire.issuedAt, 'issuedAt'),
-    restricted: wire.restricted,
-    unreadable: wire.unreadable.map(hash => bytesToHex(exactly(hash, 'unreadable', UNREADABLE_HASH_BYTES)))
   }
 }
 

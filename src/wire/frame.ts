@@ -1,9 +1,11 @@
 /**
  * Between bytes and the objects of the generated codecs. What those throw becomes a WireError here.
  */
+
 import { type DecodeOptions, MaxLengthError } from 'protons-runtime'
 import { WireError } from './errors.ts'
 import { checkLength } from './fields.ts'
+import type { Form } from './form.ts'
 
 /** One message of `generated/`. */
 export interface GeneratedCodec<T> {
@@ -59,4 +61,18 @@ function findLimit(limits: object, list: string): number | undefined {
     if (inner !== undefined) return inner
   }
   return undefined
+}
+
+/** The encoder and decoder of a declared message. @param field - its name in errors */
+export function codecOf<Value, Wire>(
+  generated: GeneratedCodec<NoInfer<Wire>>,
+  form: Form<Value, Wire>,
+  maxBytes: number,
+  field = 'frame'
+): [encode: (value: Value) => Uint8Array, decode: (bytes: Uint8Array) => Value] {
+  const rules = { field, maxBytes, lists: form.limits } as FrameRules<Wire>
+  return [
+    value => writeFrame(generated, form.toWire(value, field), rules),
+    bytes => form.fromWire(parseFrame(generated, bytes, rules), field)
+  ]
 }

@@ -6,17 +6,8 @@ import { createHash } from 'node:crypto'
 import { isRendezvousNode, MAX_RENDEZVOUS_NODES } from '../base/rendezvous-nodes.ts'
 import { invitationIn } from '../typed/invitation-text.ts'
 import { WireError } from './errors.ts'
-import {
-  addressesFromBytes,
-  addressesToBytes,
-  bytesToHex,
-  checkCount,
-  exactly,
-  hexToBytes,
-  some,
-  textFromBytes,
-  textToBytes
-} from './fields.ts'
+import { bytesToHex, checkCount, exactly, hexToBytes, some, textFromBytes, textToBytes } from './fields.ts'
+import * as form from './form.ts'
 import { type FrameRules, parseFrame, writeFrame } from './frame.ts'
 import * as pb from './generated/group.js'
 import { HASH_BYTES } from './limits.ts'
@@ -82,6 +73,8 @@ const LINK: FrameRules<pb.InvitationLink> = {
   lists: { addresses: MAX_INVITATION_ADDRESSES, rendezvousNodes: MAX_RENDEZVOUS_NODES }
 }
 
+const ADDRESSES = form.list(form.address, MAX_INVITATION_ADDRESSES)
+
 export function encodeGroupMessage({
   ticket,
   digest,
@@ -143,7 +136,7 @@ export function formatInvitation({
     invitation: some(invitation, 'invitation', MAX_STATEMENT_BYTES),
     secret: exactly(secret, 'secret', SECRET_BYTES),
     name: textToBytes(name, 'name', MAX_GROUP_NAME_BYTES),
-    addresses: addressesToBytes(addresses, MAX_INVITATION_ADDRESSES),
+    addresses: ADDRESSES.toWire(addresses, 'addresses'),
     ...(place && { rendezvousSecret: place.secret, rendezvousNodes: place.nodes })
   }
   const body = writeFrame(pb.InvitationLink, fields, LINK)
@@ -172,7 +165,7 @@ export function parseInvitation(text: string): InvitationLink {
     invitation: some(invitation, 'invitation', MAX_STATEMENT_BYTES),
     secret: exactly(secret, 'secret', SECRET_BYTES),
     name: textFromBytes(name, 'name', MAX_GROUP_NAME_BYTES),
-    addresses: addressesFromBytes(addresses),
+    addresses: ADDRESSES.fromWire(addresses, 'addresses'),
     ...(rendezvousSecret.length > 0 && { rendezvous: rendezvousFromWire(rendezvousSecret, rendezvousNodes) })
   }
 }

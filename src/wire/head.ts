@@ -1,13 +1,9 @@
-/**
- * Heads: what a provider signs about all its entries.
- */
 import type { PeerKey } from '../base/ports.ts'
-import { count, exactly, nicknameFromBytes, nicknameToBytes, whole } from './fields.ts'
-import { type FrameRules, parseFrame, writeFrame } from './frame.ts'
+import * as form from './form.ts'
+import { codecOf } from './frame.ts'
 import * as pb from './generated/catalog.js'
-import { peerFromBytes, peerToBytes } from './ids.ts'
 import { HASH_BYTES, MAX_ENVELOPE_BYTES, MAX_HEAD_TTL_S, MAX_PAGES } from './limits.ts'
-import { type ListingState, listingFromWire, listingToWire } from './listing.ts'
+import { LISTING, type ListingState } from './listing.ts'
 
 /** A provider's numbered statement about all its entries. What is signed is its encoding, which travels byte for byte. */
 export interface Head {
@@ -36,42 +32,19 @@ export interface SignedHead {
   envelope: Uint8Array
 }
 
-const RULES: FrameRules<pb.Head> = { field: 'head', maxBytes: MAX_ENVELOPE_BYTES }
+const HEAD = form.record<Head, pb.Head>({
+  seq: form.whole(1, Number.MAX_SAFE_INTEGER),
+  ttlS: form.whole(0, MAX_HEAD_TTL_S),
+  files: form.count,
+  bytes: form.count,
+  pledgeFree: form.count,
+  pageCount: form.whole(0, MAX_PAGES),
+  provider: form.peer,
+  nickname: form.nickname,
+  pagesRoot: form.exactly(HASH_BYTES),
+  listing: form.orEmpty(LISTING, 0),
+  folders: form.optional(form.count)
+})
 
-/** Payload of a signed envelope. */
-export function encodeHead(head: Head): Uint8Array {
-  const numbers = checkNumbers(head)
-  const wire: pb.Head = {
-    ...numbers,
-    provider: peerToBytes(head.provider, 'provider'),
-    nickname: nicknameToBytes(head.nickname),
-    pagesRoot: exactly(head.pagesRoot, 'pagesRoot', HASH_BYTES),
-    listing: listingToWire(head.listing),
-    ...(head.folders !== undefined && { folders: count(head.folders, 'folders') })
-  }
-  return writeFrame(pb.Head, wire, RULES)
-}
-
-/** Whether the signer is the provider, and whether `seq` is of our time, is for the caller to check. */
-export function decodeHead(payload: Uint8Array): Head {
-  const wire = parseFrame(pb.Head, payload, RULES)
-  return {
-    ...checkNumbers(wire),
-    provider: peerFromBytes(wire.provider, 'provider'),
-    nickname: nicknameFromBytes(wire.nickname),
-    pagesRoot: exactly(wire.pagesRoot, 'pagesRoot', HASH_BYTES),
-    ...(wire.listing > 0 && { listing: listingFromWire(wire.listing) }),
-    ...(wire.folders != null && { folders: count(wire.folders, 'folders') })
-  }
-}
-
-function checkNumbers(head: Omit<Head, 'provider' | 'nickname' | 'pagesRoot' | 'listing'>) {
-  return {
-    seq: whole(head.seq, 'seq', 1, Number.MAX_SAFE_INTEGER),
-    ttlS: whole(head.ttlS, 'ttlS', 0, MAX_HEAD_TTL_S),
-    files: count(head.files, 'files'),
-    bytes: count(head.bytes, 'bytes'),
-    pledgeFree: count(head.pledgeFree, 'pledgeFree'),
-    pageCount: whole(head.pageCount, 'pageCount', 0, MAX_PAGES)
-  }
-}
+/** Payload of a signed envelope. Whether the signer is the provider, and whether `seq` is of our time, is for the caller to check. */
+export const [encodeHead, decodeHead] = codecOf(pb.Head, HEAD, MAX_ENVELOPE_BYTES, 'head')

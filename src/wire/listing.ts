@@ -1,7 +1,4 @@
-/**
- * Fields with which a provider says whether its answer is whole. Heads, receipts and the library protocol share them.
- */
-import { type Bytes, textFromBytes, textToBytes } from './fields.ts'
+import * as form from './form.ts'
 import { MAX_CURSOR_BYTES } from './limits.ts'
 
 const LISTINGS = ['whole', 'scanning', 'partial'] as const
@@ -9,19 +6,14 @@ const LISTINGS = ['whole', 'scanning', 'partial'] as const
 /** Whether every public file has an entry. `scanning`: not yet. `partial`: some exceed a limit of the catalog. */
 export type ListingState = (typeof LISTINGS)[number]
 
+export const LISTING: form.Form<ListingState, number> = { toWire: listingToWire, fromWire: listingFromWire }
+export const CURSOR = form.orEmpty(form.text(MAX_CURSOR_BYTES), form.NO_BYTES)
+
 export function listingToWire(listing: ListingState = 'whole'): number {
   return LISTINGS.indexOf(listing)
 }
 
 /** An unknown value does not claim completeness. */
-export function listingFromWire(value: number): ListingState {
+function listingFromWire(value: number): ListingState {
   return LISTINGS[value] ?? 'partial'
-}
-
-export function cursorToWire(cursor = ''): Bytes {
-  return textToBytes(cursor, 'cursor', MAX_CURSOR_BYTES)
-}
-
-export function cursorFromWire(bytes: Uint8Array): { cursor?: string } {
-  return bytes.length === 0 ? {} : { cursor: textFromBytes(bytes, 'cursor', MAX_CURSOR_BYTES) }
 }

@@ -1,25 +1,8 @@
-/**
- * Messages of `/p2pnode/members/1.0.0`, and the statements that they carry.
- */
-
 import type { PeerKey } from '../base/ports.ts'
 import { MAX_RENDEZVOUS_NODES } from '../base/rendezvous-nodes.ts'
-import {
-  addressesFromBytes,
-  addressesToBytes,
-  bytesToHex,
-  count,
-  exactly,
-  hexToBytes,
-  MAX_UINT32,
-  nicknameFromBytes,
-  nicknameToBytes,
-  some,
-  textFromBytes,
-  textToBytes,
-  whole
-} from './fields.ts'
-import { type FrameRules, parseFrame, writeFrame } from './frame.ts'
+import { bytesToHex, count, exactly, hexToBytes, some, textFromBytes, textToBytes } from './fields.ts'
+import * as form from './form.ts'
+import { codecOf, type FrameRules, parseFrame, writeFrame } from './frame.ts'
 import * as pb from './generated/group.js'
 import {
   checkedTicket,
@@ -28,7 +11,6 @@ import {
   rendezvousToWire,
   type Ticket
 } from './group-message.ts'
-import { peerFromBytes, peerToBytes } from './ids.ts'
 import { MAX_SHARE_ID_BYTES } from './limits.ts'
 
 export const MAX_DEVICE_STATES = 256
@@ -104,11 +86,30 @@ const ANNOUNCEMENT: FrameRules<pb.FolderAnnouncement> = {
   maxBytes: MAX_ANNOUNCEMENT_BYTES,
   lists: {}
 }
-const MESSAGE: FrameRules<pb.MembersMessage> = {
-  field: 'frame',
-  maxBytes: MAX_MEMBERS_FRAME_BYTES,
-  lists: { states: MAX_DEVICE_STATES, records: MAX_DEVICE_RECORDS, wanted: MAX_DEVICE_STATES }
-}
+
+const ADDRESSES = form.list(form.address, MAX_DEVICE_ADDRESSES)
+const POINTER = form.record<FolderPointer, pb.FolderPointer>({
+  announcement: form.bytes(MAX_ANNOUNCEMENT_BYTES),
+  share: form.text(MAX_SHARE_ID_BYTES)
+})
+const STATE = form.record<DeviceState, pb.DeviceState>({
+  peer: form.peer,
+  seq: form.count,
+  hops: form.uint32,
+  seenS: form.uint32
+})
+const MESSAGE = form.record<MembersMessage, pb.MembersMessage>({
+  states: form.list(STATE, MAX_DEVICE_STATES),
+  records: form.list(form.bytes(MAX_RECORD_BYTES), MAX_DEVICE_RECORDS),
+  internet: form.orEmpty(form.bytes(MAX_OPTION_BYTES), form.NO_BYTES),
+  wanted: form.list(form.peer, MAX_DEVICE_STATES)
+})
+
+export const [encodeMembersMessage, decodeMembersMessage] = codecOf(
+  pb.MembersMessage,
+  MESSAGE,
+  MAX_MEMBERS_FRAME_BYTES
+)
 
 export function encodeInternetOption({ seq, isOn, ...place }: InternetOption): Uint8Array {
   return writeFrame(
@@ -151,14 +152,11 @@ export function encodeDeviceRecord({
 }: DeviceRecord): Uint8Array {
   const record = {
     seq: count(seq, 'seq'),
-    nickname: nicknameToBytes(nickname),
+    nickname: form.nickname.toWire(nickname, 'nickname'),
     ...checkedTicket(ticket),
-    addresses: addressesToBytes(addresses, MAX_DEVICE_ADDRESSES),
+    addresses: ADDRESSES.toWire(addresses, 'addresses'),
     ...(dhtKey !== undefined && { dhtKey: hexToBytes(dhtKey, 'dhtKey', DHT_KEY_BYTES) }),
-    folders: folders.map(({ announcement, share }) => ({
-      announcement: some(announcement, 'announcement', MAX_ANNOUNCEMENT_BYTES),
-      share: textToBytes(share, 'share', MAX_SHARE_ID_BYTES)
-    }))
+    folders: folders.map(each => POINTER.toWire(each, 'folders'))
   }
   return writeFrame(pb.DeviceRecord, record, RECORD)
 }
@@ -167,45 +165,12 @@ export function decodeDeviceRecord(bytes: Uint8Array): DeviceRecord {
   const { seq, nickname, addresses, dhtKey, folders, ...ticket } = parseFrame(pb.DeviceRecord, bytes, RECORD)
   return {
     seq: count(seq, 'seq'),
-    nickname: nicknameFromBytes(nickname),
+    nickname: form.nickname.fromWire(nickname, 'nickname'),
     ticket: checkedTicket(ticket),
-    addresses: addressesFromBytes(addresses),
+    addresses: ADDRESSES.fromWire(addresses, 'addresses'),
     dhtKey: dhtKey.length === 0 ? undefined : bytesToHex(exactly(dhtKey, 'dhtKey', DHT_KEY_BYTES)),
     ...(folders.length > 0 && {
-      folders: folders.map(({ announcement, share }) => ({
-        announcement: some(announcement, 'announcement', MAX_ANNOUNCEMENT_BYTES),
-        share: textFromBytes(share, 'share', MAX_SHARE_ID_BYTES)
-      }))
+      folders: folders.map(each => POINTER.fromWire(each, 'folders'))
     })
-  }
-}
-
-export function encodeMembersMessage({ states, records, internet, wanted }: MembersMessage): Uint8Array {
-  const message = {
-    states: states.map(({ peer, seq, hops, seenS }) => ({
-      peer: peerToBytes(peer),
-      seq: count(seq, 'seq'),
-      hops: whole(hops, 'hops', 0, MAX_UINT32),
-      seenS: whole(seenS, 'seenS', 0, MAX_UINT32)
-    })),
-    records: records.map(record => some(record, 'records', MAX_RECORD_BYTES)),
-    ...(internet && { internet: some(internet, 'internet', MAX_OPTION_BYTES) }),
-    wanted: wanted.map(peer => peerToBytes(peer, 'wanted'))
-  }
-  return writeFrame(pb.MembersMessage, message, MESSAGE)
-}
-
-export function decodeMembersMessage(bytes: Uint8Array): MembersMessage {
-  const { states, records, internet, wanted } = parseFrame(pb.MembersMessage, bytes, MESSAGE)
-  return {
-    states: states.map(({ peer, seq, hops, seenS }) => ({
-      peer: peerFromBytes(peer),
-      seq: count(seq, 'seq'),
-      hops,
-      seenS
-    })),
-    records: records.map(record => some(record, 'records', MAX_RECORD_BYTES)),
-    internet: internet.length === 0 ? undefined : some(internet, 'internet', MAX_OPTION_BYTES),
-    wanted: wanted.map(peer => peerFromBytes(peer, 'wanted'))
   }
 }

@@ -1,14 +1,11 @@
-/**
- * Receipts: what a provider signs about its answer to a flooded query.
- */
 import { createHash } from 'node:crypto'
 import type { PeerKey } from '../base/ports.ts'
 import type { Entry } from './entry.ts'
-import { bytesToHex, count, exactly, hexToBytes, textFromBytes, textToBytes, whole } from './fields.ts'
+import { bytesToHex } from './fields.ts'
+import * as form from './form.ts'
 import type * as pb from './generated/search.js'
-import { peerFromBytes, peerToBytes } from './ids.ts'
 import { MAX_QUERY_HITS, MAX_TYPED_QUERY_BYTES, RECEIPT_DIGEST_BYTES, SIGNATURE_BYTES } from './limits.ts'
-import { cursorFromWire, cursorToWire, type ListingState, listingFromWire, listingToWire } from './listing.ts'
+import { CURSOR, LISTING, type ListingState, listingToWire } from './listing.ts'
 
 /** The part of a query that asks providers for receipts. */
 export interface ReceiptRequest {
@@ -33,6 +30,23 @@ export interface Receipt {
   signature: Uint8Array
 }
 
+export const RECEIPT_REQUEST = form.record<ReceiptRequest, pb.Receipts>({
+  wholeText: form.orEmpty(form.text(MAX_TYPED_QUERY_BYTES), form.NO_BYTES),
+  only: form.orEmpty(form.peer, form.NO_BYTES),
+  cursor: CURSOR
+})
+
+export const RECEIPT = form.record<Receipt, pb.Receipt>({
+  provider: form.peer,
+  count: form.whole(0, MAX_QUERY_HITS),
+  digest: form.hex(RECEIPT_DIGEST_BYTES),
+  busy: form.bool,
+  listing: LISTING,
+  files: form.count,
+  cursor: CURSOR,
+  signature: form.exactly(SIGNATURE_BYTES)
+})
+
 /** Does not depend on their order, which relays may change. Hex. */
 export function entriesDigest(entries: readonly Entry[]): string {
   const lines = entries
@@ -54,46 +68,4 @@ export function receiptPayload(
   const answer = [count, digest, Number(busy), listingToWire(listing), files, cursor]
   const parts = [...question, ...answer].map(part => `${Buffer.byteLength(String(part))}:${part}`)
   return Buffer.from(`/p2pnode/receipt/1\n${parts.join('')}`)
-}
-
-export function requestToWire({ wholeText = '', only, cursor }: ReceiptRequest): pb.Receipts {
-  return {
-    wholeText: textToBytes(wholeText, 'wholeText', MAX_TYPED_QUERY_BYTES),
-    only: only === undefined ? new Uint8Array() : peerToBytes(only, 'only'),
-    cursor: cursorToWire(cursor)
-  }
-}
-
-export function requestFromWire({ wholeText, only, cursor }: pb.Receipts): ReceiptRequest {
-  return {
-    ...(wholeText.length > 0 && { wholeText: textFromBytes(wholeText, 'wholeText', MAX_TYPED_QUERY_BYTES) }),
-    ...(only.length > 0 && { only: peerFromBytes(only, 'only') }),
-    ...cursorFromWire(cursor)
-  }
-}
-
-export function receiptToWire(receipt: Receipt): pb.Receipt {
-  return {
-    provider: peerToBytes(receipt.provider, 'provider'),
-    count: whole(receipt.count, 'count', 0, MAX_QUERY_HITS),
-    digest: hexToBytes(receipt.digest, 'digest', RECEIPT_DIGEST_BYTES),
-    busy: receipt.busy,
-    listing: listingToWire(receipt.listing),
-    files: count(receipt.files, 'files'),
-    cursor: cursorToWire(receipt.cursor),
-    signature: exactly(receipt.signature, 'signature', SIGNATURE_BYTES)
-  }
-}
-
-export function receiptFromWire(wire: pb.Receipt): Receipt {
-  return {
-    provider: peerFromBytes(wire.provider, 'provider'),
-    count: whole(wire.count, 'count', 0, MAX_QUERY_HITS),
-    digest: bytesToHex(exactly(wire.digest, 'digest', RECEIPT_DIGEST_BYTES)),
-    busy: wire.busy,
-    listing: listingFromWire(wire.listing),
-    files: count(wire.files, 'files'),
-    ...cursorFromWire(wire.cursor),
-    signature: exactly(wire.signature, 'signature', SIGNATURE_BYTES)
-  }
 }

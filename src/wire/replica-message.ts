@@ -1,21 +1,8 @@
-/**
- * Messages of `/p2pnode/replicas`: files that nodes keep for others.
- */
 import type { PeerKey } from '../base/ports.ts'
-import { WireError } from './errors.ts'
-import {
-  addressesFromBytes,
-  addressesToBytes,
-  checkCount,
-  count,
-  some,
-  whole,
-  wordFromNumber,
-  wordToNumber
-} from './fields.ts'
-import { type FrameRules, parseFrame, writeFrame } from './frame.ts'
+import { whole } from './fields.ts'
+import * as form from './form.ts'
+import { codecOf } from './frame.ts'
 import * as pb from './generated/replicas.js'
-import { cidFromBytes, cidToBytes, peerFromBytes, peerToBytes } from './ids.ts'
 import {
   MAX_CONTACT_ADDRESSES,
   MAX_CONTROL_FRAME_BYTES,
@@ -25,7 +12,7 @@ import {
   MAX_LEASE_S,
   MAX_REVOCATION_BYTES
 } from './limits.ts'
-import { keyFromWire, keyToWire, type OrderKey } from './replica-order.ts'
+import type { OrderKey } from './replica-order.ts'
 
 export { decodeOrder, encodeOrder, type Order, type OrderKey } from './replica-order.ts'
 
@@ -89,139 +76,39 @@ const STATES = ['here', 'coming', 'gone'] as const
 const REHASH_STATES = ['none', 'running', 'passed'] as const
 const REFUSALS = ['full', 'unwilling', 'too-many', 'dropped', 'busy'] as const
 
-const RULES: FrameRules<pb.ReplicaMessage> = {
-  field: 'frame',
-  maxBytes: MAX_CONTROL_FRAME_BYTES,
-  lists: {
-    offer: { holders: MAX_COPIES, holders$: { addresses: MAX_CONTACT_ADDRESSES } },
-    keep: {
-      items: MAX_KEEP_ITEMS,
-      items$: { holders: MAX_COPIES, holders$: { addresses: MAX_CONTACT_ADDRESSES } }
-    },
-    kept: { items: MAX_KEEP_ITEMS },
-    listed: { items: MAX_KEEP_ITEMS },
-    drop: { items: MAX_KEEP_ITEMS }
-  }
-}
+const { cid, peer: author } = form
+const envelope = form.bytes(MAX_ENVELOPE_BYTES)
+const holders = form.list(form.contact(MAX_CONTACT_ADDRESSES), MAX_COPIES)
+const revocation = form.optional(form.bytes(MAX_REVOCATION_BYTES))
+const KEEP = form.record<KeepItem, pb.KeepItem>({
+  cid,
+  author,
+  renew: form.bool,
+  holders,
+  rehash: form.optionalFlag
+})
+const DROP = form.record<DropItem, pb.DropItem>({ cid, author, revocation })
+const LISTED = form.record<ListedItem, pb.ListedItem>({ cid, envelope, revoked: form.bool })
+const KEPT = form.record<KeptItem, pb.KeptItem>({
+  state: form.word(STATES),
+  bytes: form.count,
+  rehash: form.optional(form.word(REHASH_STATES)),
+  revocation
+})
 
-export function encodeReplicaMessage(message: ReplicaMessage): Uint8Array {
-  return writeFrame(pb.ReplicaMessage, toWire(message), RULES)
-}
+const MESSAGE = form.oneOf<ReplicaMessage, pb.ReplicaMessage>({
+  offer: form.record({ order: envelope, holders }),
+  keep: form.record({ items: form.list(KEEP, MAX_KEEP_ITEMS) }),
+  drop: form.record({ items: form.list(DROP, MAX_KEEP_ITEMS) }),
+  list: form.record({ after: form.optional(cid) }),
+  listed: form.record({ items: form.list(LISTED, MAX_KEEP_ITEMS) }),
+  accepted: form.record({ leaseS: form.same((seconds: number) => whole(seconds, 'lease', 1, MAX_LEASE_S)) }),
+  refused: form.record({ reason: form.word(REFUSALS) }),
+  kept: form.record({ items: form.list(KEPT, MAX_KEEP_ITEMS) })
+})
 
-export function decodeReplicaMessage(bytes: Uint8Array): ReplicaMessage {
-  const { offer, keep, drop, accepted, refused, kept, list, listed } = parseFrame(
-    pb.ReplicaMessage,
-    bytes,
-    RULES
-  )
-  if (offer != null)
-    return {
-      type: 'offer',
-      order: some(offer.order, 'order', MAX_ENVELOPE_BYTES),
-      holders: offer.holders.map(holderFromWire)
-    }
-  if (keep != null)
-    return {
-      type: 'keep',
-      items: keep.items.map(item => ({
-        ...keyFromWire(item),
-        renew: item.renew,
-        holders: item.holders.map(holderFromWire),
-        ...(item.rehash === true && { rehash: true })
-      }))
-    }
-  if (drop != null)
-    return { type: 'drop', items: drop.items.map(item => ({ ...keyFromWire(item), ...revocationOf(item) })) }
-  if (list != null) return { type: 'list', ...(list.after && { after: cidFromBytes(list.after) }) }
-  if (listed != null)
-    return {
-      type: 'listed',
-      items: listed.items.map(({ cid, envelope, revoked }) => ({
-        cid: cidFromBytes(cid),
-        envelope: some(envelope, 'envelope', MAX_ENVELOPE_BYTES),
-        revoked
-      }))
-    }
-  if (accepted != null) return { type: 'accepted', leaseS: whole(accepted.leaseS, 'lease', 1, MAX_LEASE_S) }
-  if (refused != null) return { type: 'refused', reason: wordFromNumber(REFUSALS, refused.reason, 'reason') }
-  if (kept != null)
-    return {
-      type: 'kept',
-      items: kept.items.map(({ state, bytes, rehash, ...rest }) => ({
-        state: wordFromNumber(STATES, state, 'state'),
-        bytes: count(bytes, 'bytes'),
-        ...(rehash !== undefined && { rehash: wordFromNumber(REHASH_STATES, rehash, 'rehash') }),
-        ...revocationOf(rest)
-      }))
-    }
-  throw new WireError({ code: 'unknown-message', field: 'frame' })
-}
-
-function toWire(message: ReplicaMessage): Partial<pb.ReplicaMessage> {
-  switch (message.type) {
-    case 'offer': {
-      checkCount(message.holders, 'holders', MAX_COPIES)
-      const order = some(message.order, 'order', MAX_ENVELOPE_BYTES)
-      return { offer: { order, holders: message.holders.map(holderToWire) } }
-    }
-    case 'keep':
-      checkCount(message.items, 'items', MAX_KEEP_ITEMS)
-      return {
-        keep: {
-          items: message.items.map(item => {
-            checkCount(item.holders, 'holders', MAX_COPIES)
-            return {
-              ...keyToWire(item),
-              renew: item.renew,
-              holders: item.holders.map(holderToWire),
-              ...(item.rehash === true && { rehash: true })
-            }
-          })
-        }
-      }
-    case 'drop':
-      checkCount(message.items, 'items', MAX_KEEP_ITEMS)
-      return { drop: { items: message.items.map(item => ({ ...keyToWire(item), ...revocationOf(item) })) } }
-    case 'list':
-      return { list: message.after === undefined ? {} : { after: cidToBytes(message.after) } }
-    case 'listed':
-      checkCount(message.items, 'items', MAX_KEEP_ITEMS)
-      return {
-        listed: {
-          items: message.items.map(({ cid, envelope, revoked }) => ({
-            cid: cidToBytes(cid),
-            envelope: some(envelope, 'envelope', MAX_ENVELOPE_BYTES),
-            revoked
-          }))
-        }
-      }
-    case 'accepted':
-      return { accepted: { leaseS: whole(message.leaseS, 'lease', 1, MAX_LEASE_S) } }
-    case 'refused':
-      return { refused: { reason: wordToNumber(REFUSALS, message.reason, 'reason') } }
-    case 'kept':
-      checkCount(message.items, 'items', MAX_KEEP_ITEMS)
-      return {
-        kept: {
-          items: message.items.map(({ state, bytes, rehash, ...rest }) => ({
-            state: wordToNumber(STATES, state, 'state'),
-            bytes: count(bytes, 'bytes'),
-            ...(rehash !== undefined && { rehash: wordToNumber(REHASH_STATES, rehash, 'rehash') }),
-            ...revocationOf(rest)
-          }))
-        }
-      }
-  }
-}
-
-function revocationOf({ revocation }: Pick<DropItem, 'revocation'>): Pick<pb.DropItem, 'revocation'> {
-  return revocation === undefined ? {} : { revocation: some(revocation, 'revocation', MAX_REVOCATION_BYTES) }
-}
-
-function holderToWire({ peer, addresses }: HolderContact): pb.Holder {
-  return { peer: peerToBytes(peer), addresses: addressesToBytes(addresses, MAX_CONTACT_ADDRESSES) }
-}
-
-function holderFromWire({ peer, addresses }: pb.Holder): HolderContact {
-  return { peer: peerFromBytes(peer), addresses: addressesFromBytes(addresses) }
-}
+export const [encodeReplicaMessage, decodeReplicaMessage] = codecOf(
+  pb.ReplicaMessage,
+  MESSAGE,
+  MAX_CONTROL_FRAME_BYTES
+)

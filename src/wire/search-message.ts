@@ -1,30 +1,11 @@
-/**
- * Messages of `/p2pnode/search/1.0.0`: one long-lived stream per neighbour.
- */
 import { createHash } from 'node:crypto'
 import type { PeerKey } from '../base/ports.ts'
-import { type Entry, entryFromWire, entryToWire } from './entry.ts'
+import { ENTRY, type Entry } from './entry.ts'
 import { WireError } from './errors.ts'
-import {
-  addressesFromBytes,
-  addressesToBytes,
-  bytesToHex,
-  checkCount,
-  count,
-  exactly,
-  nicknameFromBytes,
-  nicknameToBytes,
-  queryIdFromBytes,
-  queryIdToBytes,
-  textFromBytes,
-  textToBytes,
-  whole,
-  wordFromNumber,
-  wordToNumber
-} from './fields.ts'
-import { type FrameRules, parseFrame, writeFrame } from './frame.ts'
+import { bytesToHex, count, exactly, textFromBytes, textToBytes, whole } from './fields.ts'
+import * as form from './form.ts'
+import { codecOf } from './frame.ts'
 import * as pb from './generated/search.js'
-import { peerFromBytes, peerToBytes } from './ids.ts'
 import {
   MAX_CONTROL_FRAME_BYTES,
   MAX_HIT_PROVIDERS,
@@ -39,14 +20,7 @@ import {
   MAX_VISITS,
   QUERY_ID_BYTES
 } from './limits.ts'
-import {
-  type Receipt,
-  type ReceiptRequest,
-  receiptFromWire,
-  receiptToWire,
-  requestFromWire,
-  requestToWire
-} from './receipt.ts'
+import { RECEIPT, RECEIPT_REQUEST, type Receipt, type ReceiptRequest } from './receipt.ts'
 
 export interface HitProvider {
   peer: PeerKey
@@ -136,97 +110,67 @@ export type SearchMessage =
   | { type: 'ping'; nonce: number }
   | { type: 'pong'; nonce: number }
 
-const RULES: FrameRules<pb.SearchMessage> = {
-  field: 'frame',
-  maxBytes: MAX_CONTROL_FRAME_BYTES,
-  lists: {
-    refused: { addresses: MAX_REFERRALS },
-    hits: { hits: MAX_HITS_PER_FRAME, hits$: { providers: MAX_HIT_PROVIDERS } },
-    report: { visits: MAX_VISITS }
-  }
-}
-
 /** Numbers on the wire: place in the list, from 1. */
 const REFUSALS = ['full', 'blocked', 'unwilling'] as const
 const HOWS = ['own', 'known'] as const
+
+const { queryId: id, peer, nickname } = form
+const HIT = form.record<WireHit, pb.Hit>({
+  entry: ENTRY,
+  providers: form.list(form.record({ peer, nickname, how: form.word(HOWS) }), MAX_HIT_PROVIDERS, 1)
+})
+const VISIT = form.record<Visit, pb.Visit>({
+  peer,
+  from: peer,
+  hops: form.whole(1, MAX_QUERY_REACH),
+  hits: form.whole(0, MAX_QUERY_HITS),
+  again: form.bool
+})
+const VISITS = form.orEmpty(form.list(VISIT, MAX_VISITS), [])
+/** A sum over liars must not keep us from telling it. */
+const SUM: form.Form<number, number> = {
+  ...form.uint32,
+  toWire: (sum, field) => Math.min(count(sum, field), MAX_REPORT_COUNT)
+}
+
+const MESSAGE = form.oneOf<SearchMessage, pb.SearchMessage>({
+  hello: form.record({ nickname, library: form.flag }),
+  welcome: form.record({ nickname, library: form.flag }),
+  refused: form.record({
+    reason: form.word(REFUSALS),
+    addresses: form.list(form.address, MAX_REFERRALS),
+    retryAfterS: form.optional(form.uint32)
+  }),
+  query: { toWire: queryToWire, fromWire: queryFromWire },
+  hits: form.record({ id, hits: form.list(HIT, MAX_HITS_PER_FRAME), receipt: form.optional(RECEIPT) }),
+  report: form.record({
+    id,
+    nodes: SUM,
+    queries: SUM,
+    answers: SUM,
+    bytes: SUM,
+    duplicates: SUM,
+    truncated: form.bool,
+    busy: form.flag,
+    released: form.flag,
+    visits: { ...VISITS, toWire: (all, field) => VISITS.toWire(all?.slice(0, MAX_VISITS), field) }
+  }),
+  cancel: form.record({ id }),
+  ping: form.record({ nonce: form.count }),
+  pong: form.record({ nonce: form.count })
+})
+
+/** @throws WireError `too-long` with the field `frame` for hits whose paths are long: 50 of 4 KiB do not fit into a frame */
+export const [encodeSearchMessage, decodeSearchMessage] = codecOf(
+  pb.SearchMessage,
+  MESSAGE,
+  MAX_CONTROL_FRAME_BYTES
+)
 
 /** Id of a query: it cannot be given to other words. `text` as on the wire. */
 export function queryId(nonce: Uint8Array, text: string): string {
   const digest = createHash('sha256').update(nonce).update(text, 'utf8').digest()
   return bytesToHex(digest.subarray(0, QUERY_ID_BYTES))
-}
-
-/** @throws WireError `too-long` with the field `frame` for hits whose paths are long: 50 of 4 KiB do not fit into a frame */
-export function encodeSearchMessage(message: SearchMessage): Uint8Array {
-  return writeFrame(pb.SearchMessage, toWire(message), RULES)
-}
-
-export function decodeSearchMessage(bytes: Uint8Array): SearchMessage {
-  const wire = parseFrame(pb.SearchMessage, bytes, RULES)
-  if (wire.hello != null) return { type: 'hello', ...greetingFromWire(wire.hello) }
-  if (wire.welcome != null) return { type: 'welcome', ...greetingFromWire(wire.welcome) }
-  if (wire.refused != null) {
-    const reason = wordFromNumber(REFUSALS, wire.refused.reason, 'reason')
-    const { addresses, retryAfterS } = wire.refused
-    return {
-      type: 'refused',
-      reason,
-      addresses: addressesFromBytes(addresses),
-      ...(retryAfterS != null && { retryAfterS })
-    }
-  }
-  if (wire.query != null) return { type: 'query', ...queryFromWire(wire.query) }
-  if (wire.hits != null) {
-    const { id, hits, receipt } = wire.hits
-    return {
-      type: 'hits',
-      id: queryIdFromBytes(id),
-      hits: hits.map(hitFromWire),
-      ...(receipt != null && { receipt: receiptFromWire(receipt) })
-    }
-  }
-  if (wire.report != null) return { type: 'report', ...reportFromWire(wire.report) }
-  if (wire.cancel != null) return { type: 'cancel', id: queryIdFromBytes(wire.cancel.id) }
-  if (wire.ping != null) return { type: 'ping', nonce: count(wire.ping.nonce, 'nonce') }
-  if (wire.pong != null) return { type: 'pong', nonce: count(wire.pong.nonce, 'nonce') }
-  throw new WireError({ code: 'unknown-message', field: 'frame' })
-}
-
-function toWire(message: SearchMessage): Partial<pb.SearchMessage> {
-  switch (message.type) {
-    case 'hello':
-      return { hello: { nickname: nicknameToBytes(message.nickname), library: message.library === true } }
-    case 'welcome':
-      return { welcome: { nickname: nicknameToBytes(message.nickname), library: message.library === true } }
-    case 'refused': {
-      const reason = wordToNumber(REFUSALS, message.reason, 'reason')
-      const { addresses, retryAfterS } = message
-      return { refused: { reason, addresses: addressesToBytes(addresses, MAX_REFERRALS), retryAfterS } }
-    }
-    case 'query':
-      return { query: queryToWire(message) }
-    case 'hits':
-      checkCount(message.hits, 'hits', MAX_HITS_PER_FRAME)
-      return {
-        hits: {
-          id: queryIdToBytes(message.id),
-          hits: message.hits.map(hitToWire),
-          ...(message.receipt && { receipt: receiptToWire(message.receipt) })
-        }
-      }
-    case 'report':
-      return { report: reportToWire(message) }
-    case 'cancel':
-      return { cancel: { id: queryIdToBytes(message.id) } }
-    case 'ping':
-      return { ping: { nonce: count(message.nonce, 'nonce') } }
-    case 'pong':
-      return { pong: { nonce: count(message.nonce, 'nonce') } }
-  }
-}
-
-function greetingFromWire({ nickname, library }: pb.Hello): { nickname: string; library?: true } {
-  return { nickname: nicknameFromBytes(nickname), ...(library && { library }) }
 }
 
 function queryToWire(query: Query): pb.Query {
@@ -236,7 +180,7 @@ function queryToWire(query: Query): pb.Query {
   const { ttl, hops, budget, ownOnly, report, trace = false, receipts } = query
   const waitMs = whole(query.waitMs ?? 0, 'waitMs', 0, MAX_QUERY_WAIT_MS)
   const wire = { nonce, text, ttl, hops, budget, ownOnly, report, trace, waitMs }
-  return receipts === undefined ? wire : { ...wire, receipts: requestToWire(receipts) }
+  return receipts === undefined ? wire : { ...wire, receipts: RECEIPT_REQUEST.toWire(receipts, 'receipts') }
 }
 
 function queryFromWire(wire: pb.Query): Query {
@@ -249,7 +193,7 @@ function queryFromWire(wire: pb.Query): Query {
     ...query,
     ...(trace && { trace }),
     ...(waitMs > 0 && { waitMs: Math.min(waitMs, MAX_QUERY_WAIT_MS) }),
-    ...(receipts != null && ownOnly && { receipts: requestFromWire(receipts) })
+    ...(receipts != null && ownOnly && { receipts: RECEIPT_REQUEST.fromWire(receipts, 'receipts') })
   }
 }
 
@@ -258,76 +202,4 @@ function checkQuery({ text, ttl, hops, budget }: Pick<Query, 'text' | 'ttl' | 'h
   whole(ttl, 'ttl', 1, MAX_QUERY_REACH)
   whole(hops, 'hops', 0, MAX_QUERY_REACH - ttl)
   whole(budget, 'budget', 0, MAX_QUERY_BUDGET)
-}
-
-function hitToWire({ entry, providers }: WireHit): pb.Hit {
-  checkProviders(providers)
-  return {
-    entry: entryToWire(entry),
-    providers: providers.map(({ peer, nickname, how }) => ({
-      peer: peerToBytes(peer),
-      nickname: nicknameToBytes(nickname),
-      how: wordToNumber(HOWS, how, 'how')
-    }))
-  }
-}
-
-function hitFromWire({ entry, providers }: pb.Hit): WireHit {
-  checkProviders(providers)
-  return {
-    entry: entryFromWire(entry),
-    providers: providers.map(({ peer, nickname, how }) => ({
-      peer: peerFromBytes(peer),
-      nickname: nicknameFromBytes(nickname),
-      how: wordFromNumber(HOWS, how, 'how')
-    }))
-  }
-}
-
-function checkProviders(providers: readonly unknown[]): void {
-  checkCount(providers, 'providers', MAX_HIT_PROVIDERS)
-  if (providers.length === 0) throw new WireError({ code: 'out-of-range', field: 'providers', limit: 1 })
-}
-
-function reportToWire(report: FloodReport & { id: string }): pb.Report {
-  // A sum over liars must not keep us from telling it.
-  const told = (value: number, field: string): number => Math.min(count(value, field), MAX_REPORT_COUNT)
-  return {
-    id: queryIdToBytes(report.id),
-    nodes: told(report.nodes, 'nodes'),
-    queries: told(report.queries, 'queries'),
-    answers: told(report.answers, 'answers'),
-    bytes: told(report.bytes, 'bytes'),
-    duplicates: told(report.duplicates, 'duplicates'),
-    truncated: report.truncated,
-    busy: report.busy === true,
-    released: report.released === true,
-    visits: (report.visits ?? []).slice(0, MAX_VISITS).map(visitToWire)
-  }
-}
-
-function reportFromWire(wire: pb.Report): FloodReport & { id: string } {
-  const { nodes, queries, answers, bytes, duplicates, truncated, busy, released } = wire
-  const report = { id: queryIdFromBytes(wire.id), nodes, queries, answers, bytes, duplicates, truncated }
-  return {
-    ...report,
-    ...(busy && { busy }),
-    ...(released && { released }),
-    ...(wire.visits.length > 0 && { visits: wire.visits.map(visitFromWire) })
-  }
-}
-
-function visitToWire({ peer, from, hops, hits, again }: Visit): pb.Visit {
-  checkVisit({ hops, hits })
-  return { peer: peerToBytes(peer), from: peerToBytes(from, 'from'), hops, hits, again }
-}
-
-function visitFromWire({ peer, from, hops, hits, again }: pb.Visit): Visit {
-  checkVisit({ hops, hits })
-  return { peer: peerFromBytes(peer), from: peerFromBytes(from, 'from'), hops, hits, again }
-}
-
-function checkVisit({ hops, hits }: Pick<Visit, 'hops' | 'hits'>): void {
-  whole(hops, 'hops', 1, MAX_QUERY_REACH)
-  whole(hits, 'hits', 0, MAX_QUERY_HITS)
 }

@@ -1,12 +1,8 @@
-/**
- * Messages of `/p2pnode/send/1.0.0`: somebody asks with a code for what is sent under it.
- */
-import { entryKeyFromWire, entryKeyToWire } from './entry.ts'
-import { WireError } from './errors.ts'
-import { count, exactly, textFromBytes, textToBytes, wordFromNumber, wordToNumber } from './fields.ts'
-import { type FrameRules, parseFrame, writeFrame } from './frame.ts'
+import { NAME } from './entry.ts'
+import { textFromBytes, textToBytes, wordFromNumber, wordToNumber } from './fields.ts'
+import * as form from './form.ts'
+import { codecOf } from './frame.ts'
 import * as pb from './generated/send.js'
-import { cidFromBytes, cidToBytes } from './ids.ts'
 import { MAX_SEND_FRAME_BYTES, SHARE_BYTES, SID_BYTES, TAG_BYTES } from './limits.ts'
 
 /** What is sent: a file, or a folder. */
@@ -47,7 +43,37 @@ const OUTCOMES = ['saved', 'partial', 'failed', 'corrupt'] as const
 const MAX_CHANGED_BYTES = MAX_SEND_FRAME_BYTES - 32
 const PATH_OVERHEAD_BYTES = 3
 
-const RULES: FrameRules<pb.SendMessage> = { field: 'frame', maxBytes: MAX_SEND_FRAME_BYTES }
+const share = form.exactly(SHARE_BYTES)
+const OFFER = form.record<Omit<SentItem, 'name'> & { acknowledges?: true }, pb.Offer>({
+  cid: form.cid,
+  size: form.count,
+  acknowledges: form.optionalFlag
+})
+
+const MESSAGE = form.oneOf<SendMessage, pb.SendMessage>({
+  ask: form.record({ address: form.cid, sid: form.exactly(SID_BYTES), share }),
+  share: form.record({ share }),
+  tag: form.record({ tag: form.exactly(TAG_BYTES) }),
+  offer: {
+    toWire: (offer, field) => ({ ...OFFER.toWire(offer, field), path: NAME.toWire(offer.name, 'name') }),
+    fromWire: (wire, field) => ({ ...OFFER.fromWire(wire, field), name: NAME.fromWire(wire.path, 'name') })
+  },
+  refused: {
+    toWire: ({ reason, changed }) => ({
+      reason: wordToNumber(REFUSALS, reason, 'reason'),
+      changed: changed?.paths.map(path => textToBytes(path, 'changed', MAX_CHANGED_BYTES)) ?? [],
+      changedTotal: changed?.total
+    }),
+    fromWire(wire) {
+      const paths = wire.changed.map(path => textFromBytes(path, 'changed', MAX_CHANGED_BYTES))
+      const changed = paths.length > 0 && { changed: { paths, total: wire.changedTotal ?? paths.length } }
+      return { reason: wordFromNumber(REFUSALS, wire.reason, 'reason'), ...changed }
+    }
+  },
+  received: form.record({ bytes: form.count, all: form.bool, outcome: form.optional(form.word(OUTCOMES)) })
+})
+
+export const [encodeSendMessage, decodeSendMessage] = codecOf(pb.SendMessage, MESSAGE, MAX_SEND_FRAME_BYTES)
 
 /** The message that ends a send. @param changed - paths of the files that caused it, if any */
 export function stoppedBy(changed: readonly string[]): SendMessage {
@@ -60,86 +86,4 @@ export function stoppedBy(changed: readonly string[]): SendMessage {
   })
   const paths = fitting.length > 0 ? fitting : [first.slice(first.lastIndexOf('/') + 1)]
   return { type: 'refused', reason: 'over', changed: { paths, total: changed.length } }
-}
-
-export function encodeSendMessage(message: SendMessage): Uint8Array {
-  return writeFrame(pb.SendMessage, toWire(message), RULES)
-}
-
-export function decodeSendMessage(bytes: Uint8Array): SendMessage {
-  const { ask, share, tag, offer, refused, received } = parseFrame(pb.SendMessage, bytes, RULES)
-  if (ask != null)
-    return {
-      type: 'ask',
-      address: cidFromBytes(ask.address, 'address'),
-      sid: exactly(ask.sid, 'sid', SID_BYTES),
-      share: exactly(ask.share, 'share', SHARE_BYTES)
-    }
-  if (share != null) return { type: 'share', share: exactly(share.share, 'share', SHARE_BYTES) }
-  if (tag != null) return { type: 'tag', tag: exactly(tag.tag, 'tag', TAG_BYTES) }
-  if (offer != null) {
-    const { cid, path } = entryKeyFromWire(offer)
-    checkName(path)
-    return {
-      type: 'offer',
-      cid,
-      name: path,
-      size: count(offer.size, 'size'),
-      ...(offer.acknowledges === true && { acknowledges: true })
-    }
-  }
-  if (refused != null) {
-    const paths = refused.changed.map(path => textFromBytes(path, 'changed', MAX_CHANGED_BYTES))
-    const changed = paths.length > 0 && { changed: { paths, total: refused.changedTotal ?? paths.length } }
-    return { type: 'refused', reason: wordFromNumber(REFUSALS, refused.reason, 'reason'), ...changed }
-  }
-  if (received != null) {
-    const outcome = received.outcome !== undefined && {
-      outcome: wordFromNumber(OUTCOMES, received.outcome, 'outcome')
-    }
-    return { type: 'received', bytes: count(received.bytes, 'bytes'), all: received.all, ...outcome }
-  }
-  throw new WireError({ code: 'unknown-message', field: 'frame' })
-}
-
-function toWire(message: SendMessage): Partial<pb.SendMessage> {
-  switch (message.type) {
-    case 'ask':
-      return {
-        ask: {
-          address: cidToBytes(message.address, 'address'),
-          sid: exactly(message.sid, 'sid', SID_BYTES),
-          share: exactly(message.share, 'share', SHARE_BYTES)
-        }
-      }
-    case 'share':
-      return { share: { share: exactly(message.share, 'share', SHARE_BYTES) } }
-    case 'tag':
-      return { tag: { tag: exactly(message.tag, 'tag', TAG_BYTES) } }
-    case 'offer': {
-      checkName(message.name)
-      const key = entryKeyToWire({ cid: message.cid, path: message.name })
-      return { offer: { ...key, size: count(message.size, 'size'), acknowledges: message.acknowledges } }
-    }
-    case 'refused':
-      return {
-        refused: {
-          reason: wordToNumber(REFUSALS, message.reason, 'reason'),
-          changed: message.changed?.paths.map(path => textToBytes(path, 'changed', MAX_CHANGED_BYTES)) ?? [],
-          changedTotal: message.changed?.total
-        }
-      }
-    case 'received':
-      return {
-        received: {
-          bytes: count(message.bytes, 'bytes'),
-          all: message.all,
-          outcome: message.outcome && wordToNumber(OUTCOMES, message.outcome, 'outcome')
-        }
-      }
-  }
-}
-
-function checkName(name: string): void {
-  if (name.includes('/')) throw new WireError({ code: 'malformed', field: 'name' })
 }

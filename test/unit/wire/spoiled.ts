@@ -11,7 +11,7 @@ import * as search from '../../../src/wire/generated/search.js'
 import { decodeHead } from '../../../src/wire/head.ts'
 import { cidToBytes, peerToBytes } from '../../../src/wire/ids.ts'
 import { decodeLibraryMessage } from '../../../src/wire/library-message.ts'
-import { receiptToWire } from '../../../src/wire/receipt.ts'
+import { RECEIPT as RECEIPT_FORM } from '../../../src/wire/receipt.ts'
 import { decodeSearchMessage } from '../../../src/wire/search-message.ts'
 import { CID_TEXT, ENTRY, HEAD, ID, NONCE, PEER, RECEIPT } from './samples.ts'
 
@@ -59,7 +59,7 @@ export const inQuery = (fields: Partial<search.Query>) => inSearch({ query: { ..
 export const inReceipts = (fields: Partial<search.Receipts>) =>
   inQuery({ ownOnly: true, receipts: { wholeText: zeros(0), only: zeros(0), cursor: zeros(0), ...fields } })
 export const inReceipt = (fields: Partial<search.Receipt>) =>
-  inSearch({ hits: { id, hits: [], receipt: { ...receiptToWire(RECEIPT), ...fields } } })
+  inSearch({ hits: { id, hits: [], receipt: { ...RECEIPT_FORM.toWire(RECEIPT, 'receipt'), ...fields } } })
 const inLibrary = (message: library.LibraryMessage) =>
   decodeLibraryMessage(library.LibraryMessage.encode(message))
 export const inFind = (fields: Partial<library.Find>) =>

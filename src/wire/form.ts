@@ -1,0 +1,222 @@
+/**
+ * Declares a message once, for both directions: each field names its form on the wire, and its limits.
+ */
+import { WireError } from './errors.ts'
+import * as fields from './fields.ts'
+import { cidFromBytes, cidToBytes, peerFromBytes, peerToBytes } from './ids.ts'
+import { MAX_ADDRESS_BYTES, MAX_NICKNAME_BYTES, QUERY_ID_BYTES } from './limits.ts'
+
+/** Converts and checks a value. Both directions throw a WireError that names `field`. */
+export interface Form<Value, Wire> {
+  toWire: (value: Value, field: string) => Wire
+  fromWire: (wire: Wire, field: string) => Value
+  /** Of a list. The generated decoder enforces it before it allocates the items. */
+  maxItems?: number | undefined
+  /** The same for the lists inside it, as that decoder takes them. */
+  limits?: object | undefined
+}
+
+type Bytes = fields.Bytes
+type AnyForm = Form<unknown, unknown>
+type Fields<Value, Wire> = { [Key in keyof Required<Value>]: Form<Value[Key], Wire[Key & keyof Wire]> }
+type Camel<Name> = Name extends `${infer First}-${infer Rest}` ? `${First}${Capitalize<Camel<Rest>>}` : Name
+export type Body<Message, Type> = Message extends { type: infer Own }
+  ? Type extends Own
+    ? Omit<Message, 'type'>
+    : never
+  : never
+type Variants<Message extends { type: string }, Wire> = {
+  [Type in Message['type']]: Form<Body<Message, Type>, NonNullable<Wire[Camel<Type> & keyof Wire]>>
+}
+
+/** Fields that are undefined are left out, so that a decoded message equals the one that was sent. */
+export function record<Value, Wire>(
+  forms: NoInfer<Fields<Value, Wire>>,
+  check?: NoInfer<(value: Value) => void>
+): Form<Value, Wire> {
+  const named = Object.entries(forms as Record<string, AnyForm>)
+  const convert = <To>(from: unknown, direction: 'toWire' | 'fromWire'): To => {
+    const to: Record<string, unknown> = {}
+    for (const [name, form] of named) {
+      const value = form[direction]((from as typeof to)[name], name)
+      if (value !== undefined) to[name] = value
+    }
+    return to as To
+  }
+  const form: Form<Value, Wire> = {
+    toWire: value => convert(value, 'toWire'),
+    fromWire: wire => convert(wire, 'fromWire'),
+    limits: limitsOf(named)
+  }
+  return check === undefined ? form : checked(form, check)
+}
+
+/** The type `get-pages` is the field `getPages` of a `oneof`. @param unknown - what any other kind is read as */
+export function oneOf<Message extends { type: string }, Wire>(
+  forms: Variants<Message, Wire>,
+  unknown?: Message
+): Form<Message, Wire> {
+  const variants = Object.entries(forms as object).map(([type, form]: [string, Form<object, unknown>]) => {
+    return { type, form, name: type.replace(/-(.)/g, (_, letter) => letter.toUpperCase()) }
+  })
+  return {
+    toWire(message, field) {
+      for (const { type, name, form } of variants)
+        if (type === message.type) return { [name]: form.toWire(message, name) } as Wire
+      throw new WireError({ code: 'unknown-message', field })
+    },
+    fromWire(wire, field) {
+      for (const { type, name, form } of variants) {
+        const body = wire[name as keyof Wire]
+        if (body != null) return { type, ...form.fromWire(body, name) } as Message
+      }
+      if (unknown !== undefined) return unknown
+      throw new WireError({ code: 'unknown-message', field })
+    },
+    limits: Object.fromEntries(variants.map(({ name, form }) => [name, form.limits]))
+  }
+}
+
+function limitsOf(named: Array<[string, AnyForm]>): object {
+  const all: Record<string, unknown> = {}
+  for (const [name, { maxItems, limits }] of named) {
+    all[name] = maxItems ?? limits
+    if (maxItems !== undefined) all[`${name}$`] = limits
+  }
+  return all
+}
+
+export function list<Value, Wire>(item: Form<Value, Wire>, max: number, min = 0): Form<Value[], Wire[]> {
+  const counted = <Item>(items: Item[], field: string): Item[] => {
+    fields.checkCount(items, field, max)
+    fields.whole(items.length, field, min, max)
+    return items
+  }
+  return {
+    toWire: (values, field) => counted(values, field).map(value => item.toWire(value, field)),
+    fromWire: (wires, field) => counted(wires, field).map(wire => item.fromWire(wire, field)),
+    maxItems: max,
+    limits: item.limits
+  }
+}
+
+/** A list with one byte for each item. */
+export function byteList<Value>(item: Form<Value, number>, max: number) {
+  const { toWire, fromWire } = list(item, max)
+  return {
+    toWire: (values: readonly Value[], field: string): Bytes => Uint8Array.from(toWire([...values], field)),
+    fromWire: (wire: Bytes, field: string): Value[] => fromWire([...wire.subarray(0, max + 1)], field)
+  }
+}
+
+/** A nested message, or an `optional` field. */
+export function optional<Value, Wire>(form: Form<Value, Wire>): Form<Value | undefined, Wire | undefined> {
+  return {
+    ...form,
+    toWire: (value, field) => (value === undefined ? undefined : form.toWire(value, field)),
+    fromWire: (wire, field) => (wire === undefined ? undefined : form.fromWire(wire, field))
+  }
+}
+
+/** A plain field, which is 0 or empty when the value is absent. */
+export function orEmpty<Value, Wire extends number | { length: number }>(
+  form: Form<Value, Wire>,
+  empty: NoInfer<Wire>
+): Form<Value | undefined, Wire> {
+  const isEmpty = (wire: Wire): boolean => (typeof wire === 'number' ? wire : wire.length) === 0
+  return {
+    ...form,
+    toWire: (value, field) => (value === undefined ? empty : form.toWire(value, field)),
+    fromWire: (wire, field) => (isEmpty(wire) ? undefined : form.fromWire(wire, field))
+  }
+}
+
+/** Adds a rule. `check` throws, or returns false for a malformed value. */
+export function checked<Value, Wire>(
+  form: Form<Value, Wire>,
+  check: (value: Value) => unknown
+): Form<Value, Wire> {
+  const valid = (value: Value, field: string): Value => {
+    if (check(value) === false) throw new WireError({ code: 'malformed', field })
+    return value
+  }
+  return {
+    ...form,
+    toWire(value, field) {
+      const wire = form.toWire(value, field)
+      valid(value, field)
+      return wire
+    },
+    fromWire: (wire, field) => valid(form.fromWire(wire, field), field)
+  }
+}
+
+/** A value that passes through the same function in both directions. */
+export function same<Value, Wire extends Value = Value>(
+  pass: (value: Value, field: string) => Wire
+): Form<Value, Wire> {
+  return { toWire: pass, fromWire: pass }
+}
+
+export function whole(min: number, max: number): Form<number, number> {
+  return same((value, field) => fields.whole(value, field, min, max))
+}
+
+/** From 1 to `max` bytes. */
+export function bytes(max: number): Form<Uint8Array, Bytes> {
+  return same((value, field) => fields.some(value, field, max))
+}
+
+export function exactly(length: number): Form<Uint8Array, Bytes> {
+  return same((value, field) => fields.exactly(value, field, length))
+}
+
+export function text(maxBytes: number): Form<string, Bytes> {
+  return {
+    toWire: (value, field) => fields.textToBytes(value, field, maxBytes),
+    fromWire: (wire, field) => fields.textFromBytes(wire, field, maxBytes)
+  }
+}
+
+export function hex(length: number): Form<string, Bytes> {
+  return {
+    toWire: (value, field) => fields.hexToBytes(value, field, length),
+    fromWire: (wire, field) => fields.bytesToHex(fields.exactly(wire, field, length))
+  }
+}
+
+export function word<Word extends string>(words: readonly Word[]): Form<Word, number> {
+  return {
+    toWire: (value, field) => fields.wordToNumber(words, value, field),
+    fromWire: (wire, field) => fields.wordFromNumber(words, wire, field)
+  }
+}
+
+/** A peer and its addresses. */
+export function contact(
+  maxAddresses: number
+): Form<{ peer: string; addresses: string[] }, { peer: Bytes; addresses: Bytes[] }> {
+  return record({ peer, addresses: list(address, maxAddresses) })
+}
+
+export const NO_BYTES = new Uint8Array()
+export const bool = same<boolean>(value => value)
+/** True or absent, in a plain `bool`. */
+export const flag = {
+  toWire: (value?: boolean) => value === true,
+  fromWire: (wire: boolean) => wire || undefined
+}
+/** The same in an `optional bool`, where false would take room. */
+export const optionalFlag = { toWire: trueOrAbsent, fromWire: trueOrAbsent }
+export const count = same(fields.count)
+export const uint32 = whole(0, fields.MAX_UINT32)
+export const cid: Form<string, Bytes> = { toWire: cidToBytes, fromWire: cidFromBytes }
+export const peer: Form<string, Bytes> = { toWire: peerToBytes, fromWire: peerFromBytes }
+export const nickname = text(MAX_NICKNAME_BYTES)
+export const queryId = hex(QUERY_ID_BYTES)
+/** A multiaddr. It is parsed only when it is dialled. */
+export const address = checked(text(MAX_ADDRESS_BYTES), value => value.startsWith('/'))
+
+function trueOrAbsent(value: boolean | undefined): true | undefined {
+  return value || undefined
+}
