@@ -94,10 +94,12 @@ export class DownloadedFiles {
   *#candidates(query: ParsedQuery): Generator<void, Array<[string, ListedEntry]>> {
     const { placed, reshares, downloads, mimeOf } = this.#ports
     const found: Array<[string, ListedEntry]> = []
-    // This leaves out replicas and previews.
-    const listed = new Set(downloads.list().flatMap(({ id, path }) => [id, path]))
+    // A finished download is found through its reshare, or not at all.
+    const listed = new Set(
+      downloads.list().flatMap(({ id, path, state }) => (state === 'done' ? [] : [id, path]))
+    )
     for (const copy of placed.copies()) {
-      if (!(copy.follow || copy.share || listed.has(copy.id) || listed.has(copy.target))) continue
+      if (!(copy.follow || listed.has(copy.id) || listed.has(copy.target))) continue
       for (const row of reshares.isPublic(copy)
         ? placed.withState(copy.id, ['pending'])
         : placed.rows(copy.id)) {
