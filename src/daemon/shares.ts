@@ -64,6 +64,7 @@ export function createShares({ context, network, catalog, transfer, offers }: Co
     placed,
     clock,
     destinations,
+    downloadsFolder: options.downloads,
     onError: err => log.error({ err }, 'private downloads')
   })
   const ports: SharePorts = {

@@ -14,6 +14,7 @@ import type {
 import { privatePathKey } from '../../../node/share/privacy/private-paths.ts'
 import { inData } from '../../../node/stored-state.ts'
 import { renameFileSync } from '../../os/rename.ts'
+import { isCopied, markOriginal } from '../common/copy-witness.ts'
 import { diskError } from '../common/disk-error.ts'
 import { JournaledList } from '../common/journaled-list.ts'
 import type { StateFileOptions } from '../common/state-files.ts'
@@ -68,6 +69,10 @@ export class JsonLedgerStore implements LedgerStore {
     return existsSync(inData(this.#data, 'private-paths.json'))
   }
 
+  async isCopied(): Promise<boolean> {
+    return isCopied(this.#data)
+  }
+
   doubt(): Doubt | undefined {
     if (!existsSync(this.#marker)) return undefined
     return readFileSync(this.#marker, 'utf8') === 'restored' ? 'restored' : 'damaged'
@@ -83,9 +88,11 @@ export class JsonLedgerStore implements LedgerStore {
   }
 
   async confirm(): Promise<void> {
-    await rm(this.#marker, { force: true }).catch(error => {
-      throw diskError(error, 'write', this.#marker)
-    })
+    await rm(this.#marker, { force: true })
+      .then(() => markOriginal(this.#data))
+      .catch(error => {
+        throw diskError(error, 'write', this.#marker)
+      })
   }
 
   async outside(): ReturnType<LedgerStore['outside']> {

@@ -58,6 +58,8 @@ export interface LedgerStore {
   hasPaths(): boolean
   /** Call it after the lists are loaded. */
   doubt(): Doubt | undefined
+  /** The data folder may be an old copy, which lacks the latest downloads. */
+  isCopied(): Promise<boolean>
   confirm(): Promise<void>
   /** The records of the node behind `get --outside`; undefined if they are unchanged since the last call. */
   outside(): Promise<{ files: PrivateFile[]; paths: PrivatePath[] } | undefined>

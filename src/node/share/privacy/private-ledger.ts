@@ -32,6 +32,7 @@ export interface LedgerPorts {
   placed: PlacedIndex
   clock: Clock
   destinations: Pick<Destinations, 'follows'>
+  downloadsFolder?: string
   onError(error: unknown): void
 }
 
@@ -64,6 +65,8 @@ export class PrivateLedger {
   readonly #active = new Set<string>()
   readonly #listeners = new Set<(path: string | undefined) => void>()
   #doubt: Doubt | undefined
+  /** In a copied data folder: earlier files in the downloads folder may be private without a record. */
+  #unrecorded: { folder: string; beforeMs: number } | undefined
   #isUpgraded = false
   #refreshing: Promise<void> = Promise.resolve()
 
@@ -75,7 +78,9 @@ export class PrivateLedger {
 
   /** @throws NodeError `disk` */
   async start(): Promise<void> {
-    const { store } = this.#ports
+    const { store, scanner, clock, downloadsFolder, onError } = this.#ports
+    if (downloadsFolder !== undefined && (await store.isCopied().catch(onError)))
+      this.#unrecorded = { folder: await futureRealPath(downloadsFolder, scanner), beforeMs: clock.now() }
     await this.#files.load()
     await this.#paths.load()
     this.#doubt = store.doubt()
@@ -125,8 +130,15 @@ export class PrivateLedger {
       return 'private'
     }
     if (this.#files.byCid.some(cid, isReleased)) return 'released'
-    const doubt = isNamed || (isContribution && this.#doubt === 'restored') ? undefined : this.#doubt
-    return doubt === undefined || wasPublished('anywhere') ? 'own' : doubt
+    const doubt = this.#doubt ?? this.#doubtAbout(file)
+    const isExempt = isNamed || (isContribution && doubt === 'restored')
+    return doubt === undefined || isExempt || wasPublished('anywhere') ? 'own' : doubt
+  }
+
+  #doubtAbout({ absolute, birthtimeNs }: FileFacts): Doubt | undefined {
+    const gap = this.#unrecorded
+    const isInGap = gap && containsReal(gap.folder, absolute) && Number(birthtimeNs) / 1e6 < gap.beforeMs
+    return isInGap ? 'restored' : undefined
   }
 
   /** Whether a file is a private download or a copy of one, whatever the shares allow. */
@@ -225,6 +237,7 @@ export class PrivateLedger {
   async confirm(): Promise<void> {
     await this.#ports.store.confirm()
     this.#doubt = undefined
+    this.#unrecorded = undefined
     this.#relax(undefined)
   }
 
