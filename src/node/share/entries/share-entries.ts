@@ -39,6 +39,8 @@ export class ShareEntries {
   readonly fetched: FetchedFolders
   /** As announced: the share's own folder first, then downloaded folders in it. */
   #folderEntries: Entry[] = []
+  /** The root is announced under its author's cid, although some of its files are not here. */
+  #lacksFiles = false
 
   constructor(share: Owner, ports: EntriesPorts) {
     this.#share = share
@@ -77,7 +79,7 @@ export class ShareEntries {
     if (entry != null) return entry
     const cid = this.folder.tree.cidAt(inside)
     if (cid == null) return undefined
-    if (path === '' && this.root !== undefined && this.folder.isCurrent) return this.root
+    if (path === '' && this.root !== undefined && this.folder.isCurrent && !this.#lacksFiles) return this.root
     const name = path === '' ? announcedName(saved) : path.slice(path.lastIndexOf('/') + 1)
     return { cid, name, size: files.bytesBelow(inside) }
   }
@@ -132,6 +134,7 @@ export class ShareEntries {
     if (cid === undefined || !isCurrent || signal.aborted) return
     const fetched = this.fetched.refresh(tree)
     const [root, ...inner] = this.#ports.originals?.(fetched) ?? []
+    this.#lacksFiles = root !== undefined && !fetched.some(whole => whole === root)
     const folders = new Set([
       root ?? { cid, path: '', size: files.bytes - files.lateBytes },
       ...inner,
