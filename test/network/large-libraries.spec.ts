@@ -204,7 +204,9 @@ describe('A library that is too large to cache', function () {
     await heardOf(asker, CACHED + 2)
     net.cut(0, 1)
     const { hits, done } = await asker.search({ text: 'waltz', timeoutMs: 60_000 })
-    assert.deepEqual([hits.length, done.truncated, reasonsOf(done)], [1, true, [['unreachable', 'node2']]])
+    assert.deepEqual([hits.length, done.truncated], [1, true])
+    // Gossip can overtake the message that gives the provider's distance.
+    assert.match(String(reasonsOf(done)), /^(unreachable|horizon),node2$/)
     net.restore(0, 1)
     await eventually(async () => assert.equal((await asker.search('waltz')).hits.length, CACHED + 2), SOON)
   })

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
-import { readFile, rm } from 'node:fs/promises'
+import { cp, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { setTimeout as wait } from 'node:timers/promises'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { Hit } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -104,6 +105,49 @@ describe('A copy of a folder', () => {
     await update('second')
     assert.deepEqual(offered(), [])
     assert.match(remarks.join(), /downloads inside it are no longer offered/)
+  })
+
+  it('stays unshared when a part is updated after its download has left the list', async () => {
+    await getSent(ben, await link())
+    await ben.node.unshare(copy)
+    await ben.node.cancel(ben.node.downloads()[0]!.id)
+    await writeTree(folder, { 'sub/new': 'new' })
+    await ana.node.scan(undefined, never)
+    const target = (await ana.node.link(join(folder, 'sub'))).plainLink
+    await Array.fromAsync(ben.node.get({ target, update: true, output: `${copy}/` }, never))
+    assert.equal(await readFile(join(copy, 'sub/new'), 'utf8'), 'new')
+    assert.deepEqual(offered(), [])
+  })
+
+  it('reports a pause that could not be saved', async () => {
+    const target = await link()
+    await ana.stop()
+    await assert.rejects(Array.fromAsync(ben.node.get({ target, timeoutMs: 1 }, never)))
+    const records = join(nodes.folder, 'ben/data/downloads')
+    await rename(records, `${records}.away`)
+    await writeFile(records, '')
+    await assert.rejects(ben.node.pause(ben.node.downloads()[0]!.id), /paused until the node restarts/)
+  })
+
+  it('is withheld if it is newer than a restored data folder, until the user confirms', async () => {
+    const [data, backup] = [join(nodes.folder, 'ben/data'), join(nodes.folder, 'backup')]
+    await ben.stop()
+    // The disk's clock tells a copy from the original.
+    await wait(3_100)
+    await cp(data, backup, { recursive: true })
+    ben = await nodes.start('ben', [ana])
+    await ana.node.setAudience(folder, [ben.peerId])
+    await ana.node.scan(undefined, never)
+    await getSent(ben, await link())
+    await ben.stop()
+    await rm(data, { recursive: true })
+    await rename(backup, data)
+    ben = await nodes.start('ben', [ana])
+    await ben.node.share(join(copy, '..'))
+    await ben.node.scan(undefined, never)
+    assert.deepEqual(offered(), [0])
+    await ben.node.confirmShares()
+    await eventually(() => assert.deepEqual(offered(), [3]))
   })
 
   it('is not reshared while its author restricts it', async () => {

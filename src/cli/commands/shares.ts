@@ -286,7 +286,14 @@ async function unshare(context: Context, targets: string[]) {
   const node = await client()
   return await forEachOf(context, targets, async target => {
     const path = await pathOf(node, target, world)
-    const share = await node.ask('DELETE /shares/:id', { params: { id: path } })
+    const remove = (id: string): Promise<Share> => node.ask('DELETE /shares/:id', { params: { id } })
+    const share = await remove(path).catch(async error => {
+      if (error.code !== 'not-found') throw error
+      const { downloads } = await node.ask('GET /downloads')
+      const [arriving, another] = downloads.filter(({ name, state }) => name === target && state !== 'done')
+      if (arriving === undefined || another !== undefined) throw error
+      return await remove(arriving.path)
+    })
     out.result(share, () => `no longer shared: ${safe(share.path)}\n`)
     if (share.remarks?.includes(DOWNLOADS_UNSHARED))
       out.note(t`the downloads inside it are no longer offered either; to offer one: p2pnode share PATH`)

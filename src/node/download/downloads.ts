@@ -250,7 +250,13 @@ export class Downloads implements BlockSource, FollowedDownloads {
     item.diskPause = undefined
     item.record.state = 'paused'
     await item.halt('paused')
-    await this.#list.save(item)
+    item.notify()
+    this.#list.report(item)
+    if (!this.#list.has(item)) return item.view()
+    await this.#options.store.save(item.record).catch(cause => {
+      const message = `the download is only paused until the node restarts: ${cause.message}`
+      throw new NodeError({ code: 'disk', message }, { cause })
+    })
     return item.view()
   }
 

@@ -454,7 +454,8 @@ export class Shares {
     const copy = placed
       .copies()
       .find(
-        ({ id, root, target, isFolder }) => (isFolder ? root : target) === path && destinations.isWriting(id)
+        ({ id, root, target, isFolder, hasFinished }) =>
+          (isFolder ? root : target) === path && target !== '' && (!hasFinished || destinations.isWriting(id))
       )
     if (copy === undefined || copy.share !== undefined) return undefined
     placed.write(copy.id, { copy: { share: { id: copy.id, real: copy.root } }, isDurable: true })

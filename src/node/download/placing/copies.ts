@@ -2,7 +2,8 @@
  * Which copy a download writes, and when a copy is forgotten.
  */
 import { basename, dirname, resolve } from 'node:path'
-import { type Copy, newRow, type PlacedIndex, UNKNOWN_SHARE } from '../../placed/placed-index.ts'
+import { type Copy, newRow, UNKNOWN_SHARE } from '../../placed/placed-index.ts'
+import { isInside } from '../../share/share-refusals.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { Placement, type PlacementPorts } from './placement.ts'
@@ -11,15 +12,22 @@ import { Placement, type PlacementPorts } from './placement.ts'
 export const SINGLE_FILE = '.'
 
 /** An update continues the copy that its record names. Any other download has its own. @param folder - where the folder is */
-export function openCopy(record: DownloadRecord, placed: PlacedIndex, folder?: string): Copy {
+export function openCopy(
+  record: DownloadRecord,
+  { placed, reshares }: Pick<DownloadsOptions, 'placed' | 'reshares'>,
+  folder?: string
+): Copy {
   const isFolder = folder !== undefined
   const root = resolve(folder ?? dirname(record.target))
   const fits = (copy: Copy | undefined): copy is Copy => copy?.isFolder === isFolder && copy.root === root
   const known = [record.copy ?? record.id, record.id].map(id => placed.copy(id)).find(fits)
   const isLost = record.copy !== undefined && record.copy !== record.id && !placed.copy(record.copy)
-  const share = isLost ? { id: UNKNOWN_SHARE, real: root } : undefined
   record.copy = known?.id ?? record.id
   if (known !== undefined) return known
+  // An update inside an unshared folder stays unshared.
+  const around = record.update && placed.copies().findLast(each => each.isFolder && isInside(each.root, root))
+  const isUnshared = around !== undefined && reshares?.isUnshared(around.id) === true
+  const share = isLost || isUnshared ? { id: UNKNOWN_SHARE, real: root } : undefined
   const copy = { id: record.id, target: record.target, root, isFolder, identity: record.identity, share }
   placed.drop(copy.id)
   placed.create(copy)
@@ -33,7 +41,7 @@ export async function placeOneFile(
   ports: PlacementPorts,
   signal: AbortSignal
 ): Promise<Placement> {
-  const copy = openCopy(record, ports.placed)
+  const copy = openCopy(record, ports)
   const row = ports.placed.row(copy.id, SINGLE_FILE) ?? newRow(SINGLE_FILE, basename(record.target))
   const placement = new Placement(record, copy, ports, signal)
   await placement.begin({ rows: [{ ...row, wanted: { cid: record.cid, size: size ?? 0 } }] })
@@ -48,10 +56,16 @@ export function dropUnused(
 ): void {
   const used = new Set([...records].map(({ copy, id }) => copy ?? id))
   for (const copy of copies) {
-    const { id, target, follow } = copy
+    const { id, target, follow, root, isFolder, share } = copy
     if (used.has(id) || (follow !== undefined && destinations.follows.has(target))) continue
-    if (reshares?.uses(copy) !== true) placed.drop(id)
-    // The files are still reshared, but nothing owns their folder.
-    else if (target !== '') placed.write(id, { copy: { target: '' } })
+    const isUnshared = isFolder && reshares?.isUnshared(id) === true
+    if (reshares?.uses(copy) === true) {
+      // The files are still reshared, but nothing owns their folder.
+      if (target !== '') placed.write(id, { copy: { target: '' } })
+    } else if (!isUnshared || target !== '' || copy.hasFinished) {
+      placed.drop(id)
+      // Only the user's choice remains.
+      if (isUnshared) placed.create({ id, target: '', root, isFolder, share })
+    }
   }
 }

@@ -53,7 +53,10 @@ const CHECKED_AT_ONCE = 250
 const SAME_DATE_MS = 2
 
 export interface PlacementPorts
-  extends Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'holdings' | 'isPrivate' | 'onError'> {
+  extends Pick<
+    DownloadsOptions,
+    'files' | 'placed' | 'clock' | 'holdings' | 'isPrivate' | 'reshares' | 'onError'
+  > {
   earlier: EarlierFiles
 }
 

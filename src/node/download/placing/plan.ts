@@ -123,7 +123,8 @@ export class Planner {
     const { files, placed } = this.#ports
     for (let number = 2; ; number++) {
       const path = posix.join(posix.dirname(taken), files.numberedName(posix.basename(taken), number))
-      const isTaken = this.#reserved.has(pathKey(path)) || placed.at(this.#copy.id, path).length > 0
+      const isTaken =
+        this.#reserved.has(pathKey(path)) || placed.at(this.#copy.id, path).some(row => row.path !== taken)
       if (!isTaken && (await files.lstat(this.#absolute(path))) === undefined) return path
     }
   }
