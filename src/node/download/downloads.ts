@@ -139,8 +139,8 @@ export class Downloads implements BlockSource, FollowedDownloads {
     return this.#list.at(target).map(({ record }) => record)
   }
 
-  async cancelUnfinished(target: string): Promise<void> {
-    for (const { record } of [...this.#list.items()])
+  async cancelUnfinished(target: string, { exceptPaused = false } = {}): Promise<void> {
+    for (const record of this.#list.records().filter(({ state }) => !exceptPaused || state !== 'paused'))
       if (record.target === target && record.update !== undefined && record.state !== 'done')
         await this.cancel(record.id)
   }

@@ -178,7 +178,7 @@ export class Follower {
         if (this.#isSuspended()) {
           this.#failure = undefined
           this.#reached = undefined
-          await this.#ports.downloads.cancelUnfinished(this.saved.path)
+          await this.#ports.downloads.cancelUnfinished(this.saved.path, { exceptPaused: true })
         } else if (latest !== undefined && (this.#failure === undefined || mayRetry)) {
           await this.#reach(latest, signal)
           failures = 0
