@@ -96,8 +96,8 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
     search.rows
   )
   const listed = createListings({ ...core, ...sharing, downloads, targets })
-  const { listings, downloaded, entriesOfPeer } = listed
-  const asking = { targets, entriesOfPeer, onUserWaits: () => transfer.hashPool.giveWay() }
+  const { listings, downloaded, peerFolders } = listed
+  const asking = { targets, peerFolders, onUserWaits: () => transfer.hashPool.giveWay() }
   const folders = { data: context.dataFolder, downloadsFolder: options.downloads }
   const fetching = new Fetching({
     ...asking,

@@ -4,15 +4,15 @@
 
 import { mimeType, readRange, Scanner } from '../adapters/files/index.ts'
 import type { PeerKey } from '../base/ports.ts'
-import type { AskOptions, NodeEvent } from '../node/api/api.ts'
+import type { NodeEvent } from '../node/api/api.ts'
 import { NodeError, nodeStops, RANDOM_PORTS } from '../node/api/errors.ts'
 import { apiOf } from '../node/api/methods.ts'
 import { DownloadedFiles } from '../node/listings/downloaded-files.ts'
 import { GroupFolderFiles } from '../node/listings/group-folder-files.ts'
-import type { ListingPorts } from '../node/listings/listings.ts'
 import { Listings } from '../node/listings/listings.ts'
+import { PeerFolders } from '../node/listings/peer-folders.ts'
+import { folderPage } from '../node/share/entries/folder-pages.ts'
 import type { SourceError } from '../swarm/index.ts'
-import type { ListedEntry } from '../wire/entry.ts'
 import type { Base } from './downloads.ts'
 import type { Feature } from './feature.ts'
 
@@ -25,14 +25,13 @@ const GROUP_FOLDER_NEWS = new Set<NodeEvent['type']>([
 interface Listed extends Feature {
   listings: Listings
   downloaded: Pick<DownloadedFiles, 'open' | 'matching'>
-  /** Dials the peer if necessary. */
-  entriesOfPeer: ListingPorts['ofPeer']
+  peerFolders: PeerFolders
 }
 
 export function createListings(base: Omit<Base, 'fetching'>): Listed {
   const { self, nickname, events, clock, group, log, node } = base.context
-  const { contacts } = base.network
-  const { client, providers } = base.search
+  const { contacts, access } = base.network
+  const { client, providers, library } = base.search
   const { catalog, shares, targets } = base
   const stopping = new AbortController()
   const onError = (err: unknown): void => log.debug({ err }, 'listing of local files')
@@ -46,9 +45,11 @@ export function createListings(base: Omit<Base, 'fetching'>): Listed {
     shared: shares.content,
     read: readRange
   })
-  async function* ofPeer(peer: PeerKey, options: AskOptions): AsyncGenerator<ListedEntry> {
-    const session = await client.open(peer, options).catch(cause => {
-      options.signal.throwIfAborted()
+  const nameOf = (peer: PeerKey): string => targets.nickname(peer) ?? peer
+  const reach = async (peer: PeerKey, signal: AbortSignal): Promise<AsyncDisposable | undefined> => {
+    if (contacts.connectedAt(peer) !== undefined) return undefined
+    const session = await client.open(peer, { signal }).catch(cause => {
+      signal.throwIfAborted()
       const hasRandomPorts = (cause as SourceError).fault?.code === 'random-ports'
       const isRemoved = group?.view().isRemoved === true
       const why = isRemoved
@@ -56,22 +57,31 @@ export function createListings(base: Omit<Base, 'fetching'>): Listed {
         : hasRandomPorts
           ? `: ${RANDOM_PORTS}`
           : '; it may be offline'
-      const message = `${targets.nickname(peer) ?? peer} cannot be reached${why}`
+      const message = `${nameOf(peer)} cannot be reached${why}`
       throw new NodeError({ code: 'unreachable', reason: 'peer-unreachable', message }, { cause })
     })
-    try {
-      yield* catalog.sync.browse(peer, options)
-    } finally {
-      await session.close()
-    }
+    return { [Symbol.asyncDispose]: () => session.close() }
   }
+  const peerFolders = new PeerFolders({
+    self,
+    ownPage: request =>
+      folderPage(
+        base.offers.all(offer => offer.listedTo?.()),
+        request
+      ),
+    reach,
+    list: (...request) => library.list(...request),
+    wholeList: (peer, options) => catalog.sync.browse(peer, options),
+    restrictedCids: base.restricted.listings.cids,
+    isBlocked: cid => access.isBlocked(cid),
+    nameOf
+  })
   const listings = new Listings({
     self,
     peerNamed: text => targets.peer(text),
-    ofPeer,
+    folders: peerFolders,
     serves: (peer, cid, signal) => providers.has(peer, cid, signal),
     clock,
-    ofShares: () => shares.content.listed(),
     ofDownload: (id, uneditedOnly) => downloaded.entries(id, uneditedOnly),
     ofGroupFolder: (id, isGuest) => grouped.entries(id, isGuest)
   })
@@ -86,8 +96,7 @@ export function createListings(base: Omit<Base, 'fetching'>): Listed {
       matching: (query, signal) => downloaded.matching(query, signal),
       open: (file, isGuest) => (file.isGroupFolder ? grouped : downloaded).open(file, isGuest)
     },
-    entriesOfPeer: (peer, options) =>
-      contacts.connectedAt(peer) === undefined ? ofPeer(peer, options) : catalog.sync.browse(peer, options),
+    peerFolders,
     api: { ...apiOf(listings), selectFiles: (selection, options) => listings.select(selection, options) },
     services: {
       work: [

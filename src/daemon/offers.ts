@@ -1,7 +1,9 @@
 /**
  * How features add content to what the core announces, finds and serves.
  */
+import type { PeerKey } from '../base/ports.ts'
 import type { Downloads } from '../node/download/downloads.ts'
+import type { ListedShare } from '../node/share/entries/folder-pages.ts'
 import type { Entry } from '../wire/entry.ts'
 import type { ListingState } from '../wire/listing.ts'
 import type { WireHit } from '../wire/search-message.ts'
@@ -9,6 +11,8 @@ import type { WireHit } from '../wire/search-message.ts'
 export interface Offer {
   /** Its catalog entries, in case the catalog is lost or a cid is unblocked. */
   announced?(): Entry[]
+  /** What a peer may browse, or else this node's own users. */
+  listedTo?(peer?: PeerKey): ListedShare[]
   listing?(): ListingState
   /** Served, and found by this node's own searches, but not announced. */
   unlisted?(): Entry[]

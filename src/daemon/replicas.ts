@@ -105,7 +105,7 @@ export function createReplicas(base: Base, added: AddedFiles): Feature {
     encrypted: new EncryptedCopies({ added, files, scanner, keys, random }),
     linkTo: async cid => (await targets.link(cid)).plainLink
   })
-  base.offers.add({ announced: () => entries.all() })
+  base.offers.add({ announced: () => entries.all(), listedTo: peer => (peer ? entries.listed() : []) })
   for (const peer of options.pledge?.peers ?? []) access.named.add(peer)
   const serve = async (): Promise<void> => {
     await replicas.serve()

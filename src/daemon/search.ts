@@ -13,6 +13,7 @@ import { ProviderProbe } from '../node/download/sources/provider-probe.ts'
 import { AnswerCpuBudget } from '../node/peers/answer-cpu-budget.ts'
 import { ListedRows } from '../node/search/listed-rows.ts'
 import { Searches } from '../node/search/searches.ts'
+import { folderPage } from '../node/share/entries/folder-pages.ts'
 import { ProviderRecords } from '../node/word-index/provider-records.ts'
 import { WordIndex } from '../node/word-index/word-index.ts'
 import type { CatalogParts } from './catalog.ts'
@@ -25,6 +26,7 @@ import type { Restricted } from './restricted.ts'
 export interface Search extends Feature {
   searches: Searches
   rows: ListedRows
+  library: LibraryStreams
   /** Asks peers for blocks. */
   client: FileClient
   providers: ProviderProbe
@@ -112,6 +114,12 @@ export function createSearch(
     subfolder: cid =>
       network.access.isBlocked(cid) ? undefined : offers.all(offer => offer.publicSubfolder?.(cid))[0],
     unlisted: () => offers.all(offer => offer.unlisted?.()),
+    folderPage: (peer, request) =>
+      folderPage(
+        offers.all(offer => offer.listedTo?.(peer)),
+        request,
+        cid => network.access.isBlocked(cid)
+      ),
     knownNodes: () => index.peersKnown,
     joiningMs: () => network.supervisor.joiningMs(),
     index: index.search,
@@ -145,6 +153,7 @@ export function createSearch(
   return {
     searches,
     rows,
+    library,
     client,
     providers,
     index,

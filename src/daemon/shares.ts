@@ -17,6 +17,7 @@ import { Destinations } from '../node/destinations.ts'
 import { withoutReplicas } from '../node/replicas/replica-entries.ts'
 import { CopyMonitors } from '../node/reshare/copy-monitor.ts'
 import { Reshares } from '../node/reshare/reshares.ts'
+import { listedShares } from '../node/share/listed-shares.ts'
 import { PrivateLedger } from '../node/share/privacy/private-ledger.ts'
 import { ShareList } from '../node/share/share-list.ts'
 import type { SharePorts } from '../node/share/share-ports.ts'
@@ -96,6 +97,7 @@ export function createShares({ context, network, catalog, transfer, offers }: Co
   const shares = new Shares(list, { ...ports, ledger }, { dataFolder, downloadsFolder: options.downloads })
   const monitors = new CopyMonitors({ ...ports, files, onError })
   const reshares = new Reshares(list, { ...ports, files, monitors }, reshare)
+  const listed = { listedTo: (peer?: string) => listedShares(list, ports.allows, peer) }
 
   const rescan = (mount: string, signal: AbortSignal): void => {
     for (const { id, path } of shares.list())
@@ -125,7 +127,7 @@ export function createShares({ context, network, catalog, transfer, offers }: Co
         ledger,
         { start: () => list.load([shares, reshares]), stop: () => shares.stop() }
       ],
-      protocols: [shares.content, reshares].map(offer => ({ start: () => void offers.add(offer) })),
+      protocols: [shares.content, reshares, listed].map(offer => ({ start: () => void offers.add(offer) })),
       work: [
         { start: () => list.start(), stop: () => shares.stop() },
         { start: signal => onDiskReturned(mount => rescan(mount, signal), signal) }

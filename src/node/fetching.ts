@@ -7,7 +7,7 @@ import type { PartFiles } from './download/download-ports.ts'
 import type { Downloads } from './download/downloads.ts'
 import type { Holdings } from './holdings/holdings.ts'
 import type { DownloadedFiles } from './listings/downloaded-files.ts'
-import type { ListingPorts } from './listings/listings.ts'
+import type { PeerFolders } from './listings/peer-folders.ts'
 import type { Previews } from './previews.ts'
 import { EncryptedFiles } from './replicas/encrypted-files.ts'
 import { isInside } from './share/share-refusals.ts'
@@ -23,7 +23,7 @@ export interface FetchingPorts {
   previews: Previews
   downloaded: Pick<DownloadedFiles, 'open'>
   files: Pick<PartFiles, 'safeName' | 'stat' | 'readBlock'>
-  entriesOfPeer: ListingPorts['ofPeer']
+  peerFolders: Pick<PeerFolders, 'entries'>
   mimeOf(name: string): string
   onUserWaits?(): void
 }
@@ -44,8 +44,8 @@ export class Fetching {
       ...options,
       findsName: true
     })
-    const entriesOf = (peer: string): AsyncIterable<ListedEntry> =>
-      this.#ports.entriesOfPeer(peer, { signal: options.signal })
+    const entriesOf = (peer: string, path: string): AsyncIterable<ListedEntry> =>
+      this.#ports.peerFolders.entries(peer, path, { signal: options.signal })
     for await (const event of downloads.get({ ...request, target, entriesOf }, options))
       yield gaps ? { ...event, gaps } : event
   }

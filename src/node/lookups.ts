@@ -1,9 +1,9 @@
 import type { ListedEntry } from '../wire/entry.ts'
-import { below, byPath } from './announce/browse.ts'
-import type { AskOptions, Hit, SearchEvent, SearchOptions, SearchQuery } from './api/api.ts'
+import type { BrowseOptions, Hit, SearchEvent, SearchOptions, SearchQuery } from './api/api.ts'
 import { MAX_LISTED_ROWS } from './api/limits.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
-import type { ListingPorts } from './listings/listings.ts'
+import { cleanPath } from './listings/listings.ts'
+import type { PeerFolders } from './listings/peer-folders.ts'
 import { hitFolderRows } from './search/folder-rows.ts'
 import type { ListedRows } from './search/listed-rows.ts'
 import type { RunOptions, Searches } from './search/searches.ts'
@@ -14,7 +14,7 @@ export interface LookupsPorts extends Pick<RunOptions, 'findCopies'> {
   finder: ProviderFinder
   targets: Targets
   rows: ListedRows
-  entriesOfPeer: ListingPorts['ofPeer']
+  peerFolders: Pick<PeerFolders, 'entries'>
   /** Hashing gives way for a moment. */
   onUserWaits?(): void
 }
@@ -62,10 +62,14 @@ export class Lookups {
     }
   }
 
-  async *browse(target: string, options: AskOptions, rows = this.#ports.rows): AsyncGenerator<ListedEntry> {
+  async *browse(
+    target: string,
+    options: BrowseOptions,
+    rows = this.#ports.rows
+  ): AsyncGenerator<ListedEntry> {
     const { terminal, ...asked } = options
     const { peer, path } = await this.#ports.targets.place(target, { ...options, rows })
-    const entries = byPath(below(path, this.#ports.entriesOfPeer(peer, asked)))
-    yield* terminal === undefined ? entries : rows.number(entries, peer, terminal)
+    const entries = this.#ports.peerFolders.entries(peer, cleanPath(path), asked)
+    yield* terminal === undefined ? entries : rows.number(entries, peer, options)
   }
 }

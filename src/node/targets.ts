@@ -267,15 +267,14 @@ export class Targets {
         'target',
         'this names a peer; add a path (PEER/PATH), or list its files with: p2pnode browse PEER'
       )
-    // A follow learns the current version from the author.
     const target = await this.#ports.resolveFolder(peer, path, {
       signal,
       publicOnly,
-      mustBeServed: identify === undefined
+      isFollow: identify !== undefined
     })
     const { cid, name = cid, restricted } = target
     await this.#remember({ cid, name, ...(restricted && { restricted }), addresses: [`/p2p/${peer}`] })
-    return { ...target, from: peer, listed: path.normalize().split('/').filter(Boolean).join('/') }
+    return { ...target, from: peer }
   }
 
   /** `NICKNAME/PATH` if that peer has it, and otherwise the name, or the end of the path, of anyone's file. */

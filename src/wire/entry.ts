@@ -25,6 +25,8 @@ export interface Entry {
 export interface ListedEntry extends Entry {
   /** It belongs to a share for some peers only. Not a field on the wire. */
   restricted?: true | undefined
+  /** If another share has the same name: a path that means only this one. Not a field on the wire. */
+  uniquePath?: string | undefined
 }
 
 /** What tells two entries of one provider apart. */
@@ -35,6 +37,7 @@ export const NAME = form.checked(form.text(MAX_PATH_BYTES), name => {
   checkPath(name)
   return !name.includes('/')
 })
+export const MIME = { toWire: mimeToBytes, fromWire: mimeFromBytes }
 export const ENTRY = { toWire: entryToWire, fromWire: entryFromWire }
 export const ENTRY_KEY = { toWire: entryKeyToWire, fromWire: entryKeyFromWire }
 

@@ -7,6 +7,7 @@ import * as form from './form.ts'
 import { codecOf } from './frame.ts'
 import * as pb from './generated/library.js'
 import { MAX_FOUND_ENTRIES, MAX_LIBRARY_FRAME_BYTES, MAX_TYPED_QUERY_BYTES } from './limits.ts'
+import { type FolderPage, type FolderRequest, LIST, LISTED } from './list-message.ts'
 import { CURSOR, LISTING, type ListingState } from './listing.ts'
 
 export interface FindRequest {
@@ -29,6 +30,8 @@ export interface FoundPage {
 export type LibraryMessage =
   | ({ type: 'find' } & FindRequest)
   | ({ type: 'found' } & FoundPage)
+  | ({ type: 'list' } & FolderRequest)
+  | ({ type: 'listed' } & FolderPage)
   | { type: 'busy'; retryMs: number }
   | { type: 'unsupported' }
 
@@ -45,6 +48,8 @@ const MESSAGE = form.oneOf<LibraryMessage, pb.LibraryMessage>(
       listing: LISTING,
       files: form.count
     }),
+    list: LIST,
+    listed: LISTED,
     busy: form.record({ retryMs: form.uint32 }),
     unsupported: form.record({})
   },

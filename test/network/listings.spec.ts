@@ -79,6 +79,19 @@ describe('Folders of a peer', function () {
     await assert.rejects(list({ path: 'Music/gone' }), { code: 'not-found' })
   })
 
+  it('are browsed one level at a time when there are many files', async () => {
+    const browse = async (peer: string) => {
+      const { entries, collapsed } = await ben.client.ask('GET /browse/:peer', {
+        params: { peer },
+        query: { collapseAbove: 4 }
+      })
+      return [collapsed, ...entries.map(({ name }) => name)]
+    }
+    assert.deepEqual(await browse('ana'), [true, 'Music', 'Tax'])
+    assert.deepEqual(await browse('1'), [true, 'Music', 'Ana [live]', 'holidays.txt'])
+    assert.deepEqual(await browse('2'), [undefined, ...TRACKS.toSorted(), 'cover.jpg'])
+  })
+
   it('have a row of their own in a search', async () => {
     const { out } = await ben.command('search', 'ferry', 'ext:mp3')
     assert.deepEqual(out.match(/\d+ \w+\.mp3/g), TRACKS)
@@ -198,8 +211,6 @@ describe('Folders of a peer', function () {
         for (const name of ['Docs', 'Notes']) ids.push((await ana.node.share(join(folder, side, name))).id)
       }
       await ana.client.ask('POST /shares/scan', { body: {} })
-      await eventually(async () => assert.deepEqual(await names({ path: 'Notes' }), ['split', 'x', 'y']))
-      await eventually(async () => assert.deepEqual(await names({ path: 'Docs' }), ['differs', 'equal']))
     })
     after(async () => {
       for (const id of ids) await ana.node.unshare(id)
@@ -209,9 +220,38 @@ describe('Folders of a peer', function () {
       it(`are refused for the ambiguous path ${path}`, async () => {
         await eventually(async () => {
           const { err } = await ben.command('get', `ana/${path}`)
-          assert.match(err, /several (shares|files) are named .*by its cid: baf\w+ .*, baf\w+/)
+          assert.match(err, /several (shares|files) are named .*choose one: \w+~\w{8}.*, \w+~\w{8}/)
         })
       })
+
+    it('are listed, selected, saved and followed separately', async () => {
+      const [x, y] = [`Notes~${ids[1]}`, `Notes~${ids[3]}`]
+      await eventually(async () =>
+        assert.deepEqual((await names({})).filter(name => name.startsWith('Notes')).sort(), [x, y].sort())
+      )
+      assert.deepEqual(await names({ path: y }), ['split', 'y'])
+      await assert.rejects(list({ path: 'Notes' }), { code: 'conflict' })
+      const selected = await ben.node.selectFiles(
+        { place: 'ana', names: [x, y] },
+        { signal: AbortSignal.timeout(30_000) }
+      )
+      assert.deepEqual(
+        selected.map(({ path }) => path),
+        [`${x}/split/x.txt`, `${x}/x/only.txt`, `${y}/split/y.txt`, `${y}/y/only.txt`]
+      )
+      const { out } = await ben.command('browse', 'ana')
+      assert.deepEqual(await get(`${rowOf(out, x)},${rowOf(out, y)}`), [
+        'only.txt',
+        'only.txt',
+        'x.txt',
+        'y.txt'
+      ])
+      assert.deepEqual((await readdir(join(folder, `got-${outputs}`))).sort(), [x, y].sort())
+      await assert.rejects(ben.node.follows.add({ target: 'ana/Docs/equal' }), /choose one/)
+      const { id, path } = await ben.node.follows.add({ target: `ana/${y}/split` })
+      await eventually(async () => assert.deepEqual(await readdir(path), ['y.txt']))
+      await ben.node.follows.remove(id)
+    })
 
     it('are downloaded where the path has one meaning', async () => {
       assert.deepEqual(await get('ana/Docs/equal'), ['same.txt'])

@@ -67,6 +67,25 @@ describe('A restricted share', function () {
     for (const { node } of [owner, friend, stranger]) assert.equal(node.status().catalogue.entries, 0)
   })
 
+  it('looks to a stranger like a share that does not exist, also while it is scanned', async () => {
+    owner.node.pauseHashing()
+    const scanned = await owner.node.share(dirname(await nodes.write('drafts/a', 'a')), {
+      to: [friend.peerId]
+    })
+    const answerTo = async (path: string) => {
+      const sent = () => owner.node.stats()['library-streams']?.['bytes-out'] ?? 0
+      const before = sent()
+      const error = await stranger.node.list({ place: owner.peerId, path }, { signal }).catch(String)
+      return [String(error).replace(path, 'PATH'), sent() - before]
+    }
+    const absent = await answerTo('absent')
+    assert.match(String(absent), /PATH was not found/)
+    for (const path of ['papers', 'papers/passport.txt', `papers~${owner.node.shares()[0]?.id}`, 'drafts'])
+      assert.deepEqual(await answerTo(path), absent, path)
+    await owner.node.unshare(scanned.id)
+    owner.node.resumeHashing()
+  })
+
   it('is fetched by a saved search or an unlisted cid without a query, and is not reshared', async () => {
     const before = queriesAtStranger()
     const { path } = await getSent(friend, await share(await nodes.write('will.txt', 'will')))

@@ -19,6 +19,22 @@ async function startScan(nodes: BackupNodes): Promise<BackupNode> {
 
 const names = async (node: BackupNode) => (await node.browse('ana')).map(({ name }) => name).sort()
 
+describe('A peer that is still scanning', () => {
+  it('says so in lists and errors, and gives no partial ZIP', async () => {
+    await using nodes = await BackupNodes.create()
+    await startScan(nodes)
+    const other = await nodes.start('ben', { dial: true })
+    await eventually(async () => assert.deepEqual(await names(other), ['a.txt', 'b.txt']))
+    const options = { signal: new AbortController().signal, summary: {} }
+    const trip = { place: 'ana', path: 'Trip' }
+    await Array.fromAsync(other.api.browse('ana', options))
+    assert.deepEqual(options.summary, { incomplete: 'scanning' })
+    assert.equal((await other.api.list(trip, options)).incomplete, 'scanning')
+    await assert.rejects(other.browse('ana/Trip/day/c.txt'), /still scanning/)
+    await assert.rejects(other.api.selectFiles(trip, options), /still being scanned/)
+  })
+})
+
 describe('get of a folder that its owner is still scanning', () => {
   for (const target of ['ana/Trip', 'ana/Trip/day'])
     it(`waits for all files of ${target}`, async () => {
@@ -26,8 +42,10 @@ describe('get of a folder that its owner is still scanning', () => {
       const owner = await startScan(nodes)
       const other = await nodes.start('ben', { dial: true })
       await eventually(async () => assert.deepEqual(await names(other), ['a.txt', 'b.txt']))
+      const answers = async () => (await owner.stats()).search?.['list-answered'] ?? 0
+      const before = await answers()
       const done = other.get({ target })
-      await eventually(async () => (await owner.stats()).traffic?.['sent /p2pnode/file/1.0.0'])
+      await eventually(async () => (await answers()) > before)
       owner.api.resumeHashing()
       await done
       assert.equal(Object.keys(await nodes.read('ben/downloads')).length, 3)

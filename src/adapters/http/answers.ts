@@ -66,8 +66,14 @@ export class Answers {
     return this.events(reply, signal, asEvents(call(signal)))
   }
 
-  async list<T>(reply: FastifyReply, name: string, items: AsyncIterable<T>): Promise<FastifyReply> {
-    const body = listStream(name, await begun(items))
+  /** @param summary - further fields, which are read after the last item */
+  async list<T>(
+    reply: FastifyReply,
+    name: string,
+    items: AsyncIterable<T>,
+    summary?: object
+  ): Promise<FastifyReply> {
+    const body = listStream(name, await begun(items), summary)
     return reply.code(200).header('content-type', 'application/json; charset=utf-8').send(body)
   }
 }
@@ -119,14 +125,17 @@ export async function* asNumbered(events: AsyncIterable<NumberedEvent>): AsyncGe
 }
 
 /** Entries as `entry` events, the number of them last. */
-export async function* asEntryEvents(entries: AsyncIterable<Entry>): AsyncGenerator<SentEvent> {
+export async function* asEntryEvents(
+  entries: AsyncIterable<Entry>,
+  summary?: object
+): AsyncGenerator<SentEvent> {
   let count = 0
   for await (const entry of entries) {
     count++
     const data = { type: 'entry', ...entry }
     yield { data }
   }
-  const done = { type: 'done', entries: count }
+  const done = { type: 'done', entries: count, ...summary }
   yield { data: done }
 }
 

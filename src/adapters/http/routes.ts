@@ -67,9 +67,15 @@ export function nodeHandlers(answers: Answers, { contentPath, roleOf }: Callers)
     'GET /lookup': (request, reply, node) => filesNamed(node, request.query.name, answers.signal(reply)),
     'GET /browse/:peer': (request, reply, node) => {
       const signal = answers.signal(reply)
-      const entries = node.browse(request.params.peer, { signal, terminal: terminalOf(request) })
-      if (wantsEvents(request)) return answers.events(reply, signal, asEntryEvents(entries))
-      return answers.list(reply, 'entries', entries)
+      const summary = {}
+      const entries = node.browse(request.params.peer, {
+        ...request.query,
+        summary,
+        signal,
+        terminal: terminalOf(request)
+      })
+      if (wantsEvents(request)) return answers.events(reply, signal, asEntryEvents(entries, summary))
+      return answers.list(reply, 'entries', entries, summary)
     },
     'POST /archives': async (request, reply, node) => {
       // A browser shows an error here, but not once it has navigated to the archive.

@@ -52,7 +52,7 @@ export function eventStream(
 }
 
 /** `{"<name>":[…]}`, written as the items come. An error ends the body in the middle, so that it is no JSON. */
-export function listStream<T>(name: string, items: AsyncIterator<T>): Readable {
+export function listStream<T>(name: string, items: AsyncIterator<T>, summary: object = {}): Readable {
   async function* parts(): AsyncGenerator<string> {
     let text = `{${JSON.stringify(name)}:[`
     let count = 0
@@ -66,7 +66,8 @@ export function listStream<T>(name: string, items: AsyncIterator<T>): Readable {
     } finally {
       await items.return?.()
     }
-    yield `${text}]}`
+    const rest = JSON.stringify(summary).slice(1)
+    yield `${text}]${rest === '}' ? '' : ','}${rest}`
   }
   return Readable.from(parts(), { objectMode: false, highWaterMark: CHUNK_BYTES })
 }

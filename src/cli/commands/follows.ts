@@ -92,6 +92,8 @@ async function list(
     out.note(
       `kept ${keep === 'mine' ? 'your' : "the author's"} version; any other is in .p2pnode-trash in the followed folder`
     )
+    if (keep === 'theirs')
+      out.note("if the author's version is not here yet, it arrives with the next update")
   }
   if (flags.confirm !== undefined)
     await node.ask('POST /follows/:id/confirm', { params: { id: flags.confirm } })

@@ -3,29 +3,17 @@
  */
 
 import type { Command } from 'commander'
-import { formatBytes } from '../../base/format-bytes.ts'
 import type { ApiClient } from '../../client/client.ts'
-import { CliError } from '../../client/errors.ts'
-import { EXIT } from '../../client/exit-codes.ts'
 import type { GroupMember, Peer } from '../../node/api/api.ts'
-import { MAX_LISTED_ROWS } from '../../node/api/limits.ts'
 import { checkMultiaddr } from '../../node/api/typed-values.ts'
-import { subfolderRows } from '../../node/search/folder-rows.ts'
 import { peerName } from '../../typed/peer-name.ts'
-import type { Entry } from '../../wire/entry.ts'
 import type { Context, Runner } from '../context.ts'
 import { t } from '../language/language.ts'
 import { presenceText } from '../render/presence.ts'
-import { safe, shortenMiddle } from '../render/safe-text.ts'
-import { pad, table } from '../render/table.ts'
+import { safe } from '../render/safe-text.ts'
+import { table } from '../render/table.ts'
 import { formatDuration } from '../render/units.ts'
-import type { Screen } from '../world.ts'
-
-/** Of a CIDv1 with sha2-256. */
-const CID_COLUMNS = 59
-const LEAST_PATH_COLUMNS = 16
-
-type EntryCells = readonly [row: string, size: string, modified: string, cid: string, path: string]
+import { browse } from './browse.ts'
 
 export function addPeerCommands(program: Command, run: Runner): void {
   program
@@ -118,47 +106,4 @@ async function disconnect({ client, out }: Context, peer: string) {
   out.result(contact, () => `disconnected from ${id}\n`)
   out.note('it stays disconnected until this node restarts, or until you connect again:')
   out.note(`  p2pnode connect /p2p/${id}`)
-}
-
-/** For people a row as soon as its entry comes; for programs all in one list. */
-async function browse({ client, out, world }: Context, typed: string) {
-  const { parseText } = await import('../../typed/parse-target.ts')
-  const { kind, text } = parseText(typed)
-  const peer = kind === 'link' ? text : typed
-  const entries: Entry[] = []
-  let row = 0
-  for await (const event of (await client()).events('GET /browse/:peer', { params: { peer } })) {
-    if (event.type === 'done') {
-      if (out.json) out.result({ entries }, () => '')
-      else if (row <= MAX_LISTED_ROWS)
-        for (const folder of subfolderRows(entries, peer).slice(0, MAX_LISTED_ROWS - row))
-          world.stdout.write(
-            entryRow([String(folder.row), formatBytes(folder.size), '', '', `${folder.path}/`], world.stdout)
-          )
-      out.note(
-        event.entries === 0 ? 'this peer shares no files with you' : 'download one with: p2pnode get ROW'
-      )
-      return EXIT.done
-    }
-    const { type: _, ...entry } = event
-    if (out.json || row < MAX_LISTED_ROWS) entries.push(entry)
-    if (out.json) continue
-    if (row++ === 0) world.stdout.write(entryRow(['ROW', 'SIZE', 'MODIFIED', 'CID', 'PATH'], world.stdout))
-    const cells = [String(row), formatBytes(entry.size), day(entry.modified), entry.cid, entry.path] as const
-    world.stdout.write(entryRow(cells, world.stdout))
-  }
-  throw new CliError('not-running', 'the node stopped before the list was complete')
-}
-
-/** On a terminal without the cid, for which the row's number will do, and in one line. */
-function entryRow([row, size, modified, cid, path]: EntryCells, { isTTY, columns = 0 }: Screen): string {
-  const begin = `${pad(row, 5, true)}  ${pad(size, 8, true)}  ${pad(modified, 10)}  `
-  if (isTTY !== true) return `${begin}${pad(safe(cid), CID_COLUMNS)}  ${safe(path)}\n`
-  const room = columns === 0 ? Infinity : Math.max(columns - 1 - begin.length, LEAST_PATH_COLUMNS)
-  return `${begin}${shortenMiddle(safe(path), room)}\n`
-}
-
-function day(ms: number): string {
-  const date = new Date(ms)
-  return Number.isNaN(date.getTime()) ? '' : date.toISOString().slice(0, 10)
 }

@@ -116,6 +116,11 @@ export const SPANISH: Readonly<Record<string, string>> = {
     '{} está compartida pero no se encuentra. Si la moviste, sus seguidores ya no reciben actualizaciones; envíales un enlace nuevo y ejecuta: p2pnode unshare {}',
   'the copies of {} are public; to delete them: p2pnode replicas --drop {}':
     'las copias de {} son públicas; para borrarlas: p2pnode replicas --drop {}',
+  'this peer is still scanning its files, so the list is incomplete':
+    'este nodo aún está examinando sus archivos, así que la lista está incompleta',
+  'this peer has further files that it cannot list': 'este nodo tiene más archivos que no puede listar',
+  'only the first level is shown; open a folder with: p2pnode browse ROW':
+    'solo se muestra el primer nivel; para abrir una carpeta: p2pnode browse FILA',
   'the downloads inside it are no longer offered either; to offer one: p2pnode share PATH':
     'las descargas que contiene también dejan de ofrecerse; para ofrecer una: p2pnode share RUTA',
   'the config file still lists {}, so it will be public again at the next start':

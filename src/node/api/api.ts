@@ -9,7 +9,7 @@ import type { Arrival } from './arrival-shapes.ts'
 import type { FollowsApi } from './follow-shapes.ts'
 import type { GroupFoldersApi } from './group-folder-shapes.ts'
 import type { GroupApi } from './group-shapes.ts'
-import type { Listing, ListingRequest, SelectedFile, Selection } from './listing-shapes.ts'
+import type { BrowseSummary, Listing, ListingRequest, SelectedFile, Selection } from './listing-shapes.ts'
 import type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
 import type {
   HandOverEvent,
@@ -203,6 +203,13 @@ export interface AskOptions {
   publicOnly?: boolean | undefined
 }
 
+export interface BrowseOptions extends AskOptions {
+  /** With more files than this, only the first level is listed, and its folders have entries too. */
+  collapseAbove?: number | undefined
+  /** Filled in by the end of the list. */
+  summary?: BrowseSummary | undefined
+}
+
 export interface SearchOptions extends AskOptions {
   /** Leaves out entries that match the query and are not wanted. They do not count towards the limit. */
   accepts?: ((entry: Entry) => boolean) | undefined
@@ -344,7 +351,7 @@ export interface NodeApi {
 
   search(request: SearchQuery, options: SearchOptions): AsyncIterable<SearchEvent>
   /** What a peer offers, sorted by path. `peer` may also be `PEER/PATH`, or any other target that names a folder. */
-  browse(peer: string, options: AskOptions): AsyncIterable<ListedEntry>
+  browse(peer: string, options: BrowseOptions): AsyncIterable<ListedEntry>
   /** One page of a folder of a peer, of this node's shares, or of a finished download. */
   list(request: ListingRequest, options: AskOptions): Promise<Listing>
   /** Every file at or below some items of such a folder. */

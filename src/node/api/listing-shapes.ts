@@ -68,6 +68,22 @@ export const selectionSchema = folderSchema.extend({
 })
 export type Selection = z.infer<typeof selectionSchema>
 
+const incomplete = z
+  .enum(['scanning', 'partial'])
+  .optional()
+  .meta({ description: 'the owner is still scanning, or has files that it cannot list' })
+
+export const browseQuerySchema = z.object({
+  collapseAbove: z.coerce
+    .number()
+    .int()
+    .min(0)
+    .optional()
+    .meta({ description: 'with more files than this, list only the first level', examples: [1000] })
+})
+export const browseSummarySchema = z.object({ incomplete, collapsed: z.literal(true).optional() })
+export type BrowseSummary = z.infer<typeof browseSummarySchema>
+
 const listingItemSchema = z
   .object({
     name: z.string(),
@@ -93,8 +109,11 @@ export const listingSchema = z
     /** Items that match, on all pages. */
     total: z.number(),
     offset: z.number(),
+    /** Of all files below it, as is `size`. */
+    files: z.number().optional(),
     size: z.number(),
     target: z.string().nullable(),
+    incomplete,
     counts: z.object({
       folders: z.number(),
       files: z.number(),

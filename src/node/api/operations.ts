@@ -11,7 +11,13 @@ import { followParamsSchema, followSchema, resolveBodySchema } from './follow-sh
 import * as folders from './group-folder-shapes.ts'
 import * as group from './group-shapes.ts'
 import { MAX_PARAM_LENGTH, MAX_SEND_BODY_BYTES, MAX_VALUES_BYTES } from './limits.ts'
-import { listingQuerySchema, listingSchema, selectionSchema } from './listing-shapes.ts'
+import {
+  browseQuerySchema,
+  browseSummarySchema,
+  listingQuerySchema,
+  listingSchema,
+  selectionSchema
+} from './listing-shapes.ts'
 import { receiveBodySchema, receiveEventSchema } from './receive-shapes.ts'
 import * as replicas from './replica-shapes.ts'
 import * as requests from './requests.ts'
@@ -85,7 +91,7 @@ const entries = {
   ...listOf('entries', entrySchema),
   events: z.discriminatedUnion('type', [
     entrySchema.extend({ type: z.literal('entry') }),
-    z.object({ type: z.literal('done'), entries: z.number() })
+    browseSummarySchema.extend({ type: z.literal('done'), entries: z.number() })
   ])
 }
 
@@ -236,7 +242,9 @@ export const OPERATIONS = {
     handled: ['stream, reveals', 'browse'],
     role: 'user',
     params: peer,
-    ...entries
+    query: browseQuerySchema,
+    ...entries,
+    output: browseSummarySchema.extend({ entries: z.array(entrySchema) })
   },
   'GET /listing': {
     summary: 'one page of a folder of a peer, of the shares, or of a finished download',

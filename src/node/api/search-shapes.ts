@@ -15,7 +15,8 @@ export const entrySchema = z
     size: z.number(),
     mime: z.string(),
     modified: z.number(),
-    restricted: z.literal(true).optional()
+    restricted: z.literal(true).optional(),
+    uniquePath: z.string().optional()
   })
   .meta({ id: 'Entry' }) satisfies z.ZodType<ListedEntry>
 

@@ -48,7 +48,7 @@ export interface DownloadRequest extends Omit<GetRequest, 'target'> {
   /** The copy of the follow that asks. */
   copy?: string | undefined
   /** Lists a peer, so that an update can tell downloads of the same name apart. */
-  entriesOf?(peer: PeerKey): AsyncIterable<Pick<Entry, 'path' | 'cid'>>
+  entriesOf?(peer: PeerKey, path: string): AsyncIterable<Pick<Entry, 'path' | 'cid'>>
 }
 
 /** One file to fetch: a whole download, or a file of a folder. */

@@ -62,7 +62,10 @@ export async function earlierVersions(
   const author = peers.find(peer => open.some(record => cameFrom(record, peer)))
   if (author !== undefined && code === undefined) {
     const isOnly = open.length === 1 && proven.length === 0
-    const list = await listOf(author, request).catch(error => {
+    const [path, another] = pathsAt(author, target)
+    // Only a download without a recorded path has to be looked for in the whole list.
+    const isLocated = another === undefined && open.every(record => pathsAt(author, record).length > 0)
+    const list = await listOf(author, (isLocated && path) || '', request).catch(error => {
       if (proven.length === 0 && !yes) throw error
       ports.onError?.(error)
     })
@@ -147,7 +150,7 @@ function pathsOf(
   return possible.flatMap(({ path }, i) => (scores[i] === best ? path : []))
 }
 
-async function listOf(author: PeerKey, request: DownloadRequest): Promise<AuthorList> {
+async function listOf(author: PeerKey, within: string, request: DownloadRequest): Promise<AuthorList> {
   const { target } = request
   const named = pathsAt(author, target)
   const isMeant = ({ path, cids }: Namesake): boolean => {
@@ -155,16 +158,20 @@ async function listOf(author: PeerKey, request: DownloadRequest): Promise<Author
     return cids.size > 0 ? cids.has(target.cid) : insideShare(path) === target.folder?.path
   }
   for (let attempt = 0; ; attempt++) {
-    const namesakes = await namesakesAt(author, request)
+    const namesakes = await namesakesAt(author, within, request)
     const meant = namesakes.filter(isMeant)
     if (meant.length > 0 || attempt === RELIST_MS.length) return { author, namesakes, meant }
     await wait(RELIST_MS[attempt])
   }
 }
 
-async function namesakesAt(author: PeerKey, { target, entriesOf }: DownloadRequest): Promise<Namesake[]> {
+async function namesakesAt(
+  author: PeerKey,
+  within: string,
+  { target, entriesOf }: DownloadRequest
+): Promise<Namesake[]> {
   const found = new Map<string, Namesake>()
-  for await (const entry of entriesOf?.(author) ?? []) {
+  for await (const entry of entriesOf?.(author, within) ?? []) {
     const parts = entry.path.split('/')
     for (const [i, part] of parts.entries()) {
       if (part !== target.name && !(i === parts.length - 1 && entry.cid === target.cid)) continue

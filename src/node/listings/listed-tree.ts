@@ -38,13 +38,8 @@ export class TreeFolder {
   /** On the root. Of two files with one path, the first counts. */
   add(entry: TreeEntry): void {
     const parts = entry.path.split('/')
-    const way: TreeFolder[] = [this]
-    let folder: TreeFolder = this
-    for (const part of entry.mime === FOLDER_MIME ? parts : parts.slice(0, -1)) {
-      folder = folder.#subfolder(part)
-      folder.restricted ||= entry.restricted
-      way.push(folder)
-    }
+    const way = this.#makeWay(entry.mime === FOLDER_MIME ? parts : parts.slice(0, -1), entry)
+    const folder = way.at(-1) as TreeFolder
     if (entry.mime === FOLDER_MIME) return void folder.entries.push(entry)
     const first = folder.#files.get(entry.name)
     if (first !== undefined && first.cid !== entry.cid) {
@@ -53,11 +48,29 @@ export class TreeFolder {
     }
     if (first !== undefined) return
     folder.#files.set(entry.name, entry)
-    for (const above of way) {
-      above.size += entry.size
-      above.files++
-      above.modified = Math.max(above.modified, entry.modified)
+    for (const above of way) above.#count(entry, 1)
+  }
+
+  /** On the root. @param totals - of its files, if those are not added */
+  addFolder(entry: TreeEntry, totals?: Pick<TreeFolder, 'files' | 'size' | 'modified'>): void {
+    const way = this.#makeWay(entry.path.split('/'), entry)
+    if (totals !== undefined) for (const folder of way) folder.#count(totals, totals.files)
+  }
+
+  #makeWay(parts: readonly string[], { restricted }: TreeEntry): TreeFolder[] {
+    const way: TreeFolder[] = [this]
+    for (const part of parts) {
+      const folder = (way.at(-1) as TreeFolder).#subfolder(part)
+      folder.restricted ||= restricted
+      way.push(folder)
     }
+    return way
+  }
+
+  #count({ size, modified }: Pick<TreeEntry, 'size' | 'modified'>, files: number): void {
+    this.size += size
+    this.files += files
+    this.modified = Math.max(this.modified, modified)
   }
 
   /** @param path - below this folder */

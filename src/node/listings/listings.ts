@@ -1,30 +1,33 @@
 /**
  * Lists one folder at a time of a peer, of this node's shares, of a finished download, or of a group folder.
  */
+
 import { setTimeout as wait } from 'node:timers/promises'
 import { abortable } from '../../base/abort.ts'
 import { backoffMs } from '../../base/backoff.ts'
-import { formatBytes } from '../../base/format-bytes.ts'
 import { folderTarget } from '../../base/hit-folders.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import { formatLink } from '../../content/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
-import { MAX_DIRECTORY_ENTRIES } from '../../wire/limits.ts'
+import { type Depth, isFolder } from '../../wire/list-message.ts'
 import type { AskOptions } from '../api/api.ts'
-import { listed, NodeError, nodeStops } from '../api/errors.ts'
+import { badInput, NodeError, nodeStops } from '../api/errors.ts'
 import type { Listing, ListingItem, ListingRequest, SelectedFile, Selection } from '../api/listing-shapes.ts'
 import type { Target } from '../download/download-record.ts'
-import { FolderTree } from '../share/entries/folder-tree.ts'
 import { runInSlices } from '../timing/run-in-slices.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { steadyNow } from '../timing/timers.ts'
+import { announcedCid, cidOf, refuseMergedShares } from './derived-cids.ts'
 import { downloadedTarget, parseDownloaded } from './downloaded-files.ts'
+import { ambiguous, type Reading, readFolder, readWhole } from './folder-reading.ts'
 import { type TreeEntry, TreeFolder, type TreeItem } from './listed-tree.ts'
+import { pathMissing, stillScanning } from './listing-errors.ts'
+import { ListUnsupported, type PeerFolders } from './peer-folders.ts'
 
 const OWN_PLACE = 'shares'
 const DEFAULT_LIMIT = 100
-const MAX_CACHED_PLACES = 4
+const MAX_CACHED = 8
 /** A list is reused for this many times its loading time, so that a slow line is not kept busy with it. */
 const REUSE_FACTOR = 20
 const MIN_REUSE_MS = 2_000
@@ -39,21 +42,22 @@ export interface ListingPorts {
   self: PeerKey
   /** @throws NodeError `not-found` */
   peerNamed(text: string): PeerKey
-  /** Dials the peer if necessary. @throws NodeError */
-  ofPeer(peer: PeerKey, options: AskOptions): AsyncIterable<ListedEntry>
+  folders: Pick<PeerFolders, 'pages' | 'wholeList'>
   /** Null when the peer does not answer. */
   serves(peer: PeerKey, cid: string, signal: AbortSignal): Promise<boolean | null>
   clock: Clock
-  ofShares(): Iterable<ListedEntry>
   /** @throws NodeError `not-found` */
   ofDownload(id: string, uneditedOnly: boolean): Promise<ListedEntry[]>
   /** @throws NodeError `not-found`, or `forbidden` for a guest */
   ofGroupFolder(id: string, isGuest: boolean): Promise<TreeEntry[]>
 }
 
+/** `listed`: its path in the peer's catalog. */
+type ListedTarget = Target & { listed: string }
+
 export class Listings {
   readonly #ports: ListingPorts
-  readonly #cache = new Map<string, Promise<TreeFolder>>()
+  readonly #cache = new Map<string, Promise<Reading>>()
   readonly #stopped = new AbortController()
 
   constructor(ports: ListingPorts) {
@@ -62,12 +66,11 @@ export class Listings {
 
   /** The entries of a peer, or of this node, have changed. */
   forget(peer: PeerKey): void {
-    for (const publicOnly of [true, false])
-      this.#cache.delete(`${publicOnly} ${peer === this.#ports.self ? OWN_PLACE : peer}`)
+    this.#forgetAll(`${peer === this.#ports.self ? OWN_PLACE : peer} `)
   }
 
   forgetGroupFolders(): void {
-    for (const key of this.#cache.keys()) if (key.includes(' group-folder:')) this.#cache.delete(key)
+    this.#forgetAll('group-folder:')
   }
 
   /** Loading ends as soon as `signal` aborts: services that stop earlier may be waiting for a list. */
@@ -79,14 +82,18 @@ export class Listings {
   async list(request: ListingRequest, options: AskOptions): Promise<Listing> {
     const { offset = 0, limit = DEFAULT_LIMIT } = request
     const place = this.#placeOf(request.place)
-    const folder = await this.#folder(place, request.path, options)
+    const path = pathIn(place, request.path)
+    const reading = await this.#read(place, path, request.album ? 'all' : 'children', options)
+    const folder = folderIn(reading, path)
     const items = folder.items(request)
     return {
       path: folder.path,
       total: items.length,
       offset,
+      files: folder.files,
       size: folder.size,
       target: targetOf(place, folder),
+      ...(reading.listing !== 'whole' && { incomplete: reading.listing }),
       counts: folder.counts(request.album),
       items: items.slice(offset, offset + limit).map(item => itemOf(place, item))
     }
@@ -95,10 +102,20 @@ export class Listings {
   /** Every file at or below the selected items. @throws as `list` */
   async select(selection: Selection, options: AskOptions): Promise<SelectedFile[]> {
     const place = this.#placeOf(selection.place)
-    const folder = await this.#folder(place, selection.path, options)
-    const items = selection.names?.map(name => folder.at(name) ?? missing(name)) ?? [folder]
-    const files = new Set(items.flatMap(item => (item instanceof TreeFolder ? [...item.allFiles()] : item)))
-    return [...files].map(file => ({
+    const path = pathIn(place, selection.path)
+    const folder = folderIn(await this.#read(place, path, 'children', options), path)
+    const files = new Map<string, ListedEntry>()
+    for (const name of selection.names ?? ['']) {
+      let item = folder.at(name)
+      if (item === undefined || item instanceof TreeFolder) {
+        const below = pathIn(place, [path, name].filter(Boolean).join('/'))
+        const reading = await this.#read(place, below, 'all', options)
+        if (reading.isUnfinished) throw stillScanning(below || 'a share')
+        item = itemIn(reading, below)
+      }
+      for (const file of item instanceof TreeFolder ? item.allFiles() : [item]) files.set(file.path, file)
+    }
+    return [...files.values()].map(file => ({
       ...file,
       path: folder.path === '' ? file.path : file.path.slice(folder.path.length + 1),
       target: fileTarget(place, file)
@@ -106,41 +123,54 @@ export class Listings {
   }
 
   /**
-   * Peers announce no cids of subfolders, but serve them. The cid follows from the files. While a peer scans, its list is incomplete
-   * and yields a cid that nobody will ever have, so with `mustBeServed` the list is read again until the peer serves the result.
+   * What `PEER/PATH` means. A download waits for a folder that is being scanned. A follow learns its version from the author.
    *
    * @throws as `list`; NodeError `no-source` when the folder does not settle, or `conflict` for an ambiguous path
    */
   async resolve(
     peer: PeerKey,
-    path: string,
-    {
-      signal = this.#stopped.signal,
-      publicOnly = false,
-      mustBeServed
-    }: Partial<AskOptions> & { mustBeServed: boolean }
-  ): Promise<Target> {
-    const { serves, clock } = this.#ports
-    const place = this.#placeOf(peer)
-    const giveUpAt = steadyNow(clock) + SETTLE_MS
+    typed: string,
+    given: Partial<AskOptions> & { isFollow: boolean }
+  ): Promise<ListedTarget> {
+    const { signal = this.#stopped.signal, publicOnly, isFollow } = given
+    const [place, path] = [this.#placeOf(peer), cleanPath(typed)]
+    const giveUpAt = steadyNow(this.#ports.clock) + SETTLE_MS
     for (let attempts = 0; ; attempts++) {
-      // The listing itself continues: other callers share it.
-      const root = await abortable(this.#tree(place, publicOnly), signal)
-      const item = root.at(path.normalize()) ?? missing(path)
-      const { name, restricted } = item
-      const announced = announcedCid(root, item)
-      const cid = announced ?? (await runInSlices(cidOf(item as TreeFolder)))
-      const isCertain = announced !== undefined || place === OWN_PLACE || !mustBeServed
-      if (isCertain || (await serves(peer, cid, signal)) !== false) return { cid, name, restricted }
+      const reading = await this.#read(place, path, 'item', { signal, publicOnly })
+      const item = itemIn(reading, path)
+      if (isFollow && !(item instanceof TreeFolder))
+        throw badInput('target', `${item.name} is a file; only folders can be followed`)
+      const [head] = reading.heads
+      const folder = folderIdOf(reading, isFollow)
+      let cid = head === undefined ? announcedCid(reading.root, item) : head.cid
+      // With the id of the folder, any cid will do.
+      if (isFollow && folder !== undefined) cid ??= await runInSlices(cidOf(new TreeFolder()))
+      if (head === undefined || head.isCopy) cid ??= await this.#deriveCid(place, path, { ...given, signal })
+      if (cid !== undefined)
+        return {
+          cid,
+          name: item.name,
+          restricted: item.restricted,
+          listed: head?.path ?? path,
+          ...(folder && { folder })
+        }
       // The first list may have been a cached one.
-      if (attempts > 0) refuseMergedShares(root, item)
-      if (steadyNow(clock) >= giveUpAt) {
-        const message = `${path} is still being scanned or modified by its owner; try again later, or use: p2pnode follow PEER/FOLDER`
-        throw new NodeError({ code: 'no-source', reason: 'not-offered', message })
-      }
+      if (attempts > 0) refuseMergedShares(reading.root, item)
+      if (steadyNow(this.#ports.clock) >= giveUpAt) throw stillScanning(path)
       await wait(backoffMs(attempts, FIRST_RELIST_MS, MAX_RELIST_MS), undefined, { signal })
       this.forget(peer)
     }
+  }
+
+  /** From the files. Undefined if the peer does not serve it: an incomplete list yields a cid that nobody will ever have. */
+  async #deriveCid(
+    place: string,
+    path: string,
+    options: AskOptions & { isFollow: boolean }
+  ): Promise<string | undefined> {
+    const cid = await runInSlices(cidOf(folderIn(await this.#read(place, path, 'all', options), path)))
+    const isCertain = place === OWN_PLACE || options.isFollow
+    return isCertain || (await this.#ports.serves(place, cid, options.signal)) !== false ? cid : undefined
   }
 
   #placeOf(text: string): string {
@@ -148,48 +178,68 @@ export class Listings {
     return parseDownloaded(text) !== undefined || isPeerId(text) ? text : this.#ports.peerNamed(text)
   }
 
-  async #folder(place: string, path = '', { signal, publicOnly = false }: AskOptions): Promise<TreeFolder> {
-    const item = (await abortable(this.#tree(place, publicOnly), signal)).at(path)
-    if (item instanceof TreeFolder) return item
-    if (item === undefined) missing(path)
-    throw new NodeError({
-      code: 'not-found',
-      reason: 'not-a-folder',
-      message: `${path} is a file, not a folder`
-    })
+  /** The result may hold more than was asked for. */
+  async #read(place: string, path: string, depth: Depth, options: AskOptions): Promise<Reading> {
+    const { self, folders, ofDownload, ofGroupFolder } = this.#ports
+    const { publicOnly = false } = options
+    const whole = `${place} ${publicOnly}`
+    const local = parseDownloaded(place)
+    if (local !== undefined) {
+      const entriesOf = local.isGroupFolder ? ofGroupFolder : ofDownload
+      return await this.#cached(whole, options, () => entriesOf(local.id, publicOnly).then(readWhole))
+    }
+    const peer = place === OWN_PLACE ? self : place
+    const read = (signal: AbortSignal): Promise<Reading> =>
+      readFolder(folders.pages(peer, path, depth, { signal, publicOnly }), path, depth)
+    try {
+      // A single item is cheap, and a download needs its current cid.
+      if (depth !== 'item') return await this.#cached(`${whole} ${depth} ${path}`, options, read)
+      return await read(AbortSignal.any([options.signal, this.#stopped.signal]))
+    } catch (error) {
+      if (!(error instanceof ListUnsupported)) throw error
+      return await this.#cached(whole, options, signal =>
+        readWhole(folders.wholeList(peer, { signal, publicOnly }))
+      )
+    }
   }
 
-  #tree(place: string, publicOnly: boolean): Promise<TreeFolder> {
-    const key = `${publicOnly} ${place}`
+  /** Loading continues when `signal` aborts: other callers share it. */
+  #cached(
+    key: string,
+    { signal }: AskOptions,
+    load: (signal: AbortSignal) => Promise<Reading>
+  ): Promise<Reading> {
     const cached = this.#cache.get(key)
-    if (cached !== undefined) return cached
+    if (cached !== undefined) return abortable(cached, signal)
     const startedAt = performance.now()
-    const tree = this.#load(place, publicOnly)
-    setMostRecent(this.#cache, key, tree, MAX_CACHED_PLACES)
+    const limit = timeLimit(LOAD_MS, this.#stopped.signal)
+    const reading = load(limit.signal).finally(() => limit[Symbol.dispose]())
+    setMostRecent(this.#cache, key, reading, MAX_CACHED)
     const forget = (): void => void this.#cache.delete(key)
     const reuseMs = (): number => Math.max(MIN_REUSE_MS, REUSE_FACTOR * (performance.now() - startedAt))
-    tree.then(() => setTimeout(forget, Math.min(MAX_REUSE_MS, reuseMs())).unref(), forget)
-    return tree
+    reading.then(() => setTimeout(forget, Math.min(MAX_REUSE_MS, reuseMs())).unref(), forget)
+    return abortable(reading, signal)
   }
 
-  async #load(place: string, publicOnly: boolean): Promise<TreeFolder> {
-    const { ofPeer, ofShares, ofDownload, ofGroupFolder } = this.#ports
-    using limit = timeLimit(LOAD_MS, this.#stopped.signal)
-    const source = parseDownloaded(place)
-    const local = source && (await (source.isGroupFolder ? ofGroupFolder : ofDownload)(source.id, publicOnly))
-    const entries =
-      local ?? (place === OWN_PLACE ? ofShares() : ofPeer(place, { signal: limit.signal, publicOnly }))
-    const root = new TreeFolder()
-    for await (const entry of entries) {
-      if (root.files >= MAX_DIRECTORY_ENTRIES)
-        throw new NodeError({
-          code: 'bad-content',
-          message: `more than ${MAX_DIRECTORY_ENTRIES} files cannot be listed; search for what you need`
-        })
-      root.add(entry)
-    }
-    return root
+  #forgetAll(prefix: string): void {
+    for (const key of this.#cache.keys()) if (key.startsWith(prefix)) this.#cache.delete(key)
   }
+}
+
+/** A download needs it only if the name is not enough; otherwise its updates also find a folder that was shared anew. */
+function folderIdOf({ heads }: Reading, isFollow: boolean): Target['folder'] {
+  const originals = heads.filter(({ isCopy }) => !isCopy)
+  const [first, second] = originals
+  // They are equal now, but their later versions may differ.
+  if (isFollow && second !== undefined) throw ambiguous(originals)
+  if (first === undefined || second !== undefined || !isFolder(first) || !(isFollow || first.hasNamesake))
+    return undefined
+  return { share: first.share, path: first.path.split('/').slice(1).join('/') }
+}
+
+/** Downloaded files keep the spelling of the disk. */
+function pathIn(place: string, path = ''): string {
+  return parseDownloaded(place) === undefined ? cleanPath(path) : path
 }
 
 function itemOf(place: string, item: TreeItem): ListingItem {
@@ -224,49 +274,27 @@ function fileTarget(place: string, { cid, name, path, restricted }: ListedEntry)
   return formatLink({ cid, name, ...(restricted && { restricted }), addresses })
 }
 
-/** Undefined for a subfolder. @throws NodeError `conflict` when the path has several meanings */
-function announcedCid(root: TreeFolder, item: TreeItem): string | undefined {
-  if (!(item instanceof TreeFolder)) {
-    const rival = root.rivalOf(item)
-    if (rival !== undefined) throw ambiguous('files', item.path, [item, rival])
-    return item.cid
-  }
-  const { entries, size, isAmbiguous } = item
-  const whole = entries.length > 1 ? entries.find(entry => entry.size === size) : entries[0]
-  if (isAmbiguous || (whole === undefined && entries.length > 0)) refuseMergedShares(root, item)
-  return (whole ?? entries[0])?.cid
-}
-
-/** @throws NodeError `conflict` when different shares have the name of the item's top folder */
-function refuseMergedShares(root: TreeFolder, { path }: TreeItem): void {
-  const top = root.at(path.split('/')[0] ?? '')
-  if (top instanceof TreeFolder && new Set(top.entries.map(({ cid }) => cid)).size > 1)
-    throw ambiguous('shares', top.path, top.entries)
-}
-
-function ambiguous(what: 'files' | 'shares', path: string, entries: readonly ListedEntry[]): NodeError {
-  const choices = listed(entries.map(entry => `${entry.cid} (${formatBytes(entry.size)})`))
-  return new NodeError({
-    code: 'conflict',
-    message: `several ${what} are named ${path}; get one by its cid: ${choices}`
-  })
-}
-
-function* cidOf(folder: TreeFolder): Generator<void, string> {
-  const tree = new FolderTree()
-  for (const file of folder.allFiles()) yield tree.set(file.path.slice(folder.path.length + 1), file)
-  yield* tree.build()
-  return tree.cid ?? missing(folder.path)
-}
-
 function isPeerId(text: string): boolean {
   return /^12D3KooW\w{44}$/.test(text)
 }
 
-function missing(path: string): never {
+function itemIn({ root, listing }: Reading, path: string): TreeItem {
+  const item = root.at(path)
+  if (item === undefined) throw pathMissing(path, listing)
+  return item
+}
+
+function folderIn(reading: Reading, path: string): TreeFolder {
+  const item = itemIn(reading, path)
+  if (item instanceof TreeFolder) return item
   throw new NodeError({
     code: 'not-found',
-    reason: 'path-missing',
-    message: `${path} was not found; it may have been renamed or removed`
+    reason: 'not-a-folder',
+    message: `${path} is a file, not a folder`
   })
+}
+
+/** Without empty parts. Shares list their paths in NFC. */
+export function cleanPath(path: string): string {
+  return path.normalize().split('/').filter(Boolean).join('/')
 }

@@ -1,10 +1,13 @@
 /**
  * Announces copies beside what this node shares, without mixing the two up.
  */
+
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import { checkEntry, type Entry, type EntryKey } from '../../wire/entry.ts'
 import { WireError } from '../../wire/errors.ts'
 import type { Order, OrderKey } from '../../wire/replica-message.ts'
+import type { ListedShare } from '../share/entries/folder-pages.ts'
+import { FolderTree } from '../share/entries/folder-tree.ts'
 import { FOLDER_MIME } from '../share/entries/share-entries.ts'
 import type { EntrySink } from '../share/share-ports.ts'
 import { announcedPath, authorOf } from './replica-name.ts'
@@ -27,6 +30,7 @@ export class ReplicaEntries {
   readonly #byCopy = new Map<string, Entry[]>()
   /** Number of copies that have each entry: two versions of a folder share most of theirs. */
   readonly #counts = new Map<string, number>()
+  #listed: ListedShare[] | undefined
 
   constructor(sink: EntrySink, mimeOf: (name: string) => string) {
     this.#sink = sink
@@ -35,6 +39,26 @@ export class ReplicaEntries {
 
   all(): Entry[] {
     return [...this.#byCopy.values()].flat()
+  }
+
+  /** One share for each author, and more where copies have the same name. */
+  listed(): ListedShare[] {
+    if (this.#listed !== undefined) return this.#listed
+    const startOf = ([first]: Entry[], parts: number): string => first?.path.split('/', parts).join('/') ?? ''
+    const shares: ListedShare[] = []
+    for (const [name, copies] of Map.groupBy(this.#byCopy.values(), copy => startOf(copy, 1))) {
+      const versions = [...Map.groupBy(copies, copy => startOf(copy, 2)).values()]
+      for (let i = 0; versions.some(each => i < each.length); i++)
+        shares.push(
+          shareOf(
+            name,
+            String(i + 1),
+            versions.flatMap(each => each[i] ?? [])
+          )
+        )
+    }
+    this.#listed = shares
+    return shares
   }
 
   /** Announces the intact files of a copy, and the folder if it is whole. */
@@ -72,6 +96,7 @@ export class ReplicaEntries {
   }
 
   async #replace(key: OrderKey, entries: Entry[]): Promise<void> {
+    this.#listed = undefined
     const before = this.#byCopy.get(copyId(key)) ?? []
     if (entries.length > 0) this.#byCopy.set(copyId(key), entries)
     else this.#byCopy.delete(copyId(key))
@@ -94,6 +119,15 @@ export class ReplicaEntries {
     else this.#counts.delete(keyOf(entry))
     return count
   }
+}
+
+function shareOf(name: string, id: string, entries: readonly Entry[]): ListedShare {
+  const [tree, files, folders] = [new FolderTree(), new Map<string, Entry>(), new Map<string, Entry[]>()]
+  for (const entry of entries)
+    if (entry.mime === FOLDER_MIME) folders.set(entry.path, [entry])
+    else files.set(entry.path.slice(name.length + 1), entry)
+  for (const [inside, entry] of files) tree.set(inside, entry)
+  return { id, name, tree, folders, fileAt: inside => files.get(inside), listing: 'whole', isCopy: true }
 }
 
 function keyOf({ cid, path }: EntryKey): string {

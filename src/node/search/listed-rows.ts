@@ -1,9 +1,12 @@
 /**
  * Rows that people saw, for `get N`. Each terminal has those of its own last list; who asks without one has the last of all.
  */
+import { folderTarget } from '../../base/hit-folders.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
+import { isFolder } from '../../wire/list-message.ts'
+import type { BrowseOptions } from '../api/api.ts'
 import { badInput, NodeError } from '../api/errors.ts'
 import { MAX_LISTED_ROWS } from '../api/limits.ts'
 import type { RowStore, SavedRow } from '../node-ports.ts'
@@ -100,16 +103,21 @@ export class ListedRows {
   async *number<E extends ListedEntry>(
     entries: AsyncIterable<E>,
     peer: PeerKey,
-    terminal: string
+    { terminal, summary }: BrowseOptions
   ): AsyncGenerator<E> {
     const rows = this.begin(terminal)
-    const listed: E[] = []
+    const listed: ListedEntry[] = []
     try {
       for await (const entry of entries) {
-        if (listed.length <= MAX_LISTED_ROWS) rows.set(listed.push(entry), { ...entry, from: peer })
+        const path = entry.uniquePath ?? entry.path
+        // The path of a folder also says which share it is, and can be browsed in turn.
+        const cid =
+          isFolder(entry) && (summary?.collapsed || entry.uniquePath) ? folderTarget(peer, path) : entry.cid
+        if (listed.length <= MAX_LISTED_ROWS)
+          rows.set(listed.push({ ...entry, path }), { ...entry, cid, from: peer })
         yield entry
       }
-      for (const folder of subfolderRows(listed, peer)) rows.set(folder.row, folder)
+      for (const folder of summary?.collapsed ? [] : subfolderRows(listed, peer)) rows.set(folder.row, folder)
     } finally {
       rows.saveSoon()
     }

@@ -1,6 +1,7 @@
 /**
  * Answers the queries and requests of other nodes, within the processor time and the rates that each may use.
  */
+
 import type { Counters } from '../../base/counters.ts'
 import { PeerRates } from '../../base/peer-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
@@ -8,8 +9,10 @@ import { type BucketRate, TokenBucket } from '../../base/token-bucket.ts'
 import { bytesOf } from '../../catalog/index.ts'
 import { BUSY_RETRY_MS, type OwnAnswers, type ReceiptQuery, type StoreSearch } from '../../search/index.ts'
 import type { LibraryMessage } from '../../wire/library-message.ts'
+import type { FolderPage, FolderRequest } from '../../wire/list-message.ts'
 import type { WireHit } from '../../wire/search-message.ts'
 import type { AnswerCpuBudget } from '../peers/answer-cpu-budget.ts'
+import { itemBytes } from '../share/entries/folder-pages.ts'
 
 /** Of one requester. The burst covers all the searches that a node runs at once. */
 const REQUEST_RATE: BucketRate = { perSecond: 20, burst: 64 }
@@ -22,6 +25,7 @@ export interface SearchAnswersPorts {
   own: OwnAnswers
   /** The answer to a query for something that is sent with a code: it stands in no catalog. */
   sent?: ((text: string) => WireHit | undefined) | undefined
+  folderPage?: ((from: PeerKey, request: FolderRequest) => FolderPage) | undefined
   budget: AnswerCpuBudget
   counts: Counters
   clock: Clock
@@ -75,22 +79,26 @@ export class SearchAnswers {
   }
 
   toRequest(from: PeerKey, request: LibraryMessage): LibraryMessage {
-    if (request.type !== 'find') return { type: 'unsupported' }
-    const { own, budget, counts, clock } = this.#ports
+    if (request.type !== 'find' && request.type !== 'list') return { type: 'unsupported' }
+    const { own, folderPage, budget, counts, clock } = this.#ports
     const now = clock.now()
     const { requests, bytes } = this.#rates.of(from, now)
     const retryMs = Math.max(requests.waitMs(1, now), bytes.waitMs(1, now), budget.waitMs(from, now))
-    counts.add(retryMs > 0 ? 'find-busy' : 'find-answered')
+    counts.add(`${request.type}-${retryMs > 0 ? 'busy' : 'answered'}`)
     if (retryMs > 0) return { type: 'busy', retryMs }
     requests.charge(1, now)
     const page = budget.charge(
       from,
-      () => own.find(request),
+      () => (request.type === 'find' ? own.find(request) : folderPage?.(from, request)),
       () => clock.now(),
       'request'
     )
-    if (page === 'unreadable') return { type: 'unsupported' }
+    if (page === 'unreadable' || page === undefined) return { type: 'unsupported' }
     if (page === 'failed') return { type: 'busy', retryMs: BUSY_RETRY_MS }
+    if ('items' in page) {
+      for (const item of page.items) bytes.charge(itemBytes(item), now)
+      return { type: 'listed', ...page }
+    }
     bytes.charge(bytesOf(page.entries), now)
     return { type: 'found', ...page }
   }

@@ -42,7 +42,7 @@ import { Continuations } from './continuations.ts'
 import type { LibraryLinks, ProviderCheck, ReceiptSeal, SearchLinks } from './ports.ts'
 import { ProviderFinds } from './provider-finds.ts'
 import { RecentOffers } from './recent-offers.ts'
-import { SearchAnswers } from './search-answers.ts'
+import { SearchAnswers, type SearchAnswersPorts } from './search-answers.ts'
 import { type CheckedSearch, checkContinuation, checkSearch } from './search-request.ts'
 
 /** Searches at the same time. */
@@ -56,7 +56,7 @@ const UPKEEP_MS = 1_000
 /** Floods of all searches that nobody waits for. */
 const BACKGROUND_FLOODS = { perSecond: 1 / 5, burst: 1 }
 
-export interface SearchesOptions {
+export interface SearchesOptions extends Pick<SearchAnswersPorts, 'folderPage'> {
   self: PeerKey
   /** This node's own, at most MAX_NICKNAME_BYTES. */
   nickname: string

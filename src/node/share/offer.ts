@@ -22,6 +22,8 @@ export interface Offer {
   readonly listing: ListingState
   /** It has all its entries, or has been away for too long. */
   readonly isKnown: boolean
+  /** Peers are told only of its top folder. */
+  readonly isUnlisted?: boolean
   view(): Share
   /** Reads what earlier runs have stored. */
   load(): Promise<void>

@@ -165,12 +165,13 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
           <Wave /> {w.folderLoading}
         </p>
       )}
+      {listing?.incomplete && <p class="others">{w.browse[listing.incomplete]}</p>}
       {otherFiles > 0 && (
         <p class="others">
           <a href={pathTo('browse', { at, view: 'list' })}>{albumWords.value.otherFiles(otherFiles)}</a>
         </p>
       )}
-      {listing?.total === 0 && (
+      {listing?.total === 0 && !listing.incomplete && (
         <p class="empty">
           {isGroupRoot
             ? albumWords.value[otherFiles > 0 ? 'noPictures' : 'empty']
@@ -198,21 +199,22 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
   )
 }
 
-/** Lists the folder again after the shares, or the number of files that the peer announces, have changed. */
+/** Lists the folder again during a scan, and after the shares, or the number of files that the peer announces, have changed. */
 function useRefresh(pager: Pager, place: string): void {
   const version =
     place === 'shares'
       ? shares.value.map(({ cid }) => cid).join()
       : peers.value.find(({ peerId }) => peerId === place)?.files
   const listed = useRef(version)
+  const scanning = pager.listing.value?.incomplete === 'scanning' && pager.listing.value
   useEffect(() => {
-    if (version === undefined || version === listed.current) return undefined
+    if (!scanning && (version === undefined || version === listed.current)) return undefined
     const timer = setTimeout(() => {
       listed.current = version
       pager.refresh()
     }, REFRESH_MS)
     return () => clearTimeout(timer)
-  }, [pager, version])
+  }, [pager, version, scanning])
 }
 
 function hasMostlyPictures({ counts: { image, video, files, folders } }: Listing): boolean {

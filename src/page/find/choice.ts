@@ -1,7 +1,7 @@
 /**
  * A folder as a tree, and which parts of it somebody wants. Pure.
  */
-import type { Hit } from '../../node/api/api.ts'
+import type { ListingItem } from '../../node/api/api.ts'
 
 /** What one download may name, as the node has it. */
 export const MAX_PATTERNS = 64
@@ -14,30 +14,22 @@ export interface Branch {
   files: number
   /** None for a file. */
   children?: Map<string, Branch>
+  /** Of its children, once they are listed. `children` may hold only the first. */
+  total?: number
 }
 
-/** @param folder - its path at the provider */
-export function emptyTree(folder: string): Branch {
-  return { name: folder, path: '', size: 0, files: 0, children: new Map() }
-}
-
-/** False for what is not in the folder. */
-export function grow(root: Branch, { path, size }: Pick<Hit, 'path' | 'size'>): boolean {
-  if (!path.startsWith(`${root.name}/`)) return false
-  const names = path.slice(root.name.length + 1).split('/')
-  let branch = root
-  names.forEach((name, i) => {
-    branch.size += size
-    branch.files++
-    const isFile = i === names.length - 1
-    const inside = branch.children ?? new Map<string, Branch>()
-    branch.children = inside
-    const next = inside.get(name) ?? { name, path: names.slice(0, i + 1).join('/'), size: 0, files: 0 }
-    inside.set(name, next)
-    branch = next
-    if (isFile) Object.assign(branch, { size, files: 1 })
-  })
-  return true
+/** Gives a folder its children. */
+export function fill(
+  folder: Branch,
+  items: ReadonlyArray<Pick<ListingItem, 'name' | 'size' | 'files' | 'isFolder'>>,
+  total = items.length
+): Branch {
+  const children = new Map<string, Branch>()
+  for (const { name, size, files, isFolder } of items) {
+    const path = folder.path === '' ? name : `${folder.path}/${name}`
+    children.set(name, { name, path, size, files, ...(isFolder && { children: new Map() }) })
+  }
+  return Object.assign(folder, { children, total })
 }
 
 /** Paths that are wanted with all in them. */

@@ -5,19 +5,20 @@
 import { useEffect, useState } from 'preact/hooks'
 import { folderTarget } from '../../base/hit-folders.ts'
 import type { Hit } from '../../node/api/api.ts'
-import { stream } from '../api/client.ts'
+import { ask } from '../api/client.ts'
 import { status } from '../api/live.ts'
 import { FollowButton } from '../follow/follow-button.tsx'
 import type { presence } from '../search/hits.ts'
 import * as search from '../search/search.ts'
+import { explain } from '../ui/attempt.ts'
 import { Wave } from '../ui/parts.tsx'
+import { report } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import {
   ALL,
   type Branch,
   type Choice,
-  emptyTree,
-  grow,
+  fill,
   isChosen,
   isPartly,
   MAX_PATTERNS,
@@ -29,6 +30,8 @@ import { YouHaveIt } from './you-have-it.tsx'
 
 /** Children of one folder that stand in the page. */
 const SHOWN = 100
+/** More than SHOWN and MAX_PATTERNS together, so that a choice can never lose the children beyond it. */
+const LISTED = 200
 
 export function FolderTree({
   hit,
@@ -39,14 +42,20 @@ export function FolderTree({
   const [root, setRoot] = useState<Branch | 'coming' | 'away'>('coming')
   const [choice, setChoice] = useState<Choice>(ALL)
   const provider = people.find(({ state }) => state === 'here')?.peerId
+  const place = isMine ? 'shares' : (provider ?? 'nobody')
+  const [conflict, setConflict] = useState<unknown>()
   useEffect(() => {
     const over = new AbortController()
-    treeIn(hit.path, isMine ? undefined : (provider ?? 'nobody'), over.signal).then(
+    load({ name: hit.path, path: '', size: 0, files: 0 }, place, hit.path, over.signal).then(
       setRoot,
-      () => !over.signal.aborted && setRoot('away')
+      error => {
+        if (over.signal.aborted) return
+        setConflict(error.code === 'conflict' ? error : undefined)
+        setRoot('away')
+      }
     )
     return () => over.abort()
-  }, [hit.path, isMine, provider])
+  }, [hit.path, place])
   // The path of a hit is that of its first provider.
   const author = hit.providers[0]?.peerId
   const patterns = patternsOf(choice)
@@ -62,13 +71,14 @@ export function FolderTree({
           <Wave /> {w.folderLoading}
         </p>
       )}
-      {root === 'away' && <p>{w.folderAway}</p>}
+      {root === 'away' && <p>{conflict ? explain(conflict) : w.folderAway}</p>}
       {typeof root !== 'string' && (
         <ul class="tree">
           <Parts
             branch={root}
             choice={choice}
             isMine={isMine}
+            onOpen={branch => load(branch, place, `${hit.path}/${branch.path}`)}
             onToggle={path => setChoice(toggled(choice, root, path))}
           />
         </ul>
@@ -102,6 +112,7 @@ interface PartsProps {
   branch: Branch
   choice: Choice
   isMine: boolean
+  onOpen(branch: Branch): Promise<unknown>
   onToggle(path: string): void
 }
 
@@ -113,15 +124,20 @@ function Parts({ branch, ...rest }: PartsProps) {
       {children.slice(0, SHOWN).map(child => (
         <Part key={child.path} branch={child} {...rest} />
       ))}
-      {children.length > SHOWN && <li>{w.moreFiles(children.length - SHOWN)}</li>}
+      {children.length > SHOWN && <li>{w.moreFiles((branch.total ?? 0) - SHOWN)}</li>}
     </>
   )
 }
 
-function Part({ branch, choice, isMine, onToggle }: PartsProps) {
+function Part(props: PartsProps) {
+  const { branch, choice, isMine, onOpen, onToggle } = props
   const w = words.value
   const [isOpen, setOpen] = useState(false)
   const isFolder = branch.children !== undefined
+  const toggleOpen = async (): Promise<void> => {
+    if (branch.total === undefined) await onOpen(branch)
+    setOpen(!isOpen)
+  }
   return (
     <li>
       {isMine ? (
@@ -138,36 +154,29 @@ function Part({ branch, choice, isMine, onToggle }: PartsProps) {
         </label>
       )}
       {isFolder && (
-        <button type="button" class="link" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        <button
+          type="button"
+          class="link"
+          aria-expanded={isOpen}
+          onClick={() => void toggleOpen().catch(report)}
+        >
           {w.files(branch.files)}
         </button>
       )}
       <span>{w.f.bytes(branch.size)}</span>
       {isOpen && (
         <ul>
-          <Parts branch={branch} choice={choice} isMine={isMine} onToggle={onToggle} />
+          <Parts {...props} />
         </ul>
       )}
     </li>
   )
 }
 
-/**
- * Grows with what comes: 50,000 files at once would hold up the page.
- *
- * @param peer - undefined: this node
- */
-async function treeIn(folder: string, peer: string | undefined, signal: AbortSignal): Promise<Branch> {
-  const root = emptyTree(folder)
-  const entries =
-    peer === undefined
-      ? stream('GET /entries', { signal })
-      : stream('GET /browse/:peer', { params: { peer }, signal })
-  for await (const { data } of entries) {
-    if (data.type === 'done') break
-    // Those of a peer come in the order of their paths, so reading ends behind the folder.
-    if (!grow(root, data) && root.files > 0 && peer !== undefined) break
-  }
-  if (root.files === 0) throw new Error('it is not there any more')
-  return root
+async function load(folder: Branch, place: string, path: string, signal?: AbortSignal): Promise<Branch> {
+  const { items, total, size, files } = await ask('GET /listing', {
+    query: { place, path, limit: LISTED },
+    signal
+  })
+  return Object.assign(fill(folder, items, total), { size, files })
 }

@@ -550,6 +550,8 @@ export const en = {
     path: 'Parent folders',
     items: 'Files and folders',
     nothing: 'Nothing is shared here.',
+    scanning: 'These files are still being scanned, so the list is incomplete.',
+    partial: 'Some files cannot be listed.',
     list: 'List',
     sort: 'Sort by',
     orders: {

@@ -559,6 +559,8 @@ export const es: Words = {
     path: 'Carpetas superiores',
     items: 'Archivos y carpetas',
     nothing: 'Aquí no se comparte nada.',
+    scanning: 'Estos archivos aún se están examinando, así que la lista está incompleta.',
+    partial: 'Algunos archivos no se pueden listar.',
     list: 'Lista',
     sort: 'Ordenar por',
     orders: {

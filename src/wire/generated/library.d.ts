@@ -5,6 +5,8 @@ export interface LibraryMessage {
     found?: Found;
     busy?: Busy;
     unsupported?: Unsupported;
+    list?: List;
+    listed?: Listed;
 }
 export declare namespace LibraryMessage {
     const codec: () => Codec<LibraryMessage>;
@@ -61,9 +63,112 @@ export declare namespace LibraryMessage {
         field: '$.busy.retryMs';
         value: number;
     }
+    interface LibraryMessageListPathFieldEvent {
+        field: '$.list.path';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface LibraryMessageListDepthFieldEvent {
+        field: '$.list.depth';
+        value: number;
+    }
+    interface LibraryMessageListAfterPathFieldEvent {
+        field: '$.list.after.path';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface LibraryMessageListAfterShareFieldEvent {
+        field: '$.list.after.share';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface LibraryMessageListPublicOnlyFieldEvent {
+        field: '$.list.publicOnly';
+        value: boolean;
+    }
+    interface LibraryMessageListedItemsPathFieldEvent {
+        field: '$.listed.items[].path';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface LibraryMessageListedItemsShareFieldEvent {
+        field: '$.listed.items[].share';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface LibraryMessageListedItemsCidFieldEvent {
+        field: '$.listed.items[].cid';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface LibraryMessageListedItemsSizeFieldEvent {
+        field: '$.listed.items[].size';
+        value: number;
+        index: number;
+    }
+    interface LibraryMessageListedItemsMimeFieldEvent {
+        field: '$.listed.items[].mime';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface LibraryMessageListedItemsModifiedFieldEvent {
+        field: '$.listed.items[].modified';
+        value: number;
+        index: number;
+    }
+    interface LibraryMessageListedItemsFilesFieldEvent {
+        field: '$.listed.items[].files';
+        value: number;
+        index: number;
+    }
+    interface LibraryMessageListedItemsEntriesCidFieldEvent {
+        field: '$.listed.items[].entries[].cid';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface LibraryMessageListedItemsEntriesPathFieldEvent {
+        field: '$.listed.items[].entries[].path';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface LibraryMessageListedItemsEntriesSizeFieldEvent {
+        field: '$.listed.items[].entries[].size';
+        value: number;
+        index: number;
+    }
+    interface LibraryMessageListedItemsEntriesMimeFieldEvent {
+        field: '$.listed.items[].entries[].mime';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface LibraryMessageListedItemsEntriesModifiedFieldEvent {
+        field: '$.listed.items[].entries[].modified';
+        value: number;
+        index: number;
+    }
+    interface LibraryMessageListedItemsRestrictedFieldEvent {
+        field: '$.listed.items[].restricted';
+        value: boolean;
+        index: number;
+    }
+    interface LibraryMessageListedItemsHasNamesakeFieldEvent {
+        field: '$.listed.items[].hasNamesake';
+        value: boolean;
+        index: number;
+    }
+    interface LibraryMessageListedItemsIsCopyFieldEvent {
+        field: '$.listed.items[].isCopy';
+        value: boolean;
+        index: number;
+    }
+    interface LibraryMessageListedMoreFieldEvent {
+        field: '$.listed.more';
+        value: boolean;
+    }
+    interface LibraryMessageListedListingFieldEvent {
+        field: '$.listed.listing';
+        value: number;
+    }
     function encode(obj: Partial<LibraryMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): LibraryMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): Generator<LibraryMessageFindTextFieldEvent | LibraryMessageFindCursorFieldEvent | LibraryMessageFindLimitFieldEvent | LibraryMessageFoundEntriesCidFieldEvent | LibraryMessageFoundEntriesPathFieldEvent | LibraryMessageFoundEntriesSizeFieldEvent | LibraryMessageFoundEntriesMimeFieldEvent | LibraryMessageFoundEntriesModifiedFieldEvent | LibraryMessageFoundCursorFieldEvent | LibraryMessageFoundListingFieldEvent | LibraryMessageFoundFilesFieldEvent | LibraryMessageBusyRetryMsFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): Generator<LibraryMessageFindTextFieldEvent | LibraryMessageFindCursorFieldEvent | LibraryMessageFindLimitFieldEvent | LibraryMessageFoundEntriesCidFieldEvent | LibraryMessageFoundEntriesPathFieldEvent | LibraryMessageFoundEntriesSizeFieldEvent | LibraryMessageFoundEntriesMimeFieldEvent | LibraryMessageFoundEntriesModifiedFieldEvent | LibraryMessageFoundCursorFieldEvent | LibraryMessageFoundListingFieldEvent | LibraryMessageFoundFilesFieldEvent | LibraryMessageBusyRetryMsFieldEvent | LibraryMessageListPathFieldEvent | LibraryMessageListDepthFieldEvent | LibraryMessageListAfterPathFieldEvent | LibraryMessageListAfterShareFieldEvent | LibraryMessageListPublicOnlyFieldEvent | LibraryMessageListedItemsPathFieldEvent | LibraryMessageListedItemsShareFieldEvent | LibraryMessageListedItemsCidFieldEvent | LibraryMessageListedItemsSizeFieldEvent | LibraryMessageListedItemsMimeFieldEvent | LibraryMessageListedItemsModifiedFieldEvent | LibraryMessageListedItemsFilesFieldEvent | LibraryMessageListedItemsEntriesCidFieldEvent | LibraryMessageListedItemsEntriesPathFieldEvent | LibraryMessageListedItemsEntriesSizeFieldEvent | LibraryMessageListedItemsEntriesMimeFieldEvent | LibraryMessageListedItemsEntriesModifiedFieldEvent | LibraryMessageListedItemsRestrictedFieldEvent | LibraryMessageListedItemsHasNamesakeFieldEvent | LibraryMessageListedItemsIsCopyFieldEvent | LibraryMessageListedMoreFieldEvent | LibraryMessageListedListingFieldEvent>;
 }
 export interface Find {
     text: Uint8Array<ArrayBuffer>;
@@ -157,6 +262,234 @@ export declare namespace Unsupported {
     function encode(obj: Partial<Unsupported>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Unsupported>): Unsupported;
     function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Unsupported>): Generator<{}>;
+}
+export interface List {
+    path: Uint8Array<ArrayBuffer>;
+    depth: number;
+    after?: Position;
+    publicOnly: boolean;
+}
+export declare namespace List {
+    const codec: () => Codec<List>;
+    interface ListPathFieldEvent {
+        field: '$.path';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ListDepthFieldEvent {
+        field: '$.depth';
+        value: number;
+    }
+    interface ListAfterPathFieldEvent {
+        field: '$.after.path';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ListAfterShareFieldEvent {
+        field: '$.after.share';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ListPublicOnlyFieldEvent {
+        field: '$.publicOnly';
+        value: boolean;
+    }
+    function encode(obj: Partial<List>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<List>): List;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<List>): Generator<ListPathFieldEvent | ListDepthFieldEvent | ListAfterPathFieldEvent | ListAfterShareFieldEvent | ListPublicOnlyFieldEvent>;
+}
+export interface Position {
+    path: Uint8Array<ArrayBuffer>;
+    share: Uint8Array<ArrayBuffer>;
+}
+export declare namespace Position {
+    const codec: () => Codec<Position>;
+    interface PositionPathFieldEvent {
+        field: '$.path';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface PositionShareFieldEvent {
+        field: '$.share';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<Position>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Position>): Position;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Position>): Generator<PositionPathFieldEvent | PositionShareFieldEvent>;
+}
+export interface Listed {
+    items: Item[];
+    more: boolean;
+    listing: number;
+}
+export declare namespace Listed {
+    const codec: () => Codec<Listed>;
+    interface ListedItemsPathFieldEvent {
+        field: '$.items[].path';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ListedItemsShareFieldEvent {
+        field: '$.items[].share';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ListedItemsCidFieldEvent {
+        field: '$.items[].cid';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ListedItemsSizeFieldEvent {
+        field: '$.items[].size';
+        value: number;
+        index: number;
+    }
+    interface ListedItemsMimeFieldEvent {
+        field: '$.items[].mime';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ListedItemsModifiedFieldEvent {
+        field: '$.items[].modified';
+        value: number;
+        index: number;
+    }
+    interface ListedItemsFilesFieldEvent {
+        field: '$.items[].files';
+        value: number;
+        index: number;
+    }
+    interface ListedItemsEntriesCidFieldEvent {
+        field: '$.items[].entries[].cid';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ListedItemsEntriesPathFieldEvent {
+        field: '$.items[].entries[].path';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ListedItemsEntriesSizeFieldEvent {
+        field: '$.items[].entries[].size';
+        value: number;
+        index: number;
+    }
+    interface ListedItemsEntriesMimeFieldEvent {
+        field: '$.items[].entries[].mime';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ListedItemsEntriesModifiedFieldEvent {
+        field: '$.items[].entries[].modified';
+        value: number;
+        index: number;
+    }
+    interface ListedItemsRestrictedFieldEvent {
+        field: '$.items[].restricted';
+        value: boolean;
+        index: number;
+    }
+    interface ListedItemsHasNamesakeFieldEvent {
+        field: '$.items[].hasNamesake';
+        value: boolean;
+        index: number;
+    }
+    interface ListedItemsIsCopyFieldEvent {
+        field: '$.items[].isCopy';
+        value: boolean;
+        index: number;
+    }
+    interface ListedMoreFieldEvent {
+        field: '$.more';
+        value: boolean;
+    }
+    interface ListedListingFieldEvent {
+        field: '$.listing';
+        value: number;
+    }
+    function encode(obj: Partial<Listed>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Listed;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Generator<ListedItemsPathFieldEvent | ListedItemsShareFieldEvent | ListedItemsCidFieldEvent | ListedItemsSizeFieldEvent | ListedItemsMimeFieldEvent | ListedItemsModifiedFieldEvent | ListedItemsFilesFieldEvent | ListedItemsEntriesCidFieldEvent | ListedItemsEntriesPathFieldEvent | ListedItemsEntriesSizeFieldEvent | ListedItemsEntriesMimeFieldEvent | ListedItemsEntriesModifiedFieldEvent | ListedItemsRestrictedFieldEvent | ListedItemsHasNamesakeFieldEvent | ListedItemsIsCopyFieldEvent | ListedMoreFieldEvent | ListedListingFieldEvent>;
+}
+export interface Item {
+    path: Uint8Array<ArrayBuffer>;
+    share: Uint8Array<ArrayBuffer>;
+    cid: Uint8Array<ArrayBuffer>;
+    size: number;
+    mime: Uint8Array<ArrayBuffer>;
+    modified: number;
+    files: number;
+    entries: Entry[];
+    restricted: boolean;
+    hasNamesake: boolean;
+    isCopy: boolean;
+}
+export declare namespace Item {
+    const codec: () => Codec<Item>;
+    interface ItemPathFieldEvent {
+        field: '$.path';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ItemShareFieldEvent {
+        field: '$.share';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ItemCidFieldEvent {
+        field: '$.cid';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ItemSizeFieldEvent {
+        field: '$.size';
+        value: number;
+    }
+    interface ItemMimeFieldEvent {
+        field: '$.mime';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ItemModifiedFieldEvent {
+        field: '$.modified';
+        value: number;
+    }
+    interface ItemFilesFieldEvent {
+        field: '$.files';
+        value: number;
+    }
+    interface ItemEntriesCidFieldEvent {
+        field: '$.entries[].cid';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ItemEntriesPathFieldEvent {
+        field: '$.entries[].path';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ItemEntriesSizeFieldEvent {
+        field: '$.entries[].size';
+        value: number;
+        index: number;
+    }
+    interface ItemEntriesMimeFieldEvent {
+        field: '$.entries[].mime';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ItemEntriesModifiedFieldEvent {
+        field: '$.entries[].modified';
+        value: number;
+        index: number;
+    }
+    interface ItemRestrictedFieldEvent {
+        field: '$.restricted';
+        value: boolean;
+    }
+    interface ItemHasNamesakeFieldEvent {
+        field: '$.hasNamesake';
+        value: boolean;
+    }
+    interface ItemIsCopyFieldEvent {
+        field: '$.isCopy';
+        value: boolean;
+    }
+    function encode(obj: Partial<Item>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Item>): Item;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Item>): Generator<ItemPathFieldEvent | ItemShareFieldEvent | ItemCidFieldEvent | ItemSizeFieldEvent | ItemMimeFieldEvent | ItemModifiedFieldEvent | ItemFilesFieldEvent | ItemEntriesCidFieldEvent | ItemEntriesPathFieldEvent | ItemEntriesSizeFieldEvent | ItemEntriesMimeFieldEvent | ItemEntriesModifiedFieldEvent | ItemRestrictedFieldEvent | ItemHasNamesakeFieldEvent | ItemIsCopyFieldEvent>;
 }
 export interface Entry {
     cid: Uint8Array<ArrayBuffer>;

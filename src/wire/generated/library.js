@@ -11,22 +11,44 @@ export var LibraryMessage;
                     w.fork();
                 }
                 obj = { ...obj };
+                if (obj.listed != null) {
+                    obj.list = undefined;
+                    obj.unsupported = undefined;
+                    obj.busy = undefined;
+                    obj.found = undefined;
+                    obj.find = undefined;
+                }
+                if (obj.list != null) {
+                    obj.listed = undefined;
+                    obj.unsupported = undefined;
+                    obj.busy = undefined;
+                    obj.found = undefined;
+                    obj.find = undefined;
+                }
                 if (obj.unsupported != null) {
+                    obj.listed = undefined;
+                    obj.list = undefined;
                     obj.busy = undefined;
                     obj.found = undefined;
                     obj.find = undefined;
                 }
                 if (obj.busy != null) {
+                    obj.listed = undefined;
+                    obj.list = undefined;
                     obj.unsupported = undefined;
                     obj.found = undefined;
                     obj.find = undefined;
                 }
                 if (obj.found != null) {
+                    obj.listed = undefined;
+                    obj.list = undefined;
                     obj.unsupported = undefined;
                     obj.busy = undefined;
                     obj.find = undefined;
                 }
                 if (obj.find != null) {
+                    obj.listed = undefined;
+                    obj.list = undefined;
                     obj.unsupported = undefined;
                     obj.busy = undefined;
                     obj.found = undefined;
@@ -46,6 +68,14 @@ export var LibraryMessage;
                 if (obj.unsupported != null) {
                     w.uint32(34);
                     Unsupported.codec().encode(obj.unsupported, w);
+                }
+                if (obj.list != null) {
+                    w.uint32(42);
+                    List.codec().encode(obj.list, w);
+                }
+                if (obj.listed != null) {
+                    w.uint32(50);
+                    Listed.codec().encode(obj.listed, w);
                 }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
@@ -80,28 +110,62 @@ export var LibraryMessage;
                             });
                             break;
                         }
+                        case 5: {
+                            obj.list = List.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.list
+                            });
+                            break;
+                        }
+                        case 6: {
+                            obj.listed = Listed.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.listed
+                            });
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
                         }
                     }
                 }
+                if (obj.listed != null) {
+                    delete obj.list;
+                    delete obj.unsupported;
+                    delete obj.busy;
+                    delete obj.found;
+                    delete obj.find;
+                }
+                if (obj.list != null) {
+                    delete obj.listed;
+                    delete obj.unsupported;
+                    delete obj.busy;
+                    delete obj.found;
+                    delete obj.find;
+                }
                 if (obj.unsupported != null) {
+                    delete obj.listed;
+                    delete obj.list;
                     delete obj.busy;
                     delete obj.found;
                     delete obj.find;
                 }
                 if (obj.busy != null) {
+                    delete obj.listed;
+                    delete obj.list;
                     delete obj.unsupported;
                     delete obj.found;
                     delete obj.find;
                 }
                 if (obj.found != null) {
+                    delete obj.listed;
+                    delete obj.list;
                     delete obj.unsupported;
                     delete obj.busy;
                     delete obj.find;
                 }
                 if (obj.find != null) {
+                    delete obj.listed;
+                    delete obj.list;
                     delete obj.unsupported;
                     delete obj.busy;
                     delete obj.found;
@@ -133,6 +197,18 @@ export var LibraryMessage;
                         case 4: {
                             yield* Unsupported.codec().stream(reader, reader.uint32(), `${prefix}.unsupported`, {
                                 limits: opts.limits?.unsupported
+                            });
+                            break;
+                        }
+                        case 5: {
+                            yield* List.codec().stream(reader, reader.uint32(), `${prefix}.list`, {
+                                limits: opts.limits?.list
+                            });
+                            break;
+                        }
+                        case 6: {
+                            yield* Listed.codec().stream(reader, reader.uint32(), `${prefix}.listed`, {
+                                limits: opts.limits?.listed
                             });
                             break;
                         }
@@ -520,6 +596,578 @@ export var Unsupported;
     }
     Unsupported.stream = stream;
 })(Unsupported || (Unsupported = {}));
+export var List;
+(function (List) {
+    let _codec;
+    List.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.path != null && obj.path.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.path);
+                }
+                if ((obj.depth != null && obj.depth !== 0)) {
+                    w.uint32(16);
+                    w.uint32(obj.depth);
+                }
+                if (obj.after != null) {
+                    w.uint32(26);
+                    Position.codec().encode(obj.after, w);
+                }
+                if ((obj.publicOnly != null && obj.publicOnly !== false)) {
+                    w.uint32(32);
+                    w.bool(obj.publicOnly);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    path: uint8ArrayAlloc(0),
+                    depth: 0,
+                    publicOnly: false
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.path = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.depth = reader.uint32();
+                            break;
+                        }
+                        case 3: {
+                            obj.after = Position.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.after
+                            });
+                            break;
+                        }
+                        case 4: {
+                            obj.publicOnly = reader.bool();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.path`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.depth`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield* Position.codec().stream(reader, reader.uint32(), `${prefix}.after`, {
+                                limits: opts.limits?.after
+                            });
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.publicOnly`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, List.codec());
+    }
+    List.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, List.codec(), opts);
+    }
+    List.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, List.codec(), opts);
+    }
+    List.stream = stream;
+})(List || (List = {}));
+export var Position;
+(function (Position) {
+    let _codec;
+    Position.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.path != null && obj.path.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.path);
+                }
+                if ((obj.share != null && obj.share.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.share);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    path: uint8ArrayAlloc(0),
+                    share: uint8ArrayAlloc(0)
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.path = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.share = reader.bytes();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.path`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.share`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Position.codec());
+    }
+    Position.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Position.codec(), opts);
+    }
+    Position.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Position.codec(), opts);
+    }
+    Position.stream = stream;
+})(Position || (Position = {}));
+export var Listed;
+(function (Listed) {
+    let _codec;
+    Listed.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if (obj.items != null && obj.items.length > 0) {
+                    for (const value of obj.items) {
+                        w.uint32(10);
+                        Item.codec().encode(value, w);
+                    }
+                }
+                if ((obj.more != null && obj.more !== false)) {
+                    w.uint32(16);
+                    w.bool(obj.more);
+                }
+                if ((obj.listing != null && obj.listing !== 0)) {
+                    w.uint32(24);
+                    w.uint32(obj.listing);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    items: [],
+                    more: false,
+                    listing: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            if (opts.limits?.items != null && obj.items.length === opts.limits.items) {
+                                throw new MaxLengthError('Decode error - repeated field "items" had too many elements');
+                            }
+                            obj.items.push(Item.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.items$
+                            }));
+                            break;
+                        }
+                        case 2: {
+                            obj.more = reader.bool();
+                            break;
+                        }
+                        case 3: {
+                            obj.listing = reader.uint32();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const obj = {
+                    items: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            if (opts.limits?.items != null && obj.items === opts.limits.items) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "items" had too many elements');
+                            }
+                            for (const evt of Item.codec().stream(reader, reader.uint32(), `${prefix}.items[]`, {
+                                limits: opts.limits?.items$
+                            })) {
+                                yield {
+                                    ...evt,
+                                    index: obj.items
+                                };
+                            }
+                            obj.items++;
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.more`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.listing`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Listed.codec());
+    }
+    Listed.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Listed.codec(), opts);
+    }
+    Listed.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Listed.codec(), opts);
+    }
+    Listed.stream = stream;
+})(Listed || (Listed = {}));
+export var Item;
+(function (Item) {
+    let _codec;
+    Item.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.path != null && obj.path.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.path);
+                }
+                if ((obj.share != null && obj.share.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.share);
+                }
+                if ((obj.cid != null && obj.cid.byteLength > 0)) {
+                    w.uint32(26);
+                    w.bytes(obj.cid);
+                }
+                if ((obj.size != null && obj.size !== 0)) {
+                    w.uint32(32);
+                    w.uint64Number(obj.size);
+                }
+                if ((obj.mime != null && obj.mime.byteLength > 0)) {
+                    w.uint32(42);
+                    w.bytes(obj.mime);
+                }
+                if ((obj.modified != null && obj.modified !== 0)) {
+                    w.uint32(48);
+                    w.uint64Number(obj.modified);
+                }
+                if ((obj.files != null && obj.files !== 0)) {
+                    w.uint32(56);
+                    w.uint64Number(obj.files);
+                }
+                if (obj.entries != null && obj.entries.length > 0) {
+                    for (const value of obj.entries) {
+                        w.uint32(66);
+                        Entry.codec().encode(value, w);
+                    }
+                }
+                if ((obj.restricted != null && obj.restricted !== false)) {
+                    w.uint32(72);
+                    w.bool(obj.restricted);
+                }
+                if ((obj.hasNamesake != null && obj.hasNamesake !== false)) {
+                    w.uint32(80);
+                    w.bool(obj.hasNamesake);
+                }
+                if ((obj.isCopy != null && obj.isCopy !== false)) {
+                    w.uint32(88);
+                    w.bool(obj.isCopy);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    path: uint8ArrayAlloc(0),
+                    share: uint8ArrayAlloc(0),
+                    cid: uint8ArrayAlloc(0),
+                    size: 0,
+                    mime: uint8ArrayAlloc(0),
+                    modified: 0,
+                    files: 0,
+                    entries: [],
+                    restricted: false,
+                    hasNamesake: false,
+                    isCopy: false
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.path = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.share = reader.bytes();
+                            break;
+                        }
+                        case 3: {
+                            obj.cid = reader.bytes();
+                            break;
+                        }
+                        case 4: {
+                            obj.size = reader.uint64Number();
+                            break;
+                        }
+                        case 5: {
+                            obj.mime = reader.bytes();
+                            break;
+                        }
+                        case 6: {
+                            obj.modified = reader.uint64Number();
+                            break;
+                        }
+                        case 7: {
+                            obj.files = reader.uint64Number();
+                            break;
+                        }
+                        case 8: {
+                            if (opts.limits?.entries != null && obj.entries.length === opts.limits.entries) {
+                                throw new MaxLengthError('Decode error - repeated field "entries" had too many elements');
+                            }
+                            obj.entries.push(Entry.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.entries$
+                            }));
+                            break;
+                        }
+                        case 9: {
+                            obj.restricted = reader.bool();
+                            break;
+                        }
+                        case 10: {
+                            obj.hasNamesake = reader.bool();
+                            break;
+                        }
+                        case 11: {
+                            obj.isCopy = reader.bool();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const obj = {
+                    entries: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.path`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.share`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.cid`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.size`,
+                                value: reader.uint64Number()
+                            };
+                            break;
+                        }
+                        case 5: {
+                            yield {
+                                field: `${prefix}.mime`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 6: {
+                            yield {
+                                field: `${prefix}.modified`,
+                                value: reader.uint64Number()
+                            };
+                            break;
+                        }
+                        case 7: {
+                            yield {
+                                field: `${prefix}.files`,
+                                value: reader.uint64Number()
+                            };
+                            break;
+                        }
+                        case 8: {
+                            if (opts.limits?.entries != null && obj.entries === opts.limits.entries) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "entries" had too many elements');
+                            }
+                            for (const evt of Entry.codec().stream(reader, reader.uint32(), `${prefix}.entries[]`, {
+                                limits: opts.limits?.entries$
+                            })) {
+                                yield {
+                                    ...evt,
+                                    index: obj.entries
+                                };
+                            }
+                            obj.entries++;
+                            break;
+                        }
+                        case 9: {
+                            yield {
+                                field: `${prefix}.restricted`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 10: {
+                            yield {
+                                field: `${prefix}.hasNamesake`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 11: {
+                            yield {
+                                field: `${prefix}.isCopy`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Item.codec());
+    }
+    Item.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Item.codec(), opts);
+    }
+    Item.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Item.codec(), opts);
+    }
+    Item.stream = stream;
+})(Item || (Item = {}));
 export var Entry;
 (function (Entry) {
     let _codec;

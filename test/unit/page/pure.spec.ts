@@ -4,8 +4,7 @@ import { drawnRange, MAX_DRAWN } from '../../../src/page/browse/rows.ts'
 import {
   ALL,
   type Branch,
-  emptyTree,
-  grow,
+  fill,
   isChosen,
   isPartly,
   patternsOf,
@@ -22,15 +21,13 @@ import { es } from '../../../src/page/words/es.ts'
 import { aHit, hitsToOrder, PEER } from '../../support/api-samples.ts'
 
 describe('a folder to choose from', () => {
-  const root = emptyTree('Iceland')
-  for (const entry of [
-    { path: 'Iceland/Day 1/a.jpg', size: 1 },
-    { path: 'Iceland/Day 1/b.jpg', size: 2 },
-    { path: 'Iceland/Day 2/a.jpg', size: 4 },
-    { path: 'Iceland/list.txt', size: 8 },
-    { path: 'Iceland 2/no.txt', size: 16 }
+  const file = (name: string, size: number) => ({ name, size, files: 1, isFolder: false })
+  const root = fill({ name: 'Iceland', path: '', size: 15, files: 4 }, [
+    { name: 'Day 1', size: 3, files: 2, isFolder: true },
+    { name: 'Day 2', size: 4, files: 1, isFolder: true },
+    file('list.txt', 8)
   ])
-    grow(root, entry)
+  fill(root.children!.get('Day 1')!, [file('a.jpg', 1), file('b.jpg', 2)])
 
   it('is wanted whole at first', () => {
     assert.deepEqual(sumOf(ALL, root), { files: 4, size: 15 })

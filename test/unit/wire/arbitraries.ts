@@ -210,6 +210,20 @@ export const anyLibraryMessage: fc.Arbitrary<LibraryMessage> = fc.oneof(
     }),
     { cursor }
   ),
+  fc.record({
+    type: fc.constant('list' as const),
+    path: text(64),
+    depth: fc.constantFrom('item', 'children', 'all')
+  }),
+  fc.record({
+    type: fc.constant('listed' as const),
+    items: fc.array(
+      anyEntry.map(({ name: _, ...entry }) => ({ ...entry, share: '1a', files: 1, entries: [] })),
+      { minLength: 1, maxLength: 4 }
+    ),
+    more: fc.boolean(),
+    listing
+  }),
   fc.record({ type: fc.constant('busy' as const), retryMs: uint32 }),
   fc.constant({ type: 'unsupported' as const })
 )

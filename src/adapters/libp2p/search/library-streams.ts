@@ -15,6 +15,7 @@ import {
   type LibraryMessage
 } from '../../../wire/library-message.ts'
 import { MAX_LIBRARY_FRAME_BYTES } from '../../../wire/limits.ts'
+import type { FolderRequest } from '../../../wire/list-message.ts'
 import { directConnection } from '../connected.ts'
 import { HostService } from '../host-service.ts'
 import { lineOf } from '../line/line.ts'
@@ -98,6 +99,19 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
     }
   }
 
+  /** Asks a connected peer. */
+  async list(peer: PeerKey, request: FolderRequest, signal: AbortSignal): Promise<LibraryMessage> {
+    const connection = directConnection(this.options.host, peer)
+    if (connection === undefined) throw new Error(`not connected to ${peer}`)
+    this.counts.add('requests-out')
+    try {
+      return await this.options.protocols.request(connection, LIBRARY, { type: 'list', ...request }, signal)
+    } catch (error) {
+      if ((error as Error).name === 'UnsupportedProtocolError') return { type: 'unsupported' }
+      throw error
+    }
+  }
+
   async #dial(peer: PeerKey, dialMs: number, signal: AbortSignal): Promise<Connection | undefined> {
     const { connect, protocols } = this.options
     if (connect === undefined) return undefined
@@ -123,7 +137,7 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
       retryMs: RETRY_MS
     }
     const open = { peer }
-    if (answer.type === 'found') this.#answering.add(open)
+    if (answer.type !== 'busy') this.#answering.add(open)
     try {
       const bytes = encodeLibraryMessage(answer)
       this.counts.add('bytes-out', bytes.length)

@@ -17,10 +17,14 @@ import {
 import type { ServedFile } from '../../../swarm/index.ts'
 import { runInSlices } from '../../timing/run-in-slices.ts'
 
+/** The sorted names of a larger folder are kept until they change. */
+const MAX_UNSORTED = 256
+
 interface TreeFile {
   cid: string
   /** Bytes. */
   size: number
+  modified?: number | undefined
 }
 
 interface Folder {
@@ -28,6 +32,11 @@ interface Folder {
   above: Folder | undefined
   files: Map<string, TreeFile>
   folders: Map<string, Folder>
+  sorted: string[] | undefined
+  /** Of all files below it. `newest` is undefined after the newest was removed. */
+  count: number
+  size: number
+  newest: number | undefined
   /** Grows with every change in it or below. */
   version: number
   /** Undefined when something in it changed. Its nodes are made again when somebody asks for them. */
@@ -68,7 +77,9 @@ export class FolderTree {
   set(path: string, file: TreeFile): void {
     const [folders, name] = split(path)
     const folder = this.#makeFolder(folders)
+    countFile(folder, folder.files.get(name), -1)
     editEntry(folder, name, () => folder.files.set(name, file))
+    countFile(folder, file, 1)
     this.#changed(folder)
   }
 
@@ -81,6 +92,7 @@ export class FolderTree {
     const [folders, name] = split(path)
     const folder = this.#folderAt(folders.join('/'))
     if (folder?.files.has(name) !== true) return
+    countFile(folder, folder.files.get(name), -1)
     editEntry(folder, name, () => folder.files.delete(name))
     this.#changed(folder)
     // IPFS could have empty folders; shares have only what is in their files' paths.
@@ -96,6 +108,24 @@ export class FolderTree {
   /** Cid of a folder inside; the empty path is the whole. Undefined when there is none, or while it is not built. */
   cidAt(path: string): string | undefined {
     return this.#folderAt(path)?.built?.cid
+  }
+
+  /** Of the files below a folder. */
+  totalsAt(path: string): { files: number; size: number; modified: number } | undefined {
+    const folder = this.#folderAt(path)
+    return folder && { files: folder.count, size: folder.size, modified: newestIn(folder) }
+  }
+
+  /** The names in a folder. Each subfolder appears again with a slash, at the place of its content in the order of paths. */
+  sortedNames(path: string): readonly string[] {
+    const folder = this.#folderAt(path)
+    if (folder === undefined || folder.sorted !== undefined) return folder?.sorted ?? []
+    const names = [
+      ...sourceOf(folder, false).names(),
+      ...folder.folders.keys().map(name => `${name}/`)
+    ].sort()
+    if (names.length > MAX_UNSORTED) folder.sorted = names
+    return names
   }
 
   /** The path inside of a folder that has this cid now. */
@@ -210,6 +240,10 @@ function emptyFolder(name: string, above: Folder | undefined): Folder {
     above,
     files: new Map(),
     folders: new Map(),
+    sorted: undefined,
+    count: 0,
+    size: 0,
+    newest: 0,
     version: 0,
     built: undefined,
     earlier: undefined,
@@ -241,8 +275,10 @@ function setBuilds(folder: Folder, builds: Builds): void {
 
 /** Every change to what a name in a folder stands for goes through here, which keeps the sums and the builders right. */
 function editEntry(folder: Folder, name: string, edit: () => void): void {
+  const before = folder.files.size + folder.folders.size
   countEntry(folder, name, -1)
   edit()
+  if (folder.files.size + folder.folders.size !== before) folder.sorted = undefined
   countEntry(folder, name, 1)
   const isPresent = folder.folders.has(name) || folder.files.has(name)
   folder.builder.changed(name, isPresent)
@@ -261,6 +297,24 @@ function countEntry(folder: Folder, name: string, sign: 1 | -1): void {
     if (earlier !== undefined) folder.earlierFolders += sign
   } else if (sign === 1) folder.unbuilt = (folder.unbuilt ?? new Set<Folder>()).add(below)
   else if (folder.unbuilt?.delete(below) && folder.unbuilt.size === 0) folder.unbuilt = undefined
+}
+
+function countFile(from: Folder, file: TreeFile | undefined, sign: 1 | -1): void {
+  if (file === undefined) return
+  const { size, modified = 0 } = file
+  for (let folder: Folder | undefined = from; folder !== undefined; folder = folder.above) {
+    folder.count += sign
+    folder.size += sign * size
+    if (modified >= (folder.newest ?? Infinity)) folder.newest = sign === 1 ? modified : undefined
+  }
+}
+
+function newestIn(folder: Folder): number {
+  folder.newest ??= Math.max(
+    folder.files.values().reduce((newest, { modified = 0 }) => Math.max(newest, modified), 0),
+    folder.folders.values().reduce((newest, below) => Math.max(newest, newestIn(below)), 0)
+  )
+  return folder.newest
 }
 
 function buildsOf({ built, earlier }: Folder): BuiltDirectory[] {

@@ -13,6 +13,7 @@ import type { FileFacts } from '../share-ports.ts'
 import { ALSO_PUBLIC } from '../share-summary.ts'
 import type { EntryBatches, SharedEntry } from './entry-batches.ts'
 import { FetchedFolders, type FetchedPorts, type WholeFolder } from './fetched-folders.ts'
+import type { ListedContent } from './folder-pages.ts'
 import { FolderTree } from './folder-tree.ts'
 import { ShareFolder } from './share-folder.ts'
 
@@ -37,6 +38,7 @@ export class ShareEntries {
   /** The folder, and the folders in it. */
   readonly folder: ShareFolder
   readonly fetched: FetchedFolders
+  readonly listed: ListedContent
   /** As announced: the share's own folder first, then downloaded folders in it. */
   #folderEntries: Entry[] = []
   /** The root is announced under its author's cid, although some of its files are not here. */
@@ -47,6 +49,7 @@ export class ShareEntries {
     this.#ports = ports
     this.fetched = new FetchedFolders(share, ports)
     const tree = new FolderTree(folders => ports.holdings.hold({ folders }, ports.terms))
+    this.listed = { tree, folders: new Map(), fileAt: inside => share.files.get(inside)?.entry }
     this.folder = new ShareFolder(tree, () => this.announceFolders(), ports.onError)
   }
 
@@ -81,7 +84,7 @@ export class ShareEntries {
     if (cid == null) return undefined
     if (path === '' && this.root !== undefined && this.folder.isCurrent && !this.#lacksFiles) return this.root
     const name = path === '' ? announcedName(saved) : path.slice(path.lastIndexOf('/') + 1)
-    return { cid, name, size: files.bytesBelow(inside) }
+    return { cid, name, size: this.folder.tree.totalsAt(inside)?.size ?? 0 }
   }
 
   /** A file was hashed, in state `file`. */
@@ -154,6 +157,7 @@ export class ShareEntries {
     if (isDeepStrictEqual(entries, this.#folderEntries)) return
     for (const entry of this.#folderEntries) this.#ports.batches.remove(this.#shared(entry, undefined))
     this.#folderEntries = entries
+    this.listed.folders = Map.groupBy(entries, ({ path }) => path)
     for (const entry of entries) this.#ports.batches.add(this.#shared(entry, undefined))
   }
 

@@ -1,0 +1,103 @@
+/**
+ * `browse`: prints a peer's files as they arrive.
+ */
+
+import { formatBytes } from '../../base/format-bytes.ts'
+import { CliError } from '../../client/errors.ts'
+import { EXIT } from '../../client/exit-codes.ts'
+import { MAX_LISTED_ROWS } from '../../node/api/limits.ts'
+import type { BrowseSummary } from '../../node/api/listing-shapes.ts'
+import { subfolderRows } from '../../node/search/folder-rows.ts'
+import type { ListedEntry } from '../../wire/entry.ts'
+import type { Context } from '../context.ts'
+import { t } from '../language/language.ts'
+import { jsonLine, safe, shortenMiddle } from '../render/safe-text.ts'
+import { pad } from '../render/table.ts'
+import type { Screen } from '../world.ts'
+
+/** A terminal shows more files than this one folder at a time. */
+const MAX_SHOWN_FILES = 1_000
+/** A shorter JSON list is printed whole or not at all. */
+const JSON_CHUNK = 10_000
+/** Of a CIDv1 with sha2-256. */
+const CID_COLUMNS = 59
+const LEAST_PATH_COLUMNS = 16
+
+type EntryCells = readonly [row: string, size: string, modified: string, cid: string, path: string]
+
+export async function browse({ client, out, world }: Context, typed: string): Promise<typeof EXIT.done> {
+  const { parseText } = await import('../../typed/parse-target.ts')
+  const { kind, text } = parseText(typed)
+  const peer = kind === 'link' ? text : typed
+  const query = world.stdout.isTTY && !out.json ? { collapseAbove: MAX_SHOWN_FILES } : {}
+  const printer = (out.json ? jsonPrinter : rowPrinter)(world.stdout)
+  for await (const event of (await client()).events('GET /browse/:peer', { params: { peer }, query })) {
+    if (event.type === 'entry') {
+      const { type: _, ...entry } = event
+      printer.add(entry)
+      continue
+    }
+    const { type: _, entries, ...summary } = event
+    printer.end(summary)
+    if (summary.incomplete === 'scanning')
+      out.warn(t`this peer is still scanning its files, so the list is incomplete`)
+    if (summary.incomplete === 'partial') out.warn(t`this peer has further files that it cannot list`)
+    if (summary.collapsed) out.note(t`only the first level is shown; open a folder with: p2pnode browse ROW`)
+    if (entries > 0) out.note('download one with: p2pnode get ROW')
+    else if (summary.incomplete === undefined) out.note('this peer shares no files with you')
+    return EXIT.done
+  }
+  throw new CliError('not-running', 'the node stopped before the list was complete')
+}
+
+interface Printer {
+  add(entry: ListedEntry): void
+  end(summary: BrowseSummary): void
+}
+
+/** One object on one line. After a failure it stays unclosed, so that no program takes it for the whole list. */
+function jsonPrinter(screen: Screen): Printer {
+  const parts = ['{"entries":[']
+  let count = 0
+  return {
+    add(entry) {
+      parts.push((count++ === 0 ? '' : ',') + jsonLine(entry).trimEnd())
+      if (parts.length > JSON_CHUNK) screen.write(parts.splice(0).join(''))
+    },
+    end: summary =>
+      screen.write(parts.join('') + jsonLine({ entries: [], ...summary }).replace('{"entries":[', ''))
+  }
+}
+
+function rowPrinter(screen: Screen): Printer {
+  const numbered: ListedEntry[] = []
+  const print = (cells: EntryCells): unknown => screen.write(entryRow(cells, screen))
+  let row = 0
+  return {
+    add(entry) {
+      const path = entry.uniquePath ?? entry.path
+      if (row < MAX_LISTED_ROWS) numbered.push({ ...entry, path })
+      if (row++ === 0) print(['ROW', 'SIZE', 'MODIFIED', 'CID', 'PATH'])
+      const shown = screen.isTTY && entry.mime === 'inode/directory' ? `${path}/` : path
+      print([String(row), formatBytes(entry.size), day(entry.modified), entry.cid, shown])
+    },
+    end({ collapsed }) {
+      if (collapsed || row > MAX_LISTED_ROWS) return
+      for (const folder of subfolderRows(numbered, '').slice(0, MAX_LISTED_ROWS - row))
+        print([String(folder.row), formatBytes(folder.size), '', '', `${folder.path}/`])
+    }
+  }
+}
+
+/** On a terminal without the cid, for which the row's number will do, and in one line. */
+function entryRow([row, size, modified, cid, path]: EntryCells, { isTTY, columns = 0 }: Screen): string {
+  const begin = `${pad(row, 5, true)}  ${pad(size, 8, true)}  ${pad(modified, 10)}  `
+  if (isTTY !== true) return `${begin}${pad(safe(cid), CID_COLUMNS)}  ${safe(path)}\n`
+  const room = columns === 0 ? Infinity : Math.max(columns - 1 - begin.length, LEAST_PATH_COLUMNS)
+  return `${begin}${shortenMiddle(safe(path), room)}\n`
+}
+
+function day(ms: number): string {
+  const date = new Date(ms)
+  return Number.isNaN(date.getTime()) ? '' : date.toISOString().slice(0, 10)
+}

@@ -1,0 +1,41 @@
+/**
+ * The cid of an item in a list that states none for subfolders: that of a peer up to version 0.3.0, or of a replica.
+ */
+import { formatBytes } from '../../base/format-bytes.ts'
+import type { ListedEntry } from '../../wire/entry.ts'
+import type { NodeError } from '../api/errors.ts'
+import { FolderTree } from '../share/entries/folder-tree.ts'
+import { TreeFolder, type TreeItem } from './listed-tree.ts'
+import { ambiguousPath } from './listing-errors.ts'
+
+/** Undefined for a subfolder. @throws NodeError `conflict` when the path has several meanings */
+export function announcedCid(root: TreeFolder, item: TreeItem): string | undefined {
+  if (!(item instanceof TreeFolder)) {
+    const rival = root.rivalOf(item)
+    if (rival !== undefined) throw ambiguous('files', item.path, [item, rival])
+    return item.cid
+  }
+  const { entries, size, isAmbiguous } = item
+  const whole = entries.length > 1 ? entries.find(entry => entry.size === size) : entries[0]
+  if (isAmbiguous || (whole === undefined && entries.length > 0)) refuseMergedShares(root, item)
+  return (whole ?? entries[0])?.cid
+}
+
+/** @throws NodeError `conflict` when different shares have the name of the item's top folder */
+export function refuseMergedShares(root: TreeFolder, { path }: TreeItem): void {
+  const top = root.at(path.split('/')[0] ?? '')
+  if (top instanceof TreeFolder && new Set(top.entries.map(({ cid }) => cid)).size > 1)
+    throw ambiguous('shares', top.path, top.entries)
+}
+
+function ambiguous(what: 'files' | 'shares', path: string, entries: readonly ListedEntry[]): NodeError {
+  const choices = entries.map(entry => `${entry.cid} (${formatBytes(entry.size)})`)
+  return ambiguousPath(what, path, 'get one by its cid', choices)
+}
+
+export function* cidOf(folder: TreeFolder): Generator<void, string> {
+  const tree = new FolderTree()
+  for (const file of folder.allFiles()) yield tree.set(file.path.slice(folder.path.length + 1), file)
+  yield* tree.build()
+  return tree.cid as string
+}

@@ -1,0 +1,71 @@
+/**
+ * Turns what a provider lists into a tree.
+ */
+import { posix } from 'node:path'
+import { formatBytes } from '../../base/format-bytes.ts'
+import { MAX_DIRECTORY_ENTRIES } from '../../wire/limits.ts'
+import { type Depth, type FolderPage, type Item, isFolder, uniquePath } from '../../wire/list-message.ts'
+import type { ListingState } from '../../wire/listing.ts'
+import { NodeError } from '../api/errors.ts'
+import { type TreeEntry, TreeFolder } from './listed-tree.ts'
+import { ambiguousPath } from './listing-errors.ts'
+import { entryOf, pathWithin } from './peer-folders.ts'
+
+export interface Reading {
+  root: TreeFolder
+  listing: ListingState
+  /** The item at the requested path, once for each share that has it. Empty for a whole list. */
+  heads: Item[]
+  /** A scan has not yet reached all files of some folder. */
+  isUnfinished?: boolean
+}
+
+/** @throws NodeError `conflict` if shares with the same name have different content at the path */
+export async function readFolder(
+  pages: AsyncIterable<FolderPage>,
+  requested: string,
+  depth: Depth
+): Promise<Reading> {
+  const reading: Reading = { root: new TreeFolder(), listing: 'whole', heads: [] }
+  const { root, heads } = reading
+  let count = 0
+  for await (const { items, listing } of pages) {
+    if (listing !== 'whole') reading.listing = listing
+    count = checkedCount(count + items.length)
+    for (const item of items) {
+      const path = pathWithin(requested, item) as string
+      if (path === requested) heads.push(item)
+      if (item.share !== (heads[0] ?? item).share) continue
+      reading.isUnfinished ||= listing === 'scanning' && item.cid === undefined
+      const entry = { ...entryOf(item), path, name: posix.basename(path) }
+      if (!isFolder(item)) root.add(entry)
+      else root.addFolder(entry, depth === 'children' && path !== requested ? item : undefined)
+    }
+    if (heads.slice(1).some(({ cid }) => cid === undefined || cid !== heads[0]?.cid)) throw ambiguous(heads)
+  }
+  return reading
+}
+
+export async function readWhole(entries: AsyncIterable<TreeEntry> | Iterable<TreeEntry>): Promise<Reading> {
+  const root = new TreeFolder()
+  let count = 0
+  for await (const entry of entries) {
+    checkedCount(++count)
+    root.add(entry)
+  }
+  return { root, listing: 'whole', heads: [] }
+}
+
+export function ambiguous(items: readonly Item[]): NodeError {
+  const [{ path }] = items as [Item]
+  const choices = items.map(item => `${uniquePath(item)} (${formatBytes(item.size)})`)
+  return items.some(isFolder)
+    ? ambiguousPath('shares', path.replace(/\/.*/s, ''), 'choose one', choices)
+    : ambiguousPath('files', path, 'choose one', choices)
+}
+
+function checkedCount(count: number): number {
+  if (count <= MAX_DIRECTORY_ENTRIES + 1) return count
+  const message = `more than ${MAX_DIRECTORY_ENTRIES} items cannot be listed at once; choose a subfolder, or search`
+  throw new NodeError({ code: 'bad-content', message })
+}

@@ -1,0 +1,32 @@
+/**
+ * Why a path cannot be listed or fetched.
+ */
+import type { ListingState } from '../../wire/listing.ts'
+import { listed, NodeError } from '../api/errors.ts'
+
+export function pathMissing(path: string, listing?: ListingState): NodeError {
+  const why =
+    listing === 'scanning'
+      ? 'its owner is still scanning that share, so try again later'
+      : 'it may have been renamed or removed'
+  return new NodeError({
+    code: 'not-found',
+    reason: 'path-missing',
+    message: `${path} was not found; ${why}`
+  })
+}
+
+export function stillScanning(path: string): NodeError {
+  const message = `${path} is still being scanned or modified by its owner; try again later, or use: p2pnode follow PEER/FOLDER`
+  return new NodeError({ code: 'no-source', reason: 'not-offered', message })
+}
+
+export function ambiguousPath(
+  what: 'files' | 'shares',
+  path: string,
+  advice: string,
+  choices: string[]
+): NodeError {
+  const message = `several ${what} are named ${path}; ${advice}: ${listed(choices)}`
+  return new NodeError({ code: 'conflict', reason: 'ambiguous-name', message })
+}

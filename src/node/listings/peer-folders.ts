@@ -1,0 +1,153 @@
+/**
+ * Reads the folders of a peer, or of this node, page by page.
+ */
+import { posix } from 'node:path'
+import { setTimeout as wait, setImmediate as yieldTurn } from 'node:timers/promises'
+import type { PeerKey } from '../../base/ports.ts'
+import type { ListedEntry } from '../../wire/entry.ts'
+import type { LibraryMessage } from '../../wire/library-message.ts'
+import {
+  comparePositions,
+  type Depth,
+  type FolderPage,
+  type FolderRequest,
+  type Item,
+  isFolder,
+  uniquePath
+} from '../../wire/list-message.ts'
+import { below, byPath } from '../announce/browse.ts'
+import type { AskOptions, BrowseOptions } from '../api/api.ts'
+import { NodeError } from '../api/errors.ts'
+import type { RestrictedCids } from '../restricted/restricted-cids.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+import { pathMissing } from './listing-errors.ts'
+
+/** For one page, including the waits of a busy peer. A page takes 8 s at 128 kbit/s. */
+const PAGE_MS = 30_000
+const MIN_RETRY_MS = 10
+
+export interface PeerFoldersPorts {
+  self: PeerKey
+  ownPage(request: FolderRequest): FolderPage
+  /** Dials the peer if necessary, and keeps that connection open. @throws NodeError `unreachable` */
+  reach(peer: PeerKey, signal: AbortSignal): Promise<AsyncDisposable | undefined>
+  list(peer: PeerKey, request: FolderRequest, signal: AbortSignal): Promise<LibraryMessage>
+  /** Of a connected peer, from its catalog. */
+  wholeList(peer: PeerKey, options: AskOptions): AsyncIterable<ListedEntry>
+  restrictedCids: Pick<RestrictedCids, 'add'>
+  isBlocked(cid: string): boolean
+  nameOf(peer: PeerKey): string
+}
+
+/** Versions up to 0.3.0 send only their whole list. */
+export class ListUnsupported extends Error {}
+
+export class PeerFolders {
+  readonly #ports: PeerFoldersPorts
+
+  constructor(ports: PeerFoldersPorts) {
+    this.#ports = ports
+  }
+
+  /** At least one. @throws ListUnsupported before the first; NodeError `unreachable` or `bad-content` */
+  async *pages(peer: PeerKey, path: string, depth: Depth, options: AskOptions): AsyncGenerator<FolderPage> {
+    const { self, ownPage, reach } = this.#ports
+    const { signal, publicOnly } = options
+    await using connections = new AsyncDisposableStack()
+    for (let after: Item | undefined; ; await yieldTurn(undefined, { signal })) {
+      if (peer !== self) connections.use(await reach(peer, signal))
+      const request = { path, depth, after }
+      const page =
+        peer === self ? ownPage(request) : await this.#ask(peer, { ...request, publicOnly }, signal)
+      yield peer === self ? page : await this.#admit(peer, page)
+      if (!page.more) return
+      after = page.items.at(-1)
+    }
+  }
+
+  async *wholeList(peer: PeerKey, options: AskOptions): AsyncGenerator<ListedEntry> {
+    await using _connection = await this.#ports.reach(peer, options.signal)
+    yield* this.#ports.wholeList(peer, options)
+  }
+
+  /** The entries at and below a path, in path order. @throws NodeError `not-found`, or as `pages` */
+  async *entries(peer: PeerKey, path: string, options: BrowseOptions): AsyncGenerator<ListedEntry> {
+    const { collapseAbove, summary = {} } = options
+    let isFound = path === ''
+    try {
+      if (collapseAbove !== undefined && (await this.#countFiles(peer, path, options)) > collapseAbove)
+        summary.collapsed = true
+      const depth = summary.collapsed ? 'children' : 'all'
+      for await (const { items, listing } of this.pages(peer, path, depth, options)) {
+        if (listing !== 'whole') summary.incomplete = listing
+        isFound ||= items.length > 0
+        for (const item of items)
+          yield* isFolder(item) && depth === 'all'
+            ? item.entries.map(each => entryOf({ ...item, ...each }))
+            : [entryOf(item)]
+      }
+    } catch (error) {
+      if (!(error instanceof ListUnsupported)) throw error
+      return yield* byPath(below(path, this.wholeList(peer, options)))
+    }
+    if (!isFound) throw pathMissing(path, summary.incomplete)
+  }
+
+  async #countFiles(peer: PeerKey, path: string, options: AskOptions): Promise<number> {
+    for await (const { items, more } of this.pages(peer, path, 'item', options))
+      return more ? Infinity : items.reduce((sum, { files }) => sum + files, 0)
+    return 0
+  }
+
+  async #ask(peer: PeerKey, request: FolderRequest, signal: AbortSignal): Promise<FolderPage> {
+    const { list, nameOf } = this.#ports
+    using limit = timeLimit(PAGE_MS, signal)
+    let answer: LibraryMessage
+    try {
+      for (answer = await list(peer, request, limit.signal); answer.type === 'busy'; ) {
+        await wait(Math.min(MIN_RETRY_MS + answer.retryMs, PAGE_MS), undefined, { signal: limit.signal })
+        answer = await list(peer, request, limit.signal)
+      }
+    } catch (cause) {
+      signal.throwIfAborted()
+      const message = `${nameOf(peer)} ${request.after ? 'stopped sending its file list' : 'cannot be reached'}`
+      throw new NodeError({ code: 'unreachable', reason: 'peer-unreachable', message }, { cause })
+    }
+    if (answer.type === 'unsupported' && request.after === undefined) throw new ListUnsupported()
+    if (answer.type === 'listed' && answers(answer, request)) return answer
+    throw new NodeError({ code: 'bad-content', message: `${nameOf(peer)} sent an invalid file list` })
+  }
+
+  /** A restricted cid is saved as such before anybody sees it, so that it is never flooded. */
+  async #admit(peer: PeerKey, page: FolderPage): Promise<FolderPage> {
+    const { restrictedCids, isBlocked } = this.#ports
+    const items = page.items.filter(({ cid }) => cid === undefined || !isBlocked(cid))
+    const restricted = items.flatMap(item => (item.restricted ? [entryOf(item), ...item.entries] : []))
+    await restrictedCids.add(
+      [peer],
+      restricted.filter(({ cid }) => cid !== '')
+    )
+    return { ...page, items }
+  }
+}
+
+/** The cid of a folder that is not built is empty. */
+export function entryOf(item: Item): ListedEntry {
+  const { cid = '', path, size, mime, modified, restricted, hasNamesake } = item
+  const entry = { cid, name: posix.basename(path), path, size, mime, modified }
+  return { ...entry, ...(restricted && { restricted }), ...(hasNamesake && { uniquePath: uniquePath(item) }) }
+}
+
+/** The item's path, beginning as `requested` does. Undefined if it is not at or below that. */
+export function pathWithin(requested: string, item: Item): string | undefined {
+  if (requested === '') return item.hasNamesake ? uniquePath(item) : item.path
+  return [item.path, uniquePath(item)].find(path => `${path}/`.startsWith(`${requested}/`))
+}
+
+function answers({ items }: FolderPage, { path, after, publicOnly }: FolderRequest): boolean {
+  return items.every((item, i) => {
+    const previous = items[i - 1] ?? after
+    const isInOrder = previous === undefined || comparePositions(previous, item) < 0
+    return isInOrder && pathWithin(path, item) !== undefined && !(publicOnly && item.restricted)
+  })
+}

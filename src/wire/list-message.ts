@@ -1,0 +1,102 @@
+/**
+ * The `list` request of the library protocol, and its answer.
+ */
+import { checkOwnPath, ENTRY, type Entry, MIME } from './entry.ts'
+import * as form from './form.ts'
+import type * as pb from './generated/library.js'
+import { MAX_FOUND_ENTRIES, MAX_PATH_BYTES, MAX_SHARE_ID_BYTES } from './limits.ts'
+import { LISTING, type ListingState } from './listing.ts'
+
+export const MAX_FOLDER_ENTRIES = 16
+const DEPTHS = ['item', 'children', 'all'] as const
+
+export type Depth = (typeof DEPTHS)[number]
+
+export interface Position {
+  path: string
+  /** Its id. */
+  share: string
+}
+
+export interface FolderRequest {
+  /** Empty for all shares. Its first part is the name of a share, or its `uniqueName`. */
+  path: string
+  depth: Depth
+  /** The last item of the previous page. */
+  after?: Position | undefined
+  publicOnly?: boolean | undefined
+}
+
+/** A file, or a folder with the totals of the files below it. */
+export interface Item extends Position, Pick<Entry, 'size' | 'mime' | 'modified'> {
+  /** Undefined for a folder that is not built. */
+  cid?: string | undefined
+  files: number
+  /** Of a folder: its entries in the catalog. */
+  entries: Entry[]
+  restricted?: true | undefined
+  /** The requester can see another share with the same name. */
+  hasNamesake?: true | undefined
+  /** Its share is a download or a replica, so the provider is not its author. */
+  isCopy?: true | undefined
+}
+
+export interface FolderPage {
+  items: Item[]
+  more: boolean
+  listing: ListingState
+}
+
+const POSITION = {
+  path: form.checked(form.text(MAX_PATH_BYTES), checkOwnPath),
+  share: form.checked(form.text(MAX_SHARE_ID_BYTES), id => /^[\w-]+$/.test(id))
+}
+
+export const LIST = form.record<FolderRequest, pb.List>({
+  path: form.text(MAX_PATH_BYTES + MAX_SHARE_ID_BYTES + 1),
+  depth: form.word(DEPTHS),
+  after: form.optional(form.record<Position, pb.Position>(POSITION)),
+  publicOnly: form.flag
+})
+
+const ITEM = form.record<Item, pb.Item>(
+  {
+    ...POSITION,
+    cid: form.orEmpty(form.cid, form.NO_BYTES),
+    size: form.count,
+    mime: MIME,
+    modified: form.count,
+    files: form.count,
+    entries: form.list(ENTRY, MAX_FOLDER_ENTRIES),
+    restricted: form.flag,
+    hasNamesake: form.flag,
+    isCopy: form.flag
+  },
+  item => (isFolder(item) ? item.entries.every(({ path }) => path === item.path) : item.cid !== undefined)
+)
+
+export const LISTED = form.record<FolderPage, pb.Listed>(
+  { items: form.list(ITEM, MAX_FOUND_ENTRIES), more: form.bool, listing: LISTING },
+  ({ items, more }) => items.length > 0 || !more
+)
+
+export function isFolder({ mime }: Pick<Item, 'mime'>): boolean {
+  return mime === 'inode/directory'
+}
+
+/** The order of a listing. */
+export function comparePositions(a: Position, b: Position): number {
+  const [first, second] = a.path === b.path ? [a.share, b.share] : [a.path, b.path]
+  return first < second ? -1 : Number(first > second)
+}
+
+/** Tells a share from others with its name: `Music~1a2b3c4d`, or `notes~1a2b3c4d.txt` for a file. */
+export function uniqueName(name: string, share: string, isFile: boolean): string {
+  const dot = isFile ? name.lastIndexOf('.') : -1
+  return dot > 0 ? `${name.slice(0, dot)}~${share}${name.slice(dot)}` : `${name}~${share}`
+}
+
+export function uniquePath(item: Item): string {
+  const [name = ''] = item.path.split('/', 1)
+  return uniqueName(name, item.share, name === item.path && !isFolder(item)) + item.path.slice(name.length)
+}
