@@ -23,6 +23,7 @@ export {
   matches,
   matchesFilters,
   matchesWords,
+  matchingFolderOf,
   type ParsedQuery,
   parseQuery,
   wordCount

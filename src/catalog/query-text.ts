@@ -130,6 +130,17 @@ export function matchesWords(query: ParsedQuery, words: readonly string[]): bool
   )
 }
 
+/** The topmost folder of a path that has all the words of the query. */
+export function matchingFolderOf(query: ParsedQuery, path: string): string | undefined {
+  if (query.words.length === 0) return undefined
+  let folder: string | undefined
+  for (let end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1)) {
+    if (!matchesWords(query, wordsOf(path.slice(0, end)))) break
+    folder = path.slice(0, end)
+  }
+  return folder
+}
+
 function hasWord({ joined }: ParsedQuery, words: readonly string[], word: string): boolean {
   return hasBeginning(words, word) || words.includes(word) || words.includes(joined.get(word) ?? word)
 }

@@ -200,14 +200,14 @@ async function* shown(
   const hits = new Map<number, Hit>()
   const rowOf = (hit: Hit): LiveRow => ({ row: hit.row, text: hitLine(hit, screen) })
   let isSettled = false
-  const settle = (isDone = false): void => {
+  const settle = (done?: SearchDone): void => {
     const grouped = hitFolders(confirmedFirst(hits.values())).flatMap(folder => folder.hits)
-    if (!isSettled) rows.settle([...grouped.map(rowOf), ...(isDone ? folderRows(grouped, screen) : [])])
+    if (!isSettled) rows.settle([...grouped.map(rowOf), ...(done ? folderRows(grouped, done, screen) : [])])
     isSettled = true
   }
   try {
     for await (const event of events) {
-      if (event.type === 'done') settle(true)
+      if (event.type === 'done') settle(event)
       else {
         hits.set(event.row, event)
         rows.show(rowOf(event))
@@ -228,7 +228,8 @@ async function* streamed(
   const numbered = new Map<number, Hit>()
   const print = (text: string): void => void screen.write(`${fitted(text, screen)}\n`)
   for await (const event of events) {
-    if (event.type === 'done') for (const { text } of folderRows([...numbered.values()], screen)) print(text)
+    if (event.type === 'done')
+      for (const { text } of folderRows([...numbered.values()], event, screen)) print(text)
     else if (event.row <= MAX_LISTED_ROWS) numbered.set(event.row, event)
     if (event.type === 'hit') print(hitLine(event, screen))
     yield event
@@ -269,7 +270,9 @@ export function hitLine(hit: Hit, screen: Partial<Screen> = {}): string {
 }
 
 /** In the columns of `hitLine`. The size is left out: only that of the hits is known. */
-function folderRows(hits: readonly Hit[], screen: Screen): LiveRow[] {
+function folderRows(hits: readonly Hit[], done: SearchDone, screen: Screen): LiveRow[] {
+  // A node of an earlier version gives these numbers to other folders.
+  if (!('coverage' in done)) return []
   const providers = new Map(hits.map(hit => placeOf(hit).provider).map(each => [each?.peerId, each]))
   return hitFolderRows(hits).map(({ row, name, path, peerId, files }) => {
     const provider = providers.get(peerId)

@@ -42,6 +42,10 @@ export const hitSchema = z
     path: z.string(),
     size: z.number(),
     mime: z.string(),
+    matchingFolder: z
+      .string()
+      .optional()
+      .meta({ description: 'the topmost folder above it that matches the query by itself' }),
     providers: z.array(providerSchema),
     restricted: z.literal(true).optional(),
     stage: stageSchema,

@@ -22,20 +22,20 @@ const REPLICAS_OF_ONE_AUTHOR = /^replica of \w{40,}$/
 
 type Listed = Pick<Entry, 'path' | 'size' | 'mime'>
 
-/** The folders above hits, except those that are hits themselves, and whole shares with a single hit. */
+/** The folders that group several hits or match the query, except those that are hits themselves. */
 export function hitFolderRows(hits: Iterable<Hit>): FolderRow[] {
   const all = [...hits]
   const last = all.reduce((most, { row }) => Math.max(most, row), 0)
   if (last >= MAX_LISTED_ROWS) return []
   const rows = Map.groupBy(all, hit => placeOf(hit).provider?.peerId ?? '')
     .entries()
-    .flatMap(([peerId, own]) =>
-      subfolderRows(
+    .flatMap(([peerId, own]) => {
+      const matching = new Set(own.map(hit => hit.matchingFolder))
+      return subfolderRows(
         own.map(hit => ({ ...hit, path: placeOf(hit).path })),
         peerId
-      )
-    )
-    .filter(({ path, files }) => path.includes('/') || files > 1)
+      ).filter(({ path, files }) => files > 1 || (path.includes('/') && matching.has(path)))
+    })
     .toArray()
   return rows
     .sort((a, b) => compareNames(a.path, b.path) || compareNames(a.peerId, b.peerId))

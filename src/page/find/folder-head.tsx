@@ -5,6 +5,7 @@ import { folderTarget, placeOf } from '../../base/hit-folders.ts'
 import type { Hit } from '../../node/api/api.ts'
 import { download, shownName, status } from '../api/live.ts'
 import { FollowButton } from '../follow/follow-button.tsx'
+import { folderOf } from '../search/hits.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { Island } from '../ui/parts.tsx'
 import { report, say } from '../ui/toast.tsx'
@@ -13,12 +14,12 @@ import { words } from '../words/words.ts'
 /** Of a deeper path, only the last folders are shown. */
 const MAX_PARTS = 8
 
-/** @param hit - any hit in the folder */
-export function FolderHead({ hit }: { hit: Hit }) {
+/** @param hit - any hit in the folder @param isLoose - it only ends the folder before it */
+export function FolderHead({ hit, isLoose = false }: { hit: Hit; isLoose?: boolean }) {
   const w = words.value
   const { provider, path: hitPath } = placeOf(hit)
   const parts = hitPath.split('/').slice(0, -1)
-  if (provider === undefined || parts.length === 0) return <li class="folder-head loose">{w.notInFolder}</li>
+  if (provider === undefined || isLoose) return <li class="folder-head loose">{w.otherResults}</li>
   const { peerId } = provider
   const isOwn = peerId === status.value?.peerId
   const folders = parts.map((name, i) => ({ name, path: parts.slice(0, i + 1).join('/') })).slice(-MAX_PARTS)
@@ -60,5 +61,19 @@ export function FolderHead({ hit }: { hit: Hit }) {
         ))}
       </div>
     </li>
+  )
+}
+
+/** Names the folder of a hit that has no heading, at the end of a line. */
+export function FolderLink({ hit }: { hit: Hit }) {
+  const { provider, path } = placeOf(hit)
+  if (provider === undefined || !path.includes('/')) return null
+  return (
+    <>
+      {', '}
+      <BrowseLink class="in-folder" at={provider.peerId} path={path.slice(0, path.lastIndexOf('/'))}>
+        <bdi>{folderOf({ path })}</bdi>
+      </BrowseLink>
+    </>
   )
 }

@@ -5,7 +5,7 @@
 import { useComputed, useSignal, useSignalEffect } from '@preact/signals'
 import type { Hit } from '../../node/api/api.ts'
 import { downloads, isMoving, pauseOrResume, peers, shownName, status } from '../api/live.ts'
-import { downloadOf, type Filter, folderKey, oneOfEachFolder, presence, shown } from '../search/hits.ts'
+import { downloadOf, type Filter, headingKeys, oneOfEachFolder, presence, shown } from '../search/hits.ts'
 import * as search from '../search/search.ts'
 import { piecesOf, progressOf } from '../transfers/progress.ts'
 import { explainMessage } from '../ui/attempt.ts'
@@ -17,7 +17,7 @@ import { report } from '../ui/toast.tsx'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 import { Filters } from './filters.tsx'
-import { FolderHead } from './folder-head.tsx'
+import { FolderHead, FolderLink } from './folder-head.tsx'
 import { Preview } from './preview.tsx'
 import { YouHaveIt } from './you-have-it.tsx'
 
@@ -41,6 +41,7 @@ export function Results() {
   if (search.hits.value.length === 0) return null
   const count = rows.value.length
   const { from, visible } = partOf(rows.value, page.value)
+  const headings = headingKeys(visible)
   const connected = new Set(peers.value.map(({ peerId }) => peerId))
   const turn = (to: number): void => {
     page.value = to
@@ -71,10 +72,10 @@ export function Results() {
         {visible.flatMap((hit, i) => {
           if (isOnlyFolders && kindOf(hit.mime) !== 'folder')
             return [<FolderHead key={`folder ${hit.row}`} hit={hit} />]
-          const before = visible[i - 1]
-          const startsFolder = folderKey(hit) !== (before === undefined ? '' : folderKey(before))
-          const row = <HitRow key={hit.row} hit={hit} self={self} connected={connected} />
-          return startsFolder ? [<FolderHead key={`folder ${hit.row}`} hit={hit} />, row] : [row]
+          const isLoose = headings[i] === ''
+          const row = <HitRow key={hit.row} hit={hit} self={self} connected={connected} isLoose={isLoose} />
+          if (headings[i] === (headings[i - 1] ?? '')) return [row]
+          return [<FolderHead key={`folder ${hit.row}`} hit={hit} isLoose={isLoose} />, row]
         })}
       </ul>
       <Pages label={w.results} from={from} count={count} onTurn={turn} />
@@ -82,7 +83,18 @@ export function Results() {
   )
 }
 
-function HitRow({ hit, self, connected }: { hit: Hit; self: string; connected: ReadonlySet<string> }) {
+/** @param isLoose - no heading names its folder */
+function HitRow({
+  hit,
+  self,
+  connected,
+  isLoose
+}: {
+  hit: Hit
+  self: string
+  connected: ReadonlySet<string>
+  isLoose: boolean
+}) {
   const w = words.value
   const kind = kindOf(hit.mime)
   const { people, here, isGone, isMine } = presence(hit, self, connected)
@@ -122,6 +134,7 @@ function HitRow({ hit, self, connected }: { hit: Hit; self: string; connected: R
             ) : (
               hit.mime || labelOf(hit.name)
             )}
+            {isLoose && <FolderLink hit={hit} />}
           </p>
         )}
         {download === undefined && latest?.state === 'failed' && (

@@ -76,8 +76,19 @@ export function oneOfEachFolder(hits: readonly Hit[]): Hit[] {
   return hitFolders(hits).flatMap(folder => (folder.path === '' ? [] : folder.hits.slice(0, 1)))
 }
 
+/** For each row, the key of the folder that heads it. Empty unless that folder groups several rows or matches the query. */
+export function headingKeys(rows: readonly Hit[]): string[] {
+  const keys = rows.map(folderKey)
+  return rows.map((hit, i) => {
+    const key = keys[i] as string
+    const { path } = placeOf(hit)
+    const isMatch = hit.matchingFolder === path.slice(0, path.lastIndexOf('/'))
+    return isMatch || key === keys[i - 1] || key === keys[i + 1] ? key : ''
+  })
+}
+
 /** Equal for the hits of one folder; empty for those that are shares themselves. */
-export function folderKey(hit: Hit): string {
+function folderKey(hit: Hit): string {
   const place = placeOf(hit)
   return folderOf(place) === '' ? '' : `${place.provider?.peerId}/${folderOf(place)}`
 }

@@ -538,7 +538,7 @@ export const en = {
   refusedHelp: 'You do not have permission to open this. Ask the administrator for access.',
   similar: (text: string, prefixes: string) =>
     `No exact match for “${text}”. These are the matches for “${prefixes}”.`,
-  notInFolder: 'Shared individually',
+  otherResults: 'Other results',
   openFolder: 'open the folder',
   getFolder: 'Get folder',
   getFolderNamed: (name: string) => `Get folder ${name}`,

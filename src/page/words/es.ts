@@ -547,7 +547,7 @@ export const es: Words = {
   refusedHelp: 'Tu cuenta no puede abrir esto. Quien administra este nodo puede darte más permisos.',
   similar: (text, prefixes) =>
     `No hay coincidencias exactas con «${text}». Estos son los resultados de «${prefixes}».`,
-  notInFolder: 'Compartidos por separado',
+  otherResults: 'Otros resultados',
   openFolder: 'abrir la carpeta',
   getFolder: 'Obtener carpeta',
   getFolderNamed: name => `Obtener carpeta ${name}`,

@@ -38,6 +38,8 @@ export interface Row {
   path: string
   size: number
   mime: string
+  /** The topmost folder above it that matches the query by itself. */
+  matchingFolder?: string | undefined
   providers: RowProvider[]
   stage: Stage
   elapsedMs: number

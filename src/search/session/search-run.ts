@@ -4,8 +4,9 @@
  * The node and the simulator drive this same class. They differ in the functions by which it reaches other peers.
  */
 import type { Counters } from '../../base/counters.ts'
+import { placeOf } from '../../base/hit-folders.ts'
 import type { PeerKey, Random } from '../../base/ports.ts'
-import { matches, type ParsedQuery, rank } from '../../catalog/index.ts'
+import { matches, matchingFolderOf, type ParsedQuery, rank } from '../../catalog/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { IndexHit } from '../../wire/index-message.ts'
 import type { FindRequest } from '../../wire/library-message.ts'
@@ -211,7 +212,7 @@ export class SearchRun {
 
   #do(step: Step): void {
     const { ports } = this.#options
-    for (const event of step.events) ports.onEvent(event)
+    for (const event of step.events) ports.onEvent(this.#withFolder(event))
     if (this.#session.isClosing) this.#closing.abort()
     if (this.#session.isDone) this.#end(false)
     for (const command of step.commands) {
@@ -223,6 +224,12 @@ export class SearchRun {
       else if (command.kind === 'confirm') this.#confirm(command)
       else this.#sendDecoy(command)
     }
+  }
+
+  #withFolder(event: SessionEvent): SessionEvent {
+    if (event.type === 'done') return event
+    const matchingFolder = matchingFolderOf(this.#options.query, placeOf(event).path)
+    return matchingFolder === undefined ? event : { ...event, matchingFolder }
   }
 
   #read(cursor: string | undefined): void {

@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict'
+import { matchingFolderOf, parseQuery } from '../../../../src/catalog/index.ts'
+import type { Hit } from '../../../../src/node/api/api.ts'
+import { hitFolderRows } from '../../../../src/node/search/folder-rows.ts'
+import { headingKeys } from '../../../../src/page/search/hits.ts'
+
+function foldersShown(text: string, paths: string[]): { terminal: string[]; page: string[] } {
+  const hits = paths.map(
+    (path, i): Hit => ({
+      row: i + 1,
+      cid: path,
+      name: path,
+      path,
+      size: 1,
+      mime: '',
+      matchingFolder: matchingFolderOf(parseQuery(text, 0), path),
+      providers: [{ peerId: 'ana', nickname: '', how: 'known', confirmed: true }],
+      stage: 'catalogue',
+      elapsedMs: 0
+    })
+  )
+  return {
+    terminal: hitFolderRows(hits).map(({ row, path }) => `${row} ${path}`),
+    page: [...new Set(headingKeys(hits))].filter(Boolean)
+  }
+}
+
+describe('Folders in search results', () => {
+  it('omits folders with a single hit', () => {
+    const paths = Array.from({ length: 20 }, (_, i) => `Music/Band ${i}/Album/rain.mp3`)
+    assert.deepEqual(foldersShown('rain', paths), { terminal: ['21 Music'], page: [] })
+  })
+
+  it('shows folders that group several hits or match the query', () => {
+    const paths = ['M/A/rain 1.mp3', 'M/A/rain 2.mp3', 'M/B/Rain/1.mp3', 'M/Rain/C/1.mp3']
+    assert.deepEqual(foldersShown('rain', paths), {
+      terminal: ['5 M', '6 M/A', '7 M/B/Rain', '8 M/Rain'],
+      page: ['ana/M / A', 'ana/M / B / Rain']
+    })
+  })
+})
