@@ -26,6 +26,7 @@ import { badInput, conflict, hasFault, listed, type NodeError, notFound } from '
 import type { Target } from './download/download-record.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
 import type { Listings } from './listings/listings.ts'
+import type { PeerFolders } from './listings/peer-folders.ts'
 import { filesNamed, onlyFile } from './named-files.ts'
 import type { HostView } from './node-ports.ts'
 import type { Contacts } from './peers/ports.ts'
@@ -47,6 +48,8 @@ interface Nicknames {
 
 export interface TargetPorts {
   resolveFolder: Listings['resolve']
+  /** Never rejects. */
+  uniqueName?: PeerFolders['uniqueName']
   self: PeerKey
   ownNickname?: string
   store: Pick<EntryStore, 'byCid'>
@@ -180,7 +183,9 @@ export class Targets {
         const { cid, name, restricted, from } = await this.#row(typed.text, options)
         if (cid.includes('/')) return await this.#resolve(cid, options)
         if (from !== undefined) this.#ports.finder.name(cid, [from])
-        return { cid, name, restricted, from }
+        const isShare = this.entriesOf(cid).some(({ path, mime }) => path === name && mime === FOLDER_MIME)
+        const unique = isShare && from && (await this.#ports.uniqueName?.(from, { name, cid }, options))
+        return unique ? await this.#atPeer(from, unique, options) : { cid, name, restricted, from }
       }
       case 'peer':
         return await this.#atPeer(typed.peer, typed.path, options)

@@ -247,6 +247,11 @@ describe('Folders of a peer', function () {
         'y.txt'
       ])
       assert.deepEqual((await readdir(join(folder, `got-${outputs}`))).sort(), [x, y].sort())
+      await eventually(async () => {
+        const { hits } = await ben.client.ask('GET /search', { query: { text: 'notes' } })
+        await get(hits.flatMap(({ path, row }) => (path === 'Notes' ? row : [])).join())
+        assert.deepEqual((await readdir(join(folder, `got-${outputs}`))).sort(), [x, y].sort())
+      })
       await assert.rejects(ben.node.follows.add({ target: 'ana/Docs/equal' }), /choose one/)
       const { id, path } = await ben.node.follows.add({ target: `ana/${y}/split` })
       await eventually(async () => assert.deepEqual(await readdir(path), ['y.txt']))

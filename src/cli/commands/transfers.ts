@@ -203,12 +203,10 @@ async function download(
   const share = body.output === undefined ? undefined : await shareAround(node, body.output)
   if (share?.includeReceived)
     out.warn(t`what arrives will be shared with everyone who can read ${safe(share.path)}`)
-  using silence = code
-    ? setTimeout(
-        () => out.note(t`no answer yet: the sender may be offline, or still reading its files`),
-        SENDER_SILENCE_MS
-      )
-    : undefined
+  const unanswered = code
+    ? t`no answer yet: the sender may be offline, or still reading its files`
+    : t`still looking for it: its owner may be offline, or still scanning its files`
+  using silence = setTimeout(() => out.note(unanswered), SENDER_SILENCE_MS)
   if (code) out.note(code === 'lan' ? t`looking for the sender` : t`looking for the sender through the DHT`)
   using progress = await commandProgress({ out, world }, progressText)
   let running: Extract<GetEvent, { type: 'progress' }> | undefined

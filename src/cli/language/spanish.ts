@@ -118,6 +118,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'las copias de {} son públicas; para borrarlas: p2pnode replicas --drop {}',
   'this peer is still scanning its files, so the list is incomplete':
     'este nodo aún está examinando sus archivos, así que la lista está incompleta',
+  'still looking for it: its owner may be offline, or still scanning its files':
+    'todavía se está buscando: puede que su propietario esté desconectado o siga examinando sus archivos',
   'this peer has further files that it cannot list': 'este nodo tiene más archivos que no puede listar',
   'only the first level is shown; open a folder with: p2pnode browse ROW':
     'solo se muestra el primer nivel; para abrir una carpeta: p2pnode browse FILA',

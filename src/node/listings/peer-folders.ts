@@ -25,6 +25,8 @@ import { pathMissing } from './listing-errors.ts'
 /** For one page, including the waits of a busy peer. A page takes 8 s at 128 kbit/s. */
 const PAGE_MS = 30_000
 const MIN_RETRY_MS = 10
+/** A download can start without this answer, from other sources. */
+const NAME_MS = 2_000
 
 export interface PeerFoldersPorts {
   self: PeerKey
@@ -91,6 +93,18 @@ export class PeerFolders {
       return yield* byPath(below(path, this.wholeList(peer, options)))
     }
     if (!isFound) throw pathMissing(path, summary.incomplete)
+  }
+
+  /** Of the share with a name and cid; undefined if no other share has that name. @throws as `pages` */
+  async uniqueName(
+    peer: PeerKey,
+    { name, cid }: Pick<ListedEntry, 'name' | 'cid'>,
+    options: Partial<AskOptions>
+  ): Promise<string | undefined> {
+    using limit = timeLimit(NAME_MS, options.signal ?? new AbortController().signal)
+    for await (const { items } of this.pages(peer, name, 'item', { ...options, signal: limit.signal }))
+      return items.map(entryOf).find(entry => entry.cid === cid)?.uniquePath
+    return undefined
   }
 
   async #countFiles(peer: PeerKey, path: string, options: AskOptions): Promise<number> {

@@ -139,7 +139,7 @@ describe('The requests of a node', () => {
       },
       catalog: {},
       store: { byCid: () => [] },
-      entriesOfPeer: () => Readable.from(offered),
+      peerFolders: { entries: () => Readable.from(offered) },
       downloads: {
         async *get({ target }: { target: { name: string } }) {
           fetched.push(target.name)

@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict'
+import { PeerFolders } from '../../../../src/node/listings/peer-folders.ts'
+import type { LibraryMessage } from '../../../../src/wire/library-message.ts'
+
+const FILE = { cid: 'cid', name: '', share: '1', size: 1, mime: '', modified: 0, files: 1, entries: [] }
+const page = (more: boolean, ...paths: string[]): LibraryMessage => ({
+  type: 'listed',
+  more,
+  listing: 'whole',
+  items: paths.map(path => ({ ...FILE, path }))
+})
+
+function browse(...answers: LibraryMessage[]): Promise<string[]> {
+  const folders = new PeerFolders({
+    self: 'self',
+    ownPage: () => assert.fail(),
+    reach: async () => undefined,
+    list: async () => answers.shift() ?? assert.fail('disconnected'),
+    async *wholeList() {
+      for (const path of ['Music/b', 'Other/c', 'Music/a']) yield { ...FILE, path }
+    },
+    restrictedCids: { add: async () => {} },
+    isBlocked: () => false,
+    nameOf: String
+  })
+  return Array.fromAsync(folders.entries('ana', 'Music', new AbortController()), ({ path }) => path)
+}
+
+describe('PeerFolders', () => {
+  it('retries a busy peer', async () => {
+    assert.deepEqual(
+      await browse(page(true, 'Music/a'), { type: 'busy', retryMs: 1 }, page(false, 'Music/b')),
+      ['Music/a', 'Music/b']
+    )
+  })
+
+  it('reads the whole list of a released peer', async () => {
+    assert.deepEqual(await browse({ type: 'unsupported' }), ['Music/a', 'Music/b'])
+  })
+
+  it('refuses a repeated page, an item outside the folder, and a list that breaks off', async () => {
+    await assert.rejects(browse(page(true, 'Music/a'), page(false, 'Music/a')), /invalid file list/)
+    await assert.rejects(browse(page(false, 'Musical/a')), /invalid file list/)
+    await assert.rejects(browse(page(true, 'Music/a')), /stopped sending/)
+  })
+})
