@@ -1,7 +1,4 @@
-/**
- * How much of other providers' catalogs is cached.
- */
-import type { Entry } from '../wire/entry.ts'
+import { type TaggedEntry, type Tags, tagTexts } from '../wire/tags.ts'
 
 export interface CacheLimits {
   /** A provider with more entries is never cached; searches ask it. */
@@ -27,6 +24,13 @@ export const PAGE_BYTES = 256
 const ENTRY_BYTES = 56
 
 /** The encoded size of entries, within a few bytes each. */
-export function bytesOf(entries: readonly Entry[]): number {
-  return entries.reduce((sum, { path, mime }) => sum + ENTRY_BYTES + Buffer.byteLength(path) + mime.length, 0)
+export function bytesOf(entries: readonly TaggedEntry[]): number {
+  return entries.reduce(
+    (sum, { path, mime, tags }) => sum + ENTRY_BYTES + Buffer.byteLength(path) + mime.length + tagBytes(tags),
+    0
+  )
+}
+
+function tagBytes(tags: Tags | undefined): number {
+  return tagTexts(tags).reduce((sum, text) => sum + 4 + Buffer.byteLength(text), 0)
 }

@@ -2,7 +2,13 @@ export { AllEntries } from './all-entries.ts'
 export { AnnounceBudget } from './announce-budget.ts'
 export { bytesOf, CACHE_LIMITS, type CacheLimits, PAGE_BYTES } from './cache-size.ts'
 export { QueryError } from './errors.ts'
-export { type HeadVerdict, KnownCatalog, type KnownProvider, type Wanted } from './known-catalog.ts'
+export {
+  type HeadVerdict,
+  KnownCatalog,
+  type KnownProvider,
+  type Wanted,
+  withTaggedUncached
+} from './known-catalog.ts'
 export { matchingOffers } from './matching-offers.ts'
 export { OwnCatalog, type PageList, type Published } from './own-catalog.ts'
 export type {
@@ -20,17 +26,21 @@ export type {
 export {
   beginningOf,
   certainWord,
+  dependsOnTags,
+  entryWords,
   matches,
   matchesFilters,
   matchesWords,
   matchingFolderOf,
   type ParsedQuery,
   parseQuery,
+  requiredTags,
   wordCount
 } from './query-text.ts'
 export { rank } from './ranking.ts'
 export { type IdRange, stepSearch } from './search-cursor.ts'
 export { HeadOpener } from './signed-head.ts'
+export { searchWithTags, type TagSearch } from './tag-search.ts'
 export type { RefusedEntry } from './waiting-changes.ts'
 export { wireWordsOf } from './wire-words.ts'
 export { plainText, queryWordsOf, wordsOf } from './words.ts'

@@ -33,6 +33,12 @@ export interface KnownProvider {
   via: PeerKey
   /** Changes whenever its entries are replaced in the cache. Undefined: its newest head is not wholly cached. */
   cacheStamp: number | undefined
+  hasTags?: true | undefined
+}
+
+/** The provider as a query that depends on tags sees it: they are never cached. */
+export function withTaggedUncached(provider: KnownProvider): KnownProvider {
+  return provider.hasTags ? { ...provider, cacheStamp: undefined } : provider
 }
 
 export type HeadVerdict =
@@ -117,7 +123,7 @@ export class KnownCatalog {
   census(): KnownProvider[] {
     const providers: KnownProvider[] = []
     for (const [peer, { signed, hops, introducedBy }] of this.#heads) {
-      const { nickname, seq, files, folders, listing = 'whole' } = signed.head
+      const { nickname, seq, files, folders, hasTags, listing = 'whole' } = signed.head
       if (isEmpty(signed.head)) continue
       providers.push({
         peer,
@@ -128,7 +134,8 @@ export class KnownCatalog {
         isReleased: folders === undefined,
         hops,
         via: introducedBy,
-        cacheStamp: this.#pages.stampOf(peer)
+        cacheStamp: this.#pages.stampOf(peer),
+        ...(hasTags && { hasTags })
       })
     }
     return providers

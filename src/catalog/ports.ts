@@ -19,6 +19,8 @@ export interface SearchRange {
   provider?: PeerKey | undefined
   /** From the previous result. One of another run of the store starts again at the top. */
   cursor?: string | undefined
+  /** Own entries also match by their tags, and come with them. */
+  usesTags?: boolean | undefined
 }
 
 export interface FoundOffers {

@@ -1,11 +1,5 @@
-/**
- * Queries as people write them: `beach "summer tour" -live mime:audio ext:flac size:>10MB newer:7d cid:bafy…`.
- *
- * Words and phrases must all be there. A filter that is repeated asks for any of its values, except `size` and
- * `newer`, which narrow. A colon after anything that is not a filter's name is just punctuation.
- */
-import type { Entry } from '../wire/entry.ts'
 import { MAX_TYPED_QUERY_BYTES } from '../wire/limits.ts'
+import { TAG_FIELDS, type TagField, type TaggedEntry, type Tags, tagTexts } from '../wire/tags.ts'
 import { QueryError } from './errors.ts'
 import { addFilter, FILTER_TERM, isFilter } from './query-filters.ts'
 import { runsOf, wireWordsOf } from './wire-words.ts'
@@ -34,6 +28,7 @@ export interface ParsedQuery {
   exts: string[]
   /** Cids as text, version 1 in base32. Empty: any. */
   cids: string[]
+  tags: TagFilter[]
   /** Bytes, both ends included. */
   minSize: number
   maxSize: number
@@ -41,7 +36,17 @@ export interface ParsedQuery {
   newerThan: number
 }
 
-const TERM = new RegExp(`(-?)"([^"]*)"?|${FILTER_TERM}|\\S+`, 'gi')
+interface TagFilter {
+  field: TagField
+  /** Its words or its phrase. */
+  value: ParsedQuery
+  isExcluded: boolean
+}
+
+/** No space follows the colon: `Title: Subtitle` is a common file name. */
+const TAG_TERM = `(-?)(${TAG_FIELDS.join('|')}):(?:"([^"]*)"?|(\\S+))`
+const TAG_FILTER = new RegExp(`^${TAG_TERM}$`, 'i')
+const TERM = new RegExp(`(-?)"([^"]*)"?|${FILTER_TERM}|${TAG_TERM}|\\S+`, 'gi')
 /** Fewer letters begin too many words; where a name is cut into pairs, each part of it is found anyway. */
 const BEGINNING = new RegExp(`(?:(?![${UNSPACED}])[\\p{L}\\p{N}\\p{M}]){3,}\\*$`, 'u')
 const CURLY_QUOTES = /[“”„«»]/g
@@ -62,7 +67,27 @@ export function parseQuery(text: string, now: number): ParsedQuery {
   if (bytes > MAX_TYPED_QUERY_BYTES)
     throw new QueryError({ code: 'too-long', bytes, limit: MAX_TYPED_QUERY_BYTES })
 
-  const query: ParsedQuery = {
+  const query = emptyQuery(text)
+  for (const [term, minus, quoted] of termsOf(text)) {
+    const filters = quoted == null ? (addTagFilter(query, term) ?? addFilter(query, term, now)) : undefined
+    if (filters !== undefined) {
+      query.filters.push(...filters)
+      query.terms.push(...filters)
+    } else {
+      const isExcluded = quoted == null ? term.startsWith('-') : minus === '-'
+      const hasWords = addWords(query, quoted ?? term, isExcluded, quoted != null)
+      if (hasWords) query.terms.push(quoted == null ? term : `${minus}"${quoted}"`)
+    }
+  }
+  if (query.words.length === 0 && query.filters.every(filter => filter.startsWith('-')))
+    throw new QueryError({ code: 'empty' })
+  query.words = [...new Set(query.words)]
+  query.wireWords = [...new Set(query.wireWords)]
+  return query
+}
+
+function emptyQuery(text: string): ParsedQuery {
+  return {
     text,
     terms: [],
     filters: [],
@@ -74,25 +99,35 @@ export function parseQuery(text: string, now: number): ParsedQuery {
     mimes: [],
     exts: [],
     cids: [],
+    tags: [],
     minSize: 0,
     maxSize: Infinity,
     newerThan: -Infinity
   }
-  for (const [term, minus, quoted] of termsOf(text)) {
-    const filters = quoted == null ? addFilter(query, term, now) : undefined
-    if (filters !== undefined) {
-      query.filters.push(...filters)
-      query.terms.push(...filters)
-    } else {
-      const isExcluded = quoted == null ? term.startsWith('-') : minus === '-'
-      const hasWords = addWords(query, quoted ?? term, isExcluded, quoted != null)
-      if (hasWords) query.terms.push(quoted == null ? term : `${minus}"${quoted}"`)
-    }
-  }
-  if (query.words.length === 0 && query.filters.length === 0) throw new QueryError({ code: 'empty' })
-  query.words = [...new Set(query.words)]
-  query.wireWords = [...new Set(query.wireWords)]
-  return query
+}
+
+/** Reads `artist:nina` or `-album:"at the gate"`. @returns as `addFilter`; a tag's name without a word is no filter */
+function addTagFilter(query: ParsedQuery, term: string): string[] | undefined {
+  const [, minus, name, quoted, word = ''] = TAG_FILTER.exec(term) ?? []
+  if (name === undefined) return undefined
+  const field = name.toLowerCase() as TagField
+  const value = emptyQuery(quoted === undefined ? word : `"${quoted}"`)
+  if (!addWords(value, quoted ?? word, false, quoted !== undefined)) return undefined
+  query.tags.push({ field, value, isExcluded: minus === '-' })
+  return [`${minus}${field}:${value.text}`]
+}
+
+/** For each tag that a match must have, the values of which one must fit. */
+export function requiredTags({ tags }: ParsedQuery): Map<TagField, TagFilter[]> {
+  return Map.groupBy(
+    tags.filter(({ isExcluded }) => !isExcluded),
+    ({ field }) => field
+  )
+}
+
+/** Whether the tags of a file can decide if it matches. */
+export function dependsOnTags({ words, excluded, tags }: ParsedQuery): boolean {
+  return words.length + excluded.length + tags.length > 0
 }
 
 /** Words of a query, of which other nodes take MAX_QUERY_WORDS, whether or not its filters can be read. */
@@ -105,19 +140,36 @@ export function wordCount(text: string): number {
 }
 
 /** Whether `entry` is what `query` asks for. */
-export function matches(query: ParsedQuery, entry: Entry): boolean {
-  return matchesFilters(query, entry) && matchesWords(query, wordsOf(entry.path))
+export function matches(query: ParsedQuery, entry: TaggedEntry): boolean {
+  return matchesFilters(query, entry) && matchesWords(query, entryWords(entry))
+}
+
+/** The words of its path and its tags. An empty word between them keeps a phrase from spanning two. */
+export function entryWords({ path, tags }: TaggedEntry): string[] {
+  return tags === undefined
+    ? wordsOf(path)
+    : [path, ...tagTexts(tags)].flatMap(text => [...wordsOf(text), ''])
 }
 
 /** The part of `matches` that needs no words: cheap, so it goes first. */
-export function matchesFilters(query: ParsedQuery, entry: Entry): boolean {
+export function matchesFilters(query: ParsedQuery, entry: TaggedEntry): boolean {
   return (
     entry.size >= query.minSize &&
     entry.size <= query.maxSize &&
     entry.modified >= query.newerThan &&
     (query.cids.length === 0 || query.cids.includes(entry.cid)) &&
     (query.exts.length === 0 || query.exts.some(ext => hasExt(entry.name, ext))) &&
-    (query.mimes.length === 0 || query.mimes.some(mime => isMime(entry.mime, mime)))
+    (query.mimes.length === 0 || query.mimes.some(mime => isMime(entry.mime, mime))) &&
+    (query.tags.length === 0 || matchesTags(query, entry.tags))
+  )
+}
+
+function matchesTags(query: ParsedQuery, tags: Tags = {}): boolean {
+  const fits = ({ field, value }: TagFilter): boolean => matchesWords(value, wordsOf(tags[field] ?? ''))
+  return (
+    requiredTags(query)
+      .values()
+      .every(filters => filters.some(fits)) && !query.tags.some(filter => filter.isExcluded && fits(filter))
   )
 }
 

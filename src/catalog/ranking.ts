@@ -3,6 +3,7 @@
  */
 import { compareNames } from '../base/hit-folders.ts'
 import type { Entry } from '../wire/entry.ts'
+import { type TaggedEntry, tagTexts } from '../wire/tags.ts'
 import { hasSequence, type ParsedQuery } from './query-text.ts'
 import { wordsFor } from './words.ts'
 
@@ -28,7 +29,15 @@ export function rank<H extends { entry: Entry }>(query: ParsedQuery, hits: reado
 }
 
 /** How well the text of an entry fits; higher is better, only the order means something. */
-export function textScore(query: ParsedQuery, entry: Entry): number {
+export function textScore(query: ParsedQuery, entry: TaggedEntry): number {
+  if (entry.tags === undefined) return nameScore(query, entry)
+  // The title counts as a second name, and artist and album as folders.
+  const { name, tags } = entry
+  const path = [entry.path, ...tagTexts(tags)].join('/')
+  return Math.max(nameScore(query, { name, path }), nameScore(query, { name: tags.title ?? name, path }))
+}
+
+function nameScore(query: ParsedQuery, entry: Pick<Entry, 'name' | 'path'>): number {
   const name = wordsFor(entry.name, query.words)
   const elsewhere = query.words.filter(word => !name.includes(word))
   const inName = query.words.length - elsewhere.length

@@ -2,6 +2,7 @@
  * How features add content to what the core announces, finds and serves.
  */
 import type { PeerKey } from '../base/ports.ts'
+import type { TagSearch } from '../catalog/index.ts'
 import type { Downloads } from '../node/download/downloads.ts'
 import type { ListedShare } from '../node/share/entries/folder-pages.ts'
 import type { Entry } from '../wire/entry.ts'
@@ -14,6 +15,11 @@ export interface Offer {
   /** What a peer may browse, or else this node's own users. */
   listedTo?(peer?: PeerKey): ListedShare[]
   listing?(): ListingState
+  /** Ids of the public shares that have tags. */
+  taggedShares?(): string[]
+  publicTags?(): TagSearch | undefined
+  /** Of the restricted shares that a peer may fetch. */
+  restrictedTags?(peer: string): TagSearch | undefined
   /** Served, and found by this node's own searches, but not announced. */
   unlisted?(): Entry[]
   /** Cids by which this node is to be found in the DHT. */

@@ -46,13 +46,23 @@ export function createRestricted(
 }
 
 /** Lists this node's restricted shares to their audiences. */
-export function serveRestricted({ context, network, restricted: { streams }, shares }: Base): Feature {
+export function serveRestricted({
+  context,
+  network,
+  restricted: { streams },
+  shares,
+  offers
+}: Base): Feature {
   const { events, clock, log } = context
   const { host, access } = network
   const onError = (err: unknown): void => log.debug({ err }, 'restricted shares')
   const answers = new ListingAnswers({
-    entriesFor: peer =>
-      Iterator.from(shares.content.restrictedFor(peer)).filter(({ cid }) => !access.isBlocked(cid)),
+    entriesFor(peer, withTags) {
+      const [tags] = withTags ? offers.all(offer => offer.restrictedTags?.(peer)) : []
+      return Iterator.from(shares.content.restrictedFor(peer))
+        .filter(({ cid }) => !access.isBlocked(cid))
+        .map(entry => tags?.tagged(entry) ?? entry)
+    },
     clock,
     onError
   })

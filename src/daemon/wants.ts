@@ -31,7 +31,7 @@ export function createWants({
   const onError = (err: unknown): void => log.debug({ err }, 'wants')
   const matching: PeerTasks = new PeerTasks(async (peer, signal) => {
     if (wants.saved().length === 0) return
-    for await (const page of listings.pages(peer, signal)) wants.onEntries(peer, page)
+    for await (const page of listings.pages(peer, signal, { tags: true })) wants.onEntries(peer, page)
   }, onError)
   const matchAll = (): void => {
     for (const peer of streams.providers()) matching.request(peer)
@@ -48,6 +48,7 @@ export function createWants({
   const coverage: WantCoverage = new WantCoverage({
     wants: () => wants.saved(),
     census: () => catalog.sync.census(),
+    dependsOnTags: ({ id }) => wants.dependsOnTags(id),
     unmatched: () => new Map([...matching.pending()].map(peer => [peer, links.nickname(peer) ?? ''])),
     pages,
     searches: new WantSearches({
@@ -71,8 +72,8 @@ export function createWants({
     const cached = new Set(
       catalog.sync
         .census()
-        .providers.flatMap(({ peer, cacheStamp, listing }) =>
-          cacheStamp === undefined || listing === 'scanning' ? [] : peer
+        .providers.flatMap(({ peer, cacheStamp, listing, hasTags }) =>
+          cacheStamp === undefined || listing === 'scanning' || hasTags ? [] : peer
         )
     )
     const isKnown = (peer: PeerKey): boolean =>

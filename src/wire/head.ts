@@ -24,6 +24,8 @@ export interface Head {
   listing?: ListingState | undefined
   /** How many of `files` are folders. Undefined: the provider is a released node, without the library protocol. */
   folders?: number | undefined
+  /** Its files also match by their tags, which are not in its pages. */
+  hasTags?: true | undefined
 }
 
 /** A head whose signature was checked, with the envelope that carries it. */
@@ -43,7 +45,8 @@ const HEAD = form.record<Head, pb.Head>({
   nickname: form.nickname,
   pagesRoot: form.exactly(HASH_BYTES),
   listing: form.orEmpty(LISTING, 0),
-  folders: form.optional(form.count)
+  folders: form.optional(form.count),
+  hasTags: form.optionalFlag
 })
 
 /** Payload of a signed envelope. Whether the signer is the provider, and whether `seq` is of our time, is for the caller to check. */

@@ -2,13 +2,14 @@
  * Messages of `/p2pnode/library/1.0.0`: one request to a provider, and one answer.
  */
 
-import { ENTRY, type Entry } from './entry.ts'
+import { ENTRY } from './entry.ts'
 import * as form from './form.ts'
 import { codecOf } from './frame.ts'
 import * as pb from './generated/library.js'
 import { MAX_FOUND_ENTRIES, MAX_LIBRARY_FRAME_BYTES, MAX_TYPED_QUERY_BYTES } from './limits.ts'
 import { type FolderPage, type FolderRequest, LIST, LISTED } from './list-message.ts'
 import { CURSOR, LISTING, type ListingState } from './listing.ts'
+import { besideEntries, type TaggedEntry } from './tags.ts'
 
 export interface FindRequest {
   text: string
@@ -19,7 +20,7 @@ export interface FindRequest {
 
 /** Some of a provider's own matches. A page without entries may have a cursor. */
 export interface FoundPage {
-  entries: Entry[]
+  entries: TaggedEntry[]
   /** Undefined: there are no more matches. */
   cursor?: string | undefined
   listing: ListingState
@@ -42,12 +43,15 @@ const MESSAGE = form.oneOf<LibraryMessage, pb.LibraryMessage>(
       cursor: CURSOR,
       limit: form.whole(1, MAX_FOUND_ENTRIES)
     }),
-    found: form.record({
-      entries: form.list(ENTRY, MAX_FOUND_ENTRIES),
-      cursor: CURSOR,
-      listing: LISTING,
-      files: form.count
-    }),
+    found: besideEntries(
+      MAX_FOUND_ENTRIES,
+      form.record<FoundPage, pb.Found>({
+        entries: form.list(ENTRY, MAX_FOUND_ENTRIES),
+        cursor: CURSOR,
+        listing: LISTING,
+        files: form.count
+      })
+    ),
     list: LIST,
     listed: LISTED,
     busy: form.record({ retryMs: form.uint32 }),

@@ -74,6 +74,8 @@ export const MAX_REPORT_COUNT = 0xffff_ffff
 export const MAX_QUERY_WAIT_MS = 30_000
 /** A position in a provider's matches, bytes of text. Only its author reads it. */
 export const MAX_CURSOR_BYTES = 64
+/** Of each of artist, album and title. */
+export const MAX_TAG_BYTES = 128
 /** Digest of the entries that a receipt covers, bytes. */
 export const RECEIPT_DIGEST_BYTES = 16
 

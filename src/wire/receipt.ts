@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto'
 import type { PeerKey } from '../base/ports.ts'
-import type { Entry } from './entry.ts'
 import { bytesToHex } from './fields.ts'
 import * as form from './form.ts'
 import type * as pb from './generated/search.js'
 import { MAX_QUERY_HITS, MAX_TYPED_QUERY_BYTES, RECEIPT_DIGEST_BYTES, SIGNATURE_BYTES } from './limits.ts'
 import { CURSOR, LISTING, type ListingState, listingToWire } from './listing.ts'
+import { TAG_FIELDS, type TaggedEntry } from './tags.ts'
 
 /** The part of a query that asks providers for receipts. */
 export interface ReceiptRequest {
@@ -48,11 +48,12 @@ export const RECEIPT = form.record<Receipt, pb.Receipt>({
 })
 
 /** Does not depend on their order, which relays may change. Hex. */
-export function entriesDigest(entries: readonly Entry[]): string {
+export function entriesDigest(entries: readonly TaggedEntry[]): string {
   const lines = entries
-    .map(({ cid, path, size, mime, modified }) =>
-      Buffer.from(`${[cid, path, size, mime, modified].join('\0')}\0`)
-    )
+    .map(({ cid, path, size, mime, modified, tags }) => {
+      const texts = tags === undefined ? [] : TAG_FIELDS.map(field => tags[field] ?? '')
+      return Buffer.from(`${[cid, path, size, mime, modified, ...texts].join('\0')}\0`)
+    })
     .sort(Buffer.compare)
   const digest = createHash('sha256').update(Buffer.concat(lines)).digest()
   return bytesToHex(digest.subarray(0, RECEIPT_DIGEST_BYTES))

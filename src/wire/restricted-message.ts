@@ -2,7 +2,7 @@
  * Messages of `/p2pnode/restricted/1.0.0`: a provider lists restricted shares to a peer in their audience.
  */
 
-import { ENTRY, type Entry } from './entry.ts'
+import { ENTRY } from './entry.ts'
 import { WireError } from './errors.ts'
 import * as form from './form.ts'
 import { codecOf } from './frame.ts'
@@ -14,27 +14,37 @@ import {
   MAX_TYPED_QUERY_BYTES
 } from './limits.ts'
 import { LISTING, type ListingState } from './listing.ts'
+import { besideEntries, type TaggedEntry } from './tags.ts'
 
 export interface ListRequest {
   /** A query; empty for all entries. */
   text: string
   limit: number
+  /** Entries also match by their tags, and come with them. */
+  tags?: true | undefined
 }
 
 export type RestrictedMessage =
   | { type: 'notice' }
   | ({ type: 'list' } & ListRequest)
-  | { type: 'listed'; entries: Entry[]; last: boolean; listing?: ListingState }
+  | { type: 'listed'; entries: TaggedEntry[]; last: boolean; listing?: ListingState }
 
-const PAGE = form.record<form.Body<RestrictedMessage, 'listed'>, pb.Listed>({
-  entries: form.list(ENTRY, MAX_RESTRICTED_PAGE_ENTRIES),
-  last: form.bool,
-  listing: form.orEmpty(LISTING, 0)
-})
+const PAGE = besideEntries(
+  MAX_RESTRICTED_PAGE_ENTRIES,
+  form.record<form.Body<RestrictedMessage, 'listed'>, pb.Listed>({
+    entries: form.list(ENTRY, MAX_RESTRICTED_PAGE_ENTRIES),
+    last: form.bool,
+    listing: form.orEmpty(LISTING, 0)
+  })
+)
 
 const MESSAGE = form.oneOf<RestrictedMessage, pb.RestrictedMessage>({
   notice: form.record({}),
-  list: form.record({ text: form.text(MAX_TYPED_QUERY_BYTES), limit: form.whole(1, MAX_RESTRICTED_ENTRIES) }),
+  list: form.record({
+    text: form.text(MAX_TYPED_QUERY_BYTES),
+    limit: form.whole(1, MAX_RESTRICTED_ENTRIES),
+    tags: form.optionalFlag
+  }),
   listed: {
     ...PAGE,
     fromWire(page, field) {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { PeerKey } from '../base/ports.ts'
-import { ENTRY, type Entry } from './entry.ts'
+import { ENTRY } from './entry.ts'
 import { WireError } from './errors.ts'
 import { bytesToHex, count, exactly, textFromBytes, textToBytes, whole } from './fields.ts'
 import * as form from './form.ts'
@@ -21,6 +21,7 @@ import {
   QUERY_ID_BYTES
 } from './limits.ts'
 import { RECEIPT, RECEIPT_REQUEST, type Receipt, type ReceiptRequest } from './receipt.ts'
+import { besideEntry, type TaggedEntry } from './tags.ts'
 
 export interface HitProvider {
   peer: PeerKey
@@ -30,7 +31,8 @@ export interface HitProvider {
 }
 
 export interface WireHit {
-  entry: Entry
+  /** With tags only in answer to a query with `receipts`. */
+  entry: TaggedEntry
   providers: HitProvider[]
 }
 
@@ -115,10 +117,12 @@ const REFUSALS = ['full', 'blocked', 'unwilling'] as const
 const HOWS = ['own', 'known'] as const
 
 const { queryId: id, peer, nickname } = form
-const HIT = form.record<WireHit, pb.Hit>({
-  entry: ENTRY,
-  providers: form.list(form.record({ peer, nickname, how: form.word(HOWS) }), MAX_HIT_PROVIDERS, 1)
-})
+const HIT = besideEntry(
+  form.record<WireHit, pb.Hit>({
+    entry: ENTRY,
+    providers: form.list(form.record({ peer, nickname, how: form.word(HOWS) }), MAX_HIT_PROVIDERS, 1)
+  })
+)
 const VISIT = form.record<Visit, pb.Visit>({
   peer,
   from: peer,

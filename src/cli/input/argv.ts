@@ -16,7 +16,9 @@ const SEARCH_VALUE_FLAGS = new Set([
   '--svg'
 ])
 const VALUE_VALUE_FLAGS = new Set([...COMMON_VALUE_FLAGS, '--as', '--file'])
-const FILTER = /^(?:mime|ext|size|newer|cid):/i
+const FILTER = /^(?:mime|ext|size|newer|cid|artist|album|title):/i
+/** `album:"pastel blues"` after the shell has removed its quotes. */
+const TAG_PHRASE = /^(-?(?:artist|album|title):)([^\s":*]+:?(?: +(?!-\S)[^\s":*]+:?)+)$/i
 const ABOUT = new Set(['-h', '--help', '-V', '--version'])
 
 /**
@@ -69,8 +71,9 @@ export function asksForJson(argv: readonly string[]): boolean {
  * shell and is a phrase, or a filter.
  */
 export function queryText(words: readonly string[]): string {
-  if (words.length === 1) return (words[0] as string).trim()
-  return words.map(word => (isPhrase(word) ? quoted(word.trim()) : word)).join(' ')
+  const terms = words.map(word => word.replace(TAG_PHRASE, '$1"$2"'))
+  if (terms.length === 1) return (terms[0] as string).trim()
+  return terms.map(word => (isPhrase(word) ? quoted(word.trim()) : word)).join(' ')
 }
 
 function isPhrase(word: string): boolean {

@@ -42,6 +42,10 @@ export const hitSchema = z
     path: z.string(),
     size: z.number(),
     mime: z.string(),
+    tags: z
+      .object({ artist: z.string().optional(), album: z.string().optional(), title: z.string().optional() })
+      .optional()
+      .meta({ description: 'of a music file, as a provider claims them' }),
     matchingFolder: z
       .string()
       .optional()

@@ -17,7 +17,7 @@ const SLICE_ENTRIES = 500
 
 export interface ListingAnswersPorts {
   /** Decides what the peer may see. */
-  entriesFor(peer: PeerKey): Iterable<Entry>
+  entriesFor(peer: PeerKey, withTags: boolean): Iterable<Entry>
   clock: Clock
   onError(error: unknown): void
 }
@@ -31,13 +31,17 @@ export class ListingAnswers {
   }
 
   /** @throws QueryError */
-  async *answer(peer: PeerKey, { text, limit }: ListRequest, signal: AbortSignal): AsyncGenerator<Entry> {
+  async *answer(
+    peer: PeerKey,
+    { text, limit, tags }: ListRequest,
+    signal: AbortSignal
+  ): AsyncGenerator<Entry> {
     const now = this.#ports.clock.now()
     await wait(this.#rates.of(peer, now).reserve(1, now), undefined, { signal })
     const query = text === '' ? undefined : parseQuery(text, now)
     let compared = 0
     let found = 0
-    for (const entry of this.#ports.entriesFor(peer)) {
+    for (const entry of this.#ports.entriesFor(peer, tags === true)) {
       if (++compared % SLICE_ENTRIES === 0) await yieldToOthers(undefined, { signal })
       if ((query !== undefined && !matches(query, entry)) || !this.#isEncodable(entry)) continue
       yield entry

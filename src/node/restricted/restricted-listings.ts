@@ -49,8 +49,12 @@ export class RestrictedListings {
     await Promise.all(saving)
   }
 
-  async *pages(provider: PeerKey, signal: AbortSignal): AsyncGenerator<ListedEntry[]> {
-    for await (const page of this.#ports.client.list(provider, EVERYTHING, signal))
+  async *pages(
+    provider: PeerKey,
+    signal: AbortSignal,
+    options?: Pick<ListRequest, 'tags'>
+  ): AsyncGenerator<ListedEntry[]> {
+    for await (const page of this.#ports.client.list(provider, { ...EVERYTHING, ...options }, signal))
       yield this.#visible(provider, page).map(entry => ({ ...entry, restricted: true }))
   }
 
@@ -73,7 +77,11 @@ export class RestrictedListings {
     isPatient = false
   ): Promise<FindAnswer> {
     const { client, onError } = this.#ports
-    const request = { text, limit: Math.min(MAX_RESTRICTED_ENTRIES, Math.max(limit, 2 * Number(cursor))) }
+    const request: ListRequest = {
+      text,
+      tags: true,
+      limit: Math.min(MAX_RESTRICTED_ENTRIES, Math.max(limit, 2 * Number(cursor)))
+    }
     using deadline = isPatient ? undefined : timeLimit(SEARCH_MS, signal)
     const entries: Entry[] = []
     const state: { listing: ListingState } = { listing: 'whole' }

@@ -13,6 +13,7 @@ const CHECK_MS = 1_000
 export interface WantCoveragePorts {
   wants(): SavedWant[]
   census(): Census
+  dependsOnTags(want: SavedWant): boolean
   /** Nicknames of the peers whose restricted shares are still to be matched. */
   unmatched(): Map<PeerKey, string>
   pages: WantPages
@@ -60,7 +61,10 @@ export class WantCoverage {
   }
 
   #gapOf(want: SavedWant, provider: KnownProvider): GapReason | undefined {
-    const { pages, searches } = this.#ports
+    const { pages, searches, dependsOnTags } = this.#ports
+    // Only the provider can match its tags.
+    if (provider.hasTags && dependsOnTags(want))
+      return want.network ? searches.gapOf(want, provider) : 'withheld'
     if (provider.cacheStamp !== undefined) return undefined
     if (want.network) return searches.gapOf(want, provider)
     return pages.hasRead(provider) ? undefined : pages.canRead(provider) ? 'busy' : 'withheld'
@@ -72,10 +76,10 @@ export class WantCoverage {
     const current =
       local.length + network.length === 0
         ? []
-        : census().providers.filter(({ cacheStamp }) => cacheStamp === undefined)
+        : census().providers.filter(({ cacheStamp, hasTags }) => cacheStamp === undefined || hasTags)
     const uncached = current.filter(({ peer }) => this.#uncached.has(peer))
     this.#uncached = new Set(current.map(({ peer }) => peer))
-    pages.update(local.length === 0 ? [] : uncached)
+    pages.update(local.length === 0 ? [] : uncached.filter(({ cacheStamp }) => cacheStamp === undefined))
     searches.update(network, uncached)
   }
 }

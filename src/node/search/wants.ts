@@ -5,12 +5,13 @@
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import {
   certainWord,
+  dependsOnTags,
+  entryWords,
   matches,
   type Offer,
   type ParsedQuery,
   parseQuery,
-  QueryError,
-  wordsOf
+  QueryError
 } from '../../catalog/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import type { Gap, NodeEvent, Want, WantMatch, WantOptions } from '../api/api.ts'
@@ -97,6 +98,11 @@ export class Wants {
 
   accountOf(id: string): string | undefined {
     return this.#items.get(id)?.saved.account
+  }
+
+  dependsOnTags(id: string): boolean {
+    const item = this.#items.get(id)
+    return item !== undefined && dependsOnTags(item.query)
   }
 
   list(): Want[] {
@@ -190,7 +196,7 @@ export class Wants {
   }
 
   #newlyMatching(provider: PeerKey, entry: ListedEntry): Item[] {
-    const candidates = [...new Set(['', ...wordsOf(entry.path)])].flatMap(word => [
+    const candidates = [...new Set(['', ...entryWords(entry)])].flatMap(word => [
       ...(this.#byWord.get(word) ?? [])
     ])
     return candidates.filter(({ known, query, saved }) => {

@@ -2,6 +2,7 @@
  * Hits that were found and are not shown yet. Their senders take turns at filling a page.
  */
 import type { PeerKey } from '../../base/ports.ts'
+import { withTags } from '../../wire/tags.ts'
 import type { StageHit } from './hit-trust.ts'
 import { mergeProviders } from './results.ts'
 
@@ -29,13 +30,14 @@ export class HitPool {
     return this.#hits.values().map(({ hit }) => hit)
   }
 
-  /** A second hit for a cid only adds providers. */
+  /** A second hit for a cid only adds providers and tags. */
   add(hit: StageHit): void {
     const { cid } = hit.entry
     const known = this.#hits.get(cid)
     if (known !== undefined) {
       const providers = mergeProviders(known.hit.providers, hit.providers)
-      this.#hits.set(cid, { ...known, hit: { ...known.hit, providers } })
+      const entry = withTags(known.hit.entry, known.hit.entry.tags ?? hit.entry.tags)
+      this.#hits.set(cid, { ...known, hit: { ...known.hit, providers, entry } })
       return
     }
     this.#hits.set(cid, { hit, order: this.#added++ })

@@ -78,7 +78,7 @@ export class OwnAnswers {
     const query = store.parse(text)
     if (query === undefined) return 'unreadable'
     for (let most = limit; ; ) {
-      const found = store.read(query, { limit: most, provider: self, cursor })
+      const found = store.read(query, { limit: most, provider: self, cursor, usesTags: true })
       if (found.isFailed) return 'failed'
       const entries = found.offers.map(({ entry }) => entry)
       const bytes = bytesOf(entries) + entries.length * entryBytes + RESERVED_BYTES

@@ -332,12 +332,14 @@ export class ProviderRequests {
     else source.state = 'busy'
   }
 
-  /** The word index has the files of the smaller providers. */
+  /** The word index has the files of the smaller providers, but not their tags. */
   #keepLargest(): void {
     const candidates = this.#progress.coverage
       .all()
       .filter(({ isRestricted, state, answers }) => !isRestricted && (state === 'open' || answers > 0))
-    const above = candidates.filter(({ files, isReleased }) => files > this.#indexedFiles && !isReleased)
+    const above = candidates.filter(
+      ({ files, isReleased, hasTags }) => (files > this.#indexedFiles || hasTags) && !isReleased
+    )
     const largest = new Set(
       inTurns(
         above.sort((a, b) => b.files - a.files),

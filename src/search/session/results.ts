@@ -2,7 +2,7 @@
  * The rows of one page of a search: distinct cids in the order they were found, each with its providers.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import type { Entry } from '../../wire/entry.ts'
+import type { TaggedEntry, Tags } from '../../wire/tags.ts'
 import { MAX_COUNTED_PER_PEER, MAX_ROW_PROVIDERS } from '../constants.ts'
 import type { HitDrop } from '../flood/drops.ts'
 
@@ -22,7 +22,7 @@ export interface RowProvider {
 
 /** An entry that fits the query, as a peer sent it or as the catalog has it. */
 export interface Hit {
-  entry: Entry
+  entry: TaggedEntry
   providers: RowProvider[]
   /** The peer that sent it; for the catalog the provider, who signed it. */
   from: PeerKey
@@ -38,6 +38,8 @@ export interface Row {
   path: string
   size: number
   mime: string
+  /** As the first provider that shares them claims. */
+  tags?: Tags | undefined
   /** The topmost folder above it that matches the query by itself. */
   matchingFolder?: string | undefined
   providers: RowProvider[]
@@ -106,10 +108,12 @@ export class SearchResults {
       this.#rows.set(cid, row)
     }
     this.#count(hit)
+    const gainsTags = row.tags === undefined && entry.tags !== undefined
+    if (gainsTags) row.tags = entry.tags
     const before = row.providers
     row.providers = mergeProviders(before, hit.providers)
     if (isNew) return { kind: 'new', row: copyOf(row) }
-    if (row.providers !== before) return { kind: 'changed', row: copyOf(row) }
+    if (row.providers !== before || gainsTags) return { kind: 'changed', row: copyOf(row) }
     const isKnown = hit.providers.every(({ peerId }) => before.some(known => known.peerId === peerId))
     return { kind: 'dropped', reason: isKnown ? 'repeated' : 'row-full' }
   }

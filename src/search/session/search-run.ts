@@ -6,7 +6,14 @@
 import type { Counters } from '../../base/counters.ts'
 import { placeOf } from '../../base/hit-folders.ts'
 import type { PeerKey, Random } from '../../base/ports.ts'
-import { matches, matchingFolderOf, type ParsedQuery, rank } from '../../catalog/index.ts'
+import {
+  dependsOnTags,
+  matches,
+  matchingFolderOf,
+  type ParsedQuery,
+  rank,
+  withTaggedUncached
+} from '../../catalog/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { IndexHit } from '../../wire/index-message.ts'
 import type { FindRequest } from '../../wire/library-message.ts'
@@ -152,6 +159,12 @@ export class SearchRun {
     const around: Surroundings = {
       ...ports,
       nicknameOf: peer => nicknameOf(peer) ?? '',
+      census: () => {
+        const census = ports.census()
+        return dependsOnTags(query)
+          ? { ...census, providers: census.providers.map(withTaggedUncached) }
+          : census
+      },
       canConfirm: ports.confirm !== undefined,
       knownNodes: Math.max(ports.knownNodes(), ports.neighbours().length),
       isLarge: index?.isNeeded === true,
@@ -237,8 +250,20 @@ export class SearchRun {
     const { readsOwnOnly } = this.#session
     const found = store.find(query, readsOwnOnly, cursor, accepts, cursor === undefined ? unlisted : [])
     const records = readsOwnOnly || cursor !== undefined ? [] : (ports.index?.known(query) ?? [])
-    const hits = [...found.hits, ...this.#check('catalogue', session.self, records)]
+    const hits = [...found.hits, ...this.#check('catalogue', session.self, records)].filter(
+      ({ providers }) => !providers.every(({ peerId }) => this.#awaitsTags(peerId))
+    )
     this.#do(this.#session.onRead({ ...found, hits }, ports.now()))
+  }
+
+  /** Whether a provider's answer replaces its cached hits, which lack tags. Those of one that may be offline are kept, unless tags could exclude them. */
+  #awaitsTags(peer: PeerKey): boolean {
+    const { query, session, progress, ports } = this.#options
+    const source = progress.coverage.get(peer)
+    if (source?.hasTags !== true) return false
+    if (source.answers > 0) return true
+    const isAsked = source.state === 'open' && session.strategy === 'auto' && !session.isWithheld
+    return isAsked && (ports.isConnected(peer) || query.excluded.length + query.tags.length > 0)
   }
 
   #ask(query: OpenQuery): void {

@@ -56,10 +56,11 @@ export class StoreSearch {
     ownOnly: boolean,
     cursor?: string,
     accepts: (entry: Entry) => boolean = () => true,
-    unlisted: readonly Entry[] = []
+    unlisted: readonly Entry[] = [],
+    usesTags = true
   ): LocalHits {
     const provider = ownOnly ? this.#options.self : undefined
-    const { offers, ...rest } = this.read(query, { limit: MAX_OFFERS, provider, cursor })
+    const { offers, ...rest } = this.read(query, { limit: MAX_OFFERS, provider, cursor, usesTags })
     const own = unlisted.flatMap(entry =>
       matches(query, entry) ? { provider: this.#options.self, entry } : []
     )
@@ -76,11 +77,11 @@ export class StoreSearch {
     return matchingOffers(store, query, range, beginSlice?.())
   }
 
-  /** The answer to a query without receipts. Undefined: the text cannot be read. `onCut`: there may be more. */
+  /** The answer to a query without receipts, whose route may drop tags. Undefined: the text cannot be read. `onCut`: there may be more. */
   answer(text: string, ownOnly: boolean, limit: number, onCut?: () => void): WireHit[] | undefined {
     const query = this.parse(text)
     if (query === undefined) return undefined
-    const { hits, cursor, isFailed } = this.find(query, ownOnly)
+    const { hits, cursor, isFailed } = this.find(query, ownOnly, undefined, undefined, [], false)
     if (hits.length > limit || cursor !== undefined || isFailed) onCut?.()
     return hits.slice(0, limit).map(({ entry, providers }) => ({
       entry,

@@ -12,6 +12,7 @@ export interface Head {
     pagesRoot: Uint8Array<ArrayBuffer>;
     listing: number;
     folders?: number;
+    hasTags?: boolean;
 }
 export declare namespace Head {
     const codec: () => Codec<Head>;
@@ -59,9 +60,13 @@ export declare namespace Head {
         field: '$.folders';
         value: number;
     }
+    interface HeadHasTagsFieldEvent {
+        field: '$.hasTags';
+        value: boolean;
+    }
     function encode(obj: Partial<Head>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Head>): Head;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Head>): Generator<HeadProviderFieldEvent | HeadNicknameFieldEvent | HeadSeqFieldEvent | HeadTtlSFieldEvent | HeadFilesFieldEvent | HeadBytesFieldEvent | HeadPledgeFreeFieldEvent | HeadPageCountFieldEvent | HeadPagesRootFieldEvent | HeadListingFieldEvent | HeadFoldersFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Head>): Generator<HeadProviderFieldEvent | HeadNicknameFieldEvent | HeadSeqFieldEvent | HeadTtlSFieldEvent | HeadFilesFieldEvent | HeadBytesFieldEvent | HeadPledgeFreeFieldEvent | HeadPageCountFieldEvent | HeadPagesRootFieldEvent | HeadListingFieldEvent | HeadFoldersFieldEvent | HeadHasTagsFieldEvent>;
 }
 export interface Page {
     entries: Entry[];
@@ -401,4 +406,27 @@ export declare namespace EntryKey {
     function encode(obj: Partial<EntryKey>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<EntryKey>): EntryKey;
     function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<EntryKey>): Generator<EntryKeyCidFieldEvent | EntryKeyPathFieldEvent>;
+}
+export interface Tags {
+    artist: Uint8Array<ArrayBuffer>;
+    album: Uint8Array<ArrayBuffer>;
+    title: Uint8Array<ArrayBuffer>;
+}
+export declare namespace Tags {
+    const codec: () => Codec<Tags>;
+    interface TagsArtistFieldEvent {
+        field: '$.artist';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface TagsAlbumFieldEvent {
+        field: '$.album';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface TagsTitleFieldEvent {
+        field: '$.title';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<Tags>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Tags>): Tags;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Tags>): Generator<TagsArtistFieldEvent | TagsAlbumFieldEvent | TagsTitleFieldEvent>;
 }

@@ -519,3 +519,26 @@ export declare namespace EntryKey {
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<EntryKey>): EntryKey;
     function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<EntryKey>): Generator<EntryKeyCidFieldEvent | EntryKeyPathFieldEvent>;
 }
+export interface Tags {
+    artist: Uint8Array<ArrayBuffer>;
+    album: Uint8Array<ArrayBuffer>;
+    title: Uint8Array<ArrayBuffer>;
+}
+export declare namespace Tags {
+    const codec: () => Codec<Tags>;
+    interface TagsArtistFieldEvent {
+        field: '$.artist';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface TagsAlbumFieldEvent {
+        field: '$.album';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface TagsTitleFieldEvent {
+        field: '$.title';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<Tags>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Tags>): Tags;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Tags>): Generator<TagsArtistFieldEvent | TagsAlbumFieldEvent | TagsTitleFieldEvent>;
+}

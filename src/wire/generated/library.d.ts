@@ -59,6 +59,21 @@ export declare namespace LibraryMessage {
         field: '$.found.files';
         value: number;
     }
+    interface LibraryMessageFoundTagsArtistFieldEvent {
+        field: '$.found.tags[].artist';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface LibraryMessageFoundTagsAlbumFieldEvent {
+        field: '$.found.tags[].album';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface LibraryMessageFoundTagsTitleFieldEvent {
+        field: '$.found.tags[].title';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
     interface LibraryMessageBusyRetryMsFieldEvent {
         field: '$.busy.retryMs';
         value: number;
@@ -168,7 +183,7 @@ export declare namespace LibraryMessage {
     }
     function encode(obj: Partial<LibraryMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): LibraryMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): Generator<LibraryMessageFindTextFieldEvent | LibraryMessageFindCursorFieldEvent | LibraryMessageFindLimitFieldEvent | LibraryMessageFoundEntriesCidFieldEvent | LibraryMessageFoundEntriesPathFieldEvent | LibraryMessageFoundEntriesSizeFieldEvent | LibraryMessageFoundEntriesMimeFieldEvent | LibraryMessageFoundEntriesModifiedFieldEvent | LibraryMessageFoundCursorFieldEvent | LibraryMessageFoundListingFieldEvent | LibraryMessageFoundFilesFieldEvent | LibraryMessageBusyRetryMsFieldEvent | LibraryMessageListPathFieldEvent | LibraryMessageListDepthFieldEvent | LibraryMessageListAfterPathFieldEvent | LibraryMessageListAfterShareFieldEvent | LibraryMessageListPublicOnlyFieldEvent | LibraryMessageListedItemsPathFieldEvent | LibraryMessageListedItemsShareFieldEvent | LibraryMessageListedItemsCidFieldEvent | LibraryMessageListedItemsSizeFieldEvent | LibraryMessageListedItemsMimeFieldEvent | LibraryMessageListedItemsModifiedFieldEvent | LibraryMessageListedItemsFilesFieldEvent | LibraryMessageListedItemsEntriesCidFieldEvent | LibraryMessageListedItemsEntriesPathFieldEvent | LibraryMessageListedItemsEntriesSizeFieldEvent | LibraryMessageListedItemsEntriesMimeFieldEvent | LibraryMessageListedItemsEntriesModifiedFieldEvent | LibraryMessageListedItemsRestrictedFieldEvent | LibraryMessageListedItemsHasNamesakeFieldEvent | LibraryMessageListedItemsIsCopyFieldEvent | LibraryMessageListedMoreFieldEvent | LibraryMessageListedListingFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): Generator<LibraryMessageFindTextFieldEvent | LibraryMessageFindCursorFieldEvent | LibraryMessageFindLimitFieldEvent | LibraryMessageFoundEntriesCidFieldEvent | LibraryMessageFoundEntriesPathFieldEvent | LibraryMessageFoundEntriesSizeFieldEvent | LibraryMessageFoundEntriesMimeFieldEvent | LibraryMessageFoundEntriesModifiedFieldEvent | LibraryMessageFoundCursorFieldEvent | LibraryMessageFoundListingFieldEvent | LibraryMessageFoundFilesFieldEvent | LibraryMessageFoundTagsArtistFieldEvent | LibraryMessageFoundTagsAlbumFieldEvent | LibraryMessageFoundTagsTitleFieldEvent | LibraryMessageBusyRetryMsFieldEvent | LibraryMessageListPathFieldEvent | LibraryMessageListDepthFieldEvent | LibraryMessageListAfterPathFieldEvent | LibraryMessageListAfterShareFieldEvent | LibraryMessageListPublicOnlyFieldEvent | LibraryMessageListedItemsPathFieldEvent | LibraryMessageListedItemsShareFieldEvent | LibraryMessageListedItemsCidFieldEvent | LibraryMessageListedItemsSizeFieldEvent | LibraryMessageListedItemsMimeFieldEvent | LibraryMessageListedItemsModifiedFieldEvent | LibraryMessageListedItemsFilesFieldEvent | LibraryMessageListedItemsEntriesCidFieldEvent | LibraryMessageListedItemsEntriesPathFieldEvent | LibraryMessageListedItemsEntriesSizeFieldEvent | LibraryMessageListedItemsEntriesMimeFieldEvent | LibraryMessageListedItemsEntriesModifiedFieldEvent | LibraryMessageListedItemsRestrictedFieldEvent | LibraryMessageListedItemsHasNamesakeFieldEvent | LibraryMessageListedItemsIsCopyFieldEvent | LibraryMessageListedMoreFieldEvent | LibraryMessageListedListingFieldEvent>;
 }
 export interface Find {
     text: Uint8Array<ArrayBuffer>;
@@ -198,6 +213,7 @@ export interface Found {
     cursor: Uint8Array<ArrayBuffer>;
     listing: number;
     files: number;
+    tags: Tags[];
 }
 export declare namespace Found {
     const codec: () => Codec<Found>;
@@ -238,9 +254,24 @@ export declare namespace Found {
         field: '$.files';
         value: number;
     }
+    interface FoundTagsArtistFieldEvent {
+        field: '$.tags[].artist';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface FoundTagsAlbumFieldEvent {
+        field: '$.tags[].album';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface FoundTagsTitleFieldEvent {
+        field: '$.tags[].title';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
     function encode(obj: Partial<Found>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Found>): Found;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Found>): Generator<FoundEntriesCidFieldEvent | FoundEntriesPathFieldEvent | FoundEntriesSizeFieldEvent | FoundEntriesMimeFieldEvent | FoundEntriesModifiedFieldEvent | FoundCursorFieldEvent | FoundListingFieldEvent | FoundFilesFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Found>): Generator<FoundEntriesCidFieldEvent | FoundEntriesPathFieldEvent | FoundEntriesSizeFieldEvent | FoundEntriesMimeFieldEvent | FoundEntriesModifiedFieldEvent | FoundCursorFieldEvent | FoundListingFieldEvent | FoundFilesFieldEvent | FoundTagsArtistFieldEvent | FoundTagsAlbumFieldEvent | FoundTagsTitleFieldEvent>;
 }
 export interface Busy {
     retryMs: number;
@@ -541,4 +572,27 @@ export declare namespace EntryKey {
     function encode(obj: Partial<EntryKey>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<EntryKey>): EntryKey;
     function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<EntryKey>): Generator<EntryKeyCidFieldEvent | EntryKeyPathFieldEvent>;
+}
+export interface Tags {
+    artist: Uint8Array<ArrayBuffer>;
+    album: Uint8Array<ArrayBuffer>;
+    title: Uint8Array<ArrayBuffer>;
+}
+export declare namespace Tags {
+    const codec: () => Codec<Tags>;
+    interface TagsArtistFieldEvent {
+        field: '$.artist';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface TagsAlbumFieldEvent {
+        field: '$.album';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface TagsTitleFieldEvent {
+        field: '$.title';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<Tags>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Tags>): Tags;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Tags>): Generator<TagsArtistFieldEvent | TagsAlbumFieldEvent | TagsTitleFieldEvent>;
 }

@@ -15,6 +15,10 @@ export declare namespace RestrictedMessage {
         field: '$.list.limit';
         value: number;
     }
+    interface RestrictedMessageListTagsFieldEvent {
+        field: '$.list.tags';
+        value: boolean;
+    }
     interface RestrictedMessageListedEntriesCidFieldEvent {
         field: '$.listed.entries[].cid';
         value: Uint8Array<ArrayBuffer>;
@@ -48,9 +52,24 @@ export declare namespace RestrictedMessage {
         field: '$.listed.listing';
         value: number;
     }
+    interface RestrictedMessageListedTagsArtistFieldEvent {
+        field: '$.listed.tags[].artist';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface RestrictedMessageListedTagsAlbumFieldEvent {
+        field: '$.listed.tags[].album';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface RestrictedMessageListedTagsTitleFieldEvent {
+        field: '$.listed.tags[].title';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
     function encode(obj: Partial<RestrictedMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RestrictedMessage>): RestrictedMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RestrictedMessage>): Generator<RestrictedMessageListTextFieldEvent | RestrictedMessageListLimitFieldEvent | RestrictedMessageListedEntriesCidFieldEvent | RestrictedMessageListedEntriesPathFieldEvent | RestrictedMessageListedEntriesSizeFieldEvent | RestrictedMessageListedEntriesMimeFieldEvent | RestrictedMessageListedEntriesModifiedFieldEvent | RestrictedMessageListedLastFieldEvent | RestrictedMessageListedListingFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RestrictedMessage>): Generator<RestrictedMessageListTextFieldEvent | RestrictedMessageListLimitFieldEvent | RestrictedMessageListTagsFieldEvent | RestrictedMessageListedEntriesCidFieldEvent | RestrictedMessageListedEntriesPathFieldEvent | RestrictedMessageListedEntriesSizeFieldEvent | RestrictedMessageListedEntriesMimeFieldEvent | RestrictedMessageListedEntriesModifiedFieldEvent | RestrictedMessageListedLastFieldEvent | RestrictedMessageListedListingFieldEvent | RestrictedMessageListedTagsArtistFieldEvent | RestrictedMessageListedTagsAlbumFieldEvent | RestrictedMessageListedTagsTitleFieldEvent>;
 }
 export interface Notice {
 }
@@ -63,6 +82,7 @@ export declare namespace Notice {
 export interface List {
     text: Uint8Array<ArrayBuffer>;
     limit: number;
+    tags?: boolean;
 }
 export declare namespace List {
     const codec: () => Codec<List>;
@@ -74,14 +94,19 @@ export declare namespace List {
         field: '$.limit';
         value: number;
     }
+    interface ListTagsFieldEvent {
+        field: '$.tags';
+        value: boolean;
+    }
     function encode(obj: Partial<List>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<List>): List;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<List>): Generator<ListTextFieldEvent | ListLimitFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<List>): Generator<ListTextFieldEvent | ListLimitFieldEvent | ListTagsFieldEvent>;
 }
 export interface Listed {
     entries: Entry[];
     last: boolean;
     listing: number;
+    tags: Tags[];
 }
 export declare namespace Listed {
     const codec: () => Codec<Listed>;
@@ -118,9 +143,24 @@ export declare namespace Listed {
         field: '$.listing';
         value: number;
     }
+    interface ListedTagsArtistFieldEvent {
+        field: '$.tags[].artist';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ListedTagsAlbumFieldEvent {
+        field: '$.tags[].album';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ListedTagsTitleFieldEvent {
+        field: '$.tags[].title';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
     function encode(obj: Partial<Listed>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Listed;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Generator<ListedEntriesCidFieldEvent | ListedEntriesPathFieldEvent | ListedEntriesSizeFieldEvent | ListedEntriesMimeFieldEvent | ListedEntriesModifiedFieldEvent | ListedLastFieldEvent | ListedListingFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Generator<ListedEntriesCidFieldEvent | ListedEntriesPathFieldEvent | ListedEntriesSizeFieldEvent | ListedEntriesMimeFieldEvent | ListedEntriesModifiedFieldEvent | ListedLastFieldEvent | ListedListingFieldEvent | ListedTagsArtistFieldEvent | ListedTagsAlbumFieldEvent | ListedTagsTitleFieldEvent>;
 }
 export interface Entry {
     cid: Uint8Array<ArrayBuffer>;
@@ -172,4 +212,27 @@ export declare namespace EntryKey {
     function encode(obj: Partial<EntryKey>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<EntryKey>): EntryKey;
     function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<EntryKey>): Generator<EntryKeyCidFieldEvent | EntryKeyPathFieldEvent>;
+}
+export interface Tags {
+    artist: Uint8Array<ArrayBuffer>;
+    album: Uint8Array<ArrayBuffer>;
+    title: Uint8Array<ArrayBuffer>;
+}
+export declare namespace Tags {
+    const codec: () => Codec<Tags>;
+    interface TagsArtistFieldEvent {
+        field: '$.artist';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface TagsAlbumFieldEvent {
+        field: '$.album';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface TagsTitleFieldEvent {
+        field: '$.title';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<Tags>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Tags>): Tags;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Tags>): Generator<TagsArtistFieldEvent | TagsAlbumFieldEvent | TagsTitleFieldEvent>;
 }

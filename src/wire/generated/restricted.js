@@ -197,6 +197,10 @@ export var List;
                     w.uint32(16);
                     w.uint32(obj.limit);
                 }
+                if (obj.tags != null) {
+                    w.uint32(64);
+                    w.bool(obj.tags);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -215,6 +219,10 @@ export var List;
                         }
                         case 2: {
                             obj.limit = reader.uint32();
+                            break;
+                        }
+                        case 8: {
+                            obj.tags = reader.bool();
                             break;
                         }
                         default: {
@@ -240,6 +248,13 @@ export var List;
                             yield {
                                 field: `${prefix}.limit`,
                                 value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 8: {
+                            yield {
+                                field: `${prefix}.tags`,
+                                value: reader.bool()
                             };
                             break;
                         }
@@ -289,6 +304,12 @@ export var Listed;
                     w.uint32(24);
                     w.uint32(obj.listing);
                 }
+                if (obj.tags != null && obj.tags.length > 0) {
+                    for (const value of obj.tags) {
+                        w.uint32(66);
+                        Tags.codec().encode(value, w);
+                    }
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -296,7 +317,8 @@ export var Listed;
                 const obj = {
                     entries: [],
                     last: false,
-                    listing: 0
+                    listing: 0,
+                    tags: []
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -319,6 +341,15 @@ export var Listed;
                             obj.listing = reader.uint32();
                             break;
                         }
+                        case 8: {
+                            if (opts.limits?.tags != null && obj.tags.length === opts.limits.tags) {
+                                throw new MaxLengthError('Decode error - repeated field "tags" had too many elements');
+                            }
+                            obj.tags.push(Tags.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.tags$
+                            }));
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -328,7 +359,8 @@ export var Listed;
                 return obj;
             }, function* (reader, length, prefix, opts = {}) {
                 const obj = {
-                    entries: 0
+                    entries: 0,
+                    tags: 0
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -361,6 +393,21 @@ export var Listed;
                                 field: `${prefix}.listing`,
                                 value: reader.uint32()
                             };
+                            break;
+                        }
+                        case 8: {
+                            if (opts.limits?.tags != null && obj.tags === opts.limits.tags) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "tags" had too many elements');
+                            }
+                            for (const evt of Tags.codec().stream(reader, reader.uint32(), `${prefix}.tags[]`, {
+                                limits: opts.limits?.tags$
+                            })) {
+                                yield {
+                                    ...evt,
+                                    index: obj.tags
+                                };
+                            }
+                            obj.tags++;
                             break;
                         }
                         default: {
@@ -606,3 +653,105 @@ export var EntryKey;
     }
     EntryKey.stream = stream;
 })(EntryKey || (EntryKey = {}));
+export var Tags;
+(function (Tags) {
+    let _codec;
+    Tags.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.artist != null && obj.artist.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.artist);
+                }
+                if ((obj.album != null && obj.album.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.album);
+                }
+                if ((obj.title != null && obj.title.byteLength > 0)) {
+                    w.uint32(26);
+                    w.bytes(obj.title);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    artist: uint8ArrayAlloc(0),
+                    album: uint8ArrayAlloc(0),
+                    title: uint8ArrayAlloc(0)
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.artist = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.album = reader.bytes();
+                            break;
+                        }
+                        case 3: {
+                            obj.title = reader.bytes();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.artist`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.album`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.title`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Tags.codec());
+    }
+    Tags.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Tags.codec(), opts);
+    }
+    Tags.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Tags.codec(), opts);
+    }
+    Tags.stream = stream;
+})(Tags || (Tags = {}));

@@ -134,6 +134,21 @@ export declare namespace SearchMessage {
         value: number;
         index: number;
     }
+    interface SearchMessageHitsHitsTagsArtistFieldEvent {
+        field: '$.hits.hits[].tags.artist';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface SearchMessageHitsHitsTagsAlbumFieldEvent {
+        field: '$.hits.hits[].tags.album';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface SearchMessageHitsHitsTagsTitleFieldEvent {
+        field: '$.hits.hits[].tags.title';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
     interface SearchMessageHitsReceiptProviderFieldEvent {
         field: '$.hits.receipt.provider';
         value: Uint8Array<ArrayBuffer>;
@@ -241,7 +256,7 @@ export declare namespace SearchMessage {
     }
     function encode(obj: Partial<SearchMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SearchMessage>): SearchMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SearchMessage>): Generator<SearchMessageHelloNicknameFieldEvent | SearchMessageHelloLibraryFieldEvent | SearchMessageWelcomeNicknameFieldEvent | SearchMessageWelcomeLibraryFieldEvent | SearchMessageRefusedReasonFieldEvent | SearchMessageRefusedAddressesFieldEvent | SearchMessageRefusedRetryAfterSFieldEvent | SearchMessageQueryNonceFieldEvent | SearchMessageQueryTextFieldEvent | SearchMessageQueryTtlFieldEvent | SearchMessageQueryHopsFieldEvent | SearchMessageQueryBudgetFieldEvent | SearchMessageQueryOwnOnlyFieldEvent | SearchMessageQueryReportFieldEvent | SearchMessageQueryTraceFieldEvent | SearchMessageQueryWaitMsFieldEvent | SearchMessageQueryReceiptsWholeTextFieldEvent | SearchMessageQueryReceiptsOnlyFieldEvent | SearchMessageQueryReceiptsCursorFieldEvent | SearchMessageHitsIdFieldEvent | SearchMessageHitsHitsEntryCidFieldEvent | SearchMessageHitsHitsEntryPathFieldEvent | SearchMessageHitsHitsEntrySizeFieldEvent | SearchMessageHitsHitsEntryMimeFieldEvent | SearchMessageHitsHitsEntryModifiedFieldEvent | SearchMessageHitsHitsProvidersPeerFieldEvent | SearchMessageHitsHitsProvidersNicknameFieldEvent | SearchMessageHitsHitsProvidersHowFieldEvent | SearchMessageHitsReceiptProviderFieldEvent | SearchMessageHitsReceiptCountFieldEvent | SearchMessageHitsReceiptDigestFieldEvent | SearchMessageHitsReceiptBusyFieldEvent | SearchMessageHitsReceiptListingFieldEvent | SearchMessageHitsReceiptFilesFieldEvent | SearchMessageHitsReceiptCursorFieldEvent | SearchMessageHitsReceiptSignatureFieldEvent | SearchMessageReportIdFieldEvent | SearchMessageReportNodesFieldEvent | SearchMessageReportQueriesFieldEvent | SearchMessageReportAnswersFieldEvent | SearchMessageReportBytesFieldEvent | SearchMessageReportDuplicatesFieldEvent | SearchMessageReportTruncatedFieldEvent | SearchMessageReportVisitsPeerFieldEvent | SearchMessageReportVisitsFromFieldEvent | SearchMessageReportVisitsHopsFieldEvent | SearchMessageReportVisitsHitsFieldEvent | SearchMessageReportVisitsAgainFieldEvent | SearchMessageReportBusyFieldEvent | SearchMessageReportReleasedFieldEvent | SearchMessageCancelIdFieldEvent | SearchMessagePingNonceFieldEvent | SearchMessagePongNonceFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SearchMessage>): Generator<SearchMessageHelloNicknameFieldEvent | SearchMessageHelloLibraryFieldEvent | SearchMessageWelcomeNicknameFieldEvent | SearchMessageWelcomeLibraryFieldEvent | SearchMessageRefusedReasonFieldEvent | SearchMessageRefusedAddressesFieldEvent | SearchMessageRefusedRetryAfterSFieldEvent | SearchMessageQueryNonceFieldEvent | SearchMessageQueryTextFieldEvent | SearchMessageQueryTtlFieldEvent | SearchMessageQueryHopsFieldEvent | SearchMessageQueryBudgetFieldEvent | SearchMessageQueryOwnOnlyFieldEvent | SearchMessageQueryReportFieldEvent | SearchMessageQueryTraceFieldEvent | SearchMessageQueryWaitMsFieldEvent | SearchMessageQueryReceiptsWholeTextFieldEvent | SearchMessageQueryReceiptsOnlyFieldEvent | SearchMessageQueryReceiptsCursorFieldEvent | SearchMessageHitsIdFieldEvent | SearchMessageHitsHitsEntryCidFieldEvent | SearchMessageHitsHitsEntryPathFieldEvent | SearchMessageHitsHitsEntrySizeFieldEvent | SearchMessageHitsHitsEntryMimeFieldEvent | SearchMessageHitsHitsEntryModifiedFieldEvent | SearchMessageHitsHitsProvidersPeerFieldEvent | SearchMessageHitsHitsProvidersNicknameFieldEvent | SearchMessageHitsHitsProvidersHowFieldEvent | SearchMessageHitsHitsTagsArtistFieldEvent | SearchMessageHitsHitsTagsAlbumFieldEvent | SearchMessageHitsHitsTagsTitleFieldEvent | SearchMessageHitsReceiptProviderFieldEvent | SearchMessageHitsReceiptCountFieldEvent | SearchMessageHitsReceiptDigestFieldEvent | SearchMessageHitsReceiptBusyFieldEvent | SearchMessageHitsReceiptListingFieldEvent | SearchMessageHitsReceiptFilesFieldEvent | SearchMessageHitsReceiptCursorFieldEvent | SearchMessageHitsReceiptSignatureFieldEvent | SearchMessageReportIdFieldEvent | SearchMessageReportNodesFieldEvent | SearchMessageReportQueriesFieldEvent | SearchMessageReportAnswersFieldEvent | SearchMessageReportBytesFieldEvent | SearchMessageReportDuplicatesFieldEvent | SearchMessageReportTruncatedFieldEvent | SearchMessageReportVisitsPeerFieldEvent | SearchMessageReportVisitsFromFieldEvent | SearchMessageReportVisitsHopsFieldEvent | SearchMessageReportVisitsHitsFieldEvent | SearchMessageReportVisitsAgainFieldEvent | SearchMessageReportBusyFieldEvent | SearchMessageReportReleasedFieldEvent | SearchMessageCancelIdFieldEvent | SearchMessagePingNonceFieldEvent | SearchMessagePongNonceFieldEvent>;
 }
 export interface Hello {
     nickname: Uint8Array<ArrayBuffer>;
@@ -491,6 +506,21 @@ export declare namespace Hits {
         value: number;
         index: number;
     }
+    interface HitsHitsTagsArtistFieldEvent {
+        field: '$.hits[].tags.artist';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface HitsHitsTagsAlbumFieldEvent {
+        field: '$.hits[].tags.album';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface HitsHitsTagsTitleFieldEvent {
+        field: '$.hits[].tags.title';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
     interface HitsReceiptProviderFieldEvent {
         field: '$.receipt.provider';
         value: Uint8Array<ArrayBuffer>;
@@ -525,11 +555,12 @@ export declare namespace Hits {
     }
     function encode(obj: Partial<Hits>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hits>): Hits;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hits>): Generator<HitsIdFieldEvent | HitsHitsEntryCidFieldEvent | HitsHitsEntryPathFieldEvent | HitsHitsEntrySizeFieldEvent | HitsHitsEntryMimeFieldEvent | HitsHitsEntryModifiedFieldEvent | HitsHitsProvidersPeerFieldEvent | HitsHitsProvidersNicknameFieldEvent | HitsHitsProvidersHowFieldEvent | HitsReceiptProviderFieldEvent | HitsReceiptCountFieldEvent | HitsReceiptDigestFieldEvent | HitsReceiptBusyFieldEvent | HitsReceiptListingFieldEvent | HitsReceiptFilesFieldEvent | HitsReceiptCursorFieldEvent | HitsReceiptSignatureFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hits>): Generator<HitsIdFieldEvent | HitsHitsEntryCidFieldEvent | HitsHitsEntryPathFieldEvent | HitsHitsEntrySizeFieldEvent | HitsHitsEntryMimeFieldEvent | HitsHitsEntryModifiedFieldEvent | HitsHitsProvidersPeerFieldEvent | HitsHitsProvidersNicknameFieldEvent | HitsHitsProvidersHowFieldEvent | HitsHitsTagsArtistFieldEvent | HitsHitsTagsAlbumFieldEvent | HitsHitsTagsTitleFieldEvent | HitsReceiptProviderFieldEvent | HitsReceiptCountFieldEvent | HitsReceiptDigestFieldEvent | HitsReceiptBusyFieldEvent | HitsReceiptListingFieldEvent | HitsReceiptFilesFieldEvent | HitsReceiptCursorFieldEvent | HitsReceiptSignatureFieldEvent>;
 }
 export interface Hit {
     entry?: Entry;
     providers: Provider[];
+    tags?: Tags;
 }
 export declare namespace Hit {
     const codec: () => Codec<Hit>;
@@ -568,9 +599,21 @@ export declare namespace Hit {
         value: number;
         index: number;
     }
+    interface HitTagsArtistFieldEvent {
+        field: '$.tags.artist';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface HitTagsAlbumFieldEvent {
+        field: '$.tags.album';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface HitTagsTitleFieldEvent {
+        field: '$.tags.title';
+        value: Uint8Array<ArrayBuffer>;
+    }
     function encode(obj: Partial<Hit>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hit>): Hit;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hit>): Generator<HitEntryCidFieldEvent | HitEntryPathFieldEvent | HitEntrySizeFieldEvent | HitEntryMimeFieldEvent | HitEntryModifiedFieldEvent | HitProvidersPeerFieldEvent | HitProvidersNicknameFieldEvent | HitProvidersHowFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hit>): Generator<HitEntryCidFieldEvent | HitEntryPathFieldEvent | HitEntrySizeFieldEvent | HitEntryMimeFieldEvent | HitEntryModifiedFieldEvent | HitProvidersPeerFieldEvent | HitProvidersNicknameFieldEvent | HitProvidersHowFieldEvent | HitTagsArtistFieldEvent | HitTagsAlbumFieldEvent | HitTagsTitleFieldEvent>;
 }
 export interface Provider {
     peer: Uint8Array<ArrayBuffer>;
@@ -796,4 +839,27 @@ export declare namespace EntryKey {
     function encode(obj: Partial<EntryKey>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<EntryKey>): EntryKey;
     function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<EntryKey>): Generator<EntryKeyCidFieldEvent | EntryKeyPathFieldEvent>;
+}
+export interface Tags {
+    artist: Uint8Array<ArrayBuffer>;
+    album: Uint8Array<ArrayBuffer>;
+    title: Uint8Array<ArrayBuffer>;
+}
+export declare namespace Tags {
+    const codec: () => Codec<Tags>;
+    interface TagsArtistFieldEvent {
+        field: '$.artist';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface TagsAlbumFieldEvent {
+        field: '$.album';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface TagsTitleFieldEvent {
+        field: '$.title';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<Tags>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Tags>): Tags;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Tags>): Generator<TagsArtistFieldEvent | TagsAlbumFieldEvent | TagsTitleFieldEvent>;
 }

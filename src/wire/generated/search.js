@@ -1301,6 +1301,10 @@ export var Hit;
                         Provider.codec().encode(value, w);
                     }
                 }
+                if (obj.tags != null) {
+                    w.uint32(26);
+                    Tags.codec().encode(obj.tags, w);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -1325,6 +1329,12 @@ export var Hit;
                             obj.providers.push(Provider.codec().decode(reader, reader.uint32(), {
                                 limits: opts.limits?.providers$
                             }));
+                            break;
+                        }
+                        case 3: {
+                            obj.tags = Tags.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.tags
+                            });
                             break;
                         }
                         default: {
@@ -1361,6 +1371,12 @@ export var Hit;
                                 };
                             }
                             obj.providers++;
+                            break;
+                        }
+                        case 3: {
+                            yield* Tags.codec().stream(reader, reader.uint32(), `${prefix}.tags`, {
+                                limits: opts.limits?.tags
+                            });
                             break;
                         }
                         default: {
@@ -2284,3 +2300,105 @@ export var EntryKey;
     }
     EntryKey.stream = stream;
 })(EntryKey || (EntryKey = {}));
+export var Tags;
+(function (Tags) {
+    let _codec;
+    Tags.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.artist != null && obj.artist.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.artist);
+                }
+                if ((obj.album != null && obj.album.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.album);
+                }
+                if ((obj.title != null && obj.title.byteLength > 0)) {
+                    w.uint32(26);
+                    w.bytes(obj.title);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    artist: uint8ArrayAlloc(0),
+                    album: uint8ArrayAlloc(0),
+                    title: uint8ArrayAlloc(0)
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.artist = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.album = reader.bytes();
+                            break;
+                        }
+                        case 3: {
+                            obj.title = reader.bytes();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.artist`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.album`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.title`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Tags.codec());
+    }
+    Tags.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Tags.codec(), opts);
+    }
+    Tags.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Tags.codec(), opts);
+    }
+    Tags.stream = stream;
+})(Tags || (Tags = {}));

@@ -65,7 +65,7 @@ const inLibrary = (message: library.LibraryMessage) =>
 export const inFind = (fields: Partial<library.Find>) =>
   inLibrary({ find: { text: utf8('blue'), cursor: zeros(0), limit: 1, ...fields } })
 export const inFound = (fields: Partial<library.Found>) =>
-  inLibrary({ found: { entries: [], cursor: zeros(0), listing: 0, files: 0, ...fields } })
+  inLibrary({ found: { tags: [], entries: [], cursor: zeros(0), listing: 0, files: 0, ...fields } })
 export const inProvider = (fields: Partial<search.Provider>) => {
   const provider = { ...(wireHit.providers[0] as search.Provider), ...fields }
   return inSearch({ hits: { id, hits: [{ entry: wireEntry, providers: [provider] }] } })
