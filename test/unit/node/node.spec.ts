@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { rename } from 'node:fs/promises'
 import { Readable } from 'node:stream'
+import { byPath } from '../../../src/node/announce/browse.ts'
 import { apiOf } from '../../../src/node/api/methods.ts'
 import { Fetching, type FetchingPorts } from '../../../src/node/fetching.ts'
 import { Lookups, type LookupsPorts } from '../../../src/node/lookups.ts'
@@ -139,7 +140,7 @@ describe('The requests of a node', () => {
       },
       catalog: {},
       store: { byCid: () => [] },
-      peerFolders: { entries: () => Readable.from(offered) },
+      peerFolders: { entries: () => byPath(Readable.from(offered)) },
       downloads: {
         async *get({ target }: { target: { name: string } }) {
           fetched.push(target.name)
