@@ -2,6 +2,7 @@
  * The files of one share: which are known, which are hashed, and what was wrong with others.
  */
 
+import { asSliceOf } from '../../base/as-slice-of.ts'
 import { problemOf } from '../../base/reasons.ts'
 import type { RefusedEntry } from '../../catalog/index.ts'
 import { checkEntry, type Entry } from '../../wire/entry.ts'
@@ -212,7 +213,7 @@ export class ShareFiles {
     this.#bytes += file.size - known.file.size
     known.file = file
     const shared = announcedName(this.#saved)
-    const path = known.path === '' ? shared : `${shared}/${known.path}`
+    const path = known.path === '' ? shared : asSliceOf(file.absolute, `${shared}/${known.path}`)
     const name = path.slice(path.lastIndexOf('/') + 1)
     const modified = Math.max(0, Number(file.mtimeNs / 1_000_000n))
     const entry: Entry = { cid, name, path, size: file.size, mime: this.#mimeOf(name), modified }

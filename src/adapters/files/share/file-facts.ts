@@ -4,11 +4,27 @@
 import { type BigIntStats, constants, openSync, readSync } from 'node:fs'
 import type { FileFacts } from '../../../node/share/share-ports.ts'
 
-export function factsOf(absolute: string, stats: BigIntStats): FileFacts {
-  const { size, mtimeNs, ino: inode, birthtimeNs, ctimeNs, mode, nlink, uid, gid } = stats
+/** What a scan needs of `BigIntStats`. An array is the cheapest to pass between threads. */
+export type PackedStats = [
+  mode: number,
+  modified: number,
+  size: number,
+  mtimeNs: bigint,
+  inode: bigint,
+  birthtimeNs: bigint,
+  status: string
+]
+
+export function packStats(stats: BigIntStats): PackedStats {
+  const { size, mtimeMs, mtimeNs, ino, birthtimeNs, ctimeNs, mode, nlink, uid, gid } = stats
   // Joined, because a concatenation would keep all its parts in memory.
   const status = [ctimeNs, `${mode}-${nlink}-${uid}-${gid}`].join(' ')
-  return { absolute, size: Number(size), mtimeNs, inode, birthtimeNs, status }
+  return [Number(mode), Number(mtimeMs), Number(size), mtimeNs, ino, birthtimeNs, status]
+}
+
+export function factsOf(absolute: string, stats: BigIntStats | PackedStats): FileFacts {
+  const [, , size, mtimeNs, inode, birthtimeNs, status] = Array.isArray(stats) ? stats : packStats(stats)
+  return { absolute, size, mtimeNs, inode, birthtimeNs, status }
 }
 
 /** Permission bits, and the modification time in ms since the epoch. */

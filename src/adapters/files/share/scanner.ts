@@ -21,11 +21,13 @@ import { factsOf, metadataOf } from './file-facts.ts'
 import { HiddenFiles, type ListHidden, listHidden } from './hidden-files.ts'
 import { rulesReader } from './ignore-rules.ts'
 import { mountPointsAmong } from './mount-points.ts'
+import { ScanCalls } from './scan-calls.ts'
 import { ShareWalk } from './share-walk.ts'
 
 export class Scanner implements ShareScanner {
   readonly #listHidden: ListHidden | undefined
   readonly #hidden = new WeakMap<object, HiddenFiles>()
+  readonly #calls = new WeakMap<object, ScanCalls>()
 
   constructor(list: ListHidden | undefined = listHidden) {
     this.#listHidden = list
@@ -93,9 +95,17 @@ export class Scanner implements ShareScanner {
   ): AsyncGenerator<Array<InventoryItem | FoundError | Ignored | Remark>> {
     let stats = await lstat(root, { bigint: true }).catch(rethrowIfHung)
     if (stats?.isDirectory())
-      return yield* new ShareWalk(root, options, this.#hiddenIn(root, options)).from(options.inside ?? '')
+      return yield* new ShareWalk(root, options, this.#callsOf(options), this.#hiddenIn(root, options)).from(
+        options.inside ?? ''
+      )
     if (stats?.isSymbolicLink()) stats = await stat(root, { bigint: true }).catch(rethrowIfHung)
     if (stats?.isFile()) yield [{ kind: 'file', path: '', file: factsOf(root, stats), ...metadataOf(stats) }]
+  }
+
+  #callsOf({ batch = {} }: ScanOptions): ScanCalls {
+    const calls = this.#calls.get(batch) ?? new ScanCalls()
+    this.#calls.set(batch, calls)
+    return calls
   }
 
   #hiddenIn(root: string, { everything, signal, batch = {} }: ScanOptions): HiddenFiles | undefined {

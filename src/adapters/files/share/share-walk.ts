@@ -3,9 +3,9 @@
  */
 
 import { isUtf8 } from 'node:buffer'
-import { type BigIntStats, type Dirent, lstat as lstatWithCallback } from 'node:fs'
+import type { Dirent } from 'node:fs'
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path'
-import { promisify } from 'node:util'
+import { asSliceOf } from '../../../base/as-slice-of.ts'
 import { problemOf } from '../../../base/reasons.ts'
 import {
   type FileFacts,
@@ -18,21 +18,20 @@ import {
 } from '../../../node/share/share-ports.ts'
 import { MAX_NAME_BYTES, MAX_PATH_BYTES, MAX_PATH_DEPTH } from '../../../wire/limits.ts'
 import { rethrowIfHung } from '../../os/disk-gate.ts'
-import { gateOfReal } from '../../os/disks.ts'
 import { access, constants, readdir, realpath, stat } from '../../os/user-fs.ts'
 import { isMissing, isPassing, meaning } from '../common/disk-error.ts'
-import { factsOf, metadataOf } from './file-facts.ts'
+import { factsOf, metadataOf, type PackedStats, packStats } from './file-facts.ts'
 import type { HiddenFiles } from './hidden-files.ts'
 import { IGNORE_FILE, IgnoreRules, isIgnoreFile, readIgnoreFiles, rulesReader } from './ignore-rules.ts'
 import { pathsAlong } from './link-paths.ts'
-import { holdsCredentials, isGroupBackup, secretIn } from './secrets.ts'
+import type { ScanCalls } from './scan-calls.ts'
+import { holdsCredentials, secretIn } from './secrets.ts'
 import { UnmetRules } from './unmet-rules.ts'
-
-/** Takes about half the CPU time of the one in `node:fs/promises`. */
-const fastLstat = promisify(lstatWithCallback)
 
 /** Files examined at once. Each batch costs a turn of the event loop, and wakes the threads of Node's pool. */
 const CONCURRENT_STATS = 128
+/** Subfolders that a long scan opens together. Otherwise each small folder would cost three turns. */
+const CONCURRENT_FOLDERS = 16
 /** Room for the share's name, which is the first part of every path. */
 const MAX_INSIDE_BYTES = MAX_PATH_BYTES - MAX_NAME_BYTES - 1
 const MAX_INSIDE_DEPTH = MAX_PATH_DEPTH - 1
@@ -57,7 +56,20 @@ interface FoundFolder {
   paired?: ReadonlySet<string>
 }
 
+type Examined = Array<Found | FoundFolder | undefined>
+
+interface OpenedFolder {
+  /** Its ways have the rules for what lies in it. */
+  folder: FoundFolder
+  /** The folder itself, and its errors. */
+  found: Found[]
+  names: string[]
+  /** The first batch of `names`. */
+  first?: Examined
+}
+
 export class ShareWalk {
+  readonly #calls: ScanCalls
   readonly #root: string
   readonly #options: ScanOptions
   readonly #hidden: HiddenFiles | undefined
@@ -69,7 +81,8 @@ export class ShareWalk {
   #isWhole = true
 
   /** @param root - real path of the share */
-  constructor(root: string, options: ScanOptions, hidden?: HiddenFiles) {
+  constructor(root: string, options: ScanOptions, calls: ScanCalls, hidden?: HiddenFiles) {
+    this.#calls = calls
     this.#root = root
     this.#rulesIn = rulesReader(root)
     this.#options = options
@@ -114,42 +127,64 @@ export class ShareWalk {
     const name = basename(link)
     const isPaired = this.#options.leaveOutSecrets === true && (await isThere(`${link}.pub`))
     const paired = new Set(isPaired ? [name] : [])
-    yield* this.#entries({ kind: 'unvisited', path, absolute, ways, paired }, [name])
+    yield* this.#entries({
+      folder: { kind: 'unvisited', path, absolute, ways, paired },
+      found: [],
+      names: [name]
+    })
   }
 
   async *#folder(folder: FoundFolder): AsyncGenerator<Found[]> {
+    yield* this.#entries(await this.#open(folder))
+  }
+
+  async #open(folder: FoundFolder): Promise<OpenedFolder> {
     const { path, absolute } = folder
+    let found: Found[] = []
     let { ways } = folder
     let names: string[]
     try {
       const entries = await readdir(absolute, { encoding: 'buffer', withFileTypes: true })
       const { good = [], bad = [] } = Object.groupBy(entries, ({ name }) => (isUtf8(name) ? 'good' : 'bad'))
-      yield bad.map(entry => badName(path, entry))
-      names = good.map(entry => entry.name.toString())
+      found = bad.map(entry => badName(path, entry))
+      names = good.map(entry => entry.name.toString()).sort()
       if (names.some(isIgnoreFile)) {
         const files = await readIgnoreFiles(absolute, path)
         ways = ways.map(way => ({ path: way.path, rules: new IgnoreRules(way.rules, way.path, files) }))
         if (this.#isWhole) this.#unmet.add(path, files, ways[0]?.rules ?? new IgnoreRules())
       }
       if (this.#options.everything === true)
-        yield [{ kind: 'folder', path, ...metadataOf(await stat(absolute, { bigint: true })) }]
+        found.push({ kind: 'folder', path, ...metadataOf(await stat(absolute, { bigint: true })) })
     } catch (error) {
-      if (!isMissing(error)) yield [errorAt(path, error)]
-      return
+      if (!isMissing(error)) found.push(errorAt(path, error))
+      return { folder, found, names: [] }
     }
     const paired = new Set(names.filter(name => name.endsWith('.pub')).map(name => name.slice(0, -4)))
-    yield* this.#entries({ ...folder, ways, paired }, names.sort())
+    const ruled = { ...folder, ways, paired }
+    return { folder: ruled, found, names, first: await this.#examine(ruled, names, 0) }
   }
 
-  /** @param folder - its ways have the rules for what lies in it */
-  async *#entries(folder: FoundFolder, names: string[]): AsyncGenerator<Found[]> {
+  #examine(folder: FoundFolder, names: string[], from: number): Promise<Examined> {
+    this.#options.signal.throwIfAborted()
+    return Promise.all(names.slice(from, from + CONCURRENT_STATS).map(name => this.#look(folder, name)))
+  }
+
+  /** Opens a folder, and in a long scan also some of the next ones. */
+  async #openAhead(folder: FoundFolder, next: Examined): Promise<Map<FoundFolder, OpenedFolder>> {
+    const others = next
+      .filter(each => each?.kind === 'unvisited')
+      .filter(each => !each.isLink && this.#calls.isBatched(each.absolute))
+    const folders = [folder, ...others].slice(0, CONCURRENT_FOLDERS)
+    return new Map(await Promise.all(folders.map(async each => [each, await this.#open(each)] as const)))
+  }
+
+  async *#entries({ folder, found: batch, names, first }: OpenedFolder): AsyncGenerator<Found[]> {
     const seen = new Set<string>()
-    for (let i = 0; i < names.length; i += CONCURRENT_STATS) {
+    let ahead: Map<FoundFolder, OpenedFolder> | undefined
+    for (let i = 0; i === 0 || i < names.length; i += CONCURRENT_STATS) {
+      const looked = (i === 0 && first) || (await this.#examine(folder, names, i))
       this.#options.signal.throwIfAborted()
-      const some = names.slice(i, i + CONCURRENT_STATS)
-      const looked = await Promise.all(some.map(name => this.#look(folder, name)))
-      const batch: Found[] = []
-      for (const found of looked) {
+      for (const [at, found] of looked.entries()) {
         if (found == null) continue
         if (found.kind !== 'error' && found.kind !== 'ignored' && seen.has(found.path)) {
           batch.push({
@@ -160,13 +195,18 @@ export class ShareWalk {
           continue
         }
         seen.add(found.path)
-        if (found.kind !== 'unvisited') batch.push(found)
+        if (found.kind !== 'unvisited') {
+          batch.push(found)
+          continue
+        }
+        if (batch.length > 0) yield batch.splice(0)
+        if (found.isLink) yield* this.#linkedFolder(found)
         else {
-          yield batch.splice(0)
-          yield* found.isLink === true ? this.#linkedFolder(found) : this.#folder(found)
+          if (!ahead?.has(found)) ahead = await this.#openAhead(found, looked.slice(at + 1))
+          yield* this.#entries(ahead.get(found) as OpenedFolder)
         }
       }
-      yield batch
+      yield batch.splice(0)
     }
   }
 
@@ -186,21 +226,25 @@ export class ShareWalk {
 
   /** One name in a folder; undefined when it is gone. */
   async #look(folder: FoundFolder, name: string): Promise<Found | FoundFolder | undefined> {
-    const path = below(folder.path, name.normalize('NFC'))
-    const absolute = join(folder.absolute, name)
+    const absolute = folder.absolute.endsWith(sep)
+      ? folder.absolute + name
+      : [folder.absolute, name].join(sep)
+    const path = asSliceOf(absolute, below(folder.path, name.normalize('NFC')))
     try {
-      const stats = await lstat(absolute)
+      const stats = await this.#calls.lstat(absolute)
+      const type = stats[0] & constants.S_IFMT
+      const isFolder = type === constants.S_IFDIR
       const ways = folder.ways.map(way => ({ path: below(way.path, name), rules: way.rules }))
       const isPaired = folder.paired?.has(name) === true
-      this.#unmet.meet(path, stats.isDirectory())
+      this.#unmet.meet(path, isFolder)
       const reason =
-        this.#whyIgnored(ways, stats.isDirectory()) ?? (this.#hidden && (await whyHidden(ways, this.#hidden)))
+        this.#whyIgnored(ways, isFolder) ?? (this.#hidden && (await whyHidden(ways, this.#hidden)))
       if (reason != null) return { kind: 'ignored', path, reason }
       const flaw = pathFlaw(path)
       if (flaw != null) return { kind: 'error', path: path.slice(0, MAX_INSIDE_BYTES), message: flaw }
-      if (stats.isSymbolicLink()) return await this.#follow(path, absolute, ways, isPaired)
-      if (stats.isDirectory()) return this.#subfolder({ kind: 'unvisited', path, absolute, ways })
-      if (!stats.isFile()) return { kind: 'error', path, message: 'neither a file nor a folder' }
+      if (type === constants.S_IFLNK) return await this.#follow(path, absolute, ways, isPaired)
+      if (isFolder) return this.#subfolder({ kind: 'unvisited', path, absolute, ways })
+      if (type !== constants.S_IFREG) return { kind: 'error', path, message: 'neither a file nor a folder' }
       return await this.#file(path, absolute, stats, ways, isPaired)
     } catch (error) {
       return isMissing(error) ? undefined : errorAt(path, error)
@@ -240,7 +284,7 @@ export class ShareWalk {
       if (this.#whyIgnored(itself, stats.isDirectory()) === undefined) this.#options.onDeadLink?.(path)
       return { kind: 'ignored', path, reason: `its target is ignored: ${reason}` }
     }
-    if (stats.isFile()) return await this.#file(path, real, stats, ways, isPaired)
+    if (stats.isFile()) return await this.#file(path, real, packStats(stats), ways, isPaired)
     if (!stats.isDirectory()) return { kind: 'error', path, message: 'neither a file nor a folder' }
     return this.#subfolder({ kind: 'unvisited', path, absolute: real, ways, isLink: true })
   }
@@ -255,23 +299,25 @@ export class ShareWalk {
   async #file(
     path: string,
     absolute: string,
-    stats: BigIntStats,
+    stats: PackedStats,
     ways: readonly Way[],
     isPaired: boolean
   ): Promise<Found> {
     const file = factsOf(absolute, stats)
+    const [mode, modified] = stats
     if (this.#options.leaveOutSecrets === true) {
       const names = ways.map(way => basename(way.path))
       const secret = ways.some(way => holdsCredentials(way.path, false))
         ? 'a file of credentials'
-        : ((await secretIn(absolute, names, isPaired, (stats.mode & 0o077n) === 0n)) ??
-          (this.#mayBeBackup(path, file) && (await isGroupBackup(absolute)) ? 'a private key' : undefined))
+        : ((await secretIn(absolute, names, isPaired, (mode & 0o077) === 0)) ??
+          (this.#mayBeBackup(path, file) && (await this.#calls.isGroupBackup(absolute))
+            ? 'a private key'
+            : undefined))
       if (secret != null && !ways.some(way => way.rules.bringsBack(way.path)))
         return this.#withheld(path, secret)
     }
     if (this.#options.everything === true) await access(absolute, constants.R_OK)
-    const { mode, modified } = metadataOf(stats)
-    return { kind: 'file', path, file, mode, modified }
+    return { kind: 'file', path, file, mode: mode & 0o777, modified }
   }
 
   #mayBeBackup(path: string, file: FileFacts): boolean {
@@ -307,11 +353,6 @@ export class ShareWalk {
     const paths = (await pathsAlong(from, path)).flatMap(each => insideOf(this.#root, each) ?? [])
     return await Promise.all(paths.map(async each => ({ path: each, rules: await rulesOf(each) })))
   }
-}
-
-function lstat(real: string): Promise<BigIntStats> {
-  const call = (): Promise<BigIntStats> => fastLstat(real, { bigint: true })
-  return gateOfReal(real)?.run(call) ?? call()
 }
 
 async function whyHidden(ways: readonly Way[], hidden: HiddenFiles): Promise<string | undefined> {
