@@ -1,8 +1,10 @@
 /**
  * The entries that one step of a search examines, by descending row id. Rules: docs/decisions/006.
  */
+
 import type { IdRange, ParsedQuery } from '../../catalog/index.ts'
 import { cidToBytes } from '../../wire/ids.ts'
+import { cheapPrefixes } from './prefixes.ts'
 import { matchText } from './row-words.ts'
 import type { EntryRow, Statements } from './statements.ts'
 
@@ -44,7 +46,7 @@ function candidateIds(
     return [...new Set(query.cids)]
       .flatMap(cid => idsOf(sql.idsByCid.all(cidToBytes(cid), ...range)))
       .sort((a, b) => b - a)
-  const text = matchText(query, provider)
+  const text = matchText(query, provider, cheapPrefixes(sql, query.words))
   return idsOf(text === undefined ? sql.ids.all(...range) : sql.idsByWords.all(text, ...range))
 }
 

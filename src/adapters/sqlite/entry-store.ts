@@ -12,6 +12,7 @@ import { rmSync } from 'node:fs'
 import type { DatabaseSync } from 'node:sqlite'
 import type { PeerKey } from '../../base/ports.ts'
 import {
+  beginningOf,
   type EntryStore,
   type FoundOffers,
   matchesFilters,
@@ -189,7 +190,11 @@ export class SqliteEntryStore implements EntryStore {
     const number = provider === undefined ? undefined : this.#writer.numbers.get(provider)
     if (provider !== undefined && (number === undefined || this.count(provider) === 0)) return { offers: [] }
     // Single words were looked up as they are; only what the index cannot say needs the path in words.
-    const needsWords = query.phrases.length > 0 || query.excluded.length > 0 || query.cids.length > 0
+    const needsWords =
+      query.phrases.length > 0 ||
+      query.excluded.length > 0 ||
+      query.cids.length > 0 ||
+      query.words.some(beginningOf)
     const offers: Offer[] = []
     let isFailed = false
     const next = stepSearch({ run: this.#run, nextId: this.#writer.nextEntry }, cursor, range => {

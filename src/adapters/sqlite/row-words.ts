@@ -14,24 +14,41 @@ export function rowWords({ path, mime }: Pick<Entry, 'path' | 'mime'>, provider:
 /**
  * A query in the language of FTS5; undefined when it names nothing that the index knows. What it finds may match, and all that
  * matches is found by it.
+ *
+ * @param prefixes - what to look up for each prefix; the others are left to the caller
  */
-export function matchText(query: ParsedQuery, provider?: number): string | undefined {
-  const terms = query.words.map(word => {
-    const joined = query.joined.get(word)
-    return joined === undefined ? quoted(word) : `(${quoted(word)} OR ${quoted(joined)})`
-  })
+export function matchText(
+  query: ParsedQuery,
+  provider?: number,
+  prefixes?: ReadonlyMap<string, string[]>
+): string | undefined {
+  const terms: string[] = []
+  for (const word of query.words) {
+    const choice =
+      prefixes === undefined || beginningOf(word) === undefined
+        ? new Set([word, query.joined.get(word) ?? word])
+        : prefixes.get(word)
+    addChoice(
+      terms,
+      Array.from(choice ?? [], each => [each])
+    )
+  }
   addChoice(
     terms,
     // An ending is also a word, or words, of the path.
-    query.exts.map(ext => queryWordsOf(ext))
+    [...new Set(query.exts)].map(ext => queryWordsOf(ext))
   )
   addChoice(
     terms,
-    query.mimes.map(mime => [`@${mime}`])
+    [...new Set(query.mimes)].map(mime => [`@${mime}`])
   )
   if (provider !== undefined) terms.push(quoted(providerWord(provider)))
   if (terms.length === 0) return undefined
-  const excluded = query.excluded.filter(words => words.length === 1).map(([word]) => quoted(word as string))
+  const excluded = query.excluded
+    .filter(words => words.length === 1)
+    .flat()
+    .filter(word => beginningOf(word) === undefined)
+    .map(quoted)
   const text = terms.join(' AND ')
   return excluded.length === 0 ? text : `(${text}) NOT (${excluded.join(' OR ')})`
 }

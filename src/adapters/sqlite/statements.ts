@@ -19,6 +19,9 @@ export type Statements = ReturnType<typeof prepareStatements>
 export function prepareStatements(database: DatabaseSync) {
   const prepare = (sql: string): StatementSync => database.prepare(sql)
   const rows = (sql: string): StatementSync => database.prepare(sql, { returnArrays: true })
+  database.exec(
+    'create virtual table if not exists temp.occurrence using fts5vocab (main, entry_words, instance)'
+  )
   return {
     pages: prepare(
       'select p.id, v.peer, p.hash, p.count, p.bytes, p.first_key from page p join provider v on v.id = p.provider where p.gone = 0'
@@ -63,6 +66,8 @@ export function prepareStatements(database: DatabaseSync) {
     idsByWords: rows(
       'select rowid from entry_words where entry_words match ? and rowid < cast(? as integer) order by rowid desc limit +?'
     ),
+    // In the order of the words.
+    occurrence: prepare('select term from temp.occurrence where term >= ? and term <= ? limit 1 offset +?'),
     fitting: rows(
       `select ${ENTRY} from json_each(?) n cross join entry e on e.id = n.value
        where e.size between ? and ? and e.modified >= ? order by n.key`
