@@ -24,8 +24,8 @@ import { RetiredPages } from './retired-pages.ts'
 import { sealHead } from './signed-head.ts'
 import { admit, keyOf, type RefusedEntry, type Waiting, WaitingChanges } from './waiting-changes.ts'
 
-/** Entries of this node. With keys evenly spread they take at most 6,200 of the MAX_PAGES pages of a head. */
-export const MAX_OWN_ENTRIES = 1_000_000
+/** A million files, and their shares' folders. With keys evenly spread they take about 6,200 of the MAX_PAGES pages of a head. */
+export const MAX_OWN_ENTRIES = 1_010_000
 /** Other pages of ours hold what waits for a page. */
 const PAGE_HASH = /^[0-9a-f]{64}$/
 /** Changes that are few enough to go into pages at once: each may touch a page, which takes about 3 ms. */
@@ -171,7 +171,7 @@ export class OwnCatalog {
     const { waiting, refused } = admit(
       this.#restored ? this.#newOf([...added], gone) : added,
       gone,
-      MAX_OWN_ENTRIES - this.#tree.files - this.#waiting.size
+      MAX_OWN_ENTRIES - this.#tree.files - this.#waiting.growth + gone.length
     )
     if (this.#waiting.size === 0) this.#hasUnshelved = false
     this.#waiting.add(waiting)

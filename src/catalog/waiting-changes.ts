@@ -30,6 +30,8 @@ export class Waiting implements KeyedChange {
   readonly rank: number
   /** It was taken, or a later change has replaced it. */
   isOver = false
+  /** Its expected effect on the number of entries in pages. */
+  growth: number
   #key: Uint8Array | undefined
 
   /** @throws WireError when `id` cannot have a key */
@@ -37,6 +39,7 @@ export class Waiting implements KeyedChange {
     checkOwnPath(id.path)
     this.id = id
     this.entry = entry
+    this.growth = entry === undefined ? -1 : 1
     this.rank = rankOf(cidSortKey(cidToBytes(id.cid)))
   }
 
@@ -51,6 +54,7 @@ export class WaitingChanges {
   /** By path: a text of cid and path would be a copy of both. */
   readonly #changes = new Map<string, Waiting[]>()
   #size = 0
+  #growth = 0
   /** The changes by the first bits of their rank: sorting all of a large share would hold everything up. */
   readonly #shelves: Array<Shelf | undefined> = new Array(SHELVES)
   /** The shelf that steps are taken from. */
@@ -58,6 +62,11 @@ export class WaitingChanges {
 
   get size(): number {
     return this.#size
+  }
+
+  /** Additions less removals. */
+  get growth(): number {
+    return this.#growth
   }
 
   has(id: EntryKey): boolean {
@@ -72,6 +81,8 @@ export class WaitingChanges {
       const earlier = this.#changes.get(path)?.find(({ id }) => id.cid === cid)
       if (earlier !== undefined) this.#remove(earlier)
       this.#changes.set(path, this.#changes.get(path)?.concat(change) ?? [change])
+      change.growth = Math.sign(change.growth + (earlier?.growth ?? 0))
+      this.#growth += change.growth
       this.#size++
       this.#shelves[shelf] ??= new Shelf()
       this.#shelves[shelf].add(change)
@@ -95,6 +106,7 @@ export class WaitingChanges {
     else this.#changes.delete(path)
     change.isOver = true
     this.#size--
+    this.#growth -= change.growth
   }
 
   /** Changes of the next shelves, in page order. */

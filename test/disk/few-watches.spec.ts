@@ -7,7 +7,7 @@ const run = promisify(execFile)
 const SCRIPT = fileURLToPath(new URL('few-watches.ts', import.meta.url))
 
 describe('Shares where the system has too few watches', () => {
-  it('say so, and watch the rest once there are more', async function () {
+  it('say so, poll only the unwatched folders, and watch them once there are more', async function () {
     try {
       await run('unshare', [
         '--user',
@@ -29,8 +29,9 @@ describe('Shares where the system has too few watches', () => {
       SCRIPT
     ]
     const { stdout } = await run('unshare', args, { timeout: 25_000 })
-    const { before, after } = JSON.parse(stdout)
+    const { before, polled, after } = JSON.parse(stdout)
     assert.match(before, /there are too many folders to watch/)
+    assert.deepEqual(polled, ['c', 'd', 'e', 'f'])
     assert.equal(after, null)
   })
 })

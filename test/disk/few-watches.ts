@@ -1,21 +1,35 @@
 /**
  * Run in a user namespace of its own, whose limit of watches is set without touching anybody else's: shares more folders than
- * the limit lets it watch, then raises it. Prints what the share says before and after as JSON.
+ * the limit lets it watch, then raises it. Prints what the share says before and after, and what it has polled, as JSON.
  */
+
 import { writeFile } from 'node:fs/promises'
+import { Scanner } from '../../src/adapters/files/share/scanner.ts'
 import { ShareFixture } from './share-fixture.ts'
 
 const LIMIT = '/proc/sys/user/max_inotify_watches'
 
 await writeFile(LIMIT, '3')
-await using node = await ShareFixture.start()
+const scanned = new Set<string | undefined>()
+class RecordingScanner extends Scanner {
+  override scan(...[root, options]: Parameters<Scanner['scan']>): ReturnType<Scanner['scan']> {
+    scanned.add(options.inside)
+    return super.scan(root, options)
+  }
+}
+await using node = await ShareFixture.start({ checkMs: 20, ports: { scanner: new RecordingScanner() } })
 for (const name of ['a', 'b', 'c', 'd', 'e', 'f']) await node.folder.write(`s/${name}/x.txt`, name)
 await node.shares.share(node.folder.join('s'))
 await node.scan()
 const before = node.shares.list()[0]?.warning
+scanned.clear()
+await node.folder.write('s/f/polled.txt', 'polled')
+node.aheadMs += 61_000
+await node.until(() => node.paths.includes('s/f/polled.txt'))
+const polled = [...scanned]
 await writeFile(LIMIT, '100')
 await node.scan()
 const after = node.shares.list()[0]?.warning
 await node.folder.write('s/f/new.txt', 'new')
 await node.until(() => node.paths.includes('s/f/new.txt'))
-console.log(JSON.stringify({ before, after }))
+console.log(JSON.stringify({ before, polled, after }))

@@ -106,8 +106,8 @@ export class Reshare implements Offer, CopyObserver {
   }
 
   async check(rescanMs: number): Promise<void> {
-    const isDue = this.#root.isMissing || this.#monitor.watching.isLookDue(performance.now(), rescanMs)
-    if (!this.#monitor.isBusy) this.changed(isDue ? [''] : [])
+    if (this.#monitor.isBusy) return
+    this.changed(this.#root.isMissing ? [''] : this.#monitor.watching.takeDue(performance.now(), rescanMs))
   }
 
   idle(): Promise<void> {

@@ -75,6 +75,7 @@ export class ShareFiles {
   readonly #refused = new Set<KnownFile>()
   readonly #late = new Map<string, Lateness>()
   #errorCount = 0
+  #isCut = false
   #newest = { modified: 0, isStale: false }
   #bytes = 0
   #hashed = 0
@@ -104,9 +105,23 @@ export class ShareFiles {
     return this.pending === this.#late.size && this.#late.values().every(why => why === 'busy')
   }
 
-  /** The catalog has refused the entry of some file. */
+  /** Some file is left out for lack of room, or the catalog has refused its entry. */
   get hasRefused(): boolean {
-    return this.#refused.size > 0
+    return this.#isCut || this.#refused.size > 0
+  }
+
+  get isCut(): boolean {
+    return this.#isCut
+  }
+
+  /** The share is full. The error names the file's folder, because there may be millions of such files. */
+  leaveOut(path: string, maxFiles: number): void {
+    const folder = foldersAbove(path).at(-1)
+    const what = folder === undefined ? 'it is' : 'files in this folder are'
+    const message = `${what} left out: a share holds at most ${maxFiles} files`
+    this.#isCut = true
+    // As for an unreadable path, followers keep their copies.
+    this.addError({ path: folder ?? path, message, isUnreadable: true })
   }
 
   withoutEntry(): KnownFile[] {
@@ -250,6 +265,11 @@ export class ShareFiles {
     if (known.refused != null) this.addError({ path: known.path, message: known.refused })
   }
 
+  /** The catalog was full, and may not be any more. */
+  awaitsRoom({ refused }: KnownFile): boolean {
+    return refused === REFUSALS['too-many']
+  }
+
   onRefused(known: KnownFile, reason: RefusedEntry['reason']): void {
     if (!this.isCurrent(known)) return
     known.refused = REFUSALS[reason]
@@ -310,6 +330,7 @@ export class ShareFiles {
       this.#errors.clear()
       this.#errorFolders.clear()
       this.#errorCount = 0
+      this.#isCut = false
       return
     }
     for (const path of paths.isDisjointFrom(this.#errorFolders) ? paths : this.#errors.keys()) {

@@ -1,10 +1,12 @@
 /**
  * The list of shares and reshares. Every change of it is saved and reported here.
  */
+
 import { MultiMap } from '../../base/multi-map.ts'
 import type { EntryKey } from '../../wire/entry.ts'
 import type { Audience } from '../api/api.ts'
 import { EntryBatches } from './entries/entry-batches.ts'
+import { removeInTurns } from './entries/remove-in-turns.ts'
 import type { EntriesPorts } from './entries/share-entries.ts'
 import type { Offer } from './offer.ts'
 import type { RootPorts } from './scan/share-root.ts'
@@ -34,6 +36,7 @@ export class ShareList {
   readonly #unsure = new Set<Offer>()
   /** A scan may still report changes of these. Saving them would bring them back. */
   readonly #removed = new WeakSet<SavedShare>()
+  readonly #removals = new Set<Promise<boolean>>()
   #timer: NodeJS.Timeout | undefined
 
   /** @param options.group - the id of this node's group */
@@ -85,6 +88,7 @@ export class ShareList {
     clearInterval(this.#timer)
     this.#timer = undefined
     await Promise.all(this.all().map(offer => offer.close()))
+    await Promise.allSettled(this.#removals)
     this.batches.flushAll()
   }
 
@@ -237,7 +241,10 @@ export class ShareList {
   async #withdraw(offer: Offer): Promise<void> {
     this.#byName.delete(announcedName(offer.saved), offer)
     await offer.close()
-    offer.entries.removeAll()
+    const removal = removeInTurns(offer.entries, offer.entries.files(), () => this.#timer !== undefined)
+    this.#removals.add(removal)
+    // After a stop, the next start removes the rest from the catalog.
+    if (await removal.finally(() => this.#removals.delete(removal))) offer.entries.removeAll()
     this.batches.drop(offer.saved.id)
     this.batches.flushAll()
     // It may not have found everything that it offered in an earlier run.

@@ -162,6 +162,8 @@ export interface ShareWatch {
   warning(): string | undefined
   /** The system had too few watches for all of it: when it is watched anew there may be more. */
   isPartial(): boolean
+  /** The folders inside that `warning` is about, each with all that is below it. Undefined: the whole share. */
+  unwatched?(): string[] | undefined
   close(): Promise<void>
 }
 
@@ -247,6 +249,8 @@ export interface EntrySink {
 }
 
 export interface SharePorts {
+  /** Of one share. Default: a million. */
+  maxFiles?: number
   destinations: Destinations
   scanner: ShareScanner
   hasher: FileHasher

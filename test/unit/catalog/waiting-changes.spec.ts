@@ -79,3 +79,14 @@ describe('WaitingChanges', () => {
     )
   })
 })
+
+describe('The growth of waiting changes', () => {
+  it('counts removals as room, and a change that undoes another as nothing', () => {
+    const all = entries(5)
+    const changes = new WaitingChanges()
+    changes.add(admit(all.slice(0, 1), all.slice(1), 5).waiting)
+    assert.equal(changes.growth, -3)
+    changes.add(admit(all.slice(1), all.slice(0, 1), 5).waiting)
+    assert.equal(changes.growth, 0)
+  })
+})

@@ -27,6 +27,8 @@ interface WatchedFolder {
   end: () => void
   /** For what lies in it. */
   rules: IgnoreRules
+  /** Prefixes of its subfolders, watched or not. */
+  below?: Set<string>
 }
 
 export type Changed = (inside: string[] | undefined) => void
@@ -59,7 +61,7 @@ class TreeWatch implements ShareWatch {
   readonly #folders: FolderWatches
   readonly #changed: Changed
   readonly #networkDisk: string | undefined
-  /** By path inside, with `/` after each part: so that those below a folder are found by prefix. */
+  /** By path inside, with `/` after each part. */
   readonly #watched = new Map<string, WatchedFolder>()
   /** Paths to tell. Those in `#replaced` may be other folders now than were watched. */
   #pending = new Set<string>()
@@ -67,7 +69,8 @@ class TreeWatch implements ShareWatch {
   #everything = false
   #timer: NodeJS.Timeout | undefined
   #firstAt = 0
-  #outOfWatches = false
+  /** Prefixes of the outermost folders for which the system had no watch left. */
+  readonly #unwatched = new Set<string>()
   /** Folders were skipped because their disk did not respond. */
   #hasGaps = false
   #closed = false
@@ -82,12 +85,17 @@ class TreeWatch implements ShareWatch {
   warning(): string | undefined {
     if (this.#networkDisk != null)
       return `it is on a network disk (${this.#networkDisk}): changes made on other machines are noticed within a minute, or later when the disk is slow`
-    if (!this.#outOfWatches) return undefined
+    if (this.#unwatched.size === 0) return undefined
     return 'there are too many folders to watch (raise fs.inotify.max_user_watches): some changes are noticed minutes later'
   }
 
   isPartial(): boolean {
-    return this.#outOfWatches || this.#hasGaps
+    return this.#unwatched.size > 0 || this.#hasGaps
+  }
+
+  unwatched(): string[] | undefined {
+    if (this.#networkDisk !== undefined || this.#unwatched.has('')) return undefined
+    return Array.from(this.#unwatched, prefix => prefix.slice(0, -1))
   }
 
   async watchFolder(): Promise<void> {
@@ -119,7 +127,11 @@ class TreeWatch implements ShareWatch {
   async #watchTree(prefix: string, above: IgnoreRules): Promise<void> {
     const absolute = join(this.#root, prefix)
     const gate = await gateOf(absolute)
-    if (this.#closed || this.#outOfWatches || this.#watched.has(prefix)) return
+    if (this.#closed || this.#watched.has(prefix)) return
+    const parent = this.#parentOf(prefix)
+    if (parent !== undefined) parent.below = (parent.below ?? new Set<string>()).add(prefix)
+    // A folder above was replaced meanwhile.
+    else if (prefix !== '') return
     try {
       const { close: end, started } = this.#folders.add(absolute, WATCHES_TREES, gate, (type, name) =>
         this.#onEvent(prefix, type, name)
@@ -138,7 +150,7 @@ class TreeWatch implements ShareWatch {
       }
     } catch (error) {
       // A folder that is gone or closed to us is the scanner's to tell.
-      if (isOutOfWatches(error)) this.#outOfWatches = true
+      if (isOutOfWatches(error)) this.#unwatched.add(prefix)
       this.#onFailure(error)
     }
   }
@@ -198,16 +210,27 @@ class TreeWatch implements ShareWatch {
   /** A name came, went, or means another folder than before: its watches follow the old one, wherever that is now. */
   async #rewatch(prefix: string): Promise<void> {
     if (WATCHES_TREES || !this.#watched.has('')) return
-    for (const [path, { end }] of this.#watched) {
-      if (!path.startsWith(prefix)) continue
-      end()
-      this.#watched.delete(path)
-    }
+    this.#unwatch(prefix)
     const inside = prefix.slice(0, -1)
-    const above = this.#watched.get(inside.slice(0, inside.lastIndexOf('/') + 1))?.rules
+    const above = this.#parentOf(prefix)?.rules
     const stats = await lstat(join(this.#root, inside)).catch(error => this.#onFailure(error))
     if (above != null && stats?.isDirectory() === true && !above.ignores(inside, true))
       await this.#watchTree(prefix, above)
+  }
+
+  #unwatch(prefix: string): void {
+    const folder = this.#watched.get(prefix)
+    for (const below of folder?.below ?? []) this.#unwatch(below)
+    folder?.end()
+    this.#watched.delete(prefix)
+    this.#unwatched.delete(prefix)
+    this.#parentOf(prefix)?.below?.delete(prefix)
+  }
+
+  #parentOf(prefix: string): WatchedFolder | undefined {
+    return prefix === ''
+      ? undefined
+      : this.#watched.get(prefix.slice(0, prefix.slice(0, -1).lastIndexOf('/') + 1))
   }
 
   async #watchAgain(): Promise<void> {
@@ -215,7 +238,7 @@ class TreeWatch implements ShareWatch {
     if (stats?.isDirectory() !== true || this.#closed) return
     const ends = [...this.#watched.values()].map(({ end }) => end)
     this.#watched.clear()
-    this.#outOfWatches = false
+    this.#unwatched.clear()
     for (const end of ends) end()
     await this.watchFolder()
   }

@@ -22,6 +22,8 @@ const FIRST_BATCH_MS = 20
 const OUTDATED_MS = 2_000
 /** Entries of a batch; more come with the next, a turn later: nothing else runs while a batch is handled. */
 const MAX_BATCH = 100
+/** With this many removals, a batch leaves in the next turn. */
+export const REMOVAL_BATCH = 500
 
 export interface SharedEntry {
   entry: Entry
@@ -61,6 +63,8 @@ export class EntryBatches {
   #cancelWithdrawal: (() => void) | undefined
   #views = new Map<string, () => Share>()
   readonly #held = new Map<Entry, Disposable>()
+  /** The catalog does not have these, and would count their removal as room. */
+  readonly #refused = new Set<Entry>()
   readonly #onFlushed: Array<() => void> = []
   #timer: NodeJS.Timeout | undefined
   #nextTurn: NodeJS.Immediate | undefined
@@ -111,7 +115,8 @@ export class EntryBatches {
   outdate(shared: SharedEntry): void {
     const { entry, file } = shared
     this.#added.delete(addedKey(shared))
-    if (isPublic(shared)) this.#outdated.set(entry.path, { cid: entry.cid, path: entry.path })
+    if (isPublic(shared) && !this.#refused.delete(entry))
+      this.#outdated.set(entry.path, { cid: entry.cid, path: entry.path })
     if (file != null) this.#removeFile(entry, file)
     this.#cancelWithdrawal ??= timersOf(this.#ports.clock).after(OUTDATED_MS, () => this.#withdrawOutdated())
   }
@@ -120,7 +125,8 @@ export class EntryBatches {
   remove(shared: SharedEntry): void {
     const { entry, file } = shared
     this.#added.delete(addedKey(shared))
-    if (isPublic(shared)) this.#removed.set(keyOf(entry), { cid: entry.cid, path: entry.path })
+    if (isPublic(shared) && !this.#refused.delete(entry))
+      this.#removed.set(keyOf(entry), { cid: entry.cid, path: entry.path })
     if (file != null) this.#removeFile(entry, file)
     this.#schedule()
   }
@@ -202,8 +208,10 @@ export class EntryBatches {
     for (const shared of added) this.#hold(shared)
     const announced = added.filter(isPublic).map(({ entry }) => entry)
     if (announced.length > 0 || removed.length > 0) {
-      for (const { entry, reason } of this.#announce(announced, removed))
+      for (const { entry, reason } of this.#announce(announced, removed)) {
+        this.#refused.add(entry)
         added.find(shared => shared.entry === entry)?.onRefused?.(reason)
+      }
     }
     for (const view of views) this.#ports.updated(view())
     this.#hasUnserved &&= this.#added.size > 0
@@ -258,7 +266,8 @@ export class EntryBatches {
     const isFull = this.#added.size >= MAX_BATCH
     const waitMs = Math.max(FIRST_BATCH_MS, isFull ? 0 : this.#flushedAt + BATCH_MS - performance.now())
     // Downloaded files are served already. A batch of them in every turn would stall the next download.
-    if (isFull && this.#hasUnserved) this.#nextTurn ??= setImmediate(() => this.#flushSome())
+    if ((isFull && this.#hasUnserved) || Math.max(this.#removed.size, this.#forgotten.size) >= REMOVAL_BATCH)
+      this.#nextTurn ??= setImmediate(() => this.#flushSome())
     else this.#timer ??= setTimeout(() => this.#flushSome(), waitMs)
   }
 }

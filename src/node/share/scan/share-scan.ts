@@ -6,6 +6,7 @@ import { relative, sep } from 'node:path'
 import { problemOf } from '../../../base/reasons.ts'
 import type { Share } from '../../api/api.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
+import { removeInTurns } from '../entries/remove-in-turns.ts'
 import type { ShareEntries } from '../entries/share-entries.ts'
 import type { ShareHashing } from '../hashing/share-hashing.ts'
 import type { PrivatePath } from '../privacy/ports.ts'
@@ -26,11 +27,14 @@ import { ShareWatching } from './share-watching.ts'
 
 /** Each path takes several turns of the event loop, and on a busy node each turn is long. */
 const CONCURRENT_PATHS = 64
+/** Of one share. Each takes more than a kilobyte of the heap. */
+const MAX_FILES = 1_000_000
 
 export interface ScanPorts extends RootPorts {
   scanner: ShareScanner
   watcher: ShareWatcher
   ledger: PrivateLedger
+  maxFiles?: number
 }
 
 export class ShareScan {
@@ -65,6 +69,10 @@ export class ShareScan {
     return this.#running !== undefined
   }
 
+  get #maxFiles(): number {
+    return this.#ports.maxFiles ?? MAX_FILES
+  }
+
   /** Something was looked at. */
   get hasRun(): boolean {
     return this.#number > 0
@@ -85,10 +93,11 @@ export class ShareScan {
 
   /** A look now and then: at the root, and everywhere when the last look was long ago. */
   async check(rescanMs: number): Promise<void> {
-    if (this.root.isGraceOver) this.#entries.removeAll()
     // Else a look that takes longer than the pause would be followed by the next at once, for ever.
     if (this.#running != null) return
-    if (this.#watching.isLookDue(this.#ports.uptime(), rescanMs)) this.changed()
+    const due = this.#watching.takeDue(this.#ports.uptime(), rescanMs)
+    if (due.length > 0) this.changed(due.includes('') ? undefined : due)
+    else if (this.root.isGraceOver && this.#share.files.size > 0) this.changed([])
     else if (this.#allDirty || this.#dirty.size > 0 || (await this.root.hasChanged())) this.changed([])
     else if (!this.root.isMissing && (await this.disks.hasChanged(this.root.real))) this.changed()
   }
@@ -133,6 +142,8 @@ export class ShareScan {
       const begunAt = this.#ports.uptime()
       await this.#scanAll(root, isSame).finally(() => this.#watching.onLooked(begunAt, this.#ports.uptime()))
     }
+    // Removals have made room for files that were left out.
+    if (this.#share.files.isCut && this.#share.files.size < this.#maxFiles) this.#allDirty = true
     if (!(await this.disks.update(root.real))) return
     this.#isWatchStale = true
     this.#allDirty = true
@@ -146,7 +157,10 @@ export class ShareScan {
       files.addError(missingRoot(how))
       onChange()
     }
-    if (this.root.isGraceOver) this.#entries.removeAll()
+    if (this.root.isGraceOver) {
+      await this.#remove([...files.values()])
+      this.#entries.removeAll()
+    }
     if (how === 'missing' && this.root.kind === 'file' && (await this.root.isDeleted()))
       this.#entries.removeAll()
   }
@@ -239,19 +253,24 @@ export class ShareScan {
   async #removeUnseen(files: KnownFile[], scan: number): Promise<void> {
     const unseen = files.filter(known => known.scan !== scan)
     if (unseen.length > 0 && (await this.root.hasChanged())) this.#allDirty = true
-    else for (const known of unseen) this.#entries.remove(known)
+    else await this.#remove(unseen)
   }
 
-  /** Known files at and below some paths. All are gone through only when one of the paths may have been a folder. */
+  async #remove(files: KnownFile[]): Promise<void> {
+    const { signal } = this.#share
+    if (!(await removeInTurns(this.#entries, files, () => !signal.aborted))) throw signal.reason
+  }
+
+  /** Known files at and below some paths. */
   #knownAt(paths: Set<string>): KnownFile[] {
     const { files } = this.#share
     const isUnder = ({ path }: KnownFile): boolean => isUnderAny(path, paths)
-    if (paths.values().some(path => this.#entries.folder.tree.hasFolder(path)))
-      return [...files.values()].filter(isUnder)
     const direct = [...paths].flatMap(path => files.get(path) ?? [])
-    return direct.length === paths.size
-      ? direct
-      : [...new Set([...direct, ...files.withoutEntry().filter(isUnder)])]
+    const below = [...paths]
+      .flatMap(path => [...this.#entries.folder.tree.pathsBelow(path)])
+      .flatMap(path => files.get(path) ?? [])
+    if (direct.length === paths.size && below.length === 0) return direct
+    return [...new Set([...direct, ...below, ...files.withoutEntry().filter(isUnder)])]
   }
 
   #take(found: FoundFile | FoundError, scan: number): void {
@@ -274,12 +293,16 @@ export class ShareScan {
       const isPending = isSamePlace && known.entry == null && !known.failed
       // It is hashed again when that is done, if it is another one by then.
       if (isPending) known.seen = found.file
-      const looksSame = !known.failed && isSameState(known.file, found.file)
+      const looksSame = !known.failed && !files.awaitsRoom(known) && isSameState(known.file, found.file)
       if (isPending || (looksSame && !this.#hashing.mayBeRewritten(known, found.file))) {
         files.onSeen(known, scan)
         return
       }
       this.#entries.remove(known, 'outdate')
+    }
+    if (files.size >= this.#maxFiles) {
+      files.leaveOut(found.path, this.#maxFiles)
+      return
     }
     this.disks.onFile(found.path)
     this.#hashing.add(

@@ -6,7 +6,7 @@ import { type Problem, problemOf, withReason } from '../../../base/reasons.ts'
 import type { Share } from '../../api/api.ts'
 import type { ShareWatch, ShareWatcher } from '../share-ports.ts'
 
-/** Pause between two looks at everything while the system does not tell of all changes, ms. */
+/** Pause between two scans of what is not watched, ms. */
 const POLL_MS = 60_000
 /** The pause is at least this multiple of the last scan's duration: 1 % of the time with a watch, and a fifth without one. */
 const PAUSE_PER_LOOK = { watched: 100, polled: 4 }
@@ -21,6 +21,8 @@ export class ShareWatching {
   /** When the last look at everything ended, and how long it took. */
   #lookedAt = 0
   #lookMs = 0
+  /** The last scan of the unwatched folders. */
+  #poll: { begunAt: number; tookMs?: number } = { begunAt: 0, tookMs: 0 }
 
   constructor(watcher: ShareWatcher, changed: (inside: string[] | undefined) => void) {
     this.#watcher = watcher
@@ -42,18 +44,30 @@ export class ShareWatching {
     return { warning: this.warning?.message ?? null, ...withReason(this.warning?.reason) }
   }
 
-  /** Everything was looked at. Times in ms, of the clock that `isLookDue` is given. */
+  /** Everything was looked at. Times in ms, of the clock that `takeDue` is given. */
   onLooked(begunAt: number, now: number): void {
     this.#lookedAt = now
     this.#lookMs = now - begunAt
+    this.#poll = { begunAt: now, tookMs: 0 }
   }
 
-  /** @param rescanMs - pause between two looks while the system tells of all changes */
-  isLookDue(now: number, rescanMs: number): boolean {
-    const pauseMs = this.warning == null ? rescanMs : Math.min(rescanMs, POLL_MS)
-    const factor = PAUSE_PER_LOOK[this.warning == null ? 'watched' : 'polled']
-    const slowPauseMs = Math.min(factor * this.#lookMs, MAX_SLOW_PAUSE_MS)
-    return now - this.#lookedAt >= Math.max(pauseMs, slowPauseMs)
+  /**
+   * The paths inside to scan now; the empty path is everything. Call it regularly, but not during a scan.
+   *
+   * @param rescanMs - pause between two scans of what is watched
+   */
+  takeDue(now: number, rescanMs: number): string[] {
+    const unwatched = this.warning === undefined ? [] : this.#watch?.unwatched?.()
+    const isDue = (since: number, tookMs: number, how: keyof typeof PAUSE_PER_LOOK): boolean => {
+      const pauseMs = how === 'watched' ? rescanMs : Math.min(rescanMs, POLL_MS)
+      return now - since >= Math.max(pauseMs, Math.min(PAUSE_PER_LOOK[how] * tookMs, MAX_SLOW_PAUSE_MS))
+    }
+    if (isDue(this.#lookedAt, this.#lookMs, unwatched === undefined ? 'polled' : 'watched')) return ['']
+    this.#poll.tookMs ??= now - this.#poll.begunAt
+    const { begunAt, tookMs } = this.#poll
+    if (unwatched === undefined || !isDue(begunAt + tookMs, tookMs, 'polled')) return []
+    this.#poll = { begunAt: now }
+    return unwatched
   }
 
   /** Watches a folder or file, and nothing else any more. */

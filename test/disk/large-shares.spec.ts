@@ -1,0 +1,105 @@
+import assert from 'node:assert/strict'
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { rename } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { LONG_SCAN_FILES, ScanCalls } from '../../src/adapters/files/share/scan-calls.ts'
+import { Scanner } from '../../src/adapters/files/share/scanner.ts'
+import { REMOVAL_BATCH } from '../../src/node/share/entries/entry-batches.ts'
+import { only, ShareFixture } from './share-fixture.ts'
+
+const { signal } = new AbortController()
+
+function writeAlbums({ folder }: ShareFixture, files: number): void {
+  for (let i = 0; i < files; i++) {
+    const path = folder.join(`s/album ${i % 40}/track ${i}`)
+    mkdirSync(dirname(path), { recursive: true })
+    writeFileSync(path, String(i))
+  }
+}
+
+describe('A large share', function () {
+  this.timeout(60_000)
+
+  it('is scanned by workers with the same result as a small one', async () => {
+    await using net = await ShareFixture.start()
+    writeAlbums(net, LONG_SCAN_FILES)
+    await net.folder.write('s/z/a/notes', 'BEGIN P2PNODE GROUP PRIVATE KEY-----\neyJmb3JtYXQi'.padEnd(600))
+    await net.folder.write('s/z/b/.p2pignore', 'draft')
+    for (const name of ['b/draft', 'b/text', 'c/d/text'])
+      await net.folder.write(`s/z/${name}`, name.padEnd(600))
+    symlinkSync('text', net.folder.join('s/z/b/link'))
+    const scan = (inside: string) =>
+      Array.fromAsync(new Scanner().scan(net.folder.join('s'), { signal, inside, leaveOutSecrets: true }))
+    const alone = await scan('z')
+    assert.deepEqual(
+      alone.map(({ kind }) => kind),
+      ['error', 'file', 'file', 'file']
+    )
+    assert.deepEqual((await scan('')).slice(LONG_SCAN_FILES), alone)
+
+    const calls = new ScanCalls()
+    while (!calls.isBatched(net.folder.path)) await calls.lstat(net.folder.path)
+    await assert.rejects(calls.lstat(net.folder.join('absent')), { code: 'ENOENT' })
+  })
+
+  it('is withdrawn in batches', async () => {
+    const batches: number[] = []
+    await using net = await ShareFixture.start({
+      ports: { sink: { changed: (_, removed) => void batches.push(removed.length) } }
+    })
+    writeAlbums(net, 3 * REMOVAL_BATCH)
+    const { id } = await net.shares.share(net.folder.join('s'))
+    await net.scan()
+    await net.shares.unshare(id)
+    assert.deepEqual(
+      batches.filter(size => size > 0),
+      [REMOVAL_BATCH, REMOVAL_BATCH, REMOVAL_BATCH + 1]
+    )
+  })
+
+  it('names what exceeds the maximum, and adds it when there is room', async () => {
+    await using net = await ShareFixture.start({ ports: { maxFiles: 2 } })
+    for (const path of ['a/1', 'a/2', 'b/3', 'b/4', 'c']) await net.folder.write(`s/${path}`, path)
+    await net.shares.share(net.folder.join('s'))
+    await net.scan()
+    assert.deepEqual([net.paths, net.shares.content.listing()], [['s/a/1', 's/a/2'], 'partial'])
+    assert.deepEqual(only(net).errors, [
+      { path: 'b', message: 'files in this folder are left out: a share holds at most 2 files' },
+      { path: 'c', message: 'it is left out: a share holds at most 2 files' }
+    ])
+    for (const path of ['s/a', 's/c']) rmSync(net.folder.join(path), { recursive: true })
+    await net.until(() => String(net.paths) === 's/b/3,s/b/4')
+    await net.scan()
+    assert.deepEqual([only(net).errors, net.shares.content.listing()], [[], 'whole'])
+  })
+
+  it('offers a file again that a full catalog has refused', async () => {
+    let isFull = true
+    await using net = await ShareFixture.start({
+      ports: {
+        sink: { changed: added => (isFull ? added.map(entry => ({ entry, reason: 'too-many' })) : []) }
+      }
+    })
+    await net.folder.write('s/a', 'a')
+    await net.shares.share(net.folder.join('s'))
+    await net.scan()
+    assert.match(only(net).errors[0]?.message ?? '', /at most a million/)
+    isFull = false
+    await net.scan()
+    assert.deepEqual(only(net).errors, [])
+  })
+
+  it('is complete after the long scan of a disk that was away for hours', async () => {
+    await using net = await ShareFixture.start({ checkMs: 1 })
+    writeAlbums(net, 200)
+    await net.shares.share(net.folder.join('s'))
+    await net.scan()
+    await rename(net.folder.join('s'), net.folder.join('away'))
+    await net.scan()
+    net.aheadMs = 2 * 3_600_000
+    await net.until(() => net.paths.length === 0)
+    await rename(net.folder.join('away'), net.folder.join('s'))
+    await net.until(() => only(net).state === 'ready')
+    assert.equal(only(net).files, 200)
+  })
+})
