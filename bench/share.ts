@@ -1,102 +1,171 @@
 /**
- * Sharing many small files, and restarting with them, beside Syncthing. Needs Linux, root and Debian's syncthing.
+ * Sharing a library of small files, restarting with it and unsharing it, while a second node asks. Syncthing scans the smallest
+ * library. Needs Linux, root and Debian's syncthing.
  *
- *   npm run bench -- share [--files 100000] [--runs 3] [--against CHECKOUT] [--only p2pnode,syncthing]
+ *   npm run bench -- share [--files 100000,1000000] [--trees FOLDER] [--runs 3] [--against CHECKOUT] [--only p2pnode,syncthing]
+ *
+ * `--trees` keeps the generated libraries for later runs. A million files take 4.5 GB.
  */
-import { mkdirSync, writeFileSync } from 'node:fs'
 import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { Lan } from '../src/testnet/index.ts'
+import { openClient } from '../src/client/client.ts'
+import { Lan, type ProcessNode } from '../src/testnet/index.ts'
 import { printTable, scratch } from './lines/lab.ts'
 import { machine } from './machine.ts'
-import { type Cost, costOf } from './meter.ts'
-import { Names } from './names.ts'
+import { type Cost, costOf, Meter } from './meter.ts'
+import { ARTIST_FILES, BOX_SET, musicTree, RARE_WORD } from './music-tree.ts'
 import { programs } from './programs.ts'
+import { both, ms } from './search-figures.ts'
 import { startSyncthing } from './syncthing.ts'
-import { quietNode } from './transfer/nodes.ts'
-import { interleaved, median } from './transfer/peers.ts'
+import { knows, quietNode } from './transfer/nodes.ts'
 
-const FILE_BYTES = 1_000
-const FILES_PER_FOLDER = 1_000
 const POLL_MS = 100
-const STARTS = ['first start', 'restart'] as const
-
-interface Sample extends Cost {
-  seconds: number
+/** Between two searches, so that no rate limit applies. */
+const PAUSE_MS = 1_000
+const STARTS = ['first start', 'restart']
+const QUERIES = {
+  'a rare word': RARE_WORD,
+  'a prefix of every name': 'tra*',
+  'a prefix of many words': 'w10*'
 }
 
-/** Starts a program with its data in `folder`. Resolves with its process when all files are shared. */
-type Start = (folder: string, stack: AsyncDisposableStack) => Promise<number>
+type Report = (step: string, tookMs: number, cost?: Cost, remark?: string) => void
 
 export async function main(args: string[]): Promise<void> {
   const { values } = parseArgs({
     args,
     options: {
       files: { type: 'string', default: '100000' },
+      trees: { type: 'string' },
       runs: { type: 'string', default: '3' },
       against: { type: 'string' },
       only: { type: 'string' }
     }
   })
   await using top = await scratch()
-  await using lan = await Lan.create({ hosts: 1 })
-  const share = join(top.path, 'share')
-  writeFiles(share, Number(values.files))
-  const starts = new Map([...programs(values.against)].map(([name, path]) => [name, sharing(path, share)]))
-  starts.set('syncthing', async (folder, stack) => (await startSyncthing(lan, folder, share, stack)).pid)
-  const names = [...starts.keys()].filter(name => values.only?.split(',').includes(name) ?? true)
-  const samples = await interleaved(names, Number(values.runs), name =>
-    measure(starts.get(name) as Start, join(top.path, name))
-  )
+  const sizes = values.files.split(',').map(Number)
+  const paths = programs(values.against)
   console.log(`${machine()}\n`)
-  const row = printTable([
-    `${values.files} files`,
-    'program',
-    'ready, s',
-    'all runs',
-    'CPU, s',
-    'peak memory, MiB'
-  ])
-  for (const [i, start] of STARTS.entries())
-    for (const [name, runs] of samples) {
-      const all = runs.map(run => run[i] as Sample)
-      const middle = (key: keyof Sample): string => median(all.map(each => each[key])).toFixed(1)
-      const each = all.map(({ seconds }) => seconds.toFixed(1)).join(', ')
-      row(start, name, middle('seconds'), each, middle('cpuSeconds'), middle('peakMiB'))
-    }
-}
-
-function writeFiles(share: string, count: number): void {
-  const names = new Names(2)
-  for (let i = 0; i < count; i++) {
-    const folder = join(share, `folder ${Math.floor(i / FILES_PER_FOLDER)}`)
-    if (i % FILES_PER_FOLDER === 0) mkdirSync(folder, { recursive: true })
-    writeFileSync(join(folder, names.next(i)), String(i).padEnd(FILE_BYTES))
+  const row = printTable(['files', 'program', 'step', 'time, s', 'CPU, s', 'peak memory, MiB', 'answers'])
+  for (const files of sizes) {
+    const share = musicTree(values.trees ?? top.path, files)
+    const all = [...paths.keys(), ...(files === Math.min(...sizes) ? ['syncthing'] : [])]
+    for (let run = 0; run < Number(values.runs); run++)
+      for (const name of all.filter(each => values.only?.split(',').includes(each) ?? true)) {
+        const report: Report = (step, tookMs, cost, remark = '') =>
+          row(
+            String(files),
+            name,
+            step,
+            (tookMs / 1_000).toFixed(2),
+            cost?.cpuSeconds.toFixed(1) ?? '',
+            cost?.peakMiB.toFixed(0) ?? '',
+            remark
+          )
+        const folder = join(top.path, name)
+        await mkdir(folder)
+        if (name === 'syncthing') await measureSyncthing(folder, share, report)
+        else await measureNode(paths.get(name), folder, { share, files }, report)
+        await rm(folder, { recursive: true })
+      }
   }
 }
 
-/** Ready means that the share is hashed, and that peers can pull all its entries. */
-function sharing(program: string, share: string): Start {
-  return async (folder, stack) => {
-    const node = await quietNode(folder, 'node', { shares: [share], program })
-    stack.defer(() => node.stop())
-    while ((await node.shares())[0]?.state !== 'ready') await wait(POLL_MS)
-    while ((await node.stats()).catalogue?.['own-waiting'] !== 0) await wait(POLL_MS)
-    return node.pid
-  }
-}
-
-async function measure(start: Start, folder: string): Promise<Sample[]> {
-  await mkdir(folder)
-  const samples: Sample[] = []
-  for (const _ of STARTS) {
+async function measureSyncthing(folder: string, share: string, report: Report): Promise<void> {
+  await using lan = await Lan.create({ hosts: 1 })
+  for (const start of STARTS) {
     await using stack = new AsyncDisposableStack()
     const began = performance.now()
-    const pid = await start(folder, stack)
-    samples.push({ seconds: (performance.now() - began) / 1_000, ...(await costOf(pid)) })
+    const { pid } = await startSyncthing(lan, folder, share, stack)
+    report(start, performance.now() - began, await costOf(pid))
   }
-  await rm(folder, { recursive: true })
-  return samples
+}
+
+async function measureNode(
+  program: string | undefined,
+  folder: string,
+  { share, files }: { share: string; files: number },
+  report: Report
+): Promise<void> {
+  for (const start of STARTS) {
+    await using stack = new AsyncDisposableStack()
+    let began = performance.now()
+    const owner = await quietNode(folder, 'owner', { shares: [share], program })
+    stack.defer(() => owner.stop())
+    await using asker = await quietNode(folder, start, { bootstrap: [owner.address], program })
+    const measure = async (
+      step: string,
+      work: Promise<unknown>,
+      cost: () => Promise<Cost>
+    ): Promise<void> => {
+      const [endedAt, api, searches] = await Promise.all([
+        work.then(() => performance.now()),
+        timesDuring(work, POLL_MS, () => owner.status()),
+        timesDuring(work, PAUSE_MS, () => asker.search({ text: RARE_WORD }))
+      ])
+      report(
+        step,
+        endedAt - began,
+        await cost(),
+        `p50 / p99 / longest: API ${api}, search by a peer ${searches}`
+      )
+    }
+    await measure(start, settled(owner), () => costOf(owner.pid))
+    const [{ hashed = 0, errors = [] } = {}] = await owner.shares()
+    if (hashed !== files || errors.length > 0)
+      throw new Error(`${hashed} files are shared: ${errors[0]?.message}`)
+    await measureRequests(asker, owner, report)
+    if (start !== STARTS.at(-1)) continue
+    const meter = await Meter.start(owner)
+    began = performance.now()
+    await measure(
+      'unshare',
+      owner.unshare(share).then(() => settled(owner)),
+      () => meter.read()
+    )
+  }
+}
+
+/** Resolves when the shares are hashed, and peers can pull all their entries. */
+async function settled(node: ProcessNode): Promise<void> {
+  while ((await node.shares()).some(({ state }) => state !== 'ready')) await wait(POLL_MS)
+  while ((await node.stats()).catalogue?.['own-waiting'] !== 0) await wait(POLL_MS)
+}
+
+async function timesDuring(
+  work: Promise<unknown>,
+  pauseMs: number,
+  ask: () => Promise<unknown>
+): Promise<string> {
+  const times: number[] = []
+  const ended = work.then(() => true)
+  do times.push((await timed(ask))[0])
+  while (!(await Promise.race([ended, wait(pauseMs, false)])))
+  return `${both(times)} / ${ms(Math.max(...times))}`
+}
+
+async function measureRequests(asker: ProcessNode, owner: ProcessNode, report: Report): Promise<void> {
+  await knows(asker, 1)
+  for (const [name, text] of Object.entries(QUERIES)) {
+    await wait(PAUSE_MS)
+    const [tookMs, { done }] = await timed(() => asker.search({ text }))
+    report(`find ${name}`, tookMs, undefined, `hits: ${done.hits}`)
+  }
+  const traffic = async (): Promise<number> => {
+    const { traffic } = await asker.stats()
+    return (traffic?.['sent wire'] ?? 0) + (traffic?.['received wire'] ?? 0)
+  }
+  const client = await openClient(asker.data, new AbortController().signal)
+  const query = { place: owner.peerId, path: `music/${BOX_SET}`, limit: ARTIST_FILES }
+  const before = await traffic()
+  const [tookMs, { items }] = await timed(() => client.ask('GET /listing', { query }))
+  report('list a folder', tookMs, undefined, `${items.length} files, ${(await traffic()) - before} bytes`)
+}
+
+async function timed<Result>(work: () => Promise<Result>): Promise<[number, Result]> {
+  const began = performance.now()
+  const result = await work()
+  return [performance.now() - began, result]
 }
