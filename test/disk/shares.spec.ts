@@ -313,7 +313,7 @@ describe('Shares', () => {
       }
     }
     await using net = await ShareFixture.start({ ports: { store } })
-    const file = await net.folder.write('s/sub/a', 'x')
+    const file = await net.folder.write('s/sub/a', '\0')
     await net.folder.write('s/b', 'y')
     await net.downloaded(file, zeroManifest(1))
     await net.scan()
