@@ -212,7 +212,7 @@ export class OwnCatalog {
   }
 
   /** Makes the head of all entries that are in pages; what waits is left to a later one. `now`: ms since the epoch. */
-  publish(now: number, listing: ListingState = 'whole'): Promise<Published> {
+  publish(now: number, listing: ListingState = 'whole', hasTags = false): Promise<Published> {
     return this.#next(async () => {
       const { files, bytes } = this.#tree
       const content = {
@@ -220,7 +220,8 @@ export class OwnCatalog {
         bytes,
         hashes: this.#tree.hashes(),
         listing,
-        folders: Math.min(files, this.folders)
+        folders: Math.min(files, this.folders),
+        ...(hasTags && { hasTags })
       }
       const delta = this.#delta
       this.#dirty = false
@@ -311,7 +312,10 @@ export class OwnCatalog {
   }
 
   async #announce(
-    { hashes, ...content }: Pick<Head, 'files' | 'bytes' | 'listing' | 'folders'> & { hashes: string[] },
+    {
+      hashes,
+      ...content
+    }: Pick<Head, 'files' | 'bytes' | 'listing' | 'folders' | 'hasTags'> & { hashes: string[] },
     delta: Delta | undefined,
     now: number
   ): Promise<Published> {

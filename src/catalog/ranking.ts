@@ -21,7 +21,7 @@ const MAX_EXTRA_WORDS = 20
  * order stays. So does the given array.
  */
 export function rank<H extends { entry: Entry }>(query: ParsedQuery, hits: readonly H[]): H[] {
-  if (query.words.length === 0) return [...hits]
+  if (query.words.length + query.tags.length === 0) return [...hits]
   return hits
     .map(hit => ({ hit, score: textScore(query, hit.entry) }))
     .sort((a, b) => b.score - a.score || compareNames(a.hit.entry.path, b.hit.entry.path))

@@ -74,7 +74,8 @@ export async function openCatalog(
     own,
     others,
     isBlocked,
-    isWithdrawn: entry => catalog.isWithdrawn(entry)
+    isWithdrawn: entry => catalog.isWithdrawn(entry),
+    tags: () => offers.all(offer => offer.publicTags?.())[0]
   })
 
   const seqFile = new SeqFile(inData('seq.json'), { onCorrupt: context.onCorrupt })
@@ -106,6 +107,7 @@ export async function openCatalog(
     },
     onHints: (provider, entries) => context.notify(on => on.hints?.(provider, entries)),
     listing: () => offers.all(offer => offer.listing?.()).find(state => state !== 'whole') ?? 'whole',
+    taggedShares: () => offers.all(offer => offer.taggedShares?.()),
     browseRestricted,
     onError: err => log.debug({ err }, 'catalog')
   })

@@ -7,11 +7,12 @@ import {
   MountedDisks,
   mimeType,
   Scanner,
+  TagThread,
   Watcher
 } from '../adapters/files/index.ts'
 import { onDiskReturned } from '../adapters/os/disk-gate.ts'
 import { gateOfReal } from '../adapters/os/disks.ts'
-import { SqlitePlacedIndex, SqlitePublishedStore } from '../adapters/sqlite/index.ts'
+import { SqlitePlacedIndex, SqlitePublishedStore, SqliteTagStore } from '../adapters/sqlite/index.ts'
 import { apiOf } from '../node/api/methods.ts'
 import { Destinations } from '../node/destinations.ts'
 import { withoutReplicas } from '../node/replicas/replica-entries.ts'
@@ -24,6 +25,8 @@ import type { SharePorts } from '../node/share/share-ports.ts'
 import { containsReal } from '../node/share/share-refusals.ts'
 import { sumsOf, troublesOf } from '../node/share/share-summary.ts'
 import { Shares } from '../node/share/shares.ts'
+import { SharedTags } from '../node/share/tags/shared-tags.ts'
+import { timersOf } from '../node/timing/timers.ts'
 import type { Core } from './core.ts'
 import type { Feature } from './feature.ts'
 
@@ -68,7 +71,19 @@ export function createShares({ context, network, catalog, transfer, offers }: Co
     downloadsFolder: options.downloads,
     onError: err => log.error({ err }, 'private downloads')
   })
+  const tagPorts = {
+    reader: new TagThread((path, problem) => log.debug({ path, problem }, 'tags were not read')),
+    store: new SqliteTagStore(inData('tags.db'), {
+      onNetwork: isOnNetworkDisk(dataFolder),
+      onCorrupt(path, error): void {
+        onCorrupt(path, error)
+        tags.onStoreLost()
+      }
+    }),
+    onError: (err: unknown) => log.warn({ err }, 'tags')
+  }
   const ports: SharePorts = {
+    tags: tagPorts,
     scanner,
     hasher: hashPool,
     cache: hashCache,
@@ -89,12 +104,20 @@ export function createShares({ context, network, catalog, transfer, offers }: Co
     emit: event => {
       events.emit(event)
       catalog.sync.onSharesChanged()
+      tags.onSharesChanged()
     },
     onCacheError: err => log.warn({ err }, 'the cache of hashes'),
     onError: err => log.error({ err }, 'shares')
   }
   const list = new ShareList(ports, { group: context.group?.view().id })
   const shares = new Shares(list, { ...ports, ledger }, { dataFolder, downloadsFolder: options.downloads })
+  const tags = new SharedTags(list, {
+    ...tagPorts,
+    self: context.self,
+    timers: timersOf(clock),
+    allows: ports.allows,
+    isBlocked: cid => access.isBlocked(cid)
+  })
   const monitors = new CopyMonitors({ ...ports, files, onError })
   const reshares = new Reshares(list, { ...ports, files, monitors }, reshare)
   const listed = { listedTo: (peer?: string) => listedShares(list, ports.allows, peer) }
@@ -124,17 +147,22 @@ export function createShares({ context, network, catalog, transfer, offers }: Co
     services: {
       load: [
         { stop: () => placed.close() },
+        { stop: () => tagPorts.store.close() },
+        tagPorts.reader,
         ledger,
         { start: () => list.load([shares, reshares]), stop: () => shares.stop() }
       ],
-      protocols: [shares.content, reshares, listed].map(offer => ({ start: () => void offers.add(offer) })),
+      protocols: [shares.content, reshares, listed, tags].map(offer => ({
+        start: () => void offers.add(offer)
+      })),
       work: [
         { start: () => list.start(), stop: () => shares.stop() },
+        tags,
         { start: signal => onDiskReturned(mount => rescan(mount, signal), signal) }
       ],
       peers: [{ start: () => access.lan.endUpgrade() }]
     },
-    stats: () => ({ shares: sumsOf(shares.list()) }),
+    stats: () => ({ shares: sumsOf(shares.list()), tags: tagPorts.reader.counts.toJSON() }),
     warnings: () => [...ledger.warnings(), ...shares.warnings(), ...troublesOf(shares.list())]
   }
 }

@@ -60,6 +60,7 @@ export const STATE = {
   'catalogue.db': { scope: 'announced', durable: false },
   'others.db': { scope: 'learned', durable: false },
   'hashes.db': { scope: 'own', durable: false },
+  'tags.db': { scope: 'own', durable: false },
 
   downloads: { scope: 'edited', durable: true },
   'placed.db': { scope: 'edited', durable: true },

@@ -49,7 +49,7 @@ export interface TestApi {
   stats(): Promise<Stats>
   peers(): Promise<Peer[]>
   shares(): Promise<Share[]>
-  share(path: string, options?: { to?: Audience }): Promise<Share>
+  share(path: string, options?: { to?: Audience; tags?: boolean }): Promise<Share>
   unshare(target: string): Promise<void>
   link(target: string): Promise<LinkView>
   search(request: SearchQuery | string): Promise<SearchOutcome>

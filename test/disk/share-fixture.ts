@@ -14,9 +14,15 @@ import {
   JsonShareStore,
   mimeType,
   Scanner,
+  TagThread,
   Watcher
 } from '../../src/adapters/files/index.ts'
-import { SqliteHashCache, SqlitePlacedIndex, SqlitePublishedStore } from '../../src/adapters/sqlite/index.ts'
+import {
+  SqliteHashCache,
+  SqlitePlacedIndex,
+  SqlitePublishedStore,
+  SqliteTagStore
+} from '../../src/adapters/sqlite/index.ts'
 import { seededRandom } from '../../src/base/random.ts'
 import type { Manifest } from '../../src/content/index.ts'
 import { cidText, sha256 } from '../../src/content/index.ts'
@@ -83,6 +89,11 @@ export class ShareFixture implements AsyncDisposable {
       scanner: new Scanner(),
       hasher: this.pool,
       cache: this.#cache,
+      tags: {
+        reader: new TagThread(() => {}),
+        store: new SqliteTagStore(folder.join('data/tags.db')),
+        onError: () => {}
+      },
       watcher: new Watcher(),
       store: new JsonShareStore(folder.join('data/shares.json')),
       published: new SqlitePublishedStore(folder.join('data/published.db')),

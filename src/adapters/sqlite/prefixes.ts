@@ -13,7 +13,10 @@ const MAX_PREFIXES = 4
 const LAST_CHARACTER = '\u{10ffff}'
 
 /** For each prefix among `words` that the index can look up cheaply: the words to look up in its place. */
-export function cheapPrefixes(sql: Statements, words: readonly string[]): Map<string, string[]> {
+export function cheapPrefixes(
+  sql: Pick<Statements, 'occurrence'>,
+  words: readonly string[]
+): Map<string, string[]> {
   const prefixes = words.filter(word => beginningOf(word) !== undefined).sort((a, b) => b.length - a.length)
   const cheap = new Map<string, string[]>()
   for (const word of prefixes.slice(0, MAX_PREFIXES)) {
@@ -26,7 +29,7 @@ export function cheapPrefixes(sql: Statements, words: readonly string[]): Map<st
 }
 
 /** At most one more than the limit. */
-function completionsOf(sql: Statements, prefix: string): string[] {
+function completionsOf(sql: Pick<Statements, 'occurrence'>, prefix: string): string[] {
   const words: string[] = []
   for (let from = prefix; words.length <= MAX_COMPLETIONS; from = `${words.at(-1)}\x01`) {
     const row = sql.occurrence.get(from, prefix + LAST_CHARACTER, 0)

@@ -7,6 +7,7 @@ import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { hitFolders, placeOf } from '../../base/hit-folders.ts'
 import { asPrefixQuery } from '../../base/prefix-query.ts'
+import { tagLine } from '../../base/tag-line.ts'
 import { nicknames } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
@@ -51,6 +52,7 @@ type SearchDone = Extract<SearchEvent, { type: 'done' }>
 
 /** The longest that a search without results is extended for similar names. */
 const SIMILAR_MS = 3_000
+const NAME_START = 3 + 8 + 2 * 2
 const NAME_COLUMNS = 40
 const LEAST_NAME_COLUMNS = 16
 /** Of a hit's row, size, reachable providers and first provider, with the gaps between. */
@@ -59,11 +61,12 @@ const OTHER_COLUMNS = 3 + 8 + 18 + 16 + 4 * 2
 const BEGINNING = /[\p{L}\p{N}\p{M}]\*(?:\s|$)/u
 const SHORT_PREFIX = /(?:^|\s)[\p{sc=Latin}\p{sc=Cyrillic}\p{N}]{1,2}\*(?:\s|$)/u
 const HELP = `
-  words          all of them must be in the name or path
+  words          all of them must be in the name, path or shared tags
   "a phrase"     adjacent words; the quotes may also be inside one argument
   -word          exclude files with this word
   holid*         words with this prefix of at least three letters
   mime:video  ext:jpg,png  size:>10MB  newer:7d
+  artist:simone  album:"pastel blues"  title:sinnerman
 
   search has no one-letter flags: -word always excludes a word.
   To download row N of the last search in this terminal: p2pnode get N
@@ -72,7 +75,7 @@ const HELP = `
 export function addSearchCommands(program: Command, run: Runner): void {
   program
     .command('search [words...]')
-    .description('search the network by file name')
+    .description('search the network by file name and music tags')
     .option('--more', 'show the next results of the last search in this terminal')
     .option('--all', 'show every match; implies --wide')
     .option('--from <peer>', "search only this peer's files")
@@ -198,11 +201,12 @@ async function* shown(
 ): AsyncGenerator<SearchEvent> {
   const rows = new LiveRows(screen)
   const hits = new Map<number, Hit>()
-  const rowOf = (hit: Hit): LiveRow => ({ row: hit.row, text: hitLine(hit, screen) })
   let isSettled = false
   const settle = (done?: SearchDone): void => {
     const grouped = hitFolders(confirmedFirst(hits.values())).flatMap(folder => folder.hits)
-    if (!isSettled) rows.settle([...grouped.map(rowOf), ...(done ? folderRows(grouped, done, screen) : [])])
+    // Where printed lines stay, late tags would appear below another hit.
+    const lines = grouped.flatMap(hit => hitRows(hit, screen).slice(0, screen.keepsLines ? 1 : 2))
+    if (!isSettled) rows.settle([...lines, ...(done ? folderRows(grouped, done, screen) : [])])
     isSettled = true
   }
   try {
@@ -210,7 +214,7 @@ async function* shown(
       if (event.type === 'done') settle(event)
       else {
         hits.set(event.row, event)
-        rows.show(rowOf(event))
+        for (const row of hitRows(event, screen).slice(0, event.type === 'hit' ? 2 : 1)) rows.show(row)
       }
       yield event
     }
@@ -231,7 +235,7 @@ async function* streamed(
     if (event.type === 'done')
       for (const { text } of folderRows([...numbered.values()], event, screen)) print(text)
     else if (event.row <= MAX_LISTED_ROWS) numbered.set(event.row, event)
-    if (event.type === 'hit') print(hitLine(event, screen))
+    if (event.type === 'hit') for (const { text } of hitRows(event, screen)) print(text)
     yield event
   }
 }
@@ -267,6 +271,18 @@ export function hitLine(hit: Hit, screen: Partial<Screen> = {}): string {
       ? t`${providers.filter(({ denied }) => denied !== true).length} unconfirmed`
       : t`${confirmed} of ${providers.length} reachable`
   return lineOf([row, formatBytes(size), name, availability, who, path], screen)
+}
+
+/** A terminal has no room for tags beside a hit, so it shows them below the name. Elsewhere a hit stays one line. */
+function hitRows(hit: Hit, screen: Screen): LiveRow[] {
+  const { row, tags } = hit
+  const text = hitLine(hit, screen)
+  if (tags === undefined) return [{ row, text }]
+  if (screen.isTTY !== true) return [{ row, text: `${text}  ${safe(tagLine(tags))}` }]
+  return [
+    { row, text },
+    { row: -row, text: ' '.repeat(NAME_START) + safe(tagLine(tags)) }
+  ]
 }
 
 /** In the columns of `hitLine`. The size is left out: only that of the hits is known. */

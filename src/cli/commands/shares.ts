@@ -47,6 +47,7 @@ interface ShareFlags {
   withSecrets?: boolean
   withPrivate?: boolean
   includeReceived?: boolean
+  tags?: boolean
   wait?: boolean
   yes?: boolean
 }
@@ -75,6 +76,8 @@ export function addShareCommands(program: Command, run: Runner): void {
     .option('--with-private', 'also share files that you have received privately, in a new or existing share')
     .option('--include-received', 'publish files in this share that you receive from now on')
     .option('--no-include-received', 'stop publishing newly received files')
+    .option('--tags', 'let peers find music by artist, album and title, in a new or existing share')
+    .option('--no-tags', 'stop sharing tags')
     .option('--wait', 'wait until all files are hashed, so that others can find them')
     .option('--yes', 'allow your entire home folder without asking')
     .action(run(share, { stream: false }))
@@ -172,11 +175,12 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
       const path = typedPath('path', typed, world)
       const isHome = await holdsHome(path, world.home)
       if (isHome && flags.yes !== true) await askAboutHome(context, node, { path, ...included })
-      const { includeReceived } = flags
+      const { includeReceived, tags } = flags
       const body = {
         path,
         ...included,
         ...(includeReceived !== undefined && { includeReceived }),
+        ...(tags !== undefined && { tags }),
         ...(to && { to }),
         ...((isHome || flags.yes) && { yes: true })
       }
@@ -468,6 +472,13 @@ function shareTable(shares: readonly Share[], screen: Screen, known: Nicknames):
   for (const { path, includeReceived } of shares)
     if (includeReceived)
       told.push(`${t`note: ${safe(path)}: ${t('it includes the files that you receive')}`}\n`)
+  for (const { path, tags, suggestsTags } of shares) {
+    if (tags) told.push(`${t`note: ${safe(path)}: ${t('its music is found by artist, album and title')}`}\n`)
+    if (suggestsTags)
+      told.push(
+        `${t`note: this share is mostly music; to let peers find it by artist, album and title: p2pnode share --tags "${safe(path)}"`}\n`
+      )
+  }
   // A node that runs since before an update may not know of any.
   for (const { path, remarks = [] } of shares)
     for (const remark of remarks) told.push(`${t`note: ${safe(path)}: ${safe(remark)}`}\n`)

@@ -97,6 +97,9 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'it is being hashed': 'se está leyendo',
   'it cannot be read': 'no se puede leer',
   'it includes the files that you receive': 'incluye los archivos que recibes',
+  'its music is found by artist, album and title': 'su música se encuentra por artista, álbum y título',
+  'note: this share is mostly music; to let peers find it by artist, album and title: p2pnode share --tags "{}"':
+    'nota: esta carpeta contiene sobre todo música; para que se encuentre por artista, álbum y título: p2pnode share --tags "{}"',
   'it is withheld': 'está retenido',
   'its disk is not mounted': 'su disco no está montado',
   'if the disk is gone for good: p2pnode shares --forget-disk "{}"':
@@ -243,8 +246,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'only the latest 1,000 matches are kept: add a word or a filter':
     'solo se guardan los últimos 1000 resultados: añade una palabra o un filtro',
   'still checking the files of {}': 'aún se están revisando los archivos de {}',
-  'the files of {} are not cached here: to search them, add this search again with --network':
-    'los archivos de {} no están en la caché: para buscar en ellos, añade esta búsqueda de nuevo con --network',
+  'the files or tags of {} are not cached here: to search them, add this search again with --network':
+    'los archivos o las etiquetas de {} no están en la caché: para buscar en ellos, añade esta búsqueda de nuevo con --network',
   'other files may have this name: {}': 'puede haber otros archivos con este nombre: {}',
   'no file named {} was found, but not every node could be searched; try: p2pnode search WORDS':
     'no se encontró ningún archivo llamado {}, pero no se pudo buscar en todos los nodos; prueba: buscar PALABRAS',

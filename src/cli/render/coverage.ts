@@ -40,7 +40,7 @@ export function wantGapLine(gap: Gap): string {
   if (gap.reason === 'more') return t`only the latest 1,000 matches are kept: add a word or a filter`
   if (gap.reason === 'busy') return t`still checking the files of ${namesOf(gap)}`
   if (gap.reason !== 'withheld') return causeOf(gap)
-  return t`the files of ${namesOf(gap)} are not cached here: to search them, add this search again with --network`
+  return t`the files or tags of ${namesOf(gap)} are not cached here: to search them, add this search again with --network`
 }
 
 export function causeOf(gap: Gap): string {

@@ -90,6 +90,8 @@ export interface CatalogSyncInit {
   lastSeq: number
   /** Whether the public shares have an entry for each of their files. Default: `whole`. */
   listing?(): ListingState
+  /** Ids of the public shares that have tags. */
+  taggedShares?(): string[]
   limits?: Partial<CacheLimits> | undefined
   /** A head was published: its `seq` is the next start's `lastSeq`. */
   onSeq?(seq: number): void
@@ -136,6 +138,8 @@ export class CatalogSync {
   #stopping: AbortController | undefined
   #running = AbortSignal.abort()
   #stopExpiry: (() => void) | undefined
+  /** `taggedShares` at the last head. */
+  #toldTagged = ''
   #left = false
   #isRebuilding = false
   /** A wide change has begun, and may not be over. */
@@ -457,7 +461,8 @@ export class CatalogSync {
   async #publishPages(listing: ListingState): Promise<void> {
     this.#publishedAt = this.#timers.uptime()
     this.#publishedOn = this.#init.clock.now()
-    const published = await this.#own.publish(this.#init.clock.now(), listing)
+    this.#toldTagged = this.#tagged()
+    const published = await this.#own.publish(this.#init.clock.now(), listing, this.#toldTagged !== '')
     // What came meanwhile may still wait for a page.
     if (this.#own.dirty) this.#publishing.within(ANNOUNCE_DELAY_MS)
     if (listing === 'scanning') this.onSharesChanged()
@@ -476,7 +481,7 @@ export class CatalogSync {
       this.#timers.uptime() < this.#startedAt + START_GRACE_MS
     )
       return
-    if (listing === this.#toldListing()) return
+    if (listing === this.#toldListing() && this.#tagged() === this.#toldTagged) return
     if (listing !== 'scanning') this.#publishing.within(0)
     else if (!this.#postpones(this.#checkingListing)) {
       this.#isMidChange = this.#isWide()
@@ -495,6 +500,10 @@ export class CatalogSync {
 
   #listing(): ListingState {
     return this.#init.listing?.() ?? 'whole'
+  }
+
+  #tagged(): string {
+    return this.#init.taggedShares?.().join() ?? ''
   }
 
   #isWide(): boolean {

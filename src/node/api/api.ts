@@ -306,10 +306,17 @@ export interface NodeApi {
    * Adds a share, or tells why not (NodeError `bad-input`). Resolves before hashing is done. `secrets`: also what looks like a
    * secret, such as a private key. `withPrivate`: also private downloads; inside an existing share, it releases those at `path`.
    * `includeReceived`: whether the share, new or existing, publishes the files that are received from now on.
+   * `tags`: whether its music is also found by artist, album and title.
    */
   share(
     path: string,
-    options?: { to?: Audience; secrets?: boolean; withPrivate?: boolean; includeReceived?: boolean }
+    options?: {
+      to?: Audience
+      secrets?: boolean
+      withPrivate?: boolean
+      includeReceived?: boolean
+      tags?: boolean
+    }
   ): Promise<Share>
   /** `target`: id or path of a share. */
   unshare(target: string): Promise<Share>

@@ -235,6 +235,13 @@ export const shareBodySchema = z.object({
       description: 'also include files that were received privately; inside a share, releases them',
       examples: [false]
     }),
+  tags: z
+    .boolean()
+    .optional()
+    .meta({
+      description: 'whether music in the share, new or existing, is also found by artist, album and title',
+      examples: [false]
+    }),
   includeReceived: z
     .boolean()
     .optional()

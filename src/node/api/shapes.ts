@@ -162,6 +162,11 @@ export const shareSchema = z
     progress: hashProgressSchema.nullable(),
     /** It publishes the files that are received from now on. */
     includeReceived: z.literal(true).optional(),
+    /** Its music is also found by artist, album and title. */
+    tags: z.literal(true).optional(),
+    hasMusic: z.literal(true).optional(),
+    /** It is mostly music, and its owner has not chosen whether to share tags. */
+    suggestsTags: z.literal(true).optional(),
     /** It is a finished download. */
     reshared: z.literal(true).optional(),
     /** Only in the answer to `unshare`: the config file still lists it, so it is public again at the next start. */

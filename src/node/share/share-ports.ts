@@ -13,6 +13,7 @@ import type { Destinations } from '../destinations.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import type { FileFacts, FolderStore } from '../holdings/ports.ts'
 import type { PlacedIndex } from '../placed/placed-index.ts'
+import type { TagPorts } from './tags/ports.ts'
 
 export type { FileFacts }
 
@@ -195,6 +196,8 @@ export interface SavedShare {
   privateUntil?: number | undefined
   /** It publishes the files that are received while this is set. */
   includeReceived?: true | undefined
+  /** Its music is also found by its tags. Undefined: the owner has not chosen, and it is not. */
+  tags?: boolean | undefined
   /** Downloaded folders in it, by path inside. See entries/fetched-folders.ts. */
   folders?: Array<{ path: string; cid: string }> | undefined
   /** What looks like a secret is not shared. Shares of earlier versions have all that is in them. */
@@ -255,6 +258,7 @@ export interface SharePorts {
   scanner: ShareScanner
   hasher: FileHasher
   cache: HashCache
+  tags: TagPorts
   watcher: ShareWatcher
   store: ShareStore
   published: PublishedStore

@@ -6,6 +6,8 @@
  */
 
 import { dirname } from 'node:path'
+import type { Timers } from '../../base/ports.ts'
+import type { Entry } from '../../wire/entry.ts'
 import type { ListingState } from '../../wire/listing.ts'
 import type { Share, WaitingFile } from '../api/api.ts'
 import type { Destinations } from '../destinations.ts'
@@ -19,6 +21,8 @@ import { type ScanPorts, ShareScan } from './scan/share-scan.ts'
 import { isSameState, type KnownFile, ShareFiles } from './share-files.ts'
 import type { FileFacts, PublishedStore, SavedShare } from './share-ports.ts'
 import { pathInside } from './share-refusals.ts'
+import type { TagPorts } from './tags/ports.ts'
+import { ShareTags } from './tags/share-tags.ts'
 
 /** Files that wait and are named; the rest is counted. */
 const MAX_WAITING = 100
@@ -26,6 +30,8 @@ const MAX_WAITING = 100
 const MAX_RESCANNED_PATHS = 200
 
 export interface ShareSyncPorts extends ScanPorts, HashingPorts, EntriesPorts {
+  tags: TagPorts
+  timers: Timers
   destinations: Destinations
   /** The published paths, if their record is lost. */
   lastShared(): Promise<string[]>
@@ -39,6 +45,7 @@ export class ShareSync implements Offer {
   /** What of it is announced. */
   readonly entries: ShareEntries
   readonly published: PublishedPaths
+  readonly tags: ShareTags
   readonly #ports: ShareSyncPorts
   readonly #abort = new AbortController()
   readonly #files: ShareFiles
@@ -66,6 +73,7 @@ export class ShareSync implements Offer {
     }
     // A peer that learns the cid of a folder asks for its files next, so they must be served by then.
     this.entries = new ShareEntries(share, { ...ports, onAnnounced: () => ports.batches.flush() })
+    this.tags = new ShareTags(share, ports)
     this.#hashing = new ShareHashing(share, ports, {
       add: (known, file, cid) => this.#onHashed(known, file, cid)
     })
@@ -117,6 +125,12 @@ export class ShareSync implements Offer {
     this.#hasReleased ||= verdict === 'released'
     if (isWithheld(verdict)) this.#files.withhold(known, { file, cid }, WITHHELD[verdict])
     else this.entries.add(known, file, cid)
+    this.tags.onHashed(known)
+  }
+
+  /** The entry of the file at a path inside. */
+  fileEntry(path: string): Entry | undefined {
+    return this.#files.get(path)?.entry
   }
 
   /** Asks the ledger again about the withheld files. */
@@ -157,7 +171,7 @@ export class ShareSync implements Offer {
       view.remarks = [...view.remarks, RECEIVED_PRIVATELY]
     const done = { files: view.hashed, bytes: this.#files.hashedBytes }
     if (view.pending > 0) view.progress = this.#hashing.progress(view, done)
-    return this.entries.describe(view)
+    return this.entries.describe(this.tags.describe(view))
   }
 
   /** A folder inside as its followers get it. It has no `root` while that could lack files that exist and are not marked. */
@@ -184,7 +198,7 @@ export class ShareSync implements Offer {
   get listing(): ListingState {
     const isScanning = !this.#scan.hasRun || !this.#files.isOnlyBusyLeft || this.isFirstScan
     if (isScanning && !this.#scan.root.isMissing) return 'scanning'
-    return this.#files.hasRefused ? 'partial' : 'whole'
+    return this.#files.hasRefused ? 'partial' : this.tags.listing
   }
 
   /** At any depth. Computed at most once per version, because peers can ask for it. */
@@ -219,6 +233,7 @@ export class ShareSync implements Offer {
 
   /** Hashing was paused, or goes on. */
   onPause(): void {
+    this.tags.resume()
     if (this.#files.pending > 0) this.#onChange()
   }
 
@@ -245,6 +260,7 @@ export class ShareSync implements Offer {
     this.entries.folder.close()
     this.#wakeIdle()
     await this.#scan.close()
+    await this.tags.close()
     this.published.save()
     this.#ports.destinations.shares.delete(this)
   }

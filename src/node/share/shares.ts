@@ -58,6 +58,8 @@ export interface ShareOptions {
   withPrivate?: boolean | undefined
   /** Whether the share publishes the files that are received from now on. Also changes an existing share. */
   includeReceived?: boolean | undefined
+  /** Whether its music is also found by artist, album and title. Also changes an existing share. */
+  tags?: boolean | undefined
 }
 
 interface OwnShareOptions extends ShareOptions {
@@ -316,7 +318,8 @@ export class Shares {
       privateUntil:
         options.withPrivate === true || root.kind === 'file' ? this.#ports.clock.now() : undefined,
       called: options.called || undefined,
-      includeReceived: options.includeReceived || undefined
+      includeReceived: options.includeReceived || undefined,
+      tags: options.tags
     } as const
     // No waiting from the check to here: two calls for one path must not both pass it.
     const sync = await this.#list.add(root, terms, this.#open, replaced)
@@ -325,13 +328,16 @@ export class Shares {
     return { ...sync.view(), ...(isPrivate && { remarks: [RECEIVED_PRIVATELY] }) }
   }
 
-  /** The share around a path, if the options change what it does with private downloads, and nothing else. */
+  /** The share around a path, if the options change what it does with private downloads or tags, and nothing else. */
   #changedBy(
     real: string,
-    { to, secrets, withPrivate, includeReceived }: ShareOptions
+    { to, secrets, withPrivate, includeReceived, tags }: ShareOptions
   ): ShareSync | undefined {
     const sync = this.#overlapping(real).find(share => containsReal(share.real, real))
-    if (sync === undefined || (includeReceived === undefined ? withPrivate !== true : sync.real !== real))
+    if (
+      sync === undefined ||
+      ((includeReceived ?? tags) === undefined ? withPrivate !== true : sync.real !== real)
+    )
       return undefined
     const { saved } = sync
     return String(to ?? saved.to) === String(saved.to) && !(secrets && saved.secrets) ? sync : undefined
@@ -340,7 +346,7 @@ export class Shares {
   async #change(
     sync: ShareSync,
     real: string,
-    { withPrivate, includeReceived }: ShareOptions
+    { withPrivate, includeReceived, tags }: ShareOptions
   ): Promise<Share> {
     const { saved } = sync
     if (withPrivate === true) {
@@ -350,10 +356,13 @@ export class Shares {
       await sync.idle()
       await sync.release(inside)
     }
-    const before = saved.includeReceived
+    const before = { includeReceived: saved.includeReceived, tags: saved.tags }
     if (includeReceived !== undefined) saved.includeReceived = includeReceived || undefined
+    saved.tags = tags ?? saved.tags
+    if (saved.tags !== before.tags) sync.tags.startOver()
     await this.#list.update(sync).catch(error => {
-      saved.includeReceived = before
+      Object.assign(saved, before)
+      sync.tags.startOver()
       throw error
     })
     await this.#updateIncluding()
@@ -414,6 +423,7 @@ export class Shares {
     const syncs = target == null ? this.#list.all() : [await this.#find(target)]
     for (const sync of syncs) sync.changed()
     await abortable(Promise.all(syncs.map(sync => sync.idle())), options.signal)
+    for (const sync of syncs) if (sync instanceof ShareSync) await abortable(sync.tags.idle(), options.signal)
     this.#list.batches.flush()
     return syncs.map(sync => sync.view())
   }

@@ -3,6 +3,7 @@
  */
 
 import { useComputed, useSignal, useSignalEffect } from '@preact/signals'
+import { tagLine } from '../../base/tag-line.ts'
 import type { Hit } from '../../node/api/api.ts'
 import { downloads, isMoving, pauseOrResume, peers, shownName, status } from '../api/live.ts'
 import { downloadOf, type Filter, headingKeys, oneOfEachFolder, presence, shown } from '../search/hits.ts'
@@ -109,12 +110,13 @@ function HitRow({
       <Badge kind={kind} label={labelOf(hit.name)} />
       <div class="what">
         <button type="button" class="name" aria-expanded={isChosen} onClick={choose} title={hit.name}>
-          <bdi>
-            {marked(hit.name, search.text.value).map(({ part, isMeant }, i) =>
-              isMeant ? <mark key={i}>{part}</mark> : part
-            )}
-          </bdi>
+          <Marked text={hit.name} />
         </button>
+        {hit.tags !== undefined && (
+          <p class="music-tags">
+            <Marked text={tagLine(hit.tags)} />
+          </p>
+        )}
         {download !== undefined && download.state !== 'done' ? (
           <>
             <Strip pieces={piecesOf(download)} />
@@ -163,6 +165,16 @@ function HitRow({
       <HitAction hit={hit} isMine={isMine || download?.state === 'done'} here={here} onChoose={choose} />
       {isChosen && !isWide.value && <Preview />}
     </li>
+  )
+}
+
+function Marked({ text }: { text: string }) {
+  return (
+    <bdi>
+      {marked(text, search.text.value).map(({ part, isMeant }, i) =>
+        isMeant ? <mark key={i}>{part}</mark> : part
+      )}
+    </bdi>
   )
 }
 

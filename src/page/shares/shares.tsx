@@ -172,6 +172,8 @@ function ShareRow({ share }: { share: Share }) {
         <p>{stateOf(share, w)}</p>
         {share.reshared && <p>{w.served.reshared}</p>}
         {share.includeReceived && <p>{w.received.included}</p>}
+        {share.tags && <p>{w.tags.shared}</p>}
+        {isAdmin.value && share.suggestsTags && <p>{w.tags.suggested}</p>}
         {warning !== null && <p>{explainMessage({ message: warning, reason: share.reason })}</p>}
         {remarks.map(remark => (
           <p key={remark}>{explainMessage(remark, w.remarkOf(remark))}</p>
@@ -209,6 +211,15 @@ function ShareRow({ share }: { share: Share }) {
           {isAdmin.value && (hasReceived || share.includeReceived) && (
             <button type="button" class="link" onClick={switchReceived}>
               {share.includeReceived ? w.received.exclude : w.received.include}
+            </button>
+          )}
+          {isAdmin.value && (share.hasMusic || share.tags) && (
+            <button
+              type="button"
+              class="link"
+              onClick={() => attempt(ask('POST /shares', { body: { path, tags: !share.tags } }))}
+            >
+              {share.tags ? w.tags.stop : w.tags.start}
             </button>
           )}
           {isAdmin.value && state !== 'ready' && progress !== null && (

@@ -538,6 +538,12 @@ export const en = {
   refusedHelp: 'You do not have permission to open this. Ask the administrator for access.',
   similar: (text: string, prefixes: string) =>
     `No exact match for “${text}”. These are the matches for “${prefixes}”.`,
+  tags: {
+    start: 'Share music tags',
+    stop: 'Stop sharing music tags',
+    shared: 'Its music can be found by artist, album and title.',
+    suggested: 'This is mostly music. Share its tags so that others can find it by artist, album and title.'
+  },
   otherResults: 'Other results',
   openFolder: 'open the folder',
   getFolder: 'Get folder',

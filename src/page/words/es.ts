@@ -547,6 +547,13 @@ export const es: Words = {
   refusedHelp: 'Tu cuenta no puede abrir esto. Quien administra este nodo puede darte más permisos.',
   similar: (text, prefixes) =>
     `No hay coincidencias exactas con «${text}». Estos son los resultados de «${prefixes}».`,
+  tags: {
+    start: 'Compartir etiquetas musicales',
+    stop: 'Dejar de compartir etiquetas musicales',
+    shared: 'Su música se puede encontrar por artista, álbum y título.',
+    suggested:
+      'Contiene sobre todo música. Comparte sus etiquetas para que otros la encuentren por artista, álbum y título.'
+  },
   otherResults: 'Otros resultados',
   openFolder: 'abrir la carpeta',
   getFolder: 'Obtener carpeta',

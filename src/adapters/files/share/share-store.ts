@@ -23,6 +23,7 @@ const SHARE = z.object({
   incoming: z.array(z.object({ id: z.string(), path: z.string(), shared: z.array(z.string()) })).optional(),
   privateUntil: z.number().optional(),
   includeReceived: z.literal(true).optional(),
+  tags: z.boolean().optional(),
   secrets: z.literal('left-out').optional(),
   isVetted: z.literal(true).optional(),
   given: z.string().min(1).optional(),

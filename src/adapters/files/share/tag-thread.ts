@@ -1,0 +1,51 @@
+/**
+ * Reads tags in worker threads, which alone load the parser. Each network disk has its own, so that it holds up no other.
+ */
+import { abortable } from '../../../base/abort.ts'
+import { Counters } from '../../../base/counters.ts'
+import type { MusicFile, TagReader } from '../../../node/share/tags/ports.ts'
+import type { Tags } from '../../../wire/tags.ts'
+import type { DiskGate } from '../../os/disk-gate.ts'
+import { gateOfReal } from '../../os/disks.ts'
+import { workerScript } from '../../os/workers.ts'
+import { AnsweringThread } from '../common/answering-thread.ts'
+
+export interface TagAnswer {
+  /** As in `TagReader`. */
+  tags: Tags | undefined
+  problem?: string
+}
+
+export class TagThread implements TagReader {
+  readonly counts = new Counters<'parsed' | 'damaged' | 'unreadable'>()
+  readonly #threads = new Map<DiskGate | undefined, AnsweringThread<MusicFile[], TagAnswer[]>>()
+  readonly #onProblem: (path: string, problem: string) => void
+
+  constructor(onProblem: (path: string, problem: string) => void) {
+    this.#onProblem = onProblem
+  }
+
+  async read(files: readonly MusicFile[], signal: AbortSignal): Promise<Array<Tags | undefined>> {
+    const read = new Map<MusicFile, Tags | undefined>()
+    for (const [gate, all] of Map.groupBy(files, ({ file }) => gateOfReal(file.absolute))) {
+      const thread = this.#threads.get(gate) ?? new AnsweringThread(workerScript('tag-worker', import.meta))
+      this.#threads.set(gate, thread)
+      // A gate would take a long request for a hung disk.
+      for (const batch of gate === undefined ? [all] : all.map(each => [each])) {
+        const answers = await abortable(thread.ask(batch, [], gate), signal)
+        for (const [i, each] of batch.entries()) read.set(each, this.#accept(each, answers[i] as TagAnswer))
+      }
+    }
+    return files.map(each => read.get(each))
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(this.#threads.values().map(thread => thread.stop()))
+  }
+
+  #accept({ file }: MusicFile, { tags, problem }: TagAnswer): Tags | undefined {
+    this.counts.add(tags === undefined ? 'unreadable' : problem === undefined ? 'parsed' : 'damaged')
+    if (problem !== undefined) this.#onProblem(file.absolute, problem)
+    return tags
+  }
+}

@@ -1,0 +1,91 @@
+/**
+ * Worker thread: parses the tags of music files, reading a bounded part of each.
+ */
+import { isUtf8 } from 'node:buffer'
+import { closeSync, fstatSync } from 'node:fs'
+import { type IAudioMetadata, parseBlob } from 'music-metadata'
+import type { MusicFile } from '../../../node/share/tags/ports.ts'
+import { MAX_TAG_BYTES } from '../../../wire/limits.ts'
+import type { Tags } from '../../../wire/tags.ts'
+import { answerRequests } from '../common/answering-thread.ts'
+import { isUnchanged, openToRead, readFully } from './file-facts.ts'
+import type { TagAnswer } from './tag-thread.ts'
+
+/** Per file. Most formats keep the cover picture among the tags. */
+const MAX_READ_BYTES = 16 * 1024 * 1024
+/** A shorter read is charged as this, which bounds their number. */
+const MIN_READ_BYTES = 512
+
+answerRequests(async (files: MusicFile[]) => {
+  const answers: TagAnswer[] = []
+  for (const file of files) answers.push(await readTags(file))
+  return answers
+})
+
+async function readTags(music: MusicFile): Promise<TagAnswer> {
+  let fd: number | undefined
+  try {
+    fd = openToRead(music.file.absolute)
+    const answer = await parse(fd, music)
+    return isUnchanged(music.file, fstatSync(fd, { bigint: true })) ? answer : { tags: undefined }
+  } catch (error) {
+    return { tags: undefined, problem: String(error) }
+  } finally {
+    if (fd !== undefined) closeSync(fd)
+  }
+}
+
+/** @throws only errors of the disk */
+async function parse(fd: number, { file, mime }: MusicFile): Promise<TagAnswer> {
+  let left = MAX_READ_BYTES
+  const slice = (start: number, end: number): Pick<Blob, 'arrayBuffer'> => {
+    left -= Math.max(end - start, MIN_READ_BYTES)
+    if (left < 0) throw new Error('the tags are too large')
+    const bytes = new Uint8Array(end - start)
+    readFully(fd, bytes, start)
+    return { arrayBuffer: async () => bytes.buffer }
+  }
+  let problem = ''
+  // The content decides the format; the extension only if that fails.
+  for (const type of ['', mime]) {
+    try {
+      return { tags: tagsOf(await parseBlob({ size: file.size, type, slice } as Blob, { skipCovers: true })) }
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).syscall !== undefined) throw error
+      problem = String(error)
+    }
+  }
+  return { tags: {}, problem }
+}
+
+function tagsOf({ common, native }: IAudioMetadata): Tags {
+  // The parser splits the artist of these versions at slashes, even AC/DC.
+  const parts = (native['ID3v2.3'] ?? native['ID3v2.2'])?.filter(({ id }) => id === 'TPE1' || id === 'TP1')
+  const artist =
+    parts?.map(({ value }) => value).join('/') || common.artists?.join('; ') || common.albumartist
+  const texts = Object.entries({ artist, album: common.album, title: common.title })
+  return Object.fromEntries(
+    texts.map(([field, text]) => [field, oneLine(String(text ?? ''))]).filter(([, text]) => text !== '')
+  )
+}
+
+/** Cut to the limit of the wire, with an ellipsis. */
+function oneLine(tag: string): string {
+  const text = asUtf8(tag.slice(0, 8 * MAX_TAG_BYTES))
+    .toWellFormed()
+    .normalize()
+    .replace(/[\p{Cc}\s]+/gu, ' ')
+    .trim()
+  if (Buffer.byteLength(text) <= MAX_TAG_BYTES) return text
+  const { read } = new TextEncoder().encodeInto(text, new Uint8Array(MAX_TAG_BYTES - Buffer.byteLength('…')))
+  return `${text.slice(0, read)}…`
+}
+
+/** Many programs write UTF-8 where ID3 prescribes Latin-1, and ID3v1 may cut its last character in two. */
+function asUtf8(text: string): string {
+  // The parser has trimmed the second byte of a final à, which is a space in Latin-1.
+  const whole = text.replace(/[a-z]\xc3$/, '$&\xa0')
+  const bytes = Buffer.from(whole.replace(/(?:[\xc2-\xf4]|[\xe0-\xf4][\x80-\xbf])$/, ''), 'latin1')
+  const isMislabelled = !/[\u0100-\uffff]/.test(text) && bytes.some(byte => byte > 0x7f) && isUtf8(bytes)
+  return isMislabelled ? bytes.toString() : text
+}

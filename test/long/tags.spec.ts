@@ -1,0 +1,125 @@
+import assert from 'node:assert/strict'
+import { execFileSync, spawnSync } from 'node:child_process'
+import { join } from 'node:path'
+import { eventually, line, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
+import { TAG_FIELDS, type Tags } from '../../src/wire/tags.ts'
+import { BackupNodes, WITHIN } from '../network/backup-nodes.ts'
+import { findChromium, launchChromium, openPage, searchFor } from '../support/chromium.ts'
+import { writeFiles } from '../support/page-samples.ts'
+import { taggedMp3 } from '../support/tagged-mp3.ts'
+
+const hasFfmpeg = ['ffmpeg', 'ffprobe'].every(tool => spawnSync(tool, ['-version']).status === 0)
+const chromium = await findChromium()
+const SAMPLES: Tags[] = [
+  { artist: 'Björk Guðmundsdóttir', album: 'Años de café', title: 'Déjà vu' },
+  { artist: 'AC/DC', album: 'Кино; 東京', title: 'Either/Or' },
+  { artist: 'Simon / Garfunkel', album: '1999', title: 'Voilà' }
+]
+const FORMATS = {
+  'v1.mp3': ['-id3v2_version', '0', '-write_id3v1', '1'],
+  'v23.mp3': ['-id3v2_version', '3'],
+  'v24.mp3': ['-id3v2_version', '4'],
+  'a.flac': [],
+  'a.ogg': [],
+  'a.opus': [],
+  'a.m4a': [],
+  'misnamed.mp3': ['-f', 'ipod']
+}
+
+function encode(path: string, tags: Tags, options: string[]): void {
+  // Without ID3v2, ffmpeg takes the texts for ID3v1 only by these names.
+  const named = options.includes('-write_id3v1')
+    ? { TPE1: tags.artist, TALB: tags.album, TIT2: tags.title }
+    : tags
+  const metadata = Object.entries(named).flatMap(([field, text]) => ['-metadata', `${field}=${text}`])
+  execFileSync('ffmpeg', [
+    '-v',
+    'error',
+    '-y',
+    '-f',
+    'lavfi',
+    '-i',
+    `sine=d=1:f=${path.length * 10}`,
+    ...metadata,
+    ...options,
+    path
+  ])
+}
+
+function probe(path: string): Tags {
+  const { format, streams } = JSON.parse(
+    String(execFileSync('ffprobe', ['-v', 'error', '-of', 'json', '-show_format', '-show_streams', path]))
+  )
+  const all = { ...streams[0].tags, ...format.tags }
+  return Object.fromEntries(TAG_FIELDS.map(field => [field, all[field] ?? all[field.toUpperCase()]]))
+}
+
+describe('Tags of music', () => {
+  it(`agree with ffprobe, and are not parsed again after a restart${hasFfmpeg ? '' : ' [skipped: needs ffmpeg and ffprobe]'}`, async function () {
+    if (!hasFfmpeg) this.skip()
+    await using net = await Testnet.start({ nodes: 2, topology: line, isolation: 'process' })
+    const music = await writeFiles(join(net.node(0).folder, 'Music'), { 'notes.txt': 'no music' })
+    const expected: Record<string, Tags> = {}
+    for (const [i, tags] of SAMPLES.entries())
+      for (const [format, options] of Object.entries(FORMATS)) {
+        const name = `${i} ${format}`
+        encode(join(music, name), tags, options)
+        expected[name] = probe(join(music, name))
+        assert.deepEqual(expected[name], tags, name)
+      }
+    // In ID3v2.3 a slash separates artists, and the parser trims each.
+    expected['2 v23.mp3'] = { ...SAMPLES[2], artist: 'Simon/Garfunkel' }
+    const agrees = (): Promise<unknown> =>
+      eventually(async () => {
+        const { hits } = await net.node(1).search('artist:bjork artist:acdc artist:simon')
+        assert.deepEqual(Object.fromEntries(hits.map(({ name, tags }) => [name, tags])), expected)
+      }, WITHIN)
+    await net.node(0).share(music, { tags: true })
+    await agrees()
+    assert.deepEqual((await net.node(0).stats()).tags, { parsed: Object.keys(expected).length })
+    await net.restart(0)
+    await agrees()
+    assert.deepEqual((await net.node(0).stats()).tags, {})
+  })
+
+  it('stay shared after a group backup is restored', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, next] = [await net.start('ana'), await net.start('next', {}, [])]
+    await ana.cli('group', 'create', 'home')
+    await ana.cli('share', '--tags', '--wait', await net.write('1.mp3', taggedMp3({ artist: 'Nina' })))
+    await ana.cli('group', 'backup', net.path('backup'))
+    await ana.kill()
+    const { code, err } = await next.cli('group', 'restore', net.path('backup'))
+    assert.equal(code, 0, err)
+    await eventually(async () => (await next.search('nina')).hits.length === 1, WITHIN)
+  })
+
+  it(`are switched on in the page, and shown as text${chromium ? '' : ' [skipped: no chromium in PATH]'}`, async function () {
+    if (chromium === undefined) this.skip()
+    await using net = await Testnet.start({ nodes: 1, isolation: 'process' })
+    await using browser = await launchChromium(chromium)
+    const node = net.node(0) as ProcessNode
+    const title = '<img src=x onerror=alert(1)>'
+    const files = [...'ABCDE'].map(album => [
+      `${album}/Track 03.mp3`,
+      taggedMp3({ artist: 'Nina', album, title })
+    ])
+    await node.share(await writeFiles(join(node.folder, 'Music'), Object.fromEntries(files)))
+    const faults: string[] = []
+    const page = await openPage(browser, node, faults)
+    await page
+      .getByRole('link', { name: /^My shares/ })
+      .first()
+      .click()
+    await page.getByText('This is mostly music.').waitFor()
+    await page.getByRole('button', { name: 'Share music tags' }).click()
+    await page.getByRole('button', { name: 'Stop sharing music tags' }).waitFor()
+    await eventually(async () => (await node.search('nina')).hits.length === 5, WITHIN)
+    await page.getByRole('link', { name: 'p2pnode' }).click()
+    await searchFor(page, 'artist:nina')
+    await page.getByText(`Nina - ${title} (E)`).waitFor()
+    await page.locator('.hit').getByRole('link', { name: 'Music / E' }).waitFor()
+    assert.equal(await page.locator('.folder-head, .hit img').count(), 0)
+    assert.deepEqual(faults, [])
+  })
+})
