@@ -19,7 +19,7 @@ import { ARTIST_FILES, BOX_SET, musicTree, RARE_WORD } from './music-tree.ts'
 import { programs } from './programs.ts'
 import { both, ms } from './search-figures.ts'
 import { startSyncthing } from './syncthing.ts'
-import { knows, quietNode } from './transfer/nodes.ts'
+import { quietNode } from './transfer/nodes.ts'
 
 const POLL_MS = 100
 /** Between two searches, so that no rate limit applies. */
@@ -147,7 +147,6 @@ async function timesDuring(
 }
 
 async function measureRequests(asker: ProcessNode, owner: ProcessNode, report: Report): Promise<void> {
-  await knows(asker, 1)
   for (const [name, text] of Object.entries(QUERIES)) {
     await wait(PAUSE_MS)
     const [tookMs, { done }] = await timed(() => asker.search({ text }))
