@@ -46,7 +46,7 @@ const LARGE_ANNOUNCE_DELAY_MS = 10_000
 const SCAN_NOTICE_MS = 300
 /** When so much changed that others must pull many pages, they are told once it has been quiet so long, ms, */
 const QUIET_MS = 1_000
-/** but at last after this, ms. */
+/** but at last after this, ms, unless SETTLE_PAUSE asks for more: each round may rewrite every page. */
 const LONGEST_WAIT_MS = 60_000
 /** With more entries than this still queued, a change counts as wide from its first part. */
 const MANY_QUEUED = 200
@@ -430,7 +430,8 @@ export class CatalogSync {
   async #publish(): Promise<void> {
     if (this.#left || this.#running.aborted) return
     const now = this.#timers.uptime()
-    if (this.#isWide() && now - this.#changedAt < QUIET_MS && now - this.#publishedAt < LONGEST_WAIT_MS) {
+    const longestMs = Math.min(REFRESH_MS, Math.max(LONGEST_WAIT_MS, SETTLE_PAUSE * this.#settleMs))
+    if (this.#isWide() && now - this.#changedAt < QUIET_MS && now - this.#publishedAt < longestMs) {
       this.#publishing.within(QUIET_MS)
       return
     }
