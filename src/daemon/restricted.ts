@@ -2,8 +2,9 @@
  * Wires both sides of the listings of restricted shares.
  */
 
-import { JsonRestrictedCidStore } from '../adapters/files/download/restricted-cid-store.ts'
+import { releasedCidList } from '../adapters/files/download/restricted-cid-store.ts'
 import { RestrictedStreams } from '../adapters/libp2p/restricted/restricted-streams.ts'
+import { SqliteRestrictedCidStore } from '../adapters/sqlite/restricted-cid-store.ts'
 import { AudienceNotices } from '../node/restricted/audience-notices.ts'
 import { ListingAnswers } from '../node/restricted/listing-answers.ts'
 import { RestrictedCids } from '../node/restricted/restricted-cids.ts'
@@ -32,7 +33,8 @@ export function createRestricted(
     onNotice: peer => context.notify(on => on.notice?.(peer))
   })
   const cids = new RestrictedCids({
-    store: new JsonRestrictedCidStore(inData('restricted.json'), context),
+    store: new SqliteRestrictedCidStore(inData('restricted.db'), context.onCorrupt),
+    released: releasedCidList(inData('restricted.json'), context),
     catalog: catalog.store,
     onError: err => log.warn({ err }, 'the list of restricted cids was not saved')
   })

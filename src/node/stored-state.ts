@@ -52,6 +52,7 @@ export const STATE = {
   'private-files.json': { scope: 'own', durable: true, restricts: true },
   'private-paths.json': { scope: 'own', durable: true, restricts: true },
   'private-files.damaged': { scope: 'own', durable: true },
+  'restricted.db': { scope: 'learned', durable: true },
   'restricted.json': { scope: 'learned', durable: true },
   'values.json': { scope: 'served', durable: true },
   'wants.json': { scope: 'edited', durable: false },

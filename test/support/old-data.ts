@@ -18,7 +18,10 @@ export async function unpackOldData(folder: string): Promise<string> {
 }
 
 /** Unpacks a fixture as if it had just been written in `folder`. */
-export async function unpackFixture(fixture: `data-${1 | 2 | 3 | 4}`, folder: string): Promise<void> {
+export async function unpackFixture(
+  fixture: `data-${1 | 2 | 3 | 4}` | 'restricted-list',
+  folder: string
+): Promise<void> {
   const archive = fileURLToPath(new URL(`../fixtures/${fixture}/data.tar.gz`, import.meta.url))
   await promisify(execFile)('tar', ['-xzf', archive, '-C', folder])
   const origin = `/tmp/p2pnode-${fixture}`

@@ -28,8 +28,16 @@ export interface RestrictedCid {
   peers: PeerKey[]
 }
 
+/** `get` and `put` throw when the disk fails. */
 export interface RestrictedCidStore {
+  get(cid: string): RestrictedCid | undefined
+  /** Durable when it returns. */
+  put(cids: readonly RestrictedCid[]): void
+  close(): void
+}
+
+/** The list that versions up to 0.3.0 write. */
+export interface ReleasedCidList {
   load(): Promise<RestrictedCid[]>
-  update(changed: readonly RestrictedCid[], removedCids: readonly string[]): Promise<void>
-  compact(): Promise<void>
+  remove(): Promise<void>
 }

@@ -1,40 +1,49 @@
 /**
  * Remembers which cids came from restricted shares of other nodes, so that a later request by cid alone asks no strangers.
  */
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { PeerKey } from '../../base/ports.ts'
 import type { EntryStore } from '../../catalog/index.ts'
-import type { RestrictedCid, RestrictedCidStore } from './ports.ts'
+import type { ReleasedCidList, RestrictedCid, RestrictedCidStore } from './ports.ts'
 
-/** About 20 MB on disk. The oldest are forgotten. */
-const MAX_CIDS = 100_000
+/** Cids in one transaction. */
+const SAVED_AT_ONCE = 2_000
 /** Providers of one cid: as many as a link can name. */
 const MAX_PEERS = 16
 
 export interface RestrictedCidsPorts {
   store: RestrictedCidStore
+  released: ReleasedCidList
   catalog: Pick<EntryStore, 'byCid'>
   onError(error: unknown): void
 }
 
 export class RestrictedCids {
   readonly #ports: RestrictedCidsPorts
-  readonly #known = new Map<string, RestrictedCid>()
+  /** On a full disk, they stay here until a later write succeeds. */
+  readonly #unsaved = new Map<string, RestrictedCid>()
+  #saving: Promise<void> | undefined
 
   constructor(ports: RestrictedCidsPorts) {
     this.#ports = ports
   }
 
   async start(): Promise<void> {
-    for (const saved of await this.#ports.store.load()) this.#known.set(saved.cid, saved)
+    const { released, onError } = this.#ports
+    const cids = await released.load()
+    for (const cid of cids) this.#note(cid)
+    await this.#save()
+    if (cids.length > 0 && this.#unsaved.size === 0) await released.remove().catch(onError)
   }
 
   async stop(): Promise<void> {
-    await this.#ports.store.compact().catch(this.#ports.onError)
+    await this.#save()
+    this.#ports.store.close()
   }
 
-  /** Undefined for an unknown cid, and for one that its provider has made public since. */
+  /** Undefined for an unknown cid, and for one that its provider has made public since. @throws if the store cannot be read */
   get(cid: string): RestrictedCid | undefined {
-    const known = this.#known.get(cid)
+    const known = this.#known(cid)
     const isPublic =
       known && this.#ports.catalog.byCid(cid).some(({ provider }) => known.peers.includes(provider))
     return isPublic ? undefined : known
@@ -45,18 +54,43 @@ export class RestrictedCids {
     providers: readonly PeerKey[],
     entries: ReadonlyArray<Omit<RestrictedCid, 'peers'>>
   ): Promise<void> {
-    const changed: RestrictedCid[] = []
-    for (const { cid, name } of entries) {
-      const known = this.#known.get(cid)
-      const peers = [...new Set([...(known?.peers ?? []), ...providers])].slice(0, MAX_PEERS)
-      const next = { cid, name: name ?? known?.name, peers }
-      if (known?.peers.length === peers.length && known.name === next.name) continue
-      this.#known.set(cid, next)
-      changed.push(next)
+    for (const { cid, name } of entries) this.#note({ cid, name, peers: [...providers] })
+    await this.#save()
+  }
+
+  #known(cid: string): RestrictedCid | undefined {
+    return this.#unsaved.get(cid) ?? this.#ports.store.get(cid)
+  }
+
+  #note({ cid, name, peers: providers }: RestrictedCid): void {
+    let known: RestrictedCid | undefined
+    try {
+      known = this.#known(cid)
+    } catch (error) {
+      this.#ports.onError(error)
     }
-    if (changed.length === 0) return
-    const oldest = [...this.#known.keys().take(Math.max(0, this.#known.size - MAX_CIDS))]
-    for (const cid of oldest) this.#known.delete(cid)
-    await this.#ports.store.update(changed, oldest).catch(this.#ports.onError)
+    const peers = [...new Set([...(known?.peers ?? []), ...providers])].slice(0, MAX_PEERS)
+    const next = { cid, name: name ?? known?.name, peers }
+    if (known?.peers.length !== peers.length || known.name !== next.name) this.#unsaved.set(cid, next)
+  }
+
+  /** Concurrent callers share a transaction. */
+  async #save(): Promise<void> {
+    if (this.#unsaved.size > 0) this.#saving ??= this.#saveAll()
+    await this.#saving
+  }
+
+  async #saveAll(): Promise<void> {
+    try {
+      while (this.#unsaved.size > 0) {
+        await nextTurn()
+        const some = [...this.#unsaved.values().take(SAVED_AT_ONCE)]
+        this.#ports.store.put(some)
+        for (const { cid } of some) this.#unsaved.delete(cid)
+      }
+    } catch (error) {
+      this.#ports.onError(error)
+    }
+    this.#saving = undefined
   }
 }

@@ -1,15 +1,24 @@
 /**
- * Cids that other nodes share with this one in private: `restricted.json`.
+ * `restricted.json`, in which versions up to 0.3.0 keep the cids that other nodes share with this one in private.
  */
+import { rm } from 'node:fs/promises'
 import * as z from 'zod'
-import type { RestrictedCid, RestrictedCidStore } from '../../../node/restricted/ports.ts'
+import type { ReleasedCidList, RestrictedCid } from '../../../node/restricted/ports.ts'
 import { JournaledList } from '../common/journaled-list.ts'
 import type { StateFileOptions } from '../common/state-files.ts'
 
 const RESTRICTED_CID = z.object({ cid: z.string(), name: z.string().optional(), peers: z.array(z.string()) })
 
-export class JsonRestrictedCidStore extends JournaledList<RestrictedCid> implements RestrictedCidStore {
-  constructor(path: string, options?: StateFileOptions) {
-    super(path, { schema: RESTRICTED_CID, keyOf: ({ cid }) => cid }, options)
+export function releasedCidList(path: string, options?: StateFileOptions): ReleasedCidList {
+  return {
+    load: () =>
+      new JournaledList<RestrictedCid>(
+        path,
+        { schema: RESTRICTED_CID, keyOf: ({ cid }) => cid },
+        options
+      ).load(),
+    async remove() {
+      for (const file of [`${path}.journal`, path]) await rm(file, { force: true })
+    }
   }
 }
