@@ -1,6 +1,7 @@
 export { AllEntries } from './all-entries.ts'
 export { AnnounceBudget } from './announce-budget.ts'
 export { bytesOf, CACHE_LIMITS, type CacheLimits, PAGE_BYTES } from './cache-size.ts'
+export { EntrySieve } from './entry-sieve.ts'
 export { QueryError } from './errors.ts'
 export {
   type HeadVerdict,
@@ -43,4 +44,5 @@ export { HeadOpener } from './signed-head.ts'
 export { searchWithTags, type TagSearch } from './tag-search.ts'
 export type { RefusedEntry } from './waiting-changes.ts'
 export { wireWordsOf } from './wire-words.ts'
+export { BLOCK_ENTRIES, filterOf, filterTest, type WordFilter } from './word-filter.ts'
 export { plainText, queryWordsOf, wordsOf } from './words.ts'

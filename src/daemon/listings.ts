@@ -7,6 +7,7 @@ import type { PeerKey } from '../base/ports.ts'
 import type { NodeEvent } from '../node/api/api.ts'
 import { NodeError, nodeStops, RANDOM_PORTS } from '../node/api/errors.ts'
 import { apiOf } from '../node/api/methods.ts'
+import { CopySearch } from '../node/listings/copy-search.ts'
 import { DownloadedFiles } from '../node/listings/downloaded-files.ts'
 import { GroupFolderFiles } from '../node/listings/group-folder-files.ts'
 import { Listings } from '../node/listings/listings.ts'
@@ -24,7 +25,7 @@ const GROUP_FOLDER_NEWS = new Set<NodeEvent['type']>([
 
 interface Listed extends Feature {
   listings: Listings
-  downloaded: Pick<DownloadedFiles, 'open' | 'matching'>
+  downloaded: Pick<DownloadedFiles, 'open'> & Pick<CopySearch, 'matching'>
   peerFolders: PeerFolders
 }
 
@@ -37,6 +38,7 @@ export function createListings(base: Omit<Base, 'fetching'>): Listed {
   const onError = (err: unknown): void => log.debug({ err }, 'listing of local files')
   const local = { ...base, mimeOf: mimeType, clock, stopped: stopping.signal, onError }
   const downloaded = new DownloadedFiles(local)
+  const copies = new CopySearch(local)
   const grouped = new GroupFolderFiles({
     ...local,
     self: { peerId: self, name: nickname },
@@ -93,7 +95,7 @@ export function createListings(base: Omit<Base, 'fetching'>): Listed {
   return {
     listings,
     downloaded: {
-      matching: (query, signal) => downloaded.matching(query, signal),
+      matching: query => copies.matching(query),
       open: (file, isGuest) => (file.isGroupFolder ? grouped : downloaded).open(file, isGuest)
     },
     peerFolders,

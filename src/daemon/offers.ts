@@ -1,8 +1,9 @@
 /**
  * How features add content to what the core announces, finds and serves.
  */
+
 import type { PeerKey } from '../base/ports.ts'
-import type { TagSearch } from '../catalog/index.ts'
+import type { ParsedQuery, TagSearch } from '../catalog/index.ts'
 import type { Downloads } from '../node/download/downloads.ts'
 import type { ListedShare } from '../node/share/entries/folder-pages.ts'
 import type { Entry } from '../wire/entry.ts'
@@ -20,8 +21,8 @@ export interface Offer {
   publicTags?(): TagSearch | undefined
   /** Of the restricted shares that a peer may fetch. */
   restrictedTags?(peer: string): TagSearch | undefined
-  /** Served, and found by this node's own searches, but not announced. */
-  unlisted?(): Entry[]
+  /** Served, and found by this node's own searches, but not announced: those that may match, in small groups. */
+  unlisted?(query: ParsedQuery): Iterable<Entry[]>
   /** Cids by which this node is to be found in the DHT. */
   openRoots?(): string[]
   /** A public folder that has this cid and no entry. */

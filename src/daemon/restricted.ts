@@ -53,18 +53,19 @@ export function serveRestricted({
   network,
   restricted: { streams },
   shares,
+  search,
   offers
 }: Base): Feature {
   const { events, clock, log } = context
   const { host, access } = network
   const onError = (err: unknown): void => log.debug({ err }, 'restricted shares')
   const answers = new ListingAnswers({
-    entriesFor(peer, withTags) {
-      const [tags] = withTags ? offers.all(offer => offer.restrictedTags?.(peer)) : []
-      return Iterator.from(shares.content.restrictedFor(peer))
-        .filter(({ cid }) => !access.isBlocked(cid))
-        .map(entry => tags?.tagged(entry) ?? entry)
-    },
+    entriesFor: (peer, query) =>
+      Iterator.from(shares.content.restrictedFor(peer, query)).map(group =>
+        group.filter(({ cid }) => !access.isBlocked(cid))
+      ),
+    tagsFor: peer => offers.all(offer => offer.restrictedTags?.(peer))[0],
+    budget: search.answerBudget,
     clock,
     onError
   })

@@ -26,6 +26,7 @@ import type { Restricted } from './restricted.ts'
 export interface Search extends Feature {
   searches: Searches
   rows: ListedRows
+  answerBudget: AnswerCpuBudget
   library: LibraryStreams
   /** Asks peers for blocks. */
   client: FileClient
@@ -113,7 +114,7 @@ export function createSearch(
     seal: receiptSeal(context.privateKey),
     subfolder: cid =>
       network.access.isBlocked(cid) ? undefined : offers.all(offer => offer.publicSubfolder?.(cid))[0],
-    unlisted: () => offers.all(offer => offer.unlisted?.()),
+    unlisted: query => offers.values().flatMap(offer => offer.unlisted?.(query) ?? []),
     folderPage: (peer, request) =>
       folderPage(
         offers.all(offer => offer.listedTo?.(peer)),
@@ -153,6 +154,7 @@ export function createSearch(
   return {
     searches,
     rows,
+    answerBudget,
     library,
     client,
     providers,

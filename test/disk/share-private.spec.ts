@@ -15,8 +15,9 @@ describe('Private downloads in a share', () => {
     (await stored('shares.json'))[0].incoming?.some(({ path }: { path: string }) => path === '') === true
   async function shared(): Promise<string[]> {
     await net.scan()
-    return net.shares.content
-      .listed()
+    const { content } = net.shares
+    return [content.announced(), ...content.restrictedFor('friend')]
+      .flat()
       .flatMap(({ path, mime }) => (mime === 'inode/directory' ? [] : path))
       .sort()
   }

@@ -34,7 +34,7 @@ describe('Shares', () => {
     assert.deepEqual([files, bytes, hashed, pending, errors, state], [2, 3, 2, 0, [], 'ready'])
     assert.equal(path, net.folder.join('music'))
     // The two files and the folder.
-    assert.equal(net.shares.content.listed().length, 3)
+    assert.equal(net.shares.content.announced().length, 3)
   })
 
   it('shares one file under its name, with its cid', async () => {
@@ -352,7 +352,10 @@ describe('Shares', () => {
     await net.shares.share(net.folder.join('friends'), { to: ['ann'] })
     await net.shares.share(net.folder.join('home'), { to: 'lan' })
     await net.scan()
-    assert.deepEqual([net.paths, net.folders.size, net.shares.content.listed().length], [[], 0, 4])
+    assert.deepEqual(
+      [net.paths, net.folders.size, [...net.shares.content.restrictedFor('lan-peer')].flat().length],
+      [[], 0, 2]
+    )
     const sees = async (text: string, peer: string): Promise<boolean> =>
       (await net.served.find(cidOf(text), peer)) != null
     assert.deepEqual(

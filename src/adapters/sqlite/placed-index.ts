@@ -1,6 +1,7 @@
 /**
  * `placed.db`. It is created by the first write, and set aside when it is damaged.
  */
+
 import { existsSync } from 'node:fs'
 import type { DatabaseSync, SQLInputValue, SQLOutputValue, StatementSync } from 'node:sqlite'
 import { cidText, sha256 } from '../../content/index.ts'
@@ -15,10 +16,12 @@ import {
   pathKey,
   placeOf,
   type Row,
+  type RowBlock,
   type RowState
 } from '../../node/placed/placed-index.ts'
 import { connect } from './connection.ts'
 import { inTransaction, isDamage, isDiskFull, isUnusable, makeFile, setDatabaseAside } from './database.ts'
+import { RowBlocks } from './row-blocks.ts'
 
 /** Rows that are read at once. No statement stays open while a caller waits or writes. */
 const PAGE_ROWS = 500
@@ -81,6 +84,7 @@ interface Open {
   database: DatabaseSync
   statements: Map<string, StatementSync>
   copies: Map<string, { number: number; copy: Copy }>
+  blocks?: RowBlocks
   /** Ids by target and by share; built on demand. */
   groups?: Map<string, Copy[]> | undefined
 }
@@ -172,6 +176,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
       })
     )
     open.copies.delete(id)
+    open.blocks?.forget(number)
     open.groups = undefined
   }
 
@@ -210,6 +215,21 @@ export class SqlitePlacedIndex implements PlacedIndex {
       if (last === undefined) return
       ;[from, operator] = [last.source, '>']
     }
+  }
+
+  blocks(id: string): Iterable<RowBlock> {
+    const open = this.#existing()
+    const { number } = open?.copies.get(id) ?? {}
+    if (open === undefined || number === undefined) return []
+    return this.#guarded(() => {
+      open.blocks ??= new RowBlocks(open.database)
+      return open.blocks.of(number)
+    })
+  }
+
+  rowsIn(id: string, { first, last }: RowBlock): Row[] {
+    const sql = 'select * from files not indexed where copy = ? and rowid between ? and ?'
+    return this.#select(id, sql, first, last).map(rowOf)
   }
 
   withCid(id: string, cid: string): Row[] {

@@ -118,6 +118,13 @@ export class Holdings implements BlockSource {
     return this.isPublic(cid) || newestFirst(this.#private.get(cid)).some(({ terms }) => terms.isShare)
   }
 
+  /** Whether a share serves this cid, to any audience. */
+  isInShare(cid: string): boolean {
+    return [this.#public, this.#private].some(index =>
+      newestFirst(index.get(cid)).some(({ terms }) => terms.isShare)
+    )
+  }
+
   /** Whether a share serves this content from this path. */
   isSharedAt(cid: string, absolute: string): boolean {
     const isThere = ({ terms, content }: Holding): boolean =>

@@ -4,7 +4,6 @@
 
 import { basename, join } from 'node:path'
 import type { Clock } from '../../base/ports.ts'
-import { matches, type ParsedQuery } from '../../catalog/index.ts'
 import { parseText } from '../../typed/parse-target.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
@@ -14,10 +13,9 @@ import type { PartFiles } from '../download/download-ports.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { isIntact, lookAt } from '../download/placing/on-disk.ts'
 import { originOf } from '../download/placing/origins.ts'
-import { isFolderRow, isPrivateCopy, type PlacedIndex, placeOf, type Row } from '../placed/placed-index.ts'
+import { isFolderRow, type PlacedIndex, placeOf, type Row } from '../placed/placed-index.ts'
 import type { Reshares } from '../reshare/reshares.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
-import { runInSlices } from '../timing/run-in-slices.ts'
 
 const CONCURRENT_STATS = 16
 
@@ -71,50 +69,6 @@ export class DownloadedFiles {
       if (now !== undefined) entries.push({ ...now, name, path, mime: this.#ports.mimeOf(name) })
     })
     return entries
-  }
-
-  /** The placed files that match and that no public share lists, for the owner's searches. */
-  async matching(query: ParsedQuery, signal: AbortSignal): Promise<ListedEntry[]> {
-    const { files, onError } = this.#ports
-    const entries: ListedEntry[] = []
-    await forEachLimit(
-      await runInSlices(this.#candidates(query)),
-      CONCURRENT_STATS,
-      async ([path, entry]) => {
-        signal.throwIfAborted()
-        const facts = await files.lstat(path).catch(onError)
-        if (facts?.kind === 'file')
-          entries.push({ ...entry, size: facts.size, modified: Math.round(facts.mtimeMs) })
-      }
-    )
-    return entries
-  }
-
-  /** By absolute path. Their dates are not known yet, and the size of a new file is an estimate. */
-  *#candidates(query: ParsedQuery): Generator<void, Array<[string, ListedEntry]>> {
-    const { placed, reshares, downloads, mimeOf } = this.#ports
-    const found: Array<[string, ListedEntry]> = []
-    // A finished download is found through its reshare, or not at all.
-    const listed = new Set(
-      downloads.list().flatMap(({ id, path, state }) => (state === 'done' ? [] : [id, path]))
-    )
-    for (const copy of placed.copies()) {
-      if (!(copy.follow || listed.has(copy.id) || listed.has(copy.target))) continue
-      for (const row of reshares.isPublic(copy)
-        ? placed.withState(copy.id, ['pending'])
-        : placed.rows(copy.id)) {
-        yield
-        const isNew = row.placing === row.wanted?.cid
-        const { cid, size = 0 } = (isNew ? row.wanted : row.written) ?? {}
-        if (!cid || isFolderRow(row) || row.state === 'edited') continue
-        const path = `${copy.isFolder ? `${basename(copy.root)}/` : ''}${placeOf(row)}`.normalize()
-        const name = basename(path)
-        const entry: ListedEntry = { cid, name, path, size, mime: mimeOf(name), modified: Infinity }
-        if (isPrivateCopy(copy) || (!isNew && row.origin !== 'public')) entry.restricted = true
-        if (matches(query, entry)) found.push([join(copy.root, placeOf(row)), entry])
-      }
-    }
-    return found
   }
 
   /** @throws NodeError `not-found` */

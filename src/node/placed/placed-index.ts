@@ -143,6 +143,8 @@ export interface PlacedIndex {
   below(id: string, path: string): Iterable<Row>
   /** The rows whose source begins with `prefix`. */
   rows(id: string, prefix?: string): Iterable<Row>
+  blocks(id: string): Iterable<RowBlock>
+  rowsIn(id: string, block: RowBlock): Row[]
   withCid(id: string, cid: string): Row[]
   withState(id: string, states: readonly RowState[], limit?: number): Row[]
   renamed(id: string, limit?: number): Row[]
@@ -194,4 +196,10 @@ export function placeOf({ savedAs, path }: Row): string {
 /** Equal for paths that some disks cannot tell apart. */
 export function pathKey(path: string): string {
   return path.normalize().toLowerCase()
+}
+
+/** A few rows of one copy. It is replaced by another object when one of them is added or changed. */
+export interface RowBlock {
+  first: number
+  last: number
 }

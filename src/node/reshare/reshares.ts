@@ -4,6 +4,7 @@
 
 import { basename, dirname, join, relative } from 'node:path'
 import { abortable } from '../../base/abort.ts'
+import type { ParsedQuery } from '../../catalog/index.ts'
 import { ContentError } from '../../content/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Reshared } from '../download/download-ports.ts'
@@ -40,9 +41,9 @@ export class Reshares {
     return share !== undefined && this.#list.hasId(share.id, 'download')
   }
 
-  /** The public entries that are served without being announced. */
-  unlisted(): Entry[] {
-    return this.#all().flatMap(each => (each.isUnlisted && each.saved.to === 'all' ? each.entries.all() : []))
+  /** The public entries that are served without being announced and may match, in small groups. */
+  unlisted(query: ParsedQuery): Iterable<Entry[]> {
+    return this.#list.batches.unannounced(audience => audience === 'all', query)
   }
 
   /** Only folders: there may be thousands of single files. */

@@ -9,6 +9,7 @@ import { Counters } from '../../base/counters.ts'
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import { TokenBucket } from '../../base/token-bucket.ts'
 import type { EntryStore, ParsedQuery } from '../../catalog/index.ts'
+import { matches } from '../../catalog/index.ts'
 import {
   addStages,
   type Census,
@@ -44,6 +45,7 @@ import { ProviderFinds } from './provider-finds.ts'
 import { RecentOffers } from './recent-offers.ts'
 import { SearchAnswers, type SearchAnswersPorts } from './search-answers.ts'
 import { type CheckedSearch, checkContinuation, checkSearch } from './search-request.ts'
+import { UnlistedMatches } from './unlisted-matches.ts'
 
 /** Searches at the same time. */
 export const MAX_RUNNING_SEARCHES = 64
@@ -69,8 +71,8 @@ export interface SearchesOptions extends Pick<SearchAnswersPorts, 'folderPage'> 
   seal: ReceiptSeal
   /** A public folder that has this cid and no entry. */
   subfolder?: ((cid: string) => Entry | undefined) | undefined
-  /** This node's files that are in no catalog. */
-  unlisted?: (() => Entry[]) | undefined
+  /** This node's files that are in no catalog and may match, in small groups. */
+  unlisted?: ((query: ParsedQuery) => Iterable<Entry[]>) | undefined
   /** Nodes that this one has heard of by other means than their heads. */
   knownNodes?: (() => number) | undefined
   /** @param id - a PeerId or a cid */
@@ -104,13 +106,14 @@ export interface RunOptions extends Omit<SearchOptions, 'terminal'> {
   /** The text must not leave this node. */
   isLocal?: boolean | undefined
   /** This node's downloaded files that it does not offer. Not used with `publicOnly`. */
-  findCopies?: ((query: ParsedQuery, signal: AbortSignal) => Promise<ListedEntry[]>) | undefined
+  findCopies?: ((query: ParsedQuery) => AsyncIterable<ListedEntry[]>) | undefined
 }
 
 /** A search, over all its pages. */
 interface Search extends Omit<RunOptions, 'signal'> {
   checked: CheckedSearch
   progress: SearchProgress
+  local: UnlistedMatches | undefined
   /** It is for a restricted cid, which only the providers of restricted shares may see. */
   isPrivate: boolean
 }
@@ -238,7 +241,19 @@ export class Searches {
     const isPrivate = checked.isRestrictedLink || checked.query.cids.some(cid => restricted?.cids.get(cid))
     if (options.isLocal) checked.options.isWithheld = true
     if (isPrivate) Object.assign(checked.options, { strategy: 'auto', from: undefined })
-    return { ...options, checked, progress: new SearchProgress(), isPrivate }
+    const local =
+      (this.#options.unlisted ?? options.findCopies) &&
+      new UnlistedMatches(this.#store, this.#unlisted(checked.query, options), this.#options)
+    return { ...options, checked, progress: new SearchProgress(), local, isPrivate }
+  }
+
+  async *#unlisted(
+    query: ParsedQuery,
+    { findCopies, publicOnly }: Omit<RunOptions, 'signal'>
+  ): AsyncGenerator<ListedEntry[]> {
+    const { unlisted } = this.#options
+    for (const groups of [unlisted?.(query), publicOnly ? undefined : findCopies?.(query)])
+      for await (const group of groups ?? []) yield group.filter(entry => matches(query, entry))
   }
 
   #continue(token: string, request: SearchQuery, { publicOnly }: Omit<RunOptions, 'signal'>): Search {
@@ -290,14 +305,11 @@ export class Searches {
     signal: AbortSignal,
     onHit: (hit: Exclude<SearchEvent, SearchDone>) => SearchEvent
   ): AsyncGenerator<SearchEvent, { done: SearchDone; hasMore: boolean }> {
-    const { checked, progress, accepts, publicOnly, findCopies } = search
-    const copies =
-      findCopies && !publicOnly && progress.pages === 0
-        ? await abortable(findCopies(checked.query, signal), signal)
-        : []
+    const { checked, progress, accepts, local } = search
+    if (local && progress.pages === 0) await abortable(local.start(), signal)
     signal.throwIfAborted()
     this.#checkRoom()
-    const { self, nickname, nicknameOf, isBlocked, unlisted } = this.#options
+    const { self, nickname, nicknameOf, isBlocked } = this.#options
     const emitter = new EventEmitter()
     const events = on(emitter, 'event', { signal }) as AsyncIterable<[SearchEvent, Promise<void> | undefined]>
     const onEvent = (event: SearchEvent): void =>
@@ -314,8 +326,7 @@ export class Searches {
       },
       progress,
       accepts,
-      store: this.#store,
-      unlisted: [...(unlisted?.() ?? []), ...copies].filter(({ cid }) => !isBlocked?.(cid)),
+      store: local ?? this.#store,
       nicknameOf,
       isBlocked,
       counts: this.#counts,

@@ -173,14 +173,6 @@ export class ShareFiles {
     return links.map(([link]) => link).filter(link => link.normalize('NFD') === link)
   }
 
-  /** Bytes of the files below a folder inside. */
-  bytesBelow(folder: string): number {
-    let bytes = 0
-    for (const { path, file } of this.#known.values())
-      if (folder === '' || path.startsWith(`${folder}/`)) bytes += file.size
-    return bytes
-  }
-
   /** Time of the file that was changed last, ms since the epoch; 0 without files. */
   newest(): number {
     if (this.#newest.isStale) {

@@ -126,7 +126,7 @@ export class ShareList {
       ...this.#ports,
       batches: this.batches,
       terms: {
-        audience: to === 'all' ? to : asker => allows(to, asker),
+        audience: to === 'all' ? to : asker => this.hasId(saved.id) && allows(to, asker),
         isShare: true,
         onStale: path => this.lookAt(path)
       },

@@ -3,16 +3,14 @@
  */
 
 import type { PeerKey } from '../../base/ports.ts'
-import type { Entry, ListedEntry } from '../../wire/entry.ts'
+import type { ParsedQuery } from '../../catalog/index.ts'
+import type { Entry } from '../../wire/entry.ts'
 import type { ListingState } from '../../wire/listing.ts'
 import { FOLDER_MIME } from './entries/share-entries.ts'
 import type { KnownFile } from './share-files.ts'
 import type { ShareList } from './share-list.ts'
 import { announcedName } from './share-name.ts'
 import type { SavedShare, SharePorts } from './share-ports.ts'
-
-/** Entries listed to a peer between two checks of the audience. */
-const LISTED_AT_ONCE = 100
 
 export class SharedContent {
   readonly #list: ShareList
@@ -70,12 +68,8 @@ export class SharedContent {
 
   /** Whether a share has an entry with this cid, served yet or not. */
   has(cid: string): boolean {
-    return this.#list
-      .all()
-      .some(
-        ({ entries }) =>
-          entries.folder.tree.find(cid) !== undefined || entries.all().some(entry => entry.cid === cid)
-      )
+    const folders = this.#list.all().flatMap(({ entries }) => [...entries.listed.folders.values()].flat())
+    return this.#list.batches.has(cid) || folders.some(entry => entry.cid === cid)
   }
 
   /** The files of the user's share at a real path. */
@@ -90,27 +84,9 @@ export class SharedContent {
     return open.flatMap(offer => offer.entries.all())
   }
 
-  /** Entries of all shares, for this node's own users. */
-  listed(): ListedEntry[] {
-    return this.#list
-      .all()
-      .flatMap(({ saved, entries }) =>
-        saved.to === 'all'
-          ? entries.all()
-          : entries.all().map(entry => ({ ...entry, restricted: true as const }))
-      )
-  }
-
-  /** Entries of the restricted shares that a peer may fetch. */
-  *restrictedFor(peer: PeerKey): Iterable<Entry> {
-    for (const { saved, entries } of this.#list.all()) {
-      const isAllowed = (): boolean =>
-        saved.to !== 'all' && this.#list.hasId(saved.id) && this.#allows(saved.to, peer)
-      const all = isAllowed() ? entries.all() : []
-      // The audience may narrow while a slow peer reads.
-      for (let i = 0; i < all.length && isAllowed(); i += LISTED_AT_ONCE)
-        yield* all.slice(i, i + LISTED_AT_ONCE)
-    }
+  /** Entries of the restricted shares that a peer may fetch, in small groups. With a query, those that may match. */
+  restrictedFor(peer: PeerKey, query?: ParsedQuery): Iterable<Entry[]> {
+    return this.#list.batches.unannounced(audience => audience !== 'all' && audience(peer), query)
   }
 
   /** The cids of the user's public shares. */

@@ -121,8 +121,6 @@ export interface SearchRunOptions extends Pick<HitContext, 'nicknameOf'> {
   accepts?: ((entry: Entry) => boolean) | undefined
   /** Entries that this node knows. */
   store: Pick<StoreSearch, 'find'>
-  /** Own entries that are not in the store. Other nodes are not told of them. */
-  unlisted?: readonly Entry[]
   /** Counts answers that were dropped, by reason, and those to decoys and confirmations. */
   counts: Counters
   /** Takes a PeerId or a cid, which is then left out of the hits. */
@@ -246,9 +244,9 @@ export class SearchRun {
   }
 
   #read(cursor: string | undefined): void {
-    const { query, session, store, accepts, unlisted, ports } = this.#options
+    const { query, session, store, accepts, ports } = this.#options
     const { readsOwnOnly } = this.#session
-    const found = store.find(query, readsOwnOnly, cursor, accepts, cursor === undefined ? unlisted : [])
+    const found = store.find(query, readsOwnOnly, cursor, accepts)
     const records = readsOwnOnly || cursor !== undefined ? [] : (ports.index?.known(query) ?? [])
     const hits = [...found.hits, ...this.#check('catalogue', session.self, records)].filter(
       ({ providers }) => !providers.every(({ peerId }) => this.#awaitsTags(peerId))

@@ -50,17 +50,21 @@ export class StoreSearch {
     this.#options = options
   }
 
-  /** @param accepts - leaves out entries before those of one cid are merged */
+  /**
+   * @param cursor - null: the store is not read
+   * @param accepts - leaves out entries before those of one cid are merged
+   */
   find(
     query: ParsedQuery,
     ownOnly: boolean,
-    cursor?: string,
+    cursor?: string | null,
     accepts: (entry: Entry) => boolean = () => true,
     unlisted: readonly Entry[] = [],
     usesTags = true
   ): LocalHits {
     const provider = ownOnly ? this.#options.self : undefined
-    const { offers, ...rest } = this.read(query, { limit: MAX_OFFERS, provider, cursor, usesTags })
+    const { offers, ...rest }: FoundOffers =
+      cursor === null ? { offers: [] } : this.read(query, { limit: MAX_OFFERS, provider, cursor, usesTags })
     const own = unlisted.flatMap(entry =>
       matches(query, entry) ? { provider: this.#options.self, entry } : []
     )

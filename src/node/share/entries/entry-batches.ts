@@ -5,7 +5,7 @@
 
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { Clock } from '../../../base/ports.ts'
-import type { RefusedEntry } from '../../../catalog/index.ts'
+import { EntrySieve, type ParsedQuery, type RefusedEntry } from '../../../catalog/index.ts'
 import type { Entry, EntryKey } from '../../../wire/entry.ts'
 import type { Share } from '../../api/api.ts'
 import type { Holdings, HoldTerms } from '../../holdings/holdings.ts'
@@ -65,6 +65,8 @@ export class EntryBatches {
   readonly #held = new Map<Entry, Disposable>()
   /** The catalog does not have these, and would count their removal as room. */
   readonly #refused = new Set<Entry>()
+  /** The entries that do not go to the catalog, by the terms of their share. */
+  readonly #sieves = new Map<HoldTerms, EntrySieve>()
   readonly #onFlushed: Array<() => void> = []
   #timer: NodeJS.Timeout | undefined
   #nextTurn: NodeJS.Immediate | undefined
@@ -81,6 +83,23 @@ export class EntryBatches {
   /** Many downloaded files are not in the catalog yet. */
   get isBehind(): boolean {
     return !this.#hasUnserved && this.#added.size >= MAX_BATCH
+  }
+
+  /** Whether a share has this cid, served yet or not. */
+  has(cid: string): boolean {
+    return this.#ports.holdings.isInShare(cid) || this.#added.values().some(({ entry }) => entry.cid === cid)
+  }
+
+  /** Restricted and unlisted entries that may match, in small groups. `isMeant` is asked for each: an audience may narrow. */
+  *unannounced(
+    isMeant: (audience: HoldTerms['audience']) => boolean,
+    query?: ParsedQuery
+  ): Generator<Entry[]> {
+    for (const [{ audience }, sieve] of this.#sieves)
+      for (const group of isMeant(audience) ? sieve.candidates(query) : []) {
+        if (!isMeant(audience)) break
+        yield group
+      }
   }
 
   remember(hashed: HashedFile): void {
@@ -107,6 +126,11 @@ export class EntryBatches {
     // It does not depend on the hash cache.
     if (shared.file?.written !== undefined) this.#hold(shared)
     else if (shared.file !== undefined) this.#hasUnserved = true
+    if (shared.isUnlisted || !isPublic(shared)) {
+      const sieve = this.#sieves.get(shared.terms) ?? new EntrySieve()
+      this.#sieves.set(shared.terms, sieve)
+      sieve.add(shared.entry)
+    }
     if (!shared.isUnlisted) this.#added.set(addedKey(shared), shared)
     this.#schedule()
   }
@@ -114,7 +138,7 @@ export class EntryBatches {
   /** Its file has changed and is hashed again: not served from now on, withdrawn when `add` tells of the new one, or soon. */
   outdate(shared: SharedEntry): void {
     const { entry, file } = shared
-    this.#added.delete(addedKey(shared))
+    this.#unlist(shared)
     if (isPublic(shared) && !this.#refused.delete(entry))
       this.#outdated.set(entry.path, { cid: entry.cid, path: entry.path })
     if (file != null) this.#removeFile(entry, file)
@@ -124,7 +148,7 @@ export class EntryBatches {
   /** Not served from now on, withdrawn with the next batch. */
   remove(shared: SharedEntry): void {
     const { entry, file } = shared
-    this.#added.delete(addedKey(shared))
+    this.#unlist(shared)
     if (isPublic(shared) && !this.#refused.delete(entry))
       this.#removed.set(keyOf(entry), { cid: entry.cid, path: entry.path })
     if (file != null) this.#removeFile(entry, file)
@@ -239,6 +263,13 @@ export class EntryBatches {
       this.#ports.onError?.(error)
       return []
     }
+  }
+
+  #unlist(shared: SharedEntry): void {
+    this.#added.delete(addedKey(shared))
+    const sieve = this.#sieves.get(shared.terms)
+    sieve?.delete(shared.entry)
+    if (sieve?.size === 0) this.#sieves.delete(shared.terms)
   }
 
   #removeFile(entry: Entry, file: FileFacts): void {

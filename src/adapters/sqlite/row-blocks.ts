@@ -1,0 +1,43 @@
+/**
+ * Divides the rows of each copy in `placed.db` into blocks by their rowid, and notices which blocks change.
+ */
+import type { DatabaseSync } from 'node:sqlite'
+import { BLOCK_ENTRIES } from '../../catalog/index.ts'
+import type { RowBlock } from '../../node/placed/placed-index.ts'
+
+export class RowBlocks {
+  readonly #database: DatabaseSync
+  /** By the number of the copy, then by first rowid. Only of copies that were asked for. */
+  readonly #blocks = new Map<number, Map<number, RowBlock>>()
+
+  constructor(database: DatabaseSync) {
+    this.#database = database
+    database.function('row_changed', (copy, rowid) => {
+      this.#renew(copy as number, rowid as number)
+      return null
+    })
+    for (const change of ['insert', 'update'])
+      database.exec(
+        `create temp trigger if not exists block_${change} after ${change} on files begin select row_changed(new.copy, new.rowid); end`
+      )
+  }
+
+  of(copy: number): Iterable<RowBlock> {
+    if (!this.#blocks.has(copy)) {
+      const sql = `select distinct rowid - rowid % ${BLOCK_ENTRIES} as first from files where copy = ?`
+      const rows = this.#database.prepare(sql).all(copy)
+      this.#blocks.set(copy, new Map())
+      for (const { first } of rows) this.#renew(copy, first as number)
+    }
+    return this.#blocks.get(copy)?.values() ?? []
+  }
+
+  forget(copy: number): void {
+    this.#blocks.delete(copy)
+  }
+
+  #renew(copy: number, rowid: number): void {
+    const first = rowid - (rowid % BLOCK_ENTRIES)
+    this.#blocks.get(copy)?.set(first, { first, last: first + BLOCK_ENTRIES - 1 })
+  }
+}

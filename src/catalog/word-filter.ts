@@ -1,0 +1,57 @@
+/**
+ * A Bloom filter of the words and cids of a block of entries. A query for something rare skips most blocks.
+ */
+import type { EntryKey } from '../wire/entry.ts'
+import { beginningOf, type ParsedQuery, requiredTags } from './query-text.ts'
+import { queryWordsOf, wordsOf } from './words.ts'
+
+export const BLOCK_ENTRIES = 64
+/** With 15 distinct keys for each entry, about one block in 500 is read in vain. */
+const FILTER_BITS = 2 ** 14
+const HASHES = 4
+/** Words are also filed under their first letters, for prefix queries. Longest first. */
+const PREFIX_LENGTHS = [5, 3]
+
+export type WordFilter = Uint8Array
+
+/** Returns a test of whether a block may have an entry that matches without tags. */
+export function filterTest(query: ParsedQuery): (filter: WordFilter) => boolean {
+  if (requiredTags(query).size > 0) return () => false
+  const choices = choicesOf(query).map(keys => keys.map(bitsOf))
+  return filter => choices.every(choice => choice.some(bits => hasAll(filter, bits)))
+}
+
+/** A match has one key of each list. */
+function choicesOf({ words, joined, cids, exts }: ParsedQuery): string[][] {
+  const ofWords = words.map(word => {
+    const prefix = beginningOf(word)
+    return prefix === undefined ? [word, joined.get(word) ?? word] : prefixKeys(prefix).slice(0, 1)
+  })
+  const ofExts = exts.flatMap(ext => queryWordsOf(ext).slice(0, 1))
+  return [...ofWords, cids, ofExts.length === exts.length ? ofExts : []].filter(keys => keys.length > 0)
+}
+
+function prefixKeys(word: string): string[] {
+  return PREFIX_LENGTHS.filter(length => length <= word.length).map(length => `${word.slice(0, length)}*`)
+}
+
+export function filterOf(entries: readonly EntryKey[]): WordFilter {
+  const filter = new Uint8Array(FILTER_BITS / 8)
+  const words = [...new Set(entries.flatMap(({ path }) => wordsOf(path)))]
+  for (const key of [...words, ...words.flatMap(prefixKeys), ...entries.map(({ cid }) => cid)])
+    for (const bit of bitsOf(key)) filter[bit >> 3] = (filter[bit >> 3] as number) | (1 << (bit & 7))
+  return filter
+}
+
+function hasAll(filter: WordFilter, bits: readonly number[]): boolean {
+  return bits.every(bit => ((filter[bit >> 3] as number) & (1 << (bit & 7))) !== 0)
+}
+
+/** FNV-1a, with double hashing. */
+function bitsOf(key: string): number[] {
+  let hash = 0x811c9dc5
+  for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193)
+  const bits: number[] = []
+  for (let i = 0; i < HASHES; i++) bits.push((hash + i * ((hash >>> 16) | 1)) & (FILTER_BITS - 1))
+  return bits
+}

@@ -1,0 +1,79 @@
+/**
+ * Adds this node's files that are in no catalog to one of its own searches. They are collected in the background, one step ahead
+ * of the search, so that neither their number nor a slow disk delays the other results.
+ */
+import { setImmediate as yieldToOthers } from 'node:timers/promises'
+import type { StoreSearch } from '../../search/index.ts'
+import type { ListedEntry } from '../../wire/entry.ts'
+
+export const STEP_MATCHES = 1_000
+/** A search waits this long for the first step, so that its matches are ranked with those of the store. */
+const HEAD_START_MS = 250
+const SLICE_MS = 8
+/** In a cursor: the store has no more matches. */
+const END = 'end'
+
+interface UnlistedPorts {
+  isBlocked?: ((cid: string) => boolean) | undefined
+  onError?: ((error: unknown) => void) | undefined
+}
+
+export class UnlistedMatches implements Pick<StoreSearch, 'find'> {
+  readonly #store: Pick<StoreSearch, 'find'>
+  readonly #groups: AsyncIterator<ListedEntry[]>
+  readonly #ports: UnlistedPorts
+  /** All so far, because a page may be requested again. */
+  readonly #found: ListedEntry[] = []
+  #state: 'idle' | 'collecting' | 'ended' | 'failed' = 'idle'
+
+  /** @param groups - matches; each group takes little CPU time, and may be empty */
+  constructor(store: Pick<StoreSearch, 'find'>, groups: AsyncIterator<ListedEntry[]>, ports: UnlistedPorts) {
+    this.#store = store
+    this.#groups = groups
+    this.#ports = ports
+  }
+
+  async start(): Promise<void> {
+    const { promise: timeout, resolve } = Promise.withResolvers<void>()
+    using _timer = setTimeout(resolve, HEAD_START_MS)
+    await Promise.race([this.#collect(0), timeout])
+  }
+
+  /** Collects the step that follows `taken` matches. Never rejects. */
+  async #collect(taken: number): Promise<void> {
+    if (this.#state !== 'idle') return
+    this.#state = 'collecting'
+    try {
+      this.#state = await this.#collectUpTo(taken + STEP_MATCHES)
+    } catch (error) {
+      this.#state = 'failed'
+      this.#ports.onError?.(error)
+    }
+  }
+
+  /** The cursor is the number of matches taken, a space, and the store's cursor. */
+  readonly find: StoreSearch['find'] = (query, ownOnly, cursor, accepts) => {
+    const [, from = 0, inStore] = /^(\d+) (.*)$/.exec(cursor ?? '') ?? []
+    const step = this.#found.slice(Number(from), Number(from) + STEP_MATCHES)
+    const taken = Number(from) + step.length
+    const shown = step.filter(({ cid }) => !this.#ports.isBlocked?.(cid))
+    const found = this.#store.find(query, ownOnly, inStore === END ? null : inStore, accepts, shown)
+    const hasFailed = this.#state === 'failed'
+    const hasMore = taken < this.#found.length || this.#state === 'idle' || this.#state === 'collecting'
+    void this.#collect(taken)
+    if (hasMore || found.cursor !== undefined) return { ...found, cursor: `${taken} ${found.cursor ?? END}` }
+    return hasFailed ? { ...found, isFailed: true } : found
+  }
+
+  async #collectUpTo(count: number): Promise<'idle' | 'ended'> {
+    for (let slice = performance.now(); this.#found.length < count; ) {
+      const { done, value } = await this.#groups.next()
+      if (done) return 'ended'
+      this.#found.push(...value)
+      if (performance.now() - slice < SLICE_MS) continue
+      await yieldToOthers()
+      slice = performance.now()
+    }
+    return 'idle'
+  }
+}

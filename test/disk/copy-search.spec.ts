@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict'
+import { BLOCK_ENTRIES, parseQuery } from '../../src/catalog/index.ts'
+import { CopySearch, DISK_PATIENCE_MS } from '../../src/node/listings/copy-search.ts'
+import type { DownloadedPorts } from '../../src/node/listings/downloaded-files.ts'
+import { type Copy, newRow, type Row } from '../../src/node/placed/placed-index.ts'
+import { ManualClock } from '../support/manual-clock.ts'
+import { cidOf, ShareFixture } from './share-fixture.ts'
+
+function rowOf(path: string): Row {
+  return { ...newRow(path, path), written: { cid: cidOf(path), size: 1, stamp: null, digests: null } }
+}
+
+/** @returns a search of a followed folder, which lists the names in each block that it has read */
+function follow(
+  { placed, folder, files, reshares }: ShareFixture,
+  ports: Partial<DownloadedPorts> = {}
+): (text: string) => Promise<string[][]> {
+  placed.create({ id: 'copy', target: folder.path, root: folder.path, isFolder: true, follow: {} } as Copy)
+  placed.write('copy', { rows: Array.from({ length: 3 * BLOCK_ENTRIES }, (_, i) => rowOf(`scan n${i}`)) })
+  const search = new CopySearch({
+    placed,
+    files,
+    reshares,
+    downloads: { list: () => [], written: assert.fail },
+    clock: new ManualClock(),
+    stopped: new AbortController().signal,
+    mimeOf: () => '',
+    onError: () => {},
+    ...ports
+  })
+  return text => Array.fromAsync(search.matching(parseQuery(text, 0)), group => group.map(({ name }) => name))
+}
+
+describe('A search of followed folders', () => {
+  it('reads again only the rows that may match or have changed', async () => {
+    await using net = await ShareFixture.start()
+    const find = follow(net)
+    for (const name of ['scan n70', 'old will', 'new will']) await net.folder.write(name, 'x')
+    assert.deepEqual((await find('scan')).flat(), ['scan n70'])
+    assert.deepEqual([await find('n70'), await find('will')], [[['scan n70']], []])
+    net.placed.write('copy', { rows: [{ ...rowOf('scan n0'), savedAs: 'old will' }, rowOf('new will')] })
+    assert.deepEqual((await find('will')).sort(), [['new will'], ['old will']])
+  })
+
+  it('waits for a hung disk once, and then lists the recorded files', async () => {
+    await using net = await ShareFixture.start()
+    const clock = new ManualClock()
+    const found = follow(net, { clock, files: { ...net.files, lstat: () => new Promise(() => {}) } })('scan')
+    await clock.advance(DISK_PATIENCE_MS)
+    assert.equal((await found).flat().length, 3 * BLOCK_ENTRIES)
+  })
+})

@@ -1,0 +1,23 @@
+import assert from 'node:assert/strict'
+import { AnswerCpuBudget } from '../../../../src/node/peers/answer-cpu-budget.ts'
+import { ListingAnswers } from '../../../../src/node/restricted/listing-answers.ts'
+import { entry } from '../../catalog/fixtures.ts'
+
+describe('ListingAnswers', () => {
+  it('pauses a search when the CPU budget is spent', async () => {
+    const budget = new AnswerCpuBudget(0)
+    const answers = new ListingAnswers({
+      entriesFor: () => [[entry('song 1')], [entry('song 2')]],
+      tagsFor: () => undefined,
+      budget,
+      clock: { now: () => 0 },
+      onError: assert.ifError
+    })
+    const leaving = new AbortController()
+    const found = answers.answer('ana', { text: 'song', limit: 2 }, leaving.signal)
+    assert.deepEqual((await found.next()).value, entry('song 1'))
+    budget.spent('ana', 10_000, 0, 'request')
+    setTimeout(() => leaving.abort(), 20)
+    await assert.rejects(found.next(), { name: 'AbortError' })
+  })
+})

@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { parseQuery } from '../../../../src/catalog/index.ts'
+import { STEP_MATCHES, UnlistedMatches } from '../../../../src/node/search/unlisted-matches.ts'
+import { StoreSearch } from '../../../../src/search/index.ts'
+import type { Entry } from '../../../../src/wire/entry.ts'
+import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'
+import { entry } from '../../catalog/fixtures.ts'
+
+describe('UnlistedMatches', () => {
+  it('returns the catalog without waiting for a slow source, and then each match once, in steps @slow', async () => {
+    const store = new MemoryEntryStore()
+    store.putPage('me', 'page', [entry('listed song')])
+    const search = new StoreSearch({
+      self: 'me',
+      nickname: '',
+      store,
+      nicknameOf: () => '',
+      livePeers: () => new Set(),
+      clock: Date
+    })
+    const disk = Promise.withResolvers<void>()
+    async function* groups(): AsyncGenerator<Entry[]> {
+      await disk.promise
+      yield Array.from({ length: STEP_MATCHES + 5 }, (_, i) => entry(`song ${i}`))
+    }
+    const local = new UnlistedMatches(search, groups(), {})
+    await local.start()
+    const steps: number[] = []
+    let cursor: string | undefined
+    do {
+      const found = local.find(parseQuery('song', 0), false, cursor)
+      if (found.hits.length > 0) steps.push(found.hits.length)
+      cursor = found.cursor
+      disk.resolve()
+      await nextTurn()
+    } while (cursor !== undefined)
+    assert.deepEqual(steps, [1, STEP_MATCHES, 5])
+  })
+})
