@@ -120,6 +120,15 @@ describe('Tags of music', () => {
     await page.getByText(`Nina - ${title} (E)`).waitFor()
     await page.locator('.hit').getByRole('link', { name: 'Music / E' }).waitFor()
     assert.equal(await page.locator('.folder-head, .hit img').count(), 0)
+
+    const peer = (await net.add([0])) as ProcessNode
+    await net.caughtUp(6)
+    await eventually(async () => (await peer.search('track')).hits[0]?.tags !== undefined, WITHIN)
+    const other = await openPage(browser, peer, faults)
+    await searchFor(other, 'artist:cher')
+    await other.getByRole('button', { name: 'Notify me' }).click()
+    await other.getByRole('button', { name: 'Keep asking other nodes' }).click()
+    await eventually(async () => (await peer.wants())[0]?.network === true, WITHIN)
     assert.deepEqual(faults, [])
   })
 })

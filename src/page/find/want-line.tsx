@@ -10,8 +10,10 @@ import { words } from '../words/words.ts'
 export function WantLine({ text }: { text: string }) {
   const w = words.value
   const [isSaved, setSaved] = useState(false)
-  const save = async (): Promise<void> => {
-    await ask('POST /wants', { body: { text } })
+  const [isPartial, setPartial] = useState(false)
+  const save = async (network = false): Promise<void> => {
+    const { gaps } = await ask('POST /wants', { body: { text, network } })
+    setPartial(gaps.some(({ reason }) => reason === 'withheld'))
     setSaved(true)
   }
   return (
@@ -24,6 +26,15 @@ export function WantLine({ text }: { text: string }) {
           {w.noneHelp}{' '}
           <button type="button" class="link" onClick={() => void save().catch(report)}>
             {w.tellMe}
+          </button>
+        </>
+      )}
+      {isPartial && (
+        <>
+          {' '}
+          {w.wantIsLocal}{' '}
+          <button type="button" class="link" onClick={() => void save(true).catch(report)}>
+            {w.sendWant}
           </button>
         </>
       )}

@@ -472,6 +472,8 @@ export const en = {
   noneHelp: 'Get a notification when it becomes available.',
   tellMe: 'Notify me',
   told: 'This page will notify you when it becomes available.',
+  wantIsLocal: 'Music tags and large libraries are only checked if your node keeps sending this search.',
+  sendWant: 'Keep asking other nodes',
   waitingFor: (text: string) => `Waiting for “${text}”`,
   appeared: (name: string) => `${name} is now available.`,
   notAQuery: 'A code or a link cannot be used as a search. Paste it under Find.',

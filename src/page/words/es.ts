@@ -476,6 +476,9 @@ export const es: Words = {
   noneHelp: '¿Quieres saber cuándo aparece?',
   tellMe: 'Avisarme',
   told: 'Esta página te avisará cuando aparezca.',
+  wantIsLocal:
+    'Las etiquetas musicales y las bibliotecas grandes solo se revisan si tu nodo sigue enviando esta búsqueda.',
+  sendWant: 'Seguir preguntando a otros nodos',
   waitingFor: text => `Esperando «${text}»`,
   appeared: name => `Ha aparecido ${name}.`,
   notAQuery: 'Los códigos y enlaces no se buscan. Pégalo en Buscar.',
