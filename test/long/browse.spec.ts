@@ -3,7 +3,6 @@
  */
 
 import assert from 'node:assert/strict'
-import { mkdirSync, writeFileSync } from 'node:fs'
 import { readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
@@ -236,21 +235,6 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     assert.equal(await readFile(join(own.folder, 'downloads/receipt.txt'), 'utf8'), 'receipt.txt')
     await page.getByRole('button', { name: 'Stop receiving' }).click()
   })
-
-  it('opens, sorts and scrolls a flat folder of 50,000 files', async () => {
-    const flat = join(photographer.folder, 'Flat')
-    mkdirSync(flat)
-    for (let i = 1; i <= 50_000; i++) writeFileSync(join(flat, `file ${i}.txt`), String(i))
-    await photographer.share(flat)
-    await eventually(() => photographer.link(flat), { within: 240_000 })
-    await page.getByRole('link', { name: 'node0' }).click()
-    await page.getByRole('link', { name: 'Flat' }).click()
-    await lists('.items li:first-child .name', ['file 1.txt'])
-    await page.getByLabel('Sort by').selectOption('Name, Z to A')
-    await lists('.items li:first-child .name', ['file 50000.txt'])
-    await page.evaluate('scrollTo(0, document.documentElement.scrollHeight)')
-    await lists('.items li[aria-posinset="50000"] .name', ['file 1.txt'])
-  }).timeout(400_000)
 
   it('changes settings, and still has them after a restart', async () => {
     await page.getByRole('button', { name: /^node1/ }).click()

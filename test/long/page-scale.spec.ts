@@ -31,7 +31,6 @@ describe(`the page and a large peer${chromium === undefined ? ' [skipped: no chr
       picture(i, 2_000, 1_500)
     ])
     await peer.share(await writeFiles(join(peer.folder, 'all'), Object.fromEntries([...files, ...photos])))
-    // A peer lists what it has announced.
     await eventually(async () => ((await own.peers())[0]?.files ?? 0) > FILES + PHOTOS, { within: 600_000 })
   })
   afterEach(() => assert.deepEqual(faults.splice(0), []))
@@ -91,6 +90,10 @@ describe(`the page and a large peer${chromium === undefined ? ' [skipped: no chr
     await page.getByText(`note ${FILES - 60}.txt`).waitFor()
     await page.reload()
     await page.getByText(`note ${FILES - 60}.txt`).waitFor()
+    await page.getByLabel('Sort by').selectOption('Name, Z to A')
+    await page.locator('li[aria-posinset="1"]').getByText(`note ${FILES}.txt`).waitFor()
+    await scrollTo(page, 1)
+    await page.getByText('note 1.txt').waitFor()
   })
 
   it('fetches only the visible ones of 2,000 photos, three at a time, and keeps small versions', async () => {
