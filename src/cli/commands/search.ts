@@ -202,16 +202,20 @@ async function* shown(
   const rows = new LiveRows(screen)
   const hits = new Map<number, Hit>()
   let isSettled = false
-  const settle = (done?: SearchDone): void => {
+  const settle = (isDone = false): void => {
     const grouped = hitFolders(confirmedFirst(hits.values())).flatMap(folder => folder.hits)
+<<<<<<< ours
     // Where printed lines stay, late tags would appear below another hit.
     const lines = grouped.flatMap(hit => hitRows(hit, screen).slice(0, screen.keepsLines ? 1 : 2))
     if (!isSettled) rows.settle([...lines, ...(done ? folderRows(grouped, done, screen) : [])])
+=======
+    if (!isSettled) rows.settle([...grouped.map(rowOf), ...(isDone ? folderRows(grouped, screen) : [])])
+>>>>>>> theirs
     isSettled = true
   }
   try {
     for await (const event of events) {
-      if (event.type === 'done') settle(event)
+      if (event.type === 'done') settle(true)
       else {
         hits.set(event.row, event)
         for (const row of hitRows(event, screen).slice(0, event.type === 'hit' ? 2 : 1)) rows.show(row)
@@ -232,8 +236,7 @@ async function* streamed(
   const numbered = new Map<number, Hit>()
   const print = (text: string): void => void screen.write(`${fitted(text, screen)}\n`)
   for await (const event of events) {
-    if (event.type === 'done')
-      for (const { text } of folderRows([...numbered.values()], event, screen)) print(text)
+    if (event.type === 'done') for (const { text } of folderRows([...numbered.values()], screen)) print(text)
     else if (event.row <= MAX_LISTED_ROWS) numbered.set(event.row, event)
     if (event.type === 'hit') for (const { text } of hitRows(event, screen)) print(text)
     yield event
@@ -286,11 +289,10 @@ function hitRows(hit: Hit, screen: Screen): LiveRow[] {
 }
 
 /** In the columns of `hitLine`. The size is left out: only that of the hits is known. */
-function folderRows(hits: readonly Hit[], done: SearchDone, screen: Screen): LiveRow[] {
-  // A node of an earlier version gives these numbers to other folders.
-  if (!('coverage' in done)) return []
+function folderRows(hits: readonly Hit[], screen: Screen): LiveRow[] {
   const providers = new Map(hits.map(hit => placeOf(hit).provider).map(each => [each?.peerId, each]))
-  return hitFolderRows(hits).map(({ row, name, path, peerId, files }) => {
+  const folders = hitFolderRows(hits).filter(({ isShown }) => isShown)
+  return folders.map(({ row, name, path, peerId, files }) => {
     const provider = providers.get(peerId)
     const who = provider === undefined || provider.how === 'own' ? t`this node` : peerName(provider)
     return { row, text: lineOf([row, t`folder`, `${name}/`, count(files, 'hit'), who, path], screen) }

@@ -22,8 +22,11 @@ const REPLICAS_OF_ONE_AUTHOR = /^replica of \w{40,}$/
 
 type Listed = Pick<Entry, 'path' | 'size' | 'mime'>
 
-/** The folders that group several hits or match the query, except those that are hits themselves. */
-export function hitFolderRows(hits: Iterable<Hit>): FolderRow[] {
+/**
+ * The folders above hits, except those that are hits themselves. Only those that group several hits or match the query are
+ * shown. The others keep their numbers, because a released command line prints them.
+ */
+export function hitFolderRows(hits: Iterable<Hit>): Array<FolderRow & { isShown: boolean }> {
   const all = [...hits]
   const last = all.reduce((most, { row }) => Math.max(most, row), 0)
   if (last >= MAX_LISTED_ROWS) return []
@@ -34,8 +37,9 @@ export function hitFolderRows(hits: Iterable<Hit>): FolderRow[] {
       return subfolderRows(
         own.map(hit => ({ ...hit, path: placeOf(hit).path })),
         peerId
-      ).filter(({ path, files }) => files > 1 || (path.includes('/') && matching.has(path)))
+      ).map(folder => ({ ...folder, isShown: folder.files > 1 || matching.has(folder.path) }))
     })
+    .filter(({ path, files }) => path.includes('/') || files > 1)
     .toArray()
   return rows
     .sort((a, b) => compareNames(a.path, b.path) || compareNames(a.peerId, b.peerId))

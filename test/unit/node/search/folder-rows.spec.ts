@@ -20,7 +20,7 @@ function foldersShown(text: string, paths: string[]): { terminal: string[]; page
     })
   )
   return {
-    terminal: hitFolderRows(hits).map(({ row, path }) => `${row} ${path}`),
+    terminal: hitFolderRows(hits).flatMap(({ row, path, isShown }) => (isShown ? `${row} ${path}` : [])),
     page: [...new Set(headingKeys(hits))].filter(Boolean)
   }
 }
@@ -34,7 +34,7 @@ describe('Folders in search results', () => {
   it('shows folders that group several hits or match the query', () => {
     const paths = ['M/A/rain 1.mp3', 'M/A/rain 2.mp3', 'M/B/Rain/1.mp3', 'M/Rain/C/1.mp3']
     assert.deepEqual(foldersShown('rain', paths), {
-      terminal: ['5 M', '6 M/A', '7 M/B/Rain', '8 M/Rain'],
+      terminal: ['5 M', '6 M/A', '8 M/B/Rain', '9 M/Rain'],
       page: ['ana/M / A', 'ana/M / B / Rain']
     })
   })
