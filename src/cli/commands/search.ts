@@ -204,13 +204,9 @@ async function* shown(
   let isSettled = false
   const settle = (isDone = false): void => {
     const grouped = hitFolders(confirmedFirst(hits.values())).flatMap(folder => folder.hits)
-<<<<<<< ours
     // Where printed lines stay, late tags would appear below another hit.
     const lines = grouped.flatMap(hit => hitRows(hit, screen).slice(0, screen.keepsLines ? 1 : 2))
-    if (!isSettled) rows.settle([...lines, ...(done ? folderRows(grouped, done, screen) : [])])
-=======
-    if (!isSettled) rows.settle([...grouped.map(rowOf), ...(isDone ? folderRows(grouped, screen) : [])])
->>>>>>> theirs
+    if (!isSettled) rows.settle([...lines, ...(isDone ? folderRows(grouped, screen) : [])])
     isSettled = true
   }
   try {
