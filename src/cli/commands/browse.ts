@@ -41,7 +41,7 @@ export async function browse({ client, out, world }: Context, typed: string): Pr
     printer.end(summary)
     if (summary.incomplete === 'scanning')
       out.warn(t`this peer is still scanning its files, so the list is incomplete`)
-    if (summary.incomplete === 'partial') out.warn(t`this peer has further files that it cannot list`)
+    if (summary.incomplete === 'partial') out.warn(t`this peer cannot list some of its files`)
     if (summary.collapsed) out.note(t`only the first level is shown; open a folder with: p2pnode browse ROW`)
     if (entries > 0) out.note('download one with: p2pnode get ROW')
     else if (summary.incomplete === undefined) out.note('this peer shares no files with you')

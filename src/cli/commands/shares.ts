@@ -473,7 +473,8 @@ function shareTable(shares: readonly Share[], screen: Screen, known: Nicknames):
     if (includeReceived)
       told.push(`${t`note: ${safe(path)}: ${t('it includes the files that you receive')}`}\n`)
   for (const { path, tags, suggestsTags } of shares) {
-    if (tags) told.push(`${t`note: ${safe(path)}: ${t('its music is found by artist, album and title')}`}\n`)
+    if (tags)
+      told.push(`${t`note: ${safe(path)}: ${t('its music is searchable by artist, album and title')}`}\n`)
     if (suggestsTags)
       told.push(
         `${t`note: this share is mostly music; to let peers find it by artist, album and title: p2pnode share --tags "${safe(path)}"`}\n`

@@ -97,9 +97,10 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'it is being hashed': 'se está leyendo',
   'it cannot be read': 'no se puede leer',
   'it includes the files that you receive': 'incluye los archivos que recibes',
-  'its music is found by artist, album and title': 'su música se encuentra por artista, álbum y título',
+  'its music is searchable by artist, album and title':
+    'su música se puede buscar por artista, álbum y título',
   'note: this share is mostly music; to let peers find it by artist, album and title: p2pnode share --tags "{}"':
-    'nota: esta carpeta contiene sobre todo música; para que se encuentre por artista, álbum y título: p2pnode share --tags "{}"',
+    'nota: esta carpeta contiene sobre todo música; para que otros la encuentren por artista, álbum y título: p2pnode share --tags "{}"',
   'it is withheld': 'está retenido',
   'its disk is not mounted': 'su disco no está montado',
   'if the disk is gone for good: p2pnode shares --forget-disk "{}"':
@@ -123,7 +124,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'este nodo aún está examinando sus archivos, así que la lista está incompleta',
   'still looking for it: its owner may be offline, or still scanning its files':
     'todavía se está buscando: puede que su propietario esté desconectado o siga examinando sus archivos',
-  'this peer has further files that it cannot list': 'este nodo tiene más archivos que no puede listar',
+  'this peer cannot list some of its files': 'este nodo no puede listar algunos de sus archivos',
   'only the first level is shown; open a folder with: p2pnode browse ROW':
     'solo se muestra el primer nivel; para abrir una carpeta: p2pnode browse FILA',
   'the downloads inside it are no longer offered either; to offer one: p2pnode share PATH':

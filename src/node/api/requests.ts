@@ -239,7 +239,8 @@ export const shareBodySchema = z.object({
     .boolean()
     .optional()
     .meta({
-      description: 'whether music in the share, new or existing, is also found by artist, album and title',
+      description:
+        'whether music in the share, new or existing, is also searchable by artist, album and title',
       examples: [false]
     }),
   includeReceived: z

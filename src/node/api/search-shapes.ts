@@ -45,7 +45,7 @@ export const hitSchema = z
     tags: z
       .object({ artist: z.string().optional(), album: z.string().optional(), title: z.string().optional() })
       .optional()
-      .meta({ description: 'of a music file, as a provider claims them' }),
+      .meta({ description: 'music tags, as reported by a provider' }),
     matchingFolder: z
       .string()
       .optional()

@@ -472,7 +472,7 @@ export const en = {
   noneHelp: 'Get a notification when it becomes available.',
   tellMe: 'Notify me',
   told: 'This page will notify you when it becomes available.',
-  wantIsLocal: 'Music tags and large libraries are only checked if your node keeps sending this search.',
+  wantIsLocal: 'Music tags and large libraries are checked only if your node keeps sending this search.',
   sendWant: 'Keep asking other nodes',
   waitingFor: (text: string) => `Waiting for “${text}”`,
   appeared: (name: string) => `${name} is now available.`,
