@@ -6,9 +6,9 @@ import { formatBytes } from '../../base/format-bytes.ts'
 import { MAX_DIRECTORY_ENTRIES } from '../../wire/limits.ts'
 import { type Depth, type FolderPage, type Item, isFolder, uniquePath } from '../../wire/list-message.ts'
 import type { ListingState } from '../../wire/listing.ts'
-import { NodeError } from '../api/errors.ts'
+import type { NodeError } from '../api/errors.ts'
 import { type TreeEntry, TreeFolder } from './listed-tree.ts'
-import { ambiguousPath } from './listing-errors.ts'
+import { ambiguousPath, tooManyItems } from './listing-errors.ts'
 import { entryOf, pathWithin } from './peer-folders.ts'
 
 export interface Reading {
@@ -66,6 +66,5 @@ export function ambiguous(items: readonly Item[]): NodeError {
 
 function checkedCount(count: number): number {
   if (count <= MAX_DIRECTORY_ENTRIES + 1) return count
-  const message = `more than ${MAX_DIRECTORY_ENTRIES} items cannot be listed at once; choose a subfolder, or search`
-  throw new NodeError({ code: 'bad-content', message })
+  throw tooManyItems(MAX_DIRECTORY_ENTRIES)
 }

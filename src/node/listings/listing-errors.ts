@@ -30,3 +30,8 @@ export function ambiguousPath(
   const message = `several ${what} are named ${path}; ${advice}: ${listed(choices)}`
   return new NodeError({ code: 'conflict', reason: 'ambiguous-name', message })
 }
+
+export function tooManyItems(limit: number): NodeError {
+  const message = `more than ${limit} items cannot be listed at once; choose a subfolder, or search`
+  return new NodeError({ code: 'bad-content', message })
+}

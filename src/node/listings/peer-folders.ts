@@ -20,11 +20,13 @@ import type { AskOptions, BrowseOptions } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
 import type { RestrictedCids } from '../restricted/restricted-cids.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { pathMissing } from './listing-errors.ts'
+import { pathMissing, tooManyItems } from './listing-errors.ts'
 
 /** For one page, including the waits of a busy peer. A page takes 8 s at 128 kbit/s. */
 const PAGE_MS = 30_000
 const MIN_RETRY_MS = 10
+/** Of one list. A peer could otherwise fill the disk with restricted cids. */
+const MAX_ITEMS = 3_000_000
 /** A download can start without this answer, from other sources. */
 const NAME_MS = 2_000
 
@@ -56,6 +58,7 @@ export class PeerFolders {
     const { self, ownPage, reach } = this.#ports
     const { signal, publicOnly } = options
     await using connections = new AsyncDisposableStack()
+    let count = 0
     for (let after: Item | undefined; ; await yieldTurn(undefined, { signal })) {
       if (peer !== self) connections.use(await reach(peer, signal))
       const request = { path, depth, after }
@@ -64,6 +67,8 @@ export class PeerFolders {
       yield peer === self ? page : await this.#admit(peer, page)
       if (!page.more) return
       after = page.items.at(-1)
+      count += page.items.length
+      if (count > MAX_ITEMS) throw tooManyItems(MAX_ITEMS)
     }
   }
 
