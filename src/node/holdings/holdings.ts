@@ -16,6 +16,8 @@ export interface HoldTerms {
   audience: 'all' | ((asker: PeerKey) => boolean)
   /** Accounts of this node may read a share, whatever its audience among peers. */
   isShare?: boolean
+  /** Nothing is served any more. Disposing of a million holdings takes minutes. */
+  isOver?: boolean
   /** A held file has changed or is missing. It is not served in that state. */
   onStale?: ((absolute: string) => void) | undefined
 }
@@ -144,6 +146,7 @@ export class Holdings implements BlockSource {
   }
 
   async #open({ content, terms }: Holding): Promise<ServedFile | undefined> {
+    if (terms.isOver) return undefined
     return 'file' in content ? await this.#reader.open(content, terms.onStale) : content
   }
 

@@ -11,6 +11,7 @@ import type { SharePorts } from './share-ports.ts'
 export function listedShares(list: ShareList, allows: SharePorts['allows'], peer?: PeerKey): ListedShare[] {
   return list
     .all()
+    .filter(offer => !list.isWithdrawn(offer))
     .filter(({ saved: { to } }) => peer === undefined || to === 'all' || allows(to, peer))
     .map(({ saved, entries, listing, isUnlisted, marksIn }) => ({
       ...entries.listed,

@@ -5,6 +5,7 @@
 import { MultiMap } from '../../base/multi-map.ts'
 import type { EntryKey } from '../../wire/entry.ts'
 import type { Audience } from '../api/api.ts'
+import type { HoldTerms } from '../holdings/holdings.ts'
 import { EntryBatches } from './entries/entry-batches.ts'
 import { removeInTurns } from './entries/remove-in-turns.ts'
 import type { EntriesPorts } from './entries/share-entries.ts'
@@ -37,6 +38,7 @@ export class ShareList {
   /** A scan may still report changes of these. Saving them would bring them back. */
   readonly #removed = new WeakSet<SavedShare>()
   readonly #removals = new Set<Promise<boolean>>()
+  readonly #terms = new WeakMap<SavedShare, HoldTerms>()
   #timer: NodeJS.Timeout | undefined
 
   /** @param options.group - the id of this node's group */
@@ -103,6 +105,11 @@ export class ShareList {
     return this.#active.get(id)?.offer
   }
 
+  /** Its audience is being changed. */
+  isWithdrawn({ saved }: Offer): boolean {
+    return this.#terms.get(saved)?.isOver === true
+  }
+
   /** Not offered in this run. */
   dormant(kind: Kind): SavedShare[] {
     return [...this.#saved.values()].filter(saved => saved.kind === kind && !this.#active.has(saved.id))
@@ -122,14 +129,16 @@ export class ShareList {
   portsOf(saved: SavedShare): SharePorts & EntriesPorts & RootPorts & { isStarted(): boolean } {
     const { clock, allows, uptime = () => performance.now() } = this.#ports
     const { to } = saved
+    const terms: HoldTerms = {
+      audience: to === 'all' ? to : asker => !terms.isOver && allows(to, asker),
+      isShare: true,
+      onStale: path => this.lookAt(path)
+    }
+    this.#terms.set(saved, terms)
     return {
       ...this.#ports,
       batches: this.batches,
-      terms: {
-        audience: to === 'all' ? to : asker => this.hasId(saved.id) && allows(to, asker),
-        isShare: true,
-        onStale: path => this.lookAt(path)
-      },
+      terms,
       now: () => clock.now(),
       uptime,
       isStarted: () => this.#timer !== undefined,
@@ -240,6 +249,7 @@ export class ShareList {
 
   async #withdraw(offer: Offer): Promise<void> {
     this.#byName.delete(announcedName(offer.saved), offer)
+    Object.assign(this.#terms.get(offer.saved) ?? {}, { isOver: true })
     await offer.close()
     const removal = removeInTurns(offer.entries, offer.entries.files(), () => this.#timer !== undefined)
     this.#removals.add(removal)

@@ -13,6 +13,7 @@ import type { TagPorts } from './ports.ts'
 /** Files per request to the reader, and per transaction. */
 const BATCH = 200
 const RETRY_MS = 60_000
+const UNREAD = 'some tags could not be read or saved; this is retried every minute'
 /** With fewer music files, tags are not suggested. */
 const MIN_SUGGESTED = 5
 /** Audio, except playlists and scores. */
@@ -55,6 +56,7 @@ export class ShareTags {
     if (tags === undefined && music > other && Math.min(music, view.files) >= MIN_SUGGESTED)
       return { ...view, suggestsTags: true }
     if (!tags) return view
+    if (this.listing === 'partial') return { ...view, tags, warning: view.warning ?? UNREAD }
     if (view.state !== 'ready' || this.listing !== 'scanning') return { ...view, tags }
     return { ...view, tags, state: this.#ports.queue.isPaused ? 'paused' : 'scanning' }
   }
