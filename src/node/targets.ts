@@ -183,7 +183,10 @@ export class Targets {
         const { cid, name, restricted, from } = await this.#row(typed.text, options)
         if (cid.includes('/')) return await this.#resolve(cid, options)
         if (from !== undefined) this.#ports.finder.name(cid, [from])
-        const isShare = this.entriesOf(cid).some(({ path, mime }) => path === name && mime === FOLDER_MIME)
+        // The paths of restricted hits are not stored.
+        const isShare = restricted
+          ? parseCid(cid).codec !== 'raw'
+          : this.entriesOf(cid).some(({ path, mime }) => path === name && mime === FOLDER_MIME)
         const unique = isShare && from && (await this.#ports.uniqueName?.(from, { name, cid }, options))
         return unique ? await this.#atPeer(from, unique, options) : { cid, name, restricted, from }
       }

@@ -100,3 +100,8 @@ export function uniquePath(item: Item): string {
   const [name = ''] = item.path.split('/', 1)
   return uniqueName(name, item.share, name === item.path && !isFolder(item)) + item.path.slice(name.length)
 }
+
+/** The name of a shared folder, from its `uniqueName`. */
+export function plainName(name: string): string {
+  return name.replace(/~[\da-f]{8}$/, '')
+}

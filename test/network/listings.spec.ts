@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
 import type { ListingRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
@@ -195,6 +196,45 @@ describe('Folders of a peer', function () {
     await eventually(async () =>
       assert.match((await ben.command('get', 'ana/Music')).err, /several shares are named Music/)
     )
+    await ana.node.unshare(id)
+  })
+
+  it('are updated from their own share, whatever other shares have its name', async () => {
+    await writeTree(folder, { 'r/Pics/r1': 'r1', 's/Pics/s1': 's1' })
+    const share = async (path: string) =>
+      (await ana.node.scan((await ana.node.share(join(folder, path))).id, new AbortController()))[0]!.id
+    const first = await share('r/Pics')
+    const copy = (await ben.command('get', 'ana/Pics')).out.trim()
+    const second = await share('s/Pics')
+    assert.equal((await ben.command('get', '--update', `ana/Pics~${first}`)).out.trim(), copy)
+    await ana.node.unshare(first)
+    assert.match((await ben.command('get', '--update', 'ana/Pics')).err, /may be unrelated/)
+    assert.deepEqual(await readdir(copy), ['r1'])
+    assert.deepEqual(await get(`ana/Pics~${second}`, '--only', 'Pics/s1'), ['s1'])
+    await ana.node.unshare(second)
+  })
+
+  it('are browsed without rows for the folders above them', async () => {
+    assert.deepEqual((await ben.command('browse', `ana/${ALBUM}`)).out.match(/Music.*\/$/gm), [`${ALBUM}/`])
+  })
+
+  it('are marked as incomplete if they change between two pages, and are withdrawn at once when their audience changes', async () => {
+    const many = join(folder, 'Many')
+    await writeTree(
+      many,
+      Object.fromEntries(Array.from({ length: 1_100 }, (_, i) => [`z/${i}`, `many ${i}`]))
+    )
+    const options = { signal: new AbortController().signal, summary: {} }
+    const { id } = await ana.node.share(many)
+    await ana.node.scan(id, options)
+    for await (const { path } of ben.node.browse('ana/Many', options))
+      if (path === 'Many') await writeTree(many, { a: 'a' }).then(() => ana.node.scan(id, options))
+    assert.partialDeepStrictEqual(options.summary, { incomplete: 'scanning' })
+
+    const narrowing = ana.node.setAudience(id, [ana.peerId])
+    await setImmediate()
+    await assert.rejects(ana.node.list({ place: 'shares', path: 'Many' }, options), /not found/)
+    await narrowing
     await ana.node.unshare(id)
   })
 

@@ -51,6 +51,17 @@ describe('get of a folder that its owner is still scanning', () => {
       assert.equal(Object.keys(await nodes.read('ben/downloads')).length, 3)
     })
 
+  it('waits for a path that the scan has not reached', async () => {
+    await using nodes = await BackupNodes.create()
+    const owner = await startScan(nodes)
+    const other = await nodes.start('ben', { dial: true })
+    const done = other.get({ target: `${owner.peerId}/Trip/day/c.txt` })
+    const resumed = eventually(async () => (await owner.stats()).search?.['list-answered']).then(() =>
+      owner.api.resumeHashing()
+    )
+    assert.equal((await Promise.all([done, resumed]))[0].name, 'c.txt')
+  })
+
   it('names the cause when the scan takes too long, and leaves no download behind', async () => {
     await using nodes = await BackupNodes.create()
     await startScan(nodes)

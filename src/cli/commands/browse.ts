@@ -40,7 +40,7 @@ export async function browse({ client, out, world }: Context, typed: string): Pr
     const { type: _, entries, ...summary } = event
     printer.end(summary)
     if (summary.incomplete === 'scanning')
-      out.warn(t`this peer is still scanning its files, so the list is incomplete`)
+      out.warn(t`this peer is still scanning or changing its files, so the list may be incomplete`)
     if (summary.incomplete === 'partial') out.warn(t`this peer cannot list some of its files`)
     if (summary.collapsed) out.note(t`only the first level is shown; open a folder with: p2pnode browse ROW`)
     if (entries > 0) out.note('download one with: p2pnode get ROW')
@@ -64,8 +64,8 @@ function jsonPrinter(screen: Screen): Printer {
       parts.push((count++ === 0 ? '' : ',') + jsonLine(entry).trimEnd())
       if (parts.length > JSON_CHUNK) screen.write(parts.splice(0).join(''))
     },
-    end: summary =>
-      screen.write(parts.join('') + jsonLine({ entries: [], ...summary }).replace('{"entries":[', ''))
+    end: ({ incomplete }) =>
+      screen.write(parts.join('') + jsonLine({ entries: [], incomplete }).replace('{"entries":[', ''))
   }
 }
 
@@ -81,10 +81,12 @@ function rowPrinter(screen: Screen): Printer {
       const shown = screen.isTTY && entry.mime === 'inode/directory' ? `${path}/` : path
       print([String(row), formatBytes(entry.size), day(entry.modified), entry.cid, shown])
     },
-    end({ collapsed }) {
+    end({ collapsed, path = '' }) {
       if (collapsed || row > MAX_LISTED_ROWS) return
+      // The size of a folder above the listed one is unknown.
       for (const folder of subfolderRows(numbered, '').slice(0, MAX_LISTED_ROWS - row))
-        print([String(folder.row), formatBytes(folder.size), '', '', `${folder.path}/`])
+        if (folder.path.split('/').length >= path.split('/').length)
+          print([String(folder.row), formatBytes(folder.size), '', '', `${folder.path}/`])
     }
   }
 }

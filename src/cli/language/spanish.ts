@@ -120,8 +120,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
     '{} está compartida pero no se encuentra. Si la moviste, sus seguidores ya no reciben actualizaciones; envíales un enlace nuevo y ejecuta: p2pnode unshare {}',
   'the copies of {} are public; to delete them: p2pnode replicas --drop {}':
     'las copias de {} son públicas; para borrarlas: p2pnode replicas --drop {}',
-  'this peer is still scanning its files, so the list is incomplete':
-    'este nodo aún está examinando sus archivos, así que la lista está incompleta',
+  'this peer is still scanning or changing its files, so the list may be incomplete':
+    'este nodo aún está examinando o modificando sus archivos, así que la lista puede estar incompleta',
   'still looking for it: its owner may be offline, or still scanning its files':
     'todavía se está buscando: puede que su propietario esté desconectado o siga examinando sus archivos',
   'this peer cannot list some of its files': 'este nodo no puede listar algunos de sus archivos',

@@ -81,7 +81,11 @@ export const browseQuerySchema = z.object({
     .optional()
     .meta({ description: 'with more files than this, list only the first level', examples: [1000] })
 })
-export const browseSummarySchema = z.object({ incomplete, collapsed: z.literal(true).optional() })
+export const browseSummarySchema = z.object({
+  incomplete,
+  collapsed: z.literal(true).optional(),
+  path: z.string().optional().meta({ description: 'what was listed, if it is inside a share' })
+})
 export type BrowseSummary = z.infer<typeof browseSummarySchema>
 
 const listingItemSchema = z

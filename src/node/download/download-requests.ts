@@ -2,6 +2,7 @@
  * Decides which download answers a request: a finished one, an unfinished one that it joins, or a new one.
  */
 
+import { plainName } from '../../wire/list-message.ts'
 import { onlyFiles } from '../api/errors.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { destinationOf, fileToSkip } from './destination.ts'
@@ -15,6 +16,7 @@ import {
   type Destination,
   type DownloadRecord,
   type DownloadRequest,
+  identityOf,
   newRecord,
   type Target
 } from './download-record.ts'
@@ -41,7 +43,9 @@ export class DownloadRequests {
   }
 
   /** The download that a request starts, joins or finds finished. */
-  async itemFor(request: DownloadRequest): Promise<DownloadItem> {
+  async itemFor(given: DownloadRequest): Promise<DownloadItem> {
+    const request =
+      given.update && !given.copy ? { ...given, target: this.#namedAsBefore(given.target) } : given
     const destination = await freeDestination(request, this.#list.records(), this.#options)
     return await this.#requests.run(`${request.target.cid} ${destination.target}`, () =>
       this.#joinOrCreate(request, destination)
@@ -79,6 +83,16 @@ export class DownloadRequests {
       this.#options.onError?.(error)
       return false
     }
+  }
+
+  /** A share gains and loses the suffix of its name as others with that name come and go. */
+  #namedAsBefore(target: Target): Target {
+    const [identity, name = ''] = [identityOf(target), target.name]
+    const names = this.#list
+      .records()
+      .flatMap(record => (identity && record.identity === identity ? record.name : []))
+    const earlier = names.findLast(each => plainName(each) === plainName(name))
+    return earlier === undefined || names.includes(name) ? target : { ...target, name: earlier }
   }
 
   async #joinOrCreate(request: DownloadRequest, destination: Destination): Promise<DownloadItem> {

@@ -136,7 +136,13 @@ export class Listings {
     const [place, path] = [this.#placeOf(peer), cleanPath(typed)]
     const giveUpAt = steadyNow(this.#ports.clock) + SETTLE_MS
     for (let attempts = 0; ; attempts++) {
+      if (attempts > 0) {
+        await wait(backoffMs(attempts - 1, FIRST_RELIST_MS, MAX_RELIST_MS), undefined, { signal })
+        this.forget(peer)
+      }
       const reading = await this.#read(place, path, 'item', { signal, publicOnly })
+      const mayWait = steadyNow(this.#ports.clock) < giveUpAt
+      if (reading.listing === 'scanning' && reading.heads.length === 0 && mayWait) continue
       const item = itemIn(reading, path)
       if (isFollow && !(item instanceof TreeFolder))
         throw badInput('target', `${item.name} is a file; only folders can be followed`)
@@ -156,9 +162,7 @@ export class Listings {
         }
       // The first list may have been a cached one.
       if (attempts > 0) refuseMergedShares(reading.root, item)
-      if (steadyNow(this.#ports.clock) >= giveUpAt) throw stillScanning(path)
-      await wait(backoffMs(attempts, FIRST_RELIST_MS, MAX_RELIST_MS), undefined, { signal })
-      this.forget(peer)
+      if (!mayWait) throw stillScanning(path)
     }
   }
 
@@ -226,14 +230,13 @@ export class Listings {
   }
 }
 
-/** A download needs it only if the name is not enough; otherwise its updates also find a folder that was shared anew. */
+/** Undefined unless it is a folder in exactly one of the peer's own shares. */
 function folderIdOf({ heads }: Reading, isFollow: boolean): Target['folder'] {
   const originals = heads.filter(({ isCopy }) => !isCopy)
   const [first, second] = originals
   // They are equal now, but their later versions may differ.
   if (isFollow && second !== undefined) throw ambiguous(originals)
-  if (first === undefined || second !== undefined || !isFolder(first) || !(isFollow || first.hasNamesake))
-    return undefined
+  if (first === undefined || second !== undefined || !isFolder(first)) return undefined
   return { share: first.share, path: first.path.split('/').slice(1).join('/') }
 }
 

@@ -1,8 +1,10 @@
 /**
  * Reads the folders of a peer, or of this node, page by page.
  */
+
 import { posix } from 'node:path'
 import { setTimeout as wait, setImmediate as yieldTurn } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
 import type { PeerKey } from '../../base/ports.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import type { LibraryMessage } from '../../wire/library-message.ts'
@@ -58,12 +60,18 @@ export class PeerFolders {
     const { self, ownPage, reach } = this.#ports
     const { signal, publicOnly } = options
     await using connections = new AsyncDisposableStack()
+    const pageOf = async (request: FolderRequest): Promise<FolderPage> =>
+      peer === self ? ownPage(request) : await this.#ask(peer, { ...request, publicOnly }, signal)
+    const readTops = async (): Promise<Item[]> => (await pageOf({ path, depth: 'item' })).items
     let count = 0
+    let tops: Item[] | undefined
     for (let after: Item | undefined; ; await yieldTurn(undefined, { signal })) {
       if (peer !== self) connections.use(await reach(peer, signal))
-      const request = { path, depth, after }
-      const page =
-        peer === self ? ownPage(request) : await this.#ask(peer, { ...request, publicOnly }, signal)
+      const page = await pageOf({ path, depth, after })
+      if (page.more)
+        tops ??= path === '' ? await readTops() : page.items.filter(item => pathWithin(path, item) === path)
+      // A file that was moved between two pages may be in neither.
+      else if (tops !== undefined && !isDeepStrictEqual(tops, await readTops())) page.listing = 'scanning'
       yield peer === self ? page : await this.#admit(peer, page)
       if (!page.more) return
       after = page.items.at(-1)
@@ -81,6 +89,7 @@ export class PeerFolders {
   async *entries(peer: PeerKey, path: string, options: BrowseOptions): AsyncGenerator<ListedEntry> {
     const { collapseAbove, summary = {} } = options
     let isFound = path === ''
+    if (path.includes('/')) summary.path = path
     try {
       if (collapseAbove !== undefined && (await this.#countFiles(peer, path, options)) > collapseAbove)
         summary.collapsed = true
@@ -108,7 +117,10 @@ export class PeerFolders {
   ): Promise<string | undefined> {
     using limit = timeLimit(NAME_MS, options.signal ?? new AbortController().signal)
     for await (const { items } of this.pages(peer, name, 'item', { ...options, signal: limit.signal }))
-      return items.map(entryOf).find(entry => entry.cid === cid)?.uniquePath
+      return items
+        .filter(isFolder)
+        .map(entryOf)
+        .find(entry => entry.cid === cid)?.uniquePath
     return undefined
   }
 

@@ -1,6 +1,7 @@
 /**
  * Browse: the folders of a peer, of this node's shares, or of a finished download, a followed folder or a group folder.
  */
+
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { folderTarget } from '../../base/hit-folders.ts'
@@ -19,6 +20,7 @@ import { Album, type Playing } from './album.tsx'
 import { useCloseOnBack } from './close-on-back.ts'
 import { AddToFolder, GROUP_FOLDER, useGroupFolder } from './group-folder.tsx'
 import { Line, Tile } from './items.tsx'
+import { Namesakes } from './namesakes.tsx'
 import { indexOf, type Pager, usePager } from './pager.ts'
 import { Viewer } from './viewer.tsx'
 import { VirtualList } from './virtual-list.tsx'
@@ -159,6 +161,9 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
             {w.retry}
           </button>
         </p>
+      )}
+      {(pager.failure.value as { code?: string } | undefined)?.code === 'conflict' && (
+        <Namesakes at={at} path={path} />
       )}
       {listing === undefined && pager.failure.value === undefined && (
         <p class="empty" role="status">

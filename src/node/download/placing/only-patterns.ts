@@ -4,7 +4,9 @@
  * `*` and `?` stay inside a name, `**` goes through folders. A pattern without a slash means names at any depth. A folder
  * that matches is wanted with all in it. Capitals do not count: cameras write `.JPG`.
  */
+
 import { posix } from 'node:path'
+import { plainName } from '../../../wire/list-message.ts'
 
 /**
  * Whether a path inside the folder is wanted; everything is without patterns. `shown`: the same path as its provider has it,
@@ -42,7 +44,7 @@ export function insideFolder(
   return patterns.map(pattern => {
     const parts = pattern.split(/[/\\]/)
     const inside = parts.flatMap((part, i) =>
-      plain(part) === plain(name) ? `/${parts.slice(i + 1).join('/') || '**'}` : []
+      plainName(plain(part)) === plainName(plain(name)) ? `/${parts.slice(i + 1).join('/') || '**'}` : []
     )
     return inside.length === 0 || matches(pattern) ? pattern : (inside.find(matches) ?? pattern)
   })

@@ -1,0 +1,26 @@
+/**
+ * Links to a path in each of several shares with the same name.
+ */
+import { useEffect } from 'preact/hooks'
+import { pathToFolder } from '../ui/places.ts'
+import { usePager } from './pager.ts'
+
+export function Namesakes({ at, path }: { at: string; path: string }) {
+  const pager = usePager({ place: at })
+  useEffect(() => pager.want(0, 1), [pager])
+  const [share, ...inside] = path.split('/')
+  const paths = (pager.listing.value?.items ?? []).flatMap(({ name }) =>
+    name.startsWith(`${share}~`) ? [name, ...inside].join('/') : []
+  )
+  return (
+    <ul>
+      {paths.map(each => (
+        <li key={each}>
+          <a href={pathToFolder(at, each)}>
+            <bdi>{each}</bdi>
+          </a>
+        </li>
+      ))}
+    </ul>
+  )
+}
