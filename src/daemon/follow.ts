@@ -2,13 +2,14 @@
  * Wires both sides of following: the versions of this node's folders, and the folders that it follows.
  */
 
-import { JsonFollowStore } from '../adapters/files/common/follow-files.ts'
+import { HistoryFile, JsonFollowStore } from '../adapters/files/common/follow-files.ts'
 import { SeqFile } from '../adapters/files/index.ts'
 import { EnvelopeSeal, FOLDER_VERSION } from '../adapters/libp2p/announce/envelope.ts'
 import { FollowStreams } from '../adapters/libp2p/follow/follow-streams.ts'
 import type { Block, NodeEvent } from '../node/api/api.ts'
 import { Follows } from '../node/follow/follows.ts'
 import { Loops } from '../node/follow/loops.ts'
+import { OwnHistory } from '../node/follow/own-history.ts'
 import { OwnVersions } from '../node/follow/own-versions.ts'
 import { ChangeSignal } from '../node/timing/change-signal.ts'
 import type { Base } from './downloads.ts'
@@ -26,6 +27,12 @@ export function createFollows(base: Base): Feature & { follows: Follows } {
     shares: shares.folders,
     seal,
     seqStore: new SeqFile(inData('version-seq.json'), context),
+    history: new OwnHistory({
+      random,
+      store: new HistoryFile(context.dataFolder, context),
+      pathOf: id => shares.list().find(share => share.id === id)?.path ?? '',
+      isShared: id => shares.hasId(id)
+    }),
     forwarded: request => follows.forwarded(request),
     onAsked: folder => loops.onAsked(folder, folder.root),
     safeName: base.files.safeName,

@@ -11,6 +11,7 @@ import { privateKeyFromProtobuf, privateKeyToProtobuf } from '@libp2p/crypto/key
 import type { PeerStore } from '@libp2p/interface'
 import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id'
 import { type Backup, damagedBackup, readBackup, writeBackup } from '../adapters/files/common/backup-file.ts'
+import { HistoryFile, JsonFollowStore, NO_HISTORY } from '../adapters/files/common/follow-files.ts'
 import type { SavedGroup } from '../adapters/files/common/group-file.ts'
 import { GroupFolderFile } from '../adapters/files/common/group-folder-file.ts'
 import { makeFolder } from '../adapters/files/common/sync-folder.ts'
@@ -36,6 +37,8 @@ import type { GroupState } from '../node/group/group-ports.ts'
 import { supersedes } from '../node/group/internet-option.ts'
 import { Membership } from '../node/group/membership.ts'
 import { Statements } from '../node/group/statements.ts'
+import { subfolderOf } from '../node/group-folders/folder-directory.ts'
+import type { SavedGroupFolder } from '../node/group-folders/folder-ports.ts'
 import { listingPaths, pathsListedIn } from '../node/share/privacy/released-records.ts'
 import { futureRealPath } from '../node/share/share-lookup.ts'
 import type { PublishedStore, SavedShare } from '../node/share/share-ports.ts'
@@ -105,6 +108,7 @@ export class GroupBackups {
       groupFolders: (await this.#folderFile().load()).filter(
         each => each.isJoined && each.group === group.view().id
       ),
+      follows: (await this.#followFile().load()).filter(each => each.groupFolder && each.network === id),
       putKeys: await this.#putKeys()
     }
     await writeBackup(real, backup, replace)
@@ -136,6 +140,7 @@ export class GroupBackups {
     const apply = async (): Promise<RestoredGroup> => {
       const replaced = !isSelf || current === undefined ? await this.#archive(isSelf) : undefined
       await this.#addRecords(backup)
+      await new HistoryFile(this.#data).save(NO_HISTORY)
       if (!hasNewerState) this.#limitToPublished(backup, shares, existing)
       const state = await this.#merged(
         group,
@@ -339,6 +344,35 @@ export class GroupBackups {
         folders.set(folder.id, { ...folder, path: await this.#realPath(place) })
     }
     await file.save([...folders.values()])
+    await this.#addFollows(backup, folders)
+  }
+
+  /** Each starts like a new follow by a link to the version that it had applied, which explains the files that were copied. */
+  async #addFollows(backup: Backup, folders: ReadonlyMap<string, SavedGroupFolder>): Promise<void> {
+    const file = this.#followFile()
+    const follows = await file.load()
+    for (const follow of backup.follows ?? []) {
+      const { groupFolder = '', author, applied } = follow
+      const folder = folders.get(groupFolder)
+      const path = folder?.isJoined && subfolderOf(folder, author)
+      if (!path || applied === undefined || follows.some(each => each.id === follow.id || each.path === path))
+        continue
+      follows.push({
+        ...follow,
+        path,
+        cid: applied,
+        isNew: true,
+        version: undefined,
+        conflicts: [],
+        skipped: [],
+        renamed: []
+      })
+    }
+    if (follows.length > 0) await file.save(follows)
+  }
+
+  #followFile(): JsonFollowStore {
+    return new JsonFollowStore(this.#in('follows.json'), this.#files)
   }
 
   #folderFile(): GroupFolderFile {

@@ -53,6 +53,15 @@ export interface NamedFolder {
   listed?: string | undefined
 }
 
+export const MAX_RUNS = 32
+export const RUN_BYTES = 8
+
+/** A run of the author's node, and the number of its last change to a share. */
+export interface RunMark {
+  run: string
+  seq: number
+}
+
 export interface Version extends FolderId {
   seq: number
   root: string
@@ -61,6 +70,8 @@ export interface Version extends FolderId {
   restricted: boolean
   /** Hex hashes of the paths that are unavailable at the author, each with all below it. They are missing from `root`, but not deleted. */
   unreadable: string[]
+  /** The runs that have changed the share, newest first. Versions up to 0.3.0 send none. */
+  history?: RunMark[] | undefined
 }
 
 export interface VersionRequest {
@@ -90,6 +101,7 @@ const RULES: FrameRules<pb.FollowMessage> = {
   lists: { noNewer: { upstream: MAX_UPSTREAM_FOLDERS } }
 }
 
+const RUN_MARK = form.record<RunMark, pb.RunMark>({ run: form.hex(RUN_BYTES), seq: form.count })
 const VERSION = form.record<Version, pb.Version>({
   share: form.checked(form.text(MAX_SHARE_ID_BYTES), id => id !== ''),
   path: form.text(MAX_FOLLOWED_PATH_BYTES),
@@ -97,7 +109,8 @@ const VERSION = form.record<Version, pb.Version>({
   root: form.cid,
   issuedAt: form.count,
   restricted: form.bool,
-  unreadable: form.list(form.hex(UNREADABLE_HASH_BYTES), MAX_UNREADABLE_PATHS)
+  unreadable: form.list(form.hex(UNREADABLE_HASH_BYTES), MAX_UNREADABLE_PATHS),
+  history: form.orEmpty(form.list(RUN_MARK, MAX_RUNS), [])
 })
 
 export const [encodeVersion, decodeVersion] = codecOf(pb.Version, VERSION, MAX_VERSION_BYTES, 'version')

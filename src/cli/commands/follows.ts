@@ -127,7 +127,7 @@ function followText(follow: Follow): string {
 /** Its state comes first. The lines are not yet safe to print. */
 export function followDetails(follow: Follow): string[] {
   const { author, obstacle, conflicts, skipped, renamed } = follow
-  const { edited = [], waiting = [], unavailable = [], extra = [] } = follow
+  const { edited = [], waiting = [], unavailable = [], extra = [], kept = [] } = follow
   const some = (lines: string[]): string[] =>
     lines.length > MAX_SHOWN_PATHS
       ? [...lines.slice(0, MAX_SHOWN_PATHS), `and ${lines.length - MAX_SHOWN_PATHS} more`]
@@ -150,6 +150,10 @@ export function followDetails(follow: Follow): string[] {
     ...some(edited.map(path => `edited here: ${path}`)),
     ...some(waiting.map(({ path, message }) => `waiting: ${path}: ${message}`)),
     ...some(unavailable.map(path => `kept, because it is temporarily unavailable from the author: ${path}`)),
+    ...some(kept.map(path => `kept, because the author may have lost it in a restore: ${path}`)),
+    ...(kept.length > 0
+      ? [`to discard the kept files: p2pnode follows --resolve "${follow.path}" --keep theirs`]
+      : []),
     ...some(extra.map(path => `not in the author's folder: ${path}`)),
     ...some(skipped.map(path => `skipped: ${path}`)),
     ...some(

@@ -363,6 +363,9 @@ async function restore(context: Context, typed: string, flags: RestoreFlags): Pr
   for (const skipped of restored.skippedShares)
     out.warn(t`${safe(skipped)} was not shared, because it overlaps another share or the data folder`)
   if (restored.replaced !== undefined) out.note(t`the replaced files are kept in ${safe(restored.replaced)}`)
+  out.note(
+    t`followers keep your newer files, but those that run version 0.3.0 or older move them to their trash`
+  )
   out.note(t`stop the node on the old machine: two nodes must not use the same identity`)
   if (node === undefined) out.note(t`start this node with: p2pnode start`)
   else await notePaused(context)

@@ -125,6 +125,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'still looking for it: its owner may be offline, or still scanning its files':
     'todavía se está buscando: puede que su propietario esté desconectado o siga examinando sus archivos',
   'this peer cannot list some of its files': 'este nodo no puede listar algunos de sus archivos',
+  'followers keep your newer files, but those that run version 0.3.0 or older move them to their trash':
+    'los seguidores conservan tus archivos más recientes, pero los que usan la versión 0.3.0 o anterior los mueven a su papelera',
   'only the first level is shown; open a folder with: p2pnode browse ROW':
     'solo se muestra el primer nivel; para abrir una carpeta: p2pnode browse FILA',
   'the downloads inside it are no longer offered either; to offer one: p2pnode share PATH':

@@ -61,6 +61,8 @@ export const followSchema = z
       .optional(),
     /** Kept as they were, because the author cannot offer them now. */
     unavailable: z.array(z.string()).optional(),
+    /** Files that the author has lost by restoring a backup. */
+    kept: z.array(z.string()).optional(),
     /** Files that are not in the author's folder. */
     extra: z.array(z.string()).optional()
   })

@@ -149,7 +149,7 @@ async function provenRows(
     rows.push({
       ...newRow(path, path),
       written: found.content,
-      origin: version.restricted || saved.isNew ? 'local' : 'public'
+      origin: version.restricted || saved.applied === undefined ? 'local' : 'public'
     })
   }
   for (const _ of tree.build()) await yieldTurn(undefined, { signal })

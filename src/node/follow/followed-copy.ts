@@ -9,7 +9,14 @@ import type { Destinations } from '../destinations.ts'
 import type { OldFile } from '../download/download-ports.ts'
 import { renamedIn } from '../download/finished-result.ts'
 import { unknownFiles } from '../download/placing/local-changes.ts'
-import { type Copy, isFolderRow, placeOf, type Row, type RowState } from '../placed/placed-index.ts'
+import {
+  type Copy,
+  isFolderRow,
+  isRescued,
+  placeOf,
+  type Row,
+  type RowState
+} from '../placed/placed-index.ts'
 import type { CopyMonitor, CopyMonitors, CopyObserver } from '../reshare/copy-monitor.ts'
 import { type ClaimPorts, claimCopy } from './claim-copy.ts'
 import type { SavedFollow } from './ports.ts'
@@ -27,10 +34,10 @@ export interface CopyPorts extends ClaimPorts, BackupPorts {
   destinations: Destinations
 }
 
-export type Differences = Required<Pick<Follow, 'edited' | 'waiting' | 'unavailable' | 'extra'>>
+export type Differences = Required<Pick<Follow, 'edited' | 'waiting' | 'unavailable' | 'extra' | 'kept'>>
 
 export class FollowedCopy implements CopyObserver {
-  differences: Differences = { edited: [], waiting: [], unavailable: [], extra: [] }
+  differences: Differences = { edited: [], waiting: [], unavailable: [], extra: [], kept: [] }
   /** When `check` will next look at every file, by `performance.now`. */
   checkAt = 0
   /** Every file has been checked since the node started. */
@@ -80,12 +87,14 @@ export class FollowedCopy implements CopyObserver {
       copy = await claimCopy(this.#saved, version, { ...this.#ports, backup: this.backup }, signal)
       this.checkAt = 0
     }
-    const { keepDeleted, groupFolder, applied } = this.#saved
+    const { keepDeleted, groupFolder, applied, isDiverged } = this.#saved
     const terms = {
       cid: version.root,
       marks: [...version.unreadable],
       // A member who joins a group folder again has a new share, and what that lacks was not deleted.
-      keepsDeleted: keepDeleted === true || (groupFolder !== undefined && applied === undefined)
+      keepsDeleted:
+        keepDeleted === true || isDiverged || (groupFolder !== undefined && applied === undefined),
+      isDiverged
     }
     // After a lost index, only the version that was on disk explains its files.
     const isAdopting =
@@ -161,13 +170,14 @@ export class FollowedCopy implements CopyObserver {
       renamed: renamedIn(copy, placed, MAX_LISTED).map(({ name, path }) => ({ name, path }))
     })
     // In a group folder, `extra` is offered to the user as their own files.
-    const kept = this.#saved.groupFolder === undefined ? rows('kept') : []
+    const kept = this.#saved.groupFolder === undefined ? rows('kept').filter(row => !isRescued(row)) : []
     this.differences = {
       edited: rows('edited').map(pathOf),
       waiting: rows('waiting').map(row => ({
         path: pathOf(row),
         ...JSON.parse(row.note ?? '{"message":""}')
       })),
+      kept: rows('kept').filter(isRescued).map(pathOf),
       unavailable: rows('unavailable').map(pathOf),
       extra: [...[...this.#extra].sort().map(path => ({ path })), ...kept].map(pathOf)
     }
@@ -176,7 +186,7 @@ export class FollowedCopy implements CopyObserver {
   /**
    * Ends a conflict, or discards an edit. The version that loses goes to the trash.
    *
-   * @param named - either file of the conflict: absolute, or inside the folder
+   * @param named - either file of the conflict: absolute, or inside the folder. The folder itself means the files kept after a restore
    */
   async resolve(named: string, keep: 'mine' | 'theirs'): Promise<void> {
     const { files, placed } = this.#ports
@@ -184,6 +194,8 @@ export class FollowedCopy implements CopyObserver {
     const inside = (isAbsolute(named) ? relative(this.#saved.path, named) : named)
       .replaceAll(sep, '/')
       .normalize()
+    if (copy !== undefined && inside === '' && this.differences.kept.length > 0)
+      return await this.#resolveKept(copy, keep)
     const row = placed
       .withState(copy?.id ?? '', ['conflict', 'orphan', 'edited'])
       .find(({ path, savedAs }) => [path.normalize(), savedAs?.normalize()].includes(inside))
@@ -211,6 +223,21 @@ export class FollowedCopy implements CopyObserver {
     })
     this.list()
     this.#monitor?.changed([row.path])
+  }
+
+  async #resolveKept(copy: Copy, keep: 'mine' | 'theirs'): Promise<void> {
+    const { files, placed } = this.#ports
+    if (keep === 'mine')
+      throw badInput('keep', 'these files are kept already; to discard them, use --keep theirs')
+    for (const row of placed.withState(copy.id, ['kept']).filter(isRescued)) {
+      const path = join(copy.root, placeOf(row))
+      const old = await this.#oldFile(copy, path)
+      // An update may have put the author's file there meanwhile.
+      if (placed.row(copy.id, row.source)?.state !== 'kept') continue
+      if (old === undefined || (await files.trash.add(copy.root, path, old)))
+        placed.write(copy.id, { dropped: [row.source] })
+    }
+    this.list()
   }
 
   async #oldFile({ root }: Copy, path: string): Promise<OldFile | undefined> {

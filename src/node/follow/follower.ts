@@ -13,6 +13,7 @@ import type { ProviderFinder } from '../download/sources/provider-finder.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { type CopyPorts, FollowedCopy } from './followed-copy.ts'
+import { continues, markOf } from './history.ts'
 import { LOOP_CHECK_MS, LoopGuard, type LoopGuardPorts } from './loop-guard.ts'
 import { followLoop } from './loops.ts'
 import type { SavedFollow } from './ports.ts'
@@ -68,6 +69,8 @@ export class Follower {
   }
 
   start(): void {
+    // Versions up to 0.3.0 stored no mark.
+    if (this.watch.latest !== undefined && !this.saved.isNew) this.saved.mark ??= markOf(this.watch.latest)
     const stop = new AbortController()
     const ended = Promise.all([
       this.watch.run(() => this.#news.notify(), stop.signal),
@@ -214,6 +217,8 @@ export class Follower {
     const { confirmedAt } = this.watch
     let isUpdated = false
     if (version.restricted) this.copy.onRestricted(version)
+    if (saved.mark !== undefined && !continues(version, saved.mark)) saved.isDiverged = true
+    saved.mark = markOf(version)
     // A new version comes first; checking all files takes longer than most updates.
     if (this.copy.has(version) || saved.applied === version.root) await this.copy.check(signal)
     if (!this.copy.has(version) || this.#hasUnfinishedUpdate()) {
@@ -232,6 +237,7 @@ export class Follower {
     if (!this.copy.has(version) || !this.copy.isChecked)
       return void setTimeout(() => this.#news.notify(), STALL_CHECK_MS).unref()
     this.#reached = version
+    saved.isDiverged = undefined
     saved.applied = version.root
     const confirmed = this.watch.latest?.root === version.root ? this.watch.confirmedAt : confirmedAt
     const now = this.#ports.clock.now()

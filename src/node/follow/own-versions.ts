@@ -1,6 +1,7 @@
 /**
  * Signs versions of this node's shared folders, and answers requests for them.
  */
+
 import { hash } from 'node:crypto'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
@@ -8,16 +9,24 @@ import type { HeadSeal } from '../../catalog/index.ts'
 import {
   decodeVersion,
   encodeVersion,
+  type RunMark,
+  type Version,
   type VersionAnswer,
   type VersionRequest
 } from '../../wire/follow-message.ts'
-import { DEFAULT_UNREADABLE_PATHS, MAX_FOLLOWED_PATH_BYTES, MAX_UNREADABLE_PATHS } from '../../wire/limits.ts'
+import {
+  DEFAULT_UNREADABLE_PATHS,
+  MAX_ENVELOPE_BYTES,
+  MAX_FOLLOWED_PATH_BYTES,
+  MAX_UNREADABLE_PATHS
+} from '../../wire/limits.ts'
 import { hasFault } from '../api/errors.ts'
 import { collapseMarks, pathHash } from '../placed/marks.ts'
 import type { SharedFolder, SharedFolders } from '../share/shared-folders.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import type { OwnHistory } from './own-history.ts'
 import type { SignedVersion } from './version-rules.ts'
 
 /** The longest that a request is held, and so the age of "up to date as of" while the author is online. */
@@ -31,6 +40,7 @@ export interface OwnVersionPorts {
   seal: HeadSeal
   /** The last sequence number, of all folders together. `save` is durable. */
   seqStore: { load(): Promise<number>; save(seq: number): Promise<void> }
+  history: Pick<OwnHistory, 'record'>
   /** A version of a folder that this node follows, and may forward. */
   forwarded(request: VersionRequest): SignedVersion | undefined
   /** A peer in its audience has asked for a folder. */
@@ -84,7 +94,11 @@ export class OwnVersions {
       const id = 'share' in folder ? folder : author === self ? shares.findFolder(asker, folder) : 'unknown'
       const own = author === self && typeof id !== 'string' ? shares.folderFor(asker, id) : undefined
       if (own !== undefined) this.#ports.onAsked?.(own)
-      if (own !== undefined) return (await this.#versionOf(own, request.held)) ?? 'unavailable'
+      if (own !== undefined)
+        return (
+          (await this.#versionOf(own, shares.folderFor(asker, { ...own, path: '' }), request.held)) ??
+          'unavailable'
+        )
       return forwarded(request) ?? (typeof id === 'string' ? id : 'unknown')
     })
     // Version 0.2.0, which states no limit, does not know this reason.
@@ -100,9 +114,10 @@ export class OwnVersions {
 
   async #versionOf(
     { root, unreadable: paths, ...folder }: SharedFolder,
+    whole: SharedFolder | undefined,
     held: Uint8Array | undefined
   ): Promise<Signed | undefined> {
-    const { seal, seqStore, safeName, clock } = this.#ports
+    const { seqStore, safeName, clock } = this.#ports
     const marks = root === undefined ? undefined : collapseMarks(paths, MAX_UNREADABLE_PATHS)?.sort()
     if (root === undefined || marks === undefined) return undefined
     if (Buffer.byteLength(folder.path) > MAX_FOLLOWED_PATH_BYTES) return undefined
@@ -117,10 +132,23 @@ export class OwnVersions {
     // The clock keeps the numbers rising if the stored one is lost, and the stored one if the clock is set back.
     const seq = Math.max((this.#seq ?? (await seqStore.load())) + 1, issuedAt, shown + 1)
     this.#seq = seq
+    const content = whole?.root && hash('sha256', JSON.stringify([whole.root, whole.unreadable]))
+    // Before the number: a first history takes the stored one for that of an earlier release.
+    const history = await this.#ports.history.record(folder.share, content, seq)
     await seqStore.save(seq)
-    const envelope = await seal.seal(encodeVersion({ ...folder, root, unreadable, seq, issuedAt }))
+    const envelope = await this.#seal({ ...folder, root, unreadable, seq, issuedAt, history })
     setMostRecent(this.#signed, key, { seq, root, envelope, unreadable, state }, MAX_SIGNED)
     return { seq, root, envelope, unreadable }
+  }
+
+  /** Drops the oldest runs if version 0.2.0 would refuse the envelope only because of them. */
+  async #seal(version: Version & { history: RunMark[] }): Promise<Uint8Array> {
+    const { history, unreadable } = version
+    const envelope = await this.#ports.seal.seal(encodeVersion(version))
+    const fits = envelope.length <= MAX_ENVELOPE_BYTES || unreadable.length > DEFAULT_UNREADABLE_PATHS
+    return fits || history.length === 1
+      ? envelope
+      : await this.#seal({ ...version, history: history.slice(0, -1) })
   }
 
   /** 0 unless this node has signed it. A follower's bare `after` could exhaust the numbers. */

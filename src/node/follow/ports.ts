@@ -2,7 +2,7 @@
  * What following needs from outside.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import type { FolderId, VersionAnswer, VersionRequest } from '../../wire/follow-message.ts'
+import type { FolderId, RunMark, VersionAnswer, VersionRequest } from '../../wire/follow-message.ts'
 import type { Follow } from '../api/api.ts'
 
 export interface SavedFollow
@@ -33,6 +33,10 @@ export interface SavedFollow
   version?: string | undefined
   /** The root that was last applied completely. */
   applied?: string | undefined
+  /** Of the newest version from which files may have been placed. */
+  mark?: RunMark | undefined
+  /** The author has forgotten a version that is here. Until an update completes, nothing is removed or replaced. */
+  isDiverged?: true | undefined
   /** It has no rows in the index yet, so it may adopt the files in its folder. */
   isNew?: true | undefined
   /** It is paused as part of a loop, which was found in this way. */

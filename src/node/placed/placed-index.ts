@@ -38,6 +38,8 @@ export interface FollowTerms {
   /** Hashes of the paths that its author has, but cannot offer now. */
   marks: string[]
   keepsDeleted: boolean
+  /** The author was restored: what the version lacks or replaces is kept, with the note RESTORED. */
+  isDiverged?: boolean | undefined
   /** Existing files that equal the author's become the follow's. */
   isAdopting: boolean
 }
@@ -171,6 +173,13 @@ export function newRow(source: string, path: string): Row {
     state: null,
     note: null
   }
+}
+
+export const RESTORED = 'restored'
+
+/** A file that its author has lost in a restore, so that this may be the only copy. */
+export function isRescued({ note }: Row): boolean {
+  return note === RESTORED
 }
 
 export function isFolderRow({ source }: Pick<Row, 'source'>): boolean {

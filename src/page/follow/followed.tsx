@@ -186,6 +186,17 @@ export function FollowProblems({ follow }: { follow: Follow }) {
       />
       <Lines lines={edited.map(file => w.edited(inside(file)))} />
       <Lines lines={unavailable.map(file => w.unavailable(inside(file)))} />
+      <Lines lines={(follow.kept ?? []).map(file => w.kept(inside(file)))} />
+      {follow.kept && (
+        <button
+          type="button"
+          onClick={() =>
+            attempt(ask('POST /follows/resolve', { body: { path, keep: 'theirs' } }).then(refresh))
+          }
+        >
+          {w.discardKept}
+        </button>
+      )}
       <Lines lines={extra.map(file => w.extra(inside(file)))} />
       <Lines lines={follow.skipped.map(file => w.skipped(inside(file)))} />
       <Lines lines={follow.renamed.map(file => savedAs(file.name, inside(file.path)))} />

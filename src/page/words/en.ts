@@ -306,6 +306,8 @@ export const en = {
     edited: (path: string) => `Edited here: ${path}`,
     waiting: (path: string) => `Waiting: ${path}`,
     unavailable: (path: string) => `Kept, because the author’s file is temporarily unavailable: ${path}`,
+    kept: (path: string) => `Kept, because the author may have lost it in a restore: ${path}`,
+    discardKept: 'Move the kept files to the trash',
     extra: (path: string) => `Not in the author’s folder: ${path}`,
     keep: { mine: 'Keep mine', theirs: 'Take theirs' },
     conflict: (path: string, theirs: string) =>

@@ -309,6 +309,8 @@ export const es: Words = {
     edited: path => `Editado aquí: ${path}`,
     waiting: path => `En espera: ${path}`,
     unavailable: path => `Se conserva, porque el autor no puede ofrecerlo ahora: ${path}`,
+    kept: path => `Se conserva, porque el autor puede haberlo perdido al restaurar: ${path}`,
+    discardKept: 'Mover los archivos conservados a la papelera',
     extra: path => `No está en la carpeta del autor: ${path}`,
     keep: { mine: 'Conservar el mío', theirs: 'Usar el suyo' },
     conflict: (path, theirs) => `Conflicto: se conservó tu ${path}; la versión del autor es ${theirs}`,

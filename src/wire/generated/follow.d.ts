@@ -232,6 +232,7 @@ export interface Version {
     issuedAt: number;
     restricted: boolean;
     unreadable: Uint8Array<ArrayBuffer>[];
+    history: RunMark[];
 }
 export declare namespace Version {
     const codec: () => Codec<Version>;
@@ -264,7 +265,35 @@ export declare namespace Version {
         index: number;
         value: Uint8Array<ArrayBuffer>;
     }
+    interface VersionHistoryRunFieldEvent {
+        field: '$.history[].run';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface VersionHistorySeqFieldEvent {
+        field: '$.history[].seq';
+        value: number;
+        index: number;
+    }
     function encode(obj: Partial<Version>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Version>): Version;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Version>): Generator<VersionShareFieldEvent | VersionPathFieldEvent | VersionSeqFieldEvent | VersionRootFieldEvent | VersionIssuedAtFieldEvent | VersionRestrictedFieldEvent | VersionUnreadableFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Version>): Generator<VersionShareFieldEvent | VersionPathFieldEvent | VersionSeqFieldEvent | VersionRootFieldEvent | VersionIssuedAtFieldEvent | VersionRestrictedFieldEvent | VersionUnreadableFieldEvent | VersionHistoryRunFieldEvent | VersionHistorySeqFieldEvent>;
+}
+export interface RunMark {
+    run: Uint8Array<ArrayBuffer>;
+    seq: number;
+}
+export declare namespace RunMark {
+    const codec: () => Codec<RunMark>;
+    interface RunMarkRunFieldEvent {
+        field: '$.run';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface RunMarkSeqFieldEvent {
+        field: '$.seq';
+        value: number;
+    }
+    function encode(obj: Partial<RunMark>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RunMark>): RunMark;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RunMark>): Generator<RunMarkRunFieldEvent | RunMarkSeqFieldEvent>;
 }

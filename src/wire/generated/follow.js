@@ -703,6 +703,12 @@ export var Version;
                         w.bytes(value);
                     }
                 }
+                if (obj.history != null && obj.history.length > 0) {
+                    for (const value of obj.history) {
+                        w.uint32(66);
+                        RunMark.codec().encode(value, w);
+                    }
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -714,7 +720,8 @@ export var Version;
                     root: uint8ArrayAlloc(0),
                     issuedAt: 0,
                     restricted: false,
-                    unreadable: []
+                    unreadable: [],
+                    history: []
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -751,6 +758,15 @@ export var Version;
                             obj.unreadable.push(reader.bytes());
                             break;
                         }
+                        case 8: {
+                            if (opts.limits?.history != null && obj.history.length === opts.limits.history) {
+                                throw new MaxLengthError('Decode error - repeated field "history" had too many elements');
+                            }
+                            obj.history.push(RunMark.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.history$
+                            }));
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -760,7 +776,8 @@ export var Version;
                 return obj;
             }, function* (reader, length, prefix, opts = {}) {
                 const obj = {
-                    unreadable: 0
+                    unreadable: 0,
+                    history: 0
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -820,6 +837,21 @@ export var Version;
                             obj.unreadable++;
                             break;
                         }
+                        case 8: {
+                            if (opts.limits?.history != null && obj.history === opts.limits.history) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "history" had too many elements');
+                            }
+                            for (const evt of RunMark.codec().stream(reader, reader.uint32(), `${prefix}.history[]`, {
+                                limits: opts.limits?.history$
+                            })) {
+                                yield {
+                                    ...evt,
+                                    index: obj.history
+                                };
+                            }
+                            obj.history++;
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -843,3 +875,89 @@ export var Version;
     }
     Version.stream = stream;
 })(Version || (Version = {}));
+export var RunMark;
+(function (RunMark) {
+    let _codec;
+    RunMark.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.run != null && obj.run.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.run);
+                }
+                if ((obj.seq != null && obj.seq !== 0)) {
+                    w.uint32(16);
+                    w.uint64Number(obj.seq);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    run: uint8ArrayAlloc(0),
+                    seq: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.run = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.seq = reader.uint64Number();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.run`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.seq`,
+                                value: reader.uint64Number()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, RunMark.codec());
+    }
+    RunMark.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, RunMark.codec(), opts);
+    }
+    RunMark.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, RunMark.codec(), opts);
+    }
+    RunMark.stream = stream;
+})(RunMark || (RunMark = {}));

@@ -20,7 +20,7 @@ import { eventually } from '../../../src/testnet/index.ts'
 import { writeTree } from '../../support/file-tree.ts'
 import { type Change, FEED_NAMES, type Feed, type FollowSteps, type Kind, MIRROR } from './follow-steps.ts'
 import type { Model } from './steps.ts'
-import { assertSaved, snapshot, stateOf } from './trees.ts'
+import { assertSaved, sharedPart, snapshot, stateOf } from './trees.ts'
 import { AUTHOR, HOLDERS, SOON, type World } from './world.ts'
 
 export const RECORDS = ['placed.db', 'published.db', 'version-seq.json'] as const
@@ -146,10 +146,18 @@ export class FaultSteps {
       using _clock = this.#world.shiftClock(AUTHOR, shiftMs)
       await this.#publish(feed, [...forgotten, this.#follows.news('b.txt')])
     }
+    const mirror = (await this.#follows.stateOf(feed, MIRROR)).path
+    const contents = () => new Set(sharedPart(snapshot(mirror)).values())
+    const before = contents()
     await this.#world.offline(index, 'stop', async () => {
       for (const [i, path] of paths.entries()) copy(join(backup, String(i)), path)
       await this.#changeWithout(index, feed, later)
     })
+    if (index === AUTHOR && records === 'everything') {
+      await this.#follows.change(feed, [])
+      await this.#follows.converge(feed, HOLDERS, AUTHOR)
+      assert.deepEqual([...before.difference(contents())], [], 'the restore removed files from a follower')
+    }
     await this.#recover(feed, records === 'placed.db' || records === 'everything' ? index : undefined)
   }
 

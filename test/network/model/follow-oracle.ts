@@ -14,7 +14,7 @@ export interface Finding {
 /** Differences that the follow does not list. */
 export function unlisted(version: Snapshot, disk: Snapshot, follow: Follow): Finding[] {
   const inside = (path: string): string => relative(follow.path, path)
-  const { conflicts, skipped, edited = [], waiting = [], unavailable = [], extra = [] } = follow
+  const { conflicts, skipped, edited = [], waiting = [], unavailable = [], extra = [], kept = [] } = follow
   const beside = new Map(conflicts.map(({ path, savedAs }) => [inside(path), savedAs && inside(savedAs)]))
   const excused = new Set(
     [...edited, ...skipped, ...unavailable, ...waiting.map(({ path }) => path)].map(inside)
@@ -31,14 +31,14 @@ export function unlisted(version: Snapshot, disk: Snapshot, follow: Follow): Fin
     if (disk.get(place) !== state && !excused.has(path))
       findings.push({ path: place, what: 'is missing or outdated' })
   }
-  const known = new Set([...places, ...excused, ...beside.keys(), ...extra.map(inside)])
+  const known = new Set([...places, ...excused, ...beside.keys(), ...[...extra, ...kept].map(inside)])
   for (const path of disk.keys()) if (!known.has(path)) findings.push({ path, what: 'is left over' })
   return findings
 }
 
 /** Listed differences that the user has not caused. @param edits - the paths inside that the user has written */
 export function unfounded(follow: Follow, edits: ReadonlySet<string>): Finding[] {
-  const { conflicts, skipped, edited = [], waiting = [], unavailable = [], extra = [] } = follow
+  const { conflicts, skipped, edited = [], waiting = [], unavailable = [], extra = [], kept = [] } = follow
   // The author may add a file with the name of a conflict's copy that cannot be renumbered yet.
   const copies = new Set(conflicts.map(({ savedAs }) => savedAs))
   const lists = {
@@ -47,7 +47,8 @@ export function unfounded(follow: Follow, edits: ReadonlySet<string>): Finding[]
     skipped,
     edited,
     unavailable,
-    extra
+    extra,
+    kept
   }
   return Object.entries(lists)
     .flatMap(([list, paths]) =>

@@ -207,32 +207,39 @@ export class FollowSteps {
   async recover(confused: number | undefined): Promise<void> {
     for (const feed of this.#feeds.values()) {
       await this.converge(feed, HOLDERS, confused)
-      if (confused === undefined || confused === AUTHOR) continue
-      const client = await this.#world.client(confused)
-      const discard = async (): Promise<void> => {
-        const follow = await this.stateOf(feed, confused)
-        const findings = unfounded(follow, editsOf(feed, confused))
-        for (const path of findings.map(({ path }) => join(follow.path, path)))
-          if (follow.extra?.includes(path) || (existsSync(path) && statSync(path).isDirectory()))
-            rmSync(path, { recursive: true, force: true })
-          else if (existsSync(path))
-            await client.ask('POST /follows/resolve', { body: { path, keep: 'theirs' } })
-        assert.deepEqual(findings, [])
-        const disk = sharedPart(snapshot(follow.path))
-        assert.deepEqual(
-          [follow.state, unlisted(feed.versions.get(feed.cid)!, disk, follow)],
-          ['up-to-date', []]
-        )
-      }
-      await eventually(discard, { ...SOON, what: `node ${confused} ends its conflicts in ${feed.name}` })
+      if (confused === undefined) continue
+      for (const index of confused === AUTHOR ? HOLDERS : [confused]) await this.#discard(feed, index)
       await this.converge(feed)
     }
+  }
+
+  async #discard(feed: Feed, confused: number): Promise<void> {
+    const client = await this.#world.client(confused)
+    const discard = async (): Promise<void> => {
+      const follow = await this.stateOf(feed, confused)
+      const findings = unfounded(follow, editsOf(feed, confused))
+      if (follow.kept)
+        await client.ask('POST /follows/resolve', { body: { path: follow.path, keep: 'theirs' } })
+      assert.equal(follow.kept, undefined)
+      for (const path of findings.map(({ path }) => join(follow.path, path)))
+        if (follow.extra?.includes(path) || (existsSync(path) && statSync(path).isDirectory()))
+          rmSync(path, { recursive: true, force: true })
+        else if (existsSync(path))
+          await client.ask('POST /follows/resolve', { body: { path, keep: 'theirs' } })
+      assert.deepEqual(findings, [])
+      const disk = sharedPart(snapshot(follow.path))
+      assert.deepEqual(
+        [follow.state, unlisted(feed.versions.get(feed.cid)!, disk, follow)],
+        ['up-to-date', []]
+      )
+    }
+    await eventually(discard, { ...SOON, what: `node ${confused} ends its conflicts in ${feed.name}` })
   }
 
   /**
    * Waits for the current version. Meanwhile, every "up-to-date" must be true of the version that the follower last finished.
    *
-   * @param confused - a follower that may list differences that its user has not caused
+   * @param confused - a follower that may list differences that its user has not caused; after the author's restore, both may
    */
   async converge(feed: Feed, followers = HOLDERS, confused?: number): Promise<void> {
     const claimOf = async (index: number) => {
@@ -257,7 +264,7 @@ export class FollowSteps {
         const findings = [
           ...(follow.pending === null ? [] : [{ path: '.', what: 'has a pending update' }]),
           ...(version === undefined ? [] : unlisted(version, disk, follow)),
-          ...(index === confused ? [] : unfounded(follow, editsOf(feed, index)))
+          ...(index === confused || confused === AUTHOR ? [] : unfounded(follow, editsOf(feed, index)))
         ]
         const facts = JSON.stringify({
           findings,

@@ -13,6 +13,7 @@ import { badInput, conflict, NodeError, notFound } from '../../../node/api/error
 import { syncFolder } from '../../os/atomic-write.ts'
 import { renameFile } from '../../os/rename.ts'
 import { diskError, isMissing } from './disk-error.ts'
+import { FOLLOW } from './follow-files.ts'
 import { bytes, SAVED_GROUP } from './group-file.ts'
 import { GROUP_FOLDER } from './group-folder-file.ts'
 
@@ -51,6 +52,8 @@ const BACKUP = z.object({
   blocks: z.array(blockSchema.loose()),
   versionSeq: z.int().min(0),
   groupFolders: z.array(GROUP_FOLDER.extend({ envelope: bytes })).optional(),
+  /** Of the group folders, with the versions that they had applied. */
+  follows: z.array(FOLLOW).optional(),
   putKeys: z.array(z.object({ copy: z.string().regex(/^\w[\w.-]*$/), key: bytes, name: z.string() }))
 })
 export type Backup = Omit<z.output<typeof BACKUP>, 'format'>

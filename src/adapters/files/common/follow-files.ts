@@ -1,11 +1,16 @@
 /**
- * The followed folders.
+ * The followed folders, and the history of this node's own.
  */
+import { existsSync } from 'node:fs'
 import * as z from 'zod'
+import type { SavedHistory } from '../../../node/follow/own-history.ts'
 import type { FollowStore, SavedFollow } from '../../../node/follow/ports.ts'
-import { JsonList, type StateFileOptions } from './state-files.ts'
+import { inData } from '../../../node/stored-state.ts'
+import { JsonFile, JsonList, SeqFile, type StateFileOptions } from './state-files.ts'
 
-const FOLLOW = z.object({
+const RUN_MARK = z.object({ run: z.string().regex(/^[\da-f]{16}$/), seq: z.int().min(0) })
+
+export const FOLLOW = z.object({
   id: z.string(),
   name: z.string(),
   path: z.string(),
@@ -22,6 +27,8 @@ const FOLLOW = z.object({
   network: z.string().optional(),
   version: z.string().optional(),
   applied: z.string().optional(),
+  mark: RUN_MARK.optional(),
+  isDiverged: z.literal(true).optional(),
   peers: z.array(z.string()),
   asOf: z.number().nullable(),
   conflicts: z.array(z.object({ path: z.string(), savedAs: z.string().nullable() })),
@@ -41,5 +48,37 @@ export class JsonFollowStore extends JsonList<SavedFollow> implements FollowStor
       },
       options
     )
+  }
+}
+
+const HISTORY = z.object({
+  firstRunSeq: z.int().min(0),
+  shares: z.array(
+    z.object({
+      id: z.string(),
+      path: z.string(),
+      state: z.string().optional(),
+      runs: z.array(RUN_MARK).min(1)
+    })
+  )
+})
+export const NO_HISTORY: SavedHistory = { firstRunSeq: 0, shares: [] }
+
+export class HistoryFile extends JsonFile<SavedHistory> {
+  readonly #path: string
+  readonly #counter: SeqFile
+
+  constructor(data: string, options?: StateFileOptions) {
+    const path = inData(data, 'version-history.json')
+    super(path, { schema: HISTORY, empty: NO_HISTORY }, options)
+    this.#path = path
+    this.#counter = new SeqFile(inData(data, 'version-seq.json'), options)
+  }
+
+  /** Versions up to 0.3.0 stored only their last number. */
+  override async load(): Promise<SavedHistory> {
+    return existsSync(this.#path)
+      ? await super.load()
+      : { firstRunSeq: await this.#counter.load(), shares: [] }
   }
 }

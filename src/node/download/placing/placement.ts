@@ -18,6 +18,7 @@ import {
   type Origin,
   pathKey,
   placeOf,
+  RESTORED,
   type Row
 } from '../../placed/placed-index.ts'
 import { writeInSlices } from '../../placed/write-in-slices.ts'
@@ -117,6 +118,7 @@ export class Placement {
       await this.#planner.freeNames(rows)
       await this.#planner.freeFolderNames(rows)
       await this.#planner.examine(steps)
+      await this.#planner.rescueReplaced(wanted)
     }
     const donors = this.#donorsFor(wanted)
     await this.#confirm(wanted, new Set(donors.values().flatMap(same => same.values())))
@@ -538,6 +540,7 @@ export class Placement {
     const state = (['edited', 'skipped', 'orphan', 'unavailable', 'kept'] as const).find(
       each => each === action
     )
+    if (state === 'kept' && this.copy.follow?.isDiverged) row.note = RESTORED
     return { ...row, state: state ?? 'pending', savedAs: state === 'orphan' ? null : row.savedAs }
   }
 

@@ -6,7 +6,16 @@
 import { basename, join, posix } from 'node:path'
 import { parseCid } from '../../../content/index.ts'
 import { isMarked } from '../../placed/marks.ts'
-import { type Copy, isFolderRow, pathKey, placeOf, type Row } from '../../placed/placed-index.ts'
+import {
+  type Copy,
+  isFolderRow,
+  isRescued,
+  newRow,
+  pathKey,
+  placeOf,
+  RESTORED,
+  type Row
+} from '../../placed/placed-index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { DownloadsOptions, OldFile } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
@@ -112,6 +121,30 @@ export class Planner {
     }
   }
 
+  /** Renumbers the files that would be replaced although their author may have lost them. */
+  async rescueReplaced(steps: readonly Step[]): Promise<void> {
+    const { files, placed } = this.#ports
+    const { id, follow } = this.#copy
+    for (const step of steps) {
+      const { row, action, found } = step
+      if (action !== 'replace' || !(follow?.isDiverged || isRescued(row))) continue
+      this.#signal.throwIfAborted()
+      const path = await this.freeName(row.path)
+      const { content: written = null } = found as FoundFile
+      // First the row: a check drops it if the file has not followed.
+      placed.write(id, { rows: [{ ...newRow(path, path), written, state: 'kept', note: RESTORED }] })
+      await files.move(this.#absolute(placeOf(row)), this.#absolute(path)).then(
+        () => Object.assign(step, { action: 'add', found: undefined }),
+        error => {
+          placed.write(id, { dropped: [path] })
+          // A waiting row has another note, so a retry would replace a file that was rescued earlier.
+          if (isRescued(row)) throw error
+          Object.assign(step, { action: 'failed', error })
+        }
+      )
+    }
+  }
+
   async #renumber(row: Row): Promise<string | undefined> {
     if (await this.isBlocked(posix.dirname(row.path))) return undefined
     const savedAs = await this.freeName(row.path)
@@ -195,7 +228,7 @@ export class Planner {
 
   #isUnavailable({ wanted, source }: Row): boolean {
     const { follow } = this.#copy
-    if (wanted !== null || follow === undefined) return false
+    if (wanted !== null || follow === undefined || follow.isDiverged) return false
     // The marks of another version say nothing about this one.
     return (
       follow.cid !== this.#record.cid || isMarked(this.#marks, source.split('/'), this.#ports.files.safeName)

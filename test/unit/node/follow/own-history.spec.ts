@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { continues, FIRST_RUN } from '../../../../src/node/follow/history.ts'
+import { OwnHistory, type SavedHistory } from '../../../../src/node/follow/own-history.ts'
+import type { RunMark, Version } from '../../../../src/wire/follow-message.ts'
+
+describe('OwnHistory', () => {
+  let saved: SavedHistory
+  let path: string
+  const store = {
+    load: async () => saved,
+    save: async (next: SavedHistory) => {
+      saved = next
+    }
+  }
+  const start = () =>
+    new OwnHistory({
+      store,
+      random: { next: Math.random, bytes: randomBytes },
+      pathOf: () => path,
+      isShared: () => true
+    })
+  const knows = (history: RunMark[], [earlier]: RunMark[]) => continues({ history } as Version, earlier!)
+  beforeEach(() => {
+    saved = { firstRunSeq: 5, shares: [] }
+    path = '/photos'
+  })
+
+  it('continues the versions of an earlier release, and any number of starts without a change', async () => {
+    const first = await start().record('s', 'a', 10)
+    assert.deepEqual(
+      [5, 6].map(seq => knows(first, [{ run: FIRST_RUN, seq }])),
+      [true, false]
+    )
+    for (let seq = 11; seq < 60; seq++) await start().record('s', 'a', seq)
+    assert.ok(knows(await start().record('s', 'b', 60), first))
+  })
+
+  it('does not continue what a run signed after its data folder was copied', async () => {
+    const run = start()
+    await run.record('s', 'a', 10)
+    const backup = saved
+    const lost = await run.record('s', 'b', 11)
+    saved = backup
+    for (const state of ['a', 'c']) assert.ok(!knows(await start().record('s', state, 12), lost), state)
+  })
+
+  it('starts anew after a move', async () => {
+    const run = start()
+    const before = await run.record('s', 'a', 10)
+    path = '/elsewhere'
+    assert.ok(!knows(await run.record('s', 'b', 11), before))
+  })
+})
