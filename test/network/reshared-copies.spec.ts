@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { cp, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { cp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import type { RunningNode } from '../../src/daemon.ts'
@@ -148,6 +148,20 @@ describe('A copy of a folder', () => {
     assert.deepEqual(offered(), [0])
     await ben.node.confirmShares()
     await eventually(() => assert.deepEqual(offered(), [3]))
+  })
+
+  it('keeps the files of a declined deletion, and applies later ones', async () => {
+    await writeTree(folder, Object.fromEntries(Array.from({ length: 30 }, (_, i) => [`old/${i}`, `${i}`])))
+    await ana.node.scan(undefined, never)
+    await follow()
+    await rename(join(folder, 'old'), join(nodes.folder, 'old'))
+    await eventually(() => ben.node.follows.decline('Docs'))
+    await arrives('first')
+    await rm(join(folder, 'sub/map'))
+    await update('second')
+    await eventually(() => assert.rejects(readFile(join(copy, 'sub/map'))))
+    assert.equal((await readdir(join(copy, 'old'))).length, 30)
+    assert.deepEqual(offered(), [2])
   })
 
   it('is not reshared while its author restricts it', async () => {

@@ -112,6 +112,7 @@ export class FakeNode implements NodeApi {
     list: () => [aFollow()],
     remove: async () => aFollow(),
     confirm: async () => aFollow(),
+    decline: async () => aFollow(),
     resolve: async () => aFollow()
   }
 

@@ -44,6 +44,7 @@ export function addFollowCommands(program: Command, run: Runner): void {
       '--confirm <id-or-name>',
       'allow an update that removes most of a folder or exceeds the trash limit'
     )
+    .option('--decline <id-or-name>', 'apply such an update, but keep the files that it would remove')
     .option('--resolve <path>', 'resolve a conflict or discard an edit; the other version goes to the trash')
     .addOption(
       new Option('--keep <version>', 'with --resolve: the version to keep').choices(['mine', 'theirs'])
@@ -77,7 +78,7 @@ async function follow(
 
 async function list(
   { client, out, world }: Context,
-  flags: { confirm?: string; resolve?: string; keep?: 'mine' | 'theirs' }
+  flags: { confirm?: string; decline?: string; resolve?: string; keep?: 'mine' | 'theirs' }
 ): Promise<void> {
   const { resolve, keep } = flags
   if ((resolve === undefined) !== (keep === undefined))
@@ -95,7 +96,9 @@ async function list(
     if (keep === 'theirs')
       out.note("if the author's version is not here yet, it arrives with the next update")
   }
-  if (flags.confirm !== undefined)
+  if (flags.decline !== undefined)
+    await node.ask('POST /follows/:id/decline', { params: { id: flags.decline } })
+  else if (flags.confirm !== undefined)
     await node.ask('POST /follows/:id/confirm', { params: { id: flags.confirm } })
   const { follows } = await node.ask('GET /follows')
   out.result({ follows }, () => follows.map(followText).join('\n'))
@@ -173,7 +176,7 @@ function stateText({ id, state, asOf, pending, error }: Follow): string {
     'up-to-date': when === undefined ? 'up to date' : `up to date as of ${when}`,
     waiting: `waiting for the author${last}`,
     updating: `updating${pending?.bytes ? `, ${formatBytes(pending.bytes)} pending` : ''}${last}`,
-    'needs-confirmation': `waiting, because ${error}; to allow it: p2pnode follows --confirm ${id}`,
+    'needs-confirmation': `waiting, because ${error}; to allow it: p2pnode follows --confirm ${id}; to keep the files: p2pnode follows --decline ${id}`,
     paused: `paused${error === null ? '' : `: ${error}`}${last}`,
     failed: `the update failed and will be retried: ${error}${last}`
   }

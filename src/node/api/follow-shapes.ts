@@ -111,6 +111,8 @@ export interface FollowsApi {
   remove(follow: string): Promise<Follow>
   /** Allows the waiting update to remove most of the folder, or to overflow the trash. */
   confirm(follow: string): Promise<Follow>
+  /** Applies the waiting update without its deletions. */
+  decline(follow: string): Promise<Follow>
   /** Ends a conflict, or discards an edit. The other version goes to the trash. @throws NodeError `not-found` */
   resolve(request: ResolveRequest): Promise<Follow>
 }

@@ -387,6 +387,12 @@ export const OPERATIONS = {
     body: resolveBodySchema,
     output: followSchema
   },
+  'POST /follows/:id/decline': {
+    summary: 'applies an update that would remove most of a folder, but keeps those files',
+    call: ['wait, reveals', 'follows.decline', 'params.id'],
+    params: followParamsSchema,
+    output: followSchema
+  },
   'POST /follows/:id/confirm': {
     summary: 'allows an update that removes most of a folder or exceeds the trash limit',
     call: ['wait, reveals', 'follows.confirm', 'params.id'],

@@ -78,8 +78,8 @@ export class FollowedCopy implements CopyObserver {
     this.#monitor?.changed()
   }
 
-  /** Call it before each update. @returns the id of the copy */
-  async prepare(version: SignedVersion, signal: AbortSignal): Promise<string> {
+  /** Call it before each update. @param isDeclined - the user has declined its deletions @returns the id of the copy */
+  async prepare(version: SignedVersion, isDeclined: boolean, signal: AbortSignal): Promise<string> {
     const { files, placed } = this.#ports
     await files.checkMounted(this.#saved.path)
     let copy = this.#copy()
@@ -93,7 +93,10 @@ export class FollowedCopy implements CopyObserver {
       marks: [...version.unreadable],
       // A member who joins a group folder again has a new share, and what that lacks was not deleted.
       keepsDeleted:
-        keepDeleted === true || isDiverged || (groupFolder !== undefined && applied === undefined),
+        keepDeleted === true ||
+        isDeclined ||
+        isDiverged ||
+        (groupFolder !== undefined && applied === undefined),
       isDiverged
     }
     // After a lost index, only the version that was on disk explains its files.

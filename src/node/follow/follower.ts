@@ -41,6 +41,8 @@ export interface FollowerPorts extends WatchPorts, Pick<LoopGuardPorts, 'loops'>
   onUpdated(follow: Follow): void
 }
 
+type Choice = 'confirm' | 'decline'
+
 export class Follower {
   readonly saved: SavedFollow
   readonly watch: VersionWatch
@@ -52,7 +54,8 @@ export class Follower {
   #isStalled = false
   /** Why the update to `root` has not happened. */
   #failure: { root: string; error: Error } | undefined
-  #confirmedRoot: string | undefined
+  /** The user's answer to the question about an update. */
+  #answer: { root: string; choice: Choice } | undefined
   #running: { stop: AbortController; ended: Promise<unknown> } | undefined
   /** Ends the wait for the update in progress. */
   #outdated: AbortController | undefined
@@ -87,10 +90,10 @@ export class Follower {
   }
 
   /** Applies only to the version that the user was asked about. @throws NodeError `conflict` */
-  confirm(): void {
+  answer(choice: Choice): void {
     if (!(this.#failure?.error instanceof NeedsConfirmation))
       throw new NodeError({ code: 'conflict', message: `no update of ${this.saved.name} needs confirmation` })
-    this.#confirmedRoot = this.#failure.root
+    this.#answer = { root: this.#failure.root, choice }
     this.#failure = undefined
     this.#news.notify()
   }
@@ -267,7 +270,8 @@ export class Follower {
     if (this.watch.exclusion !== undefined) return false
     const outdated = new AbortController()
     this.#outdated = outdated
-    const copy = await this.copy.prepare(version, signal)
+    const choice = this.#answer?.root === root ? this.#answer.choice : undefined
+    const copy = await this.copy.prepare(version, choice === 'decline', signal)
     saved.isNew = undefined
     // After a crash, an older version must not be applied over this one.
     await save()
@@ -279,7 +283,7 @@ export class Follower {
       only: saved.only,
       update: true,
       copy,
-      yes: this.#confirmedRoot === root,
+      yes: choice === 'confirm',
       sources: restricted ? { only: signer } : undefined
     })
     using _check = setInterval(() => {
@@ -320,7 +324,7 @@ export class Follower {
         reason: 'not-a-folder',
         message: `${saved.path} is not a folder, so the files were saved in ${path}`
       })
-    this.#confirmedRoot = undefined
+    this.#answer = undefined
   }
 
   #report(): void {

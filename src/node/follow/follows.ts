@@ -162,6 +162,7 @@ export class Follows implements FollowsApi {
       same.saved.keepDeleted = saved.keepDeleted ?? same.saved.keepDeleted
       same.saved.groupFolder ??= saved.groupFolder
       await this.#save()
+      if (saved.keepDeleted && same.view().state === 'needs-confirmation') same.answer('decline')
       return same.view()
     }
     if (this.#followers.size >= MAX_FOLLOWS)
@@ -207,7 +208,13 @@ export class Follows implements FollowsApi {
 
   async confirm(named: string): Promise<Follow> {
     const follower = this.#find(named)
-    follower.confirm()
+    follower.answer('confirm')
+    return follower.view()
+  }
+
+  async decline(named: string): Promise<Follow> {
+    const follower = this.#find(named)
+    follower.answer('decline')
     return follower.view()
   }
 

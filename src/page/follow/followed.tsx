@@ -205,6 +205,15 @@ export function FollowProblems({ follow }: { follow: Follow }) {
           {w.confirm}
         </button>
       )}
+      {isAsking && (
+        <button
+          type="button"
+          aria-label={`${w.decline}: ${name}`}
+          onClick={() => attempt(ask('POST /follows/:id/decline', { params: { id } }))}
+        >
+          {w.decline}
+        </button>
+      )}
       {isConfirming && (
         <Confirm
           title={w.confirmNamed(name)}

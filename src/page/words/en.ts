@@ -321,6 +321,7 @@ export const en = {
     confirmHelp:
       'This update removes most of the folder, or exceeds the size of the trash. Removed files stay in the trash for up to 30 days.',
     confirmNow: 'Apply the update',
+    decline: 'Keep the files',
     stop: 'Stop following',
     stopNamed: (name: string) => `Stop following ${name}?`,
     stopHelp: (path: string) => `The folder will no longer be updated. The files stay in ${path}`,

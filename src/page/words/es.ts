@@ -322,6 +322,7 @@ export const es: Words = {
     confirmHelp:
       'Esta actualización quita la mayor parte de la carpeta o supera el tamaño de la papelera. Los archivos quitados quedan en la papelera hasta 30 días.',
     confirmNow: 'Aplicar la actualización',
+    decline: 'Conservar los archivos',
     stop: 'Dejar de seguir',
     stopNamed: name => `¿Dejar de seguir ${name}?`,
     stopHelp: path => `No llegarán más actualizaciones. Los archivos se quedan en ${path}`,

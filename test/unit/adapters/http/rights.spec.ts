@@ -51,6 +51,7 @@ const LEAST: Record<string, (typeof ROLES)[number] | 'all'> = {
   'GET /api/v1/follows': 'admin',
   'POST /api/v1/follows': 'admin',
   'POST /api/v1/follows/resolve': 'admin',
+  'POST /api/v1/follows/:id/decline': 'admin',
   'POST /api/v1/follows/:id/confirm': 'admin',
   'DELETE /api/v1/follows/:id': 'admin',
   'GET /api/v1/listing': 'user',
