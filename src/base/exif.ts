@@ -12,11 +12,15 @@ const MAX_ENTRIES = 512
 const SIGNATURE = [0x45, 0x78, 0x69, 0x66, 0, 0]
 const TAG = {
   orientation: 0x0112,
+  changed: 0x0132,
   thumbnailStart: 0x0201,
   thumbnailLength: 0x0202,
   exif: 0x8769,
   taken: 0x9003,
+  digitized: 0x9004,
+  changedZone: 0x9010,
   takenZone: 0x9011,
+  digitizedZone: 0x9012,
   width: 0xa002,
   height: 0xa003
 } as const
@@ -37,10 +41,19 @@ export interface Exif {
   thumbnail: (Size & { bytes: Uint8Array }) | undefined
 }
 
+interface Options {
+  /** Does not fall back to the date when the photo was stored or changed, which is all that some phones write. */
+  originalOnly?: boolean
+}
+
 /** @param start - the first bytes of a JPEG or HEIC file */
-export function readExif(start: Uint8Array): Exif | undefined {
+export function readExif(start: Uint8Array, options?: Options): Exif | undefined {
   const bytes = tiffIn(start.subarray(0, EXIF_BYTES))
-  if (bytes === undefined) return undefined
+  return bytes && readTiff(bytes, options)
+}
+
+/** @param bytes - EXIF data, from its byte order mark on */
+export function readTiff(bytes: Uint8Array, { originalOnly }: Options = {}): Exif {
   const tiff = new Tiff(bytes)
   const main = tiff.directory(tiff.number(4, 4))
   const details = tiff.directory(tiff.value(main.entries.get(TAG.exif)))
@@ -50,11 +63,11 @@ export function readExif(start: Uint8Array): Exif | undefined {
   const height = tiff.value(details.entries.get(TAG.height))
   const from = tiff.value(small.entries.get(TAG.thumbnailStart))
   const to = from + tiff.value(small.entries.get(TAG.thumbnailLength))
+  const date = ({ entries }: typeof main, tag: number, zone: number): number | undefined =>
+    dateOf(tiff.text(entries.get(tag), 19), tiff.text(details.entries.get(zone), 6))
+  const later = date(details, TAG.digitized, TAG.digitizedZone) ?? date(main, TAG.changed, TAG.changedZone)
   return {
-    taken: dateOf(
-      tiff.text(details.entries.get(TAG.taken), 19),
-      tiff.text(details.entries.get(TAG.takenZone), 6)
-    ),
+    taken: date(details, TAG.taken, TAG.takenZone) ?? (originalOnly ? undefined : later),
     orientation: orientation >= 1 && orientation <= 8 ? orientation : 1,
     size: width > 0 && height > 0 ? { width, height } : undefined,
     thumbnail: to <= bytes.length ? thumbnailOf(bytes.subarray(from, to)) : undefined

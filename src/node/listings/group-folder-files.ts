@@ -3,7 +3,7 @@
  */
 
 import { basename, join } from 'node:path'
-import { EXIF_BYTES, readExif } from '../../base/exif.ts'
+import { mayHaveRecordedDate, recordedDate } from '../../base/recorded-date.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
 import type { Content } from '../api/api.ts'
@@ -21,9 +21,6 @@ import type { TreeEntry } from './listed-tree.ts'
 
 const CONCURRENT_READS = 8
 const MAX_CACHED_DATES = 100_000
-/** Nearly every camera writes the date within this many bytes. */
-const DATE_BYTES = 8 * 1024
-const DATED = /^image\/(jpeg|hei[cf])$/
 
 export interface GroupFolderFilePorts {
   self: NonNullable<ListingItem['author']>
@@ -67,7 +64,7 @@ export class GroupFolderFiles {
       await forEachLimit(files, CONCURRENT_READS, async ({ path, file }) => {
         const name = path.slice(path.lastIndexOf('/') + 1)
         const mime = this.#ports.mimeOf(name)
-        const taken = DATED.test(mime) ? await this.#dateOf(file) : null
+        const taken = mayHaveRecordedDate(mime) ? await this.#dateOf(file) : null
         const modified = taken ?? Number(file.mtimeNs / 1_000_000n)
         entries.push({
           cid: versionOf(file),
@@ -176,8 +173,8 @@ export class GroupFolderFiles {
     const key = `${versionOf(file)} ${file.absolute}`
     let date = this.#dates.get(key)
     try {
-      if (date === undefined) date = readExif(await read(file.absolute, 0, DATE_BYTES))?.taken
-      if (date === undefined) date = readExif(await read(file.absolute, 0, EXIF_BYTES))?.taken ?? null
+      if (date === undefined)
+        date = (await recordedDate((at, length) => read(file.absolute, at, length), file.size)) ?? null
     } catch (error) {
       onError(error)
       return null
