@@ -84,17 +84,18 @@ async function assemble(lasting: Lasting, run: Omit<Run, 'notify'>, featuresOf: 
 function allFeatures(base: Base, shares: Feature, downloads: Feature): Features {
   const { context } = base
   const group = createGroup(base)
-  const drops = createDrops(base)
   const follows = createFollows(base)
   const groupFolders = createGroupFolders(base, follows.follows)
   const send = createSend(base)
   const arrivals = createArrivals(context, follows.follows)
+  const receive = createReceive(base, arrivals.arrivals, groupFolders.api.groupFolders)
+  const drops = createDrops(base, receive.receives)
   const wants = createWants(base)
   const common = [
     createSettings(base),
     createValues(base),
     send,
-    createReceive(base, arrivals.arrivals),
+    receive,
     arrivals,
     wants,
     createGuests(base, { ...wants, ...drops })

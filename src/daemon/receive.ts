@@ -4,6 +4,7 @@
 
 import { DiskReceivedFiles, Scanner } from '../adapters/files/index.ts'
 import { inboxListener } from '../adapters/http/index.ts'
+import type { GroupFoldersApi } from '../node/api/group-folder-shapes.ts'
 import type { Arrivals } from '../node/arrivals.ts'
 import { Receives } from '../node/receive/receives.ts'
 import type { Base } from './downloads.ts'
@@ -12,8 +13,9 @@ import { lanAddress } from './send.ts'
 
 export function createReceive(
   { context, network: { view }, disks, ledger, shares }: Base,
-  arrivals: Arrivals
-): Feature {
+  arrivals: Arrivals,
+  groupFolders: GroupFoldersApi | undefined
+): Feature & { receives: Receives } {
   const { self, dataFolder, nickname, clock, log, options, inData, onCorrupt } = context
   const onError = (err: unknown): void => log.debug({ err }, 'receive')
   const receives = new Receives({
@@ -25,10 +27,13 @@ export function createReceive(
     scanner: new Scanner(),
     shares,
     ledger,
+    groupFolders: async () => (await groupFolders?.list()) ?? [],
+    groupName: () => context.group?.view().name,
     clock,
     onError
   })
   return {
+    receives,
     api: { receive: (request, options) => arrivals.watch(receives.receive(request, options)) },
     services: { work: [receives] }
   }

@@ -2,7 +2,8 @@
  * Grids of pictures in Chromium: a peer's folder, and a group folder. With SCREENSHOTS=FOLDER it saves screenshots.
  */
 import assert from 'node:assert/strict'
-import { readFile } from 'node:fs/promises'
+import { execFileSync, spawnSync } from 'node:child_process'
+import { readdir, readFile, stat } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
@@ -14,6 +15,7 @@ import { upload } from '../support/uploads.ts'
 
 const within = { within: 60_000 }
 const chromium = await findChromium()
+const hasHevc = String(spawnSync('ffmpeg', ['-encoders']).stdout).includes('libx265')
 const AXE = await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
 
 describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, () => {
@@ -174,5 +176,86 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
     await spanish.locator('.tabs').getByText('Miembros').waitFor()
     await spanish.locator('.tiles img').nth(11).waitFor()
     await look(spanish, 'album-es')
+  })
+
+  describe('adding to a group folder', () => {
+    let eva: ProcessNode
+    before(async () => {
+      const net = resources.use(await Testnet.start({ nodes: 1, topology: line, isolation: 'process' }))
+      ;[eva] = net.nodes as [ProcessNode]
+      await post(eva, '/group', { name: 'Garcias' })
+    })
+
+    /** Creates and opens it. @returns the path of the own subfolder */
+    async function openAlbum(page: Page, name: string): Promise<string> {
+      const { id, own } = await eventually(
+        () => post<{ id: string; own: { path: string } }>(eva, '/group/folders', { name }),
+        within
+      )
+      await page.goto(`${eva.api}/#/browse?at=group-folder:${id}`)
+      await page.getByText('There are no files yet').waitFor()
+      await page.getByRole('heading', { name }).waitFor()
+      return own.path
+    }
+
+    it('tells the phone who gets its files, and that an iPhone may convert them', async () => {
+      await using page = await openPage(browser, eva, faults)
+      await openAlbum(page, 'Wedding')
+      await page.getByRole('button', { name: 'Add photos' }).press('Enter')
+      const url = await page.locator('.receive .code').innerText()
+      for (const [locale, expected] of Object.entries({
+        en: /Add to Wedding\s+Everyone in Garcias .*iPhone/s,
+        es: /Añadir a Wedding\s+Todos en Garcias .*iPhone/s
+      })) {
+        await using phone = await browser.newPage({ locale })
+        await phone.goto(url)
+        assert.match(await phone.locator('main').innerText(), expected)
+        await look(phone, `phone-${locale}`)
+      }
+    })
+
+    it('adds dropped files once, with their dates, and only while it is open', async () => {
+      await using page = await openPage(browser, eva, faults)
+      const own = await openAlbum(page, 'Beach')
+      const drop = async (...names: string[]): Promise<void> => {
+        const dataTransfer = await page.evaluateHandle(`(() => {
+          const dropped = new DataTransfer()
+          for (const name of ${JSON.stringify(names)}) dropped.items.add(new File([name], name, { lastModified: 1e12 }))
+          return dropped
+        })()`)
+        await page.locator('main').dispatchEvent('drop', { dataTransfer })
+      }
+      await drop('a.heic', '.DS_Store')
+      await page.getByText('1 file added to Beach. Hidden files left out: 1.').waitFor()
+      await page.getByRole('button', { name: 'a.heic' }).waitFor()
+      await drop('a.heic', 'b.heic')
+      await page.getByText('2 files added to Beach.').waitFor()
+      await drop('diary.txt', '.p2pignore')
+      await page.getByText('Nothing was added').waitFor()
+      assert.deepEqual((await readdir(own)).sort(), ['a.heic', 'b.heic'])
+      assert.equal((await stat(join(own, 'a.heic'))).mtimeMs, 1e12)
+      await page.goto(`${eva.api}/#/`)
+      await page.getByRole('button', { name: 'a.heic' }).waitFor({ state: 'detached' })
+      await drop('diary.txt')
+      await page.getByRole('heading', { name: 'Who may see diary.txt?' }).waitFor()
+    })
+
+    it(`dates an HEVC video, and shows its picture or says why not${hasHevc ? '' : ' [skipped: needs ffmpeg with libx265]'}`, async function () {
+      if (!hasHevc) this.skip()
+      await using page = await openPage(browser, eva, faults)
+      const film = join(eva.folder, 'film.mp4')
+      const options = `-f lavfi -i testsrc=s=160x120:d=1 -f lavfi -i sine=d=1 -pix_fmt yuv420p -c:v libx265 -tag:v hvc1
+        -movflags use_metadata_tags -metadata com.apple.quicktime.creationdate=2022-06-15T12:00:00+0100`
+      execFileSync('ffmpeg', [...options.split(/\s+/), film], { stdio: 'ignore' })
+      await writeFiles(await openAlbum(page, 'Films'), { 'film.mp4': await readFile(film), 'a.heic': 'heic' })
+      await page.getByRole('button', { name: 'film.mp4' }).press('Enter')
+      const viewer = page.getByRole('dialog')
+      await viewer.getByRole('button', { name: /play/i }).press('Enter')
+      await viewer.locator('video').waitFor()
+      const width = await page.evaluate('document.querySelector("video").videoWidth')
+      const text = await viewer.innerText()
+      assert.deepEqual([/cannot show the picture/.test(text), /Jun 2022/.test(text)], [width === 0, true])
+      await look(page, 'hevc')
+    })
   })
 })

@@ -24,6 +24,24 @@ export const addFileQuerySchema = z.object({
     .min(1)
     .max(MAX_PARAM_LENGTH)
     .meta({ description: 'the file name, optionally preceded by folders', examples: ['Iceland/lake.jpg'] }),
+  groupFolder: z
+    .string()
+    .min(1)
+    .max(MAX_PARAM_LENGTH)
+    .optional()
+    .meta({
+      description: 'the id of a group folder that gets the file instead; administrators only',
+      examples: ['5f2c9a']
+    }),
+  modified: z.coerce
+    .number()
+    .int()
+    .min(0)
+    .optional()
+    .meta({
+      description: 'with groupFolder: the modification time, in ms since the epoch',
+      examples: [1_720_000_000_000]
+    }),
   replicas: z.coerce
     .number()
     .int()
@@ -32,6 +50,7 @@ export const addFileQuerySchema = z.object({
     .optional()
     .meta({ description: 'copies to store on other nodes; none by default', examples: [3] })
 })
+export type GroupFolderUpload = Pick<z.infer<typeof addFileQuerySchema>, 'groupFolder' | 'modified'>
 export const folderQuerySchema = z.object({
   path: z
     .string()

@@ -33,10 +33,15 @@ export interface ResumableUpload {
   append(bytes: AsyncIterable<Uint8Array>): Promise<void>
 }
 
+/** Who else gets the uploads. `name` is of the group folder, and `recipient` of its group or of the creator of an inbox. */
+export type UploadAudience = { kind: 'group' | 'inbox'; name: string; recipient: string } | { kind: 'share' }
+
 /** Where a browser uploads to. */
 export interface WebInbox {
   /** Of the receiving node. */
   nickname: string
+  /** Undefined when the uploads stay private. */
+  audience(): Promise<UploadAudience | undefined>
   /** Aborts when the inbox closes. Bodies that are still arriving must fail then. */
   signal: AbortSignal
   /** Milliseconds until no new upload is accepted. Infinity when the address does not expire. */

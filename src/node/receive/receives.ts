@@ -1,14 +1,17 @@
 /**
- * Receives files from browsers that have a secret URL. The files are private downloads: no share includes them.
+ * Receives files from browsers that have a secret URL. The files are private downloads: only a share with `includeReceived`,
+ * such as that of a group folder, includes them.
  */
 
 import { once } from 'node:events'
 import { isAbsolute, relative, sep } from 'node:path'
 import type { Clock } from '../../base/ports.ts'
 import { problemOf } from '../../base/reasons.ts'
-import type { ReceiveEvent, ReceiveRequest } from '../api/api.ts'
+import type { AddedFile, FileToAdd, ReceiveEvent, ReceiveRequest } from '../api/api.ts'
 import { badInput, NodeError, nodeStops } from '../api/errors.ts'
+import type { GroupFolder } from '../api/group-folder-shapes.ts'
 import { receiveBodySchema } from '../api/receive-shapes.ts'
+import { namesOf } from '../share/added-files.ts'
 import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
 import { futureRealPath } from '../share/share-lookup.ts'
 import type { ShareScanner } from '../share/share-ports.ts'
@@ -19,9 +22,11 @@ import { timersOf } from '../timing/timers.ts'
 import {
   EXPIRY_GRACE_MS,
   type InboxListener,
+  type ReceivedFile,
   type ReceivedFiles,
   type ResumableUpload,
   type SavedUpload,
+  type UploadAudience,
   type UploadedFile
 } from './receive-ports.ts'
 import { ResumableBytes } from './resumable-bytes.ts'
@@ -48,7 +53,9 @@ export interface ReceivesPorts {
   listener: InboxListener
   files: ReceivedFiles
   scanner: Pick<ShareScanner, 'inspect'>
-  shares: Pick<Shares, 'paths'>
+  shares: Pick<Shares, 'paths' | 'around'>
+  groupFolders(): Promise<GroupFolder[]>
+  groupName(): string | undefined
   ledger: Pick<PrivateLedger, 'keep' | 'finish'>
   clock: Clock
   onError(error: unknown): void
@@ -99,6 +106,29 @@ export class Receives {
     }
   }
 
+  /** Saves one file as an upload page of that group folder would. @throws NodeError `not-found`, `conflict`, `bad-input`, `disk` */
+  async addToGroupFolder(
+    id: string,
+    { path, bytes, size, modified }: FileToAdd & Pick<UploadedFile, 'modified'>,
+    options: { signal: AbortSignal }
+  ): Promise<AddedFile> {
+    const { files, scanner, groupFolders } = this.#ports
+    const subfolders = namesOf(path).map(text => files.nameOf(text))
+    const name = subfolders.pop() as string
+    const { own, problem } = (await groupFolders()).find(each => each.id === id) ?? {}
+    if (problem !== undefined) throw new NodeError({ code: 'conflict', ...problem })
+    if (own?.share == null)
+      throw new NodeError({
+        code: 'not-found',
+        message: `this device does not add to the group folder ${id}`
+      })
+    if ((await scanner.inspect(own.path)) === 'missing')
+      throw new NodeError({ code: 'not-found', reason: 'path-missing', message: `${own.path} was not found` })
+    const folder = await futureRealPath(own.path, scanner)
+    const signal = AbortSignal.any([options.signal, this.#stopping.signal])
+    return await store(this.#ports, { folder, subfolders, name, bytes, size, modified, signal })
+  }
+
   /** @returns the real path */
   async #prepare(given: string): Promise<string> {
     const { scanner, dataFolder, files } = this.#ports
@@ -145,6 +175,7 @@ class Inbox {
     this.#signal = signal
     const opening = ports.listener.open({
       nickname: ports.nickname,
+      audience: () => audienceOf(ports, folder),
       signal,
       remainingMs: () => this.#remainingMs(),
       save: (file, bytes) => this.#save(file, bytes),
@@ -234,7 +265,7 @@ class Inbox {
   }
 
   async #write(file: UploadedFile, source: UploadBytes, number: number): Promise<SavedUpload> {
-    const { files, shares, ledger, clock } = this.#ports
+    const { files, clock } = this.#ports
     const { size, modified } = file
     const subfolders = file.folder.map(text => files.nameOf(text))
     const fileName = files.nameOf(file.name)
@@ -253,25 +284,16 @@ class Inbox {
         const message = `one upload page accepts at most ${MAX_UPLOADS} files; open a new one`
         throw new NodeError({ code: 'forbidden', message })
       }
-      let content = ''
-      const saved = await files.write({
+      const saved = await store(this.#ports, {
         folder: this.#folder,
         subfolders,
         name: fileName,
         size,
-        modified: modified !== undefined && modified < clock.now() ? modified : undefined,
+        modified,
         bytes: counted(chunks, clock, bytes => report({ ...progress, bytes })),
-        signal: this.#signal,
-        beforePlacing: async (part, cid) => {
-          content = cid
-          await ledger.keep(part, cid)
-          // A share of a single file serves whatever is at its path, even after the file was deleted.
-          return shares.paths()
-        }
+        signal: this.#signal
       })
       const { path, duplicate } = saved
-      if (!duplicate)
-        await ledger.finish({ target: path }, [{ path, cid: content }]).catch(this.#ports.onError)
       report({ type: 'received', name, ...saved })
       return { name: relative(this.#folder, path).replaceAll(sep, '/'), ...(duplicate && { duplicate }) }
     } catch (error) {
@@ -279,6 +301,38 @@ class Inbox {
       throw error
     }
   }
+}
+
+async function audienceOf(ports: ReceivesPorts, folder: string): Promise<UploadAudience | undefined> {
+  const share = await ports.shares.around(folder)
+  if (!share?.includeReceived) return undefined
+  const groupFolder = (await ports.groupFolders()).find(({ own }) => own?.share === share.id)
+  if (groupFolder === undefined) return { kind: 'share' }
+  const { name, isInbox, creator } = groupFolder
+  return isInbox
+    ? { kind: 'inbox', name, recipient: creator.nickname ?? creator.peerId }
+    : { kind: 'group', name, recipient: ports.groupName() ?? '' }
+}
+
+/** Writes a file, and records it as received. */
+async function store(
+  { files, shares, ledger, clock, onError }: ReceivesPorts,
+  { modified, ...file }: Omit<ReceivedFile, 'beforePlacing'>
+): ReturnType<ReceivedFiles['write']> {
+  let content = ''
+  const saved = await files.write({
+    ...file,
+    modified: modified !== undefined && modified < clock.now() ? modified : undefined,
+    beforePlacing: async (part, cid) => {
+      content = cid
+      await ledger.keep(part, cid)
+      // A share of a single file serves whatever is at its path, even after the file was deleted.
+      return shares.paths()
+    }
+  })
+  const { path, duplicate } = saved
+  if (!duplicate) await ledger.finish({ target: path }, [{ path, cid: content }]).catch(onError)
+  return saved
 }
 
 async function* counted(

@@ -3,22 +3,22 @@
  */
 import { ApiError, authorization, refusal, resolve as urlOf } from './client.ts'
 
-/** @returns the node's path of the top-level item that contains the file @throws ApiError with the reason of the node */
-export function upload(
-  drop: string,
+/** @param route - below `/api/v1` @throws ApiError with the reason of the node */
+export function upload<Answer>(
+  route: string,
   file: File,
-  path: string,
+  query: Record<string, string>,
   { onProgress, signal }: { onProgress(part: number): void; signal: AbortSignal }
-): Promise<string> {
-  const { promise, resolve, reject } = Promise.withResolvers<string>()
+): Promise<Answer> {
+  const { promise, resolve, reject } = Promise.withResolvers<Answer>()
   const request = new XMLHttpRequest()
-  request.open('PUT', urlOf(`/api/v1/drops/${drop}/files?${new URLSearchParams({ path })}`))
+  request.open('PUT', urlOf(`/api/v1${route}?${new URLSearchParams(query)}`))
   request.setRequestHeader('authorization', authorization())
   request.setRequestHeader('content-type', 'application/octet-stream')
   request.upload.onprogress = ({ loaded, total }) => onProgress(total === 0 ? 1 : loaded / total)
   request.onload = () =>
     request.status < 400
-      ? resolve(JSON.parse(request.responseText).item)
+      ? resolve(JSON.parse(request.responseText))
       : reject(refusal(request.status, request.responseText))
   request.onerror = () => reject(new ApiError('offline', ''))
   request.onabort = () => reject(signal.reason)

@@ -45,21 +45,25 @@ function Media({ hit, isPicture }: { hit: Shown; isPicture: boolean }) {
   const w = words.value
   const [trouble, setTrouble] = useState<Explanation>('')
   const [path, setPath] = useState<string>()
-  const [state, setState] = useState<'coming' | 'here' | 'failed'>('coming')
+  const [state, setState] = useState<'coming' | 'here' | 'sound-only' | 'failed'>('coming')
   useEffect(() => {
     ticket(hit.cid).then(setPath, error => {
       setTrouble(explain(error))
       setState('failed')
     })
   }, [hit.cid])
+  // A browser that lacks the video's codec plays its sound, and reports no error.
+  const onSize = ({ currentTarget }: { currentTarget: HTMLVideoElement }): void =>
+    setState(hit.mime.startsWith('video/') && currentTarget.videoWidth === 0 ? 'sound-only' : 'here')
   const events = { onError: () => setState('failed') }
   return (
-    <div class="stage" aria-busy={state === 'coming'}>
+    <div class={`stage ${state === 'sound-only' ? state : ''}`} aria-busy={state === 'coming'}>
       {state === 'coming' && (
         <p>
           <Wave /> {w.loadingPreview}
         </p>
       )}
+      {state === 'sound-only' && <p role="alert">{albumWords.value.noVideo}</p>}
       {state === 'failed' && <p>{trouble || w.previewFailed}</p>}
       {path !== undefined && state !== 'failed' && isPicture && (
         <img src={path} alt={hit.name} onLoad={() => setState('here')} {...events} />
@@ -70,7 +74,8 @@ function Media({ hit, isPicture }: { hit: Shown; isPicture: boolean }) {
           controls
           autoplay
           preload="metadata"
-          onLoadedMetadata={() => setState('here')}
+          onLoadedMetadata={onSize}
+          onResize={onSize}
           {...events}
         />
       )}

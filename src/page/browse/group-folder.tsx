@@ -1,10 +1,11 @@
 /**
  * What a group folder adds to browsing: a listing that stays current while files arrive, and the way to add some.
  */
-import { useEffect, useRef, useState } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { groupFolders, isMember } from '../api/folders.ts'
 import { follows, shares, shownName, status } from '../api/live.ts'
+import { dropTarget } from '../shares/dropped.ts'
 import { Receive, UPLOAD_LINK_MS } from '../shares/receive.tsx'
 import { words } from '../words/words.ts'
 import type { Pager } from './pager.ts'
@@ -30,10 +31,29 @@ export function useGroupFolder(place: string, pager: Pager): GroupFolder | undef
     latest.isListed = true
   }, news)
   useEffect(() => () => clearTimeout(latest.timer), [])
+  useDropTarget(folder)
   return folder
 }
 
-export function AddToFolder({ folder: { name, isInbox, creator, own, problem } }: { folder: GroupFolder }) {
+function useDropTarget(folder: GroupFolder | undefined): void {
+  // With a problem it is still the target, so that a drop reports that problem.
+  const audience = folder?.own ? audienceOf(folder) : undefined
+  useLayoutEffect(() => {
+    if (folder === undefined || audience === undefined) return undefined
+    dropTarget.value = { id: folder.id, name: folder.name, audience }
+    return () => {
+      dropTarget.value = undefined
+    }
+  }, [folder?.id, folder?.name, audience])
+}
+
+function audienceOf({ isInbox, creator }: GroupFolder): string {
+  const w = words.value.folders
+  return isInbox ? w.forCreator(shownName(creator)) : w.forGroup(status.value?.group?.name ?? '')
+}
+
+export function AddToFolder({ folder }: { folder: GroupFolder }) {
+  const { name, isInbox, own, problem } = folder
   const w = words.value.folders
   const [isOpen, setOpen] = useState(false)
   if (own?.share == null || problem !== undefined || !isMember.value) return null
@@ -46,7 +66,7 @@ export function AddToFolder({ folder: { name, isInbox, creator, own, problem } }
       {isOpen && (
         <Receive
           title={`${label}: ${name}`}
-          audience={isInbox ? w.forCreator(shownName(creator)) : w.forGroup(status.value?.group?.name ?? '')}
+          audience={audienceOf(folder)}
           request={{ folder: own.path, expiresInMs: UPLOAD_LINK_MS }}
           onClose={() => setOpen(false)}
         />

@@ -14,6 +14,8 @@ const en = {
   noPictures: 'There are no photos or videos yet.',
   otherFiles: (n: number) => (n === 1 ? 'Show 1 other file' : `Show ${number(n)} other files`),
   heic: 'This browser cannot show HEIC photos, the format of iPhones. Save the photo and open it in a photo app, or use Safari.',
+  noVideo:
+    'This browser cannot show the picture of this video. Phones often record in HEVC, which not every browser supports. Save the video and open it in a video player.',
   noHeic: 'No preview'
 }
 
@@ -25,6 +27,8 @@ const es: typeof en = {
   noPictures: 'Todavía no hay fotos ni vídeos.',
   otherFiles: n => (n === 1 ? 'Ver 1 archivo más' : `Ver ${number(n)} archivos más`),
   heic: 'Este navegador no puede mostrar fotos HEIC, el formato de los iPhone. Guarda la foto y ábrela en una aplicación de fotos, o usa Safari.',
+  noVideo:
+    'Este navegador no puede mostrar la imagen de este vídeo. Los móviles suelen grabar en HEVC, que no todos los navegadores admiten. Guarda el vídeo y ábrelo en un reproductor.',
   noHeic: 'Sin vista previa'
 }
 

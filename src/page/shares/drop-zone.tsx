@@ -1,5 +1,6 @@
 /**
- * The whole page takes files. A drop on a send area sends them; any other drop asks who may see them.
+ * The whole page takes files. A drop on a send area sends them, and one on an open group folder adds them to it. Any other drop
+ * asks who may see them.
  */
 
 import { useEffect, useState } from 'preact/hooks'
@@ -8,9 +9,11 @@ import { LONG_MS, SHORT_MS, Toast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { AudienceDialog } from './audience.tsx'
 import {
+  addDropped,
   askAudience,
   copying,
   type Dropped,
+  dropTarget,
   filesOf,
   refuse,
   sendDropped,
@@ -46,9 +49,11 @@ export function DropZone() {
       event.preventDefault()
       if (isViewer.value) return void refuse(words.value.dropRefused.viewer)
       const purpose = purposeOf(event)
+      const folder = dropTarget.value
       const take = (files: readonly Dropped[]): void => {
         if (files.length === 0) refuse(words.value.dropRefused.empty)
         else if (purpose === 'send') sendDropped(files)
+        else if (folder !== undefined) addDropped(files, folder)
         else askAudience(files)
       }
       picking.value = undefined
@@ -59,6 +64,7 @@ export function DropZone() {
     addEventListener('drop', drop, { signal })
     return () => ended.abort()
   }, [])
+  const target = hovered === 'share' ? dropTarget.value : undefined
   const [asking] = waiting.value
   const next = (): void => {
     waiting.value = waiting.value.filter(each => each !== asking)
@@ -72,7 +78,7 @@ export function DropZone() {
     <>
       {hovered !== undefined && (
         <div class={`drop to-${hovered}`}>
-          <p>{w.dropHere[hovered]}</p>
+          <p>{target ? `${w.dropInto(target.name)} ${target.audience}` : w.dropHere[hovered]}</p>
         </div>
       )}
       {asking !== undefined && (
@@ -97,7 +103,10 @@ export function DropProgress() {
   const w = words.value
   const { value } = copying
   if (value === undefined) return null
-  const isClean = value.state === 'shared' && value.alreadyPublic.length + value.leftOut.length === 0
+  const isClean =
+    value.state === 'added'
+      ? value.hidden === 0
+      : value.state === 'shared' && value.alreadyPublic.length + value.leftOut.length === 0
   const ms = value.state === 'uploading' ? undefined : isClean ? SHORT_MS : LONG_MS
   const close = (): void => {
     // Closing the result of one drop must not cancel the next.
@@ -112,6 +121,12 @@ export function DropProgress() {
         </p>
       )}
       {value.state === 'failed' && <p class="trouble">{value.text}</p>}
+      {value.state === 'added' && (
+        <p>
+          <bdi>{w.addedTo(value.folder, value.files)}</bdi>{' '}
+          {value.hidden > 0 && w.hiddenLeftOut(value.hidden)}
+        </p>
+      )}
       {value.state === 'shared' && (
         <>
           <p>{w.added(value.files)}</p>

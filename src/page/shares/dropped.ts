@@ -14,6 +14,7 @@ import { send, sent, takeRecipient } from './sending.ts'
 export type Copying =
   | { state: 'uploading'; name: string; part: number }
   | ({ state: 'shared' } & SharedDrop)
+  | { state: 'added'; folder: string; files: number; hidden: number }
   | { state: 'failed'; text: Explanation }
 
 export interface Dropped {
@@ -33,6 +34,9 @@ export const copying = signal<Copying | undefined>(undefined)
 
 /** Drops that wait for their audience, oldest first. */
 export const waiting = signal<ReadonlyArray<{ id: number; files: readonly Dropped[] }>>([])
+
+/** The group folder that is open, if this device can add to it. `audience` is a sentence. */
+export const dropTarget = signal<{ id: string; name: string; audience: string } | undefined>(undefined)
 
 let lastId = 0
 let queue: Promise<void> = Promise.resolve()
@@ -56,6 +60,34 @@ export function shareDropped(files: readonly Dropped[], to: Audience): void {
   enqueue(files, async ({ id, close }) => {
     const shared = await ask('POST /drops/:id/share', { params: { id }, body: { to } }).finally(close)
     copying.value = { state: 'shared', ...shared }
+  })
+}
+
+export function addDropped(files: readonly Dropped[], { id, name }: { id: string; name: string }): void {
+  // Hidden files are not added, so the files that it excludes would be shared.
+  if (files.some(({ file }) => /^\.p2pignore/i.test(file.name)))
+    return void refuse(words.value.dropRefused.ignoreFile)
+  const visible = files.filter(({ path }) => !/(^|\/)\./.test(path))
+  inTurn(async signal => {
+    for (const [done, { file, path }] of visible.entries()) {
+      try {
+        await uploadOne(
+          '/files',
+          file,
+          { groupFolder: id, path, modified: String(Math.max(0, file.lastModified)) },
+          signal
+        )
+      } catch (error) {
+        signal.throwIfAborted()
+        return refuse(joined(words.value.dropStopped(path, done, visible.length), explain(error)))
+      }
+    }
+    copying.value = {
+      state: 'added',
+      folder: name,
+      files: visible.length,
+      hidden: files.length - visible.length
+    }
   })
 }
 
@@ -91,10 +123,12 @@ export function refuse(text: Explanation): void {
 }
 
 function enqueue(files: readonly Dropped[], use: (drop: Drop) => Promise<void>): void {
+  inTurn(async signal => await use(await uploadAll(files, signal)))
+}
+
+function inTurn(work: (signal: AbortSignal) => Promise<void>): void {
   const { signal } = uploads
-  queue = queue
-    .then(async () => await use(await uploadAll(files, signal)))
-    .catch(error => (signal.aborted ? undefined : showFailure(error)))
+  queue = queue.then(() => work(signal)).catch(error => (signal.aborted ? undefined : showFailure(error)))
 }
 
 /** All or nothing: a missing file could be the `.p2pignore` of the others. */
@@ -106,19 +140,27 @@ async function uploadAll(files: readonly Dropped[], signal: AbortSignal): Promis
     // Reading keeps the drop open. If it breaks, the next request reports that.
     events.next().catch(error => open.signal.aborted || console.debug('the drop ended', error))
     const items = new Set<string>()
-    for (const { file, path } of files) {
-      signal.throwIfAborted()
-      const onProgress = (part: number): void => {
-        copying.value = { state: 'uploading', name: file.name, part }
-      }
-      onProgress(0)
-      items.add(await upload(id, file, path, { onProgress, signal }))
-    }
+    for (const { file, path } of files)
+      items.add((await uploadOne<{ item: string }>(`/drops/${id}/files`, file, { path }, signal)).item)
     return { id, items: [...items], close: () => open.abort() }
   } catch (error) {
     open.abort()
     throw error
   }
+}
+
+async function uploadOne<Answer>(
+  route: string,
+  file: File,
+  query: Record<string, string>,
+  signal: AbortSignal
+): Promise<Answer> {
+  signal.throwIfAborted()
+  const onProgress = (part: number): void => {
+    copying.value = { state: 'uploading', name: file.name, part }
+  }
+  onProgress(0)
+  return await upload(route, file, query, { onProgress, signal })
 }
 
 async function filesIn(entry: FileSystemEntry): Promise<Dropped[]> {

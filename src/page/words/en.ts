@@ -800,7 +800,14 @@ export const en = {
     reshared: 'Shared because you downloaded it.'
   },
   dropFailed: 'The dropped files could not be added.',
+  dropInto: (folder: string) => `Drop to add to ${folder}.`,
+  addedTo: (folder: string, n: number) => `${files(n)} added to ${folder}.`,
+  hiddenLeftOut: (n: number) => `Hidden files left out: ${f.number(n)}.`,
+  dropStopped: (name: string, n: number, all: number) =>
+    `Stopped at ${name}, after adding ${f.number(n)} of ${files(all)}.`,
   dropRefused: {
+    ignoreFile:
+      'Nothing was added, because the rules of a dropped .p2pignore would not apply here. Drop only the files that you want to add.',
     otherAudience:
       'Nothing was shared. Dropped files are stored in your downloads folder, which is shared with another audience. Stop sharing that folder, or send the files with a code.',
     insideShare:

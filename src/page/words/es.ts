@@ -844,7 +844,13 @@ export const es: Words = {
     reshared: 'Se comparte porque lo descargaste.'
   },
   dropFailed: 'No se pudieron añadir los archivos.',
+  dropInto: folder => `Suelta para añadir a ${folder}.`,
+  addedTo: (folder, n) => `${files(n)} ${n === 1 ? 'añadido' : 'añadidos'} a ${folder}.`,
+  hiddenLeftOut: n => `Archivos ocultos omitidos: ${f.number(n)}.`,
+  dropStopped: (name, n, all) => `Se detuvo en ${name}, tras añadir ${f.number(n)} de ${files(all)}.`,
   dropRefused: {
+    ignoreFile:
+      'No se añadió nada, porque las reglas del .p2pignore que soltaste no se aplicarían aquí. Suelta solo los archivos que quieras añadir.',
     otherAudience:
       'No se compartió nada. Los archivos que sueltas se guardan en tu carpeta de descargas, que se comparte con otros destinatarios. Deja de compartir esa carpeta o envía los archivos con un código.',
     insideShare:

@@ -43,8 +43,12 @@ export function fileHandlers(owner: NodeApi, answers: Answers, { roleOf, account
     },
     'PUT /files': async (request, reply, node) => {
       const signal = answers.signal(reply)
-      const { path, replicas } = request.query
-      const added = await node.addFile({ path, ...bodyOf(request) }, { signal })
+      const { replicas, ...file } = request.query
+      if (file.groupFolder !== undefined) {
+        checkRole(roleOf(request), 'admin')
+        if (replicas !== undefined) throw badInput('replicas', 'replicas cannot be combined with groupFolder')
+      }
+      const added = await node.addFile({ ...file, ...bodyOf(request) }, { signal })
       if (replicas === undefined) return added
       return { ...added, replica: await ordered(owner, { path: added.path, replicas }, signal) }
     }

@@ -38,10 +38,11 @@ function addRoutes(app: FastifyInstance, inbox: WebInbox): void {
   app.removeAllContentTypeParsers()
   app.addContentTypeParser('*', (_request, _body, done) => done(null))
   app.addHook('onRequest', async (_, reply) => void reply.header('cache-control', 'no-store'))
-  app.get('/:path', (request, reply) => {
+  app.get('/:path', async (request, reply) => {
     reply.header('content-security-policy', UPLOAD_POLICY).type('text/html; charset=utf-8')
     return uploadPage(
       inbox.nickname,
+      await inbox.audience(),
       languageOf(request.headers['accept-language'] ?? ''),
       inbox.remainingMs()
     )

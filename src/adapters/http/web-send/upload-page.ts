@@ -1,12 +1,21 @@
 /**
  * What somebody sees who scans the QR code of `receive`: a file picker, a text field, and the progress of each upload.
  */
-import { EXPIRY_GRACE_MS } from '../../../node/receive/receive-ports.ts'
+import { EXPIRY_GRACE_MS, type UploadAudience } from '../../../node/receive/receive-ports.ts'
 import { asText, BASE_STYLE, type Language, phonePage, policyFor } from './phone-page.ts'
 import { UPLOAD_SCRIPT } from './upload-script.ts'
 
 const ENGLISH = {
   title: 'Send to',
+  addTo: 'Add to',
+  audience: {
+    group: 'Everyone in {name} can get the files and texts that you send here.',
+    inbox: '{name} receives the files and texts that you send here.',
+    share:
+      'The files and texts that you send here go into a shared folder. Everyone with access to it can get them.'
+  },
+  converted:
+    'An iPhone or iPad may convert photos and videos before sending them, which can lower their quality or remove their date. Check the copies before you delete the originals.',
   choose: 'Choose files',
   text: 'Or send a text',
   sendText: 'Send text',
@@ -59,6 +68,15 @@ const WORDS: Record<Language, typeof ENGLISH> = {
   en: ENGLISH,
   es: {
     title: 'Enviar a',
+    addTo: 'Añadir a',
+    audience: {
+      group: 'Todos en {name} pueden recibir los archivos y textos que envíes aquí.',
+      inbox: '{name} recibe los archivos y textos que envíes aquí.',
+      share:
+        'Los archivos y textos que envíes aquí van a una carpeta compartida. Cualquiera con acceso a ella puede obtenerlos.'
+    },
+    converted:
+      'Un iPhone o iPad puede convertir las fotos y los vídeos antes de enviarlos, lo que puede reducir su calidad o quitarles la fecha. Comprueba las copias antes de borrar los originales.',
     choose: 'Elegir archivos',
     text: 'O envía un texto',
     sendText: 'Enviar texto',
@@ -121,14 +139,24 @@ progress { accent-color: CanvasText }
 
 export const UPLOAD_POLICY = policyFor(STYLE, UPLOAD_SCRIPT)
 
-export function uploadPage(nickname: string, language: Language, remainingMs: number): string {
+export function uploadPage(
+  nickname: string,
+  audience: UploadAudience | undefined,
+  language: Language,
+  remainingMs: number
+): string {
   const words = WORDS[language]
-  const body = `<h1>${words.title} <bdi>${asText(nickname)}</bdi></h1>
+  const folder = audience?.kind === 'share' ? undefined : audience
+  const [action, name] = folder ? [words.addTo, folder.name] : [words.title, nickname]
+  const recipient = `<bdi>${asText(folder?.recipient ?? '')}</bdi>`
+  const body = `<h1>${action} <bdi>${asText(name)}</bdi></h1>
+${audience ? `<p><b>${words.audience[audience.kind].replace('{name}', () => recipient)}</b></p>` : ''}
 <noscript><p>${words.needsScript}</p></noscript>
 <input id="picker" type="file" multiple hidden>
 <button id="choose" class="button">${words.choose}</button>
 <input id="folder-picker" type="file" webkitdirectory hidden>
 <button id="choose-folder">${words.chooseFolder}</button>
+<p><small>${words.converted}</small></p>
 <div id="status"><p id="summary" role="status" tabindex="-1"></p><p id="notice" role="alert"></p></div>
 <button id="retry-all" hidden>${words.retryAll}</button>
 <ul id="uploads" data-grace="${EXPIRY_GRACE_MS}" data-remaining="${remainingMs}" data-words="${asText(JSON.stringify(words))}"></ul>
@@ -138,5 +166,5 @@ export function uploadPage(nickname: string, language: Language, remainingMs: nu
 <button>${words.sendText}</button>
 </form>
 <script>${UPLOAD_SCRIPT}</script>`
-  return phonePage({ language, title: `${words.title} ${nickname}`, style: STYLE, body })
+  return phonePage({ language, title: `${action} ${name}`, style: STYLE, body })
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { buildApi } from '../../../../src/adapters/http/index.ts'
+import { buildApi, Sessions } from '../../../../src/adapters/http/index.ts'
 import type { Api } from '../../../../src/adapters/http/operations.ts'
 import { FakeNode } from '../../../support/fake-node.ts'
 
@@ -36,6 +36,23 @@ describe('files for a browser', () => {
     const answer = await api.inject({ method: 'PUT', url, headers: { ...headers, ...type }, payload: 'x' })
     assert.equal(answer.statusCode, 201)
     assert.deepEqual([answer.json().replica.name, answer.json().replica.wanted], ['lake.jpg', 2])
+  })
+
+  it('lets only an administrator add to a group folder, and stores no copies of that file', async () => {
+    const sessions = new Sessions({ load: async () => [], save: async () => undefined })
+    await api.close()
+    api = buildApi({ node, token: 'a-token', sessions })
+    await api.ready()
+    const { token } = await sessions.begin({ user: 'ben', role: 'user' })
+    const put = async (bearer: string, more = ''): Promise<number> => {
+      const headers = { authorization: `Bearer ${bearer}`, 'content-type': 'application/octet-stream' }
+      const url = `/api/v1/files?path=lake.jpg&groupFolder=f1${more}`
+      return (await api.inject({ method: 'PUT', url, headers, payload: 'x' })).statusCode
+    }
+    assert.deepEqual(
+      [await put(token), await put('a-token', '&replicas=2'), await put('a-token')],
+      [403, 400, 201]
+    )
   })
 
   it('lists a folder: folders first, nothing that is hidden', async () => {
