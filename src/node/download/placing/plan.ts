@@ -103,7 +103,7 @@ export class Planner {
     }
   }
 
-  /** Renumbers a deleted file that is kept when the author adds a folder with its name. It is then the user's. */
+  /** Renumbers a deleted file that is kept when the author adds a folder with its name. It is then the user's, unless it was rescued. */
   async freeFolderNames(rows: readonly Row[]): Promise<void> {
     const { files, placed, onError } = this.#ports
     const { id, follow } = this.#copy
@@ -116,8 +116,13 @@ export class Planner {
         .at(id, folder.path)
         .find(each => each.source === folder.source.slice(0, -1) && isKept(each))
       if (row === undefined || (await files.lstat(this.#absolute(row.path)))?.kind !== 'file') continue
+      // The user's edit keeps its name, as in any other update.
+      if (follow?.isDiverged && !isIntact(await this.#look(row, row.path), row.written)) continue
       for (const { path } of this.#reserved.size === 0 ? rows : []) this.#reserved.add(pathKey(path))
-      if (await this.#renumber(row).catch(onError)) placed.write(id, { dropped: [row.source] })
+      const path = await this.#renumber(row).catch(onError)
+      if (!path) continue
+      const rescued = follow?.isDiverged || isRescued(row) ? [rescuedRow(path, row.written)] : []
+      placed.write(id, { dropped: [row.source], rows: rescued })
     }
   }
 
@@ -132,7 +137,7 @@ export class Planner {
       const path = await this.freeName(row.path)
       const { content: written = null } = found as FoundFile
       // First the row: a check drops it if the file has not followed.
-      placed.write(id, { rows: [{ ...newRow(path, path), written, state: 'kept', note: RESTORED }] })
+      placed.write(id, { rows: [rescuedRow(path, written)] })
       await files.move(this.#absolute(placeOf(row)), this.#absolute(path)).then(
         () => Object.assign(step, { action: 'add', found: undefined }),
         error => {
@@ -291,4 +296,8 @@ export class Planner {
   #inside(row: Row, path: string): string {
     return posix.join(posix.dirname(row.path), basename(path))
   }
+}
+
+function rescuedRow(path: string, written: Row['written']): Row {
+  return { ...newRow(path, path), written, state: 'kept', note: RESTORED }
 }
