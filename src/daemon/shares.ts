@@ -51,7 +51,11 @@ export function createShares({ context, network, catalog, transfer, offers }: Co
   const onError = (err: unknown): void => log.debug({ err }, 'downloaded files')
   const scanner = new Scanner()
   const destinations = new Destinations(scanner)
-  const disks = new MountedDisks(inData('disks.json'), { onCorrupt, onError })
+  const disks = new MountedDisks(inData('disks.json'), {
+    onCorrupt,
+    onError,
+    topFolders: () => destinations.topFolders()
+  })
   const files = diskPartFiles(disks, onError, transfer.reader)
   const folders = new JsonFolderStore(inData('folders'))
   const placed = new SqlitePlacedIndex(inData('placed.db'), onCorrupt)
@@ -141,6 +145,7 @@ export function createShares({ context, network, catalog, transfer, offers }: Co
     api: {
       ...apiOf(shares, 'list'),
       shares: () => shares.list(),
+      moveShare: (target, path) => shares.move(target, path),
       confirmShares: () => shares.confirm(),
       previewShare: (path, options) => shares.preview(path, options)
     },

@@ -6,9 +6,16 @@ import { futureRealPath } from './share/share-lookup.ts'
 import type { ShareScanner } from './share/share-ports.ts'
 import { overlapsReal } from './share/share-refusals.ts'
 
+export interface TopFolder {
+  /** Without symlinks. */
+  path: string
+  /** The command to run if it is missing. */
+  advice: string
+}
+
 export class Destinations {
   /** Those that the user has made. */
-  readonly shares = new Set<{ real: string }>()
+  readonly shares = new Set<{ real: string; isFolder: boolean }>()
   /** As the user gave them. */
   readonly follows = new Set<string>()
   /** The joined ones, with real paths. */
@@ -29,6 +36,20 @@ export class Destinations {
   async overlapsShare(path: string): Promise<boolean> {
     const real = await this.realPath(path)
     return this.shares.values().some(share => overlapsReal(share.real, real))
+  }
+
+  /** No download or upload may recreate these, because the user may have moved them. Group folders come first. */
+  topFolders(): TopFolder[] {
+    return [
+      ...this.groupFolders.map(({ path, name }) => ({
+        path,
+        advice: `p2pnode group folder join "${name}" -o DIRECTORY`
+      })),
+      ...this.shares
+        .values()
+        .filter(({ isFolder }) => isFolder)
+        .map(({ real }) => ({ path: real, advice: 'p2pnode share --moved OLD NEW, or p2pnode unshare OLD' }))
+    ]
   }
 
   groupFolderName(idOrRealPath: string): string | undefined {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { appendFileSync } from 'node:fs'
-import { readdir, rename, rm, stat, symlink, truncate, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, rename, rm, stat, symlink, truncate, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { HashPool, Scanner } from '../../src/adapters/files/index.ts'
 import { SqlitePublishedStore } from '../../src/adapters/sqlite/index.ts'
@@ -102,6 +102,48 @@ describe('Published paths that are absent', () => {
     beforeHash = () => {}
     await net.shares.settled(root, { signal: AbortSignal.timeout(30_000) })
     assert.deepEqual([marks(), net.paths.length, only(net).waiting], [[], 4, undefined])
+  })
+
+  it('marks what a replaced top folder lacks, until each file is back or the owner confirms', async () => {
+    await share({ a: '1', b: '2', 'sub/c': '3' })
+    await restart(async () => {
+      await rm(root, { recursive: true })
+      await writeTree(root, { fresh: '4' })
+    })
+    assert.deepEqual(marks(), ['a', 'b', 'sub/c'])
+    assert.match(only(net).warning ?? '', /lacks 3 .* shares --confirm/)
+    await restart(() => writeTree(root, { a: '1', b: '2' }))
+    await rm(join(root, 'fresh'))
+    await net.scan()
+    assert.deepEqual(marks(), ['sub/c'])
+    await net.shares.confirm()
+    assert.deepEqual([marks(), only(net).warning], [[], null])
+  })
+
+  it('publishes an empty version only of the directory that held the files', async () => {
+    await share({ a: '1' })
+    await restart(() => rm(join(root, 'a')))
+    assert.deepEqual(marks(), [])
+    await rename(root, `${root} away`)
+    await mkdir(root)
+    await net.scan()
+    assert.equal(version().root, undefined)
+  })
+
+  it('moves a share with its id, audience and private paths', async () => {
+    await writeTree(root, { a: '1', received: 'secret' })
+    const received = join(root, 'received')
+    await net.ledger.finish({ target: received }, [{ path: received, cid: cidOf('secret') }])
+    const { id } = await net.shares.share(root, { to: ['peer'] })
+    await net.scan()
+    const [before, copy] = [version(), net.folder.join('copy')]
+    await writeTree(copy, { a: '1', received: 'edited secret' })
+    await restart(() => rm(root, { recursive: true }))
+    await assert.rejects(net.shares.move(root, join(copy, 'a')), /is a file/)
+    await net.shares.move(root, copy)
+    await restart()
+    assert.partialDeepStrictEqual(only(net), { id, path: copy, to: ['peer'], files: 1 })
+    assert.deepEqual(version(), before)
   })
 
   it('does not wait for a large file, but for every small one', async () => {

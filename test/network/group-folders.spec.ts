@@ -276,6 +276,49 @@ describe('a group folder', function () {
     assert.equal((await folderOf(laptop)).own?.path, join(to, 'Holiday/ben'))
   })
 
+  it("passes on the deletion of a member's last file, in an inbox and then in an album", async () => {
+    await using net = await SendNodes.create()
+    const { ana, member } = await family(net)
+    for (const [name, inbox] of [
+      ['ben', true],
+      ['carla', false]
+    ] as const) {
+      const { id, path } = await ana.node.groupFolders.create(`For ${name}`, { inbox })
+      const author = await member(name)
+      const { own } = await eventually(() => author.node.groupFolders.join(id))
+      const wrong = await save(own?.path, 'wrong.jpg', name)
+      await holds(path, `${name}/wrong.jpg`)
+      await eventually(() => ana.node.follows.list().every(({ state }) => state === 'up-to-date'))
+      await rm(wrong)
+      await holds(path)
+      await save(own?.path, 'right.jpg', `by ${name}`)
+      await holds(path, `${name}/right.jpg`)
+      await author.stop()
+    }
+    // All empty folders have one cid, so the inbox must not have made the album private.
+    await eventually(() => ana.node.shares().some(({ reshared, files }) => reshared && files === 1))
+  })
+
+  it('is not recreated after a rename, and continues under its new name', async () => {
+    await using net = await SendNodes.create()
+    const { ana, member } = await family(net)
+    const ben = await member('ben')
+    const atAna = await ana.node.groupFolders.create('Holiday')
+    const { own, path } = await joins(ben)
+    await save(atAna.own?.path, 'one.jpg')
+    await holds(path, 'ana/one.jpg')
+    await eventually(() => ben.node.follows.list()[0]?.state === 'up-to-date')
+    const output = `${path} 2026`
+    await rename(path!, output)
+    await save(atAna.own?.path, 'two.jpg')
+    await eventually(() => assert.match(ben.node.follows.list()[0]?.error ?? '', /is missing/))
+    await assert.rejects(readdir(path!), { code: 'ENOENT' })
+    await assert.rejects(ben.node.moveShare(path!, output), /group folder join/)
+    assert.deepEqual((await joins(ben, { output })).own, { path: join(output, 'ben'), share: own?.share })
+    await save(output, 'ben/three.jpg')
+    for (const root of [output, atAna.path]) await holds(root, 'ana/one.jpg', 'ana/two.jpg', 'ben/three.jpg')
+  })
+
   it('can have the longest name, as often as the limit allows', async () => {
     await using net = await SendNodes.create()
     const { ana, member } = await family(net)

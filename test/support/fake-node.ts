@@ -204,6 +204,12 @@ export class FakeNode implements NodeApi {
     return share
   }
 
+  async moveShare(target: string, path: string) {
+    const share = { ...(await this.unshare(target)), path }
+    this.offered.push(share)
+    return share
+  }
+
   async forgetDisk(path: string) {
     this.asked.push(['forgetDisk', path])
     return this.offered[0] ?? (await this.share(path))

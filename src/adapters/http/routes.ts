@@ -49,6 +49,10 @@ export function nodeHandlers(answers: Answers, { contentPath, roleOf }: Callers)
       await checkHome({ path, yes })
       return await node.share(path, options)
     },
+    'POST /shares/:id/move': async ({ params, body }, _reply, node) => {
+      await checkHome(body)
+      return await node.moveShare(params.id, body.path)
+    },
     'POST /shares/preview': ({ body: { path, ...options } }, reply, node) =>
       answers.stream(reply, signal => node.previewShare(path, { ...options, signal })),
     'GET /entries': (request, reply, node) => {

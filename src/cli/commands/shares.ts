@@ -43,6 +43,7 @@ type Nicknames = ReadonlyMap<string, string | null>
 
 interface ShareFlags {
   to?: string[]
+  moved?: string
   dryRun?: boolean
   withSecrets?: boolean
   withPrivate?: boolean
@@ -71,6 +72,10 @@ export function addShareCommands(program: Command, run: Runner): void {
       'who can find and download it (default: all): all, lan, a PeerId or nick~7f3k (repeatable)',
       collect
     )
+    .option(
+      '--moved <old>',
+      'continue the share that was at this path, with its audience, links and followers'
+    )
     .option('--dry-run', 'only list what would be shared and what would be left out')
     .option('--with-secrets', 'also share private keys, password databases and wallets')
     .option('--with-private', 'also share files that you have received privately, in a new or existing share')
@@ -91,7 +96,7 @@ export function addShareCommands(program: Command, run: Runner): void {
     .option('--forget-disk <path>', 'stop waiting for a disk inside a share; followers delete its files')
     .option(
       '--confirm',
-      'publish what is withheld after a restore, or damage to the list of private downloads'
+      'publish what is withheld after a restore or damage, or the deletions in a replaced folder'
     )
     .action(run(shares))
   program
@@ -157,6 +162,7 @@ function refuseForgottenTo(paths: readonly string[], known: Nicknames, world: Wo
 }
 
 async function share(context: Context, paths: string[], flags: ShareFlags) {
+  if (flags.moved !== undefined) return await move(context, flags.moved, paths, flags)
   const { client, out, world } = context
   const node = await client()
   const known = await nicknames(node)
@@ -209,13 +215,42 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
   }
 }
 
+async function move(
+  context: Context,
+  old: string,
+  [typed, ...more]: string[],
+  flags: ShareFlags
+): Promise<number> {
+  const { client, out, world } = context
+  const { to, dryRun, withSecrets, withPrivate, includeReceived, tags } = flags
+  if (
+    typed === undefined ||
+    (more[0] ?? to ?? dryRun ?? withSecrets ?? withPrivate ?? includeReceived ?? tags) !== undefined
+  )
+    throw new CliError('usage', '--moved changes only the path of one share: p2pnode share --moved OLD NEW')
+  const node = await client()
+  const [id, path] = [await pathOf(node, old, world), typedPath('path', typed, world)]
+  const isHome = await holdsHome(path, world.home)
+  if (isHome && flags.yes !== true) await askAboutHome(context, node, { path })
+  const moved = await node.ask('POST /shares/:id/move', {
+    params: { id },
+    body: { path, yes: isHome || flags.yes }
+  })
+  const shares = [flags.wait === true ? await hashed(context, node, moved) : moved]
+  const known = await nicknames(node)
+  out.result({ shares }, () => shareTable(shares, world.stdout, known))
+  if (moved.configured)
+    out.warn(t`the config file still lists ${safe(id)}, so it will be public again at the next start`)
+  return EXIT.done
+}
+
 /** Followers are bound to a share, and a moved folder is a new one. */
 async function warnOfMoved({ out }: Context, node: ApiClient, added: readonly Share[]): Promise<void> {
   const { shares = [] } = (await ifAvailable(node.ask('GET /shares'))) ?? {}
   for (const { id, path, state } of shares)
     if (state === 'paused' && added.some(each => each.id !== id && basename(each.path) === basename(path)))
       out.warn(
-        t`${safe(path)} is shared but cannot be found. If you moved it, its followers no longer receive updates; send them a new link, and run: p2pnode unshare ${id}`
+        t`${safe(path)} is shared but cannot be found. If you moved it, keep its followers: unshare the new path, and run: p2pnode share --moved ${id} PATH`
       )
 }
 

@@ -322,6 +322,8 @@ export interface NodeApi {
   unshare(target: string): Promise<Share>
   /** Changes the audience of a share in one step, and nothing else about it. */
   setAudience(target: string, to: Audience): Promise<Share>
+  /** Continues a share, named by its id or former path, at a new path. It keeps its id, audience, links and followers. */
+  moveShare(target: string, path: string): Promise<Share>
   /** Declares the disk that was mounted at `path`, inside a share, gone for good: followers delete its files. */
   forgetDisk(path: string): Promise<Share>
   /** After a restore, or damage to the list of private downloads: publishes the files that were withheld for that reason. */

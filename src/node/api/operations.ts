@@ -179,6 +179,13 @@ export const OPERATIONS = {
     params: id,
     output: share
   },
+  'POST /shares/:id/move': {
+    summary: 'continues a share, by id or former path, at a new path',
+    handled: ['wait, reveals', 'moveShare', 'params.id', 'body.path'],
+    params: id,
+    body: requests.shareBodySchema.extend(requests.homeConfirmation).pick({ path: true, yes: true }),
+    output: share
+  },
   'POST /shares/scan': {
     summary: 'rescans shares; responds when everything is hashed',
     call: ['wait, reveals', 'scan', 'body.id', 'options'],

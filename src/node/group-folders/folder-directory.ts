@@ -3,18 +3,24 @@
  */
 import { basename, join, relative, resolve, sep } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
+import { reasonOf } from '../../base/reasons.ts'
 import { badInput, conflict } from '../api/errors.ts'
 import type { MovedStrays } from '../api/group-folder-shapes.ts'
 import { numbered } from '../download/owners.ts'
 import { isInside } from '../share/share-refusals.ts'
 import type { GroupFolderPorts, SavedGroupFolder } from './folder-ports.ts'
-import { isSystemFile, nameKey, subfolderNames } from './folder-rules.ts'
+import { isSystemFile, nameKey, shortFolderId, subfolderNames } from './folder-rules.ts'
 
 const MAX_STRAYS = 1_000
 
 export function subfolderOf({ path, subfolders }: SavedGroupFolder, peer: PeerKey): string | undefined {
   const name = subfolders.find(each => each.peer === peer)?.name
   return name === undefined ? undefined : join(path, name)
+}
+
+/** An empty, hidden directory that identifies a group folder under any name. */
+function markerOf(folder: Pick<SavedGroupFolder, 'id' | 'path'>): string {
+  return join(folder.path, `.p2pnode-folder-${shortFolderId(folder)}`)
 }
 
 export class FolderDirectories {
@@ -29,18 +35,33 @@ export class FolderDirectories {
    *
    * @returns a real path
    */
-  async placeFor(name: string, output: string | undefined): Promise<string> {
+  async placeFor(
+    { id, name }: Pick<SavedGroupFolder, 'id' | 'name'>,
+    output: string | undefined
+  ): Promise<string> {
     const { files, downloadsFolder, realPath } = this.#ports
     const safe = files.safeName(name.replace(/^\.+/, '') || 'folder')
     if (output !== undefined) {
       const isParent = /[/\\]$/.test(output) || (await files.stat(output))?.isFolder === true
-      const isItself = !isParent || nameKey(basename(output)) === nameKey(safe)
+      const isItself =
+        !isParent ||
+        nameKey(basename(output)) === nameKey(safe) ||
+        (await this.isMarked({ id, path: output }))
       return await realPath(isItself ? resolve(output) : join(output, safe))
     }
     let path = join(downloadsFolder, safe)
     for (const names = numbered(path, files); (await files.lstat(path)) !== undefined; )
       path = names.next().value
     return await realPath(path)
+  }
+
+  async isMarked(folder: Pick<SavedGroupFolder, 'id' | 'path'>): Promise<boolean> {
+    return (await this.#ports.files.lstat(markerOf(folder))) !== undefined
+  }
+
+  /** Never rejects: the folder works without a marker. */
+  async mark(folder: SavedGroupFolder): Promise<void> {
+    await this.#ports.files.openFolder(markerOf(folder)).catch(this.#ports.onError)
   }
 
   /** @param others - the other joined folders. @throws NodeError unless this folder may own its whole directory */
@@ -53,7 +74,10 @@ export class FolderDirectories {
       throw badInput('output', `${path} overlaps the data folder of this node`, 'data-folder')
     if ((await files.stat(path))?.isFolder === false)
       throw badInput('output', `${path} is a file; choose another folder with -o`, 'not-a-folder')
-    await files.checkMounted(path)
+    await files.checkMounted(path).catch(error => {
+      // Joining is how the user starts a missing directory again.
+      if (reasonOf(error) !== 'path-missing') throw error
+    })
     const own = new Set(
       follows.ofGroupFolders().flatMap(each => (each.groupFolder === folder.id ? each.id : []))
     )

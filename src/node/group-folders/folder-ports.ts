@@ -34,7 +34,7 @@ export interface GroupFolderPorts {
   seal(payload: Uint8Array): Promise<Uint8Array>
   /** `save` is durable. */
   store: { load(): Promise<SavedGroupFolder[]>; save(folders: readonly SavedGroupFolder[]): Promise<void> }
-  shares: Pick<Shares, 'share' | 'unshare' | 'hasId'>
+  shares: Pick<Shares, 'share' | 'unshare' | 'setPath' | 'hasId'>
   destinations: Destinations
   follows: Pick<Follows, 'addMember' | 'removeMember' | 'ofGroupFolders' | 'list'>
   files: Pick<

@@ -59,6 +59,8 @@ export class GroupFolders implements GroupFoldersApi {
   /** After the shares have loaded. */
   start(): void {
     this.#isRunning = true
+    // Earlier versions wrote no marker.
+    for (const folder of this.#joined()) void this.#turns.run('all', () => this.#directories.mark(folder))
     this.wake()
   }
 
@@ -181,20 +183,31 @@ export class GroupFolders implements GroupFoldersApi {
     )
       await shares.unshare(folder.share)
     if (own === undefined || (folder.share !== undefined && shares.hasId(folder.share))) {
-      await files.openFolder(folder.path)
+      if (own === undefined) {
+        // The directory of a joined folder is never recreated.
+        if (!(await files.stat(folder.path))) await this.#store({ ...folder, isJoined: false })
+        await files.openFolder(folder.path)
+      } else if (folder.path !== before?.path) {
+        if (yes !== true && !(await this.#directories.isMarked(folder))) await this.#refuseFiles(folder, own)
+        await shares.setPath(folder.share as string, own)
+      }
       await this.#store(folder)
     } else {
-      if (yes !== true && (await this.#directories.hasFiles(own))) {
-        const audience = isInbox ? (this.#device(creator).nickname ?? creator) : 'the group'
-        const message = `${own} already contains files, which would be shared with ${audience}; add --yes to share them, or choose another folder with -o`
-        throw conflict(message, 'existing-files')
-      }
+      if (yes !== true) await this.#refuseFiles(folder, own)
       // After a crash, the next attempt finds the same directory.
       await this.#store({ ...folder, isJoined: false, share: undefined })
       await this.#shareOwn(folder, own, yes === true)
     }
+    await this.#directories.mark(folder)
     await this.#sync()
     return await this.#view(folderNamed(id, await this.#known()))
+  }
+
+  async #refuseFiles({ isInbox, creator }: SavedGroupFolder, own: string): Promise<void> {
+    if (!(await this.#directories.hasFiles(own))) return
+    const audience = isInbox ? (this.#device(creator).nickname ?? creator) : 'the group'
+    const message = `${own} already contains files, which would be shared with ${audience}; add --yes to share them, or choose another folder with -o`
+    throw conflict(message, 'existing-files')
   }
 
   /** A failure leaves no share, and no empty directory. */
@@ -227,15 +240,15 @@ export class GroupFolders implements GroupFoldersApi {
     before: SavedGroupFolder | undefined,
     output: string | undefined
   ): Promise<SavedGroupFolder> {
-    const { membership, follows } = this.#ports
+    const { membership, follows, files } = this.#ports
     // The follows outlast a damaged list of folders.
     const followed = follows.ofGroupFolders().filter(({ groupFolder }) => groupFolder === id)
     const earlier = before?.path ?? (followed[0] && dirname(followed[0].path))
     const path =
-      (output === undefined ? earlier : undefined) ?? (await this.#directories.placeFor(name, output))
-    if (before?.isJoined && path !== before.path)
+      (output === undefined ? earlier : undefined) ?? (await this.#directories.placeFor({ id, name }, output))
+    if (before?.isJoined && path !== before.path && (await files.stat(before.path)))
       throw conflict(
-        `${name} is already joined in ${before.path}; to move it, leave it, move that directory, and join it with -o`,
+        `${name} is already joined in ${before.path}; to move it, move that directory first, or leave the folder`,
         'group-folder-place'
       )
     const subfolders =
@@ -264,7 +277,9 @@ export class GroupFolders implements GroupFoldersApi {
       const saved = this.#saved.find(({ id }) => id === follow.groupFolder)
       const share = known.find(({ id }) => id === saved?.id)?.shares.get(follow.author)
       const isOutdated =
-        this.#stateOf(follow.author, share) !== 'joined' || (share !== undefined && share !== follow.share)
+        dirname(follow.path) !== saved?.path ||
+        this.#stateOf(follow.author, share) !== 'joined' ||
+        (share !== undefined && share !== follow.share)
       if (saved?.isJoined === false || (this.#joined().some(each => each === saved) && isOutdated))
         await follows.removeMember(follow.id).catch(onError)
     }
@@ -394,7 +409,7 @@ export class GroupFolders implements GroupFoldersApi {
     const isMissing = (await files.stat(own)) === undefined
     if (share !== null && !isMissing) return undefined
     const cause = isMissing
-      ? 'is missing; move it back, or start an empty one'
+      ? "is missing; move it back, name the folder's new directory with -o, or start an empty one"
       : 'is no longer shared; share it again'
     return {
       reason: 'own-subfolder-unshared',

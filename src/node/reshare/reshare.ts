@@ -144,7 +144,7 @@ export class Reshare implements Offer, CopyObserver {
     if (!this.#root.isSame(root)) {
       if (
         root.kind === 'folder' &&
-        this.#root.isMountPoint(root) &&
+        this.#root.isReplacement(root) &&
         (await files.list(this.real)).length === 0
       )
         return await this.#onMissing('missing')

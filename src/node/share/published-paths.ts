@@ -8,7 +8,7 @@ import type { PublishedStore } from './share-ports.ts'
 /** Changes that are collected for one transaction, unless a version is due first. */
 const MAX_UNSAVED = 5_000
 
-export type WaitReason = WaitingFile['why']
+export type WaitReason = WaitingFile['why'] | 'lacking'
 
 /** In place of a cid, for a path that is known only from the hash cache. */
 export const UNKNOWN_CONTENT = ''
@@ -50,6 +50,15 @@ export class PublishedPaths {
       }
     this.#hasPublished = this.#absent.size > 0
     this.save()
+  }
+
+  /** All that are not deleted. @throws if the store cannot be read */
+  paths(): string[] {
+    const all = this.#store.load(this.#share)
+    for (const [path, cid] of this.#unsaved)
+      if (cid === null) all.delete(path)
+      else all.set(path, cid)
+    return [...all.keys()]
   }
 
   onAdded(path: string, cid: string): void {

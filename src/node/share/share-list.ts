@@ -193,14 +193,36 @@ export class ShareList {
       saved.to = before
       throw error
     } finally {
-      const { open } = this.#active.get(saved.id) ?? {}
-      if (open !== undefined) {
-        const next = this.#track(saved, open)
-        this.#ports.emit({ type: 'share:updated', share: next.view() })
-        await next.load()
-        next.changed()
-      }
+      await this.#reopen(saved)
     }
+  }
+
+  /** @throws NodeError `disk`, and the path is unchanged */
+  async move(offer: Offer, { real, kind }: RootFacts, given: string | undefined): Promise<void> {
+    const { saved } = offer
+    const before = { path: saved.path, name: saved.name, given: saved.given }
+    await this.#withdraw(offer)
+    try {
+      const taken = new Set(this.#saved.values().flatMap(other => (other === saved ? [] : [other.name])))
+      Object.assign(saved, { path: real, name: shareName(real, kind, taken), given })
+      await this.save([saved])
+      await this.compact()
+    } catch (error) {
+      Object.assign(saved, before)
+      throw error
+    } finally {
+      await this.#reopen(saved)
+    }
+  }
+
+  /** Offers a withdrawn share again, unless it was removed meanwhile. */
+  async #reopen(saved: SavedShare): Promise<void> {
+    const { open } = this.#active.get(saved.id) ?? {}
+    if (open === undefined) return
+    const next = this.#track(saved, open)
+    this.#ports.emit({ type: 'share:updated', share: next.view() })
+    await next.load()
+    next.changed()
   }
 
   /** The user has changed its settings. @throws NodeError `disk` */

@@ -65,6 +65,8 @@ export interface RootFacts {
   /** Without symlinks. */
   real: string
   inode: bigint
+  /** 0 where the file system records none. */
+  birthtimeNs?: bigint
 }
 
 /** A smaller file cannot be a group backup, and is not opened to check that. */
@@ -211,6 +213,10 @@ export interface SavedShare {
    * is where a drive was mounted.
    */
   inode?: string | undefined
+  /** Creation time of a shared folder with that inode, ns, because inode numbers are reused. */
+  born?: string | undefined
+  /** See scan/lacking-paths.ts. */
+  isLacking?: true | undefined
   /** Mount points inside that have held files. See scan/inner-disks.ts. */
   disks?: string[] | undefined
 }

@@ -55,6 +55,8 @@ export class ShareSync implements Offer {
   #folderNames: { cid: string | undefined; names: Set<string> } | undefined
   /** A private download was published because the owner has allowed it. */
   #hasReleased = false
+  /** Serves the empty folder to followers. The tree serves only folders that have files. */
+  #heldEmpty: Disposable | undefined
   #onIdle: Array<() => void> = []
 
   constructor(saved: SavedShare, ports: ShareSyncPorts) {
@@ -84,6 +86,14 @@ export class ShareSync implements Offer {
   /** Real path, once the root was found. */
   get real(): string {
     return this.#scan.root.real
+  }
+
+  /** Also while it is missing. */
+  get isFolder(): boolean {
+    const { kind } = this.#scan.root
+    return kind === undefined
+      ? this.saved.born !== undefined || this.published.hasPublished
+      : kind === 'folder'
   }
 
   async load(): Promise<void> {
@@ -149,7 +159,7 @@ export class ShareSync implements Offer {
   updateGuard(): boolean {
     const hasUnknownMarks = this.published.marks
       .values()
-      .some(({ why }) => why === 'withheld' || why === 'disk-missing')
+      .some(({ why }) => why === 'withheld' || why === 'disk-missing' || why === 'lacking')
     const isNeeded = this.#ports.ledger.doubt !== undefined || this.#hasReleased || hasUnknownMarks
     return setGuard(this.saved, isNeeded)
   }
@@ -180,7 +190,8 @@ export class ShareSync implements Offer {
     const isBlocked = ['', ...foldersAbove(path), path].some(each => this.#whyUnavailable(each) !== undefined)
     // Followers may have files that are newer than the backup, and must not take them for deleted.
     const isUnconfirmed = this.#ports.ledger.doubt === 'restored' && this.#files.awaitsConfirmation
-    const isWhole = !isUnconfirmed && this.#isSettled() && folder.isCurrent && this.#files.hashed > 0
+    const hasVersion = this.#files.hashed > 0 || this.#isEmptied()
+    const isWhole = !isUnconfirmed && this.#isSettled() && folder.isCurrent && hasVersion
     return {
       root: isWhole && !isBlocked ? folder.tree.cidAt(path) : undefined,
       unreadable: this.marksIn(path)
@@ -254,10 +265,16 @@ export class ShareSync implements Offer {
     this.changed()
   }
 
+  /** Publishes the files that a replaced top folder lacks as deleted. */
+  confirmLacking(): void {
+    if (!this.#scan.root.isMissing && this.#scan.lacking.confirm()) this.#onChange()
+  }
+
   /** Ends the work; what was announced stays so. */
   async close(): Promise<void> {
     this.#abort.abort(new Error('the share is closed'))
     this.entries.folder.close()
+    this.#holdIfEmptied()
     this.#wakeIdle()
     await this.#scan.close()
     await this.tags.close()
@@ -305,8 +322,26 @@ export class ShareSync implements Offer {
     return this.#files.pending === this.#files.late.size
   }
 
+  /** The owner has deleted every file. */
+  #isEmptied(): boolean {
+    const isEmpty = this.#files.size === 0 && this.published.marks.size === 0
+    return isEmpty && this.#scan.root.hasHeldFiles && this.#ports.ledger.doubt === undefined
+  }
+
+  #holdIfEmptied(): void {
+    const { holdings, terms } = this.#ports
+    const { tree } = this.entries.folder
+    const empty = !this.#abort.signal.aborted && this.#files.size === 0 && tree.find(tree.cid ?? '')
+    if (empty && this.#scan.root.hasHeldFiles) this.#heldEmpty ??= holdings.hold({ folders: [empty] }, terms)
+    else {
+      this.#heldEmpty?.[Symbol.dispose]()
+      this.#heldEmpty = undefined
+    }
+  }
+
   #whyUnavailable(path: string): WaitReason | undefined {
     if (this.isDiskMissing(path)) return 'disk-missing'
+    if (this.#scan.lacking.has(path) && !this.entries.folder.tree.hasFolder(path)) return 'lacking'
     const files = this.#files
     // Something is there that cannot be shared, such as a pipe or a link that leaves the share.
     const isUnshareable =
@@ -317,14 +352,15 @@ export class ShareSync implements Offer {
   #waiting(): Pick<Share, 'waiting' | 'moreWaiting'> {
     const { marks } = this.published
     const fresh = [...this.#files.late].filter(([path]) => !marks.has(path))
-    const waiting: WaitingFile[] = [
+    const all: WaitingFile[] = [
+      // The share's warning covers the lacking paths.
       ...marks
         .entries()
-        .take(MAX_WAITING)
-        .map(([path, { why }]) => ({ path, why, wasPublished: true })),
+        .flatMap(([path, { why }]) => (why === 'lacking' ? [] : [{ path, why, wasPublished: true }])),
       ...fresh.map(([path, why]) => ({ path, why, wasPublished: false }))
-    ].slice(0, MAX_WAITING)
-    return waiting.length === 0 ? {} : { waiting, moreWaiting: marks.size + fresh.length - waiting.length }
+    ]
+    const waiting = all.slice(0, MAX_WAITING)
+    return waiting.length === 0 ? {} : { waiting, moreWaiting: all.length - waiting.length }
   }
 
   #wakeIdle(): void {
@@ -337,6 +373,7 @@ export class ShareSync implements Offer {
 
   #onChange(): void {
     const { pending, late } = this.#files
+    this.#holdIfEmptied()
     this.#onProgress()
     if (pending === 0) this.#hashing.rest()
     if (pending > late.size) this.entries.folder.unsettle()

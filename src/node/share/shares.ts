@@ -8,7 +8,7 @@ import type { Problem } from '../../base/reasons.ts'
 import { reasonOf } from '../../base/reasons.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Audience, Share, SharePreview } from '../api/api.ts'
-import { NodeError } from '../api/errors.ts'
+import { conflict, NodeError } from '../api/errors.ts'
 import type { Copy } from '../placed/placed-index.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { timersOf } from '../timing/timers.ts'
@@ -76,7 +76,7 @@ export class Shares {
   readonly #ports: SharePorts
   readonly #options: SharesOptions
   readonly #queue: HashQueue
-  readonly #audienceChanges = new TaskLanes(1)
+  readonly #changes = new TaskLanes(1)
   readonly #ledger: PrivateLedger
 
   constructor(list: ShareList, ports: SharePorts & { ledger: PrivateLedger }, options: SharesOptions) {
@@ -252,8 +252,14 @@ export class Shares {
     )
   }
 
-  /** Publishes what was withheld only because the ledger was damaged or restored. @throws NodeError `disk` */
+  /**
+   * Publishes what was withheld only because the ledger was damaged or restored. Otherwise, publishes the files that replaced
+   * top folders lack as deleted: confirming a restore must not delete anything.
+   *
+   * @throws NodeError `disk`
+   */
   async confirm(): Promise<Share[]> {
+    if (this.#ledger.doubt === undefined) for (const sync of this.#own()) sync.confirmLacking()
     await this.#ledger.confirm()
     return this.list()
   }
@@ -406,10 +412,52 @@ export class Shares {
    */
   async setAudience(target: string, to: Audience): Promise<Share> {
     const { saved } = await this.#find(target)
-    return await this.#audienceChanges.run(saved.id, async () => {
+    return await this.#changes.run(saved.id, async () => {
       if (to === 'lan') await this.#ports.useLan()
       await this.#list.setAudience(await this.#find(saved.id), to)
       return (await this.#find(saved.id)).view()
+    })
+  }
+
+  /**
+   * Continues a share at another path, with the same id and terms.
+   *
+   * @param target - its id or former path
+   * @throws NodeError `not-found`; `conflict` for a group folder; otherwise as `share`, and the share is unchanged
+   */
+  async move(target: string, path: string): Promise<Share> {
+    const { destinations } = this.#ports
+    const old = this.#list.get(target)?.real ?? (await destinations.realPath(target))
+    const groupFolder = destinations.groupFolderName(old) ?? destinations.groupFolderName(dirname(old))
+    if (groupFolder !== undefined)
+      throw conflict(
+        `${old} belongs to a group folder; move its whole directory, and run: p2pnode group folder join "${groupFolder}" -o DIRECTORY`,
+        'group-folder-place'
+      )
+    const share = await this.setPath((await this.#find(target)).saved.id, path)
+    return old !== share.path && this.configured.has(old) ? { ...share, configured: true } : share
+  }
+
+  /** As `move`, also for the subfolder of a group folder. */
+  setPath(id: string, path: string): Promise<Share> {
+    return this.#changes.run(id, async () => {
+      const root = await shareable(path, this.#ports.scanner, this.#options.dataFolder)
+      const sync = await this.#find(id)
+      if (!(sync instanceof ShareSync))
+        throw refusal(`${sync.real} is a download; to share it from its new place: p2pnode share PATH`)
+      if (sync.isFolder !== (root.kind === 'folder'))
+        throw refusal(`${path} is a ${root.kind}, unlike the share ${sync.real}`)
+      this.#refuseOverlap(
+        path,
+        root.real,
+        this.#own().filter(other => other !== sync)
+      )
+      await this.#ledger.copyPaths(sync.real, root.real)
+      for (const { real, saved } of this.#list.all('download'))
+        if (containsReal(root.real, real)) await this.#list.remove(saved)
+      await this.#list.move(sync, root, resolve(path) === root.real ? undefined : resolve(path))
+      await this.#updateIncluding()
+      return (await this.#find(id)).view()
     })
   }
 

@@ -19,7 +19,7 @@ export const FEED_NAMES = { public: 'feed', restricted: 'dossier followed' }
 export const FEED_FOLDERS = ['sub', 'Sub', 'x', 'moved', 'moved/deeper', 'at 10:30']
 /** They collide with one another, with a conflict's copy, and as file and folder. */
 export const FEED_PATHS = ['a.txt', 'A.txt', 'a (2).txt', 'b.txt', 'x', 'x/inside', 'sub/c', 'sub/日本 é']
-/** Never changed, since an empty share publishes no version. */
+/** Never changed, so that the share always has a file. */
 const ANCHOR = 'anchor'
 /** Only the editor changes its copy, so that the other follower can serve every file. */
 export const [MIRROR, EDITOR] = HOLDERS as [number, number]

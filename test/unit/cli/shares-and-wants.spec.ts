@@ -96,7 +96,10 @@ describe('commands for shares and wants', () => {
     assert.doesNotMatch((await command('share /other/music')).err, /followers/)
     Object.assign(old, { state: 'paused' })
     assert.doesNotMatch((await command('share /films')).err, /followers/)
-    assert.match((await command('share /new/music')).err, RegExp(`followers .* p2pnode unshare ${old.id}`))
+    assert.match(
+      (await command('share /new/music')).err,
+      RegExp(`followers: .* p2pnode share --moved ${old.id}`)
+    )
   })
 
   it('share --to some says who can find it', async () => {

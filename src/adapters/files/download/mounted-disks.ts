@@ -1,11 +1,12 @@
 /**
  * Remembers the mount points of disks that downloads were written to. When such a disk is unmounted, its mount point is an ordinary
- * folder: files written there would fill another disk, and be hidden once this one is back.
+ * folder: files written there would fill another disk, and be hidden once this one is back. A missing shared folder is treated alike.
  */
 import { readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import * as z from 'zod'
 import { NodeError } from '../../../node/api/errors.ts'
+import type { TopFolder } from '../../../node/destinations.ts'
 import { containsReal } from '../../../node/share/share-refusals.ts'
 import { isHungDisk } from '../../os/disk-gate.ts'
 import { realpath, stat } from '../../os/user-fs.ts'
@@ -19,12 +20,17 @@ export class MountedDisks {
   readonly #file: string
   readonly #list: JsonList<{ path: string }>
   readonly #onError: (error: unknown) => void
+  readonly #topFolders: () => TopFolder[]
   #known: Promise<string[]> | undefined
-  /** The path that was checked last, unless it is on one of the known disks. */
+  /** The path that was checked last, unless it is on one of the known disks or in a top folder. */
   #unwatched: string | undefined
 
   /** @param file - `<data>/disks.json` */
-  constructor(file: string, options: StateFileOptions & { onError(error: unknown): void }) {
+  constructor(
+    file: string,
+    options: StateFileOptions & { onError(error: unknown): void; topFolders?(): TopFolder[] }
+  ) {
+    this.#topFolders = options.topFolders ?? (() => [])
     this.#file = file
     this.#onError = options.onError
     this.#list = new JsonList(
@@ -37,11 +43,15 @@ export class MountedDisks {
   /** Call it before writing at `path`. @throws NodeError `disk` with `isAway` */
   async check(path: string): Promise<void> {
     // Any other problem with the path is reported by the write itself.
-    const away = await this.#missingDisk(path).catch(cause => {
+    const away = await this.#missingPlace(path).catch(cause => {
       if (!isHungDisk(cause)) return this.#onError(cause)
       throw new NodeError({ code: 'disk', message: cause.message, isAway: true }, { cause })
     })
     if (away === undefined) return
+    if (typeof away !== 'string') {
+      const message = `the shared folder ${away.path} is missing; put it back, or run: ${away.advice}`
+      throw new NodeError({ code: 'disk', reason: 'path-missing', message, isAway: true })
+    }
     // Reload next time: the user may follow the advice.
     this.#known = undefined
     const message = `the disk at ${away} is not mounted (if it is gone for good, delete ${this.#file})`
@@ -53,7 +63,8 @@ export class MountedDisks {
     if (path !== this.#unwatched) await this.check(path)
   }
 
-  async #missingDisk(path: string): Promise<string | undefined> {
+  /** A mount point or a top folder. */
+  async #missingPlace(path: string): Promise<string | TopFolder | undefined> {
     this.#unwatched = undefined
     this.#known ??= this.#list.load().then(disks => disks.map(disk => disk.path))
     const [known, { real, existing }] = await Promise.all([this.#known, resolveExisting(path)])
@@ -61,8 +72,9 @@ export class MountedDisks {
     const away = known.find(disk => containsReal(disk, real) && !containsReal(disk, mount))
     if (away === undefined && !known.includes(mount) && dirname(mount) !== mount)
       await this.#remember(mount, known)
-    if (!known.some(disk => containsReal(disk, real))) this.#unwatched = path
-    return away
+    const tops = this.#topFolders().filter(top => containsReal(top.path, real))
+    if (tops.length === 0 && !known.some(disk => containsReal(disk, real))) this.#unwatched = path
+    return away ?? tops.find(top => !containsReal(top.path, existing))
   }
 
   async #remember(mount: string, known: string[]): Promise<void> {

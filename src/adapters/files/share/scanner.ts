@@ -39,7 +39,12 @@ export class Scanner implements ShareScanner {
       const stats = await stat(real, { bigint: true })
       if (!stats.isFile() && !stats.isDirectory()) return 'special'
       await access(real, stats.isFile() ? constants.R_OK : constants.R_OK | constants.X_OK)
-      return { kind: stats.isFile() ? 'file' : 'folder', real, inode: stats.ino }
+      return {
+        kind: stats.isFile() ? 'file' : 'folder',
+        real,
+        inode: stats.ino,
+        birthtimeNs: stats.birthtimeNs
+      }
     } catch (error) {
       return isMissing(error) ? 'missing' : 'unreadable'
     }

@@ -29,6 +29,8 @@ const SHARE = z.object({
   given: z.string().min(1).optional(),
   missingSince: z.number().optional(),
   inode: z.string().optional(),
+  born: z.string().optional(),
+  isLacking: z.literal(true).optional(),
   disks: z.array(z.string()).optional()
 })
 

@@ -3,7 +3,7 @@
  * about each file. No record belongs to a share, so it does not matter whether the share or the download came first.
  */
 
-import { basename, dirname, join } from 'node:path'
+import { basename, dirname, join, relative } from 'node:path'
 import type { Clock } from '../../../base/ports.ts'
 import type { Problem } from '../../../base/reasons.ts'
 import { NodeError } from '../../api/errors.ts'
@@ -244,6 +244,13 @@ export class PrivateLedger {
   /** The paths at and below a real path. */
   pathsWithin(folder: string): PrivatePath[] {
     return this.#paths.within(folder)
+  }
+
+  /** A folder was moved or copied: its private paths are private there too. @throws NodeError `disk` */
+  copyPaths(from: string, to: string): Promise<void> {
+    return this.#addMissing(
+      this.pathsWithin(from).map(record => ({ ...record, path: join(to, relative(from, record.path)) }))
+    )
   }
 
   /** The records at some paths of a share, or in all of it, that end when nothing is left there. */

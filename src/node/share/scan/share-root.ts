@@ -27,6 +27,10 @@ export function missingRoot(how: 'missing' | 'unreadable' | 'special'): ShareErr
     : { path: '', message: 'it cannot be read' }
 }
 
+function bornOf({ kind, birthtimeNs = 0n }: RootFacts): string | undefined {
+  return kind === 'folder' ? String(birthtimeNs) : undefined
+}
+
 export class ShareRoot {
   readonly #saved: SavedShare
   readonly #ports: RootPorts
@@ -64,7 +68,13 @@ export class ShareRoot {
   }
 
   isSame(root: RootFacts): boolean {
-    return !this.isMissing && root.inode === this.#facts?.inode && root.real === this.#facts.real
+    const known = this.#facts
+    return (
+      !this.isMissing &&
+      root.inode === known?.inode &&
+      root.real === known.real &&
+      bornOf(root) === bornOf(known)
+    )
   }
 
   /** Whether another one is there now, or none any more, or one again. */
@@ -73,9 +83,15 @@ export class ShareRoot {
     return typeof root === 'string' ? !this.isMissing : !this.isSame(root)
   }
 
-  /** Where a drive was mounted, an empty folder is left when it goes. */
-  isMountPoint(empty: RootFacts): boolean {
-    return this.#saved.inode !== undefined && this.#saved.inode !== String(empty.inode)
+  /** Whether the files were in another directory. An unmounted drive, for example, leaves an empty one. */
+  isReplacement(folder: RootFacts): boolean {
+    const { inode, born = bornOf(folder) } = this.#saved
+    return inode !== undefined && (inode !== String(folder.inode) || born !== bornOf(folder))
+  }
+
+  /** This very directory has held files of the share. */
+  get hasHeldFiles(): boolean {
+    return this.#saved.born !== undefined && this.#facts !== undefined && !this.isReplacement(this.#facts)
   }
 
   /** It was looked through. */
@@ -83,8 +99,11 @@ export class ShareRoot {
     this.#facts = root
     this.#missingSince = undefined
     const inode = hasFiles ? await this.#folderInode(root) : this.#saved.inode
-    if (this.#saved.inode === inode && this.#saved.missingSince === undefined) return
+    const born = hasFiles ? bornOf(root) : this.#saved.born
+    if (this.#saved.inode === inode && this.#saved.born === born && this.#saved.missingSince === undefined)
+      return
     this.#saved.inode = inode
+    this.#saved.born = born
     this.#saved.missingSince = undefined
     this.#ports.onSaved()
   }
@@ -108,7 +127,7 @@ export class ShareRoot {
   /** Whether a file is missing from the very folder that it lay in. Of a folder none can tell: it may be a drive. */
   async isDeleted(): Promise<boolean> {
     const folder = await this.#ports.scanner.inspect(dirname(this.#saved.path))
-    return typeof folder !== 'string' && !this.isMountPoint(folder)
+    return typeof folder !== 'string' && !this.isReplacement(folder)
   }
 
   /** Of the folder that the files lie in: the root, or that of a file. */

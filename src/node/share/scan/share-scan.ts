@@ -22,6 +22,7 @@ import type {
 } from '../share-ports.ts'
 import { pathInside } from '../share-refusals.ts'
 import { InnerDisks } from './inner-disks.ts'
+import { LackingPaths } from './lacking-paths.ts'
 import { missingRoot, type RootPorts, ShareRoot } from './share-root.ts'
 import { ShareWatching } from './share-watching.ts'
 
@@ -44,6 +45,7 @@ export class ShareScan {
   readonly #entries: ShareEntries
   readonly root: ShareRoot
   readonly disks: InnerDisks
+  readonly lacking: LackingPaths
   readonly #watching: ShareWatching
   /** Of the last look at everything. */
   #remarks: string[] = []
@@ -62,6 +64,7 @@ export class ShareScan {
     this.#entries = entries
     this.root = new ShareRoot(share.saved, ports)
     this.disks = new InnerDisks(share.saved, ports)
+    this.lacking = new LackingPaths(share.saved, ports.onSaved)
     this.#watching = new ShareWatching(ports.watcher, inside => this.changed(inside))
   }
 
@@ -80,7 +83,8 @@ export class ShareScan {
 
   /** What its owner may want to know of the share as a whole. */
   get notes(): Pick<Share, 'remarks' | 'warning' | 'reason'> {
-    return { remarks: this.#remarks, ...this.#watching.notes }
+    const { warning } = this.lacking
+    return { remarks: this.#remarks, ...(warning === undefined ? this.#watching.notes : { warning }) }
   }
 
   /** Something changed: at these paths inside, or anywhere. */
@@ -170,6 +174,8 @@ export class ShareScan {
     if (!isSame || !this.#watching.isWhole || this.#isWatchStale) await this.#watching.turnTo(root.real)
     this.#isWatchStale = false
     const scan = ++this.#number
+    const isReplaced = root.kind === 'folder' && this.root.isReplacement(root)
+    const published = isReplaced || (saved.isLacking && !isSame) ? this.#share.published.paths() : undefined
     files.deadLinks.clear()
     let isEmpty = true
     let cleared = false
@@ -184,8 +190,9 @@ export class ShareScan {
       isEmpty = false
       this.#take(found, scan)
     }
-    if (isEmpty && root.kind === 'folder' && this.root.isMountPoint(root))
-      return await this.#onMissing('missing')
+    if (isEmpty && isReplaced) return await this.#onMissing('missing')
+    if (published !== undefined)
+      this.lacking.compare(published, path => files.get(path)?.scan === scan || files.hasError(path))
     if (!cleared) files.clearErrors()
     this.#remarks = remarks
     await this.root.onFound(root, files.size > 0)
@@ -212,6 +219,7 @@ export class ShareScan {
       for await (const found of this.#ports.scanner.scan(root.real, options))
         if (found.kind !== 'remark') this.#take(found, scan)
     })
+    await this.root.onFound(root, files.size > 0)
     await this.#removeUnseen(this.#knownAt(scope), scan)
     await this.#dropUnprotected(scope)
     onChange()
@@ -305,6 +313,7 @@ export class ShareScan {
       return
     }
     this.disks.onFile(found.path)
+    this.lacking.onFile(found.path)
     this.#hashing.add(
       files.add(found.path, this.#placeOf(found), found.file, scan, this.#ports.ledger.arrivals)
     )

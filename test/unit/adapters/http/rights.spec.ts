@@ -29,6 +29,7 @@ const LEAST: Record<string, (typeof ROLES)[number] | 'all'> = {
   'DELETE /api/v1/shares/:id': 'admin',
   'POST /api/v1/shares/scan': 'admin',
   'POST /api/v1/shares/preview': 'admin',
+  'POST /api/v1/shares/:id/move': 'admin',
   'POST /api/v1/shares/forget-disk': 'admin',
   'POST /api/v1/shares/confirm': 'admin',
   'POST /api/v1/shares/pause': 'admin',
