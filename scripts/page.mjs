@@ -28,6 +28,13 @@ const { metafile } = await build({
   chunkNames: 'parts/[name]-[hash]'
 })
 await build({ ...common, entryPoints: { reference: 'src/page/reference/main.tsx' } })
+// The upload page also has to work on a guest's old phone.
+await build({
+  ...common,
+  entryPoints: { upload: 'src/page/phone/main.ts' },
+  format: 'iife',
+  target: 'es2018'
+})
 cpSync('src/page/reference/reference.html', 'dist/page/reference.html')
 for (const file of ['index.html', 'icon.svg']) cpSync(`src/page/${file}`, `dist/page/${file}`)
 writeFileSync('dist/page/LICENSES.txt', licences(Object.keys(metafile.inputs)))

@@ -38,15 +38,13 @@ const POLICY = [
 ].join('; ')
 
 /** @param folder - where the built page lies; that of this package when undefined */
-export function addPage(app: Api, folder = join(dirname(packageJson()), 'dist', 'page')): void {
+export function addPage(app: Api, folder = builtFolder()): void {
   for (const [path, file, type] of FILES) {
     app.get(path, { schema: { hide: true } as object }, async (request, reply) => {
       const { part } = request.params as { part?: string }
       if (part !== undefined && !PART.test(part))
         throw new HttpError('not-found', 'no such file in the web interface')
-      const body = await readFile(join(folder, file, part ?? '')).catch(cause => {
-        throw new HttpError('not-found', 'the page is not built: run `npm run build:page`', { cause })
-      })
+      const body = await readPageFile(join(file, part ?? ''), folder)
       const isSmall = /\bgzip\b/.test(String(request.headers['accept-encoding']))
       if (isSmall) reply.header('content-encoding', 'gzip')
       return reply
@@ -62,6 +60,12 @@ export function addPage(app: Api, folder = join(dirname(packageJson()), 'dist', 
   }
 }
 
-function packageJson(): string {
-  return nodeModule.findPackageJSON(import.meta.url) as string
+export function readPageFile(path: string, folder = builtFolder()): Promise<Buffer> {
+  return readFile(join(folder, path)).catch(cause => {
+    throw new HttpError('not-found', 'the page is not built: run `npm run build:page`', { cause })
+  })
+}
+
+function builtFolder(): string {
+  return join(dirname(nodeModule.findPackageJSON(import.meta.url) as string), 'dist', 'page')
 }

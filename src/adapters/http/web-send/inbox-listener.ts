@@ -3,12 +3,13 @@
  * `GET paused`. See docs/reference/sending.md.
  */
 import type { FastifyInstance } from 'fastify'
+import type { UploadFailure } from '../../../node/api/upload-words.ts'
 import type { InboxListener, WebInbox } from '../../../node/receive/receive-ports.ts'
 import { REQUEST_TIMEOUT_MS } from '../constants.ts'
 import { InboxUploads } from './inbox-uploads.ts'
 import { languageOf } from './phone-page.ts'
 import { listenSecretly } from './secret-listener.ts'
-import { UPLOAD_POLICY, type UploadFailure, uploadPage } from './upload-page.ts'
+import { uploadPage } from './upload-page.ts'
 
 const MAX_CONNECTIONS = 128
 /** The upload is incomplete, and continues at the offset in the response. */
@@ -39,13 +40,14 @@ function addRoutes(app: FastifyInstance, inbox: WebInbox): void {
   app.addContentTypeParser('*', (_request, _body, done) => done(null))
   app.addHook('onRequest', async (_, reply) => void reply.header('cache-control', 'no-store'))
   app.get('/:path', async (request, reply) => {
-    reply.header('content-security-policy', UPLOAD_POLICY).type('text/html; charset=utf-8')
-    return uploadPage(
+    const { html, policy } = await uploadPage(
       inbox.nickname,
       await inbox.audience(),
       languageOf(request.headers['accept-language'] ?? ''),
       inbox.remainingMs()
     )
+    reply.header('content-security-policy', policy).type('text/html; charset=utf-8')
+    return html
   })
   app.get('/:path/paused', ({ query }) => uploads.paused(query) ?? {})
   app.route<{ Params: { id: string } }>({

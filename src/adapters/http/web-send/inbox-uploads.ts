@@ -6,10 +6,10 @@ import { crc32 } from 'node:zlib'
 import * as z from 'zod'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { badInput, NodeError } from '../../../node/api/errors.ts'
+import type { UploadFailure } from '../../../node/api/upload-words.ts'
 import type { ResumableUpload, SavedUpload, WebInbox } from '../../../node/receive/receive-ports.ts'
 import { HttpError } from '../errors.ts'
 import { transientChunks } from '../page/file-routes.ts'
-import type { UploadFailure } from './upload-page.ts'
 
 /** Characters. Longer than any file system allows; a saved name is shortened to 255 bytes. */
 const MAX_NAME_LENGTH = 1_024

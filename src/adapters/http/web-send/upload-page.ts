@@ -1,118 +1,11 @@
 /**
  * What somebody sees who scans the QR code of `receive`: a file picker, a text field, and the progress of each upload.
  */
+
+import { UPLOAD_WORDS } from '../../../node/api/upload-words.ts'
 import { EXPIRY_GRACE_MS, type UploadAudience } from '../../../node/receive/receive-ports.ts'
+import { readPageFile } from '../page/page-files.ts'
 import { asText, BASE_STYLE, type Language, phonePage, policyFor } from './phone-page.ts'
-import { UPLOAD_SCRIPT } from './upload-script.ts'
-
-const ENGLISH = {
-  title: 'Send to',
-  addTo: 'Add to',
-  audience: {
-    group: 'Everyone in {name} can get the files and texts that you send here.',
-    inbox: '{name} receives the files and texts that you send here.',
-    share:
-      'The files and texts that you send here go into a shared folder. Everyone with access to it can get them.'
-  },
-  converted:
-    'An iPhone or iPad may convert photos and videos before sending them, which can lower their quality or remove their date. Check the copies before you delete the originals.',
-  choose: 'Choose files',
-  text: 'Or send a text',
-  sendText: 'Send text',
-  needsScript: 'This page needs JavaScript.',
-  waiting: 'Waiting',
-  saving: 'Saving',
-  saved: 'Saved',
-  savedAs: 'Saved as',
-  retry: 'Retry',
-  full: 'Not saved: the disk of the computer is full. Free some space there, then retry.',
-  unmounted: 'Not saved: the disk is not connected to the computer.',
-  disk: 'Not saved: the computer cannot write to its disk.',
-  busy: 'Not saved: too many uploads are in progress.',
-  limit: 'Not saved: this page has reached its limit of files. Ask for a new address.',
-  name: 'Not saved: the name is empty or too long.',
-  broken: 'Not saved: the upload was interrupted.',
-  stopped: 'Not saved: the computer has stopped receiving.',
-  expired: 'Not saved: this address has expired. Ask for a new one.',
-  unconfirmed: 'Not confirmed: this address has expired. Ask for a new one and send the file again.',
-  chooseFolder: 'Choose a folder',
-  retryAll: 'Retry all',
-  there: 'Already on the computer',
-  thereAs: 'Already on the computer as',
-  savedCount: '{n} of {total} on the computer.',
-  failedCount: 'Failed: {n}.',
-  omittedCount: 'Left out: {n}.',
-  offline:
-    'The connection was lost, or the computer has stopped receiving. Keep this page open: it continues when the computer is back.',
-  hasExpired: 'This address has expired. To send more, ask for a new one.',
-  folder: 'Folder',
-  item: 'Dropped item',
-  unreadable: 'Left out: it cannot be read. Check that it is on this device, and choose it again.',
-  emptyFolder: 'Left out: the folder is empty.',
-  hidden: 'Left out: it is hidden. To send it, choose it directly.'
-}
-
-/** Why an upload failed. The phone gets no message of the node, which would name local paths. */
-export type UploadFailure =
-  | 'full'
-  | 'unmounted'
-  | 'disk'
-  | 'busy'
-  | 'limit'
-  | 'name'
-  | 'broken'
-  | 'stopped'
-  | 'expired'
-
-const WORDS: Record<Language, typeof ENGLISH> = {
-  en: ENGLISH,
-  es: {
-    title: 'Enviar a',
-    addTo: 'Añadir a',
-    audience: {
-      group: 'Todos en {name} pueden recibir los archivos y textos que envíes aquí.',
-      inbox: '{name} recibe los archivos y textos que envíes aquí.',
-      share:
-        'Los archivos y textos que envíes aquí van a una carpeta compartida. Cualquiera con acceso a ella puede obtenerlos.'
-    },
-    converted:
-      'Un iPhone o iPad puede convertir las fotos y los vídeos antes de enviarlos, lo que puede reducir su calidad o quitarles la fecha. Comprueba las copias antes de borrar los originales.',
-    choose: 'Elegir archivos',
-    text: 'O envía un texto',
-    sendText: 'Enviar texto',
-    needsScript: 'Esta página necesita JavaScript.',
-    waiting: 'En espera',
-    saving: 'Guardando',
-    saved: 'Guardado',
-    savedAs: 'Guardado como',
-    retry: 'Reintentar',
-    full: 'No se guardó: el disco del ordenador está lleno. Libera espacio en él y reintenta.',
-    unmounted: 'No se guardó: el disco no está conectado al ordenador.',
-    disk: 'No se guardó: el ordenador no puede escribir en su disco.',
-    busy: 'No se guardó: hay demasiados envíos en curso.',
-    limit: 'No se guardó: esta página alcanzó su límite de archivos. Pide una dirección nueva.',
-    name: 'No se guardó: el nombre está vacío o es demasiado largo.',
-    broken: 'No se guardó: el envío se interrumpió.',
-    stopped: 'No se guardó: el ordenador dejó de recibir.',
-    expired: 'No se guardó: esta dirección ha caducado. Pide una nueva.',
-    unconfirmed: 'Sin confirmar: esta dirección ha caducado. Pide una nueva y vuelve a enviar el archivo.',
-    chooseFolder: 'Elegir una carpeta',
-    retryAll: 'Reintentar todos',
-    there: 'Ya estaba en el ordenador',
-    thereAs: 'Ya estaba en el ordenador como',
-    savedCount: '{n} de {total} en el ordenador.',
-    failedCount: 'Con error: {n}.',
-    omittedCount: 'Omitidos: {n}.',
-    offline:
-      'Se perdió la conexión o el ordenador dejó de recibir. Deja esta página abierta: continuará cuando el ordenador vuelva.',
-    hasExpired: 'Esta dirección ha caducado. Para enviar más, pide una nueva.',
-    folder: 'Carpeta',
-    item: 'Elemento arrastrado',
-    unreadable: 'Omitido: no se puede leer. Comprueba que está en este dispositivo y vuelve a elegirlo.',
-    emptyFolder: 'Omitido: la carpeta está vacía.',
-    hidden: 'Omitido: está oculto. Para enviarlo, elígelo directamente.'
-  }
-}
 
 const STYLE = `${BASE_STYLE}
 body { padding: 24px }
@@ -137,15 +30,15 @@ progress { accent-color: CanvasText }
 @media (prefers-color-scheme: dark) { .failed, .omitted { color: #ffb4ab } }
 `
 
-export const UPLOAD_POLICY = policyFor(STYLE, UPLOAD_SCRIPT)
-
-export function uploadPage(
+/** @returns the page, and its content security policy */
+export async function uploadPage(
   nickname: string,
   audience: UploadAudience | undefined,
   language: Language,
   remainingMs: number
-): string {
-  const words = WORDS[language]
+): Promise<{ html: string; policy: string }> {
+  const script = String(await readPageFile('upload.js'))
+  const words = UPLOAD_WORDS[language]
   const folder = audience?.kind === 'share' ? undefined : audience
   const [action, name] = folder ? [words.addTo, folder.name] : [words.title, nickname]
   const recipient = `<bdi>${asText(folder?.recipient ?? '')}</bdi>`
@@ -165,6 +58,7 @@ ${audience ? `<p><b>${words.audience[audience.kind].replace('{name}', () => reci
 <textarea id="text" rows="3" required></textarea>
 <button>${words.sendText}</button>
 </form>
-<script>${UPLOAD_SCRIPT}</script>`
-  return phonePage({ language, title: `${action} ${name}`, style: STYLE, body })
+<script>${script}</script>`
+  const html = phonePage({ language, title: `${action} ${name}`, style: STYLE, body })
+  return { html, policy: policyFor(STYLE, script) }
 }
