@@ -171,6 +171,11 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
     await page.getByRole('button', { name: 'plan.txt' }).press('Enter')
     assert.equal(await page.getByRole('dialog').getByRole('textbox').inputValue(), 'plan')
 
+    await page.goto(`${ana.api}/#/shares`)
+    await page.getByRole('link', { name: 'Holiday · node1' }).waitFor()
+    await page.getByRole('link', { name: 'Holiday', exact: true }).press('Enter')
+    await page.getByRole('button', { name: '20.jpg' }).waitFor()
+
     await using spanish = await openPage(browser, ana, faults, { locale: 'es-ES' })
     await spanish.goto(url)
     await spanish.locator('.tabs').getByText('Miembros').waitFor()
@@ -247,8 +252,8 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
       const options = `-f lavfi -i testsrc=s=160x120:d=1 -f lavfi -i sine=d=1 -pix_fmt yuv420p -c:v libx265 -tag:v hvc1
         -movflags use_metadata_tags -metadata com.apple.quicktime.creationdate=2022-06-15T12:00:00+0100`
       execFileSync('ffmpeg', [...options.split(/\s+/), film], { stdio: 'ignore' })
-      await writeFiles(await openAlbum(page, 'Films'), { 'film.mp4': await readFile(film), 'a.heic': 'heic' })
-      await page.getByRole('button', { name: 'film.mp4' }).press('Enter')
+      await writeFiles(await openAlbum(page, 'Films'), { 'film.mp4': await readFile(film) })
+      await page.getByRole('button', { name: 'film.mp4' }).click()
       const viewer = page.getByRole('dialog')
       await viewer.getByRole('button', { name: /play/i }).press('Enter')
       await viewer.locator('video').waitFor()

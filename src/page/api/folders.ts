@@ -5,7 +5,7 @@ import { computed, effect, type Signal, signal } from '@preact/signals'
 import type { Arrival, Follow } from '../../node/api/api.ts'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { ask, isAdmin } from './client.ts'
-import { arrivalChanges, folderChanges, follows, status } from './live.ts'
+import { arrivalChanges, folderChanges, follows, shownName, status } from './live.ts'
 import { newestSetter } from './newest.ts'
 
 /** Shortest interval between two reads of a list, ms. */
@@ -21,6 +21,18 @@ export const ownFollows = computed(() => follows.value.filter(({ groupFolder }) 
 export const hasFolders = computed(
   () => isAdmin.value && (isMember.value || follows.value.length + groupFolders.value.length > 0)
 )
+
+/** The subfolders of group folders, by path. Each is named after its group folder, and another member's also after its author. */
+export const groupSubfolders = computed(() => {
+  const found = new Map<string | null | undefined, { place: string; name: string }>()
+  for (const { id, name, own, members } of groupFolders.value) {
+    const place = `group-folder:${id}`
+    if (own !== null) found.set(own.path, { place, name })
+    for (const member of members)
+      if (member.path !== null) found.set(member.path, { place, name: `${name} · ${shownName(member)}` })
+  }
+  return found
+})
 
 export function needsDecision({ conflicts, state }: Follow): boolean {
   return conflicts.length > 0 || state === 'needs-confirmation'

@@ -77,7 +77,7 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
   useRefresh(pager, place)
   const listing = pager.listing.value
   const isMostlyPictures =
-    listing === undefined || listing.counts.files === 0 ? undefined : hasMostlyPictures(listing)
+    listing === undefined || listing.counts.files === 0 ? undefined : hasMostlyPictures(listing, isGroupRoot)
   useEffect(() => setSuitsGrid(earlier => earlier ?? isMostlyPictures), [isMostlyPictures])
   const isGrid = isGroupRoot
     ? isAlbum
@@ -222,8 +222,11 @@ function useRefresh(pager: Pager, place: string): void {
   }, [pager, version, scanning])
 }
 
-function hasMostlyPictures({ counts: { image, video, files, folders } }: Listing): boolean {
-  return image > 0 && 2 * (image + video) > files + folders
+function hasMostlyPictures(
+  { counts: { image, video, files, folders } }: Listing,
+  isGroupRoot: boolean
+): boolean {
+  return (image > 0 || isGroupRoot) && 2 * (image + video) > files + folders
 }
 
 function isPeer(place: string): boolean {

@@ -5,6 +5,7 @@
 import { useState } from 'preact/hooks'
 import type { Share } from '../../node/api/api.ts'
 import { ask, isAdmin, isViewer } from '../api/client.ts'
+import { groupSubfolders } from '../api/folders.ts'
 import { nameOf, shares, status } from '../api/live.ts'
 import { type Explanation, explain, explainMessage } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
@@ -127,11 +128,13 @@ export function MyShares() {
 function ShareRow({ share }: { share: Share }) {
   const w = words.value
   const [said, setSaid] = useState<Explanation>('')
-  const { id, name, path, files, bytes, cid, state, progress, warning, remarks } = share
+  const { id, path, files, bytes, cid, state, progress, warning, remarks } = share
+  const album = groupSubfolders.value.get(path)
+  const { name } = album ?? share
   const attempt = (work: Promise<unknown>): void => {
     work.catch(error => setSaid(explain(error)))
   }
-  const isFile = (files === 1 || (files === 0 && state === 'paused')) && labelOf(name) !== ''
+  const isFile = !album && (files === 1 || (files === 0 && state === 'paused')) && labelOf(name) !== ''
   const mayOrder =
     cid !== null &&
     share.to === 'all' &&
@@ -164,7 +167,7 @@ function ShareRow({ share }: { share: Share }) {
       <Badge kind={isFile ? 'other' : 'folder'} label={labelOf(name)} />
       <div class="what">
         <b title={path}>
-          <BrowseLink at="shares" path={isFile ? '' : name}>
+          <BrowseLink at={album?.place ?? 'shares'} path={album || isFile ? '' : name}>
             <bdi>{name}</bdi>
           </BrowseLink>
         </b>
@@ -276,7 +279,8 @@ function stateOf({ state, files, bytes, hashed, pending, progress }: Share, w: t
 
 function Audience({ share, onError }: { share: Share; onError(message: Explanation): void }) {
   const w = words.value
-  const { id, name, to } = share
+  const { id, to } = share
+  const { name } = groupSubfolders.value.get(share.path) ?? share
   const one = typeof to !== 'string' && to.length === 1 ? to[0] : undefined
   const current = typeof to === 'string' ? to : (one ?? 'some')
   const change = async (select: HTMLSelectElement): Promise<void> => {

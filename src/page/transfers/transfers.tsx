@@ -5,6 +5,7 @@
 import { useState } from 'preact/hooks'
 import type { Download, Upload } from '../../node/api/api.ts'
 import { ApiError, ask, checkTicket, isAdmin, isViewer, ticket } from '../api/client.ts'
+import { groupSubfolders } from '../api/folders.ts'
 import {
   downloads,
   forget,
@@ -104,7 +105,8 @@ export function Transfers() {
 
 function DownloadRow({ download }: { download: Download }) {
   const w = words.value
-  const { id, name, state, readOnly } = download
+  const { id, state, readOnly } = download
+  const { name } = groupSubfolders.value.get(download.path) ?? download
   const isFolder = download.isFolder === true
   const end = async (): Promise<void> => {
     await ask('DELETE /downloads/:id', { params: { id } })
