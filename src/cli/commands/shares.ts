@@ -250,7 +250,7 @@ async function warnOfMoved({ out }: Context, node: ApiClient, added: readonly Sh
   for (const { id, path, state } of shares)
     if (state === 'paused' && added.some(each => each.id !== id && basename(each.path) === basename(path)))
       out.warn(
-        t`${safe(path)} is shared but cannot be found. If you moved it, keep its followers: unshare the new path, and run: p2pnode share --moved ${id} PATH`
+        t`${safe(path)} is shared but cannot be found. If you moved it and want to keep its followers, unshare the new path and run: p2pnode share --moved ${id} PATH`
       )
 }
 

@@ -116,8 +116,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'peers on trusted LANs': 'los pares de las LAN de confianza',
   'nothing was shared: {} does not exist; to choose who gets a share, use --to, as in: p2pnode share PATH --to {}':
     'no se compartió nada: {} no existe; para elegir los destinatarios usa --to, como en: p2pnode share RUTA --to {}',
-  '{} is shared but cannot be found. If you moved it, keep its followers: unshare the new path, and run: p2pnode share --moved {} PATH':
-    '{} está compartida pero no se encuentra. Si la moviste, conserva sus seguidores: deja de compartir la ruta nueva y ejecuta: p2pnode share --moved {} RUTA',
+  '{} is shared but cannot be found. If you moved it and want to keep its followers, unshare the new path and run: p2pnode share --moved {} PATH':
+    '{} está compartida pero no se encuentra. Si la moviste y quieres conservar sus seguidores, deja de compartir la ruta nueva y ejecuta: p2pnode share --moved {} RUTA',
   'the copies of {} are public; to delete them: p2pnode replicas --drop {}':
     'las copias de {} son públicas; para borrarlas: p2pnode replicas --drop {}',
   'this peer is still scanning or changing its files, so the list may be incomplete':

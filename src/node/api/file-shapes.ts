@@ -30,7 +30,7 @@ export const addFileQuerySchema = z.object({
     .max(MAX_PARAM_LENGTH)
     .optional()
     .meta({
-      description: 'the id of a group folder that gets the file instead; administrators only',
+      description: 'the id of a group folder to add the file to instead; administrators only',
       examples: ['5f2c9a']
     }),
   modified: z.coerce

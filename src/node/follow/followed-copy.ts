@@ -231,7 +231,7 @@ export class FollowedCopy implements CopyObserver {
   async #resolveKept(copy: Copy, keep: 'mine' | 'theirs'): Promise<void> {
     const { files, placed } = this.#ports
     if (keep === 'mine')
-      throw badInput('keep', 'these files are kept already; to discard them, use --keep theirs')
+      throw badInput('keep', 'these files are already kept; to discard them, use --keep theirs')
     for (const row of placed.withState(copy.id, ['kept']).filter(isRescued)) {
       const path = join(copy.root, placeOf(row))
       const old = await this.#oldFile(copy, path)

@@ -120,7 +120,7 @@ export class Receives {
     if (own?.share == null)
       throw new NodeError({
         code: 'not-found',
-        message: `this device does not add to the group folder ${id}`
+        message: `this device does not contribute to the group folder ${id}`
       })
     if ((await scanner.inspect(own.path)) === 'missing')
       throw new NodeError({ code: 'not-found', reason: 'path-missing', message: `${own.path} was not found` })

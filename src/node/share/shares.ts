@@ -444,7 +444,7 @@ export class Shares {
       const root = await shareable(path, this.#ports.scanner, this.#options.dataFolder)
       const sync = await this.#find(id)
       if (!(sync instanceof ShareSync))
-        throw refusal(`${sync.real} is a download; to share it from its new place: p2pnode share PATH`)
+        throw refusal(`${sync.real} is a download; to share it from its new path, run: p2pnode share PATH`)
       if (sync.isFolder !== (root.kind === 'folder'))
         throw refusal(`${path} is a ${root.kind}, unlike the share ${sync.real}`)
       this.#refuseOverlap(
