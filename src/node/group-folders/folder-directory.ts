@@ -20,7 +20,8 @@ export function subfolderOf({ path, subfolders }: SavedGroupFolder, peer: PeerKe
 
 /** An empty, hidden directory that identifies a group folder under any name. */
 function markerOf(folder: Pick<SavedGroupFolder, 'id' | 'path'>): string {
-  return join(folder.path, `.p2pnode-folder-${shortFolderId(folder)}`)
+  const marker = `.p2pnode-folder-${shortFolderId(folder)}`
+  return join(folder.path, marker)
 }
 
 export class FolderDirectories {
