@@ -98,7 +98,7 @@ describe('commands for shares and wants', () => {
     assert.doesNotMatch((await command('share /films')).err, /followers/)
     assert.match(
       (await command('share /new/music')).err,
-      RegExp(`followers: .* p2pnode share --moved ${old.id}`)
+      RegExp(`followers, .* p2pnode share --moved ${old.id}`)
     )
   })
 
