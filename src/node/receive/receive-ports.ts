@@ -33,7 +33,7 @@ export interface ResumableUpload {
   append(bytes: AsyncIterable<Uint8Array>): Promise<void>
 }
 
-/** Who else gets the uploads. `name` is of the group folder, and `recipient` of its group or of the creator of an inbox. */
+/** The audience of the uploads. `name` is the group folder's name; `recipient` names its group, or the creator of an inbox. */
 export type UploadAudience = { kind: 'group' | 'inbox'; name: string; recipient: string } | { kind: 'share' }
 
 /** Where a browser uploads to. */

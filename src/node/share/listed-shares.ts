@@ -1,5 +1,5 @@
 /**
- * Which shares a listing shows to whom. It is decided anew for every page.
+ * Selects the shares that a requester may list. Access is checked for every page.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { ListedShare } from './entries/folder-pages.ts'

@@ -22,7 +22,7 @@ export interface Offer {
   readonly listing: ListingState
   /** It has all its entries, or has been away for too long. */
   readonly isKnown: boolean
-  /** Peers are told only of its top folder. */
+  /** Peers see only its top folder. */
   readonly isUnlisted?: boolean
   view(): Share
   /** Reads what earlier runs have stored. */

@@ -45,7 +45,7 @@ describe('OwnHistory', () => {
     for (const state of ['a', 'c']) assert.ok(!knows(await start().record('s', state, 12), lost), state)
   })
 
-  it('starts anew after a move', async () => {
+  it('resets the history after a move', async () => {
     const run = start()
     const before = await run.record('s', 'a', 10)
     path = '/elsewhere'
