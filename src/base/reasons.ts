@@ -74,6 +74,11 @@ export const REASONS = [
   'not-in-backup',
   'share-suspended',
   'contains-downloads',
+  'folder-replaced',
+  'different-kind',
+  // Groups
+  'invalid-backup',
+  'device-online',
   // Group folders
   'not-in-group',
   'unknown-group-folder',

@@ -26,6 +26,7 @@ import type { Problem } from '../base/reasons.ts'
 import { conflict, nodeStops } from '../node/api/errors.ts'
 import type { GroupBackup, RestoredGroup, RestoreOptions } from '../node/api/group-shapes.ts'
 import { GroupRequests } from '../node/group/group-requests.ts'
+import { GroupTrash } from '../node/group/group-trash.ts'
 import { groupTopic } from '../node/group/internet-option.ts'
 import { Membership, type MembershipChange } from '../node/group/membership.ts'
 import { Roster } from '../node/group/roster.ts'
@@ -237,6 +238,14 @@ export function createGroup(base: Base): Feature & { isChanging(): boolean } {
     },
     onError
   })
+  const groupTrash = new GroupTrash({
+    folders: () => node().groupFolders.list(),
+    files: base.files,
+    scan: (share, signal) => base.shares.scan(share, { signal }),
+    clock: context.clock,
+    onChange: () => events.emit({ type: 'group-folders:changed' }),
+    onError
+  })
   const switching = (): Problem[] =>
     requests.activity === undefined
       ? []
@@ -247,7 +256,7 @@ export function createGroup(base: Base): Feature & { isChanging(): boolean } {
           }
         ]
   return {
-    api: { group: requests },
+    api: { group: requests, groupTrash },
     on: { group: onChange },
     services: { protocols: [twins], peers: [{ stop: () => stopped.abort(nodeStops()) }] },
     warnings: () => [

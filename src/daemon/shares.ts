@@ -146,7 +146,7 @@ export function createShares({ context, network, catalog, transfer, offers }: Co
       ...apiOf(shares, 'list'),
       shares: () => shares.list(),
       moveShare: (target, path) => shares.move(target, path),
-      confirmShares: () => shares.confirm(),
+      confirmShares: target => shares.confirm(target),
       previewShare: (path, options) => shares.preview(path, options)
     },
     services: {

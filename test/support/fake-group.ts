@@ -12,6 +12,7 @@ export const fakeGroup: GroupApi = {
   join: async () => ({ ...group, isReached: true }),
   members: async () => [member],
   remove: async () => ({ ...member, isRemoved: true }),
+  hide: async peerId => ({ peerId, nickname: null, isConnected: false, isOnline: false, isHidden: true }),
   backup: async path => ({ ...group, path, peerId: 'peer' }),
   restore: async () => ({ ...group, peerId: 'peer', createdAt: 0, shares: [], skippedShares: [] }),
   leave: async () => group

@@ -54,6 +54,7 @@ export class FakeNode implements NodeApi {
   }
   readonly access = fakeAccess
   readonly group = fakeGroup
+  readonly groupTrash = { add: async () => ({ paths: [] }), restore: async () => ({ paths: [] }) }
   readonly replicas = new FakeReplicas()
   readonly drops: DropsApi = {
     async *open() {

@@ -22,7 +22,7 @@ const signal = new AbortController().signal
 const REFUSED =
   `addFile addValues addWant aggregate browse connect get list openContent resume resumeHashing scan search
   confirmShares moveShare selectFiles send setAudience share access.trustLan access.unblock dht.closest dht.providers drops.share follows.add
-  follows.confirm follows.decline follows.resolve groupFolders.create groupFolders.join groupFolders.move
+  follows.confirm follows.decline follows.resolve groupFolders.create groupFolders.join groupFolders.move groupTrash.restore
   replicas.drop replicas.handOver replicas.put replicas.restore`.split(/\s+/)
 
 function methodsOf(api: object, prefix = ''): Array<[string, (...args: unknown[]) => unknown]> {

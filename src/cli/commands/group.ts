@@ -1,5 +1,5 @@
 /**
- * Private groups: group, and group create, internet, invite, join, members, remove, backup, restore, leave.
+ * Private groups: group, and group create, internet, invite, join, members, hide, remove, backup, restore, leave.
  */
 import type { Command } from 'commander'
 import { dhtName } from '../../base/rendezvous-nodes.ts'
@@ -77,6 +77,10 @@ export function addGroupCommands(program: Command, run: Runner): void {
     .command('members')
     .description('list invitations, their devices, and which are online')
     .action(run(members))
+  group
+    .command('hide <device>')
+    .description("hide a replaced device from this node's lists, until it is online again")
+    .action(run(hide))
   group
     .command('remove <label>')
     .description('revoke an invitation, and disconnect its devices; takes any name that group members prints')
@@ -253,15 +257,28 @@ async function notePaused({ client, out }: Context): Promise<void> {
 
 async function members({ client, out }: Context): Promise<void> {
   const list = await (await client()).ask('GET /group/members')
-  const devicesOf = ({ devices }: GroupMember): string =>
-    devices.map(device => `${peerName(device)} (${presenceText(device, Date.now())})`).join(', ') ||
-    t`none seen`
+  const devicesOf = ({ devices }: GroupMember): string => {
+    const names = devices.flatMap(device =>
+      device.isHidden ? [] : `${peerName(device)} (${presenceText(device, Date.now())})`
+    )
+    if (names.length < devices.length) names.push(t`${devices.length - names.length} hidden`)
+    return names.join(', ') || t`none seen`
+  }
   out.table(list, list.members, [
     { title: 'INVITATION', of: invitationName },
     { title: 'STATE', of: stateOf },
     { title: 'DEVICES', of: devicesOf },
     { title: 'ID', of: ({ id }) => shortId(id) }
   ])
+}
+
+async function hide({ client, out }: Context, device: string): Promise<void> {
+  const hidden = await (await client()).ask('POST /group/hide', { body: { device } })
+  out.result(
+    hidden,
+    () =>
+      `${t`${safe(peerName(hidden))} is hidden until it is online again; it keeps its access, and its files stay`}\n`
+  )
 }
 
 function invitationName({ label, id }: GroupMember): string {

@@ -83,7 +83,7 @@ async function otherMembers(
   const listed = new Set([self, ...connected.map(({ peerId }) => peerId)])
   const { members } = await node.ask('GET /group/members')
   return members.flatMap(({ isRemoved, devices }) =>
-    isRemoved ? [] : devices.filter(({ peerId }) => !listed.has(peerId))
+    isRemoved ? [] : devices.filter(({ peerId, isHidden }) => !isHidden && !listed.has(peerId))
   )
 }
 

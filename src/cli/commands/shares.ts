@@ -227,7 +227,7 @@ async function move(
     typed === undefined ||
     (more[0] ?? to ?? dryRun ?? withSecrets ?? withPrivate ?? includeReceived ?? tags) !== undefined
   )
-    throw new CliError('usage', '--moved changes only the path of one share: p2pnode share --moved OLD NEW')
+    throw new CliError('usage', t`--moved changes only the path of one share: p2pnode share --moved OLD NEW`)
   const node = await client()
   const [id, path] = [await pathOf(node, old, world), typedPath('path', typed, world)]
   const isHome = await holdsHome(path, world.home)

@@ -116,6 +116,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'peers on trusted LANs': 'los pares de las LAN de confianza',
   'nothing was shared: {} does not exist; to choose who gets a share, use --to, as in: p2pnode share PATH --to {}':
     'no se compartió nada: {} no existe; para elegir los destinatarios usa --to, como en: p2pnode share RUTA --to {}',
+  '--moved changes only the path of one share: p2pnode share --moved OLD NEW':
+    '--moved solo cambia la ruta de un elemento compartido: p2pnode share --moved ANTERIOR NUEVA',
   '{} is shared but cannot be found. If you moved it and want to keep its followers, unshare the new path and run: p2pnode share --moved {} PATH':
     '{} está compartida pero no se encuentra. Si la moviste y quieres conservar sus seguidores, deja de compartir la ruta nueva y ejecuta: p2pnode share --moved {} RUTA',
   'the copies of {} are public; to delete them: p2pnode replicas --drop {}':
@@ -401,6 +403,9 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'este nodo no ha visto ningún dispositivo con esa invitación; para ver qué invitación usa cada dispositivo, ejecuta: p2pnode group members',
   'this node has seen {} with that invitation': 'este nodo ha visto {} con esa invitación',
   '{} device': '{} dispositivo',
+  '{} hidden': '{} sin mostrar',
+  '{} is hidden until it is online again; it keeps its access, and its files stay':
+    '{} queda oculto hasta que vuelva a estar en línea; conserva su acceso, y sus archivos se mantienen',
   '{} devices': '{} dispositivos',
   'no member could be reached, so the invitation is not confirmed yet; the node keeps trying':
     'no se pudo contactar con ningún miembro, así que la invitación aún no está confirmada; el nodo sigue intentándolo',

@@ -8,7 +8,7 @@ import type { AccessApi } from './access-shapes.ts'
 import type { Arrival } from './arrival-shapes.ts'
 import type { FollowsApi } from './follow-shapes.ts'
 import type { GroupFoldersApi } from './group-folder-shapes.ts'
-import type { GroupApi } from './group-shapes.ts'
+import type { GroupApi, GroupTrashApi } from './group-shapes.ts'
 import type { BrowseSummary, Listing, ListingRequest, SelectedFile, Selection } from './listing-shapes.ts'
 import type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
 import type {
@@ -249,7 +249,7 @@ export interface DropShareOptions {
 /** Uploaded files that stay private until they are shared or sent. */
 export interface DropsApi {
   /** Yields the id of a new drop. When `signal` aborts, whatever was not shared is deleted. */
-  open(options: { signal: AbortSignal }): AsyncIterable<DropEvent>
+  open(options: { signal: AbortSignal }, resume?: string): AsyncIterable<DropEvent>
   /** `item`: path of the top-level file or folder, for `send`. */
   add(id: string, file: FileToAdd, options: { signal: AbortSignal }): Promise<AddedFile & { item: string }>
   /** Makes a share of each top-level file or folder. */
@@ -293,6 +293,7 @@ export interface NodeApi {
   readonly access: AccessApi
   readonly follows: FollowsApi
   readonly groupFolders: GroupFoldersApi
+  readonly groupTrash: GroupTrashApi
   readonly group: GroupApi
   readonly settings: SettingsApi
   /** Applies saved settings. Downloads resume; sends and other running calls end. Event streams continue. */
@@ -326,8 +327,12 @@ export interface NodeApi {
   moveShare(target: string, path: string): Promise<Share>
   /** Declares the disk that was mounted at `path`, inside a share, gone for good: followers delete its files. */
   forgetDisk(path: string): Promise<Share>
-  /** After a restore, or damage to the list of private downloads: publishes the files that were withheld for that reason. */
-  confirmShares(): Promise<Share[]>
+  /**
+   * After a restore, or damage to the list of private downloads: publishes the files that were withheld for that reason.
+   *
+   * @param replaced - a share whose top folder was replaced: publishes only its deletions instead
+   */
+  confirmShares(replaced?: string): Promise<Share[]>
   /** What this node serves besides its shares. */
   served(): Promise<Served>
   /** Looks for changes in one share or in all. Resolves when they are hashed. */

@@ -64,6 +64,12 @@ export const groupRemoveQuerySchema = z.object({
     .optional()
     .meta({ description: 'proceed even if a last copy would become unreachable' })
 })
+export const groupHideSchema = z.strictObject({
+  device: groupMemberParamsSchema.shape.label.meta({
+    description: 'its name or PeerId',
+    examples: ['ana~7f3k']
+  })
+})
 export const groupPreviewBodySchema = z.strictObject({ link })
 export const groupJoinSchema = z.strictObject({ link, force })
 export const groupLeaveSchema = z.strictObject({ force }).nullish()
@@ -166,6 +172,21 @@ export const groupPreviewSchema = z.object({
 })
 export type GroupPreview = z.infer<typeof groupPreviewSchema>
 
+export const groupDeviceSchema = z.object({
+  peerId: z.string(),
+  nickname: z.string().nullable(),
+  isConnected: z.boolean(),
+  /** Connected to this node, or to a member that this node can reach. */
+  isOnline: z.boolean(),
+  /** Of a device that is offline: ms since the epoch. Absent if it is unknown. */
+  lastSeenAt: z.number().optional(),
+  /** That it shares with all members, once it has said so. */
+  files: z.number().optional(),
+  /** The command line and the page do not list it. */
+  isHidden: z.literal(true).optional()
+})
+export type GroupDevice = z.infer<typeof groupDeviceSchema>
+
 export const groupMemberSchema = z
   .object({
     /** Of the invitation. */
@@ -180,19 +201,7 @@ export const groupMemberSchema = z
     /** Only in the response to a removal: this node's puts that no other holder has. Without `hasOriginal`, they are out of reach. */
     lastCopies: z.array(z.object({ cid: z.string(), name: z.string(), hasOriginal: z.boolean() })).optional(),
     /** Including this node, and devices that only other members have met. */
-    devices: z.array(
-      z.object({
-        peerId: z.string(),
-        nickname: z.string().nullable(),
-        isConnected: z.boolean(),
-        /** Connected to this node, or to a member that this node can reach. */
-        isOnline: z.boolean(),
-        /** Of a device that is offline: ms since the epoch. Absent if it is unknown. */
-        lastSeenAt: z.number().optional(),
-        /** That it shares with all members, once it has said so. */
-        files: z.number().optional()
-      })
-    )
+    devices: z.array(groupDeviceSchema)
   })
   .meta({ id: 'GroupMember' })
 export type GroupMember = z.infer<typeof groupMemberSchema>
@@ -220,10 +229,27 @@ export interface GroupApi {
   members(): Promise<GroupMember[]>
   /** Founder only. Revokes an invitation, by its label, its id or one of its devices, and waits briefly for members to confirm. */
   remove(label: string, options?: SwitchOptions): Promise<GroupMember>
+  /** Marks an offline device as hidden on this node, until it is online again. It stays a member. */
+  hide(device: string): Promise<GroupDevice>
   /** Writes the identity, the group and the list of shares to a private file. `force` replaces an existing one. */
   backup(path: string, options?: { force?: boolean | undefined }): Promise<GroupBackup>
   /** Takes the identity and the group from such a file. The node's PeerId changes. */
   restore(path: string, options?: RestoreOptions): Promise<RestoredGroup>
   /** Returns to the open network with nothing shared. Resolves with the group that was left. */
   leave(options?: SwitchOptions): Promise<Group>
+}
+
+export const trashPathsSchema = z.strictObject({
+  paths: z
+    .array(z.string().min(1).max(MAX_PARAM_LENGTH))
+    .meta({ description: 'files, relative to the group folder', examples: [['ana/lake.jpg']] })
+})
+export type TrashPaths = z.infer<typeof trashPathsSchema>
+
+/** Paths are relative to a group folder, as in its listing. Both methods resolve with the new paths. */
+export interface GroupTrashApi {
+  /** Moves files of this device's subfolder to its trash: all of them, or none. */
+  add(folder: string, paths: readonly string[]): Promise<TrashPaths>
+  /** Takes the result of `add`. A file whose name has been taken gets a numbered one. */
+  restore(folder: string, paths: readonly string[]): Promise<TrashPaths>
 }

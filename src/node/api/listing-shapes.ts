@@ -102,7 +102,9 @@ const listingItemSchema = z
     target: z.string().nullable(),
     restricted: z.literal(true).optional(),
     /** Of a file in a group folder. There, `modified` is when a photo was taken, if it says so. */
-    author: z.object({ peerId: z.string(), name: z.string() }).optional()
+    author: z.object({ peerId: z.string(), name: z.string() }).optional(),
+    /** Of a file in a group folder: differs after each change, which `target` and `modified` may not. */
+    version: z.string().optional()
   })
   .meta({ id: 'ListingItem' })
 export type ListingItem = z.infer<typeof listingItemSchema>

@@ -206,7 +206,8 @@ export const OPERATIONS = {
   },
   'POST /shares/confirm': {
     summary: 'publishes what is withheld after a restore, or damage to the list of private downloads',
-    call: ['wait, reveals', 'confirmShares'],
+    call: ['wait, reveals', 'confirmShares', 'body.id'],
+    body: requests.confirmSharesBodySchema,
     ...shareList
   },
   'POST /shares/pause': { summary: 'pauses hashing', call: ['now', 'pauseHashing'], ...shareList },
@@ -474,7 +475,8 @@ export const OPERATIONS = {
   },
   'POST /drops': {
     summary: 'opens a private upload area, while the client stays connected',
-    call: ['stream', 'drops.open', 'options'],
+    call: ['stream', 'drops.open', 'options', 'query.resume'],
+    query: requests.dropQuerySchema,
     role: 'user',
     events: shapes.dropEventSchema
   },
@@ -589,6 +591,12 @@ export const OPERATIONS = {
     query: group.groupRemoveQuerySchema,
     output: group.groupMemberSchema
   },
+  'POST /group/hide': {
+    summary: "hides an offline device from this node's lists, until it is online again",
+    call: ['wait', 'group.hide', 'body.device'],
+    body: group.groupHideSchema,
+    output: group.groupDeviceSchema
+  },
   'GET /group/folders': {
     summary: 'the group folders that this device has joined or could join',
     call: ['wait', 'groupFolders.list'],
@@ -620,6 +628,20 @@ export const OPERATIONS = {
     params: folders.groupFolderParamsSchema,
     body: folders.groupFolderMoveSchema,
     output: folders.movedStraysSchema
+  },
+  'POST /group/folders/:id/trash': {
+    summary: "moves files of this device's subfolder to its trash",
+    call: ['wait', 'groupTrash.add', 'params.id', 'body.paths'],
+    params: folders.groupFolderParamsSchema,
+    body: group.trashPathsSchema,
+    output: group.trashPathsSchema
+  },
+  'POST /group/folders/:id/untrash': {
+    summary: 'takes files out of that trash, and overwrites nothing',
+    call: ['wait, reveals', 'groupTrash.restore', 'params.id', 'body.paths'],
+    params: folders.groupFolderParamsSchema,
+    body: group.trashPathsSchema,
+    output: group.trashPathsSchema
   },
   'POST /group/backup': {
     summary: 'writes the identity and the group to a private file on this machine',

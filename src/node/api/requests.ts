@@ -466,3 +466,25 @@ export const eventsQuerySchema = z.object({
       examples: [1_767_225_600_017]
     })
 })
+
+export const confirmSharesBodySchema = z
+  .strictObject({
+    id: z
+      .string()
+      .min(1)
+      .max(MAX_PARAM_LENGTH)
+      .optional()
+      .meta({ description: 'publish only the deletions in the replaced folder of this share' })
+  })
+  .nullish()
+
+export const dropQuerySchema = z.object({
+  resume: z
+    .string()
+    .max(64)
+    .optional()
+    .meta({
+      description: 'the id of a drop to keep open instead, after its stream broke during an upload',
+      examples: ['5f2c9a']
+    })
+})

@@ -16,6 +16,8 @@ export interface GroupState {
   removals: Uint8Array[]
   /** Oldest first. */
   devices: Array<{ peer: PeerKey; invitation: PeerKey }>
+  /** Offline devices that the user does not want listed. */
+  hidden?: PeerKey[] | undefined
   founder?: { secret: Uint8Array; invitations: Array<{ id: PeerKey; label: string }> } | undefined
   /** Absent if the group has never used a DHT. */
   internet?: InternetState | undefined

@@ -13,9 +13,11 @@ import {
   type Group,
   type GroupApi,
   type GroupBackup,
+  type GroupDevice,
   type GroupMember,
   type GroupPreview,
   groupCreateSchema,
+  groupHideSchema,
   groupLabelSchema,
   groupMemberParamsSchema,
   type Invitation,
@@ -30,7 +32,7 @@ import { timeLimit } from '../timing/time-limit.ts'
 import type { GroupState } from './group-ports.ts'
 import { type InternetState, internetUse, invitedTo, rendezvousSecret } from './internet-option.ts'
 import { Membership } from './membership.ts'
-import { namedMember } from './named-member.ts'
+import { namedMember, offlineDevice } from './named-member.ts'
 import type { Roster } from './roster.ts'
 import type { Statements } from './statements.ts'
 
@@ -265,7 +267,7 @@ export class GroupRequests implements GroupApi {
     const { self, nicknameOf, filesOf } = this.#ports
     const membership = this.#membership()
     const roster = this.#ports.roster()
-    const { founder, devices } = membership.state
+    const { founder, devices, hidden } = membership.state
     const labels = new Map(founder?.invitations.map(({ id, label }) => [id, label]))
     const seen = Map.groupBy(devices, ({ invitation }) => invitation)
     const members = [...new Set([...labels.keys(), ...seen.keys()])].map(id => ({
@@ -280,7 +282,8 @@ export class GroupRequests implements GroupApi {
           isConnected: peer === self || (membership.isMember(peer) && membership.isConnected(peer)),
           isOnline: roster.isOnline(peer),
           ...(lastSeenAt !== undefined && { lastSeenAt }),
-          ...(files !== undefined && { files })
+          ...(files !== undefined && { files }),
+          ...(hidden?.includes(peer) && { isHidden: true as const })
         }
       })
     }))
@@ -292,6 +295,18 @@ export class GroupRequests implements GroupApi {
       const confirmers = membership.confirmersOf(member.id)
       const confirmed = others.filter(({ devices }) => devices.some(({ peerId }) => confirmers.has(peerId)))
       return { ...member, confirmations: { confirmed: confirmed.length, members: others.length } }
+    })
+  }
+
+  hide(typed: string): Promise<GroupDevice> {
+    return this.#inTurn(async () => {
+      refuseInvitation('device', typed)
+      const device = offlineDevice(
+        await this.members(),
+        checked('device', groupHideSchema.shape.device, typed)
+      )
+      await this.#membership().hide(device.peerId)
+      return { ...device, isHidden: true }
     })
   }
 

@@ -196,6 +196,23 @@ export class Membership {
   }
 
   /** @throws NodeError `disk` */
+  async hide(peer: PeerKey): Promise<void> {
+    const { hidden = [] } = this.#state
+    this.#state.hidden = [...new Set([...hidden, peer])]
+    await this.save().catch(error => {
+      this.#state.hidden = hidden
+      throw error
+    })
+    for (const listener of this.#listeners) listener('devices')
+  }
+
+  unhide(isBack: (peer: PeerKey) => boolean): void {
+    if (!this.#state.hidden?.some(isBack)) return
+    this.#state.hidden = this.#state.hidden.filter(peer => !isBack(peer))
+    this.#changed('devices')
+  }
+
+  /** @throws NodeError `disk` */
   async save(): Promise<void> {
     // The folder may belong to another network by now.
     if (this.#isStopped) throw nodeStops()

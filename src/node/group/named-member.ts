@@ -1,9 +1,9 @@
 /**
- * Finds the invitation that a founder means. Pure.
+ * Finds the invitation or device that a user means. Pure.
  */
 import { peerName } from '../../typed/peer-name.ts'
 import { conflict, listed, notFound } from '../api/errors.ts'
-import type { GroupMember } from '../api/group-shapes.ts'
+import type { GroupDevice, GroupMember } from '../api/group-shapes.ts'
 
 /** `group members` prints this many characters of an invitation's id, and of a PeerId. */
 const SHORT_ID = 6
@@ -36,6 +36,23 @@ export function namedMember(members: readonly GroupMember[], typed: string, self
   )
 }
 
+/** A replaced device often has the nickname of its successor. @throws NodeError `not-found`, `conflict` */
+export function offlineDevice(members: readonly GroupMember[], typed: string): GroupDevice {
+  const named = members
+    .flatMap(({ devices }) => devices)
+    .filter(device => isIdentified(device, typed) || isSame(device.nickname, typed))
+  if (named.length === 0)
+    throw notFound(`no device is named ${typed}; see: p2pnode group members`, 'unknown-name')
+  const offline = named.filter(({ isOnline }) => !isOnline)
+  const [found, another] = offline
+  if (found === undefined) throw conflict(`${typed} is online, so it cannot be hidden`, 'device-online')
+  if (another === undefined) return found
+  throw conflict(
+    `${typed} matches several devices; use one of ${listed(offline.map(peerName))}`,
+    'ambiguous-name'
+  )
+}
+
 export function shortId(id: string): string {
   return `~${id.slice(-SHORT_ID)}`
 }
@@ -59,14 +76,24 @@ function isSame(name: string | null, typed: string): boolean {
 }
 
 function isNamed({ id, label, devices }: GroupMember, typed: string): boolean {
-  const tilde = typed.lastIndexOf('~')
-  const [name, end] = [typed.slice(0, Math.max(0, tilde)), typed.slice(tilde + 1)]
+  const [name, end] = splitName(typed)
   if (name === '' && end.length >= SHORT_ID && id.endsWith(end)) return true
-  return devices.some(({ peerId, nickname }) => {
-    const isCalled = (text: string): boolean => isSame(nickname, text)
-    if (peerId === typed || (label === null && isCalled(typed))) return true
-    // The nickname of a device is not known while it is offline.
-    const isNameRight = name === '' || nickname === null || isCalled(name)
-    return tilde >= 0 && end.length >= SHORT_PEER && peerId.endsWith(end) && isNameRight
-  })
+  return devices.some(
+    device => isIdentified(device, typed) || (label === null && isSame(device.nickname, typed))
+  )
+}
+
+function isIdentified({ peerId, nickname }: GroupDevice, typed: string): boolean {
+  const [name, end] = splitName(typed)
+  // The nickname of a device is not known while it is offline.
+  const isNameRight = name === '' || nickname === null || isSame(nickname, name)
+  return (
+    peerId === typed ||
+    (typed.includes('~') && end.length >= SHORT_PEER && peerId.endsWith(end) && isNameRight)
+  )
+}
+
+function splitName(typed: string): [name: string, end: string] {
+  const tilde = typed.lastIndexOf('~')
+  return [typed.slice(0, Math.max(0, tilde)), typed.slice(tilde + 1)]
 }

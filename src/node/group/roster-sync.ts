@@ -103,6 +103,7 @@ export class RosterSync {
       neighbours: neighbours()
     }
     if (roster.update(facts, clock.now())) this.#hasNews = true
+    membership.unhide(peer => roster.isOnline(peer))
   }
 
   /** Resolves when the neighbours have been told everything, or could not be. */

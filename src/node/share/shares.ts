@@ -256,9 +256,15 @@ export class Shares {
    * Publishes what was withheld only because the ledger was damaged or restored. Otherwise, publishes the files that replaced
    * top folders lack as deleted: confirming a restore must not delete anything.
    *
-   * @throws NodeError `disk`
+   * @param target - a share: only its deletions are published, and nothing that is withheld
+   * @throws NodeError `disk`, `not-found`
    */
-  async confirm(): Promise<Share[]> {
+  async confirm(target?: string): Promise<Share[]> {
+    if (target !== undefined) {
+      const sync = await this.#find(target)
+      if (sync instanceof ShareSync) sync.confirmLacking()
+      return this.list()
+    }
     if (this.#ledger.doubt === undefined) for (const sync of this.#own()) sync.confirmLacking()
     await this.#ledger.confirm()
     return this.list()
@@ -446,7 +452,7 @@ export class Shares {
       if (!(sync instanceof ShareSync))
         throw refusal(`${sync.real} is a download; to share it from its new path, run: p2pnode share PATH`)
       if (sync.isFolder !== (root.kind === 'folder'))
-        throw refusal(`${path} is a ${root.kind}, unlike the share ${sync.real}`)
+        throw refusal(`${path} is a ${root.kind}, unlike the share ${sync.real}`, 'different-kind')
       this.#refuseOverlap(
         path,
         root.real,

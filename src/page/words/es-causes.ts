@@ -76,6 +76,11 @@ const CAUSES: Readonly<Record<Reason, string>> = {
     'Una carpeta se compartió en otra red, o procede de una lista antigua, y no se ofrece; compártela de nuevo para ofrecerla',
   'data-folder-lost': 'La carpeta de datos se borró, se movió o se reemplazó, y el nodo se detuvo',
   'contains-downloads': 'Una carpeta que contiene la de descargas no puede incluir los archivos recibidos',
+  'folder-replaced':
+    'Una carpeta compartida se reemplazó por otra a la que le faltan archivos. Sus seguidores los conservan: vuelve a ponerlos o confirma que se eliminaron',
+  'different-kind': 'Elige una carpeta si compartías una carpeta, o un archivo si compartías un archivo',
+  'invalid-backup': 'Este archivo no es una copia de seguridad, o está dañado: elige otro',
+  'device-online': 'Ese dispositivo está en línea, así que no se puede ocultar',
   'not-in-group': 'Este nodo no pertenece a ningún grupo',
   'unknown-group-folder': 'Esa carpeta del grupo ya no existe',
   'group-folder-name': 'El grupo ya tiene una carpeta con ese nombre',

@@ -110,7 +110,11 @@ export async function readBackup(path: string): Promise<Backup> {
   }
   const [begin, end] = [text.indexOf(BEGIN), text.indexOf(END)]
   if (begin < 0)
-    throw badInput('path', `${path} is not a group backup; create one with: p2pnode group backup FILE`)
+    throw badInput(
+      'path',
+      `${path} is not a group backup; create one with: p2pnode group backup FILE`,
+      'invalid-backup'
+    )
   const body = Buffer.from(text.slice(begin + BEGIN.length, Math.max(0, end)), 'base64')
   const json = body.subarray(0, -CHECKSUM_BYTES)
   if (!checksumOf(json).equals(body.subarray(-CHECKSUM_BYTES))) throw damagedBackup(path)
@@ -123,7 +127,11 @@ export async function readBackup(path: string): Promise<Backup> {
 }
 
 export function damagedBackup(path: string): NodeError {
-  return badInput('path', `the backup ${path} is damaged or incomplete; copy it again, or use another backup`)
+  return badInput(
+    'path',
+    `the backup ${path} is damaged or incomplete; copy it again, or use another backup`,
+    'invalid-backup'
+  )
 }
 
 function checksumOf(json: Uint8Array): Buffer {

@@ -21,6 +21,7 @@ export const SAVED_GROUP = z.looseObject({
   addresses: z.array(z.string()),
   removals: z.array(bytes),
   devices: z.array(z.object({ peer: z.string(), invitation: z.string() })),
+  hidden: z.array(z.string()).optional(),
   founder: z
     .object({ secret: bytes, invitations: z.array(z.object({ id: z.string(), label: z.string() })) })
     .optional(),

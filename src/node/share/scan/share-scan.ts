@@ -84,7 +84,10 @@ export class ShareScan {
   /** What its owner may want to know of the share as a whole. */
   get notes(): Pick<Share, 'remarks' | 'warning' | 'reason'> {
     const { warning } = this.lacking
-    return { remarks: this.#remarks, ...(warning === undefined ? this.#watching.notes : { warning }) }
+    return {
+      remarks: this.#remarks,
+      ...(warning === undefined ? this.#watching.notes : { warning, reason: 'folder-replaced' })
+    }
   }
 
   /** Something changed: at these paths inside, or anywhere. */

@@ -1,0 +1,128 @@
+/**
+ * Deletes this device's files from a group folder into the trash of its subfolder, and brings them back.
+ */
+import { basename, dirname, join, relative, sep } from 'node:path'
+import type { Clock } from '../../base/ports.ts'
+import { badInput, conflict, notFound } from '../api/errors.ts'
+import type { GroupFolder } from '../api/group-folder-shapes.ts'
+import type { GroupTrashApi, TrashPaths } from '../api/group-shapes.ts'
+import type { ExpectedFile, PartFiles } from '../download/download-ports.ts'
+import { numbered } from '../download/owners.ts'
+import { TRASH_FOLDER } from '../download/placing/trash-rules.ts'
+import { folderNamed } from '../group-folders/folder-rules.ts'
+import { pathInside } from '../share/share-refusals.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+
+/** How long a response waits for listings to show the change, ms. */
+const SCAN_MS = 2_000
+
+export interface GroupTrashPorts {
+  folders(): Promise<GroupFolder[]>
+  files: Pick<PartFiles, 'lstat' | 'list' | 'move' | 'numberedName' | 'trash'>
+  scan(share: string, signal: AbortSignal): Promise<unknown>
+  clock: Clock
+  onChange(): void
+  onError(error: unknown): void
+}
+
+type OwnFile = ExpectedFile & { path: string }
+
+export class GroupTrash implements GroupTrashApi {
+  readonly #ports: GroupTrashPorts
+  readonly #turns = new TaskLanes<'all'>(1)
+
+  constructor(ports: GroupTrashPorts) {
+    this.#ports = ports
+  }
+
+  add(folder: string, paths: readonly string[]): Promise<TrashPaths> {
+    const { files, clock, onError } = this.#ports
+    return this.#change(folder, paths, async (root, found) => {
+      const at = clock.now()
+      const done: string[] = []
+      try {
+        for (const { path, ...expected } of found) {
+          if (originOf(root, path) !== undefined) throw badInput('paths', `${path} is already in the trash`)
+          const trashed = await files.trash.prepare(root, path, { at, size: expected.size })
+          if (!(await files.trash.add(root, path, { ...expected, trashed })))
+            throw conflict(`${path} is being changed; try again`, 'file-in-use')
+          done.push(trashed)
+        }
+      } catch (error) {
+        for (const trashed of done) await this.#putBack(root, trashed).catch(onError)
+        throw error
+      }
+      await files.trash.prune(root, at, at).catch(onError)
+      return done
+    })
+  }
+
+  restore(folder: string, paths: readonly string[]): Promise<TrashPaths> {
+    return this.#change(folder, paths, (root, found) =>
+      Array.fromAsync(found, ({ path }) => this.#putBack(root, path))
+    )
+  }
+
+  #change(
+    named: string,
+    paths: readonly string[],
+    move: (root: string, found: OwnFile[]) => Promise<string[]>
+  ): Promise<TrashPaths> {
+    const { folders, scan, onChange, onError } = this.#ports
+    return this.#turns.run('all', async () => {
+      const { name, own } = folderNamed(named, await folders())
+      if (own === null) throw conflict(`this device has no subfolder in ${name}`)
+      const moved = await move(
+        own.path,
+        await Array.fromAsync(new Set(paths), path => this.#find(own.path, path))
+      )
+      using limit = timeLimit(SCAN_MS)
+      if (own.share !== null) await scan(own.share, limit.signal).catch(onError)
+      onChange()
+      return { paths: moved.map(path => pathInside(dirname(own.path), path)) }
+    })
+  }
+
+  /** Follows no symlink, which could lead out of the subfolder. */
+  async #find(root: string, listed: string): Promise<OwnFile> {
+    const { files } = this.#ports
+    const [top = '', ...names] = listed.split('/')
+    const isPlain = names.every(name => name === basename(name) && !/^\.{0,2}$|\0/.test(name))
+    if (!isPlain || top.normalize() !== basename(root).normalize())
+      throw badInput('paths', `${listed} is not in your own subfolder, ${basename(root)}`)
+    let path = root
+    let facts = await files.lstat(path)
+    for (const name of names) {
+      if (facts?.kind !== 'folder') throw notFound(`${listed} was not found`, 'path-missing')
+      path = join(path, await this.#nameOnDisk(path, name))
+      facts = await files.lstat(path)
+    }
+    if (facts === undefined) throw notFound(`${listed} was not found`, 'path-missing')
+    if (facts.kind !== 'file') throw badInput('paths', `${listed} is not a regular file`)
+    return { path, stamp: facts.stamp, size: facts.size }
+  }
+
+  /** Listings use Unicode NFC, and a disk may not. */
+  async #nameOnDisk(folder: string, name: string): Promise<string> {
+    const { files } = this.#ports
+    if (await files.lstat(join(folder, name))) return name
+    return (await files.list(folder)).find(each => each.name.normalize() === name)?.name ?? name
+  }
+
+  async #putBack(root: string, trashed: string): Promise<string> {
+    const { files } = this.#ports
+    const origin = originOf(root, trashed)
+    if (origin === undefined) throw badInput('paths', `${trashed} is not in the trash`)
+    let to = origin
+    for (const names = numbered(origin, files); await files.lstat(to); ) to = names.next().value
+    await files.move(trashed, to)
+    return to
+  }
+}
+
+/** Where a file was before it went to the trash; undefined for any other. */
+function originOf(root: string, path: string): string | undefined {
+  const [top, _time, ...names] = relative(root, path).split(sep)
+  return top === TRASH_FOLDER && names.length > 0 ? join(root, ...names) : undefined
+}
