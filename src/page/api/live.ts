@@ -36,8 +36,21 @@ export const wasStopped = signal(false)
 export const status = signal<Status | undefined>(undefined)
 export const peers = signal<readonly Peer[]>([])
 export type Device = GroupMember['devices'][number]
-/** The other devices of the group, whether connected or not. */
-export const devices = signal<readonly Device[]>([])
+const members = signal<readonly GroupMember[]>([])
+/** The other devices of the group, whether connected or not, except the hidden ones. */
+export const devices = computed(() =>
+  members.value
+    .flatMap(member => (member.isRemoved ? [] : member.devices))
+    .filter(({ peerId, isHidden }) => !isHidden && peerId !== status.value?.peerId)
+)
+export const hiddenDevices = computed(
+  () =>
+    new Set(
+      members.value.flatMap(member =>
+        member.devices.flatMap(({ peerId, isHidden }) => (isHidden ? peerId : []))
+      )
+    )
+)
 export const shares = signal<readonly Share[]>([])
 export const downloads = signal<readonly Download[]>([])
 export const uploads = signal<readonly Upload[]>([])
@@ -53,6 +66,8 @@ export const groupChanges = signal(0)
 export const folderChanges = signal(0)
 /** The same for the recent arrivals. */
 export const arrivalChanges = signal(0)
+/** Dispatches an event named by a PeerId when the files of that peer have changed. */
+export const catalogChanges = new EventTarget()
 /** What a saved search has found while this page was open. */
 export const found = signal<readonly Extract<NodeEvent, { type: 'want:matched' }>[]>([])
 
@@ -80,7 +95,7 @@ let networkAt = 0
 /** By PeerId, least recently seen first. */
 const lastNames = new Map<string, string>()
 effect(() => {
-  for (const { peerId, nickname } of [...devices.value, ...peers.value]) {
+  for (const { peerId, nickname } of [...members.value.flatMap(member => member.devices), ...peers.value]) {
     if (!nickname) continue
     lastNames.delete(peerId)
     lastNames.set(peerId, nickname)
@@ -90,17 +105,10 @@ effect(() => {
 
 // The status is replaced whenever the group or the peers have changed.
 effect(() => {
-  const { group, peerId: self } = status.value ?? {}
   const set = newestSetter()
-  if (group?.isRemoved !== false) return set(devices, [])
+  if (status.value?.group?.isRemoved !== false) return set(members, [])
   ask('GET /group/members').then(
-    ({ members }) =>
-      set(
-        devices,
-        members
-          .flatMap(member => (member.isRemoved ? [] : member.devices))
-          .filter(({ peerId }) => peerId !== self)
-      ),
+    list => set(members, list.members),
     error => console.debug('the members could not be read', error)
   )
 })
@@ -247,6 +255,7 @@ function draw(): void {
       if ('share' in event && event.share.to === 'lan') isNetNews = true
       for (const events of overtaking) events.push(event)
       updateState(event)
+      if (event.type === 'catalogue:changed') catalogChanges.dispatchEvent(new Event(event.provider))
       if (event.type === 'want:matched') found.value = [...found.value, event].slice(-20)
       else if (event.type === 'replica:updated') replicaChanges.value++
       else if (event.type === 'sends:changed') sendChanges.value++

@@ -6,7 +6,7 @@ import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { folderTarget } from '../../base/hit-folders.ts'
 import type { Listing, ListingItem, ListingRequest } from '../../node/api/listing-shapes.ts'
-import { downloads, nameOf, peers, shares, status, versionOf } from '../api/live.ts'
+import { catalogChanges, downloads, nameOf, peers, shares, status, versionOf } from '../api/live.ts'
 import { FollowButton } from '../follow/follow-button.tsx'
 import { hits } from '../search/search.ts'
 import { explain } from '../ui/attempt.ts'
@@ -21,7 +21,9 @@ import { useCloseOnBack } from './close-on-back.ts'
 import { AddToFolder, GROUP_FOLDER, useGroupFolder } from './group-folder.tsx'
 import { Line, Tile } from './items.tsx'
 import { Namesakes } from './namesakes.tsx'
-import { indexOf, type Pager, usePager } from './pager.ts'
+import { indexOf, type Located, type Pager, usePager } from './pager.ts'
+import { useSelection } from './tracking.ts'
+import { DeleteButton, type Trash, TrashOutcome, useTrash } from './trash.tsx'
 import { Viewer } from './viewer.tsx'
 import { VirtualList } from './virtual-list.tsx'
 import { albumWords } from './words.ts'
@@ -75,7 +77,9 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
   const groupFolder = useGroupFolder(place, pager)
   useEffect(() => pager.want(0, 1), [pager])
   useRefresh(pager, place)
-  const listing = pager.listing.value
+  const fault = (pager.failure.value as { code?: string } | undefined)?.code
+  const isGone = fault === 'not-found'
+  const listing = isGone ? undefined : pager.listing.value
   const isMostlyPictures =
     listing === undefined || listing.counts.files === 0 ? undefined : hasMostlyPictures(listing, isGroupRoot)
   useEffect(() => setSuitsGrid(earlier => earlier ?? isMostlyPictures), [isMostlyPictures])
@@ -87,10 +91,15 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
   const otherFiles = isAlbum && listing !== undefined ? listing.counts.files - listing.total : 0
   // The controls stay, and keep the focus, while another order loads.
   const latest = useRef<Listing>(undefined)
-  latest.current = listing ?? latest.current
-  const [selected, setSelected] = useState<ReadonlyMap<string, ListingItem>>(new Map())
-  const [viewed, setViewed] = useState<{ index: number; path: string }>()
+  latest.current = isGone ? undefined : (listing ?? latest.current)
+  const [selected, setSelected] = useSelection(query, pager.revision.value)
+  const [viewed, setViewed] = useState<Located>()
   const closeViewer = useCloseOnBack(viewed !== undefined, () => setViewed(undefined))
+  const hasNoFiles = isGone || (listing !== undefined && listing.total <= listing.counts.folders)
+  useEffect(() => {
+    if (hasNoFiles) closeViewer()
+  }, [hasNoFiles])
+  const trash = useTrash(groupFolder?.id ?? '', () => pager.refresh())
   const toggle = (item: ListingItem): void => {
     const next = new Map(selected)
     if (!next.delete(item.path)) next.set(item.path, item)
@@ -98,7 +107,7 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
   }
   const play = async (track?: string): Promise<void> => {
     const tracks: ListingRequest = { place, path, kind: 'audio' }
-    onPlay({ query: tracks, index: track === undefined ? 0 : await indexOf(tracks, track) })
+    onPlay({ query: tracks, index: track === undefined ? 0 : ((await indexOf(tracks, track)) ?? 0) })
   }
   const drawn = (item: ListingItem, index: number) => {
     const props = {
@@ -107,9 +116,7 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
       isSelected: selected.has(item.path),
       onToggle: () => toggle(item),
       onOpen: () =>
-        kindOf(item.mime) === 'sound'
-          ? void play(item.path).catch(report)
-          : setViewed({ index, path: item.path })
+        kindOf(item.mime) === 'sound' ? void play(item.path).catch(report) : setViewed({ index, item })
     }
     return isGrid ? <Tile {...props} isRemote={isPeer(place)} /> : <Line {...props} />
   }
@@ -141,6 +148,7 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
               folder={folder}
               canPlay={!isAlbum && folder.counts.audio > 0}
               selected={[...selected.values()]}
+              trash={trash}
               onClear={() => setSelected(new Map())}
               onPlay={() => void play().catch(report)}
             />
@@ -154,6 +162,7 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
           />
         </div>
       )}
+      {viewed === undefined && <TrashOutcome trash={trash} />}
       {pager.failure.value !== undefined && (
         <p class="failed" role="alert">
           <span class="trouble">{explain(pager.failure.value)}</span>{' '}
@@ -162,9 +171,7 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
           </button>
         </p>
       )}
-      {(pager.failure.value as { code?: string } | undefined)?.code === 'conflict' && (
-        <Namesakes at={at} path={path} />
-      )}
+      {fault === 'conflict' && <Namesakes at={at} path={path} />}
       {listing === undefined && pager.failure.value === undefined && (
         <p class="empty" role="status">
           <Wave /> {w.folderLoading}
@@ -194,8 +201,9 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
         <Viewer
           query={query}
           start={viewed}
-          first={listing.counts.folders}
-          total={listing.total}
+          revision={pager.revision.value}
+          listing={listing}
+          trash={trash}
           isRemote={isPeer(place)}
           onClose={closeViewer}
         />
@@ -204,22 +212,33 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
   )
 }
 
-/** Lists the folder again during a scan, and after the shares, or the number of files that the peer announces, have changed. */
+/** Lists the folder again during a scan, and after the shares, or the files that the peer announces, have changed. */
 function useRefresh(pager: Pager, place: string): void {
   const version =
     place === 'shares'
       ? shares.value.map(({ cid }) => cid).join()
       : peers.value.find(({ peerId }) => peerId === place)?.files
   const listed = useRef(version)
+  const [isOutdated, setOutdated] = useState(false)
   const scanning = pager.listing.value?.incomplete === 'scanning' && pager.listing.value
   useEffect(() => {
-    if (!scanning && (version === undefined || version === listed.current)) return undefined
+    if (scanning || (version !== undefined && version !== listed.current)) setOutdated(true)
+    listed.current = version ?? listed.current
+  }, [version, scanning])
+  useEffect(() => {
+    const ended = new AbortController()
+    catalogChanges.addEventListener(place, () => setOutdated(true), { signal: ended.signal })
+    return () => ended.abort()
+  }, [place])
+  // Later changes do not postpone the listing.
+  useEffect(() => {
+    if (!isOutdated) return undefined
     const timer = setTimeout(() => {
-      listed.current = version
+      setOutdated(false)
       pager.refresh()
     }, REFRESH_MS)
     return () => clearTimeout(timer)
-  }, [pager, version, scanning])
+  }, [pager, isOutdated])
 }
 
 function hasMostlyPictures(
@@ -290,13 +309,14 @@ function Heading({
 interface ActionsProps extends Where {
   folder: Listing
   selected: readonly ListingItem[]
+  trash: Trash
   canPlay: boolean
   onClear(): void
   onPlay(): void
 }
 
 /** They apply to the selection, or else to the whole folder. */
-function Actions({ place, path, folder, selected, canPlay, onClear, onPlay }: ActionsProps) {
+function Actions({ place, path, folder, selected, trash, canPlay, onClear, onPlay }: ActionsProps) {
   const w = words.value
   const isWhole = selected.length === 0
   const wanted = isWhole ? [{ name: path.replace(/^.*\//s, ''), target: folder.target }] : selected
@@ -320,6 +340,7 @@ function Actions({ place, path, folder, selected, canPlay, onClear, onPlay }: Ac
       >
         {w.browse.zip}
       </button>
+      <DeleteButton trash={trash} items={selected} />
       {canPlay && (
         <button type="button" onClick={onPlay}>
           {w.browse.playAll}

@@ -117,12 +117,12 @@ function useThumbnail(
   tile: RefObject<Element | null>,
   isRemote: boolean
 ): string | undefined {
-  const { target, mime, size, modified } = item
+  const { target, mime, size, modified, version } = item
   const [url, setUrl] = useState<string>()
   const isShown = viewOf(mime) === 'picture' && (!isHeic(mime) || showsHeic() === true)
   useEffect(() => {
     if (target === null || !isShown) return undefined
-    const picture = { target, mime, size, modified }
+    const picture = { target, mime, size, modified, version }
     const ended = new AbortController()
     const { signal } = ended
     let made: string | undefined
@@ -153,7 +153,7 @@ function useThumbnail(
       setUrl(undefined)
       if (made !== undefined) URL.revokeObjectURL(made)
     }
-  }, [target, mime, size, modified, isShown, isRemote, tile])
+  }, [target, mime, size, modified, version, isShown, isRemote, tile])
   return url
 }
 

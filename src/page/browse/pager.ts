@@ -13,11 +13,14 @@ export class Pager {
   /** The latest response, for what it says about the whole folder. */
   readonly listing = signal<Listing | undefined>(undefined)
   readonly failure = signal<unknown>(undefined)
+  /** The number of the latest refresh that has been answered. */
+  readonly revision = signal(0)
   #query: ListingRequest
   readonly #pages = signal<ReadonlyMap<number, readonly ListingItem[]>>(new Map())
   readonly #loading = new Map<number, AbortController>()
   /** Pages that are shown until they have been fetched again. */
   #stale = new Set<number>()
+  #refreshes = 0
   #wanted: readonly number[] = []
 
   constructor(query: ListingRequest) {
@@ -42,6 +45,7 @@ export class Pager {
   }
 
   refresh(): void {
+    this.#refreshes++
     this.#stale = new Set([...this.#pages.peek().keys(), ...this.#loading.keys()])
     this.retry()
   }
@@ -76,6 +80,7 @@ export class Pager {
   async #load(page: number): Promise<void> {
     const request = new AbortController()
     this.#loading.set(page, request)
+    const refreshes = this.#refreshes
     try {
       const query = { ...this.#query, offset: page * PAGE_ITEMS, limit: PAGE_ITEMS }
       const listing = await ask('GET /listing', { query, signal: request.signal })
@@ -85,6 +90,7 @@ export class Pager {
       batch(() => {
         this.#pages.value = new Map([...kept.slice(1 - MAX_PAGES), [page, listing.items]])
         this.listing.value = listing
+        this.revision.value = Math.max(this.revision.peek(), refreshes)
       })
     } catch (error) {
       if (request.signal.aborted) return
@@ -104,12 +110,39 @@ export function usePager(query: ListingRequest, identity = query.place): Pager {
   return pager
 }
 
-/** The position of a file in a listing; 0 when it is not there any more. */
-export async function indexOf(query: ListingRequest, path: string): Promise<number> {
-  for (let offset = 0; ; offset += PAGE_ITEMS) {
-    const { items } = await ask('GET /listing', { query: { ...query, offset, limit: PAGE_ITEMS } })
-    const at = items.findIndex(item => item.path === path)
-    if (at >= 0) return offset + at
-    if (items.length < PAGE_ITEMS) return 0
+/** The position of a file in a listing; undefined when it is not there any more. */
+export async function indexOf(
+  query: ListingRequest,
+  path: string,
+  signal?: AbortSignal
+): Promise<number | undefined> {
+  return (await locate(query, new Set([path]), signal)).get(path)?.index
+}
+
+export interface Located {
+  item: ListingItem
+  index: number
+}
+
+/** Those of `paths` that a listing has. */
+export async function locate(
+  query: ListingRequest,
+  paths: ReadonlySet<string>,
+  signal?: AbortSignal
+): Promise<Map<string, Located>> {
+  const found = new Map<string, Located>()
+  for (let offset = 0, known = 0; found.size < paths.size; ) {
+    const { items, total } = await ask('GET /listing', {
+      query: { ...query, offset, limit: PAGE_ITEMS },
+      signal
+    })
+    for (const [i, item] of items.entries())
+      if (paths.has(item.path)) found.set(item.path, { item, index: offset + i })
+    // A deletion moves items into the pages that were already read.
+    if (total < known) offset = Math.max(0, offset - (known - total))
+    else if (items.length < PAGE_ITEMS) break
+    else offset += PAGE_ITEMS
+    known = total
   }
+  return found
 }

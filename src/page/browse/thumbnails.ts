@@ -26,7 +26,7 @@ const TURNS: Readonly<Record<number, readonly [number, number, number, number]>>
   8: [0, -1, 1, 0]
 }
 
-export type Picture = Pick<ListingItem, 'mime' | 'size' | 'modified'> & { target: string }
+export type Picture = Pick<ListingItem, 'mime' | 'size' | 'modified' | 'version'> & { target: string }
 
 export interface Thumbnail {
   blob: Blob
@@ -39,8 +39,8 @@ const waiting = new Set<() => void>()
 let fetches = 0
 
 export function cachedThumbnail(picture: Picture): Thumbnail | undefined {
-  const made = cache.get(keyOf(picture))
-  if (made !== undefined) setMostRecent(cache, keyOf(picture), made, MAX_CACHED)
+  const made = cache.get(versionKey(picture))
+  if (made !== undefined) setMostRecent(cache, versionKey(picture), made, MAX_CACHED)
   return made
 }
 
@@ -77,8 +77,8 @@ export function fromWhole(picture: Picture, signal: AbortSignal): Promise<Thumbn
 }
 
 /** The target of a local file stays the same when the file changes. */
-function keyOf({ target, size, modified }: Picture): string {
-  return `${size} ${modified} ${target}`
+export function versionKey({ target, size, modified, version }: Picture): string {
+  return `${size} ${modified} ${version} ${target}`
 }
 
 async function make(
@@ -90,7 +90,7 @@ async function make(
   await takeTurn(signal)
   try {
     const made = await work()
-    if (made !== undefined) setMostRecent(cache, keyOf(picture), made, MAX_CACHED)
+    if (made !== undefined) setMostRecent(cache, versionKey(picture), made, MAX_CACHED)
     return made
   } finally {
     fetches--

@@ -2,35 +2,35 @@
  * One file of a folder, large, with the way to the files before and after it.
  */
 import { useEffect, useState } from 'preact/hooks'
-import type { ListingRequest } from '../../node/api/listing-shapes.ts'
+import type { Listing, ListingRequest } from '../../node/api/listing-shapes.ts'
 import { isOwnMachine, ticket } from '../api/client.ts'
 import { explain, useAttempt } from '../ui/attempt.ts'
 import { Dialog, Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { getAll, save } from './actions.ts'
 import { View } from './file-view.tsx'
-import { indexOf, usePager } from './pager.ts'
+import type { Located } from './pager.ts'
+import { versionKey } from './thumbnails.ts'
+import { useViewed } from './tracking.ts'
+import { DeleteButton, type Trash, TrashOutcome } from './trash.tsx'
 import { albumWords } from './words.ts'
 
 interface Props {
   query: ListingRequest
-  /** Where the file was in the list when it was chosen. */
-  start: { index: number; path: string }
-  /** The index of the first file, and the number of items. */
-  first: number
-  total: number
+  /** Of the folder's pager. */
+  revision: number
+  listing: Listing
+  start: Located
+  trash: Trash
   isRemote: boolean
   onClose(): void
 }
 
-export function Viewer({ query, start, first, total, isRemote, onClose }: Props) {
+export function Viewer({ query, revision, listing, start, trash, isRemote, onClose }: Props) {
   const w = words.value
-  const pager = usePager(query)
-  const [index, setIndex] = useState(start.index)
-  const [queued, setQueued] = useState<number>()
+  const { item, number, count, failure: error, step } = useViewed(query, revision, listing, start)
+  const [queued, setQueued] = useState<string>()
   const [trouble, attempt] = useAttempt()
-  useEffect(() => pager.want(index, index + 1), [pager, index])
-  const step = (by: number): void => setIndex(now => Math.max(first, Math.min(total - 1, now + by)))
   useEffect(() => {
     const onKey = ({ key, target, altKey, metaKey }: KeyboardEvent): void => {
       if (altKey || metaKey || target instanceof HTMLMediaElement || target instanceof HTMLTextAreaElement)
@@ -40,23 +40,9 @@ export function Viewer({ query, start, first, total, isRemote, onClose }: Props)
     }
     addEventListener('keydown', onKey)
     return () => removeEventListener('keydown', onKey)
-  }, [first, total])
-  // Files may have arrived since the list was drawn.
-  const [isPlaced, setPlaced] = useState(false)
-  const listed = pager.item(index)
-  const hasMoved =
-    !isPlaced && pager.listing.value !== undefined && index === start.index && listed?.path !== start.path
-  useEffect(() => {
-    if (hasMoved)
-      attempt(
-        indexOf(query, start.path)
-          .then(at => setIndex(Math.max(first, at)))
-          .finally(() => setPlaced(true))
-      )
-  }, [hasMoved])
-  const item = hasMoved ? undefined : listed
+  }, [])
   const target = item?.target ?? undefined
-  const failure = pager.failure.value === undefined ? trouble : explain(pager.failure.value)
+  const failure = error === undefined ? trouble : explain(error)
   return (
     <Dialog title={w.preview} class="viewer" onClose={onClose}>
       <header>
@@ -71,7 +57,7 @@ export function Viewer({ query, start, first, total, isRemote, onClose }: Props)
         {item === undefined || target === undefined ? (
           failure === '' && <Wave />
         ) : (
-          <View key={target} hit={{ ...item, cid: target }} />
+          <View key={versionKey({ ...item, target })} hit={{ ...item, cid: target }} />
         )}
       </div>
       {item?.author !== undefined && (
@@ -84,19 +70,21 @@ export function Viewer({ query, start, first, total, isRemote, onClose }: Props)
           {failure}
         </p>
       )}
+      <TrashOutcome trash={trash} />
       <footer>
         <div class="acts">
-          <button type="button" data-repeats aria-disabled={index <= first} onClick={() => step(-1)}>
+          <button type="button" data-repeats aria-disabled={number <= 1} onClick={() => step(-1)}>
             {w.browse.previous}
           </button>
-          <span>{w.browse.position(index - first + 1, total - first)}</span>
-          <button type="button" data-repeats aria-disabled={index >= total - 1} onClick={() => step(1)}>
+          <span>{w.browse.position(number, count)}</span>
+          <button type="button" data-repeats aria-disabled={number >= count} onClick={() => step(1)}>
             {w.browse.next}
           </button>
         </div>
         {item !== undefined && target !== undefined && (
           <div class="acts">
             <span>{w.f.bytes(item.size)}</span>
+            <DeleteButton trash={trash} items={[item]} />
             {!(isRemote && isOwnMachine) && (
               <button type="button" onClick={() => attempt(ticket(target).then(save))}>
                 {w.browse.save}
@@ -106,10 +94,10 @@ export function Viewer({ query, start, first, total, isRemote, onClose }: Props)
               <button
                 type="button"
                 class="main"
-                aria-disabled={queued === index}
-                onClick={() => queued !== index && attempt(getAll([item]).then(() => setQueued(index)))}
+                aria-disabled={queued === target}
+                onClick={() => queued !== target && attempt(getAll([item]).then(() => setQueued(target)))}
               >
-                {queued === index ? w.browse.added : w.get}
+                {queued === target ? w.browse.added : w.get}
               </button>
             )}
           </div>

@@ -16,7 +16,12 @@ const en = {
   heic: 'This browser cannot show HEIC photos, the format of iPhones. Save the photo and open it in a photo app, or use Safari.',
   noVideo:
     'This browser cannot show the picture of this video. Phones often record in HEVC, which not every browser supports. Save the video and open it in a video player.',
-  noHeic: 'No preview'
+  noHeic: 'No preview',
+  delete: 'Delete',
+  deleteOwn: (n: number) => `Delete mine (${number(n)})`,
+  deleted: (n: number) => `Moved ${words.value.files(n)} to the trash.`,
+  undo: 'Undo',
+  restored: (n: number) => `Restored ${words.value.files(n)}.`
 }
 
 const es: typeof en = {
@@ -29,7 +34,12 @@ const es: typeof en = {
   heic: 'Este navegador no puede mostrar fotos HEIC, el formato de los iPhone. Guarda la foto y ábrela en una aplicación de fotos, o usa Safari.',
   noVideo:
     'Este navegador no puede mostrar la imagen de este vídeo. Los móviles suelen grabar en HEVC, que no todos los navegadores admiten. Guarda el vídeo y ábrelo en un reproductor.',
-  noHeic: 'Sin vista previa'
+  noHeic: 'Sin vista previa',
+  delete: 'Eliminar',
+  deleteOwn: n => `Eliminar los míos (${number(n)})`,
+  deleted: n => `Has movido ${words.value.files(n)} a la papelera.`,
+  undo: 'Deshacer',
+  restored: n => `Has recuperado ${words.value.files(n)}.`
 }
 
 const LANGUAGES: Readonly<Record<string, typeof en>> = { en, es }

@@ -18,7 +18,7 @@ export function Backup({ group }: { group: Group }) {
   return (
     <section>
       <h2>{w.backupTitle}</h2>
-      <p>{w.backupHelp}</p>
+      <p>{group.isFounder ? w.backupHelp : w.backupMember}</p>
       <button type="button" aria-haspopup="dialog" onClick={() => setPicking(true)}>
         {w.backup}
       </button>

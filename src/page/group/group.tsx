@@ -1,6 +1,7 @@
 /**
  * Group: which network is this node in, and who else is?
  */
+
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { Group } from '../../node/api/group-shapes.ts'
 import { ask, isAdmin } from '../api/client.ts'
@@ -14,6 +15,7 @@ import { Internet } from './internet.tsx'
 import { InviteMember } from './invite-member.tsx'
 import { Join } from './join.tsx'
 import { Members } from './members.tsx'
+import { Restore } from './restore.tsx'
 import { Exposed, Switch } from './switch.tsx'
 
 export function GroupView() {
@@ -45,9 +47,15 @@ export function GroupView() {
       {isAdmin.value && (!isMember || pastedInvitation.value !== '') && <Join />}
       <div>
         {isAdmin.value && group === undefined && <Create />}
+        {isAdmin.value && group === undefined && (
+          <section>
+            <h2>{words.value.restore.title}</h2>
+            <Restore />
+          </section>
+        )}
         {isAdmin.value && isMember && (group.isFounder ? <InviteMember /> : <p>{w.founderOnly}</p>)}
         {isMember && <Internet group={group} />}
-        {isAdmin.value && isMember && group.isFounder && <Backup group={group} />}
+        {isAdmin.value && isMember && <Backup group={group} />}
         {isAdmin.value && group !== undefined && <Leave group={group} />}
       </div>
     </div>

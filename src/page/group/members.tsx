@@ -16,6 +16,7 @@ export function Members({ group }: { group: Group }) {
   const { value, trouble, attempt, reload } = useLoaded(signal => ask('GET /group/members', { signal }))
   useEffect(() => attempt(reload()), [groupChanges.value, peers.value])
   const [removing, setRemoving] = useState<GroupMember>()
+  const [hiding, setHiding] = useState<string>()
   const [page, setPage] = useState(0)
   const members =
     value?.members
@@ -61,9 +62,12 @@ export function Members({ group }: { group: Group }) {
               )}
             </div>
             {group.isFounder && <Confirmations of={member} />}
-            {member.devices.length === 0 && <p>{w.noDevices}</p>}
+            {member.devices.every(({ isHidden }) => isHidden) && (
+              <p>{member.devices.length === 0 ? w.noDevices : w.hidden}</p>
+            )}
             {member.devices.map(device => {
-              const { peerId, nickname, isConnected, isOnline, files } = device
+              const { peerId, nickname, isConnected, isOnline, files, isHidden } = device
+              if (isHidden) return null
               const isThere = !member.isRemoved && (isConnected || isOnline)
               const name = <bdi>{nickname || nameOf(peerId)}</bdi>
               return (
@@ -72,6 +76,17 @@ export function Members({ group }: { group: Group }) {
                   {isThere ? <BrowseLink at={peerId}>{name}</BrowseLink> : name}
                   <span>{peerId === self ? w.thisDevice : presenceText(device, words.value)}</span>
                   {isThere && files !== undefined && <span>{words.value.entries(files)}</span>}
+                  {isAdmin.value && !isThere && (
+                    <button
+                      type="button"
+                      class="link"
+                      aria-haspopup="dialog"
+                      aria-label={`${w.hide}: ${nickname || nameOf(peerId)}`}
+                      onClick={() => setHiding(peerId)}
+                    >
+                      {w.hide}
+                    </button>
+                  )}
                 </p>
               )
             })}
@@ -79,6 +94,16 @@ export function Members({ group }: { group: Group }) {
         ))}
       </ul>
       <Pages label={w.members} from={from} count={members.length} onTurn={setPage} />
+      {hiding !== undefined && (
+        <Confirm
+          title={w.hideNamed(nameOf(hiding))}
+          action={w.hide}
+          run={() => ask('POST /group/hide', { body: { device: hiding } }).then(reload)}
+          onClose={() => setHiding(undefined)}
+        >
+          <p>{w.hideHelp}</p>
+        </Confirm>
+      )}
       {removing !== undefined && (
         <Removal
           name={titleOf(removing)}

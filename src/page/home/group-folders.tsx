@@ -1,13 +1,24 @@
 /**
  * The folders that the members of the group fill together.
  */
+
 import { useEffect, useState } from 'preact/hooks'
 import type { Follow } from '../../node/api/api.ts'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { ask } from '../api/client.ts'
-import { groupFolders, isMember, refreshFolders } from '../api/folders.ts'
-import { devices, folderChanges, follows, link, shares, shownName, status } from '../api/live.ts'
+import { groupFolders, isMember, needsDecision, refreshFolders } from '../api/folders.ts'
+import {
+  devices,
+  folderChanges,
+  follows,
+  hiddenDevices,
+  link,
+  shares,
+  shownName,
+  status
+} from '../api/live.ts'
 import { FollowProblems, stateText } from '../follow/followed.tsx'
+import { LocateGroupFolder } from '../shares/moved.tsx'
 import { Receive, UPLOAD_LINK_MS } from '../shares/receive.tsx'
 import { explainMessage, useAction } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
@@ -94,6 +105,10 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
   )
   const addLabel = isInbox ? w.addFiles : w.addPhotos
   const canAdd = own?.share != null && problem === undefined && isMember.value
+  // Its creator has no subfolder, so only the follows notice.
+  const isInboxMissing =
+    own === null &&
+    follows.value.some(({ groupFolder, reason }) => groupFolder === id && reason === 'path-missing')
   const leftOut = shares.value.find(share => share.id === own?.share)?.errors.length ?? 0
   return (
     <li class="row">
@@ -135,9 +150,13 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
             <p class="trouble">
               <bdi>{w.problems[problem.reason ?? ''] ?? explainMessage(problem)}</bdi>
             </p>
-            {problem.reason === 'inbox-closed' ? opener('leave', w.leaveNow) : opener('join', w.shareAgain)}
+            <div class="acts">
+              {problem.reason === 'own-subfolder-unshared' && <LocateGroupFolder folder={folder} />}
+              {problem.reason === 'inbox-closed' ? opener('leave', w.leaveNow) : opener('join', w.shareAgain)}
+            </div>{' '}
           </div>
         )}
+        {isInboxMissing && <LocateGroupFolder folder={folder} />}
         {leftOut > 0 && (
           <p class="trouble">
             {words.value.notShared(leftOut)}. <a href={pathTo('myShares')}>{words.value.remedies.myShares}</a>
@@ -174,6 +193,7 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
           <p>
             <bdi>{w.leaveHelp(folder.path ?? '')}</bdi>
           </p>
+          {!isInbox && <p>{w.leaveReshares}</p>}
           {isInbox && creator.isSelf && <p>{w.leaveInbox}</p>}
         </Confirm>
       )}
@@ -218,6 +238,7 @@ function MemberLine({ member }: { member: Member }) {
   const { peerId, state, problem } = member
   // Events keep the list of follows current.
   const follow = follows.value.find(({ id }) => id === member.follow?.id) ?? member.follow
+  if (hiddenDevices.value.has(peerId) && !(follow && needsDecision(follow))) return null
   return (
     <li>
       <p>

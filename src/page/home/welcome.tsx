@@ -1,10 +1,12 @@
 /**
  * The first run: a name, then three things to start with.
  */
+
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
 import { ask } from '../api/client.ts'
 import { refresh, status } from '../api/live.ts'
+import { Restore } from '../group/restore.tsx'
 import { pickToSend, pickToShare } from '../shares/picking.ts'
 import { useAction } from '../ui/attempt.ts'
 import { Trouble } from '../ui/loaded.tsx'
@@ -61,6 +63,9 @@ export function Welcome({ field }: { field: ComponentChildren }) {
           ) : (
             <Name />
           )}
+          <div>
+            {words.value.restore.title} <Restore class="link" />
+          </div>
         </div>
         <div class="islands">{status.value && <Island seed={status.value.peerId} size={220} sea />}</div>
       </section>

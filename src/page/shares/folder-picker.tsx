@@ -66,11 +66,11 @@ export function FolderPicker() {
 interface PlacePickerProps {
   title: string
   /** Of the button that chooses the open folder. */
-  label(name: string): string
-  /** The dialog shows its failure. */
-  onFolder(folder: Folder): Promise<void> | void
+  label?(name: string): string
+  /** Without it, only a file can be chosen. The dialog shows the failure of either. */
+  onFolder?(folder: Folder): Promise<void> | void
   /** Without it, files are not listed. */
-  onFile?: ((path: string) => void) | undefined
+  onFile?: ((path: string) => Promise<void> | void) | undefined
   onClose(): void
   /** Further actions. */
   children?: ComponentChildren
@@ -94,6 +94,8 @@ export function PlacePicker({ title, label, onFolder, onFile, onClose, children 
     )
     return () => over.abort()
   }, [path])
+  const watch = (choice: Promise<void> | void): void =>
+    void Promise.resolve(choice).catch(error => setTrouble(explain(error)))
   const entries = listing?.entries.filter(({ isFolder }) => onFile !== undefined || isFolder) ?? []
   return (
     <Dialog title={title} onClose={onClose}>
@@ -118,7 +120,7 @@ export function PlacePicker({ title, label, onFolder, onFile, onClose, children 
           <li key={entry.path}>
             <button
               type="button"
-              onClick={() => (entry.isFolder ? setPath(entry.path) : onFile?.(entry.path))}
+              onClick={() => (entry.isFolder ? setPath(entry.path) : watch(onFile?.(entry.path)))}
             >
               {entry.isFolder ? <Badge kind="folder" label="" /> : <span class="badge" />}
               <bdi>{entry.name}</bdi>
@@ -130,13 +132,9 @@ export function PlacePicker({ title, label, onFolder, onFile, onClose, children 
         {(listing?.more ?? 0) > 0 && <li class="empty">{w.moreFiles(listing?.more ?? 0)}</li>}
       </ul>
       <p class="acts">
-        {listing !== undefined && (
-          <button
-            type="button"
-            class="main"
-            onClick={() => void Promise.resolve(onFolder(listing)).catch(error => setTrouble(explain(error)))}
-          >
-            <bdi>{label(listing.name)}</bdi>
+        {listing !== undefined && onFolder !== undefined && (
+          <button type="button" class="main" onClick={() => watch(onFolder(listing))}>
+            <bdi>{label?.(listing.name)}</bdi>
           </button>
         )}
         <button type="button" onClick={onClose}>

@@ -22,6 +22,7 @@ import { AlsoServed } from './also-served.tsx'
 import { audienceChoices, audienceLabel, audienceOf } from './audience.tsx'
 import { Copies } from './copies.tsx'
 import { leftOutText } from './left-out.ts'
+import { ConfirmDeletions, LocateShare } from './moved.tsx'
 import { orderCopies, replicas } from './replicas.ts'
 import { SendPanel } from './send-panel.tsx'
 import { Waiting } from './waiting.tsx'
@@ -33,7 +34,7 @@ const DROPPED = /[\\/]dropped[\\/][^\\/]+$/
 
 export function MyShares() {
   const w = words.value
-  const all = shares.value
+  const all = shares.value.filter(({ reshared, path }) => !(reshared && groupSubfolders.value.has(path)))
   const [page, setPage] = useState(0)
   const { from, visible } = partOf(all, page)
   const errors = all.flatMap(share =>
@@ -135,6 +136,8 @@ function ShareRow({ share }: { share: Share }) {
     work.catch(error => setSaid(explain(error)))
   }
   const isFile = !album && (files === 1 || (files === 0 && state === 'paused')) && labelOf(name) !== ''
+  const isMissing = state === 'paused' && share.pending === 0 && !share.reshared
+  const isReplaced = !isMissing && share.reason === 'folder-replaced'
   const mayOrder =
     cid !== null &&
     share.to === 'all' &&
@@ -181,6 +184,12 @@ function ShareRow({ share }: { share: Share }) {
         {remarks.map(remark => (
           <p key={remark}>{explainMessage(remark, w.remarkOf(remark))}</p>
         ))}
+        {isAdmin.value && (isMissing || isReplaced) && (
+          <div class="acts">
+            <LocateShare share={share} />
+            {isReplaced && <ConfirmDeletions id={id} name={name} />}
+          </div>
+        )}
         <Waiting share={share} attempt={attempt} />
         {said !== '' && <p>{said}</p>}
         <p class="acts">

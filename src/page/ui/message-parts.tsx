@@ -19,6 +19,7 @@ const REMEDIES: Partial<Record<Reason, 'settings' | 'myShares' | 'group'>> = {
   'received-privately': 'myShares',
   'private-list-damaged': 'myShares',
   'not-in-backup': 'myShares',
+  'folder-replaced': 'myShares',
   'copies-lost': 'myShares',
   'not-in-group': 'group',
   'removed-from-group': 'group',

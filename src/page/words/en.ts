@@ -141,6 +141,12 @@ export const en = {
     backupHelp:
       'Only this computer has the key of the group. ' +
       'If it is lost with no backup, nobody can be invited or removed.',
+    backupMember: 'With a backup, a new computer can take the place of this one.',
+    hide: 'Hide',
+    hideNamed: (name: string) => `Hide ${name}?`,
+    hideHelp:
+      'Use this for a device that was replaced. It leaves the lists on this computer until it is online again. It keeps its access, and its files stay.',
+    hidden: 'Its devices are hidden.',
     backup: 'Save a backup',
     backupWhere: 'Choose where to save the backup',
     backupSaved: (path: string) => `Saved as ${path}. Keep it secret, and on another disk.`,
@@ -329,6 +335,26 @@ export const en = {
     noVersion: 'This folder is not followed, or its first version has not arrived yet.'
   },
 
+  restore: {
+    title: 'Replacing a computer?',
+    start: 'Restore a backup',
+    choose: 'Choose the backup file (.key)',
+    help: 'This computer takes the place of the old one in its group, and shares the same folders. No files are deleted. Do not run p2pnode on the old computer again.',
+    now: 'Restore',
+    done: (group: string) => `Restored. This computer is now in ${group}.`,
+    skipped: (paths: string) =>
+      `Not shared, because of an overlap with another share or the data folder: ${paths}.`,
+    inGroup: 'This computer is already in another group. Leave that group first.'
+  },
+  moved: {
+    locate: 'Find its new place',
+    where: (name: string) => `Where is “${name}” now?`,
+    here: (name: string) => `It is “${name}”`,
+    sure: (path: string, audience: string) => `Share ${path} in its place? Visible to: ${audience}.`,
+    notHere: (subfolder: string) => `This is not that folder: it has no subfolder “${subfolder}”.`,
+    confirm: 'Confirm the deletions',
+    confirmHelp: 'Everyone who follows this folder will move the missing files to their trash.'
+  },
   welcome: {
     title: 'Welcome to p2pnode',
     name: 'What is your name?',
@@ -401,6 +427,13 @@ export const en = {
     } as Readonly<Record<string, string>>,
     creatorOffline: (name: string) =>
       `${name} is offline. New files are delivered only while you are both online.`,
+    handedIn: (name: string, n: number, all: number) => `Files that ${name} has received: ${n} of ${all}.`,
+    handIn: { received: 'received', waiting: 'not received yet', withheld: 'not handed in' },
+    handInNow: 'Hand it in',
+    online: (names: string[], more: number) =>
+      `Online: ${f.list(more > 0 ? [...names, others(more)] : names)}.`,
+    leaveReshares:
+      'The other members’ files stay available to the group from this device, until you stop sharing them in My shares.',
     shareAgain: 'Share it again',
     leave: 'Leave',
     leaveNamed: (name: string) => `Leave “${name}”?`,
@@ -765,6 +798,7 @@ export const en = {
     forget: 'The disk is gone for good',
     forgetSure: (path: string) => `Followers will delete their copies of the files in ${path}. Continue?`
   },
+  uploadPaused: (name: string) => `The connection was lost. The upload of ${name} resumes when it is back.`,
   awayShare: 'Not found on disk. If it is on an external drive, connect the drive.',
   hashingPaused: 'Hashing is paused.',
   unshare: 'Stop sharing',

@@ -141,6 +141,12 @@ export const es: Words = {
     backupTitle: 'Copia de seguridad',
     backupHelp:
       'Solo este equipo tiene la clave del grupo. Si se pierde y no hay copia, no se podrá invitar ni expulsar a nadie.',
+    backupMember: 'Con una copia de seguridad, un equipo nuevo puede sustituir a este.',
+    hide: 'Ocultar',
+    hideNamed: name => `¿Ocultar ${name}?`,
+    hideHelp:
+      'Sirve para un dispositivo que se ha sustituido. Deja de aparecer en las listas de este equipo hasta que vuelva a estar en línea. Conserva su acceso, y sus archivos se mantienen.',
+    hidden: 'Sus dispositivos están ocultos.',
     backup: 'Guardar una copia',
     backupWhere: 'Elige dónde guardar la copia',
     backupSaved: path => `Se guardó como ${path}. Mantenla en secreto y en otro disco.`,
@@ -330,6 +336,25 @@ export const es: Words = {
     noVersion: 'No sigues esta carpeta, o su primera versión aún no ha llegado.'
   },
 
+  restore: {
+    title: '¿Cambias de equipo?',
+    start: 'Restaurar una copia de seguridad',
+    choose: 'Elige el archivo de la copia (.key)',
+    help: 'Este equipo sustituye al anterior en su grupo y comparte las mismas carpetas. No se elimina ningún archivo. No vuelvas a usar p2pnode en el equipo anterior.',
+    now: 'Restaurar',
+    done: group => `Copia restaurada. Este equipo ya está en ${group}.`,
+    skipped: paths => `Sin compartir, por solaparse con otra carpeta compartida o con la de datos: ${paths}.`,
+    inGroup: 'Este equipo ya está en otro grupo. Sal primero de ese grupo.'
+  },
+  moved: {
+    locate: 'Buscar su nueva ubicación',
+    where: name => `¿Dónde está ahora «${name}»?`,
+    here: name => `Es «${name}»`,
+    sure: (path, audience) => `¿Compartir ${path} en su lugar? Visible para: ${audience}.`,
+    notHere: subfolder => `No es esa carpeta: no tiene la subcarpeta «${subfolder}».`,
+    confirm: 'Confirmar las eliminaciones',
+    confirmHelp: 'Quienes siguen esta carpeta moverán a su papelera los archivos que faltan.'
+  },
   welcome: {
     title: 'Te damos la bienvenida a p2pnode',
     name: '¿Cómo te llamas?',
@@ -401,6 +426,12 @@ export const es: Words = {
         'Tu carpeta se ha movido o ya no se comparte, así que los demás no reciben tus archivos nuevos.',
       'inbox-closed': 'Quien creó este buzón lo ha dejado, así que nadie recibe tus archivos.'
     },
+    handedIn: (name, n, all) => `Archivos que ha recibido ${name}: ${n} de ${all}.`,
+    handIn: { received: 'recibido', waiting: 'aún no recibido', withheld: 'sin entregar' },
+    handInNow: 'Entregarlo',
+    online: (names, more) => `En línea: ${f.list(more > 0 ? [...names, `${more} más`] : names)}.`,
+    leaveReshares:
+      'Este dispositivo sigue ofreciendo al grupo los archivos de los demás, hasta que dejes de compartirlos.',
     shareAgain: 'Volver a compartirla',
     leave: 'Salir',
     leaveNamed: name => `¿Salir de «${name}»?`,
@@ -807,6 +838,7 @@ export const es: Words = {
     forget: 'El disco ya no volverá',
     forgetSure: path => `Los seguidores borrarán sus copias de los archivos de ${path}. ¿Continuar?`
   },
+  uploadPaused: name => `Se ha perdido la conexión. La subida de ${name} continuará cuando vuelva.`,
   awayShare: 'No se encuentra en el disco. Si está en una unidad externa, conéctala.',
   hashingPaused: 'La lectura está en pausa.',
   unshare: 'Dejar de compartir',

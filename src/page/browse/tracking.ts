@@ -1,0 +1,104 @@
+/**
+ * The selection and the viewed file, which follow their paths while a folder changes. `revision` is that of its pager.
+ */
+import { useEffect, useState } from 'preact/hooks'
+import type { Listing, ListingItem, ListingRequest } from '../../node/api/listing-shapes.ts'
+import { ask } from '../api/client.ts'
+import { indexOf, type Located, locate } from './pager.ts'
+
+/** Listed on each side of the viewed file. */
+const NEIGHBOURS = 50
+
+type Selection = ReadonlyMap<string, ListingItem>
+
+export function useSelection(
+  query: ListingRequest,
+  revision: number
+): [Selection, (next: Selection) => void] {
+  const [selected, setSelected] = useState<Selection>(new Map())
+  useEffect(() => {
+    const checked = new Set(selected.keys())
+    const ended = new AbortController()
+    const update = (now: Selection, found: Map<string, Located>): Selection => {
+      const items = [...now].flatMap(([path, item]) =>
+        checked.has(path) ? (found.get(path)?.item ?? []) : item
+      )
+      return new Map(items.map(item => [item.path, item]))
+    }
+    locate(query, checked, ended.signal).then(
+      found => setSelected(now => update(now, found)),
+      error => console.debug('the selection could not be checked', error)
+    )
+    return () => ended.abort()
+  }, [revision, query.album])
+  return [selected, setSelected]
+}
+
+interface Position {
+  index: number
+  /** A page around it. */
+  page: Listing
+  revision?: number
+}
+
+interface Viewed {
+  /** Undefined while it loads. */
+  item: ListingItem | undefined
+  /** Among the files, from 1. */
+  number: number
+  count: number
+  failure: unknown
+  step(by: number): void
+}
+
+export function useViewed(query: ListingRequest, revision: number, listing: Listing, start: Located): Viewed {
+  const [at, setAt] = useState<Position>({
+    index: start.index,
+    page: { ...listing, offset: start.index, items: [start.item] }
+  })
+  const [failure, setFailure] = useState<unknown>()
+  const { index, page } = at
+  const item = page.items[index - page.offset]
+  useEffect(() => {
+    setFailure(undefined)
+    if (item !== undefined && at.revision === revision) return undefined
+    const ended = new AbortController()
+    relocate(query, at, ended.signal).then(
+      next => setAt(now => (now.index === index ? { ...next, revision } : now)),
+      error => ended.signal.aborted || setFailure(error)
+    )
+    return () => ended.abort()
+  }, [index, revision])
+  return {
+    item,
+    number: index - page.counts.folders + 1,
+    count: page.total - page.counts.folders,
+    failure,
+    step: by => setAt(now => ({ ...now, index: nearestFile(now.page, now.index + by) }))
+  }
+}
+
+/** The same file in the current listing, or else the next one that is still there. */
+async function relocate(
+  query: ListingRequest,
+  { index, page: old }: Position,
+  signal: AbortSignal
+): Promise<Position> {
+  const around = (middle: number): Promise<Listing> =>
+    ask('GET /listing', {
+      query: { ...query, offset: Math.max(0, middle - NEIGHBOURS), limit: 2 * NEIGHBOURS },
+      signal
+    })
+  const wanted = index < old.offset ? [] : old.items.slice(index - old.offset)
+  let page = await around(index)
+  const placeOf = ({ path }: ListingItem): number => page.items.findIndex(item => item.path === path)
+  const moved = wanted[0] && placeOf(wanted[0]) < 0 ? await indexOf(query, wanted[0].path, signal) : undefined
+  if (moved !== undefined) page = await around(moved)
+  const place = wanted.map(placeOf).find(each => each >= 0)
+  return { page, index: nearestFile(page, place === undefined ? index : page.offset + place) }
+}
+
+/** Folders come first. */
+function nearestFile({ counts, total }: Listing, index: number): number {
+  return Math.max(counts.folders, Math.min(total - 1, index))
+}

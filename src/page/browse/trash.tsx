@@ -1,0 +1,86 @@
+/**
+ * Deleting one's own files from a group folder, and undoing that.
+ */
+import { useState } from 'preact/hooks'
+import type { ListingItem } from '../../node/api/listing-shapes.ts'
+import { ask } from '../api/client.ts'
+import { status } from '../api/live.ts'
+import { type Explanation, useAction } from '../ui/attempt.ts'
+import { Trouble } from '../ui/loaded.tsx'
+import { words } from '../words/words.ts'
+import { albumWords } from './words.ts'
+
+export interface Trash {
+  outcome: string
+  trouble: Explanation
+  isBusy: boolean
+  add(items: readonly ListingItem[]): void
+  /** Of the latest deletion that has not been undone. */
+  undo: (() => void) | undefined
+}
+
+interface Deletion {
+  paths: string[]
+  trashed: string[]
+}
+
+/** @param id - of the group folder */
+export function useTrash(id: string, onChange: () => void): Trash {
+  const w = albumWords.value
+  const { trouble, isBusy, run } = useAction()
+  const [deletions, setDeletions] = useState<readonly Deletion[]>([])
+  const [outcome, setOutcome] = useState('')
+  const move = async (verb: 'trash' | 'untrash', paths: string[]): Promise<string[]> =>
+    (await ask(`POST /group/folders/:id/${verb}`, { params: { id }, body: { paths } }).finally(onChange))
+      .paths
+  const add = async (paths: string[]): Promise<void> => {
+    setDeletions([...deletions, { paths, trashed: await move('trash', paths) }])
+    setOutcome(w.deleted(paths.length))
+  }
+  const undo = async ({ paths, trashed }: Deletion): Promise<void> => {
+    const renamed = (await move('untrash', trashed)).flatMap((path, i) =>
+      path.normalize() === paths[i] ? [] : `${words.value.savedAs(paths[i] ?? '', path)}.`
+    )
+    setDeletions(deletions.slice(0, -1))
+    setOutcome([w.restored(paths.length), ...renamed].join(' '))
+  }
+  const last = deletions.at(-1)
+  return {
+    outcome,
+    trouble,
+    isBusy,
+    add: items => run(() => add(items.map(({ path }) => path))),
+    undo: last && (() => run(() => undo(last)))
+  }
+}
+
+/** Only the files of a group folder have an author. */
+export function DeleteButton({ trash, items }: { trash: Trash; items: readonly ListingItem[] }) {
+  const w = albumWords.value
+  const own = items.filter(({ author }) => author !== undefined && author.peerId === status.value?.peerId)
+  if (own.length === 0) return null
+  return (
+    <button type="button" aria-disabled={trash.isBusy} onClick={() => trash.add(own)}>
+      {own.length === items.length ? w.delete : w.deleteOwn(own.length)}
+    </button>
+  )
+}
+
+/** Not a toast, which could not be reached while the viewer is open. */
+export function TrashOutcome({ trash: { outcome, trouble, isBusy, undo } }: { trash: Trash }) {
+  return (
+    <>
+      {outcome !== '' && (
+        <p class="trashed" role="status">
+          <bdi>{outcome}</bdi>{' '}
+          {undo && (
+            <button type="button" class="link" aria-disabled={isBusy} onClick={undo}>
+              {albumWords.value.undo}
+            </button>
+          )}
+        </p>
+      )}
+      {trouble !== '' && <Trouble text={trouble} />}
+    </>
+  )
+}

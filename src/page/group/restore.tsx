@@ -1,0 +1,73 @@
+/**
+ * Makes this node the device that a backup was saved on.
+ */
+import { useState } from 'preact/hooks'
+import { ApiError, ask } from '../api/client.ts'
+import { shares, status } from '../api/live.ts'
+import { firstRun } from '../home/first-run.ts'
+import { PlacePicker } from '../shares/folder-picker.tsx'
+import { Explained } from '../ui/attempt.ts'
+import { go } from '../ui/places.ts'
+import { say } from '../ui/toast.tsx'
+import { words } from '../words/words.ts'
+import { Exposed, Switch } from './switch.tsx'
+
+export function Restore({ class: className = '' }: { class?: string }) {
+  const w = words.value.restore
+  const [step, setStep] = useState<'pick' | { path: string }>()
+  const close = (): void => setStep(undefined)
+  return (
+    <>
+      <button type="button" class={className} aria-haspopup="dialog" onClick={() => setStep('pick')}>
+        {w.start}
+      </button>
+      {step === 'pick' && <PlacePicker title={w.choose} onFile={path => setStep({ path })} onClose={close} />}
+      {typeof step === 'object' && <Confirmation path={step.path} onClose={close} />}
+    </>
+  )
+}
+
+function Confirmation({ path, onClose }: { path: string; onClose(): void }) {
+  const { restore: w, welcome, f } = words.value
+  // A backup holds no settings. The restore's restart applies the name.
+  const [name, setName] = useState('')
+  const saveName = async (value: string | null): Promise<void> => {
+    if (name.trim() !== '') await ask('PUT /settings/:name', { params: { name: 'name' }, body: { value } })
+  }
+  const restore = async (force: boolean): Promise<void> => {
+    await saveName(name)
+    const { name: group, skippedShares } = await ask('POST /group/restore', { body: { path, force } }).catch(
+      async error => {
+        // A node with a name would not show its first screen again.
+        await saveName(null)
+        const isInGroup =
+          error instanceof ApiError && error.code === 'conflict' && !error.field && status.value?.group
+        throw isInGroup ? new Explained(w.inGroup) : error
+      }
+    )
+    say(w.done(group) + (skippedShares.length > 0 ? ` ${w.skipped(f.list(skippedShares))}` : ''))
+    firstRun.value = 'over'
+    go('find')
+  }
+  return (
+    <Switch title={w.start} action={w.now} run={restore} onClose={onClose}>
+      <p class="code">
+        <bdi>{path}</bdi>
+      </p>
+      <p>{w.help}</p>
+      {shares.value.length > 0 && <Exposed shares={shares.value} />}
+      {firstRun.value === 'name' && (
+        <label>
+          {welcome.name}
+          <input
+            maxLength={64}
+            autocomplete="given-name"
+            placeholder={status.value?.nickname}
+            value={name}
+            onInput={({ currentTarget }) => setName(currentTarget.value)}
+          />
+        </label>
+      )}
+    </Switch>
+  )
+}

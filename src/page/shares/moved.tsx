@@ -1,0 +1,103 @@
+/**
+ * What the user can do about a share or a group folder whose directory has moved, or was replaced.
+ */
+import { useState } from 'preact/hooks'
+import type { GroupFolder, Share } from '../../node/api/api.ts'
+import type { Folder } from '../../node/api/file-shapes.ts'
+import { ApiError, ask } from '../api/client.ts'
+import { groupFolders, refreshFolders } from '../api/folders.ts'
+import { refresh } from '../api/live.ts'
+import { Explained } from '../ui/attempt.ts'
+import { Confirm } from '../ui/confirm.tsx'
+import { lazy } from '../ui/lazy.tsx'
+import { words } from '../words/words.ts'
+import { audienceLabel } from './audience.tsx'
+
+const PlacePicker = lazy(async () => (await import('./folder-picker.tsx')).PlacePicker)
+
+export function LocateShare({ share: { id, name, to } }: { share: Share }) {
+  const album = groupFolders.value.find(({ own }) => own?.share === id)
+  if (album !== undefined) return <LocateGroupFolder folder={album} />
+  // A wrong choice would be published at once.
+  const move = async (path: string): Promise<void> => {
+    if (confirm(words.value.moved.sure(path, audienceLabel(to))))
+      await ask('POST /shares/:id/move', { params: { id }, body: { path } })
+  }
+  return <Locate name={name} onFolder={({ path }) => move(path)} onFile={move} />
+}
+
+export function LocateGroupFolder({ folder: { id, name, own, members } }: { folder: GroupFolder }) {
+  const { moved: w, folders } = words.value
+  const subfolders = (own === null ? members : [own]).flatMap(
+    ({ path }) => path?.replace(/^.*[\\/]/s, '') ?? []
+  )
+  const move = async ({ path: output, entries }: Folder): Promise<void> => {
+    // In any other directory, joining would start a second copy.
+    if (!entries.some(entry => entry.isFolder && subfolders.includes(entry.name)))
+      throw new Explained(w.notHere(subfolders[0] ?? ''))
+    const join = (yes: boolean): Promise<unknown> =>
+      ask('POST /group/folders/:id/join', { params: { id }, body: { output, yes } })
+    await join(false).catch(async error => {
+      if (!(error instanceof ApiError && error.reason === 'existing-files')) throw error
+      if (confirm(`${folders.existing} ${words.value.sure(folders.shareExisting)}`)) await join(true)
+    })
+    await refreshFolders()
+  }
+  return <Locate name={name} onFolder={move} />
+}
+
+interface LocateProps {
+  name: string
+  onFolder(folder: Folder): Promise<void>
+  onFile?(path: string): Promise<void>
+}
+
+function Locate({ name, onFolder, onFile }: LocateProps) {
+  const w = words.value.moved
+  const [isOpen, setOpen] = useState(false)
+  const close = (): void => setOpen(false)
+  return (
+    <>
+      <button
+        type="button"
+        aria-haspopup="dialog"
+        aria-label={`${w.locate}: ${name}`}
+        onClick={() => setOpen(true)}
+      >
+        {w.locate}
+      </button>
+      {isOpen && (
+        <PlacePicker
+          title={w.where(name)}
+          label={w.here}
+          onFolder={folder => onFolder(folder).then(refresh).then(close)}
+          onFile={onFile && (path => onFile(path).then(refresh).then(close))}
+          onClose={close}
+        />
+      )}
+    </>
+  )
+}
+
+export function ConfirmDeletions({ id, name }: Pick<Share, 'id' | 'name'>) {
+  const w = words.value.moved
+  const [isOpen, setOpen] = useState(false)
+  const title = `${w.confirm}: ${name}`
+  return (
+    <>
+      <button type="button" aria-haspopup="dialog" aria-label={title} onClick={() => setOpen(true)}>
+        {w.confirm}
+      </button>
+      {isOpen && (
+        <Confirm
+          title={title}
+          action={w.confirm}
+          run={() => ask('POST /shares/confirm', { body: { id } }).then(refresh)}
+          onClose={() => setOpen(false)}
+        >
+          <p>{w.confirmHelp}</p>
+        </Confirm>
+      )}
+    </>
+  )
+}
