@@ -85,7 +85,7 @@ function allFeatures(base: Base, shares: Feature, downloads: Feature): Features 
   const { context } = base
   const group = createGroup(base)
   const follows = createFollows(base)
-  const groupFolders = createGroupFolders(base, follows.follows)
+  const groupFolders = createGroupFolders(base, follows)
   const send = createSend(base)
   const arrivals = createArrivals(context, follows.follows)
   const receive = createReceive(base, arrivals.arrivals, groupFolders.api.groupFolders)

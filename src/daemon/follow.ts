@@ -2,7 +2,7 @@
  * Wires both sides of following: the versions of this node's folders, and the folders that it follows.
  */
 
-import { HistoryFile, JsonFollowStore } from '../adapters/files/common/follow-files.ts'
+import { HistoryFile, JsonFollowStore, RecoveryFile } from '../adapters/files/common/follow-files.ts'
 import { SeqFile } from '../adapters/files/index.ts'
 import { EnvelopeSeal, FOLDER_VERSION } from '../adapters/libp2p/announce/envelope.ts'
 import { FollowStreams } from '../adapters/libp2p/follow/follow-streams.ts'
@@ -11,18 +11,20 @@ import { Follows } from '../node/follow/follows.ts'
 import { Loops } from '../node/follow/loops.ts'
 import { OwnHistory } from '../node/follow/own-history.ts'
 import { OwnVersions } from '../node/follow/own-versions.ts'
+import { Recoveries } from '../node/follow/recoveries.ts'
 import { ChangeSignal } from '../node/timing/change-signal.ts'
 import type { Base } from './downloads.ts'
 import type { Feature } from './feature.ts'
 
-export function createFollows(base: Base): Feature & { follows: Follows } {
+export function createFollows(base: Base): Feature & { follows: Follows; recoveries: Recoveries } {
   const { context, network, shares, downloads, targets } = base
   const { finder } = base.search
   const { self, options, privateKey, inData, events, clock, random, log } = context
   const { holdings } = base.transfer
   const seal = new EnvelopeSeal(privateKey, FOLDER_VERSION)
   const peerChanges = new ChangeSignal()
-  const versions = new OwnVersions({
+  const neighbours = (): string[] => network.links.neighbours().map(({ peer }) => peer)
+  const versions: OwnVersions = new OwnVersions({
     self,
     shares: shares.folders,
     seal,
@@ -35,6 +37,7 @@ export function createFollows(base: Base): Feature & { follows: Follows } {
     }),
     forwarded: request => follows.forwarded(request),
     onAsked: folder => loops.onAsked(folder, folder.root),
+    isDelayed: share => recoveries.delaysVersions(share),
     safeName: base.files.safeName,
     onError: err => log.debug({ err }, 'cannot publish a version'),
     clock
@@ -42,10 +45,24 @@ export function createFollows(base: Base): Feature & { follows: Follows } {
   const links = new FollowStreams({
     dial: network.dialer.dialBriefly,
     protocols: network.protocols,
-    answer: (request, asker, signal) =>
-      request.trace && 'share' in request.folder
-        ? loops.answer(request.folder, asker)
-        : versions.answer(request, asker, signal)
+    answer: (request, asker, signal) => {
+      if (request.trace && 'share' in request.folder) return loops.answer(request.folder, asker)
+      if (request.author === asker) return follows.answerAuthor(request, signal)
+      recoveries.onAsked(request, asker)
+      return versions.answer(request, asker, signal)
+    }
+  })
+  const recoveries: Recoveries = new Recoveries({
+    self,
+    shares,
+    versions,
+    links,
+    seal,
+    downloads,
+    neighbours,
+    files: base.files,
+    store: new RecoveryFile(inData('recoveries.json'), context),
+    onError: err => log.debug({ err }, 'recovery')
   })
   const loops: Loops = new Loops({
     self,
@@ -74,7 +91,7 @@ export function createFollows(base: Base): Feature & { follows: Follows } {
     downloadsFolder: options.downloads,
     dataFolder: context.dataFolder,
     network: context.group?.view().id,
-    neighbours: () => network.links.neighbours().map(({ peer }) => peer),
+    neighbours,
     nicknameOf: peer => targets.nickname(peer),
     exclusionOf: peer =>
       network.access.isBlocked(peer) ? 'blocked' : context.group?.isRemoved(peer) ? 'removed' : undefined,
@@ -100,12 +117,13 @@ export function createFollows(base: Base): Feature & { follows: Follows } {
   }
   return {
     follows,
-    api: { follows },
+    recoveries,
+    api: { follows, recoverShare: target => recoveries.recover(target) },
     on: { event: onEvent, access: onAccess, group: onExclusions },
     services: {
       load: [{ start: () => follows.load() }],
       // After the shares have loaded: until then, every folder would look withdrawn.
-      work: [links],
+      work: [recoveries, links],
       peers: [follows]
     }
   }

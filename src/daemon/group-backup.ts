@@ -327,7 +327,7 @@ export class GroupBackups {
     }
   }
 
-  /** Only those whose directory is here. */
+  /** One whose directory is missing stays joined, so that the other members keep following it. */
   async #addGroupFolders(
     backup: Backup,
     shares: readonly SavedShare[],
@@ -339,8 +339,9 @@ export class GroupBackups {
       const own = shares.find(({ id }) => id === folder.share)?.path
       const move = moved.find(({ from }) => below(from, folder.path) !== undefined)
       const place = move ? join(move.to, ...(below(move.from, folder.path) ?? [])) : folder.path
+      const isHere = (await this.#scanner.inspect(place)) !== 'missing'
       const isInPlace = own === undefined || dirname(own) === (await this.#realPath(place))
-      if (isInPlace && (await this.#scanner.inspect(place)) !== 'missing')
+      if (isHere ? isInPlace : move !== undefined || !folders.has(folder.id))
         folders.set(folder.id, { ...folder, path: await this.#realPath(place) })
     }
     await file.save([...folders.values()])
@@ -363,6 +364,8 @@ export class GroupBackups {
         cid: applied,
         isNew: true,
         version: undefined,
+        listed: undefined,
+        forgotten: undefined,
         conflicts: [],
         skipped: [],
         renamed: []

@@ -2,17 +2,23 @@
  * Wires group folders to the roster, the shares and the follows.
  */
 
+import { mkdir } from 'node:fs/promises'
+import { diskError } from '../adapters/files/common/disk-error.ts'
 import { GroupFolderFile } from '../adapters/files/common/group-folder-file.ts'
 import { EnvelopeSeal } from '../adapters/libp2p/announce/envelope.ts'
 import { GROUP_SEALS, purposeOf } from '../adapters/libp2p/group/group-seals.ts'
 import type { NodeEvent } from '../node/api/api.ts'
 import type { Follows } from '../node/follow/follows.ts'
+import type { Recoveries } from '../node/follow/recoveries.ts'
 import { Roster } from '../node/group/roster.ts'
 import { GroupFolders } from '../node/group-folders/group-folders.ts'
 import type { Base } from './downloads.ts'
 import type { Feature } from './feature.ts'
 
-export function createGroupFolders(base: Base, follows: Follows): Feature {
+export function createGroupFolders(
+  base: Base,
+  { follows, recoveries }: { follows: Follows; recoveries: Recoveries }
+): Feature {
   const { context } = base
   const { members } = base.network
   const { self, nickname, group, options, privateKey, events, random, log } = context
@@ -27,6 +33,10 @@ export function createGroupFolders(base: Base, follows: Follows): Feature {
     store: new GroupFolderFile(context.inData('group-folders.json'), context),
     shares: base.shares,
     follows,
+    recoveries,
+    recreate: async path => {
+      await mkdir(path, { recursive: true }).catch(error => Promise.reject(diskError(error, 'write', path)))
+    },
     files: base.files,
     realPath: path => base.destinations.realPath(path),
     destinations: base.destinations,

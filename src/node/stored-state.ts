@@ -68,6 +68,7 @@ export const STATE = {
   // Each follow records its network, and is paused in any other.
   'follows.json': { scope: 'own', durable: true },
   'version-history.json': { scope: 'own', durable: true },
+  'recoveries.json': { scope: 'own', durable: true },
   'version-seq.json': { scope: 'own', durable: true },
   'receiving.json': { scope: 'own', durable: true },
   'arrivals.json': { scope: 'own', durable: false },

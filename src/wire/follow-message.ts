@@ -55,6 +55,7 @@ export interface NamedFolder {
 
 export const MAX_RUNS = 32
 export const RUN_BYTES = 8
+export const MAX_KEPT_CIDS = 1_000
 
 /** A run of the author's node, and the number of its last change to a share. */
 export interface RunMark {
@@ -88,17 +89,28 @@ export interface VersionRequest {
   maxUnreadable?: number | undefined
   /** Asks for the folder's upstream instead of a version. */
   trace?: boolean | undefined
+  /** To the author: how many files the sender keeps that the author has lost. */
+  kept?: number | undefined
+  /** From the author: asks for this page, counted from 1, of what the receiver has of its oldest version after `after`. */
+  keptPage?: number | undefined
+}
+
+export interface KeptPage {
+  type: 'kept'
+  /** Of files and folders. */
+  cids: string[]
+  hasMore: boolean
 }
 
 export type VersionAnswer =
   | { type: 'newer'; envelope: Uint8Array }
   | { type: 'no-newer'; reason: NoNewerReason; root?: string | undefined; upstream?: Upstream | undefined }
-export type FollowMessage = ({ type: 'ask' } & VersionRequest) | VersionAnswer
+export type FollowMessage = ({ type: 'ask' } & VersionRequest) | VersionAnswer | KeptPage
 
 const RULES: FrameRules<pb.FollowMessage> = {
   field: 'frame',
   maxBytes: MAX_FOLLOW_FRAME_BYTES,
-  lists: { noNewer: { upstream: MAX_UPSTREAM_FOLDERS } }
+  lists: { noNewer: { upstream: MAX_UPSTREAM_FOLDERS }, kept: { cids: MAX_KEPT_CIDS } }
 }
 
 const RUN_MARK = form.record<RunMark, pb.RunMark>({ run: form.hex(RUN_BYTES), seq: form.count })
@@ -120,7 +132,9 @@ export function encodeFollowMessage(message: FollowMessage): Uint8Array {
 }
 
 export function decodeFollowMessage(bytes: Uint8Array): FollowMessage {
-  const { ask, newer, noNewer } = parseFrame(pb.FollowMessage, bytes, RULES)
+  const { ask, newer, noNewer, kept } = parseFrame(pb.FollowMessage, bytes, RULES)
+  if (kept != null)
+    return { type: 'kept', cids: kept.cids.map(cid => cidFromBytes(cid)), hasMore: kept.hasMore }
   if (newer != null) return { type: 'newer', envelope: some(newer.envelope, 'envelope', MAX_VERSION_BYTES) }
   if (noNewer != null)
     return {
@@ -151,13 +165,17 @@ export function decodeFollowMessage(bytes: Uint8Array): FollowMessage {
     wait: ask.wait,
     ...held,
     ...limit,
-    ...(ask.trace && { trace: true })
+    ...(ask.trace && { trace: true }),
+    ...(ask.kept > 0 && { kept: ask.kept }),
+    ...(ask.keptPage > 0 && { keptPage: ask.keptPage })
   }
 }
 
 function toWire(message: FollowMessage): Partial<pb.FollowMessage> {
   if (message.type === 'newer')
     return { newer: { envelope: some(message.envelope, 'envelope', MAX_VERSION_BYTES) } }
+  if (message.type === 'kept')
+    return { kept: { cids: message.cids.map(cid => cidToBytes(cid)), hasMore: message.hasMore } }
   const none = new Uint8Array()
   if (message.type === 'no-newer') {
     const root = message.root === undefined ? none : cidToBytes(message.root, 'root')
@@ -176,7 +194,7 @@ function toWire(message: FollowMessage): Partial<pb.FollowMessage> {
       }
     }
   }
-  const { author, folder, after, wait, maxUnreadable = 0, trace = false } = message
+  const { author, folder, after, wait, maxUnreadable = 0, trace = false, kept = 0, keptPage = 0 } = message
   const held = message.held === undefined ? none : some(message.held, 'held', MAX_VERSION_BYTES)
   const named =
     'share' in folder
@@ -196,7 +214,9 @@ function toWire(message: FollowMessage): Partial<pb.FollowMessage> {
       wait,
       held,
       maxUnreadable,
-      trace
+      trace,
+      kept,
+      keptPage
     }
   }
 }

@@ -18,13 +18,21 @@ describe('An album whose member restores a backup', function () {
       .list()[0]
       ?.kept?.map(path => basename(path))
       .sort()
-  const holds = (expected: Record<string, string>) =>
+  const holds = (expected: Record<string, string>, folder = COPY) =>
     eventually(async () => {
-      const names = (await readdir(at(COPY))).filter(name => !name.startsWith('.'))
-      const files = names.map(async name => [name, await readFile(at(`${COPY}/${name}`), 'utf8')])
+      const names = (await readdir(at(folder))).filter(name => !name.startsWith('.'))
+      const files = names.map(async name => [name, await readFile(at(`${folder}/${name}`), 'utf8')])
       assert.deepEqual(Object.fromEntries(await Promise.all(files)), expected)
-      assert.equal(ana.node.follows.list()[0]?.state, 'up-to-date')
+      if (folder === COPY) assert.equal(ana.node.follows.list()[0]?.state, 'up-to-date')
     })
+  const ownShare = (path = OWN) => ben.node.shares().find(share => share.path === at(path))!
+  const newLaptop = async (...others: RunningNode[]) => {
+    await rm(at('ben'), { recursive: true })
+    ben = await nodes.start('new', [], { dial: true })
+    await ben.node.group.restore(at('group.key'))
+    for (const other of others)
+      await ben.node.connect(other.node.status().addresses[0]!, new AbortController())
+  }
   const replace = async (from: string, to: string) => {
     await rm(at(to), { recursive: true, force: true })
     await cp(at(from), at(to), { recursive: true, preserveTimestamps: true })
@@ -71,6 +79,96 @@ describe('An album whose member restores a backup', function () {
       await holds({ june: 'another', diary: 'short' })
       assert.equal(kept(), undefined)
     })
+
+  it('tells the author of the kept files, and returns the unedited ones without overwriting', async () => {
+    await ben.node.group.backup(at('group.key'))
+    await replace(OWN, 'stick')
+    const film = 'frame'.repeat(300_000)
+    await writeTree(at(OWN), { film, diary: 'long', note: 'ben' })
+    await holds({ may: 'may', film, diary: 'long', note: 'ben' })
+    await ben.stop()
+    await replace('stick', OWN)
+    ben = await restore('ben', ana)
+    await eventually(() => assert.deepEqual(ownShare().kept, { files: 3, isFetching: false }))
+    await writeTree(at(COPY), { note: 'ana' })
+    await rm(at(`${OWN}/may`))
+    await ana.stop()
+    await ben.node.recoverShare(ownShare().id)
+    await ben.stop()
+    ben = await nodes.start('ben')
+    ana = await nodes.start('ana', [ben])
+    await holds({ film, diary: 'short', 'diary (2)': 'long' }, OWN)
+    await eventually(() => assert.deepEqual(kept(), ['note']))
+  })
+
+  it('returns a missing subfolder on joining, without what a member with an older version has kept', async () => {
+    const join = (await ana.node.group.invite('cai')).link
+    let cai = await nodes.start('cai', [], { dial: true, join })
+    await eventually(() => cai.node.groupFolders.join('Trip'))
+    await holds({ may: 'may', diary: 'short' }, 'cai/downloads/Trip/ben')
+    await cai.stop()
+    await ben.node.group.backup(at('group.key'))
+    await rm(at(`${OWN}/may`))
+    await writeTree(at(OWN), { june: 'june' })
+    await holds({ june: 'june', diary: 'short' })
+    await ben.stop()
+    // Only the member with the older version can supply it now.
+    await writeTree(at(COPY), { diary: 'edited' })
+    await ana.stop()
+    ana = await nodes.start('ana', [], { reshare: false })
+    cai = await nodes.start('cai', [ana])
+    await newLaptop(ana, cai)
+    await eventually(() => assert.equal(ben.node.peers().length, 2))
+    assert.match((await ben.node.groupFolders.list())[0]!.problem!.message, /get its files back/)
+    await ben.node.groupFolders.join('Trip')
+    const own = 'new/downloads/Trip/ben'
+    await holds({ june: 'june', diary: 'short' }, own)
+    await holds({ may: 'may', june: 'june', diary: 'short' }, 'cai/downloads/Trip/ben')
+    assert.equal(ownShare(own).warning, null)
+    for (const name of ['june', 'diary']) await rm(at(`${own}/${name}`))
+    await holds({ diary: 'edited' })
+  })
+
+  it('continues inboxes as a pupil and as their creator', async () => {
+    await ana.node.groupFolders.create('Essays', { inbox: true })
+    await ben.node.groupFolders.create('Forms', { inbox: true })
+    await eventually(() => ben.node.groupFolders.join('Essays'))
+    await eventually(() => ana.node.groupFolders.join('Forms'))
+    await writeTree(at(''), {
+      'ben/downloads/Essays/ben/essay': 'essay',
+      'ana/downloads/Forms/ana/form': 'form'
+    })
+    await holds({ essay: 'essay' }, 'ana/downloads/Essays/ben')
+    await holds({ form: 'form' }, 'ben/downloads/Forms/ana')
+    await ben.node.group.backup(at('group.key'))
+    await ben.stop()
+    await newLaptop(ana)
+    for (const name of ['Essays', 'Forms']) await ben.node.groupFolders.join(name)
+    await holds({ essay: 'essay' }, 'new/downloads/Essays/ben')
+    await holds({ form: 'form' }, 'new/downloads/Forms/ana')
+    await eventually(() => assert.equal(ownShare('new/downloads/Essays/ben').files, 1))
+  })
+
+  it('withholds recovered files whose audience was narrower than the restored one', async () => {
+    await writeTree(at('notes'), { open: 'open' })
+    const { id } = await ben.node.share(at('notes'))
+    await ben.node.group.backup(at('group.key'))
+    await ben.node.setAudience(id, [ana.node.status().peerId])
+    await writeTree(at('notes'), { secret: 'secret' })
+    await eventually(() => ana.node.follows.add({ target: 'ben/notes' }))
+    await holds({ open: 'open', secret: 'secret' }, 'ana/downloads/notes')
+    await ben.stop()
+    await rm(at('notes/secret'))
+    ben = await restore('ben', ana)
+    await ben.node.confirmShares()
+    await eventually(() => assert.equal(ownShare('notes').kept?.files, 1))
+    await ben.node.recoverShare(id)
+    await holds({ open: 'open', secret: 'secret' }, 'notes')
+    await eventually(() => assert.equal(ownShare('notes').kept, undefined))
+    assert.partialDeepStrictEqual(ownShare('notes').errors, [
+      { path: 'secret', reason: 'received-privately' }
+    ])
+  })
 
   it('applies what another member changed since the backup, without conflicts', async () => {
     await ana.node.group.backup(at('group.key'))

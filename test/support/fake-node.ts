@@ -211,6 +211,11 @@ export class FakeNode implements NodeApi {
     return share
   }
 
+  async recoverShare(target: string) {
+    this.asked.push(['recoverShare', target])
+    return this.offered[0] ?? (await this.share(target))
+  }
+
   async forgetDisk(path: string) {
     this.asked.push(['forgetDisk', path])
     return this.offered[0] ?? (await this.share(path))

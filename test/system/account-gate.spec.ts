@@ -21,7 +21,7 @@ const signal = new AbortController().signal
 /** Stated here once more, so that a change of the table is a decision. */
 const REFUSED =
   `addFile addValues addWant aggregate browse connect get list openContent resume resumeHashing scan search
-  confirmShares moveShare selectFiles send setAudience share access.trustLan access.unblock dht.closest dht.providers drops.share follows.add
+  confirmShares moveShare recoverShare selectFiles send setAudience share access.trustLan access.unblock dht.closest dht.providers drops.share follows.add
   follows.confirm follows.decline follows.resolve groupFolders.create groupFolders.join groupFolders.move groupTrash.restore
   replicas.drop replicas.handOver replicas.put replicas.restore`.split(/\s+/)
 

@@ -12,6 +12,7 @@ import type { Context, Runner } from '../context.ts'
 import { typedOutput, typedPath } from '../input/paths.ts'
 import { collect } from '../input/values.ts'
 import { safe } from '../render/safe-text.ts'
+import { count } from '../render/units.ts'
 
 const MAX_SHOWN_PATHS = 10
 const OBSTACLES: Readonly<Record<NonNullable<Follow['obstacle']>, string>> = {
@@ -155,7 +156,9 @@ export function followDetails(follow: Follow): string[] {
     ...some(unavailable.map(path => `kept, because it is temporarily unavailable from the author: ${path}`)),
     ...some(kept.map(path => `kept, because the author may have lost it in a restore: ${path}`)),
     ...(kept.length > 0
-      ? [`to discard the kept files: p2pnode follows --resolve "${follow.path}" --keep theirs`]
+      ? [
+          `to discard the ${count(kept.length + (follow.moreKept ?? 0), 'kept file')}: p2pnode follows --resolve "${follow.path}" --keep theirs`
+        ]
       : []),
     ...some(extra.map(path => `not in the author's folder: ${path}`)),
     ...some(skipped.map(path => `skipped: ${path}`)),

@@ -1,6 +1,7 @@
 /**
  * Folders that every member adds to: group folder ls, create, join, leave and move.
  */
+
 import { basename } from 'node:path'
 import type { Command } from 'commander'
 import type { GroupFolder, GroupFolderPlace } from '../../node/api/group-folder-shapes.ts'
@@ -11,6 +12,7 @@ import { typedOutput, typedPath } from '../input/paths.ts'
 import { safe } from '../render/safe-text.ts'
 import { count } from '../render/units.ts'
 import { followDetails } from './follows.ts'
+import { keptText } from './shares.ts'
 
 const MAX_SHOWN_STRAYS = 10
 const OUTPUT = ['-o, --output <dir>', 'its directory, or an existing one to create it in'] as const
@@ -122,6 +124,9 @@ function folderText(folder: GroupFolder): string {
       : [
           `in ${path}`,
           problem?.message ?? purposeText(folder),
+          ...(folder.own?.share && folder.own.kept && !problem
+            ? [keptText(folder.own.share, folder.own.kept)]
+            : []),
           ...members.flatMap(memberLines),
           ...strays.slice(0, MAX_SHOWN_STRAYS).map(stray => `not shared: ${stray}`),
           ...(strays.length === 0

@@ -377,6 +377,10 @@ async function restore(context: Context, typed: string, flags: RestoreFlags): Pr
     out.warn(
       t`${safe(share.path)} is not on this machine; copy it there, or repeat this command with --moved OLD=NEW`
     )
+  if (restored.shares.some(({ isMissing }) => isMissing))
+    out.note(
+      t`other members may have copies of the missing folders; see: p2pnode group folder ls, and p2pnode shares`
+    )
   for (const skipped of restored.skippedShares)
     out.warn(t`${safe(skipped)} was not shared, because it overlaps another share or the data folder`)
   if (restored.replaced !== undefined) out.note(t`the replaced files are kept in ${safe(restored.replaced)}`)

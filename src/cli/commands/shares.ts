@@ -56,6 +56,7 @@ interface ShareFlags {
 interface SharesFlags {
   forgetDisk?: string
   confirm?: boolean
+  recover?: string
 }
 
 interface ScanFlags {
@@ -98,6 +99,7 @@ export function addShareCommands(program: Command, run: Runner): void {
       '--confirm',
       'publish what is withheld after a restore or damage, or the deletions in a replaced folder'
     )
+    .option('--recover <share>', 'after a restore, get back the files that followers have kept')
     .action(run(shares))
   program
     .command('scan [share]')
@@ -363,6 +365,8 @@ export async function pathOf(node: ApiClient, target: string, world: World): Pro
 async function shares({ client, out, world, dataFolder }: Context, flags: SharesFlags) {
   const node = await client()
   if (flags.confirm === true) await node.ask('POST /shares/confirm')
+  if (flags.recover !== undefined)
+    await node.ask('POST /shares/:id/recover', { params: { id: await pathOf(node, flags.recover, world) } })
   if (flags.forgetDisk !== undefined) {
     const { id } = await node.ask('POST /shares/forget-disk', {
       body: { path: typedPath('path', flags.forgetDisk, world) }
@@ -515,8 +519,18 @@ function shareTable(shares: readonly Share[], screen: Screen, known: Nicknames):
         `${t`note: this share is mostly music; to let peers find it by artist, album and title: p2pnode share --tags "${safe(path)}"`}\n`
       )
   }
+  for (const { id, path, kept } of shares)
+    if (kept) told.push(`${t`note: ${safe(path)}: ${keptText(id, kept)}`}\n`)
   // A node that runs since before an update may not know of any.
   for (const { path, remarks = [] } of shares)
     for (const remark of remarks) told.push(`${t`note: ${safe(path)}: ${safe(remark)}`}\n`)
   return lines + told.join('')
+}
+
+export function keptText(share: string, { files, isFetching }: NonNullable<Share['kept']>): string {
+  if (isFetching)
+    return t`getting your files back from followers as soon as one is online; see: p2pnode downloads`
+  return files === null
+    ? t`followers have your files; to get them back: p2pnode shares --recover ${share}`
+    : t`followers have ${files} of your files that this folder lacks; to get them back: p2pnode shares --recover ${share}`
 }

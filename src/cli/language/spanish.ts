@@ -380,6 +380,14 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '--moved must be OLD=NEW, such as /home/ana=/Users/ana':
     '--moved debe ser ANTES=AHORA, como /home/ana=/Users/ana',
   'restored the group {}; this node is {}': 'se restauró el grupo {}; este nodo es {}',
+  'other members may have copies of the missing folders; see: p2pnode group folder ls, and p2pnode shares':
+    'puede que otros miembros tengan copias de las carpetas que faltan; consulta: p2pnode group folder ls y p2pnode shares',
+  'getting your files back from followers as soon as one is online; see: p2pnode downloads':
+    'tus archivos se recuperan en cuanto haya un seguidor conectado; consulta: p2pnode downloads',
+  'followers have your files; to get them back: p2pnode shares --recover {}':
+    'los seguidores tienen tus archivos; para recuperarlos: p2pnode shares --recover {}',
+  'followers have {} of your files that this folder lacks; to get them back: p2pnode shares --recover {}':
+    'los seguidores tienen {} de tus archivos que faltan en esta carpeta; para recuperarlos: p2pnode shares --recover {}',
   '{} is not on this machine; copy it there, or repeat this command with --moved OLD=NEW':
     '{} no está en esta máquina; cópialo ahí, o repite esta orden con --moved ANTES=AHORA',
   '{} was not shared, because it overlaps another share or the data folder':

@@ -325,6 +325,8 @@ export interface NodeApi {
   setAudience(target: string, to: Audience): Promise<Share>
   /** Continues a share, named by its id or former path, at a new path. It keeps its id, audience, links and followers. */
   moveShare(target: string, path: string): Promise<Share>
+  /** Starts fetching the files that followers have kept of a restored share. `Share.kept` ends when they are back. */
+  recoverShare(target: string): Promise<Share>
   /** Declares the disk that was mounted at `path`, inside a share, gone for good: followers delete its files. */
   forgetDisk(path: string): Promise<Share>
   /**

@@ -63,6 +63,8 @@ export const followSchema = z
     unavailable: z.array(z.string()).optional(),
     /** Files that the author has lost by restoring a backup. */
     kept: z.array(z.string()).optional(),
+    /** Files beyond those in `kept`. */
+    moreKept: z.number().optional(),
     /** Files that are not in the author's folder. */
     extra: z.array(z.string()).optional()
   })

@@ -1,12 +1,14 @@
 /**
  * Requests and responses of group folders.
  */
+
 import * as z from 'zod'
 import { followSchema } from './follow-shapes.ts'
 import { groupLabelSchema } from './group-shapes.ts'
 import { MAX_PARAM_LENGTH } from './limits.ts'
 import { reasonSchema } from './reason-shapes.ts'
 import { absolutePath } from './requests.ts'
+import { shareSchema } from './shapes.ts'
 
 const placeSchema = z.strictObject({
   output: absolutePath.optional().meta({
@@ -52,7 +54,9 @@ export const groupFolderSchema = z
     /** Its directory on this machine. Null unless it is joined. */
     path: z.string().nullable(),
     /** The subfolder that this device shares. Null unless it is joined, and for the creator of an inbox. */
-    own: z.object({ path: z.string(), share: z.string().nullable() }).nullable(),
+    own: z
+      .object({ path: z.string(), share: z.string().nullable(), kept: shareSchema.shape.kept })
+      .nullable(),
     /** The other devices that add to it, or whose files this device has kept. In an inbox, only the creator sees them. */
     members: z.array(
       deviceSchema.extend({

@@ -186,6 +186,12 @@ export const OPERATIONS = {
     body: requests.shareBodySchema.extend(requests.homeConfirmation).pick({ path: true, yes: true }),
     output: share
   },
+  'POST /shares/:id/recover': {
+    summary: 'starts fetching the files that followers have kept of a restored share',
+    call: ['wait, reveals', 'recoverShare', 'params.id'],
+    params: id,
+    output: share
+  },
   'POST /shares/scan': {
     summary: 'rescans shares; responds when everything is hashed',
     call: ['wait, reveals', 'scan', 'body.id', 'options'],

@@ -167,6 +167,8 @@ export const shareSchema = z
     hasMusic: z.literal(true).optional(),
     /** It is mostly music, and its owner has not chosen whether to share tags. */
     suggestsTags: z.literal(true).optional(),
+    /** Followers have files that it has lost. `files` is null if their number is not known. */
+    kept: z.object({ files: z.number().nullable(), isFetching: z.boolean() }).optional(),
     /** It is a finished download. */
     reshared: z.literal(true).optional(),
     /** Only in the answer to `unshare`: the config file still lists it, so it is public again at the next start. */

@@ -160,6 +160,7 @@ export class DownloadItem {
     this.isDormant = false
     record.owner = owner
     record.code = code
+    if (record.recovery) record.selection = request.selection
     record.onExists = update ? 'rename' : (onExists ?? record.onExists)
     const becomesUpdate = update === true && record.update === undefined
     if (update || onExists !== undefined) record.update = updateOf(request)

@@ -32,7 +32,7 @@ export class DownloadList {
       const item = new DownloadItem(record, have)
       // A follow requests its update again, if it still wants that version.
       const isFollows = record.update !== undefined && this.#options.destinations.follows.has(record.target)
-      item.isDormant = isFollows || this.#options.resumes?.(record) === false
+      item.isDormant = isFollows || record.recovery !== undefined || this.#options.resumes?.(record) === false
       this.#items.set(record.id, item)
       this.#reported.set(item, item.revision)
     }

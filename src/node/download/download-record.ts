@@ -33,7 +33,9 @@ export type DownloadOwner = 'user' | 'reader' | 'preview' | 'replica'
 /** `first`: other peers are tried only when these have delivered nothing for `patienceMs`. */
 export type SourcePolicy = { only: PeerKey } | { first: PeerKey[]; patienceMs: number }
 
-export interface DownloadRequest extends Omit<GetRequest, 'target'> {
+export interface DownloadRequest
+  extends Omit<GetRequest, 'target'>,
+    Pick<DownloadRecord, 'recovery' | 'selection'> {
   target: Target
   /** In place of `output`, whose meaning depends on what exists. */
   destination?: Destination
@@ -91,6 +93,10 @@ export interface DownloadRecord extends FileTask {
   replaces?: string[] | undefined
   /** Patterns that select files of a folder. */
   only?: string[]
+  /** It fetches files of a share back from its followers. `own` files are not recorded as received privately. */
+  recovery?: 'own' | 'private' | undefined
+  /** The cids of the only files and subfolders to fetch. It is not saved: a recovery repeats its request. */
+  selection?: ReadonlySet<string> | undefined
   /** `only` excludes something. */
   filtered?: boolean
   /** Patterns of `only` that match nothing. */
@@ -151,6 +157,7 @@ export function newRecord(
     onExists,
     sequential: sequential ?? (owner === 'reader' || owner === 'preview'),
     only,
+    ...(request.recovery && { recovery: request.recovery, selection: request.selection }),
     update: updateOf(request),
     size: null,
     state: 'unfinished',
@@ -170,6 +177,11 @@ export function adoptCode(
   now: number
 ): void {
   if (code !== undefined) Object.assign(record, { code, rendezvous, sourcePolicy: sources, codeAt: now })
+}
+
+/** Whether the private ledger records its files. */
+export function isReceivedPrivately({ finish, recovery }: DownloadRecord): boolean {
+  return finish !== 'hold' && recovery !== 'own'
 }
 
 export function copyOf({ copy, id }: DownloadRecord): string {

@@ -12,6 +12,7 @@ import type { DownloadList } from './download-list.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import { DownloadQueue } from './download-queue.ts'
 import type { DownloadRecord } from './download-record.ts'
+import { isReceivedPrivately } from './download-record.ts'
 import { finishDownload } from './finish-download.ts'
 import { placedSoFar } from './finished-result.ts'
 import { type JobPorts, localPorts } from './job-ports.ts'
@@ -94,7 +95,8 @@ export class DownloadRunner {
       await item.halt('cancelled')
       if (record.state === 'done') return
       item.fail(new NodeError({ code: 'conflict', message: `download ${record.id} was cancelled` }))
-      if (record.finish !== 'hold') await ledger?.finish(record, placedSoFar(record, placed)).catch(onError)
+      if (isReceivedPrivately(record))
+        await ledger?.finish(record, placedSoFar(record, placed)).catch(onError)
       await this.#removeParts(record).catch(error => {
         if (problemOf(error).reason !== 'disk-not-responding') throw error
         onError?.(error)
@@ -169,7 +171,7 @@ export class DownloadRunner {
   }
 
   async #withhold({ record }: DownloadItem): Promise<void> {
-    if (record.finish !== 'hold') await this.#options.ledger?.begin(record)
+    if (isReceivedPrivately(record)) await this.#options.ledger?.begin(record)
   }
 
   async #onFailure(item: DownloadItem, error: unknown): Promise<void> {

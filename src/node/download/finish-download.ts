@@ -5,6 +5,7 @@
 import { problemOf } from '../../base/reasons.ts'
 import type { DownloadItem, Finished } from './download-item.ts'
 import type { DownloadsOptions } from './download-ports.ts'
+import { isReceivedPrivately } from './download-record.ts'
 import { deviationsOf, filesOf, resharedOf } from './finished-result.ts'
 
 /** @throws the failure of an update that lacks some files, after the others are recorded */
@@ -16,7 +17,7 @@ export async function finishDownload(
   const { files, clock } = ports
   const { record } = item
   // In this order: a file that the index has settled is not part of a later result.
-  if (record.finish !== 'hold')
+  if (isReceivedPrivately(record))
     await ports.ledger?.finish(record, await filesOf(record, result, files, item.halted))
   await placement.record()
   // A file that was already there may be private.

@@ -1,8 +1,10 @@
 /**
  * What one run of a download may read locally, and how it is planned.
  */
+
 import type { DownloadsOptions, SourcePorts } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
+import { isReceivedPrivately } from './download-record.ts'
 import { changesOf } from './jobs/folder-changes.ts'
 import type { Listing } from './jobs/folder-listing.ts'
 import { openCopy, placeOneFile } from './placing/copies.ts'
@@ -50,7 +52,7 @@ export async function localPorts(
     }
     const placement = new Placement(record, opened, ports, signal)
     await placement.begin(changesOf(record, opened, listing, placed), isNew)
-    if (record.finish !== 'hold')
+    if (isReceivedPrivately(record))
       await options.ledger?.begin(
         record,
         placement.missing().flatMap(({ row: { wanted } }) => (wanted?.size ? wanted.cid : []))

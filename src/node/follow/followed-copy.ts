@@ -1,6 +1,7 @@
 /**
  * A follow's files on this disk: says how they differ from the author's, and ends conflicts.
  */
+
 import { isAbsolute, join, relative, sep } from 'node:path'
 import { abortable } from '../../base/abort.ts'
 import type { Follow } from '../api/api.ts'
@@ -19,6 +20,7 @@ import {
 } from '../placed/placed-index.ts'
 import type { CopyMonitor, CopyMonitors, CopyObserver } from '../reshare/copy-monitor.ts'
 import { type ClaimPorts, claimCopy } from './claim-copy.ts'
+import { type KeptPorts, KeptVersions } from './kept-versions.ts'
 import type { SavedFollow } from './ports.ts'
 import { type BackupPorts, TreeBackup } from './tree-backup.ts'
 import type { SignedVersion } from './version-rules.ts'
@@ -31,6 +33,7 @@ const MAX_LISTED = 1_000
 
 export interface CopyPorts extends ClaimPorts, BackupPorts {
   monitors: CopyMonitors
+  holdings: KeptPorts['holdings']
   destinations: Destinations
 }
 
@@ -44,6 +47,9 @@ export class FollowedCopy implements CopyObserver {
   isChecked = false
   readonly onNews: () => void
   readonly backup: TreeBackup
+  readonly versions: KeptVersions
+  /** Kept files beyond those in `differences`. */
+  moreKept = 0
   readonly #saved: SavedFollow
   readonly #ports: CopyPorts
   #monitor: CopyMonitor | undefined
@@ -60,6 +66,7 @@ export class FollowedCopy implements CopyObserver {
     this.#ports = ports
     this.onNews = onNews
     this.backup = new TreeBackup(saved, ports)
+    this.versions = new KeptVersions(saved, ports, () => this.#copy())
   }
 
   /** Whether an update to this version would have nothing to do. */
@@ -174,13 +181,17 @@ export class FollowedCopy implements CopyObserver {
     })
     // In a group folder, `extra` is offered to the user as their own files.
     const kept = this.#saved.groupFolder === undefined ? rows('kept').filter(row => !isRescued(row)) : []
+    const rescued = (this.#saved.forgotten ? placed.withState(copy.id, ['kept']) : rows('kept')).filter(
+      isRescued
+    )
+    this.moreKept = Math.max(0, rescued.length - MAX_LISTED)
     this.differences = {
       edited: rows('edited').map(pathOf),
       waiting: rows('waiting').map(row => ({
         path: pathOf(row),
         ...JSON.parse(row.note ?? '{"message":""}')
       })),
-      kept: rows('kept').filter(isRescued).map(pathOf),
+      kept: rescued.slice(0, MAX_LISTED).map(pathOf),
       unavailable: rows('unavailable').map(pathOf),
       extra: [...[...this.#extra].sort().map(path => ({ path })), ...kept].map(pathOf)
     }
@@ -241,6 +252,7 @@ export class FollowedCopy implements CopyObserver {
         placed.write(copy.id, { dropped: [row.source] })
     }
     this.list()
+    this.onNews()
   }
 
   async #oldFile({ root }: Copy, path: string): Promise<OldFile | undefined> {
@@ -263,6 +275,7 @@ export class FollowedCopy implements CopyObserver {
   async close(): Promise<void> {
     if (this.#monitor !== undefined) await this.#ports.monitors.leave(this.#monitor, this)
     this.#monitor = undefined
+    this.versions.close()
     this.checkAt = 0
   }
 

@@ -74,6 +74,8 @@ export class Follower {
   start(): void {
     // Versions up to 0.3.0 stored no mark.
     if (this.watch.latest !== undefined && !this.saved.isNew) this.saved.mark ??= markOf(this.watch.latest)
+    if (this.watch.latest !== undefined) this.copy.versions.onVersion(this.watch.latest)
+    this.watch.reportKept(this.copy.versions.lostFiles().length)
     const stop = new AbortController()
     const ended = Promise.all([
       this.watch.run(() => this.#news.notify(), stop.signal),
@@ -130,6 +132,7 @@ export class Follower {
       conflicts,
       skipped,
       renamed,
+      ...(this.copy.moreKept > 0 && { moreKept: this.copy.moreKept }),
       ...Object.fromEntries(Object.entries(this.copy.differences).filter(([, paths]) => paths.length > 0))
     }
   }
@@ -220,7 +223,11 @@ export class Follower {
     const { confirmedAt } = this.watch
     let isUpdated = false
     if (version.restricted) this.copy.onRestricted(version)
-    if (saved.mark !== undefined && !continues(version, saved.mark)) saved.isDiverged = true
+    if (saved.mark !== undefined && !continues(version, saved.mark)) {
+      await this.copy.versions.onForgotten()
+      saved.isDiverged = true
+    }
+    this.copy.versions.onVersion(version)
     saved.mark = markOf(version)
     // A new version comes first; checking all files takes longer than most updates.
     if (this.copy.has(version) || saved.applied === version.root) await this.copy.check(signal)
@@ -240,6 +247,7 @@ export class Follower {
     if (!this.copy.has(version) || !this.copy.isChecked)
       return void setTimeout(() => this.#news.notify(), STALL_CHECK_MS).unref()
     this.#reached = version
+    this.watch.reportKept(this.copy.versions.lostFiles().length)
     saved.isDiverged = undefined
     saved.applied = version.root
     const confirmed = this.watch.latest?.root === version.root ? this.watch.confirmedAt : confirmedAt

@@ -1,10 +1,11 @@
 /**
  * The folders that this node follows.
  */
+
 import { basename, isAbsolute, join, resolve } from 'node:path'
 import type { PeerKey, Random } from '../../base/ports.ts'
 import { parseCid } from '../../content/index.ts'
-import type { VersionRequest } from '../../wire/follow-message.ts'
+import type { KeptPage, VersionAnswer, VersionRequest } from '../../wire/follow-message.ts'
 import type { AskOptions, Follow, FollowRequest, FollowsApi } from '../api/api.ts'
 import { badInput, NodeError, nodeStops } from '../api/errors.ts'
 import type { ResolveRequest } from '../api/follow-shapes.ts'
@@ -29,7 +30,7 @@ export interface FollowsPorts extends Omit<FollowerPorts, 'save' | 'onUpdated'> 
   self: PeerKey
   store: FollowStore
   targets: Pick<Targets, 'resolve' | 'entriesOf'>
-  holdings: Pick<Holdings, 'isPublic'>
+  holdings: Pick<Holdings, 'isPublic' | 'hold'>
   downloadsFolder: string
   dataFolder: string
   /** The id of this node's group. Follows of another network are kept, but ask nobody. */
@@ -113,6 +114,16 @@ export class Follows implements FollowsApi {
       if (isMeant && holdings.isPublic(latest.root)) return latest
     }
     return undefined
+  }
+
+  /** Answers an author that asks for its own folder. */
+  async answerAuthor(request: VersionRequest, signal: AbortSignal): Promise<VersionAnswer | KeptPage> {
+    const { author, folder } = request
+    const follower = this.#followers.values().find(({ watch: { latest, exclusion, obstacle } }) => {
+      const isActive = exclusion === undefined && obstacle !== 'other-network'
+      return isActive && latest?.signer === author && 'share' in folder && isSameFolder(folder, latest)
+    })
+    return (await follower?.copy.versions.answer(request, signal)) ?? { type: 'no-newer', reason: 'unknown' }
   }
 
   async add(request: FollowRequest, options: Partial<AskOptions> = {}): Promise<Follow> {
@@ -201,6 +212,7 @@ export class Follows implements FollowsApi {
     this.#ports.destinations.follows.delete(view.path)
     await follower.stop()
     await follower.copy.backup.remove()
+    await follower.copy.versions.remove()
     await this.#ports.downloads.cancelUnfinished(view.path)
     this.#ports.onUpdated(view, true)
     return view

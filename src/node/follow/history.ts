@@ -13,7 +13,7 @@ export function markOf({ history, seq }: Version): RunMark {
 }
 
 /** A version without a history is taken to continue everything. */
-export function continues({ history }: Version, earlier: RunMark): boolean {
+export function continues({ history }: Pick<Version, 'history'>, earlier: RunMark): boolean {
   return history?.some(({ run, seq }) => run === earlier.run && seq >= earlier.seq) ?? true
 }
 

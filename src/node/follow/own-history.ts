@@ -5,17 +5,18 @@ import type { Random } from '../../base/ports.ts'
 import { RUN_BYTES, type RunMark } from '../../wire/follow-message.ts'
 import { FIRST_RUN, withChange } from './history.ts'
 
-export interface ShareState {
+export interface ShareHistory {
   id: string
   path: string
   /** Changes whenever the share's content does. Undefined if that is not known. */
   state?: string | undefined
+  runs: RunMark[]
 }
 
 export interface SavedHistory {
   /** The last number that a version without a history has had. */
   firstRunSeq: number
-  shares: Array<ShareState & { runs: RunMark[] }>
+  shares: ShareHistory[]
 }
 
 export interface OwnHistoryPorts {
@@ -28,7 +29,7 @@ export interface OwnHistoryPorts {
 
 export class OwnHistory {
   readonly #ports: OwnHistoryPorts
-  /** The id of this run, by share. A move begins a new run. */
+  /** The id of this run, by share. An empty history begins a new run. */
   readonly #runs = new Map<string, string>()
   #saved: SavedHistory | undefined
 
@@ -38,24 +39,44 @@ export class OwnHistory {
 
   /** The history for the version `seq` of a share, once it is stored. One call at a time. @throws NodeError `disk` */
   async record(id: string, state: string | undefined, seq: number): Promise<RunMark[]> {
-    const { random, store, pathOf, isShared } = this.#ports
-    const path = pathOf(id)
-    this.#saved ??= await store.load()
-    const { firstRunSeq, shares } = this.#saved
+    const known = await this.of(id)
+    if (state !== undefined && known.state === state) return known.runs
+    const run =
+      (known.runs.length > 0 && this.#runs.get(id)) ||
+      Buffer.from(this.#ports.random.bytes(RUN_BYTES)).toString('hex')
+    this.#runs.set(id, run)
+    const runs = withChange(known.runs, { run, seq })
+    await this.#store({ ...known, state, runs })
+    return runs
+  }
+
+  /** Starts an empty history, as a restore does. @throws NodeError `disk` */
+  async forget(id: string): Promise<void> {
+    await this.#store({ id, path: this.#ports.pathOf(id), runs: [] })
+  }
+
+  async of(id: string): Promise<ShareHistory> {
+    const path = this.#ports.pathOf(id)
+    const { firstRunSeq, shares } = await this.#load()
     const known = shares.find(share => share.id === id)
     // The folder at another path may be an older copy.
-    const isMoved = known !== undefined && known.path !== path
-    if (state !== undefined && known?.state === state && !isMoved) return known.runs
-    const earlier = known?.runs ?? (firstRunSeq > 0 ? [{ run: FIRST_RUN, seq: firstRunSeq }] : [])
-    const run = (!isMoved && this.#runs.get(id)) || Buffer.from(random.bytes(RUN_BYTES)).toString('hex')
-    this.#runs.set(id, run)
-    const runs = withChange(isMoved ? [] : earlier, { run, seq })
+    if (known !== undefined) return known.path === path ? known : { id, path, runs: [] }
+    return { id, path, runs: firstRunSeq > 0 ? [{ run: FIRST_RUN, seq: firstRunSeq }] : [] }
+  }
+
+  async #load(): Promise<SavedHistory> {
+    this.#saved ??= await this.#ports.store.load()
+    return this.#saved
+  }
+
+  async #store(history: ShareHistory): Promise<void> {
+    const { store, isShared } = this.#ports
+    const { firstRunSeq, shares } = await this.#load()
     const next = {
       firstRunSeq,
-      shares: [...shares.filter(share => share !== known && isShared(share.id)), { id, path, state, runs }]
+      shares: [...shares.filter(({ id }) => id !== history.id && isShared(id)), history]
     }
     await store.save(next)
     this.#saved = next
-    return runs
   }
 }

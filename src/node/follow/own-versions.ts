@@ -26,6 +26,7 @@ import type { SharedFolder, SharedFolders } from '../share/shared-folders.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { continues, markOf } from './history.ts'
 import type { OwnHistory } from './own-history.ts'
 import type { SignedVersion } from './version-rules.ts'
 
@@ -40,11 +41,13 @@ export interface OwnVersionPorts {
   seal: HeadSeal
   /** The last sequence number, of all folders together. `save` is durable. */
   seqStore: { load(): Promise<number>; save(seq: number): Promise<void> }
-  history: Pick<OwnHistory, 'record'>
+  history: Pick<OwnHistory, 'record' | 'of' | 'forget'>
   /** A version of a folder that this node follows, and may forward. */
   forwarded(request: VersionRequest): SignedVersion | undefined
   /** A peer in its audience has asked for a folder. */
   onAsked?(folder: SharedFolder): void
+  /** The share has no version for now. */
+  isDelayed?(share: string): boolean
   safeName(name: string): string
   onError?(error: unknown): void
   clock: Clock
@@ -74,6 +77,20 @@ export class OwnVersions {
     }
   }
 
+  /** Whether a version that this node has signed is missing from its history. */
+  async hasForgotten(version: Version): Promise<boolean> {
+    const { runs } = await this.#signing.run('all', () => this.#ports.history.of(version.share))
+    return !continues({ history: runs }, markOf(version))
+  }
+
+  /** Followers treat the next version of the share as a restore. @throws NodeError `disk` */
+  forget(share: string): Promise<void> {
+    return this.#signing.run('all', async () => {
+      await this.#ports.history.forget(share)
+      for (const key of this.#signed.keys()) if (key.startsWith(`${share}/`)) this.#signed.delete(key)
+    })
+  }
+
   async #hold(request: VersionRequest, asker: PeerKey, signal: AbortSignal): Promise<VersionAnswer> {
     using hold = timeLimit(HOLD_MS, signal)
     for (;;) {
@@ -94,6 +111,7 @@ export class OwnVersions {
       const id = 'share' in folder ? folder : author === self ? shares.findFolder(asker, folder) : 'unknown'
       const own = author === self && typeof id !== 'string' ? shares.folderFor(asker, id) : undefined
       if (own !== undefined) this.#ports.onAsked?.(own)
+      if (own !== undefined && this.#ports.isDelayed?.(own.share)) return 'unavailable'
       if (own !== undefined)
         return (
           (await this.#versionOf(own, shares.folderFor(asker, { ...own, path: '' }), request.held)) ??

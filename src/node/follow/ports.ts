@@ -1,9 +1,17 @@
 /**
  * What following needs from outside.
  */
+
 import type { PeerKey } from '../../base/ports.ts'
-import type { FolderId, RunMark, VersionAnswer, VersionRequest } from '../../wire/follow-message.ts'
+import type { FolderId, KeptPage, RunMark, VersionAnswer, VersionRequest } from '../../wire/follow-message.ts'
 import type { Follow } from '../api/api.ts'
+
+export interface SavedVersion {
+  seq: number
+  root: string
+  /** In base64. */
+  envelope: string
+}
 
 export interface SavedFollow
   extends Pick<
@@ -37,6 +45,10 @@ export interface SavedFollow
   mark?: RunMark | undefined
   /** The author has forgotten a version that is here. Until an update completes, nothing is removed or replaced. */
   isDiverged?: true | undefined
+  /** The version that was in the index when the last update began. */
+  listed?: SavedVersion | undefined
+  /** The versions that the author has forgotten, oldest first. */
+  forgotten?: SavedVersion[] | undefined
   /** It has no rows in the index yet, so it may adopt the files in its folder. */
   isNew?: true | undefined
   /** It is paused as part of a loop, which was found in this way. */
@@ -57,5 +69,5 @@ export interface VersionLinks {
     peer: PeerKey,
     request: VersionRequest,
     signal: AbortSignal
-  ): Promise<VersionAnswer | { type: 'unsupported' }>
+  ): Promise<VersionAnswer | KeptPage | { type: 'unsupported' }>
 }

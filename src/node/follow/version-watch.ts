@@ -54,6 +54,9 @@ export class VersionWatch {
   readonly #ports: WatchPorts
   /** The author has named another root as current, so it may have lost its counter. */
   #isAuthorBehind = false
+  #kept = 0
+  /** Ends a held request whose `kept` is out of date. */
+  #outdated = new AbortController()
 
   constructor(saved: SavedFollow, ports: WatchPorts) {
     this.#saved = saved
@@ -62,6 +65,14 @@ export class VersionWatch {
 
   get exclusion(): ReturnType<WatchPorts['exclusionOf']> {
     return this.#ports.exclusionOf(this.#saved.author)
+  }
+
+  /** Tells the author how many of the files that it has lost are here. */
+  reportKept(files: number): void {
+    if (files === this.#kept) return
+    this.#kept = files
+    this.#outdated.abort()
+    this.#outdated = new AbortController()
   }
 
   async load(): Promise<void> {
@@ -83,9 +94,10 @@ export class VersionWatch {
       }
       // The author also holds a request for the first version, as while its folder is empty.
       const mayWait: boolean = isCurrent || (this.obstacle === 'unavailable' && this.latest === undefined)
-      this.obstacle = await this.#ask(this.#saved.author, mayWait, signal).catch(error => {
+      const asking = AbortSignal.any([signal, this.#outdated.signal])
+      this.obstacle = await this.#ask(this.#saved.author, mayWait, asking).catch(error => {
         onError(error)
-        return 'author-unreachable' as const
+        return asking.aborted ? this.obstacle : ('author-unreachable' as const)
       })
       isCurrent = this.obstacle === null
       failures = isCurrent ? 0 : failures + 1
@@ -127,11 +139,13 @@ export class VersionWatch {
       after: this.latest?.seq ?? 0,
       wait,
       held,
+      ...(peer === author && this.#kept > 0 && { kept: this.#kept }),
       maxUnreadable: MAX_UNREADABLE_PATHS
     }
     using limit = timeLimit(ASK_MS + (wait ? HOLD_MS : 0), signal)
     const answer = await links.ask(peer, request, limit.signal)
     if (answer.type === 'unsupported') return 'unsupported'
+    if (answer.type === 'kept') throw new Error(`${peer} sent a list that was not requested`)
     if (answer.type === 'no-newer') {
       if (answer.reason !== 'current' || peer !== author) return OBSTACLES[answer.reason]
       // Version 0.2.0 names no root.

@@ -1,7 +1,7 @@
 /**
  * A group folder on this disk: its directory, the subfolders of its devices, and what was saved outside this device's.
  */
-import { basename, join, relative, resolve, sep } from 'node:path'
+import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import { reasonOf } from '../../base/reasons.ts'
 import { badInput, conflict } from '../api/errors.ts'
@@ -54,6 +54,16 @@ export class FolderDirectories {
     for (const names = numbered(path, files); (await files.lstat(path)) !== undefined; )
       path = names.next().value
     return await realPath(path)
+  }
+
+  /** False for a path from another computer. @throws NodeError `disk` if its disk is not mounted */
+  async canReturnTo(path: string): Promise<boolean> {
+    const { files } = this.#ports
+    if (await files.stat(path)) return true
+    await files.checkMounted(dirname(path))
+    return (
+      files.safeName(basename(path)) === basename(path) && (await files.stat(dirname(path))) !== undefined
+    )
   }
 
   async isMarked(folder: Pick<SavedGroupFolder, 'id' | 'path'>): Promise<boolean> {

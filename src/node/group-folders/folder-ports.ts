@@ -6,6 +6,7 @@ import type { PeerKey, Random } from '../../base/ports.ts'
 import type { Destinations } from '../destinations.ts'
 import type { PartFiles } from '../download/download-ports.ts'
 import type { Follows } from '../follow/follows.ts'
+import type { Recoveries } from '../follow/recoveries.ts'
 import type { GroupSeals } from '../group/group-ports.ts'
 import type { Membership } from '../group/membership.ts'
 import type { Roster } from '../group/roster.ts'
@@ -34,7 +35,10 @@ export interface GroupFolderPorts {
   seal(payload: Uint8Array): Promise<Uint8Array>
   /** `save` is durable. */
   store: { load(): Promise<SavedGroupFolder[]>; save(folders: readonly SavedGroupFolder[]): Promise<void> }
-  shares: Pick<Shares, 'share' | 'unshare' | 'setPath' | 'hasId'>
+  shares: Pick<Shares, 'share' | 'unshare' | 'setPath' | 'hasId' | 'list'>
+  recoveries: Pick<Recoveries, 'want'>
+  /** Unlike `files`, it creates a missing top folder. @throws NodeError `disk` */
+  recreate(path: string): Promise<void>
   destinations: Destinations
   follows: Pick<Follows, 'addMember' | 'removeMember' | 'ofGroupFolders' | 'list'>
   files: Pick<

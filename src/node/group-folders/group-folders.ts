@@ -159,7 +159,7 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   async #join(announced: AnnouncedFolder, { output, yes }: GroupFolderPlace): Promise<GroupFolder> {
-    const { self, nickname, shares, files } = this.#ports
+    const { self, nickname, shares, files, recoveries, recreate } = this.#ports
     const { id, isInbox, creator } = announced
     const before = this.#saved.find(each => each.id === id)
     const others = this.#joined().filter(each => each.id !== id)
@@ -174,24 +174,18 @@ export class GroupFolders implements GroupFoldersApi {
         name: await this.#directories.newSubfolder(folder, { peer: self, nickname })
       })
     const own = subfolderOf(folder, self)
-    // An empty subfolder under the same share would delete the others' copies.
-    if (
-      own !== undefined &&
-      folder.share !== undefined &&
-      shares.hasId(folder.share) &&
-      !(await files.stat(own))
-    )
-      await shares.unshare(folder.share)
-    if (own === undefined || (folder.share !== undefined && shares.hasId(folder.share))) {
-      if (own === undefined) {
-        // The directory of a joined folder is never recreated.
-        if (!(await files.stat(folder.path))) await this.#store({ ...folder, isJoined: false })
-        await files.openFolder(folder.path)
-      } else if (folder.path !== before?.path) {
-        if (yes !== true && !(await this.#directories.isMarked(folder))) await this.#refuseFiles(folder, own)
-        await shares.setPath(folder.share as string, own)
-      }
+    if (own === undefined) {
+      await recreate(folder.path)
       await this.#store(folder)
+    } else if (folder.share !== undefined && shares.hasId(folder.share)) {
+      const isMoved = folder.path !== before?.path
+      const isLost = isMoved ? !(await this.#directories.hasFiles(own)) : !(await files.stat(own))
+      if (isLost) await recreate(own)
+      else if (isMoved && yes !== true && !(await this.#directories.isMarked(folder)))
+        await this.#refuseFiles(folder, own)
+      if (isMoved) await shares.setPath(folder.share, own)
+      await this.#store(folder)
+      if (isLost) await recoveries.want(folder.share, 'folder')
     } else {
       if (yes !== true) await this.#refuseFiles(folder, own)
       // After a crash, the next attempt finds the same directory.
@@ -244,8 +238,9 @@ export class GroupFolders implements GroupFoldersApi {
     // The follows outlast a damaged list of folders.
     const followed = follows.ofGroupFolders().filter(({ groupFolder }) => groupFolder === id)
     const earlier = before?.path ?? (followed[0] && dirname(followed[0].path))
-    const path =
-      (output === undefined ? earlier : undefined) ?? (await this.#directories.placeFor({ id, name }, output))
+    const returns =
+      output === undefined && earlier !== undefined && (await this.#directories.canReturnTo(earlier))
+    const path = returns ? earlier : await this.#directories.placeFor({ id, name }, output)
     if (before?.isJoined && path !== before.path && (await files.stat(before.path)))
       throw conflict(
         `${name} is already joined in ${before.path}; to move it, move that directory first, or leave the folder`,
@@ -378,7 +373,11 @@ export class GroupFolders implements GroupFoldersApi {
     const own = saved && subfolderOf(saved, self)
     const share = saved?.share !== undefined && this.#ports.shares.hasId(saved.share) ? saved.share : null
     const extra = followed.flatMap(({ extra = [] }) => extra)
-    const problem = own === undefined ? undefined : await this.#problemOf(folder, own, share)
+    const problem =
+      own === undefined
+        ? saved && (await this.#ifMissing(folder, saved.path))
+        : await this.#problemOf(folder, own, share)
+    const kept = share !== null && this.#ports.shares.list().find(each => each.id === share)?.kept
     return {
       id,
       name,
@@ -386,7 +385,7 @@ export class GroupFolders implements GroupFoldersApi {
       creator: { ...this.#device(creator), isSelf: creator === self },
       isJoined: saved !== undefined,
       path: saved?.path ?? null,
-      own: own === undefined ? null : { path: own, share },
+      own: own === undefined ? null : { path: own, share, ...(kept && { kept }) },
       members,
       strays: saved && own !== undefined ? await this.#directories.strays(saved, extra) : [],
       ...(problem && { problem })
@@ -395,7 +394,7 @@ export class GroupFolders implements GroupFoldersApi {
 
   async #problemOf(folder: KnownFolder, own: string, share: string | null): Promise<Problem | undefined> {
     const { name, isInbox, creator, shares } = folder
-    const { roster, files, membership } = this.#ports
+    const { roster, membership } = this.#ports
     if (membership?.view().isRemoved)
       return {
         reason: 'removed-from-group',
@@ -406,14 +405,19 @@ export class GroupFolders implements GroupFoldersApi {
         reason: 'inbox-closed',
         message: `the creator of ${name} has left it or is not a member, so nobody receives your files`
       }
-    const isMissing = (await files.stat(own)) === undefined
-    if (share !== null && !isMissing) return undefined
-    const cause = isMissing
-      ? "is missing; move it back, name the folder's new directory with -o, or start an empty one"
-      : 'is no longer shared; share it again'
+    const missing = await this.#ifMissing(folder, own)
+    if (missing !== undefined || share !== null) return missing
     return {
       reason: 'own-subfolder-unshared',
-      message: `${own} ${cause} with: p2pnode group folder join ${shortFolderId(folder)}`
+      message: `${own} is no longer shared; share it again with: p2pnode group folder join ${shortFolderId(folder)}`
+    }
+  }
+
+  async #ifMissing(folder: KnownFolder, path: string): Promise<Problem | undefined> {
+    if (await this.#ports.files.stat(path)) return undefined
+    return {
+      reason: 'own-subfolder-unshared',
+      message: `${path} is missing; move it back, name the folder's new directory with -o, or get its files back from the other members with: p2pnode group folder join ${shortFolderId(folder)}`
     }
   }
 

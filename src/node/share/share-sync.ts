@@ -6,6 +6,7 @@
  */
 
 import { dirname } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import type { Timers } from '../../base/ports.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { ListingState } from '../../wire/listing.ts'
@@ -57,6 +58,7 @@ export class ShareSync implements Offer {
   #hasReleased = false
   /** Serves the empty folder to followers. The tree serves only folders that have files. */
   #heldEmpty: Disposable | undefined
+  #kept: Share['kept']
   #onIdle: Array<() => void> = []
 
   constructor(saved: SavedShare, ports: ShareSyncPorts) {
@@ -94,6 +96,16 @@ export class ShareSync implements Offer {
     return kind === undefined
       ? this.saved.born !== undefined || this.published.hasPublished
       : kind === 'folder'
+  }
+
+  get isMissing(): boolean {
+    return this.#scan.root.isMissing
+  }
+
+  showKept(kept: Share['kept']): void {
+    if (isDeepStrictEqual(kept, this.#kept)) return
+    this.#kept = kept
+    this.#onProgress()
   }
 
   async load(): Promise<void> {
@@ -176,6 +188,8 @@ export class ShareSync implements Offer {
   view(): Share {
     const view = { ...this.#files.view(this.#state()), ...this.#scan.notes, ...this.#waiting() }
     if (this.saved.includeReceived) view.includeReceived = true
+    if (this.#kept !== undefined) view.kept = this.#kept
+    if (this.#kept?.isFetching && this.saved.isLacking) view.warning = null
     const single = this.#files.get('')
     if (single !== undefined && this.#ports.ledger.has(single.file, single.entry?.cid ?? ''))
       view.remarks = [...view.remarks, RECEIVED_PRIVATELY]
@@ -325,7 +339,7 @@ export class ShareSync implements Offer {
   /** The owner has deleted every file. */
   #isEmptied(): boolean {
     const isEmpty = this.#files.size === 0 && this.published.marks.size === 0
-    return isEmpty && this.#scan.root.hasHeldFiles && this.#ports.ledger.doubt === undefined
+    return isEmpty && this.#scan.root.hasHeldFiles && this.#ports.ledger.doubt !== 'damaged'
   }
 
   #holdIfEmptied(): void {

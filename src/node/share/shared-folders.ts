@@ -1,8 +1,10 @@
 /**
  * The folders of the user's shares, as followers and links name them.
  */
+
 import type { PeerKey } from '../../base/ports.ts'
 import type { FolderId, NamedFolder } from '../../wire/follow-message.ts'
+import type { Share } from '../api/api.ts'
 import type { Located } from './share-lookup.ts'
 import { announcedName } from './share-name.ts'
 import type { SharePorts } from './share-ports.ts'
@@ -23,7 +25,7 @@ export class SharedFolders {
 
   /** A folder that the user shares with a peer, for following it. */
   folderFor(peer: PeerKey, { share, path }: FolderId): SharedFolder | undefined {
-    const sync = this.#shares().find(({ saved }) => saved.id === share)
+    const sync = this.#share(share)
     if (sync === undefined || !this.#ports.allows(sync.saved.to, peer)) return undefined
     return { share, path, restricted: sync.saved.to !== 'all', ...sync.folderAt(path) }
   }
@@ -42,9 +44,7 @@ export class SharedFolders {
     if (folder === undefined || another !== undefined) return {}
     return {
       folder,
-      unavailable: this.#shares()
-        .find(({ saved }) => saved.id === folder.share)
-        ?.marksIn(folder.path).length
+      unavailable: this.#share(folder.share)?.marksIn(folder.path).length
     }
   }
 
@@ -55,6 +55,23 @@ export class SharedFolders {
     } catch (error) {
       this.#ports.onError?.(error)
     }
+  }
+
+  /** Also when an empty directory has replaced it. */
+  isMissing(share: string): boolean {
+    return this.#share(share)?.isMissing === true
+  }
+
+  showKept(share: string, kept: Share['kept']): void {
+    this.#share(share)?.showKept(kept)
+  }
+
+  confirmLacking(share: string): void {
+    this.#share(share)?.confirmLacking()
+  }
+
+  #share(id: string): ShareSync | undefined {
+    return this.#shares().find(({ saved }) => saved.id === id)
   }
 }
 

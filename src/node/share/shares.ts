@@ -151,6 +151,11 @@ export class Shares {
     return this.#list.all().map(sync => sync.view())
   }
 
+  /** @param target - its id or path @throws NodeError `not-found` */
+  async find(target: string): Promise<Share> {
+    return (await this.#find(target)).view()
+  }
+
   warnings(): Problem[] {
     return this.suspended().map(({ path, network }) => ({
       reason: 'share-suspended',
@@ -451,7 +456,8 @@ export class Shares {
       const sync = await this.#find(id)
       if (!(sync instanceof ShareSync))
         throw refusal(`${sync.real} is a download; to share it from its new path, run: p2pnode share PATH`)
-      if (sync.isFolder !== (root.kind === 'folder'))
+      // Backups of version 0.3.0 do not record that a share is a folder.
+      if (root.kind === 'folder' ? !sync.isFolder && !sync.isMissing : sync.isFolder)
         throw refusal(`${path} is a ${root.kind}, unlike the share ${sync.real}`, 'different-kind')
       this.#refuseOverlap(
         path,

@@ -4,6 +4,7 @@ export interface FollowMessage {
     ask?: Ask;
     newer?: Newer;
     noNewer?: NoNewer;
+    kept?: Kept;
 }
 export declare namespace FollowMessage {
     const codec: () => Codec<FollowMessage>;
@@ -51,6 +52,14 @@ export declare namespace FollowMessage {
         field: '$.ask.trace';
         value: boolean;
     }
+    interface FollowMessageAskKeptFieldEvent {
+        field: '$.ask.kept';
+        value: number;
+    }
+    interface FollowMessageAskKeptPageFieldEvent {
+        field: '$.ask.keptPage';
+        value: number;
+    }
     interface FollowMessageNewerEnvelopeFieldEvent {
         field: '$.newer.envelope';
         value: Uint8Array<ArrayBuffer>;
@@ -82,9 +91,18 @@ export declare namespace FollowMessage {
         field: '$.noNewer.upstreamComplete';
         value: boolean;
     }
+    interface FollowMessageKeptCidsFieldEvent {
+        field: '$.kept.cids[]';
+        index: number;
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface FollowMessageKeptHasMoreFieldEvent {
+        field: '$.kept.hasMore';
+        value: boolean;
+    }
     function encode(obj: Partial<FollowMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FollowMessage>): FollowMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FollowMessage>): Generator<FollowMessageAskAuthorFieldEvent | FollowMessageAskShareFieldEvent | FollowMessageAskPathFieldEvent | FollowMessageAskCidFieldEvent | FollowMessageAskNameFieldEvent | FollowMessageAskAfterFieldEvent | FollowMessageAskWaitFieldEvent | FollowMessageAskHeldFieldEvent | FollowMessageAskMaxUnreadableFieldEvent | FollowMessageAskListedFieldEvent | FollowMessageAskTraceFieldEvent | FollowMessageNewerEnvelopeFieldEvent | FollowMessageNoNewerReasonFieldEvent | FollowMessageNoNewerRootFieldEvent | FollowMessageNoNewerUpstreamAuthorFieldEvent | FollowMessageNoNewerUpstreamShareFieldEvent | FollowMessageNoNewerUpstreamPathFieldEvent | FollowMessageNoNewerUpstreamCompleteFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FollowMessage>): Generator<FollowMessageAskAuthorFieldEvent | FollowMessageAskShareFieldEvent | FollowMessageAskPathFieldEvent | FollowMessageAskCidFieldEvent | FollowMessageAskNameFieldEvent | FollowMessageAskAfterFieldEvent | FollowMessageAskWaitFieldEvent | FollowMessageAskHeldFieldEvent | FollowMessageAskMaxUnreadableFieldEvent | FollowMessageAskListedFieldEvent | FollowMessageAskTraceFieldEvent | FollowMessageAskKeptFieldEvent | FollowMessageAskKeptPageFieldEvent | FollowMessageNewerEnvelopeFieldEvent | FollowMessageNoNewerReasonFieldEvent | FollowMessageNoNewerRootFieldEvent | FollowMessageNoNewerUpstreamAuthorFieldEvent | FollowMessageNoNewerUpstreamShareFieldEvent | FollowMessageNoNewerUpstreamPathFieldEvent | FollowMessageNoNewerUpstreamCompleteFieldEvent | FollowMessageKeptCidsFieldEvent | FollowMessageKeptHasMoreFieldEvent>;
 }
 export interface Ask {
     author: Uint8Array<ArrayBuffer>;
@@ -98,6 +116,8 @@ export interface Ask {
     maxUnreadable: number;
     listed: Uint8Array<ArrayBuffer>;
     trace: boolean;
+    kept: number;
+    keptPage: number;
 }
 export declare namespace Ask {
     const codec: () => Codec<Ask>;
@@ -145,9 +165,36 @@ export declare namespace Ask {
         field: '$.trace';
         value: boolean;
     }
+    interface AskKeptFieldEvent {
+        field: '$.kept';
+        value: number;
+    }
+    interface AskKeptPageFieldEvent {
+        field: '$.keptPage';
+        value: number;
+    }
     function encode(obj: Partial<Ask>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Ask>): Ask;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Ask>): Generator<AskAuthorFieldEvent | AskShareFieldEvent | AskPathFieldEvent | AskCidFieldEvent | AskNameFieldEvent | AskAfterFieldEvent | AskWaitFieldEvent | AskHeldFieldEvent | AskMaxUnreadableFieldEvent | AskListedFieldEvent | AskTraceFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Ask>): Generator<AskAuthorFieldEvent | AskShareFieldEvent | AskPathFieldEvent | AskCidFieldEvent | AskNameFieldEvent | AskAfterFieldEvent | AskWaitFieldEvent | AskHeldFieldEvent | AskMaxUnreadableFieldEvent | AskListedFieldEvent | AskTraceFieldEvent | AskKeptFieldEvent | AskKeptPageFieldEvent>;
+}
+export interface Kept {
+    cids: Uint8Array<ArrayBuffer>[];
+    hasMore: boolean;
+}
+export declare namespace Kept {
+    const codec: () => Codec<Kept>;
+    interface KeptCidsFieldEvent {
+        field: '$.cids[]';
+        index: number;
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface KeptHasMoreFieldEvent {
+        field: '$.hasMore';
+        value: boolean;
+    }
+    function encode(obj: Partial<Kept>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Kept>): Kept;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Kept>): Generator<KeptCidsFieldEvent | KeptHasMoreFieldEvent>;
 }
 export interface Newer {
     envelope: Uint8Array<ArrayBuffer>;

@@ -10,15 +10,23 @@ export var FollowMessage;
                     w.fork();
                 }
                 obj = { ...obj };
+                if (obj.kept != null) {
+                    obj.noNewer = undefined;
+                    obj.newer = undefined;
+                    obj.ask = undefined;
+                }
                 if (obj.noNewer != null) {
+                    obj.kept = undefined;
                     obj.newer = undefined;
                     obj.ask = undefined;
                 }
                 if (obj.newer != null) {
+                    obj.kept = undefined;
                     obj.noNewer = undefined;
                     obj.ask = undefined;
                 }
                 if (obj.ask != null) {
+                    obj.kept = undefined;
                     obj.noNewer = undefined;
                     obj.newer = undefined;
                 }
@@ -33,6 +41,10 @@ export var FollowMessage;
                 if (obj.noNewer != null) {
                     w.uint32(26);
                     NoNewer.codec().encode(obj.noNewer, w);
+                }
+                if (obj.kept != null) {
+                    w.uint32(34);
+                    Kept.codec().encode(obj.kept, w);
                 }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
@@ -61,21 +73,35 @@ export var FollowMessage;
                             });
                             break;
                         }
+                        case 4: {
+                            obj.kept = Kept.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.kept
+                            });
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
                         }
                     }
                 }
+                if (obj.kept != null) {
+                    delete obj.noNewer;
+                    delete obj.newer;
+                    delete obj.ask;
+                }
                 if (obj.noNewer != null) {
+                    delete obj.kept;
                     delete obj.newer;
                     delete obj.ask;
                 }
                 if (obj.newer != null) {
+                    delete obj.kept;
                     delete obj.noNewer;
                     delete obj.ask;
                 }
                 if (obj.ask != null) {
+                    delete obj.kept;
                     delete obj.noNewer;
                     delete obj.newer;
                 }
@@ -100,6 +126,12 @@ export var FollowMessage;
                         case 3: {
                             yield* NoNewer.codec().stream(reader, reader.uint32(), `${prefix}.noNewer`, {
                                 limits: opts.limits?.noNewer
+                            });
+                            break;
+                        }
+                        case 4: {
+                            yield* Kept.codec().stream(reader, reader.uint32(), `${prefix}.kept`, {
+                                limits: opts.limits?.kept
                             });
                             break;
                         }
@@ -179,6 +211,14 @@ export var Ask;
                     w.uint32(88);
                     w.bool(obj.trace);
                 }
+                if ((obj.kept != null && obj.kept !== 0)) {
+                    w.uint32(96);
+                    w.uint32(obj.kept);
+                }
+                if ((obj.keptPage != null && obj.keptPage !== 0)) {
+                    w.uint32(104);
+                    w.uint32(obj.keptPage);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -194,7 +234,9 @@ export var Ask;
                     held: uint8ArrayAlloc(0),
                     maxUnreadable: 0,
                     listed: uint8ArrayAlloc(0),
-                    trace: false
+                    trace: false,
+                    kept: 0,
+                    keptPage: 0
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -242,6 +284,14 @@ export var Ask;
                         }
                         case 11: {
                             obj.trace = reader.bool();
+                            break;
+                        }
+                        case 12: {
+                            obj.kept = reader.uint32();
+                            break;
+                        }
+                        case 13: {
+                            obj.keptPage = reader.uint32();
                             break;
                         }
                         default: {
@@ -333,6 +383,20 @@ export var Ask;
                             };
                             break;
                         }
+                        case 12: {
+                            yield {
+                                field: `${prefix}.kept`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 13: {
+                            yield {
+                                field: `${prefix}.keptPage`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -356,6 +420,105 @@ export var Ask;
     }
     Ask.stream = stream;
 })(Ask || (Ask = {}));
+export var Kept;
+(function (Kept) {
+    let _codec;
+    Kept.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if (obj.cids != null && obj.cids.length > 0) {
+                    for (const value of obj.cids) {
+                        w.uint32(10);
+                        w.bytes(value);
+                    }
+                }
+                if ((obj.hasMore != null && obj.hasMore !== false)) {
+                    w.uint32(16);
+                    w.bool(obj.hasMore);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    cids: [],
+                    hasMore: false
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            if (opts.limits?.cids != null && obj.cids.length === opts.limits.cids) {
+                                throw new MaxLengthError('Decode error - repeated field "cids" had too many elements');
+                            }
+                            obj.cids.push(reader.bytes());
+                            break;
+                        }
+                        case 2: {
+                            obj.hasMore = reader.bool();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const obj = {
+                    cids: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            if (opts.limits?.cids != null && obj.cids === opts.limits.cids) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "cids" had too many elements');
+                            }
+                            yield {
+                                field: `${prefix}.cids[]`,
+                                index: obj.cids,
+                                value: reader.bytes()
+                            };
+                            obj.cids++;
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.hasMore`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Kept.codec());
+    }
+    Kept.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Kept.codec(), opts);
+    }
+    Kept.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Kept.codec(), opts);
+    }
+    Kept.stream = stream;
+})(Kept || (Kept = {}));
 export var Newer;
 (function (Newer) {
     let _codec;

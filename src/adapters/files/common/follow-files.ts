@@ -1,14 +1,17 @@
 /**
- * The followed folders, and the history of this node's own.
+ * The followed folders, and the history and recoveries of this node's own.
  */
+
 import { existsSync } from 'node:fs'
 import * as z from 'zod'
 import type { SavedHistory } from '../../../node/follow/own-history.ts'
 import type { FollowStore, SavedFollow } from '../../../node/follow/ports.ts'
+import type { SavedRecovery } from '../../../node/follow/recoveries.ts'
 import { inData } from '../../../node/stored-state.ts'
 import { JsonFile, JsonList, SeqFile, type StateFileOptions } from './state-files.ts'
 
 const RUN_MARK = z.object({ run: z.string().regex(/^[\da-f]{16}$/), seq: z.int().min(0) })
+const VERSION = z.object({ seq: z.int().min(0), root: z.string(), envelope: z.string() })
 
 export const FOLLOW = z.object({
   id: z.string(),
@@ -29,6 +32,8 @@ export const FOLLOW = z.object({
   applied: z.string().optional(),
   mark: RUN_MARK.optional(),
   isDiverged: z.literal(true).optional(),
+  listed: VERSION.optional(),
+  forgotten: z.array(VERSION).optional(),
   peers: z.array(z.string()),
   asOf: z.number().nullable(),
   conflicts: z.array(z.object({ path: z.string(), savedAs: z.string().nullable() })),
@@ -51,6 +56,18 @@ export class JsonFollowStore extends JsonList<SavedFollow> implements FollowStor
   }
 }
 
+const RECOVERY = z.object({
+  share: z.string(),
+  wanted: z.enum(['files', 'folder']).optional(),
+  settled: z.record(z.string(), z.number())
+})
+
+export class RecoveryFile extends JsonList<SavedRecovery> {
+  constructor(path: string, options?: StateFileOptions) {
+    super(path, { schema: RECOVERY, keyOf: ({ share }) => share }, options)
+  }
+}
+
 const HISTORY = z.object({
   firstRunSeq: z.int().min(0),
   shares: z.array(
@@ -58,7 +75,7 @@ const HISTORY = z.object({
       id: z.string(),
       path: z.string(),
       state: z.string().optional(),
-      runs: z.array(RUN_MARK).min(1)
+      runs: z.array(RUN_MARK)
     })
   )
 })

@@ -24,6 +24,7 @@ const SCHEMA = z.looseObject({
   forReaders: z.boolean().optional(),
   isTemporary: z.boolean().optional(),
   only: z.array(z.string()).optional(),
+  recovery: z.enum(['own', 'private']).optional(),
   filtered: z.boolean().optional(),
   unmatched: z.array(z.string()).optional(),
   code: z.string().optional(),
@@ -80,7 +81,14 @@ export function decodeRecord(text: string): DownloadRecord {
 }
 
 /** Uses the field names that released versions read. A preference for some sources lasts only for one run of the node. */
-export function encodeRecord({ owner, finish, sourcePolicy, key, ...rest }: DownloadRecord): string {
+export function encodeRecord({
+  owner,
+  finish,
+  sourcePolicy,
+  key,
+  selection: _,
+  ...rest
+}: DownloadRecord): string {
   return JSON.stringify({
     ...rest,
     ...(isInternetCode(rest.code ?? '') && { code: undefined, internetCode: rest.code }),

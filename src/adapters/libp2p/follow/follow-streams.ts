@@ -8,6 +8,7 @@ import type { PeerKey } from '../../../base/ports.ts'
 import { MAX_FOLLOWS } from '../../../node/follow/follows.ts'
 import type { VersionLinks } from '../../../node/follow/ports.ts'
 import { WireError } from '../../../wire/errors.ts'
+import type { KeptPage } from '../../../wire/follow-message.ts'
 import {
   decodeFollowMessage,
   encodeFollowMessage,
@@ -31,7 +32,7 @@ export const FOLLOW: RequestProtocol<FollowMessage> = {
 export interface FollowStreamsOptions {
   dial: Libp2p['dialProtocol']
   protocols: Protocols
-  answer(request: VersionRequest, asker: PeerKey, signal: AbortSignal): Promise<VersionAnswer>
+  answer(request: VersionRequest, asker: PeerKey, signal: AbortSignal): Promise<VersionAnswer | KeptPage>
 }
 
 export class FollowStreams extends HostService<FollowStreamsOptions> implements VersionLinks {

@@ -79,12 +79,13 @@ export interface Listing {
 
 /** @param read - with `old`, it may leave out the shards that are equal to those @throws NodeError `bad-content` or `bad-input` */
 export async function listFolder(
-  record: Pick<DownloadRecord, 'cid' | 'only' | 'sourceName'> & { name?: string },
+  record: Pick<DownloadRecord, 'cid' | 'only' | 'sourceName' | 'selection'> & { name?: string },
   read: (cid: string, old?: NodeAt) => Promise<FolderOrFile | undefined>,
   names: Names,
   base?: Base
 ): Promise<Listing> {
-  const { cid: root } = record
+  const { cid: root, selection } = record
+  const isSelected = ({ cid }: Listed): boolean => selection?.has(cid) ?? true
   const tree = new TreeWalk(root, read, names, base)
   const top: Listed = { source: '', path: '', isRenamed: false, cid: root, size: 0 }
   let level = base?.node && base.row('')?.wanted?.cid === root ? [] : [top]
@@ -92,8 +93,12 @@ export async function listFolder(
     if (depth >= MAX_PATH_DEPTH) throw refused(`${root} is more than ${MAX_PATH_DEPTH} folders deep`)
     const reads = level.map(item => ({ item, files: [] as ListedFile[], below: [] as Listed[] }))
     await forEachLimit(reads, CONCURRENT_FOLDERS, ({ item, files, below }) => tree.visit(item, files, below))
-    for (const { files } of reads) for (const file of files) tree.found.allFiles.push(file)
-    level = reads.flatMap(({ below }) => below)
+    for (const { files } of reads) for (const file of files.filter(isSelected)) tree.found.allFiles.push(file)
+    level = reads.flatMap(({ below }) => below).filter(isSelected)
+  }
+  if (selection !== undefined) {
+    const needed = withAncestors(tree.found.allFiles)
+    tree.found.allFolders = tree.found.allFolders.filter(({ path }) => needed.has(path))
   }
   return selected(record, tree.found, base)
 }

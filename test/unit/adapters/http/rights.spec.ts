@@ -31,6 +31,7 @@ const LEAST: Record<string, (typeof ROLES)[number] | 'all'> = {
   'POST /api/v1/shares/preview': 'admin',
   'POST /api/v1/shares/:id/move': 'admin',
   'POST /api/v1/shares/forget-disk': 'admin',
+  'POST /api/v1/shares/:id/recover': 'admin',
   'POST /api/v1/shares/confirm': 'admin',
   'POST /api/v1/shares/pause': 'admin',
   'POST /api/v1/shares/resume': 'admin',

@@ -26,7 +26,7 @@ describe('the marks of a version', () => {
     },
     seal,
     seqStore: { load: async () => 0, save: async () => {} },
-    history: { record: async () => Array(32).fill({ run: 'ab'.repeat(8), seq: 2 ** 45 }) },
+    history: { record: async () => Array(32).fill({ run: 'ab'.repeat(8), seq: 2 ** 45 }) } as never,
     forwarded: () => undefined,
     safeName: name => name,
     clock: { now: () => 1 }

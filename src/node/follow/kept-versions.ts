@@ -1,0 +1,157 @@
+/**
+ * The follower's side of a recovery: keeps the versions that a restored author has forgotten, and serves their files to that author.
+ */
+import { join } from 'node:path'
+import {
+  type KeptPage,
+  MAX_KEPT_CIDS,
+  type VersionAnswer,
+  type VersionRequest
+} from '../../wire/follow-message.ts'
+import { factsOf } from '../download/placing/local-changes.ts'
+import { type DiskPorts, isIntact, lookAt } from '../download/placing/on-disk.ts'
+import type { Holdings } from '../holdings/holdings.ts'
+import type { FolderStore, HeldFile } from '../holdings/ports.ts'
+import { verifyFolder } from '../holdings/verified-folder.ts'
+import {
+  type Copy,
+  isFolderRow,
+  isRescued,
+  type PlacedIndex,
+  placeOf,
+  type Row
+} from '../placed/placed-index.ts'
+import { forEachLimit } from '../timing/for-each-limit.ts'
+import type { SavedFollow, SavedVersion } from './ports.ts'
+import type { SignedVersion } from './version-rules.ts'
+
+/** Beyond that, the oldest version is dropped. Its files stay. */
+export const MAX_FORGOTTEN_VERSIONS = 8
+const CONCURRENT_FILES = 32
+
+export interface KeptPorts extends DiskPorts {
+  placed: PlacedIndex
+  folders: FolderStore
+  holdings: Pick<Holdings, 'hold'>
+  onError?: ((error: unknown) => void) | undefined
+}
+
+export class KeptVersions {
+  readonly #saved: SavedFollow
+  readonly #ports: KeptPorts
+  readonly #copy: () => Copy | undefined
+  /** What is served to the author, by the number of the version. */
+  readonly #offers = new Map<number, { cids: string[]; held: Disposable }>()
+  #applying: SignedVersion | undefined
+
+  constructor(saved: SavedFollow, ports: KeptPorts, copy: () => Copy | undefined) {
+    this.#saved = saved
+    this.#ports = ports
+    this.#copy = copy
+  }
+
+  /** Call it before a version is applied. */
+  onVersion(version: SignedVersion): void {
+    this.#saved.listed = this.#listed()
+    this.#applying = version
+  }
+
+  /** Call it before applying a version that does not continue this copy. @throws NodeError `disk` */
+  async onForgotten(): Promise<void> {
+    const { folders, placed } = this.#ports
+    const [copy, listed, { forgotten = [] }] = [this.#copy(), this.#listed(), this.#saved]
+    if (copy === undefined || listed === undefined || forgotten.some(({ seq }) => seq === listed.seq)) return
+    await folders.save(this.#keyOf(listed), placed.allNodes(copy.id))
+    this.#saved.forgotten = [...forgotten, listed]
+    await this.#drop(this.#saved.forgotten.splice(0, forgotten.length + 1 - MAX_FORGOTTEN_VERSIONS))
+  }
+
+  /** The kept files whose content the author does not have under another name. */
+  lostFiles(): Row[] {
+    const { placed } = this.#ports
+    const copy = this.#saved.forgotten && this.#copy()
+    if (copy === undefined) return []
+    const isLost = ({ written }: Row): boolean =>
+      written !== null &&
+      !placed.withCid(copy.id, written.cid).some(({ wanted }) => wanted?.cid === written.cid)
+    return placed.withState(copy.id, ['kept']).filter(row => isRescued(row) && isLost(row))
+  }
+
+  /** Answers the author with the oldest version after `after`, or with a page of the content that is here of it. */
+  async answer({ after, keptPage }: VersionRequest, signal: AbortSignal): Promise<VersionAnswer | KeptPage> {
+    const copy = this.#copy()
+    const version = [...(this.#saved.forgotten ?? []), this.#listed()].find(each => each && each.seq > after)
+    if (copy === undefined || version === undefined) return { type: 'no-newer', reason: 'unknown' }
+    if (keptPage === undefined) return { type: 'newer', envelope: Buffer.from(version.envelope, 'base64') }
+    const cids =
+      (keptPage > 1 && this.#offers.get(version.seq)?.cids) || (await this.#offer(copy, version, signal))
+    const end = keptPage * MAX_KEPT_CIDS
+    return { type: 'kept', cids: cids.slice(end - MAX_KEPT_CIDS, end), hasMore: end < cids.length }
+  }
+
+  close(): void {
+    for (const seq of this.#offers.keys()) this.#withdraw(seq)
+  }
+
+  async remove(): Promise<void> {
+    await this.#drop(this.#saved.forgotten ?? [])
+  }
+
+  /** @returns the cids of the version's folders, and of the files that are intact */
+  async #offer(copy: Copy, version: SavedVersion, signal: AbortSignal): Promise<string[]> {
+    const { placed, folders, holdings, onError } = this.#ports
+    const isListed = version.seq === this.#listed()?.seq
+    const nodes = isListed ? placed.allNodes(copy.id) : await folders.load(this.#keyOf(version))
+    const tree = await verifyFolder(version.root, nodes ?? new Map())
+    const signed = new Set(tree.files.map(({ cid }) => cid))
+    const files: HeldFile[] = []
+    await forEachLimit(
+      isListed ? [...placed.rows(copy.id)] : this.lostFiles(),
+      CONCURRENT_FILES,
+      async row => {
+        signal.throwIfAborted()
+        if (isFolderRow(row) || !signed.has(row.written?.cid ?? '')) return
+        const path = join(copy.root, placeOf(row))
+        const found = await lookAt(path, row, this.#ports, signal).catch(error => void onError?.(error))
+        const file = isIntact(found, row.written) && factsOf(path, found.content, found.facts.stamp)
+        if (file) files.push({ cid: file.written.cid, file })
+      }
+    )
+    const held = holdings.hold(
+      { files, folders: tree.folders },
+      { audience: peer => peer === this.#saved.author }
+    )
+    const cids = [...tree.folders.map(({ root }) => root), ...files.map(({ cid }) => cid)]
+    this.#withdraw(version.seq)
+    // The offer of a listed version ends when a later one is requested.
+    for (const seq of isListed ? this.#offers.keys() : [])
+      if (!this.#saved.forgotten?.some(each => each.seq === seq)) this.#withdraw(seq)
+    this.#offers.set(version.seq, { cids, held })
+    return cids
+  }
+
+  /** The version whose directory nodes are in the index. */
+  #listed(): SavedVersion | undefined {
+    const cid = this.#copy()?.cid
+    if (this.#applying === undefined || this.#applying.root !== cid)
+      return this.#saved.listed?.root === cid ? this.#saved.listed : undefined
+    const { seq, root, envelope } = this.#applying
+    return { seq, root, envelope: Buffer.from(envelope).toString('base64') }
+  }
+
+  async #drop(versions: readonly SavedVersion[]): Promise<void> {
+    for (const version of versions) {
+      this.#withdraw(version.seq)
+      await this.#ports.folders.remove(this.#keyOf(version)).catch(this.#ports.onError)
+    }
+  }
+
+  #withdraw(seq: number): void {
+    this.#offers.get(seq)?.held[Symbol.dispose]()
+    this.#offers.delete(seq)
+  }
+
+  #keyOf({ seq }: SavedVersion): string {
+    return `kept${seq}.${this.#saved.id}`
+  }
+}

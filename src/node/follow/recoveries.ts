@@ -1,0 +1,181 @@
+/**
+ * Tracks which followers keep files that this node has lost, and retries each requested recovery until it has finished.
+ */
+import type { PeerKey } from '../../base/ports.ts'
+import { setMostRecent } from '../../base/set-most-recent.ts'
+import type { VersionRequest } from '../../wire/follow-message.ts'
+import type { Share } from '../api/api.ts'
+import { conflict } from '../api/errors.ts'
+import type { PartFiles } from '../download/download-ports.ts'
+import type { Shares } from '../share/shares.ts'
+import type { OwnVersions } from './own-versions.ts'
+import { type Keeper, Recovery, type RecoveryPorts } from './recovery.ts'
+
+/** Per share. The one that has been silent longest is forgotten. */
+const MAX_KEEPERS = 256
+/** Between two attempts. Versions are published meanwhile. */
+const RETRY_MS = 10_000
+
+export interface SavedRecovery {
+  share: string
+  /** What the user is waiting for. `folder`: all files of a folder that was missing. */
+  wanted?: 'files' | 'folder' | undefined
+  /** How many files each follower kept when a recovery last finished. The author had deleted any that remain. */
+  settled: Record<string, number>
+}
+
+export interface RecoveriesPorts extends RecoveryPorts {
+  shares: Pick<Shares, 'folders' | 'scan' | 'hasId' | 'find'>
+  versions: Pick<OwnVersions, 'hasForgotten' | 'forget' | 'changes'>
+  files: Pick<PartFiles, 'stat'>
+  /** `save` is durable. */
+  store: { load(): Promise<SavedRecovery[]>; save(all: readonly SavedRecovery[]): Promise<void> }
+  neighbours(): PeerKey[]
+}
+
+interface ShareState {
+  saved: SavedRecovery
+  /** The followers that have asked for a version in this run, by `keyOf`. */
+  keepers: Map<string, Keeper & { kept: number; hasCopy: boolean }>
+  running?: { recovery: Recovery; ended: Promise<void> } | undefined
+  retryAt: number
+}
+
+export class Recoveries {
+  readonly #ports: RecoveriesPorts
+  readonly #states = new Map<string, ShareState>()
+  readonly #stopped = new AbortController()
+
+  constructor(ports: RecoveriesPorts) {
+    this.#ports = ports
+  }
+
+  async start(): Promise<void> {
+    for (const saved of await this.#ports.store.load()) this.#stateOf(saved.share).saved = saved
+    for (const state of this.#states.values()) this.#show(state)
+  }
+
+  async stop(): Promise<void> {
+    this.#stopped.abort()
+    await Promise.all(this.#states.values().map(({ running }) => running?.ended))
+  }
+
+  /** A version with only some of the files would make followers up to 0.3.0 remove the others. */
+  delaysVersions(share: string): boolean {
+    return this.#states.get(share)?.running?.recovery.isPaused === false
+  }
+
+  onAsked({ author, folder, after, kept = 0 }: VersionRequest, peer: PeerKey): void {
+    const { self, shares } = this.#ports
+    if (author !== self || !('share' in folder) || !shares.folders.folderFor(peer, folder)) return
+    const { share, path } = folder
+    const state = this.#stateOf(share)
+    const key = keyOf({ peer, path })
+    setMostRecent(state.keepers, key, { peer, path, kept, hasCopy: after > 0 }, MAX_KEEPERS)
+    if (kept === 0 && key in state.saved.settled) {
+      delete state.saved.settled[key]
+      this.#save().catch(this.#ports.onError)
+    }
+    if (performance.now() >= state.retryAt) this.#attempt(state)
+    this.#show(state)
+  }
+
+  /** Resolves once the recovery is stored; it continues in the background. @throws NodeError `not-found`, `conflict` or `disk` */
+  async recover(target: string): Promise<Share> {
+    const { shares, files } = this.#ports
+    const { id, path, reshared } = await shares.find(target)
+    const facts = await files.stat(path)
+    if (reshared || facts?.isFolder === false) throw conflict(`${path} is not one of your shared folders`)
+    if (facts === undefined)
+      throw conflict(
+        `${path} is missing; first create it, or name another folder with: p2pnode share --moved ${id} PATH`,
+        'path-missing'
+      )
+    await shares.scan(id, this.#stopped)
+    await this.want(id, shares.folders.isMissing(id) ? 'folder' : 'files')
+    return await shares.find(id)
+  }
+
+  /** @throws NodeError `disk` */
+  async want(share: string, wanted: 'files' | 'folder'): Promise<void> {
+    const state = this.#stateOf(share)
+    // Followers then keep whatever does not come back.
+    if (wanted === 'folder') await this.#ports.versions.forget(share)
+    if (state.saved.wanted !== 'folder') state.saved.wanted = wanted
+    await this.#save()
+    this.#attempt(state)
+    this.#show(state)
+  }
+
+  #attempt(state: ShareState): void {
+    if (state.saved.wanted === undefined || state.running !== undefined || this.#stopped.signal.aborted)
+      return
+    const recovery = new Recovery(this.#ports)
+    const ended = this.#run(state, recovery)
+      .catch(error => {
+        this.#ports.onError(error)
+        state.retryAt = performance.now() + RETRY_MS
+      })
+      .finally(() => {
+        state.running = undefined
+        this.#show(state)
+        this.#ports.versions.changes.notify()
+      })
+    state.running = { recovery, ended }
+  }
+
+  async #run({ saved, keepers }: ShareState, recovery: Recovery): Promise<void> {
+    const { shares, neighbours } = this.#ports
+    const { share } = saved
+    const followers = [...keepers.values()]
+    // Soon after a start, not every follower has asked yet.
+    const others = neighbours()
+      .map(peer => ({ peer, path: '' }))
+      .filter(each => !keepers.has(keyOf(each)))
+    const asked = [...followers, ...others].filter(({ peer, path }) =>
+      shares.folders.folderFor(peer, { share, path })
+    )
+    await recovery.run(await shares.find(share), asked, this.#stopped.signal)
+    const answered = followers.filter(({ peer }) => recovery.answered.has(peer))
+    if (!recovery.hasOffers && answered.length === 0) {
+      if (followers.length === 0) return
+      throw new Error(`no follower of the share ${share} is reachable`)
+    }
+    await shares.scan(share, this.#stopped)
+    if (!recovery.isCancelled) {
+      if (saved.wanted === 'folder' && recovery.hasOffers) shares.folders.confirmLacking(share)
+      for (const keeper of answered) if (keeper.kept > 0) saved.settled[keyOf(keeper)] = keeper.kept
+    }
+    saved.wanted = undefined
+    await this.#save()
+  }
+
+  #show({ saved: { share, wanted, settled }, keepers }: ShareState): void {
+    const { folders } = this.#ports.shares
+    const files = Math.max(
+      0,
+      ...keepers.entries().map(([key, { kept }]) => (settled[key] === kept ? 0 : kept))
+    )
+    const isFetching = wanted !== undefined
+    const isElsewhere = folders.isMissing(share) && keepers.values().some(({ hasCopy }) => hasCopy)
+    folders.showKept(
+      share,
+      files > 0 || isFetching || isElsewhere ? { files: files || null, isFetching } : undefined
+    )
+  }
+
+  #stateOf(share: string): ShareState {
+    const state = this.#states.get(share) ?? { saved: { share, settled: {} }, keepers: new Map(), retryAt: 0 }
+    this.#states.set(share, state)
+    return state
+  }
+
+  #save(): Promise<void> {
+    const all = [...this.#states.values()].map(({ saved }) => saved)
+    return this.#ports.store.save(all.filter(({ share }) => this.#ports.shares.hasId(share)))
+  }
+}
+
+function keyOf({ peer, path }: Keeper): string {
+  return `${peer}/${path}`
+}

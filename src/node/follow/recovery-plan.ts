@@ -1,0 +1,39 @@
+/**
+ * Decides what a restored author fetches from its followers. Pure.
+ */
+import type { PeerKey } from '../../base/ports.ts'
+import type { Version } from '../../wire/follow-message.ts'
+import { continues, markOf } from './history.ts'
+
+/** What a follower has of a version that the author has signed and forgotten. */
+export interface KeptOffer {
+  peer: PeerKey
+  version: Version
+  /** Of files and folders. Undefined for a follower up to version 0.3.0, which offers only whole versions. */
+  cids: string[] | undefined
+}
+
+export interface RecoveryStep {
+  version: Version
+  peers: PeerKey[]
+  /** Undefined for all files of the version. */
+  cids: Set<string> | undefined
+}
+
+/** The last version before each restore, newest first. Followers with older versions supply files, but never bring back a deleted one. */
+export function planRecovery(offers: readonly KeptOffer[]): RecoveryStep[] {
+  const steps: RecoveryStep[] = []
+  for (const { peer, version, cids } of offers.toSorted((a, b) => b.version.seq - a.version.seq)) {
+    let step = steps.find(
+      ({ version: newer }) => newer.path === version.path && continues(newer, markOf(version))
+    )
+    if (step === undefined) {
+      step = { version, peers: [], cids: new Set() }
+      steps.push(step)
+    }
+    step.peers.push(peer)
+    if (cids === undefined && version.root === step.version.root) step.cids = undefined
+    for (const cid of cids ?? []) step.cids?.add(cid)
+  }
+  return steps
+}

@@ -1,0 +1,88 @@
+/**
+ * Fetches the files of one share that its followers have kept, and this node has lost. Nothing is overwritten.
+ */
+import { join } from 'node:path'
+import type { PeerKey } from '../../base/ports.ts'
+import type { Share } from '../api/api.ts'
+import type { Downloads } from '../download/downloads.ts'
+import { forEachLimit } from '../timing/for-each-limit.ts'
+import { keptOffers, type OfferPorts } from './kept-offers.ts'
+import { type KeptOffer, planRecovery, type RecoveryStep } from './recovery-plan.ts'
+
+const CONCURRENT_PEERS = 8
+/** The followers may have restarted or changed their files, and have to be asked again. */
+const STALLED_MS = 10_000
+const STALL_CHECK_MS = 500
+
+export interface RecoveryPorts extends OfferPorts {
+  downloads: Pick<Downloads, 'add' | 'watch' | 'starvedMs' | 'recordsAt' | 'cancel'>
+  onError(error: unknown): void
+}
+
+/** A peer that may follow a folder of the share. */
+export interface Keeper {
+  peer: PeerKey
+  path: string
+}
+
+/** One attempt. */
+export class Recovery {
+  /** The peers that have said what they have. */
+  readonly answered = new Set<PeerKey>()
+  hasOffers = false
+  isPaused = false
+  /** The user has cancelled its download. */
+  isCancelled = false
+  readonly #ports: RecoveryPorts
+
+  constructor(ports: RecoveryPorts) {
+    this.#ports = ports
+  }
+
+  /** Rejects if a download stalls or fails. The next attempt resumes it. */
+  async run(share: Share, keepers: readonly Keeper[], signal: AbortSignal): Promise<void> {
+    const offers: KeptOffer[] = []
+    await forEachLimit(keepers, CONCURRENT_PEERS, async ({ peer, path }) => {
+      try {
+        offers.push(...(await keptOffers(peer, { share: share.id, path }, this.#ports, signal)))
+        this.answered.add(peer)
+      } catch (error) {
+        signal.throwIfAborted()
+        this.#ports.onError(error)
+      }
+    })
+    this.hasOffers = offers.length > 0
+    for (const step of planRecovery(offers)) if (!this.isCancelled) await this.#fetch(share, step, signal)
+  }
+
+  async #fetch(
+    { name, path, to }: Share,
+    { version, peers, cids }: RecoveryStep,
+    signal: AbortSignal
+  ): Promise<void> {
+    const { downloads } = this.#ports
+    const target = join(path, version.path)
+    for (const { id, cid, state, recovery } of downloads.recordsAt(target))
+      if (recovery && (cid !== version.root || state === 'done')) await downloads.cancel(id)
+    const id = await downloads.add({
+      target: { cid: version.root, name, restricted: true },
+      destination: { name, target },
+      sources: { first: peers, patienceMs: 0 },
+      selection: cids,
+      // The restore may have brought back a wider audience than these files had.
+      recovery: version.restricted && to === 'all' ? 'private' : 'own'
+    })
+    const stall = new AbortController()
+    using _check = setInterval(() => {
+      if (downloads.starvedMs(id) >= STALLED_MS) stall.abort(new Error(`the recovery of ${name} has stalled`))
+    }, STALL_CHECK_MS)
+    try {
+      for await (const { state } of downloads.watch(id, AbortSignal.any([signal, stall.signal])))
+        this.isPaused = state === 'paused'
+      await downloads.cancel(id)
+    } catch (error) {
+      this.isCancelled = !downloads.recordsAt(target).some(record => record.id === id)
+      if (!this.isCancelled) throw error
+    }
+  }
+}
