@@ -3,10 +3,11 @@
  */
 
 import { useEffect, useRef, useState } from 'preact/hooks'
+import type { Problem } from '../base/reasons.ts'
 import type { Group } from '../node/api/group-shapes.ts'
 import { isAdmin, isViewer, session } from './api/client.ts'
-import { arrivals, decisions, hasFolders } from './api/folders.ts'
-import { found, link, moving, peers, shownName, status, wasStopped } from './api/live.ts'
+import { arrivals, decisions, groupSubfolders, hasFolders } from './api/folders.ts'
+import { found, link, moving, peers, shares, shownName, status, wasStopped } from './api/live.ts'
 import { Closed } from './closed.tsx'
 import { Find } from './find/find.tsx'
 import { Consent } from './group/consent.tsx'
@@ -164,11 +165,23 @@ function Notices() {
   const w = words.value
   const [read, setRead] = useState<readonly string[]>([])
   const internet = status.value?.group?.isRemoved ? undefined : status.value?.group?.internet
-  // The question below replaces the node's warning.
+  const faulty = (reason: string) =>
+    shares.value.filter(({ errors }) => errors.some(error => error.reason === reason))
+  const isNeeded = ({ message, reason }: Problem): boolean => {
+    if (reason === 'not-in-backup')
+      return faulty(reason).length > 0 || shares.value.some(({ moreErrors }) => moreErrors > 0)
+    // Home asks where a group folder went, and the question below replaces the other warning.
+    if (reason === 'path-missing') {
+      const missing = faulty(reason)
+      return (
+        !missing.some(({ path }) => message.startsWith(path)) ||
+        missing.some(({ path }) => !groupSubfolders.value.has(path))
+      )
+    }
+    return reason !== 'internet-consent'
+  }
   const warnings =
-    status.value?.warningDetails.filter(
-      ({ message, reason }) => reason !== 'internet-consent' && !read.includes(message)
-    ) ?? []
+    status.value?.warningDetails.filter(each => isNeeded(each) && !read.includes(each.message)) ?? []
   return (
     <div class={link.value === 'gone' ? 'notices gone' : 'notices'} role="alert">
       {link.value === 'gone' && (
@@ -180,7 +193,7 @@ function Notices() {
         <Consent nodes={internet.rendezvous} />
       )}
       {warnings.map(warning => (
-        <p key={warning.message}>
+        <p key={warning.message} class={warning.message.startsWith('/') ? 'from-path' : ''}>
           {explainMessage(warning)}{' '}
           <button type="button" class="link" onClick={() => setRead([...read, warning.message])}>
             {w.close}

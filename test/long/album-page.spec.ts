@@ -172,7 +172,6 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
     assert.equal(await page.getByRole('dialog').getByRole('textbox').inputValue(), 'plan')
 
     await page.goto(`${ana.api}/#/shares`)
-    await page.getByRole('link', { name: 'Holiday · node1' }).waitFor()
     await page.getByRole('link', { name: 'Holiday', exact: true }).press('Enter')
     await page.getByRole('button', { name: '20.jpg' }).waitFor()
 

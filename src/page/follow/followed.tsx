@@ -201,18 +201,19 @@ export function FollowProblems({ follow }: { follow: Follow }) {
       <Lines lines={follow.skipped.map(file => w.skipped(inside(file)))} />
       <Lines lines={follow.renamed.map(file => savedAs(file.name, inside(file.path)))} />
       {isAsking && (
-        <button type="button" aria-label={`${w.confirm}: ${name}`} onClick={() => setConfirming(true)}>
-          {w.confirm}
-        </button>
-      )}
-      {isAsking && (
-        <button
-          type="button"
-          aria-label={`${w.decline}: ${name}`}
-          onClick={() => attempt(ask('POST /follows/:id/decline', { params: { id } }))}
-        >
-          {w.decline}
-        </button>
+        <div class="acts">
+          {' '}
+          <button type="button" aria-label={`${w.confirm}: ${name}`} onClick={() => setConfirming(true)}>
+            {w.confirm}
+          </button>
+          <button
+            type="button"
+            aria-label={`${w.decline}: ${name}`}
+            onClick={() => attempt(ask('POST /follows/:id/decline', { params: { id } }))}
+          >
+            {w.decline}
+          </button>
+        </div>
       )}
       {isConfirming && (
         <Confirm

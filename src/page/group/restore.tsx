@@ -4,7 +4,6 @@
 import { useState } from 'preact/hooks'
 import { ApiError, ask } from '../api/client.ts'
 import { shares, status } from '../api/live.ts'
-import { firstRun } from '../home/first-run.ts'
 import { PlacePicker } from '../shares/folder-picker.tsx'
 import { Explained } from '../ui/attempt.ts'
 import { go } from '../ui/places.ts'
@@ -12,7 +11,13 @@ import { say } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { Exposed, Switch } from './switch.tsx'
 
-export function Restore({ class: className = '' }: { class?: string }) {
+interface RestoreProps {
+  /** The node has no name yet. */
+  asksName?: boolean
+  onDone?(): void
+}
+
+export function Restore({ class: className = '', ...rest }: RestoreProps & { class?: string }) {
   const w = words.value.restore
   const [step, setStep] = useState<'pick' | { path: string }>()
   const close = (): void => setStep(undefined)
@@ -22,12 +27,12 @@ export function Restore({ class: className = '' }: { class?: string }) {
         {w.start}
       </button>
       {step === 'pick' && <PlacePicker title={w.choose} onFile={path => setStep({ path })} onClose={close} />}
-      {typeof step === 'object' && <Confirmation path={step.path} onClose={close} />}
+      {typeof step === 'object' && <Confirmation {...rest} path={step.path} onClose={close} />}
     </>
   )
 }
 
-function Confirmation({ path, onClose }: { path: string; onClose(): void }) {
+function Confirmation({ path, asksName, onDone, onClose }: RestoreProps & { path: string; onClose(): void }) {
   const { restore: w, welcome, f } = words.value
   // A backup holds no settings. The restore's restart applies the name.
   const [name, setName] = useState('')
@@ -46,7 +51,7 @@ function Confirmation({ path, onClose }: { path: string; onClose(): void }) {
       }
     )
     say(w.done(group) + (skippedShares.length > 0 ? ` ${w.skipped(f.list(skippedShares))}` : ''))
-    firstRun.value = 'over'
+    onDone?.()
     go('find')
   }
   return (
@@ -56,7 +61,7 @@ function Confirmation({ path, onClose }: { path: string; onClose(): void }) {
       </p>
       <p>{w.help}</p>
       {shares.value.length > 0 && <Exposed shares={shares.value} />}
-      {firstRun.value === 'name' && (
+      {asksName && (
         <label>
           {welcome.name}
           <input

@@ -18,7 +18,7 @@ import {
   status
 } from '../api/live.ts'
 import { FollowProblems, stateText } from '../follow/followed.tsx'
-import { LocateGroupFolder } from '../shares/moved.tsx'
+import { KeptFiles, MissingGroupFolder } from '../shares/moved.tsx'
 import { Receive, UPLOAD_LINK_MS } from '../shares/receive.tsx'
 import { explainMessage, useAction } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
@@ -105,11 +105,9 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
   )
   const addLabel = isInbox ? w.addFiles : w.addPhotos
   const canAdd = own?.share != null && problem === undefined && isMember.value
-  // Its creator has no subfolder, so only the follows notice.
-  const isInboxMissing =
-    own === null &&
-    follows.value.some(({ groupFolder, reason }) => groupFolder === id && reason === 'path-missing')
-  const leftOut = shares.value.find(share => share.id === own?.share)?.errors.length ?? 0
+  const isMissing = problem?.reason === 'own-subfolder-unshared' && own?.share !== null
+  const share = shares.value.find(share => share.id === own?.share)
+  const leftOut = isMissing ? 0 : (share?.errors.length ?? 0)
   return (
     <li class="row">
       <Badge kind="folder" label="" />
@@ -145,18 +143,16 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
               <bdi>{w.creatorOffline(shownName(creator))}</bdi>
             </p>
           )}
-        {problem !== undefined && isMember.value && (
+        {problem !== undefined && isMember.value && !isMissing && (
           <div class="problem">
             <p class="trouble">
               <bdi>{w.problems[problem.reason ?? ''] ?? explainMessage(problem)}</bdi>
             </p>
-            <div class="acts">
-              {problem.reason === 'own-subfolder-unshared' && <LocateGroupFolder folder={folder} />}
-              {problem.reason === 'inbox-closed' ? opener('leave', w.leaveNow) : opener('join', w.shareAgain)}
-            </div>{' '}
+            {problem.reason === 'inbox-closed' ? opener('leave', w.leaveNow) : opener('join', w.shareAgain)}
           </div>
         )}
-        {isInboxMissing && <LocateGroupFolder folder={folder} />}
+        {isMissing && <MissingGroupFolder folder={folder} />}
+        {canAdd && share !== undefined && <KeptFiles share={share} name={name} />}
         {leftOut > 0 && (
           <p class="trouble">
             {words.value.notShared(leftOut)}. <a href={pathTo('myShares')}>{words.value.remedies.myShares}</a>
@@ -166,7 +162,7 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
         {isJoined && isMember.value && members.length === 0 && (!isInbox || creator.isSelf) && (
           <p>{w.nobody}</p>
         )}
-        {isJoined && (
+        {isJoined && !isMissing && (
           <ul class="contributors" aria-label={`${words.value.group.members}: ${name}`}>
             {members.map(member => (
               <MemberLine key={member.peerId} member={member} />

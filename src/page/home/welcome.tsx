@@ -64,7 +64,8 @@ export function Welcome({ field }: { field: ComponentChildren }) {
             <Name />
           )}
           <div>
-            {words.value.restore.title} <Restore class="link" />
+            {words.value.restore.title}{' '}
+            <Restore class="link" asksName={!isNamed} onDone={() => (firstRun.value = 'over')} />
           </div>
         </div>
         <div class="islands">{status.value && <Island seed={status.value.peerId} size={220} sea />}</div>

@@ -1,15 +1,18 @@
 /**
- * What the user can do about a share or a group folder whose directory has moved, or was replaced.
+ * What the user can do about a share or a group folder whose directory was moved, replaced or lost.
  */
+
 import { useState } from 'preact/hooks'
 import type { GroupFolder, Share } from '../../node/api/api.ts'
 import type { Folder } from '../../node/api/file-shapes.ts'
 import { ApiError, ask } from '../api/client.ts'
 import { groupFolders, refreshFolders } from '../api/folders.ts'
 import { refresh } from '../api/live.ts'
-import { Explained } from '../ui/attempt.ts'
+import { Explained, useAction } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { lazy } from '../ui/lazy.tsx'
+import { Trouble } from '../ui/loaded.tsx'
+import { Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { audienceLabel } from './audience.tsx'
 
@@ -26,7 +29,32 @@ export function LocateShare({ share: { id, name, to } }: { share: Share }) {
   return <Locate name={name} onFolder={({ path }) => move(path)} onFile={move} />
 }
 
-export function LocateGroupFolder({ folder: { id, name, own, members } }: { folder: GroupFolder }) {
+export function MissingGroupFolder({ folder }: { folder: GroupFolder }) {
+  const w = words.value.moved
+  const { id, name } = folder
+  const { trouble, isBusy, run } = useAction()
+  const getBack = (): Promise<void> =>
+    ask('POST /group/folders/:id/join', { params: { id }, body: {} }).then(refresh)
+  return (
+    <div class="problem">
+      <p class="trouble">{w.missing}</p>
+      <div class="acts">
+        <button
+          type="button"
+          aria-label={`${w.getBack}: ${name}`}
+          aria-disabled={isBusy}
+          onClick={() => run(getBack)}
+        >
+          {w.getBack}
+        </button>
+        <LocateGroupFolder folder={folder} />
+      </div>
+      <Trouble text={trouble} />
+    </div>
+  )
+}
+
+function LocateGroupFolder({ folder: { id, name, own, members } }: { folder: GroupFolder }) {
   const { moved: w, folders } = words.value
   const subfolders = (own === null ? members : [own]).flatMap(
     ({ path }) => path?.replace(/^.*[\\/]/s, '') ?? []
@@ -99,5 +127,33 @@ export function ConfirmDeletions({ id, name }: Pick<Share, 'id' | 'name'>) {
         </Confirm>
       )}
     </>
+  )
+}
+
+/** The files that a share has lost in a restore, and that its followers still have. */
+export function KeptFiles({ share: { id, kept }, name }: { share: Share; name: string }) {
+  const w = words.value.moved
+  const { trouble, isBusy, run } = useAction()
+  const recover = (): Promise<void> => ask('POST /shares/:id/recover', { params: { id } }).then(refresh)
+  if (kept === undefined) return null
+  if (kept.isFetching)
+    return (
+      <p role="status">
+        <Wave /> {w.recovering}
+      </p>
+    )
+  return (
+    <div class="problem">
+      <p class="trouble">{w.kept(kept.files)}</p>
+      <button
+        type="button"
+        aria-label={`${w.recover}: ${name}`}
+        aria-disabled={isBusy}
+        onClick={() => run(recover)}
+      >
+        {w.recover}
+      </button>
+      <Trouble text={trouble} />
+    </div>
   )
 }

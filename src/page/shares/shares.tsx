@@ -22,7 +22,7 @@ import { AlsoServed } from './also-served.tsx'
 import { audienceChoices, audienceLabel, audienceOf } from './audience.tsx'
 import { Copies } from './copies.tsx'
 import { leftOutText } from './left-out.ts'
-import { ConfirmDeletions, LocateShare } from './moved.tsx'
+import { ConfirmDeletions, KeptFiles, LocateShare } from './moved.tsx'
 import { orderCopies, replicas } from './replicas.ts'
 import { SendPanel } from './send-panel.tsx'
 import { Waiting } from './waiting.tsx'
@@ -137,7 +137,7 @@ function ShareRow({ share }: { share: Share }) {
   }
   const isFile = !album && (files === 1 || (files === 0 && state === 'paused')) && labelOf(name) !== ''
   const isMissing = state === 'paused' && share.pending === 0 && !share.reshared
-  const isReplaced = !isMissing && share.reason === 'folder-replaced'
+  const isReplaced = !isMissing && share.reason === 'folder-replaced' && !share.kept?.isFetching
   const mayOrder =
     cid !== null &&
     share.to === 'all' &&
@@ -190,6 +190,7 @@ function ShareRow({ share }: { share: Share }) {
             {isReplaced && <ConfirmDeletions id={id} name={name} />}
           </div>
         )}
+        {isAdmin.value && !(album && isMissing) && <KeptFiles share={share} name={name} />}
         <Waiting share={share} attempt={attempt} />
         {said !== '' && <p>{said}</p>}
         <p class="acts">

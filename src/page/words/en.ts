@@ -347,6 +347,14 @@ export const en = {
     inGroup: 'This computer is already in another group. Leave that group first.'
   },
   moved: {
+    missing: 'This folder is not where it was. It was moved, or stayed on your old computer.',
+    getBack: 'Get it back from the others',
+    kept: (n: number | null) =>
+      n === null
+        ? 'Others may have files of yours that are missing here.'
+        : `This computer lacks ${f.number(n)} of your files, which others have kept.`,
+    recover: 'Get them back',
+    recovering: 'Getting your files back. A device that has them must be online.',
     locate: 'Find its new place',
     where: (name: string) => `Where is “${name}” now?`,
     here: (name: string) => `It is “${name}”`,

@@ -347,6 +347,14 @@ export const es: Words = {
     inGroup: 'Este equipo ya está en otro grupo. Sal primero de ese grupo.'
   },
   moved: {
+    missing: 'Esta carpeta ya no está en su sitio: se ha movido o se quedó en tu equipo anterior.',
+    getBack: 'Recuperarla de los demás',
+    kept: n =>
+      n === null
+        ? 'Puede que otros tengan archivos tuyos que faltan aquí.'
+        : `Otros conservan ${f.number(n)} de tus archivos, que este equipo no tiene.`,
+    recover: 'Recuperar mis archivos',
+    recovering: 'Recuperando tus archivos. Debe estar en línea un dispositivo que los tenga.',
     locate: 'Buscar su nueva ubicación',
     where: name => `¿Dónde está ahora «${name}»?`,
     here: name => `Es «${name}»`,

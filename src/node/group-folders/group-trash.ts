@@ -9,10 +9,10 @@ import type { GroupTrashApi, TrashPaths } from '../api/group-shapes.ts'
 import type { ExpectedFile, PartFiles } from '../download/download-ports.ts'
 import { numbered } from '../download/owners.ts'
 import { TRASH_FOLDER } from '../download/placing/trash-rules.ts'
-import { folderNamed } from '../group-folders/folder-rules.ts'
 import { pathInside } from '../share/share-refusals.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { folderNamed } from './folder-rules.ts'
 
 /** How long a response waits for listings to show the change, ms. */
 const SCAN_MS = 2_000
